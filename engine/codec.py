@@ -25,7 +25,7 @@ from engine.errors import InvalidVariables
 
 _MAX_DEPTH: Final = 200
 _INT64: Final = 2**63
-_TEXT: Final = frozenset({str})
+_KEY_TYPES: Final = frozenset({str})
 _UNCONVERTED_TYPES: Final = frozenset({str, bool, type(None)})
 _PLAIN: Final = _UNCONVERTED_TYPES | {int}
 _SCALARS: Final = _PLAIN | {float}
@@ -36,7 +36,7 @@ _DECIMAL = "$decimal"
 _INT = "$int"
 _DATE = "$date"
 _TIME = "$time"
-_MOMENT = "$datetime"
+_DATETIME = "$datetime"
 _DURATION = "$duration"
 _MAP = "$map"
 
@@ -212,7 +212,7 @@ def _needs_no_conversion(values: Sequence[Any], depth: int) -> bool:
         if not (all(map(math.isfinite, floats)) and all(map(Decimal.is_finite, decimals))):
             return False
         keys = list(chain.from_iterable(objects))
-        if not _TEXT.issuperset(map(type, keys)) or any(map(str.startswith, set(keys), repeat("$"))):
+        if not _KEY_TYPES.issuperset(map(type, keys)) or any(map(str.startswith, set(keys), repeat("$"))):
             return False
         expected = len(seen) + len(objects) + len(lists)
         seen.update(map(id, chain(objects, lists)))
@@ -238,7 +238,7 @@ def _list_to_json(values: Sequence[object], path: str, depth: int, *, bulk: bool
 
 
 def _mapping_to_json(value: Mapping[str, object], path: str, depth: int, *, bulk: bool = True) -> object:
-    if not _TEXT.issuperset(map(type, value)):
+    if not _KEY_TYPES.issuperset(map(type, value)):
         for key in value:
             if not isinstance(key, str):
                 raise InvalidVariables(f"Expected text as a key in {path!r}, but got {key!r}.", path=path)
@@ -334,7 +334,7 @@ def _decode_duration(value: Any) -> dt.timedelta:
 
 
 register(Decimal, _DECIMAL, _encode_decimal, Decimal)
-register(dt.datetime, _MOMENT, _encode_datetime, _decode_datetime)  # Must precede `date`, its base class.
+register(dt.datetime, _DATETIME, _encode_datetime, _decode_datetime)  # Must precede `date`, its base class.
 register(dt.date, _DATE, dt.date.isoformat, dt.date.fromisoformat)
 register(dt.time, _TIME, _encode_time, _decode_time)
 register(dt.timedelta, _DURATION, _encode_duration, _decode_duration)

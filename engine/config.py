@@ -6,7 +6,7 @@ import datetime as dt
 from dataclasses import dataclass
 from typing import Final
 
-_POSITIVE: Final = (
+_POSITIVE_SETTINGS: Final = (
     "step_budget",
     "steps_without_wait",
     "max_items",
@@ -65,7 +65,7 @@ class EngineConfig:
     max_variables_bytes: int = 5_000_000  #: The maximum size of the variables passed to one command.
 
     def __post_init__(self) -> None:
-        invalid_names = [name for name in _POSITIVE if getattr(self, name) <= 0]
+        invalid_names = [name for name in _POSITIVE_SETTINGS if getattr(self, name) <= 0]
         if self.unserved_after is not None and self.unserved_after <= dt.timedelta():
             invalid_names.append("unserved_after")
         if self.lapsed_leases is not None and self.lapsed_leases <= 0:

@@ -194,7 +194,7 @@ class UnitOfWork:
     @property
     def woken(self) -> list[int]:
         """The IDs of the follow-up jobs that can run as soon as this transaction commits."""
-        return self._tx.woken
+        return self._tx.immediate_job_ids
 
     @property
     def earliest_due(self) -> dt.datetime | None:
@@ -210,7 +210,7 @@ def open_unit(
     *,
     idempotency_key: str | None = None,
     writes: bool = True,
-    keeps: bool = True,
+    commits: bool = True,
 ) -> Iterator[UnitOfWork]:
     """Open a unit of work: one transaction, committed on leaving, rolled back on an exception.
 
@@ -220,7 +220,7 @@ def open_unit(
         now: The timestamp of all operations.
         idempotency_key: The default key that makes the operations safe to repeat.
         writes: Whether the transaction may write.
-        keeps: Whether to commit the changes. If false, they are rolled back on leaving.
+        commits: Whether to commit the changes. If false, they are rolled back on leaving.
 
     Raises:
         DatabaseUnavailable: The database is unreachable, busy for too long, or full. Nothing was changed, unless the
@@ -242,17 +242,17 @@ def open_unit(
                     read_only=not writes,
                 )
                 try:
-                    yield UnitOfWork(tx, idempotency_key, is_trial=not keeps)
+                    yield UnitOfWork(tx, idempotency_key, is_trial=not commits)
                     tx.dispatch()
-                    _run_follow_ups(tx, is_trial=not keeps)
-                    if not keeps:
-                        database.models.drop(tx.deployed)
+                    _run_follow_ups(tx, is_trial=not commits)
+                    if not commits:
+                        database.models.drop(tx.deployed_definition_ids)
                     elif writes:
                         if tx.opened_session is not None:
                             Session.commit(tx.opened_session)  # The session's overridden `commit` only flushes.
                         _commit(transaction)
                 except BaseException:
-                    database.models.drop(tx.deployed)
+                    database.models.drop(tx.deployed_definition_ids)
                     raise
                 finally:
                     if tx.opened_session is not None:

@@ -12,10 +12,10 @@ def is_modelled(name: str | None, kind: str, _parent: object) -> bool:
     """Tell whether the models know of a table or index: those of words are made only where the database can."""
     from engine.store.subject import WORDS_INDEX, WORDS_TABLE
     from workflows.core.search.models import FTS_TABLE, TRIGRAM_INDEX_PREFIX
-    from workflows.organization.people_search import INDEX, INDEX_OF_POSTGRESQL
+    from workflows.organization.people_search import POSTGRESQL_INDEX, SQLITE_INDEX
 
-    indexes = (WORDS_INDEX, INDEX_OF_POSTGRESQL, TRIGRAM_INDEX_PREFIX)
-    made_beside = (WORDS_TABLE, INDEX, FTS_TABLE) if kind == "table" else indexes
+    indexes = (WORDS_INDEX, POSTGRESQL_INDEX, TRIGRAM_INDEX_PREFIX)
+    made_beside = (WORDS_TABLE, SQLITE_INDEX, FTS_TABLE) if kind == "table" else indexes
     return kind not in {"table", "index"} or not (name or "").startswith(made_beside)
 
 

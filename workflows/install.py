@@ -64,8 +64,8 @@ from workflows.plans.declarations import HandlerTable, PlanningArea
 from workflows.plans.rules.paper_source import is_from_paper
 from workflows.plans.schedule.cycles import UnitOfCycle, unit_of_cycle
 from workflows.plans.schedule.due_dates import CycleDueDates
-from workflows.plans.signing.authorship import wrote
-from workflows.plans.signing.decision_steps import BodiesDecide
+from workflows.plans.signing.authorship import is_author_of_task_plan
+from workflows.plans.signing.decision_steps import ReservedDecisionSteps
 from workflows.plans.tracking.progress import WorkingDays
 from workflows.processes.area import AREA as PROCESSES
 from workflows.processes.bindings.listener import action_listener
@@ -76,9 +76,9 @@ from workflows.processes.deploy_rules.added_roles import added_roles
 from workflows.processes.deploy_rules.added_steps import find_bypassed_steps
 from workflows.processes.deploy_rules.default_outcomes import default_outcomes
 from workflows.processes.deploy_rules.exempting_answers import exempting_answers
-from workflows.processes.deploy_rules.failed_actions import naming_missing_steps
+from workflows.processes.deploy_rules.failed_actions import with_missing_step_errors
 from workflows.processes.deploy_rules.lost_results import lost_results
-from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS, lawful_steps, required_steps
+from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS, legally_protected_steps, required_steps
 from workflows.processes.deploy_rules.table_contracts import DECISION_MISTAKES
 from workflows.processes.deploy_rules.validation import NOT_APPROVED, definition_rules, known_offices
 from workflows.processes.shipped.commands import deploy_if_missing, upgrade_all
@@ -156,7 +156,7 @@ def _handlers(parties: Parties) -> dict[str, TaskHandler]:
         handlers = area.handlers(handlers, parties)
     if unreserved := sorted(job_type for job_type in handlers if not is_built_in(job_type)):
         raise ValueError(f"An office may already use {unreserved[0]!r}. Begin new job types with {RESERVED_PREFIX!r}.")
-    return naming_missing_steps(handlers, CONTRACTS)
+    return with_missing_step_errors(handlers, CONTRACTS)
 
 
 def _is_from_paper(session: Session, task_id: str) -> bool:
@@ -194,8 +194,10 @@ def open_engine(
         DatabaseUnavailable: The database does not answer, or is older and `migrate` was not given.
     """
     directory = Directory()
-    # `wrote` finds out whether a person is an author of the plan on which they are asked to decide.
-    authority = ServiceAuthority(directory, wrote=partial(wrote, changed_by=changed_by), from_paper=_is_from_paper)
+    # `is_author_of_task_plan` finds out whether a person is an author of the plan on which they are asked to decide.
+    authority = ServiceAuthority(
+        directory, is_author=partial(is_author_of_task_plan, changed_by=changed_by), has_paper_record=_is_from_paper
+    )
     scheduled_jobs = in_order(job for area in AREAS for job in area.scheduled_jobs(authority))
     engine = open_with(
         url,
@@ -253,7 +255,7 @@ def open_with(
         clock=clock,
         identity=identity,
         authority=authority,
-        reserved=BodiesDecide(lawful_steps),
+        reserved=ReservedDecisionSteps(legally_protected_steps),
         calendar=CycleDueDates(calendar),
         working_days=UnitCalendar(areas_or_nation),
         handlers=handlers,

@@ -51,9 +51,9 @@ class AnchorSeries:
         for statement in ("PRAGMA journal_mode = OFF", "PRAGMA synchronous = OFF", _CREATE_MARK_TABLE):
             self._marks.execute(statement)
         # By sequence number, the earliest allowed timestamp of the entries that an anchor is the first to cover.
-        self._since: dict[int | None, str] = {}
-        self._last: SignedAnchor | None = None
-        self._sequence = 0
+        self._earliest_time_by_anchor: dict[int | None, str] = {}
+        self._last_anchor: SignedAnchor | None = None
+        self._last_sequence = 0
         self._hashes: dict[int, str] = {}
         # The time of the latest anchor that listed all changed chains.
         self._complete_at: dt.datetime | None = None
@@ -97,7 +97,7 @@ class AnchorSeries:
     @property
     def anchored(self) -> Marks:
         """The chain lengths and hashes that the added anchors attest."""
-        since = {**self._since}
+        since = {**self._earliest_time_by_anchor}
         if self._complete_at is not None:
             since[None] = format_audit_timestamp(self._complete_at - GRACE)
         return Marks(self._read_marks(), since)
@@ -105,7 +105,7 @@ class AnchorSeries:
     @property
     def last_at(self) -> dt.datetime | None:
         """The time of the last anchor, or None if no anchor was added."""
-        return self._last.anchor.at if self._last is not None else None
+        return self._last_anchor.anchor.at if self._last_anchor is not None else None
 
     @property
     def covered(self) -> int:
@@ -117,16 +117,16 @@ class AnchorSeries:
         if (reason := self._find_signature_problem(signed, anchor)) is not None:
             self._add_finding(number, reason)
             return  # An anchor without a valid signature proves nothing.
-        if self._last is not None and signed.content == self._last.content:
+        if self._last_anchor is not None and signed.content == self._last_anchor.content:
             return  # The same file was added twice.
         self.count += 1
         if (reason := self._find_sequence_problem(anchor)) is not None:
             self._add_finding(number, reason)
-        self._last = signed
-        self._sequence = number
+        self._last_anchor = signed
+        self._last_sequence = number
         self._hashes[number] = signed.hash
         if self._complete_at is not None:
-            self._since[number] = format_audit_timestamp(self._complete_at - GRACE)
+            self._earliest_time_by_anchor[number] = format_audit_timestamp(self._complete_at - GRACE)
         if anchor.complete:
             self._complete_at = anchor.at
         self._marks.executemany(
@@ -145,15 +145,15 @@ class AnchorSeries:
 
     def _find_sequence_problem(self, anchor: Anchor) -> str | None:
         number = anchor.sequence
-        if self._last is None:
+        if self._last_anchor is None:
             if number == 1 and anchor.previous != NO_PREVIOUS_HASH:
                 return "Expected the first anchor to follow none, but it does."
             return None
-        if number == self._sequence:
+        if number == self._last_sequence:
             return f"Expected one anchor {number}, but there are two that differ: the history was wound back."
-        if number != self._sequence + 1:
-            return f"Expected anchor {self._sequence + 1}, but it is missing."
-        if anchor.previous != self._last.hash:
+        if number != self._last_sequence + 1:
+            return f"Expected anchor {self._last_sequence + 1}, but it is missing."
+        if anchor.previous != self._last_anchor.hash:
             return f"Expected anchor {number} to follow anchor {number - 1}, but it follows another one."
         return None
 

@@ -105,14 +105,14 @@ def verify_chains(
             verifier.verify_chain(instance_head, chain)
         else:
             verifier.report_orphaned_entries(instance_id, chain)
-        if progress is not None and verifier.chains % _PROGRESS_INTERVAL == 0:
-            progress(verifier.chains, max(total, verifier.chains))
+        if progress is not None and verifier.chain_count % _PROGRESS_INTERVAL == 0:
+            progress(verifier.chain_count, max(total, verifier.chain_count))
     for head in stored_heads.rest():
         verifier.verify_chain(head, ())
     verifier.report_missing_instances(verifier.marks.rest())
     if progress is not None:
-        progress(verifier.chains, verifier.chains)
-    return Seen(verifier.chains, verifier.lines, verifier.erased, verifier.state.hexdigest())
+        progress(verifier.chain_count, verifier.chain_count)
+    return Seen(verifier.chain_count, verifier.lines, verifier.erased_count, verifier.state.hexdigest())
 
 
 _Row = TypeVar("_Row", bound=tuple[Any, ...])
@@ -151,21 +151,21 @@ class _AuditVerifier:
         self, marks: _MergeCursor[Mark], since: Mapping[int | None, str], on_finding: Callable[[AuditFinding], None]
     ) -> None:
         self.marks = marks
-        self.chains = self.lines = self.erased = 0
+        self.chain_count = self.lines = self.erased_count = 0
         self.state = hashlib.sha256()
         self._since = since
         self._on_finding = on_finding
 
     def verify_chain(self, head: StoredChainHead, rows: Iterable[AuditEntryRow]) -> None:
         self.report_missing_instances(self.marks.before(head.instance_id))
-        self.chains += 1
+        self.chain_count += 1
         self.state.update(f"{head.instance_id}:{head.lines}:{_as_hex(head.head)}\n".encode())
         walk = _ChainWalk(list(self.marks.at(head.instance_id)), self._since)
         reason = walk.verify_entries(rows) or walk.verify_head(head)
         if reason is not None:
             self._on_finding(AuditFinding(str(head.instance_id), max(walk.at, 1), reason))
-        self.lines += walk.seen + sum(1 for _row in rows)
-        self.erased += walk.erased
+        self.lines += walk.entries_read + sum(1 for _row in rows)
+        self.erased_count += walk.erased
 
     def report_orphaned_entries(self, instance_id: int, rows: Iterable[AuditEntryRow]) -> None:
         """Report audit entries whose instance no longer exists."""
@@ -190,7 +190,7 @@ class _ChainWalk:
     """Verifies one chain from its first entry to its head."""
 
     def __init__(self, marks: list[Mark], since: Mapping[int | None, str]) -> None:
-        self.seen = 0
+        self.entries_read = 0
         self.at = 0
         self._head = GENESIS
         self._marks = marks
@@ -227,7 +227,7 @@ class _ChainWalk:
         sha256 = hashlib.sha256
         for row in rows:
             seq += 1
-            self.at = self.seen = seq
+            self.at = self.entries_read = seq
             if row[1] != seq:
                 return f"Expected line {seq}, but it was removed."
             try:

@@ -23,7 +23,9 @@ class Bypasses:
         self._links = link_targets(process)
         self._successors = {element_id: tuple(self._find_successors(element_id)) for element_id in process.elements}
 
-    def passed_by(self, source_id: str, target_id: str, stops: Collection[str], entered: Collection[str]) -> str | None:
+    def find_bypassed_stop(
+        self, source_id: str, target_id: str, stops: Collection[str], entered: Collection[str]
+    ) -> str | None:
         """Return a stop that a token would never reach if it were moved from the source to the target.
 
         If the target can be reached from the source, a stop is bypassed when the token can finish from the target
@@ -46,12 +48,12 @@ class Bypasses:
             return separating_stop or next(
                 (stop for stop in avoidable_stops if stop in reachable_ids and target_id not in reachable_ids), None
             )
-        missed_stop = self.first_before(target_id, [stop for stop in stops if stop not in entered])
+        missed_stop = self.find_required_stop_before(target_id, [stop for stop in stops if stop not in entered])
         return missed_stop or (
             source_id if source_id in stops and source_id not in self._reachable_from([target_id]) else None
         )
 
-    def first_before(self, target_id: str, stops: Collection[str]) -> str | None:
+    def find_required_stop_before(self, target_id: str, stops: Collection[str]) -> str | None:
         """Return a stop that lies on every path from the start to the target."""
         start_ids = list(self._start_elements(self._process.id))
         other_stops = (stop for stop in stops if stop != target_id)
@@ -64,7 +66,7 @@ class Bypasses:
             None,
         )
 
-    def gone_around(
+    def find_unvisited_stop_on_path(
         self, source_id: str, target_id: str, stops: Collection[str], entered: Collection[str]
     ) -> str | None:
         """Return a stop that the instance has never entered and that comes first on a path to the target.
@@ -93,11 +95,11 @@ class Bypasses:
             target_id in self._reachable_up_to_stops(start_id, stops) for start_id in start_ids
         )
 
-    def inside(self, scope: str) -> Iterator[str]:
+    def nested_element_ids(self, scope: str) -> Iterator[str]:
         """Yield the IDs of all elements nested in a scope, at any depth."""
         for element_id in self._process.children.get(scope, ()):
             yield element_id
-            yield from self.inside(element_id)
+            yield from self.nested_element_ids(element_id)
 
     def _reachable_up_to_stops(self, source_id: str, stops: Collection[str]) -> set[str]:
         """Return the elements that a token can reach from the source without continuing past a stop."""

@@ -138,7 +138,7 @@ class Correlation:
         properties = tuple(reference(text_of(property_ref)) for property_ref in xml.iterchildren(_PROPERTY_REF))
         for name in properties:
             if name not in paths:
-                with self._context.descriptive_part(only=not any(paths.values())):
+                with self._context.descriptive_part(is_descriptive=not any(paths.values())):
                     self._context.report_dangling(xml, xml.get("id"), "correlationPropertyRef", name)
         property_paths = [paths.get(name) or {} for name in properties]
         messages = [

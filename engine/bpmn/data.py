@@ -45,7 +45,7 @@ def read_data(xml: etree._Element, owner: str, data: DataItems, context: ParseCo
         or next(xml.iterdescendants(*vocabulary.NODE_KINDS, vocabulary.SEQUENCE_FLOW), None) is not None
     ):
         return False
-    data.keep(xml, owner)
+    data.record_source_text(xml, owner)
     _read_item(xml, owner, data, context)
     return True
 
@@ -82,18 +82,18 @@ def _read_object(xml: etree._Element, owner: str, data: DataItems) -> None:
     initial_value = xml.get(vocabulary.saanphaen("firstValue"))
     data.object_scopes[object_id] = owner
     if initial_value is not None:
-        data.first_values[object_id] = expression(initial_value)
+        data.initial_values[object_id] = expression(initial_value)
 
 
 def apply_data(element: Element, data: DataItems, context: ParseContext) -> Element:
     """Return the element with its associations as mappings and its multi-instance items as variables."""
-    if element.id not in data.associations and element.id not in data.loops and element.id not in data.written:
+    if element.id not in data.associations and element.id not in data.loops and element.id not in data.source_texts:
         return element
     associations = list(data.associations.get(element.id, ()))
     multi_instance = element.multi_instance
     if multi_instance is not None and element.id in data.loops:
         loop = data.loops[element.id]
-        data.name_items(loop)
+        data.declare_loop_collections(loop)
         if _has_conflicting_collection(multi_instance, loop, associations, data):
             facts = {"name": "loopDataInputRef", "setting": "loopCharacteristics"}
             context.problems.append(
@@ -121,11 +121,11 @@ def apply_data(element: Element, data: DataItems, context: ParseContext) -> Elem
         outputs=(*element.outputs, *outputs),
         multi_instance=multi_instance,
         call=call,
-        data=tuple(data.written.get(element.id, ())),
+        data=tuple(data.source_texts.get(element.id, ())),
     )
 
 
-def objects_of(scopes: Mapping[str, object], data: DataItems) -> dict[str, dict[str, Expression | None]]:
+def data_objects_by_scope(scopes: Mapping[str, object], data: DataItems) -> dict[str, dict[str, Expression | None]]:
     """Return, by scope, the variables of data objects that have an initial value or an association."""
     used_ids = {
         item_id
@@ -134,11 +134,11 @@ def objects_of(scopes: Mapping[str, object], data: DataItems) -> dict[str, dict[
         for item_id in (*association.sources, association.target)
     }
     variables_by_scope: dict[str, dict[str, Expression | None]] = {}
-    for item_id in sorted(used_ids | set(data.first_values)):
+    for item_id in sorted(used_ids | set(data.initial_values)):
         object_id = data.references.get(item_id, item_id)
         scope = data.object_scopes.get(object_id)
         if scope in scopes:
-            variables_by_scope.setdefault(str(scope), {})[data.variable(object_id) or ""] = data.first_values.get(
+            variables_by_scope.setdefault(str(scope), {})[data.variable(object_id) or ""] = data.initial_values.get(
                 object_id
             )
     return variables_by_scope

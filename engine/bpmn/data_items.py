@@ -51,20 +51,20 @@ class DataItems:
     reference_names: dict[str, str] = field(default_factory=dict)
     # The ID of the enclosing process or sub-process, by data object ID.
     object_scopes: dict[str, str] = field(default_factory=dict)
-    first_values: dict[str, Expression] = field(default_factory=dict)  # by data object
+    initial_values: dict[str, Expression] = field(default_factory=dict)  # by data object
     associations: dict[str, list[Association]] = field(default_factory=dict)
     loops: dict[str, LoopData] = field(default_factory=dict)
-    written: dict[str, list[str]] = field(default_factory=dict)  # data elements as text, by owner ID
+    source_texts: dict[str, list[str]] = field(default_factory=dict)  # data elements as text, by owner ID
 
-    def keep(self, xml: etree._Element, owner: str) -> None:
+    def record_source_text(self, xml: etree._Element, owner: str) -> None:
         """Store a data element and its descendants as one line of text under the owner's ID."""
         descriptions = []
         for node in xml.iter("*"):
             attributes = " ".join(f"{name}={value!r}" for name, value in sorted(node.attrib.items()))
             descriptions.append(f"{node.tag!s} {attributes} {(node.text or '').strip()}")
-        self.written.setdefault(owner, []).append("; ".join(descriptions))
+        self.source_texts.setdefault(owner, []).append("; ".join(descriptions))
 
-    def name_items(self, loop: LoopData) -> None:
+    def declare_loop_collections(self, loop: LoopData) -> None:
         """Treat a loop's collection references as variable names if no data item has them as its ID."""
         for name in (loop.collection, loop.results):
             if _WORD.fullmatch(name) and name not in self.references:

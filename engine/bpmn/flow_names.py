@@ -8,7 +8,7 @@ from engine.bpmn.model import Definitions
 from engine.bpmn.vocabulary import SEQUENCE_FLOW
 
 
-def name_flows(root: etree._Element, definitions: Definitions) -> None:
+def write_generated_flow_ids(root: etree._Element, definitions: Definitions) -> None:
     """Set `id` on each flow in the XML that lacks one, matching it to a parsed flow by source and target."""
     existing_ids = {xml.get("id") for xml in root.iter(SEQUENCE_FLOW)}
     generated_ids: dict[tuple[str, str], list[str]] = {}

@@ -58,12 +58,12 @@ class FlowReader:
         self._context = context
         self._pending: list[tuple[etree._Element, str]] = []
         self._next_number: dict[str, int] = {}
-        self.read: dict[str, SequenceFlow] = {}
+        self.flows_by_id: dict[str, SequenceFlow] = {}
         # Flow IDs by the ID of the node that they enter or leave.
         self.incoming: dict[str, list[str]] = {}
         self.outgoing: dict[str, list[str]] = {}
 
-    def note(self, xml: etree._Element, scope: str) -> None:
+    def queue_flow(self, xml: etree._Element, scope: str) -> None:
         """Queue a flow, to be read later by `connect`."""
         self._pending.append((xml, scope))
 
@@ -72,18 +72,18 @@ class FlowReader:
         used_ids = {xml.get("id") for xml, _ in self._pending} | set(nodes)
         for xml, scope in self._pending:
             flow = self._read(xml, scope, nodes, used_ids)
-            if flow is None or flow.id in self.read:
+            if flow is None or flow.id in self.flows_by_id:
                 continue
-            self.read[flow.id] = flow
+            self.flows_by_id[flow.id] = flow
             self.outgoing.setdefault(flow.source, []).append(flow.id)
             self.incoming.setdefault(flow.target, []).append(flow.id)
 
-    def compare(self, node: ParsedNode, context: ParseContext) -> None:
+    def check_listed_flows(self, node: ParsedNode, context: ParseContext) -> None:
         """Report where a node's incoming or outgoing list contradicts the flows. The flows take precedence."""
         element = node.element
         for direction, listed in (("incoming", node.incoming), ("outgoing", node.outgoing)):
             for reference in filter(None, listed):
-                flow = self.read.get(reference)
+                flow = self.flows_by_id.get(reference)
                 if flow is None:
                     facts = {"attribute": direction, "reference": reference}
                     rule = rules.DANGLING_REFERENCE
@@ -94,7 +94,7 @@ class FlowReader:
                     rule = rules.FLOW_MISMATCH
                 problem = rule.problem(element_id=element.id, file=context.file, line=element.line, **facts)
                 # A violation of the standard that does not affect execution is only a warning.
-                context.problems.append(rules.downgrade_if_formal(problem))
+                context.problems.append(rules.downgrade_for_non_executed_part(problem))
 
     def _read(
         self, xml: etree._Element, scope: str, nodes: Mapping[str, ParsedNode], used_ids: set[str | None]

@@ -25,7 +25,7 @@ _TASK_ID_SUFFIX: Final = ".task"  # appended to the process ID to name its only 
 
 
 def read_global_task(xml: etree._Element, roots: Roots, context: ParseContext) -> Process:
-    """Read a global task as a process. It is not executable until `mark_called` finds a caller."""
+    """Read a global task as a process. It is not executable until `mark_called_global_tasks` finds a caller."""
     context.process = str(xml.get("id", ""))
     element = read_node(xml, GLOBAL_TASKS[str(xml.tag)], context.process, roots, context).element
     context.process = ""
@@ -44,7 +44,7 @@ def read_global_task(xml: etree._Element, roots: Roots, context: ParseContext) -
     )
 
 
-def mark_called(processes: Iterable[Process]) -> tuple[Process, ...]:
+def mark_called_global_tasks(processes: Iterable[Process]) -> tuple[Process, ...]:
     """Mark a global task as executable if an executable process in the same file calls it."""
     processes = tuple(processes)
     called = {

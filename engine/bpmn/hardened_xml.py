@@ -36,14 +36,14 @@ _PARSER_POSITION = re.compile(r"(, line \d+, column \d+)? \(<string>, line \d+\)
 _TEXT_ATTRIBUTES = frozenset(
     {"name", "errorCode", "escalationCode", "exporter", "exporterVersion", "scriptFormat", "textFormat", "value"}
 )
-_WITH_BLANKS = etree.XPath("//bpmn:*[@*[normalize-space() != .]]", namespaces={"bpmn": BPMN})
-_DRAWN_WITH_BLANKS = etree.XPath("//di:*[@*[normalize-space() != .]]", namespaces={"di": BPMNDI})
+_BPMN_WITH_EXTRA_WHITESPACE = etree.XPath("//bpmn:*[@*[normalize-space() != .]]", namespaces={"bpmn": BPMN})
+_LAYOUT_WITH_EXTRA_WHITESPACE = etree.XPath("//di:*[@*[normalize-space() != .]]", namespaces={"di": BPMNDI})
 # Byte sequences which suggest that an attribute value may begin or end with whitespace.
 _WHITESPACE_HINTS = tuple(mark.encode() for mark in (' "', '="\n', '=" ', '="\t', '\n"', '\t"', "'", "&#"))
 _PROLOG_PART = re.compile(r"\s+|<\?.*?\?>|<!--.*?-->", re.DOTALL)
 
 
-def parse(data: bytes, file: str, limits: Limits, *, whole: bool = False) -> etree._Element:
+def parse(data: bytes, file: str, limits: Limits, *, round_trip: bool = False) -> etree._Element:
     """Return the root of a well-formed BPMN file that is within the limits.
 
     With `round_trip`, comments, processing instructions and CDATA are kept, so that the file can be written back.
@@ -51,7 +51,7 @@ def parse(data: bytes, file: str, limits: Limits, *, whole: bool = False) -> etr
     Raises:
         UnreadableXml: The bytes are not BPMN 2.0 XML, are unsafe, or exceed the limits.
     """
-    root = parse_any(data, file, limits, whole=whole)
+    root = parse_any_xml(data, file, limits, round_trip=round_trip)
     if root.tag != DEFINITIONS:
         lacks_namespace = root.tag == local(DEFINITIONS)
         raise _unreadable(rules.NOT_BPMN, file, tag='definitions xmlns=""' if lacks_namespace else str(root.tag))
@@ -62,13 +62,13 @@ def parse(data: bytes, file: str, limits: Limits, *, whole: bool = False) -> etr
 
 def _collapse_whitespace(root: etree._Element) -> None:
     """Collapse the whitespace in IDs, references and similar attributes, as a schema-aware parser does."""
-    for xml in (*_WITH_BLANKS(root), *_DRAWN_WITH_BLANKS(root)):
+    for xml in (*_BPMN_WITH_EXTRA_WHITESPACE(root), *_LAYOUT_WITH_EXTRA_WHITESPACE(root)):
         for name, value in xml.attrib.items():
             if name not in _TEXT_ATTRIBUTES and not name.startswith("{"):
                 xml.set(name, " ".join(value.split()))
 
 
-def parse_any(data: bytes, file: str, limits: Limits, *, whole: bool = False) -> etree._Element:
+def parse_any_xml(data: bytes, file: str, limits: Limits, *, round_trip: bool = False) -> etree._Element:
     """Return the root of a well-formed, bounded XML file of any vocabulary.
 
     Raises:
@@ -82,7 +82,7 @@ def parse_any(data: bytes, file: str, limits: Limits, *, whole: bool = False) ->
         raise _unreadable(rules.TOO_MANY_ELEMENTS, file, limit=limits.max_xml_nodes, size=text.count("<") // 2)
     if _has_doctype(text):
         raise _unreadable(rules.DOCTYPE, file)
-    root = _parse_tree(text, file, limits, whole=whole)
+    root = _parse_tree(text, file, limits, round_trip=round_trip)
     problems = _find_limit_violations(root, file, limits)
     if problems:
         raise UnreadableXml(problems)
@@ -152,7 +152,7 @@ def _has_doctype(text: str) -> bool:
     return text.startswith("<!", position)
 
 
-def _parse_tree(text: str, file: str, limits: Limits, *, whole: bool) -> etree._Element:
+def _parse_tree(text: str, file: str, limits: Limits, *, round_trip: bool) -> etree._Element:
     # The declaration is blanked out because lxml would apply its encoding to text that is already decoded.
     declared = _ANY_DECLARATION.match(text)
     if declared and not _DECLARATION.fullmatch(declared[1]):
@@ -167,9 +167,9 @@ def _parse_tree(text: str, file: str, limits: Limits, *, whole: bool) -> etree._
         attribute_defaults=False,
         huge_tree=False,
         recover=False,
-        remove_comments=not whole,
-        remove_pis=not whole,
-        strip_cdata=not whole,
+        remove_comments=not round_trip,
+        remove_pis=not round_trip,
+        strip_cdata=not round_trip,
         ns_clean=False,
     )
     try:

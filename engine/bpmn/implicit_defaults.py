@@ -32,12 +32,14 @@ def assume_conditions(nodes: Mapping[str, ParsedNode], flows: FlowReader, contex
         return
     for node in nodes.values():
         element = node.element
-        outgoing = [flows.read[flow_id] for flow_id in flows.outgoing.get(element.id, ())]
+        outgoing = [flows.flows_by_id[flow_id] for flow_id in flows.outgoing.get(element.id, ())]
         unconditional = [flow for flow in outgoing if flow.condition is None and flow.id != element.default_flow]
         if len(outgoing) < 2 or not unconditional:  # noqa: PLR2004 - nothing is decided
             continue
         if element.kind is ElementKind.INCLUSIVE_GATEWAY:
-            flows.read |= {flow.id: replace(flow, condition=Expression("true", is_feel=True)) for flow in unconditional}
+            flows.flows_by_id |= {
+                flow.id: replace(flow, condition=Expression("true", is_feel=True)) for flow in unconditional
+            }
         elif element.kind is ElementKind.EXCLUSIVE_GATEWAY and element.default_flow is None and len(unconditional) == 1:
             node.element = replace(element, default_flow=unconditional[0].id)
         else:
@@ -49,13 +51,13 @@ def assume_conditions(nodes: Mapping[str, ParsedNode], flows: FlowReader, contex
             context.problems.append(problem)
 
 
-def ignore_conditions(nodes: Mapping[str, ParsedNode], flows: FlowReader, context: ParseContext) -> None:
+def drop_default_flow_conditions(nodes: Mapping[str, ParsedNode], flows: FlowReader, context: ParseContext) -> None:
     """Ignore the condition of a default flow, as the standard requires (BPMN 2.0.2, 10.6.2)."""
     for default in filter(None, (node.element.default_flow for node in nodes.values())):
-        flow = flows.read.get(default)
+        flow = flows.flows_by_id.get(default)
         if flow is None or flow.condition is None:
             continue
-        flows.read[default] = replace(flow, condition=None)
+        flows.flows_by_id[default] = replace(flow, condition=None)
         if flow.condition.text:
             rule = rules.DEFAULT_WITH_CONDITION
             context.problems.append(rule.problem(element_id=flow.id, file=context.file, line=flow.line, flow=flow.id))

@@ -103,11 +103,13 @@ def to_feel(text: str) -> str:
     parts = _split_template(text.strip())
     if len(parts) == 1 and parts[0].is_expression:
         return _translate(parts[0].text)
-    return " + ".join(f"string({_translate(part.text)})" if part.is_expression else quoted(part.text) for part in parts)
+    return " + ".join(
+        f"string({_translate(part.text)})" if part.is_expression else feel_string(part.text) for part in parts
+    )
 
 
 @lru_cache(maxsize=1_024)
-def list_entries(text: str) -> tuple[tuple[str, ...], ...]:
+def comma_list_to_feel(text: str) -> tuple[tuple[str, ...], ...]:
     """Split a translatable text at the commas outside its expressions, and return the FEEL of each entry's parts."""
     entries: list[list[_TemplatePart]] = [[]]
     for part in _split_template(text.strip()):
@@ -115,12 +117,12 @@ def list_entries(text: str) -> tuple[tuple[str, ...], ...]:
         entries[-1].append(_TemplatePart(first, part.is_expression))
         entries += [[_TemplatePart(other, is_expression=False)] for other in others]
     return tuple(
-        tuple(_translate(part.text) if part.is_expression else quoted(part.text) for part in entry if part.text)
+        tuple(_translate(part.text) if part.is_expression else feel_string(part.text) for part in entry if part.text)
         for entry in entries
     )
 
 
-def quoted(text: str) -> str:
+def feel_string(text: str) -> str:
     """Return a text as a FEEL string."""
     return f'"{"".join(_ESCAPES.get(character, character) for character in text)}"'
 
@@ -203,7 +205,7 @@ class _FeelFragment:
     text: str
     precedence: int
 
-    def within(self, level: int) -> str:
+    def as_operand(self, level: int) -> str:
         """Return the text, in parentheses if its precedence is lower than `level`."""
         return self.text if self.precedence >= level else f"({self.text})"
 
@@ -245,7 +247,9 @@ class _JuelParser:
             if_true = self._parse_ternary()
             self._expect(":")
             if_false = self._parse_ternary()
-            fragment = _FeelFragment(f"if {fragment.text} then {if_true.within(_OR)} else {if_false.within(_OR)}", _IF)
+            fragment = _FeelFragment(
+                f"if {fragment.text} then {if_true.as_operand(_OR)} else {if_false.as_operand(_OR)}", _IF
+            )
         self._depth -= 1
         return fragment
 
@@ -267,7 +271,7 @@ class _JuelParser:
             right = parse_operand()
             level, feel_operator = _BINARY[operator]
             left_level = level + 1 if level == _COMPARISON else level  # FEEL comparisons cannot be chained
-            left = _FeelFragment(f"{left.within(left_level)} {feel_operator} {right.within(level + 1)}", level)
+            left = _FeelFragment(f"{left.as_operand(left_level)} {feel_operator} {right.as_operand(level + 1)}", level)
         return left
 
     def _parse_product(self) -> _FeelFragment:
@@ -277,7 +281,7 @@ class _JuelParser:
             if operator == "%":
                 left = _FeelFragment(f"modulo({left.text}, {right.text})", _ATOM)
             else:
-                left = _FeelFragment(f"{left.within(_PRODUCT)} {operator} {right.within(_UNARY)}", _PRODUCT)
+                left = _FeelFragment(f"{left.as_operand(_PRODUCT)} {operator} {right.as_operand(_UNARY)}", _PRODUCT)
         return left
 
     def _parse_unary(self) -> _FeelFragment:
@@ -287,7 +291,7 @@ class _JuelParser:
         fragment = self._parse_postfix()
         for operator in reversed(prefixes):
             if operator == "-":
-                fragment = _FeelFragment(f"-{fragment.within(_ATOM)}", _UNARY)
+                fragment = _FeelFragment(f"-{fragment.as_operand(_ATOM)}", _UNARY)
             elif operator == "!":
                 fragment = _FeelFragment(f"not({fragment.text})", _ATOM)
             else:
@@ -308,13 +312,13 @@ class _JuelParser:
             raise Untranslatable(_REASON_NOT_SIMPLE)
         if self._accept("(") is not None:
             return self._parse_method_call(owner, word)
-        return _FeelFragment(f"{owner.within(_ATOM)}.{_require_valid_name(word)}", _ATOM)
+        return _FeelFragment(f"{owner.as_operand(_ATOM)}.{_require_valid_name(word)}", _ATOM)
 
     def _parse_method_call(self, owner: _FeelFragment, word: str) -> _FeelFragment:
         if word == "equals":
             other = self._parse_ternary()
             self._expect(")")
-            return _FeelFragment(f"{owner.within(_SUM)} = {other.within(_SUM)}", _COMPARISON)
+            return _FeelFragment(f"{owner.as_operand(_SUM)} = {other.as_operand(_SUM)}", _COMPARISON)
         if word in ("size", "isEmpty") and self._accept(")") is not None:
             return _FeelFragment(f"count({owner.text})", _ATOM) if word == "size" else _is_empty_fragment(owner)
         raise Untranslatable(_REASON_CALL)
@@ -323,10 +327,10 @@ class _JuelParser:
         kind, word = self._tokens[self._position] if self._position < len(self._tokens) else ("", "")
         inner = self._parse_ternary()
         self._expect("]")
-        if kind == "string" and inner.text == quoted(_unquoted(word)):
+        if kind == "string" and inner.text == feel_string(_unquoted(word)):
             return _FeelFragment(f"get value({owner.text}, {inner.text})", _ATOM)
         if kind == "number" and inner.text.isdigit():
-            return _FeelFragment(f"{owner.within(_ATOM)}[{int(inner.text) + 1}]", _ATOM)  # FEEL counts from one
+            return _FeelFragment(f"{owner.as_operand(_ATOM)}[{int(inner.text) + 1}]", _ATOM)  # FEEL counts from one
         raise Untranslatable(_REASON_NOT_SIMPLE)  # only the run-time value tells an index from a key
 
     def _parse_primary(self) -> _FeelFragment:
@@ -336,7 +340,7 @@ class _JuelParser:
         if kind == "number":
             return _FeelFragment(word.rstrip(".") if word.endswith(".") else word, _ATOM)
         if kind == "string":
-            return _FeelFragment(quoted(_unquoted(word)), _ATOM)
+            return _FeelFragment(feel_string(_unquoted(word)), _ATOM)
         if kind != "name":
             raise Untranslatable(_REASON_NOT_SIMPLE)
         if word in ("true", "false", "null"):

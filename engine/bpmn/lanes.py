@@ -45,7 +45,7 @@ def _read_lane(
     child_lane_sets: list[etree._Element] = []
     for child in lane.iterchildren("*"):
         if child.tag == vocabulary.FLOW_NODE_REF:
-            reference = context.text_in(child, lane_id)
+            reference = context.read_text_only(child, lane_id)
             if reference in nodes:
                 lane_by_element[reference] = name
                 if reference in assigned_ids:

@@ -12,7 +12,7 @@ from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, 
 _LINK_EVENT_KINDS = frozenset({ElementKind.INTERMEDIATE_CATCH_EVENT, ElementKind.INTERMEDIATE_THROW_EVENT})
 
 
-def link_of(element: Element) -> EventDefinition | None:
+def link_definition(element: Element) -> EventDefinition | None:
     """Return the link definition of an intermediate event, or None for any other element."""
     if element.kind not in _LINK_EVENT_KINDS:
         return None
@@ -21,20 +21,22 @@ def link_of(element: Element) -> EventDefinition | None:
 
 def link_name(element: Element) -> str:
     """Return a link's name, falling back to the label of its event and then to an empty string."""
-    definition = link_of(element)
+    definition = link_definition(element)
     if definition is None:
         return ""
     return (definition.name.text if definition.name is not None else element.name or "").strip()
 
 
-def link_ends(process: Process) -> Mapping[str, list[Element]]:
+def link_target_candidates(process: Process) -> Mapping[str, list[Element]]:
     """Return the possible catch events of each link throw event. An unambiguous link has exactly one.
 
     The throw event's own reference has priority, then a catch event's reference to it, then the name. If a reference
     contradicts the name, the link has no target.
     """
     intermediate_events = [
-        (element, link_of(element)) for element in process.elements.values() if element.kind in _LINK_EVENT_KINDS
+        (element, link_definition(element))
+        for element in process.elements.values()
+        if element.kind in _LINK_EVENT_KINDS
     ]
     links = [(element, definition) for element, definition in intermediate_events if definition is not None]
     catches_by_name: dict[tuple[str, str], list[Element]] = {}
@@ -71,4 +73,4 @@ def link_ends(process: Process) -> Mapping[str, list[Element]]:
 
 def link_targets(process: Process) -> Mapping[str, str]:
     """Map the ID of each link throw event to its catch event's ID, omitting links with no target or several."""
-    return {throw: catches[0].id for throw, catches in link_ends(process).items() if len(catches) == 1}
+    return {throw: catches[0].id for throw, catches in link_target_candidates(process).items() if len(catches) == 1}

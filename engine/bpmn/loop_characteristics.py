@@ -18,7 +18,7 @@ from engine.bpmn.parse_context import Attributes, ParseContext, text_of
 from engine.bpmn.roots import Roots, find_event, read_event, read_formal_expression
 from engine.bpmn.vocabulary import reference, zeebe
 
-_ITEMS = frozenset(
+_LOOP_DATA_TAGS = frozenset(
     vocabulary.bpmn(name) for name in ("loopDataInputRef", "loopDataOutputRef", "inputDataItem", "outputDataItem")
 )
 
@@ -60,15 +60,15 @@ def read_multi_instance(xml: etree._Element, element_id: str, roots: Roots, cont
         elif child.tag == vocabulary.COMPLETION_CONDITION:
             completion = read_formal_expression(child, context, element_id, is_condition=True)
         elif child.tag == vocabulary.COMPLEX_BEHAVIOR:
-            complex_events += _read_complex(child, element_id, roots, context)
+            complex_events += _read_complex_behavior(child, element_id, roots, context)
         elif child.tag == vocabulary.EXTENSION_ELEMENTS:
             for setting in child.iterchildren("*"):
                 if setting.tag == zeebe("loopCharacteristics") and zeebe_loop is None:
                     zeebe_loop = Attributes(setting, context, element_id)
-                    context.text_in(setting, element_id)
+                    context.read_text_only(setting, element_id)
                 else:
                     context.record_unread(setting, element_id)
-        elif child.tag != vocabulary.DOCUMENTATION and not _read_items(child, element_id, roots.data):
+        elif child.tag != vocabulary.DOCUMENTATION and not _read_loop_data(child, element_id, roots.data):
             context.record_unread(child, element_id)
     multi_instance = MultiInstance(
         sequential=sequential,
@@ -88,15 +88,15 @@ def read_multi_instance(xml: etree._Element, element_id: str, roots: Roots, cont
     return multi_instance
 
 
-def _read_items(xml: etree._Element, element_id: str, data: DataItems) -> bool:
+def _read_loop_data(xml: etree._Element, element_id: str, data: DataItems) -> bool:
     """Read a standard data element of a multi-instance loop. Return False for any other element."""
     if (
-        xml.tag not in _ITEMS
+        xml.tag not in _LOOP_DATA_TAGS
         or next(xml.iterdescendants(*vocabulary.NODE_KINDS, vocabulary.SEQUENCE_FLOW), None) is not None
     ):
         return False
     loop = data.loops.setdefault(element_id, LoopData())
-    data.keep(xml, element_id)
+    data.record_source_text(xml, element_id)
     match vocabulary.local(str(xml.tag)):
         case "loopDataInputRef":
             loop.collection = reference(text_of(xml))
@@ -122,7 +122,7 @@ def _read_event_reference(
     )
 
 
-def _read_complex(
+def _read_complex_behavior(
     xml: etree._Element, element_id: str, roots: Roots, context: ParseContext
 ) -> Iterator[tuple[Expression, EventDefinition]]:
     """Read a bpmn:complexBehaviorDefinition: a condition, and the events thrown when it holds."""
@@ -153,7 +153,7 @@ def _read_thrown_events(
         if tag in vocabulary.EVENT_DEFINITIONS:
             yield read_event(child, vocabulary.EVENT_DEFINITIONS[tag], roots, context, element_id)
         elif tag == vocabulary.EVENT_DEFINITION_REF:
-            event_id = reference(context.text_in(child, element_id))
+            event_id = reference(context.read_text_only(child, element_id))
             event = find_event(("eventDefinitionRef", event_id), child, roots, context, element_id)
             if event is not None:
                 yield event

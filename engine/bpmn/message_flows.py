@@ -18,7 +18,7 @@ _MESSAGE_EVENT: Final = vocabulary.bpmn("messageEventDefinition")
 _Group = tuple[set[str], list[etree._Element]]  # noqa: SLF001 - lxml's own name for the type
 
 
-def carried_messages(
+def infer_messages_from_flows(
     root: etree._Element, declared_messages: Mapping[str, Message], *, by_name: bool
 ) -> dict[str, Message]:
     """Return a message for each message event, send or receive task that names none and ends a message flow.
@@ -32,7 +32,7 @@ def carried_messages(
     flows = list(root.iter(vocabulary.MESSAGE_FLOW))
     if not flows:
         return {}
-    message_refs = _read_message_refs(root, {end for flow in flows for end in ends_of(flow)})
+    message_refs = _read_message_refs(root, {end for flow in flows for end in message_flow_ends(flow)})
     name_counts = Counter(_name_of(flow) for flow in flows) + Counter(
         message.name.text for message in declared_messages.values()
     )
@@ -53,9 +53,9 @@ def carried_messages(
     return messages
 
 
-def without_message(root: etree._Element) -> set[str]:
+def elements_without_named_message(root: etree._Element) -> set[str]:
     """Return the elements that send or wait for whatever their message flow carries."""
-    ends = {end for flow in root.iter(vocabulary.MESSAGE_FLOW) for end in ends_of(flow)}
+    ends = {end for flow in root.iter(vocabulary.MESSAGE_FLOW) for end in message_flow_ends(flow)}
     return {element for element, message in _read_message_refs(root, ends).items() if not message} if ends else set()
 
 
@@ -74,7 +74,7 @@ def _read_message_refs(root: etree._Element, ids: set[str]) -> dict[str, str]:
 def _connected_groups(flows: Iterable[etree._Element], message_refs: Mapping[str, str]) -> list[_Group]:
     groups: list[_Group] = []
     for flow in flows:
-        elements = {end for end in ends_of(flow) if end in message_refs}
+        elements = {end for end in message_flow_ends(flow) if end in message_refs}
         group_flows = [flow]
         other_groups = []
         for group in groups:
@@ -97,6 +97,6 @@ def _name_of(flow: etree._Element) -> str:
     return str(flow.get("name", "")).strip()
 
 
-def ends_of(flow: etree._Element) -> tuple[str, str]:
+def message_flow_ends(flow: etree._Element) -> tuple[str, str]:
     """Return the ids of a message flow's source and target."""
     return reference(flow.get("sourceRef")), reference(flow.get("targetRef"))

@@ -33,16 +33,16 @@ from engine.bpmn.roots import Roots, find_event, find_message, read_event, read_
 from engine.bpmn.settings import Settings, read_extensions, read_saanphaen_attributes
 from engine.bpmn.vocabulary import namespace
 
-_WITH_MESSAGE = frozenset({ElementKind.SEND_TASK, ElementKind.RECEIVE_TASK})
-_WITH_OPERATION = _WITH_MESSAGE | {ElementKind.SERVICE_TASK}
+_KINDS_WITH_MESSAGE = frozenset({ElementKind.SEND_TASK, ElementKind.RECEIVE_TASK})
+_KINDS_WITH_OPERATION = _KINDS_WITH_MESSAGE | {ElementKind.SERVICE_TASK}
 # The field of `_NodeChildren` that receives a condition, by kind of node and child tag.
-_CONDITIONS = {
+_CONDITION_FIELDS = {
     (ElementKind.COMPLEX_GATEWAY, vocabulary.ACTIVATION_CONDITION): "activation",
     (ElementKind.AD_HOC_SUB_PROCESS, vocabulary.COMPLETION_CONDITION): "completion",
 }
 _THROWING = frozenset({ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT})
-_CODED = frozenset({EventKind.ERROR, EventKind.ESCALATION})
-_WITH_DEFAULT = vocabulary.ACTIVITIES | vocabulary.GATEWAYS
+_EVENT_KINDS_WITH_CODE = frozenset({EventKind.ERROR, EventKind.ESCALATION})
+_KINDS_WITH_DEFAULT_FLOW = vocabulary.ACTIVITIES | vocabulary.GATEWAYS
 
 
 @dataclass(slots=True)
@@ -52,7 +52,7 @@ class ParsedNode:
     element: Element
     incoming: list[str]
     outgoing: list[str]
-    inside: list[etree._Element]
+    nested_xml: list[etree._Element]
     operation: str | None = None  # id of the operation of an interface that a task calls
     is_foreign: bool = False  # whether the node has untranslated attributes of another engine
 
@@ -64,7 +64,7 @@ class _NodeChildren:
     kind: ElementKind
     incoming: list[str] = field(default_factory=list)
     outgoing: list[str] = field(default_factory=list)
-    inside: list[etree._Element] = field(default_factory=list)
+    nested_xml: list[etree._Element] = field(default_factory=list)
     documentation: list[str] = field(default_factory=list)
     events: list[EventDefinition] = field(default_factory=list)
     settings: Settings = field(default_factory=Settings)
@@ -93,15 +93,15 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
     element_id = attributes.element_id or ""
     if not element_id:
         context.report(rules.MISSING_ID, xml, None, tag=vocabulary.local(str(xml.tag)))
-    children = _read_parts(xml, kind, element_id, roots, context)
+    children = _read_children(xml, kind, element_id, roots, context)
     settings = children.settings
     read_saanphaen_attributes(attributes, settings.properties)
     is_boundary = kind is ElementKind.BOUNDARY_EVENT
     is_start = kind is ElementKind.START_EVENT
     is_event_gateway = kind is ElementKind.EVENT_BASED_GATEWAY
     catches = is_boundary or is_start or kind is ElementKind.INTERMEDIATE_CATCH_EVENT
-    reference = attributes.reference("messageRef") if kind in _WITH_MESSAGE else None
-    has_operation = kind in _WITH_OPERATION and not context.uses_camunda_8_rules
+    reference = attributes.reference("messageRef") if kind in _KINDS_WITH_MESSAGE else None
+    has_operation = kind in _KINDS_WITH_OPERATION and not context.uses_camunda_8_rules
     operation = attributes.reference("operationRef") if has_operation else None
     interrupting_attribute = "cancelActivity" if is_boundary else "isInterrupting"
     name = attributes.name("name")
@@ -115,7 +115,7 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
         scope=scope,
         name=name,
         documentation="\n".join(children.documentation) or None,
-        default_flow=attributes.reference("default") if kind in _WITH_DEFAULT else None,
+        default_flow=attributes.reference("default") if kind in _KINDS_WITH_DEFAULT_FLOW else None,
         events=tuple(_resolve_events(children, "" if context.uses_camunda_8_rules else element_id)),
         attached_to=attributes.reference("attachedToRef") if is_boundary else None,
         interrupting=_interrupts(attributes, interrupting_attribute, children, context)
@@ -158,29 +158,29 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
     )
     is_foreign = any(namespace(name) not in ("", vocabulary.SAANPHAEN) for name in attributes)
     attributes.close()
-    return ParsedNode(element, children.incoming, children.outgoing, children.inside, operation, is_foreign)
+    return ParsedNode(element, children.incoming, children.outgoing, children.nested_xml, operation, is_foreign)
 
 
-def _read_parts(
+def _read_children(
     xml: etree._Element, kind: ElementKind, element_id: str, roots: Roots, context: ParseContext
 ) -> _NodeChildren:
     children = _NodeChildren(kind)
     for child in xml.iterchildren("*"):
         tag = str(child.tag)
         if tag == vocabulary.INCOMING:
-            children.incoming.append(context.text_in(child, element_id))
+            children.incoming.append(context.read_text_only(child, element_id))
         elif tag == vocabulary.OUTGOING:
-            children.outgoing.append(context.text_in(child, element_id))
+            children.outgoing.append(context.read_text_only(child, element_id))
         elif tag == vocabulary.DOCUMENTATION:
             children.documentation.append(context.documentation_text(child, element_id))
         elif tag == vocabulary.EXTENSION_ELEMENTS:
             read_extensions(child, children.settings, kind, element_id, context)
-        elif (kind in vocabulary.EVENTS and _read_event_part(child, children, element_id, roots, context)) or (
+        elif (kind in vocabulary.EVENTS and _read_event_definition(child, children, element_id, roots, context)) or (
             kind in vocabulary.ACTIVITIES and _read_repetition(child, children, element_id, roots, context)
         ):
             continue
         elif kind in vocabulary.CONTAINERS and tag in vocabulary.SCOPE_CONTENT_TAGS:
-            children.inside.append(child)
+            children.nested_xml.append(child)
         elif not _read_condition_or_data(child, children, element_id, roots, context):
             context.record_unread(child, element_id)
     return children
@@ -190,19 +190,19 @@ def _read_condition_or_data(
     xml: etree._Element, children: _NodeChildren, element_id: str, roots: Roots, context: ParseContext
 ) -> bool:
     """Read a condition of the element itself, or its data."""
-    name = _CONDITIONS.get((children.kind, str(xml.tag)))
+    name = _CONDITION_FIELDS.get((children.kind, str(xml.tag)))
     if name is not None:
         setattr(children, name, read_formal_expression(xml, context, element_id, is_condition=True))
         return True
     return children.kind not in vocabulary.GATEWAYS and read_data(xml, element_id, roots.data, context)
 
 
-def _read_event_part(
+def _read_event_definition(
     xml: etree._Element, children: _NodeChildren, element_id: str, roots: Roots, context: ParseContext
 ) -> bool:
     """Read an event definition or a reference to one. Return False for any other child."""
     if xml.tag == vocabulary.EVENT_DEFINITION_REF:
-        event_id = vocabulary.reference(context.text_in(xml, element_id))
+        event_id = vocabulary.reference(context.read_text_only(xml, element_id))
         if not event_id:
             context.report(rules.WITHOUT_EFFECT, xml, element_id, name=vocabulary.local(str(xml.tag)))
             return True
@@ -236,7 +236,7 @@ def _find_task_message(
     reference: str | None, xml: etree._Element, children: _NodeChildren, roots: Roots, context: ParseContext
 ) -> Message | None:
     """Return the message of a send or receive task. A task with a worker ignores its message flow."""
-    if children.kind not in _WITH_MESSAGE or (reference is None and children.settings.has_work):
+    if children.kind not in _KINDS_WITH_MESSAGE or (reference is None and children.settings.has_task_definition):
         return None
     return find_message(reference, xml, roots, context, xml.get("id"))
 
@@ -248,9 +248,14 @@ def _resolve_events(children: _NodeChildren, fallback_code: str) -> Iterator[Eve
     """
     for event in children.events:
         from_message_flow = event.message is not None and event.reference is None
-        if from_message_flow and children.settings.has_work:
+        if from_message_flow and children.settings.has_task_definition:
             yield replace(event, message=None)
-        elif children.kind in _THROWING and event.kind in _CODED and event.code is None and event.reference is None:
+        elif (
+            children.kind in _THROWING
+            and event.kind in _EVENT_KINDS_WITH_CODE
+            and event.code is None
+            and event.reference is None
+        ):
             yield replace(event, code=Expression(fallback_code, is_feel=False) if fallback_code else None)
         else:
             yield event
@@ -271,7 +276,7 @@ def _interrupts(attributes: Attributes, name: str, children: _NodeChildren, cont
 
 def _starts_with_compensation(children: _NodeChildren) -> bool:
     """Return whether a sub-process has a compensation start event, making `isForCompensation` redundant."""
-    starts = (child for child in children.inside if child.tag == vocabulary.START_EVENT)
+    starts = (child for child in children.nested_xml if child.tag == vocabulary.START_EVENT)
     return any(start.find(vocabulary.COMPENSATION) is not None for start in starts)
 
 

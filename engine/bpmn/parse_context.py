@@ -40,11 +40,11 @@ class ParseContext:
         self.forms: dict[str, str] = {}  # embedded forms, by the IDs that their tasks refer to
         self.generated_settings: set[etree._Element] = set()  # created by dialect translation
         self.process = ""  # id of the process that is being read
-        self.feel_everywhere = False  # the file declares FEEL as its expression language
-        self.items_are_names = False  # the dialect's loops name variables instead of data items
+        self.declares_feel = False  # the file declares FEEL as its expression language
+        self.loops_use_variable_names = False  # the dialect's loops name variables instead of data items
         self.uses_camunda_8_rules = False  # the file is written for Camunda 8, which is stricter
         self.declares_camunda_8 = False  # the file names Camunda 8 as its platform
-        self.has_own_settings = False  # the file has zeebe: settings, possibly beside foreign ones
+        self.has_zeebe_settings = False  # the file has zeebe: settings, possibly beside foreign ones
         self._ids: frozenset[str | None] | None = None
 
     def ids_in_file(self, xml: etree._Element) -> frozenset[str | None]:
@@ -64,15 +64,15 @@ class ParseContext:
         self.report(rule, xml, element_id, attribute=attribute, reference=reference)
 
     @contextmanager
-    def descriptive_part(self, *, only: bool = True) -> Iterator[None]:
+    def descriptive_part(self, *, is_descriptive: bool = True) -> Iterator[None]:
         """Downgrade the problems recorded in this block, because they concern a part that is not executed.
 
         If `is_descriptive` is false, the part is more than a description, and its problems stay unchanged.
         """
         first = len(self.problems)
         yield
-        if only:
-            self.problems[first:] = map(rules.downgrade_if_formal, self.problems[first:])
+        if is_descriptive:
+            self.problems[first:] = map(rules.downgrade_for_non_executed_part, self.problems[first:])
 
     def record_unread(self, xml: etree._Element, element_id: str | None) -> None:
         """Record an XML element that the model cannot represent. Extensions are recorded one by one."""
@@ -94,7 +94,7 @@ class ParseContext:
         )
         self.unread.append(unread)
 
-    def text_in(self, xml: etree._Element, element_id: str | None) -> str:
+    def read_text_only(self, xml: etree._Element, element_id: str | None) -> str:
         """Return the text of a text-only element, recording any child elements as unread."""
         if len(xml):
             for child in xml.iterchildren("*"):

@@ -17,15 +17,15 @@ from lxml import etree
 from engine.bpmn import rules, vocabulary
 from engine.bpmn.collaboration import read_collaboration
 from engine.bpmn.correlation import PROPERTY, SUBSCRIPTION, Correlation
-from engine.bpmn.data import apply_data, objects_of, read_data
+from engine.bpmn.data import apply_data, data_objects_by_scope, read_data
 from engine.bpmn.dialects import translate
 from engine.bpmn.flows import FlowReader, move_flows_to_their_process
-from engine.bpmn.global_tasks import GLOBAL_TASKS, mark_called, read_global_task
+from engine.bpmn.global_tasks import GLOBAL_TASKS, mark_called_global_tasks, read_global_task
 from engine.bpmn.hardened_xml import parse
-from engine.bpmn.implicit_defaults import assume_conditions, assume_names, ignore_conditions
+from engine.bpmn.implicit_defaults import assume_conditions, assume_names, drop_default_flow_conditions
 from engine.bpmn.lanes import read_lanes
 from engine.bpmn.limits import Limits
-from engine.bpmn.message_flows import carried_messages
+from engine.bpmn.message_flows import infer_messages_from_flows
 from engine.bpmn.missing_shapes import report_undrawn
 from engine.bpmn.model import Definitions, Element, ElementKind, EventKind, Process
 from engine.bpmn.nodes import ParsedNode, read_node
@@ -39,7 +39,7 @@ from engine.bpmn.vocabulary import reference
 __all__ = ["Limits", "UnreadableXml", "read"]
 
 _DEFAULT_LIMITS = Limits()
-_NOTES = tuple(
+_ANNOTATION_TAGS = tuple(
     map(vocabulary.bpmn, ("documentation", "textAnnotation", "association", "group", "category", "categoryValue"))
 )
 _Associations = Mapping[str, list[str]]
@@ -58,7 +58,7 @@ def read(data: bytes, file: str, limits: Limits = _DEFAULT_LIMITS) -> Definition
     attributes.element_id = attributes.text("id")
     exporter = attributes.text("exporter")
     language = root.get("expressionLanguage") or ""
-    context.feel_everywhere = "feel" in language.lower()
+    context.declares_feel = "feel" in language.lower()
     attributes.close()
 
     _report_duplicates(root, context)
@@ -79,21 +79,21 @@ def read(data: bytes, file: str, limits: Limits = _DEFAULT_LIMITS) -> Definition
             read_collaboration(child, context)
         elif child.tag != PROPERTY and not read_root(child, roots, context):
             context.record_unread(child, child.get("id"))
-    roots.carried = carried_messages(root, roots.messages, by_name=not context.uses_camunda_8_rules)
+    roots.inferred_messages = infer_messages_from_flows(root, roots.messages, by_name=not context.uses_camunda_8_rules)
     associations = _read_associations(root)
     move_flows_to_their_process(processes_xml, context)
     has_executable_process = not all(map(_is_non_executable, processes_xml))
     processes = []
     for xml in processes_xml:
         # Errors in a process that is only a drawing are downgraded if the file also has an executable process.
-        with context.descriptive_part(only=has_executable_process and _is_non_executable(xml)):
+        with context.descriptive_part(is_descriptive=has_executable_process and _is_non_executable(xml)):
             processes.append(_read_process(xml, roots, associations, correlation, context))
     processes += [read_global_task(xml, roots, context) for xml in tasks_xml]
     if has_diagram:
         report_undrawn(root, processes, context)
     return Definitions(
         file=file,
-        processes=mark_called(processes),
+        processes=mark_called_global_tasks(processes),
         unread=tuple(context.unread),
         exporter=exporter,
         has_diagram=has_diagram,
@@ -117,10 +117,10 @@ def _report_duplicates(root: etree._Element, context: ParseContext) -> None:
             id_counts[xml_id] += 1
             if id_counts[xml_id] == 2:  # noqa: PLR2004 - the second is the duplicate
                 duplicates[xml_id] = xml
-    note_id_counts = Counter(xml.get("id") for xml in root.iter(*_NOTES)) if duplicates else Counter()
+    note_id_counts = Counter(xml.get("id") for xml in root.iter(*_ANNOTATION_TAGS)) if duplicates else Counter()
     for xml_id, xml in duplicates.items():
         # A duplicate ID is only a warning if nothing but annotations uses it.
-        with context.descriptive_part(only=note_id_counts[xml_id] == id_counts[xml_id]):
+        with context.descriptive_part(is_descriptive=note_id_counts[xml_id] == id_counts[xml_id]):
             context.report(rules.DUPLICATE_ID, xml, xml_id, id=xml_id, count=id_counts[xml_id])
 
 
@@ -163,10 +163,10 @@ def _read_process(
 
     nodes, flows, lanes, children = _read_contents(process_id, content_xml, roots, context)
     flows.connect(nodes)
-    ignore_conditions(nodes, flows, context)
+    drop_default_flow_conditions(nodes, flows, context)
     assume_names(nodes, xml.getroottree().getroot(), context)
     assume_conditions(nodes, flows, context)
-    data_objects = objects_of(children, roots.data)
+    data_objects = data_objects_by_scope(children, roots.data)
     elements = {
         element.id: apply_data(element, roots.data, context)
         for element in _connect_elements(nodes, flows, lanes, associations, context, xml=xml).values()
@@ -180,10 +180,10 @@ def _read_process(
         executable=executable,
         version_tag=settings.version_tag,
         elements=correlation.apply(elements, xml),
-        flows=flows.read,
+        flows=flows.flows_by_id,
         children=children,
         documentation="\n".join(documentation) or None,
-        data=tuple(roots.data.written.get(process_id, ())),
+        data=tuple(roots.data.source_texts.get(process_id, ())),
         data_objects=data_objects.get(process_id, {}),
         properties=settings.properties,
         line=xml.sourceline,
@@ -209,7 +209,7 @@ def _read_contents(
             if xml.tag == vocabulary.LANE_SET:
                 lanes.append(xml)
             else:
-                flows.note(xml, scope)
+                flows.queue_flow(xml, scope)
             continue
         node = read_node(xml, kind, scope, roots, context)
         element_id = node.element.id
@@ -219,7 +219,7 @@ def _read_contents(
         children[scope].append(element_id)
         if kind in vocabulary.CONTAINERS:
             children.setdefault(element_id, [])
-            waiting.extend((child, element_id) for child in reversed(node.inside))
+            waiting.extend((child, element_id) for child in reversed(node.nested_xml))
     return nodes, flows, lanes, {scope: tuple(ids) for scope, ids in children.items()}
 
 
@@ -242,12 +242,12 @@ def _connect_elements(
     elements: dict[str, Element] = {}
     for element_id, node in nodes.items():
         element = node.element
-        flows.compare(node, context)
+        flows.check_listed_flows(node, context)
         elements[element_id] = replace(
             element,
             incoming=tuple(flows.incoming.get(element_id, ())),
             outgoing=tuple(flows.outgoing.get(element_id, ())),
-            default_flow=_check_reference(element, "default", element.default_flow, flows.read, context),
+            default_flow=_check_reference(element, "default", element.default_flow, flows.flows_by_id, context),
             attached_to=_check_reference(element, "attachedToRef", element.attached_to, nodes, context),
             boundary=tuple(boundary_ids_by_host.get(element_id, ())),
             handlers=_compensation_handlers(element, associations, nodes),

@@ -16,7 +16,7 @@ _RECENT: Final[Cache[tuple[bytes, str, Limits], Definitions]] = Cache(4)  # two 
 _MAX_CACHED_BYTES: Final = 1_000_000
 
 
-def read_recent(data: bytes, file: str, limits: Limits) -> Definitions:
+def read_cached(data: bytes, file: str, limits: Limits) -> Definitions:
     """Parse a file like `read`, reusing the result if the same content was parsed recently.
 
     Raises:

@@ -12,18 +12,18 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.message_flows import ends_of, without_message
+from engine.bpmn.message_flows import elements_without_named_message, message_flow_ends
 from engine.bpmn.parse_context import ParseContext, text_of
 from engine.bpmn.vocabulary import MESSAGE_FLOW, NODE_KINDS, bpmn, local, reference
 
-_REFERENCES: Final[Mapping[str, tuple[str, ...]]] = {
+_REFERENCE_ATTRIBUTES: Final[Mapping[str, tuple[str, ...]]] = {
     bpmn("association"): ("sourceRef", "targetRef"),
     bpmn("dataObjectReference"): ("dataObjectRef",),
     bpmn("dataStoreReference"): ("dataStoreRef",),
     bpmn("messageFlow"): ("messageRef",),
     bpmn("participant"): ("processRef",),
 }
-_ITEMS: Final = (bpmn("loopDataInputRef"), bpmn("loopDataOutputRef"))
+_LOOP_REFERENCE_TAGS: Final = (bpmn("loopDataInputRef"), bpmn("loopDataOutputRef"))
 
 
 def check_references(root: etree._Element, context: ParseContext) -> None:
@@ -31,15 +31,15 @@ def check_references(root: etree._Element, context: ParseContext) -> None:
 
     An element that is left without data or a handler by such a reference is rejected separately.
     """
-    loop_refs = [] if context.items_are_names else list(root.iter(*_ITEMS))
-    referrers = list(root.iter(*_REFERENCES))
+    loop_refs = [] if context.loops_use_variable_names else list(root.iter(*_LOOP_REFERENCE_TAGS))
+    referrers = list(root.iter(*_REFERENCE_ATTRIBUTES))
     if not referrers and not loop_refs:
         return
     ids = context.ids_in_file(root)
     target_namespace = root.get("targetNamespace")
-    ids_without_message = without_message(root)
+    ids_without_message = elements_without_named_message(root)
     for xml in referrers:
-        for attribute in _REFERENCES[str(xml.tag)]:
+        for attribute in _REFERENCE_ATTRIBUTES[str(xml.tag)]:
             prefix, _, referenced_id = (xml.get(attribute) or "").strip().rpartition(":")
             if (
                 not referenced_id
@@ -48,7 +48,9 @@ def check_references(root: etree._Element, context: ParseContext) -> None:
             ):
                 continue
             # This is only a warning, unless an element relies on this message flow to name its message.
-            with context.descriptive_part(only=xml.tag != MESSAGE_FLOW or ids_without_message.isdisjoint(ends_of(xml))):
+            with context.descriptive_part(
+                is_descriptive=xml.tag != MESSAGE_FLOW or ids_without_message.isdisjoint(message_flow_ends(xml))
+            ):
                 context.report_dangling(xml, xml.get("id"), attribute, referenced_id)
     for xml in loop_refs:
         referenced_id = reference(text_of(xml))

@@ -40,7 +40,7 @@ class Roots:
     escalations: dict[str, Expression | None] = field(default_factory=dict)
     events: dict[str, etree._Element] = field(default_factory=dict)
     data: DataItems = field(default_factory=DataItems)
-    carried: dict[str, Message] = field(default_factory=dict)  # inferred from message flows, by element ID
+    inferred_messages: dict[str, Message] = field(default_factory=dict)  # inferred from message flows, by element ID
 
 
 def read_root(xml: etree._Element, roots: Roots, context: ParseContext) -> bool:
@@ -52,11 +52,11 @@ def read_root(xml: etree._Element, roots: Roots, context: ParseContext) -> bool:
     if tag == vocabulary.MESSAGE:
         _read_message(xml, roots, context)
     elif tag == vocabulary.SIGNAL:
-        _read_coded(xml, "name", roots.signals, context)
+        _read_declaration(xml, "name", roots.signals, context)
     elif tag == vocabulary.ERROR:
-        _read_coded(xml, "errorCode", roots.errors, context)
+        _read_declaration(xml, "errorCode", roots.errors, context)
     elif tag == vocabulary.ESCALATION:
-        _read_coded(xml, "escalationCode", roots.escalations, context)
+        _read_declaration(xml, "escalationCode", roots.escalations, context)
     else:
         return False
     return True
@@ -99,7 +99,7 @@ def find_message(
 ) -> Message | None:
     """Return the referenced message, or else the message flow's message. Report a dangling reference."""
     if reference is None:
-        return roots.carried.get(element_id or "")
+        return roots.inferred_messages.get(element_id or "")
     if reference not in roots.messages:
         context.report_dangling(xml, element_id, "messageRef", reference)
     return roots.messages.get(reference)
@@ -165,7 +165,7 @@ def _read_link_ends(
 
 def _link_end(xml: etree._Element, context: ParseContext, element_id: str | None) -> str:
     """Return the ID of a link's other end, or "" if it does not exist, so that the name is matched instead."""
-    end_id = vocabulary.reference(context.text_in(xml, element_id))
+    end_id = vocabulary.reference(context.read_text_only(xml, element_id))
     if not end_id or end_id in context.ids_in_file(xml):
         return end_id
     with context.descriptive_part():
@@ -223,7 +223,7 @@ def read_formal_expression(
         attributes.text(name)
     language = attributes.text("language")
     attributes.close()
-    text = context.text_in(xml, element_id)
+    text = context.read_text_only(xml, element_id)
     parsed = expression(text)
     if language is None or "XPath" in language:
         translated = xpath_to_feel(text)
@@ -235,7 +235,7 @@ def read_formal_expression(
         return Expression(text, is_feel=False, language=language)
     if parsed.is_feel or not is_condition:
         return parsed
-    is_declared_as_feel = "feel" in language.lower() if language is not None else context.feel_everywhere
+    is_declared_as_feel = "feel" in language.lower() if language is not None else context.declares_feel
     if parsed.text in ("true", "false") or (is_declared_as_feel and parsed.text):
         return Expression(parsed.text, is_feel=True)
     if (
@@ -277,13 +277,13 @@ def _read_message(xml: etree._Element, roots: Roots, context: ParseContext) -> N
             subscription = Attributes(setting, context, message_id)
             key = subscription.expression("correlationKey")
             subscription.close()
-            context.text_in(setting, message_id)
+            context.read_text_only(setting, message_id)
     if message_id is not None:
         by_name = key is None and not context.uses_camunda_8_rules
         roots.messages.setdefault(message_id, Message(message_id, expression(name), key, by_name))
 
 
-def _read_coded(
+def _read_declaration(
     xml: etree._Element, attribute: str, table: dict[str, Expression | None], context: ParseContext
 ) -> None:
     """Read a signal, error or escalation, and store its name or code (`attribute`) in `table` under its ID."""

@@ -19,7 +19,7 @@ class UnreadableXml(DeploymentRejected):
 
 
 # Marks the rules that are only warnings in parts of a file that are not executed.
-_DESCRIBING = "in what only describes"
+_IN_NON_EXECUTED_PARTS = "in what only describes"
 
 TOO_LARGE = Rule(
     "file_too_large",
@@ -76,35 +76,35 @@ DUPLICATE_ID = Rule(
     "Expected every id once in a file, but `{id}` appears {count} times.",
     "Give each element an id of its own.",
     clause="8.3.1",
-    only_warns=_DESCRIBING,
+    only_warns=_IN_NON_EXECUTED_PARTS,
 )
 MISSING_ID = Rule(
     "missing_id",
     "Expected an id, but this `{tag}` has none.",
     "Give the element an id; running instances and history name it by that.",
     clause="8.3.1",
-    only_warns=_DESCRIBING,
+    only_warns=_IN_NON_EXECUTED_PARTS,
 )
 BAD_ATTRIBUTE = Rule(
     "bad_attribute",
     "Expected {expected} in `{attribute}`, but it holds `{value}`.",
     "Write {expected}.",
     clause="15.3",
-    only_warns=_DESCRIBING,
+    only_warns=_IN_NON_EXECUTED_PARTS,
 )
 DANGLING_REFERENCE = Rule(
     "dangling_reference",
     "Expected `{reference}` in `{attribute}` to be in the file, but nothing there has this id.",
     "Draw the connection again, or remove the reference.",
     clause="8.3.1",
-    only_warns=_DESCRIBING,
+    only_warns=_IN_NON_EXECUTED_PARTS,
 )
 EMPTY_REFERENCE = Rule(
     "empty_reference",
     "Expected `{attribute}` to name something of the file, but it is empty.",
     "Draw the connection again, or remove the reference.",
     clause="8.3.1",
-    only_warns=_DESCRIBING,
+    only_warns=_IN_NON_EXECUTED_PARTS,
 )
 FLOW_BETWEEN_POOLS = Rule(
     "flow_between_pools",
@@ -130,7 +130,7 @@ DOUBLED_SETTING = Rule(
     "doubled_setting",
     "Expected `{setting}` once, but the element has it more than once.",
     "Keep one of them.",
-    only_warns=_DESCRIBING,
+    only_warns=_IN_NON_EXECUTED_PARTS,
 )
 LANE_TWICE = Rule(
     "lane_twice",
@@ -207,9 +207,9 @@ ASSUMED_EXECUTABLE = Rule(
 )
 
 
-def downgrade_if_formal(problem: Problem) -> Problem:
+def downgrade_for_non_executed_part(problem: Problem) -> Problem:
     """Turn a problem into a warning if its rule allows that in a part of the file that is not executed."""
-    return replace(problem, severity=Severity.WARNING) if problem.rule in _FORMAL_ERROR_CODES else problem
+    return replace(problem, severity=Severity.WARNING) if problem.rule in _DOWNGRADABLE_CODES else problem
 
 
 READER_RULES = (
@@ -244,4 +244,4 @@ READER_RULES = (
     ERROR_NON_INTERRUPTING,
     NOT_DRAWN,
 )
-_FORMAL_ERROR_CODES = frozenset(rule.code for rule in READER_RULES if rule.only_warns == _DESCRIBING)
+_DOWNGRADABLE_CODES = frozenset(rule.code for rule in READER_RULES if rule.only_warns == _IN_NON_EXECUTED_PARTS)

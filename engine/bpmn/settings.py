@@ -55,7 +55,7 @@ class Settings:
     work_type: Expression | None = None
     retries: Expression | None = None
     headers: dict[str, str] = field(default_factory=dict)
-    has_work: bool = False
+    has_task_definition: bool = False
     call: CallSettings | None = None
     script: ScriptSettings | None = None
     decision: DecisionSettings | None = None
@@ -85,7 +85,7 @@ class Settings:
 
     def work_settings(self) -> WorkSettings | None:
         """Return the settings for a handler or worker, or None if the node has no task definition."""
-        if not self.has_work:
+        if not self.has_task_definition:
             return None
         return WorkSettings(self.work_type or _NO_EXPRESSION, self.retries, dict(self.headers))
 
@@ -180,9 +180,11 @@ def _read_mappings(xml: etree._Element, settings: Settings, element_id: str | No
         _record_unread_children(child, element_id, context)
 
 
-def _read_work(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
+def _read_task_definition(
+    xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext
+) -> None:
     attributes = Attributes(xml, context, element_id)
-    settings.has_work = True
+    settings.has_task_definition = True
     settings.work_type = attributes.expression("type")
     settings.retries = attributes.expression("retries")
     attributes.close()
@@ -278,7 +280,7 @@ _READERS: dict[str, tuple[_Reader, frozenset[ElementKind | None] | frozenset[Ele
     zeebe("priorityDefinition"): (_user_task_reader("priority"), _USER_TASK),
     zeebe("formDefinition"): (_read_form, _USER_TASK),
     zeebe("ioMapping"): (_read_mappings, ACTIVITIES | EVENTS),
-    zeebe("taskDefinition"): (_read_work, _KINDS_WITH_WORKER),
+    zeebe("taskDefinition"): (_read_task_definition, _KINDS_WITH_WORKER),
     zeebe("taskHeaders"): (_read_headers, _KINDS_WITH_WORKER | _USER_TASK),
     zeebe("calledElement"): (_read_call, frozenset({ElementKind.CALL_ACTIVITY})),
     zeebe("calledDecision"): (_read_decision, frozenset({ElementKind.BUSINESS_RULE_TASK})),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine.bpmn.links import link_of
+from engine.bpmn.links import link_definition
 from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Process
 
 
@@ -26,12 +26,12 @@ def begins_alone(element: Element) -> bool:
         or element.kind in (ElementKind.START_EVENT, ElementKind.BOUNDARY_EVENT)
         or element.triggered_by_event
         or element.for_compensation
-        or link_of(element) is not None
+        or link_definition(element) is not None
         or element.instantiate
     )
 
 
-def awaited_by(element: Element) -> tuple[EventDefinition, ...]:
+def awaited_events(element: Element) -> tuple[EventDefinition, ...]:
     """Return the event definitions that an event or a receive task waits for."""
     if element.kind is ElementKind.RECEIVE_TASK:
         return (EventDefinition(EventKind.MESSAGE, message=element.message),)

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from engine.bpmn.juel import Untranslatable, quoted, to_feel
+from engine.bpmn.juel import Untranslatable, feel_string, to_feel
 
 # Operators and quotes that FEEL lacks, or would read as part of a name.
 _NON_FEEL_SYNTAX: Final = re.compile(r"==|&&|\|\||!(?!=)|'|\b(?:eq|ne|lt|gt|le|ge)\b|\bnot\s+(?!\()")
@@ -30,7 +30,7 @@ def unmarked_to_feel(text: str) -> str:
     try:
         return to_feel(f"${{{text}}}")
     except Untranslatable:
-        return _SINGLE_QUOTED.sub(lambda match: quoted(match[1]), text)
+        return _SINGLE_QUOTED.sub(lambda match: feel_string(match[1]), text)
 
 
 def is_computed_time(time: str) -> bool:

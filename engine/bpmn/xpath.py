@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from engine.bpmn.juel import quoted
+from engine.bpmn.juel import feel_string
 
 _TOKEN: Final = re.compile(
     r"\s*(?:(?:[A-Za-z][\w.-]*:)?(?:getDataObject|getDataInput|getDataOutput|getProcessProperty)"
@@ -39,7 +39,7 @@ def xpath_to_feel(text: str) -> str | None:
         literal = match["text"]
         word = name or match["constant"] or match["word"] or match["sign"]
         if literal:
-            tokens.append(quoted(literal[1:-1]))
+            tokens.append(feel_string(literal[1:-1]))
         elif word == _DIVISION:
             tokens.append("/")
         else:

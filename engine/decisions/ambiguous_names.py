@@ -18,16 +18,28 @@ from engine.feel.free_names import SPECIAL_FORMS
 from engine.feel.names import NAME_SYMBOLS
 from engine.feel.parser import Vocabulary, parse
 from engine.feel.tokens import tokenize
-from engine.feel.tree import Call, Context, Filter, For, Foreign, FunctionOf, Name, Node, Path, Quantified, walk_nodes
+from engine.feel.tree import (
+    Call,
+    Context,
+    Filter,
+    For,
+    Foreign,
+    FunctionLiteral,
+    Name,
+    Node,
+    Path,
+    Quantified,
+    walk_nodes,
+)
 from engine.feel.values import Value
 
 _OPERATORS: Final = NAME_SYMBOLS - {"."}
-_DECLARING: Final = (Context, Filter, For, FunctionOf, Quantified)
+_NODES_THAT_DECLARE_NAMES: Final = (Context, Filter, For, FunctionLiteral, Quantified)
 # A placeholder variable for the value whose member is read.
 _BASE: Final = Name("")
 
 
-def with_paths(node: Node, text: str, vocabulary: Vocabulary) -> Node:
+def with_path_fallbacks(node: Node, text: str, vocabulary: Vocabulary) -> Node:
     """Make each unquoted dotted name in the parsed `text` fall back to a path."""
     dotted = {name for spelling, name in vocabulary.names if "." in spelling and f"`{name}`" not in text}
     if not dotted or not any(isinstance(part, Name | Path) and part.name in dotted for part in walk_nodes(node)):
@@ -39,13 +51,15 @@ def with_paths(node: Node, text: str, vocabulary: Vocabulary) -> Node:
     return rewritten
 
 
-def with_paths_and_calculations(node: Node, text: str, vocabulary: Vocabulary) -> Node:
+def with_path_and_calculation_fallbacks(node: Node, text: str, vocabulary: Vocabulary) -> Node:
     """Add the path fallbacks, and reparse at evaluation if a name such as `a-b` is not in scope."""
-    node_with_paths = with_paths(node, text, vocabulary)
+    node_with_paths = with_path_fallbacks(node, text, vocabulary)
     declared = {name for spelling, name in vocabulary.names if not _OPERATORS.isdisjoint(spelling)}
     parts = list(walk_nodes(node)) if declared else []
     used = declared & {part.name for part in parts if isinstance(part, Name)}
-    if not used or any(isinstance(part, _DECLARING) for part in parts):  # the expression may supply the name itself
+    if not used or any(
+        isinstance(part, _NODES_THAT_DECLARE_NAMES) for part in parts
+    ):  # the expression may supply the name itself
         return node_with_paths
 
     def compile_node(build: Build) -> Closure:
@@ -56,7 +70,7 @@ def with_paths_and_calculations(node: Node, text: str, vocabulary: Vocabulary) -
         def compile_without(missing: frozenset[str]) -> Closure:
             reduced = replace(vocabulary, names=frozenset(pair for pair in vocabulary.names if pair[1] not in missing))
             try:
-                return build(with_paths(parse(text, tokenize(text), reduced), text, reduced))
+                return build(with_path_fallbacks(parse(text, tokenize(text), reduced), text, reduced))
             except FeelSyntaxError:
                 return as_parsed
 
@@ -114,7 +128,7 @@ def _member_or_path(base: Node, name: str) -> Node:
 
         def read(value: Value, scope: Scope) -> Value:
             if isinstance(value, list):
-                scope.run.spend(len(value))
+                scope.evaluation.spend(len(value))
                 return [read(item, scope) for item in value]
             inner = scope.inner({_BASE.name: value})
             member_value = member(inner)

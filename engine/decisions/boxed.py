@@ -12,14 +12,14 @@ from typing import Any, Final, cast
 from lxml import etree
 
 from engine.decisions import rules
-from engine.decisions.ambiguous_names import with_paths, with_paths_and_calculations
+from engine.decisions.ambiguous_names import with_path_and_calculation_fallbacks, with_path_fallbacks
 from engine.decisions.hit_policies import MULTI_HIT_POLICIES
 from engine.decisions.item_types import ItemTypes
 from engine.decisions.parse_context import ParseContext, nearest_element_id
 from engine.decisions.references import UNKNOWN, ValueShape, XmlOrigin
 from engine.decisions.tables import read_table
 from engine.decisions.trace import DecisionEvaluationState, shown
-from engine.decisions.vocabulary import BOXED, IGNORED_TAGS, child, children, local, text_of
+from engine.decisions.vocabulary import BOXED_EXPRESSION_TAGS, IGNORED_TAGS, child, children, local_name, text_of
 from engine.feel import tree
 from engine.feel.environment import Closure, Scope
 from engine.feel.expression import vocabulary_of
@@ -52,16 +52,16 @@ class BoxedReader:
     def expression(self, text: str, xml: etree._Element, place: str) -> Node:
         """Parse text as a FEEL expression."""
         node = self.parse_context.expression(text, xml, place, self._vocabulary)
-        return self._record_origin(with_paths_and_calculations(node, text, self._vocabulary), xml, place)
+        return self._record_origin(with_path_and_calculation_fallbacks(node, text, self._vocabulary), xml, place)
 
     def tests(self, text: str, xml: etree._Element, place: str) -> Node:
         """Parse text as FEEL unary tests."""
         node = self.parse_context.tests(text, xml, place, self._vocabulary)
-        return self._record_origin(with_paths(node, text, self._vocabulary), xml, place)
+        return self._record_origin(with_path_fallbacks(node, text, self._vocabulary), xml, place)
 
-    def within(self, xml: etree._Element | None, place: str) -> Node:
+    def read_inner_expression(self, xml: etree._Element | None, place: str) -> Node:
         """Read the expression inside an XML element, and report a problem if the element has none."""
-        expression_xml = None if xml is None else child(xml, *BOXED)
+        expression_xml = None if xml is None else child(xml, *BOXED_EXPRESSION_TAGS)
         if expression_xml is None:
             if xml is not None:
                 self.parse_context.report(rules.DECISION_EXPRESSION, xml, place=place)
@@ -71,7 +71,7 @@ class BoxedReader:
     def read(self, xml: etree._Element) -> Node:
         """Read an expression, and coerce its value to the type that it declares."""
         self._report_unknown_children(xml)
-        return self._coerce_to_expression_type(_READERS[local(xml)](self, xml), xml)
+        return self._coerce_to_expression_type(_READERS[local_name(xml)](self, xml), xml)
 
     def function(self, xml: etree._Element) -> Node:
         """Read a function definition or a knowledge model's logic. A function not written in FEEL evaluates to null."""
@@ -83,8 +83,8 @@ class BoxedReader:
         language = xml.get("kind") or _FEEL
         if language != _FEEL:
             self.parse_context.report(rules.DECISION_EXTERNAL, xml, kind=language)
-            return tree.FunctionOf(tuple(parameters), None)
-        return tree.FunctionOf(tuple(parameters), self.within(xml, "the function"))
+            return tree.FunctionLiteral(tuple(parameters), None)
+        return tree.FunctionLiteral(tuple(parameters), self.read_inner_expression(xml, "the function"))
 
     # One reader for each kind of boxed expression
 
@@ -99,7 +99,7 @@ class BoxedReader:
         entries: list[tuple[str, Node]] = []
         has_result = False
         for entry in children(xml, "contextEntry"):
-            value = self.within(entry, "a context entry")
+            value = self.read_inner_expression(entry, "a context entry")
             variable = child(entry, "variable")
             if variable is None:
                 entries.append((_RESULT, value))
@@ -110,13 +110,13 @@ class BoxedReader:
         return tree.Path(node, _RESULT) if has_result else node
 
     def _list(self, xml: etree._Element) -> Node:
-        return tree.ListOf(tuple(self.read(item) for item in children(xml, *BOXED)))
+        return tree.ListLiteral(tuple(self.read(item) for item in children(xml, *BOXED_EXPRESSION_TAGS)))
 
     def _relation(self, xml: etree._Element) -> Node:
         columns = list(children(xml, "column"))
         rows = []
         for row_number, row in enumerate(children(xml, "row"), start=1):
-            cells = list(children(row, *BOXED))
+            cells = list(children(row, *BOXED_EXPRESSION_TAGS))
             if len(cells) != len(columns):
                 facts = {"kind": "column", "expected": len(columns), "rule": row_number, "size": len(cells)}
                 self.parse_context.report(rules.DECISION_ENTRIES, row, **facts)
@@ -126,10 +126,10 @@ class BoxedReader:
                 for column, cell in pairs
             )
             rows.append(tree.Context(entries))
-        return tree.ListOf(tuple(rows))
+        return tree.ListLiteral(tuple(rows))
 
     def _invocation(self, xml: etree._Element) -> Node:
-        function = self.within(xml, "an invocation")
+        function = self.read_inner_expression(xml, "an invocation")
         bindings = list(children(xml, "binding"))
         names = []
         values = []
@@ -137,7 +137,9 @@ class BoxedReader:
             parameter = child(binding, "parameter")
             names.append("" if parameter is None else parameter.get("name", ""))
             values.append(
-                self.within(binding, "a binding") if child(binding, *BOXED) is not None else tree.Literal(None)
+                self.read_inner_expression(binding, "a binding")
+                if child(binding, *BOXED_EXPRESSION_TAGS) is not None
+                else tree.Literal(None)
             )
         return self._record_origin(tree.Call(function, tuple(values), tuple(names) or None), xml, "an invocation")
 
@@ -154,7 +156,7 @@ class BoxedReader:
         return tree.For((self._iterator(xml),), self._part(xml, "return"))
 
     def _quantified(self, xml: etree._Element) -> Node:
-        return tree.Quantified(local(xml) == "every", (self._iterator(xml),), self._part(xml, "satisfies"))
+        return tree.Quantified(local_name(xml) == "every", (self._iterator(xml),), self._part(xml, "satisfies"))
 
     def _filter(self, xml: etree._Element) -> Node:
         return tree.Filter(self._part(xml, "in"), self._part(xml, "match"), by_position=False)
@@ -166,7 +168,7 @@ class BoxedReader:
         part = child(xml, name)
         if part is None:
             self.parse_context.report(rules.DECISION_EXPRESSION, xml, place=f"`{name}`")
-        node = self.within(part, f"`{name}`")
+        node = self.read_inner_expression(part, f"`{name}`")
         return node if part is None else self._coerce_to_expression_type(node, part)
 
     def _coerce_to_variable_type(self, node: Node, variable: etree._Element) -> Node:
@@ -183,7 +185,7 @@ class BoxedReader:
         type of one item. Both forms are accepted.
         """
         kind = self.types.type_of(xml.get("typeRef"), None).feel
-        if local(xml) == "functionDefinition" and kind.name != FeelValueKind.FUNCTION.value:
+        if local_name(xml) == "functionDefinition" and kind.name != FeelValueKind.FUNCTION.value:
             return node
         if (
             xml.get("hitPolicy") in MULTI_HIT_POLICIES
@@ -204,10 +206,12 @@ class BoxedReader:
         return node
 
     def _report_unknown_children(self, xml: etree._Element) -> None:
-        allowed_tags = _ALLOWED_CHILDREN[local(xml)] | IGNORED_TAGS
+        allowed_tags = _ALLOWED_CHILDREN[local_name(xml)] | IGNORED_TAGS
         for part in children(xml):
-            if local(part) not in allowed_tags:
-                self.parse_context.report(rules.DECISION_UNREAD, part, name=local(part), place=f"`{local(xml)}`")
+            if local_name(part) not in allowed_tags:
+                self.parse_context.report(
+                    rules.DECISION_UNREAD, part, name=local_name(part), place=f"`{local_name(xml)}`"
+                )
 
 
 def _make_coercion(
@@ -223,7 +227,7 @@ def _make_coercion(
             fits, coerced = coerce_to_type(result, kind)
             if not fits:
                 message = f"Expected {kind.name} from an expression of {place}, but got {shown(result)}."
-                cast("DecisionEvaluationState", scope.run).fail("result_type", element_id, message)
+                cast("DecisionEvaluationState", scope.evaluation).fail("result_type", element_id, message)
             return coerced
 
         return evaluate_and_coerce
@@ -248,14 +252,14 @@ _READERS: Final[dict[str, Callable[[Any, etree._Element], Node]]] = {
 
 
 def _with_boxed(*names: str) -> frozenset[str]:
-    return BOXED | frozenset(names)
+    return BOXED_EXPRESSION_TAGS | frozenset(names)
 
 
 _ALLOWED_CHILDREN: Final[dict[str, frozenset[str]]] = {
     "literalExpression": frozenset({"text"}),
     "decisionTable": frozenset({"input", "output", "rule", "annotation"}),
     "context": frozenset({"contextEntry"}),
-    "list": BOXED,
+    "list": BOXED_EXPRESSION_TAGS,
     "relation": frozenset({"column", "row"}),
     "invocation": _with_boxed("binding"),
     "functionDefinition": _with_boxed("formalParameter"),

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 
 from lxml import etree
 
-from engine.bpmn.hardened_xml import parse_any
+from engine.bpmn.hardened_xml import parse_any_xml
 from engine.bpmn.limits import Limits
 from engine.bpmn.rules import UnreadableXml
 from engine.decisions.reader import DMN_XML_DEPTH
@@ -52,7 +52,7 @@ class WrittenDecision:
 def written_decisions(data: bytes, limits: Limits) -> tuple[WrittenDecision, ...]:
     """Return a DMN file's decisions for display, in document order. An unreadable file gives an empty result."""
     try:
-        root = parse_any(data, "", replace(limits, max_depth=max(limits.max_depth, DMN_XML_DEPTH)))
+        root = parse_any_xml(data, "", replace(limits, max_depth=max(limits.max_depth, DMN_XML_DEPTH)))
     except UnreadableXml:
         return ()
     return tuple(_read_decision(xml) for xml in children(root, DECISION, KNOWLEDGE))

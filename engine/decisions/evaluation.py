@@ -73,8 +73,10 @@ def decide(
 class _Frame:
     """Computes and caches the element values of one evaluation of the decision graph or of a decision service."""
 
-    def __init__(self, run: DecisionEvaluationState, inputs: Mapping[str, Value], values: dict[int, Value]) -> None:
-        self._run = run
+    def __init__(
+        self, evaluation: DecisionEvaluationState, inputs: Mapping[str, Value], values: dict[int, Value]
+    ) -> None:
+        self._evaluation = evaluation
         self._inputs = inputs
         # The values computed so far, by the `id()` of their element.
         self._values = values
@@ -97,11 +99,11 @@ class _Frame:
 
     def _evaluate(self, element: Element) -> Value:
         if isinstance(element, InputData):
-            return _read_input(element, self._inputs, self._run)
+            return _read_input(element, self._inputs, self._evaluation)
         if isinstance(element, Service):
             return _as_function(element)
         names = self._requirement_values(element)
-        scope = Scope(names, self._run if isinstance(element, Decision) else None, self._run)
+        scope = Scope(names, self._evaluation if isinstance(element, Decision) else None, self._evaluation)
         if isinstance(element, Knowledge):
             function = None if element.logic is None else _typed_function(element.logic(scope), element)
             # A knowledge model may call itself without declaring a requirement.
@@ -110,7 +112,7 @@ class _Frame:
         assert isinstance(element, Decision)
         if element.logic is None:
             return None
-        return _coerce_result(element.logic(_with_column_inputs(element, scope)), element, self._run)
+        return _coerce_result(element.logic(_with_column_inputs(element, scope)), element, self._evaluation)
 
     def _requirement_values(self, element: Element) -> dict[str, Value]:
         names: dict[str, Value] = {}
@@ -138,7 +140,7 @@ def _with_column_inputs(decision: Decision, scope: Scope) -> Scope:
     These inputs have no input data element that could declare a type. A missing input is null, even if a built-in
     function has the same name.
     """
-    inputs = scope.run.names
+    inputs = scope.evaluation.names
     # `texts` has the name and declared type of each variable that a table column reads.
     converted = {name: convert_to_declared_type(inputs[name], kind) for name, kind in decision.texts if name in inputs}
     for name, _ in decision.texts:
@@ -199,24 +201,24 @@ def _typed_function(value: Value, element: Knowledge) -> Value:
         return value
     inner = value
 
-    def call(run: Evaluation, values: list[Value]) -> Value:
-        return _coerce_result(inner.call(run, values), element, cast("DecisionEvaluationState", run))
+    def call(evaluation: Evaluation, values: list[Value]) -> Value:
+        return _coerce_result(inner.call(evaluation, values), element, cast("DecisionEvaluationState", evaluation))
 
     return Function(value.parameters, call)
 
 
 def _as_function(service: Service) -> Function:
-    def call(run: Evaluation, values: list[Value]) -> Value:
+    def call(evaluation: Evaluation, values: list[Value]) -> Value:
         arguments: dict[int, Value] = {}
         for part, value in zip(service.parameters, values, strict=True):
             fits, coerced = coerce_to_type(value, part.type.feel)
             if not fits:
                 expected = part.type.feel.name
                 message = f"Expected {expected} for {part.name!r} of {service.name!r}, but got {shown(value)}."
-                cast("DecisionEvaluationState", run).fail("input_type", service.id, message)
+                cast("DecisionEvaluationState", evaluation).fail("input_type", service.id, message)
                 return None
             arguments[id(part)] = coerced
-        return _evaluate_service(service, arguments, cast("DecisionEvaluationState", run))
+        return _evaluate_service(service, arguments, cast("DecisionEvaluationState", evaluation))
 
     return Function([part.variable for part in service.parameters], call)
 

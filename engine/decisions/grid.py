@@ -12,13 +12,22 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.hardened_xml import parse_any
+from engine.bpmn.hardened_xml import parse_any_xml
 from engine.bpmn.limits import Limits
 from engine.bpmn.rules import UnreadableXml
 from engine.bpmn.xml_editing import insert_element, remove_element
 from engine.decisions import rules
 from engine.decisions.reader import DMN_XML_DEPTH
-from engine.decisions.vocabulary import DECISION, DRG, VERSIONS, child, children, local, namespace, text_of
+from engine.decisions.vocabulary import (
+    DECISION,
+    GRAPH_ELEMENT_TAGS,
+    VERSIONS,
+    child,
+    children,
+    local_name,
+    namespace,
+    text_of,
+)
 
 DMN_NAMESPACE: Final = next(uri for uri, version in VERSIONS.items() if version == "1.5")
 _DEFAULT_LIMITS: Final = Limits()
@@ -75,17 +84,19 @@ class DecisionGrids:
             DeploymentRejected: The data is not a DMN file.
         """
         limits = replace(limits, max_depth=max(limits.max_depth, DMN_XML_DEPTH))
-        self._root = parse_any(data, file, limits, whole=True)
+        self._root = parse_any_xml(data, file, limits, round_trip=True)
         self._namespace = namespace(self._root)
-        if local(self._root) != "definitions" or self._namespace not in VERSIONS:
+        if local_name(self._root) != "definitions" or self._namespace not in VERSIONS:
             namespace_label = self._namespace or "no namespace"
-            raise UnreadableXml([rules.NOT_DMN.problem(file=file, tag=local(self._root), namespace=namespace_label)])
-        self._seed = hashlib.sha256(data).hexdigest()[:8]
+            raise UnreadableXml(
+                [rules.NOT_DMN.problem(file=file, tag=local_name(self._root), namespace=namespace_label)]
+            )
+        self._file_hash = hashlib.sha256(data).hexdigest()[:8]
         self._used_ids = {str(xml.get("id")) for xml in self._root.iter("*") if xml.get("id")}
         for table in self._tables().values():
             for part in table.iter("*"):
-                if local(part) in _TAGS_WITH_ID and not part.get("id"):
-                    part.set("id", self._new_id(local(part)))
+                if local_name(part) in _TAGS_WITH_ID and not part.get("id"):
+                    part.set("id", self._new_id(local_name(part)))
 
     def written(self) -> bytes:
         """Return the DMN file with all edits applied."""
@@ -99,7 +110,7 @@ class DecisionGrids:
     def others(self) -> tuple[str, ...]:
         """Return the names of what `grids` omits: expressions, knowledge models, services and extra annotations."""
         decisions = [str(decision.get("name")) for decision, table in self._decisions() if table is None]
-        other_elements = children(self._root, *(DRG - {DECISION, "inputData"}))
+        other_elements = children(self._root, *(GRAPH_ELEMENT_TAGS - {DECISION, "inputData"}))
         extra_annotations = (
             annotation for table in self._tables().values() for annotation in list(children(table, "annotation"))[1:]
         )
@@ -108,13 +119,13 @@ class DecisionGrids:
     def place_of(self, element_id: str) -> tuple[str, str]:
         """Return the IDs of the rule and the column that contain an XML element. Either can be empty."""
         xml = next((element for element in self._root.iter("*") if element.get("id") == element_id), None)
-        if xml is None or local(xml) not in _TAGS_WITH_ID:
+        if xml is None or local_name(xml) not in _TAGS_WITH_ID:
             return "", ""
-        if local(xml) == "rule":
+        if local_name(xml) == "rule":
             return element_id, ""
         row = xml.getparent()
-        tag = local(xml).removesuffix("Entry")
-        if row is None or tag == local(xml):
+        tag = local_name(xml).removesuffix("Entry")
+        if row is None or tag == local_name(xml):
             return "", element_id
         columns = [str(column.get("id")) for column in children(row.getparent(), tag)]  # type: ignore[arg-type]
         column_index = list(children(row, f"{tag}Entry")).index(xml)
@@ -249,7 +260,7 @@ class DecisionGrids:
             return
         for xml in old_children:
             remove_element(xml)
-        order = _TABLE_CHILD_ORDER if local(parent) == "decisionTable" else _RULE_CHILD_ORDER
+        order = _TABLE_CHILD_ORDER if local_name(parent) == "decisionTable" else _RULE_CHILD_ORDER
         start = _index_after(parent, order[: order.index(tag)])
         for offset, xml in enumerate(new_children):
             insert_element(parent, xml, start + offset)
@@ -265,10 +276,10 @@ class DecisionGrids:
 
     def _new_id(self, stem: str) -> str:
         number = 1
-        while f"{stem}_{self._seed}_{number}" in self._used_ids:
+        while f"{stem}_{self._file_hash}_{number}" in self._used_ids:
             number += 1
-        self._used_ids.add(f"{stem}_{self._seed}_{number}")
-        return f"{stem}_{self._seed}_{number}"
+        self._used_ids.add(f"{stem}_{self._file_hash}_{number}")
+        return f"{stem}_{self._file_hash}_{number}"
 
 
 def new_decision(decision_id: str, name: str) -> bytes:
@@ -287,7 +298,7 @@ def new_decision(decision_id: str, name: str) -> bytes:
 
 def _index_after(parent: etree._Element, preceding_tags: tuple[str, ...]) -> int:
     """Return the index after the last child with one of the given tags, or 0 if there is none."""
-    last = next((xml for xml in reversed(list(children(parent))) if local(xml) in preceding_tags), None)
+    last = next((xml for xml in reversed(list(children(parent))) if local_name(xml) in preceding_tags), None)
     return 0 if last is None else parent.index(last) + 1
 
 

@@ -41,14 +41,14 @@ class Policy:
     `ranks` has a function per output column that returns a value's priority, where 0 is the highest.
     """
 
-    hit: HitPolicy
+    hit_policy: HitPolicy
     aggregation: str | None = None
     ranks: tuple[Rank | None, ...] = ()
 
     @property
     def stops_at_first(self) -> bool:
         """Whether evaluation can stop at the first matching rule."""
-        return self.hit is HitPolicy.FIRST
+        return self.hit_policy is HitPolicy.FIRST
 
     def choose(
         self,
@@ -61,18 +61,18 @@ class Policy:
 
         For each such rule, `hits` has the outputs by column, and `results` has them combined into one value.
         """
-        if self.hit in RANKED_POLICIES:
+        if self.hit_policy in RANKED_POLICIES:
             results = [results[index] for index in self._by_priority(hits, evaluation)]
-        if self.hit in MULTI_HIT_POLICIES:
+        if self.hit_policy in MULTI_HIT_POLICIES:
             value = self._aggregate(list(results), evaluation)
             if value is None:
                 message = f"Expected outputs with a {self.aggregation}, but got {shown(list(results))}."
                 evaluation.fail("hit_policy", table_id, message)
             return value
-        if self.hit is HitPolicy.UNIQUE and len(results) > 1:
+        if self.hit_policy is HitPolicy.UNIQUE and len(results) > 1:
             evaluation.fail("hit_policy", table_id, f"Expected one rule to match (UNIQUE), but {len(results)} did.")
             return None
-        if self.hit is HitPolicy.ANY:
+        if self.hit_policy is HitPolicy.ANY:
             for other in results[1:]:
                 if equal(results[0], other, evaluation) is not True:
                     conflict = f"{shown(results[0])} and {shown(other)}"
@@ -83,7 +83,7 @@ class Policy:
 
     def no_match_result(self, evaluation: DecisionEvaluationState) -> Value:
         """Return the result when no rule matches and the table has no default output."""
-        return self._aggregate([], evaluation) if self.hit in MULTI_HIT_POLICIES else None
+        return self._aggregate([], evaluation) if self.hit_policy in MULTI_HIT_POLICIES else None
 
     def _aggregate(self, values: list[Value], evaluation: Evaluation) -> Value:
         if self.aggregation is None:

@@ -35,7 +35,7 @@ _TYPE_ALIASES: Final = {
     "any": "Any",
     "Null": "Null",
 }
-_GENERIC: Final = ("list", "context", "range", "function")
+_GENERIC_TYPE_NAMES: Final = ("list", "context", "range", "function")
 
 
 class ItemTypes:
@@ -55,7 +55,7 @@ class ItemTypes:
             if isinstance(component.tag, str) and str(component.tag).endswith("}itemComponent")
         )
 
-    def define(self) -> None:
+    def read_definitions(self) -> None:
         """Read every item definition, whatever their order."""
         for name in self._definitions:
             self._find(name)
@@ -65,12 +65,13 @@ class ItemTypes:
         types_by_name = {name: kind.feel for name, kind in self._resolved.items()}
         for prefix, types in self.imported.items():
             types_by_name |= {
-                f"{prefix}.{name}" if prefix else name: types.type_of(name, None).feel for name in types.defined
+                f"{prefix}.{name}" if prefix else name: types.type_of(name, None).feel
+                for name in types.definition_names
             }
         return types_by_name
 
     @property
-    def defined(self) -> Iterable[str]:
+    def definition_names(self) -> Iterable[str]:
         """The names of the item definitions."""
         return self._definitions
 
@@ -137,7 +138,7 @@ class ItemTypes:
 
     def _parse_generic_type(self, name: str) -> ItemType | None:
         """Parse a type in FEEL syntax, such as `list<number>`, or return None."""
-        if not name.startswith(_GENERIC):
+        if not name.startswith(_GENERIC_TYPE_NAMES):
             return None
         try:
             return ItemType(parse_type(name, self.feel_types()))

@@ -28,7 +28,7 @@ from engine.decisions.references import (
     type_shape,
 )
 from engine.decisions.vocabulary import (
-    BOXED,
+    BOXED_EXPRESSION_TAGS,
     DECISION,
     IGNORED_TAGS,
     INPUT,
@@ -36,12 +36,12 @@ from engine.decisions.vocabulary import (
     SERVICE,
     child,
     children,
-    local,
+    local_name,
 )
 from engine.feel.compiler import compile_tree
 from engine.feel.environment import Closure
 from engine.feel.errors import FeelSyntaxError
-from engine.feel.tree import FunctionOf, Literal, Node
+from engine.feel.tree import FunctionLiteral, Literal, Node
 from engine.feel.values import FeelValueKind
 
 _ELEMENT_CLASSES: Final[dict[str, type[Element]]] = {
@@ -50,16 +50,16 @@ _ELEMENT_CLASSES: Final[dict[str, type[Element]]] = {
     KNOWLEDGE: Knowledge,
     SERVICE: Service,
 }
-_REQUIREMENTS: Final = ("informationRequirement", "knowledgeRequirement")
-_REQUIRED: Final[dict[str, tuple[type[Element], ...]]] = {
+_REQUIREMENT_TAGS: Final = ("informationRequirement", "knowledgeRequirement")
+_CLASSES_BY_REFERENCE_TAG: Final[dict[str, tuple[type[Element], ...]]] = {
     "requiredInput": (InputData,),
     "requiredDecision": (Decision,),
     "requiredKnowledge": (Knowledge, Service),
 }
 _ALLOWED_CHILDREN: Final[dict[str, frozenset[str]]] = {
     INPUT: frozenset({"variable"}),
-    DECISION: BOXED | {"variable", *_REQUIREMENTS},
-    KNOWLEDGE: BOXED | {"variable", "encapsulatedLogic", *_REQUIREMENTS},
+    DECISION: BOXED_EXPRESSION_TAGS | {"variable", *_REQUIREMENT_TAGS},
+    KNOWLEDGE: BOXED_EXPRESSION_TAGS | {"variable", "encapsulatedLogic", *_REQUIREMENT_TAGS},
     SERVICE: frozenset({"variable", "outputDecision", "encapsulatedDecision", "inputDecision", "inputData"}),
 }
 
@@ -97,15 +97,17 @@ class Linker:
         for xml in children(root, *_ELEMENT_CLASSES):
             name = xml.get("name", "").strip()
             if not name:
-                parse_context.report(rules.DECISION_NAME, xml, tag=local(xml))
+                parse_context.report(rules.DECISION_NAME, xml, tag=local_name(xml))
             element_id = xml.get("id") or name
             if name in names or (file.file, element_id) in self._by_id:
                 parse_context.report(rules.DUPLICATE_DECISION, xml, name=name if name in names else element_id)
             names.add(name)
             for part in children(xml):
-                if local(part) not in _ALLOWED_CHILDREN[local(xml)] | IGNORED_TAGS:
-                    parse_context.report(rules.DECISION_UNREAD, part, name=local(part), place=f"`{local(xml)}`")
-            element = _ELEMENT_CLASSES[local(xml)](
+                if local_name(part) not in _ALLOWED_CHILDREN[local_name(xml)] | IGNORED_TAGS:
+                    parse_context.report(
+                        rules.DECISION_UNREAD, part, name=local_name(part), place=f"`{local_name(xml)}`"
+                    )
+            element = _ELEMENT_CLASSES[local_name(xml)](
                 id=element_id, name=name, variable=_variable_name(xml), file=file.file, type=_element_type(xml, types)
             )
             element.version_tag = _version_tag(xml)
@@ -130,9 +132,11 @@ class Linker:
     # -- requirements -------------------------------------------------------------------------------------------------
 
     def _requirements(self, entry: _ElementSource) -> Iterator[Requirement]:
-        for requirement_xml in children(entry.xml, *_REQUIREMENTS):
-            for reference in children(requirement_xml, *_REQUIRED):
-                requirement = self._resolve_reference(reference, entry, _REQUIRED[local(reference)])
+        for requirement_xml in children(entry.xml, *_REQUIREMENT_TAGS):
+            for reference in children(requirement_xml, *_CLASSES_BY_REFERENCE_TAG):
+                requirement = self._resolve_reference(
+                    reference, entry, _CLASSES_BY_REFERENCE_TAG[local_name(reference)]
+                )
                 if requirement is not None:
                     yield requirement
 
@@ -177,7 +181,11 @@ class Linker:
         """Parse and compile an element's expression, giving the parser every name that it may use."""
         file_context = entry.place
         xml = entry.xml
-        logic = child(xml, *BOXED) if isinstance(element, Decision) else child(xml, "encapsulatedLogic", *BOXED)
+        logic = (
+            child(xml, *BOXED_EXPRESSION_TAGS)
+            if isinstance(element, Decision)
+            else child(xml, "encapsulatedLogic", *BOXED_EXPRESSION_TAGS)
+        )
         if logic is None:
             file_context.parse_context.report(rules.DECISION_WITHOUT_LOGIC, xml)
             return
@@ -208,8 +216,8 @@ class Linker:
             # `texts` has the name and declared type of each variable that a table column reads.
             element.texts = tuple((name, kind) for name, kind in boxed.texts if name not in required)
         else:
-            is_function = local(logic) in ("encapsulatedLogic", "functionDefinition")
-            node = boxed.function(logic) if is_function else FunctionOf((), boxed.read(logic))
+            is_function = local_name(logic) in ("encapsulatedLogic", "functionDefinition")
+            node = boxed.function(logic) if is_function else FunctionLiteral((), boxed.read(logic))
             element.logic = self._compile(node, entry)
         self._logic[element] = Logic(node, logic, boxed.origins)
 
@@ -284,7 +292,7 @@ def _required_shapes(element: Element, shapes: Mapping[Element, ValueShape]) -> 
     return names
 
 
-def within_service(service: Service) -> list[Element]:
+def elements_within_service(service: Service) -> list[Element]:
     """Return the elements that a service evaluates: its outputs and their requirements, excluding its inputs."""
     elements: list[Element] = []
     stack: list[Element] = list(service.outputs)
@@ -300,7 +308,7 @@ def within_service(service: Service) -> list[Element]:
 
 def _services_within(service: Element) -> list[Element]:
     assert isinstance(service, Service)
-    return [element for element in within_service(service) if isinstance(element, Service)]
+    return [element for element in elements_within_service(service) if isinstance(element, Service)]
 
 
 def _find_cyclic_elements(elements: Iterable[Element], needs: Callable[[Element], list[Element]]) -> list[Element]:
@@ -362,7 +370,7 @@ def _element_type(xml: etree._Element, types: ItemTypes) -> ItemType:
     """Return the type of an element's value. For a knowledge model or service, return the type of its result."""
     variable = child(xml, "variable")
     declared = types.type_of(None if variable is None else variable.get("typeRef"), variable)
-    if local(xml) in (KNOWLEDGE, SERVICE) and declared.feel.name == FeelValueKind.FUNCTION.value:
+    if local_name(xml) in (KNOWLEDGE, SERVICE) and declared.feel.name == FeelValueKind.FUNCTION.value:
         return ItemType(declared.feel.inner[-1]) if declared.feel.inner else types.type_of(None, None)
     return declared
 

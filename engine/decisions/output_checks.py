@@ -12,7 +12,7 @@ from engine.decisions import rules
 from engine.decisions.item_types import ItemTypes, make_constraint
 from engine.decisions.parse_context import ParseContext
 from engine.decisions.references import type_shape
-from engine.decisions.vocabulary import DECISION, child, children, local, text_of
+from engine.decisions.vocabulary import DECISION, child, children, local_name, text_of
 from engine.feel.compiler import compile_tree
 from engine.feel.environment import Evaluation
 from engine.feel.errors import FeelError
@@ -24,7 +24,7 @@ Cell = tuple[Node, etree._Element, str]  # noqa: SLF001 - lxml's element type
 """An output cell with its XML element and the place that a finding names."""
 
 # An evaluation needs a current time, although constants never read it.
-_NO_TIME: Final = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)
+_PLACEHOLDER_NOW: Final = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)
 
 
 def check_output_values(
@@ -44,7 +44,7 @@ def check_output_values(
         return
     allowed_text = allowed_text.replace('","', '", "')  # so that a long list can wrap
     is_allowed = make_constraint(compile_tree(tests))
-    evaluation = Evaluation({}, _NO_TIME, dt.UTC, None)
+    evaluation = Evaluation({}, _PLACEHOLDER_NOW, dt.UTC, None)
     for node, xml, place in cells:
         try:
             refused = [value for value in _constants(node, evaluation) if not is_allowed(value, evaluation)]
@@ -68,7 +68,7 @@ def check_output_names(table: etree._Element, types: ItemTypes, parse_context: P
 
 def _result_type(table: etree._Element) -> str | None:
     owner = table.getparent()
-    variable = child(owner, "variable") if owner is not None and local(owner) == DECISION else None
+    variable = child(owner, "variable") if owner is not None and local_name(owner) == DECISION else None
     return table.get("typeRef") or (None if variable is None else variable.get("typeRef"))
 
 

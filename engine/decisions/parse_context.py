@@ -8,7 +8,7 @@ from lxml import etree
 
 from engine.decisions import rules
 from engine.decisions.trace import DecisionEvaluationState
-from engine.decisions.vocabulary import DRG, is_feel, local
+from engine.decisions.vocabulary import GRAPH_ELEMENT_TAGS, is_feel, local_name
 from engine.feel.environment import Scope
 from engine.feel.errors import FeelSyntaxError
 from engine.feel.expression import Parse
@@ -61,7 +61,7 @@ def _unreadable(element_id: str, message: str) -> Node:
     """Return a placeholder for an invalid expression, which records a failure and gives null when evaluated."""
 
     def evaluate(scope: Scope) -> Value:
-        cast("DecisionEvaluationState", scope.run).fail("unreadable", element_id, message)
+        cast("DecisionEvaluationState", scope.evaluation).fail("unreadable", element_id, message)
         return None
 
     return Foreign((), lambda _: evaluate)
@@ -73,7 +73,7 @@ def nearest_element_id(xml: etree._Element) -> str | None:
     while ancestor is not None:
         if ancestor.get("id"):
             return ancestor.get("id")
-        if local(ancestor) in DRG:
+        if local_name(ancestor) in GRAPH_ELEMENT_TAGS:
             return ancestor.get("name")
         ancestor = ancestor.getparent()
     return None

@@ -8,7 +8,7 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.hardened_xml import parse_any
+from engine.bpmn.hardened_xml import parse_any_xml
 from engine.bpmn.limits import Limits
 from engine.bpmn.rules import UnreadableXml
 from engine.decisions import rules
@@ -16,10 +16,18 @@ from engine.decisions.item_types import ItemTypes
 from engine.decisions.linking import Linker
 from engine.decisions.model import DecisionFile
 from engine.decisions.parse_context import ParseContext
-from engine.decisions.vocabulary import DRG, IGNORED_TAGS, VERSIONS, children, is_feel, local, namespace
+from engine.decisions.vocabulary import (
+    GRAPH_ELEMENT_TAGS,
+    IGNORED_TAGS,
+    VERSIONS,
+    children,
+    is_feel,
+    local_name,
+    namespace,
+)
 from engine.problems import Problem
 
-_TOP_LEVEL_TAGS: Final = DRG | IGNORED_TAGS | {"import", "itemDefinition"}
+_TOP_LEVEL_TAGS: Final = GRAPH_ELEMENT_TAGS | IGNORED_TAGS | {"import", "itemDefinition"}
 DMN_XML_DEPTH: Final = 200  # The XML depth that is always allowed, because boxed expressions nest deeply.
 
 
@@ -59,7 +67,7 @@ def read_decisions(files: Mapping[str, bytes], limits: Limits) -> DecisionFiles:
     for source in sources:
         _resolve_imports(source, sources)
     for source in sources:
-        source.types.define()
+        source.types.read_definitions()
     linker = Linker()
     for source in sources:
         linker.add(source.file, source.root, source.parse_context, source.types)
@@ -70,15 +78,15 @@ def read_decisions(files: Mapping[str, bytes], limits: Limits) -> DecisionFiles:
 
 
 def _parse_file(data: bytes, name: str, limits: Limits) -> _Source:
-    root = parse_any(data, name, replace(limits, max_depth=max(limits.max_depth, DMN_XML_DEPTH)))
-    if local(root) != "definitions" or namespace(root) not in VERSIONS:
+    root = parse_any_xml(data, name, replace(limits, max_depth=max(limits.max_depth, DMN_XML_DEPTH)))
+    if local_name(root) != "definitions" or namespace(root) not in VERSIONS:
         root_namespace = namespace(root) or "no namespace"
-        raise UnreadableXml([rules.NOT_DMN.problem(file=name, tag=local(root), namespace=root_namespace)])
+        raise UnreadableXml([rules.NOT_DMN.problem(file=name, tag=local_name(root), namespace=root_namespace)])
     language = root.get("expressionLanguage")
     parse_context = ParseContext(name, None if is_feel(language) else language)
     for part in children(root):
-        if local(part) not in _TOP_LEVEL_TAGS:
-            parse_context.report(rules.DECISION_UNREAD, part, name=local(part), place="`definitions`")
+        if local_name(part) not in _TOP_LEVEL_TAGS:
+            parse_context.report(rules.DECISION_UNREAD, part, name=local_name(part), place="`definitions`")
     file = DecisionFile(name, root.get("name", ""), root.get("namespace", ""), VERSIONS[namespace(root)])
     return _Source(root, parse_context, ItemTypes(root, parse_context), file)
 
@@ -106,7 +114,7 @@ def needed_with(name: str, files: Mapping[str, bytes], limits: Limits) -> dict[s
     roots: dict[str, etree._Element] = {}
     for file, data in files.items():
         try:
-            roots[file] = parse_any(data, file, limits)
+            roots[file] = parse_any_xml(data, file, limits)
         except UnreadableXml:
             continue
     while stack:

@@ -114,7 +114,7 @@ def _shape(node: Node, names: Mapping[str, ValueShape], origins: Mapping[int, Xm
         return origin.shape
     shape = UNKNOWN
     match node:
-        case tree.FunctionOf(parameters, body) if body is not None:
+        case tree.FunctionLiteral(parameters, body) if body is not None:
             shape = function_shape(name for name, _ in parameters)
         case tree.Context(entries):
             members: dict[str, ValueShape] = {}
@@ -163,7 +163,7 @@ class _Checker:
                 self._check_member(node, scope)
             case tree.Call():
                 self._check_call(node, scope)
-            case tree.FunctionOf(parameters, body):
+            case tree.FunctionLiteral(parameters, body):
                 self._bodies.append((body, scope.inner({name: UNKNOWN for name, _ in parameters})))
             case tree.Context(entries):
                 inner = scope.inner({})
@@ -201,7 +201,7 @@ class _Checker:
     def _check_member(self, node: tree.Path, scope: _Scope) -> None:
         self._visit(node.base, scope)
         owner = self._shape(node.base, scope)
-        if owner.members and node.name not in owner.members and not scope.is_in_filter and _is_plain(node.name):
+        if owner.members and node.name not in owner.members and not scope.is_in_filter and _is_unambiguous(node.name):
             rule = rules.DECISION_UNDECLARED_NAME if owner.may_have_more else rules.DECISION_UNKNOWN_NAME
             self._report(rule, scope, text=node.name, allowed=", ".join(_limit_names(owner.members)))
 
@@ -229,7 +229,7 @@ class _Checker:
 
     def _is_new_unknown(self, name: str, scope: _Scope) -> bool:
         """Return whether a name is unknown and has not been seen before, and remember it if so."""
-        if name in scope.names or scope.is_in_filter or not _is_plain(name):
+        if name in scope.names or scope.is_in_filter or not _is_unambiguous(name):
             return False
         if name in self._unknown or len(self._unknown) >= _MAX_UNKNOWN_NAMES:
             return False
@@ -243,7 +243,7 @@ class _Checker:
         self._parse_context.report(rule, scope.origin.xml, place=scope.origin.place, **facts)
 
 
-def _is_plain(name: str) -> bool:
+def _is_unambiguous(name: str) -> bool:
     """Return whether a name has only one reading. `a.b` and `a-b` may also be a path or a calculation."""
     return NAME_SYMBOLS.isdisjoint(name)
 

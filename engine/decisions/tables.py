@@ -44,23 +44,23 @@ _NON_STRING_TYPES: Final = frozenset(
 
 
 @dataclass(frozen=True, slots=True)
-class _Column:
+class _InputColumn:
     """An input column with its label, expression and type, and the check of its allowed values."""
 
     label: str
     node: Node
     type: FeelType
-    holds: Constraint | None
+    is_allowed: Constraint | None
 
 
 @dataclass(frozen=True, slots=True)
-class _Output:
+class _OutputColumn:
     """An output column with its name, type, allowed values and the default for when no rule matches."""
 
     name: str
     type: FeelType
     values: Node | None
-    holds: Constraint | None
+    is_allowed: Constraint | None
     # Returns a value's position among the allowed values, which is its priority.
     rank: Rank | None
     default: Node | None
@@ -80,8 +80,8 @@ class _Table:
     element_id: str
     name: str
     policy: Policy
-    columns: tuple[_Column, ...]
-    outputs: tuple[_Output, ...]
+    columns: tuple[_InputColumn, ...]
+    outputs: tuple[_OutputColumn, ...]
     rules: tuple[_Rule, ...]
 
     def parts(self) -> tuple[Node, ...]:
@@ -147,26 +147,26 @@ def _read_hit_policy(xml: etree._Element, reader: CellReader, outputs: Sequence[
     return Policy(hit, aggregation)
 
 
-def _read_input_column(xml: etree._Element, reader: CellReader) -> _Column:
+def _read_input_column(xml: etree._Element, reader: CellReader) -> _InputColumn:
     expression_xml = child(xml, "inputExpression")
     text = text_of(expression_xml)
     if expression_xml is None or not text:
         reader.parse_context.report(rules.DECISION_EXPRESSION, xml, place="an input of the table")
-        return _Column("", Literal(None), FeelType("Any"), None)
+        return _InputColumn("", Literal(None), FeelType("Any"), None)
     node = reader.expression(text, expression_xml, "an input of the table")
     kind = reader.types.type_of(expression_xml.get("typeRef"), expression_xml)
     match node:
         case Name(name) | Foreign((Name(name),)):  # the second is a name with dots or operators
             reader.texts.append((name, kind.feel))
     test = _read_allowed_values(xml, "inputValues", reader)
-    return _Column(
+    return _InputColumn(
         xml.get("label") or text, node, kind.feel, None if test is None else make_constraint(compile_tree(test))
     )
 
 
 def _read_output_columns(
     table: etree._Element, columns: Sequence[etree._Element], reader: CellReader
-) -> tuple[_Output, ...]:
+) -> tuple[_OutputColumn, ...]:
     if not columns:
         reader.parse_context.report(rules.DECISION_EXPRESSION, table, place="the outputs of the table")
     names = [xml.get("name") or "" for xml in columns]
@@ -178,11 +178,11 @@ def _read_output_columns(
         default = child(xml, "defaultOutputEntry")
         text = text_of(child(xml, "defaultOutputEntry"))
         outputs.append(
-            _Output(
+            _OutputColumn(
                 name=name,
                 type=_rule_output_type(reader.types.type_of(xml.get("typeRef"), xml).feel, table),
                 values=test,
-                holds=None if test is None else make_constraint(compile_tree(test)),
+                is_allowed=None if test is None else make_constraint(compile_tree(test)),
                 rank=_rank(test),
                 default=reader.expression(text, default, "a default output") if default is not None and text else None,
             )
@@ -218,7 +218,7 @@ def _with_output_ranks(table: _Table, xml: etree._Element, reader: CellReader) -
 
     They follow the order of a column's output values, or else of its type's allowed values.
     """
-    if table.policy.hit not in RANKED_POLICIES:
+    if table.policy.hit_policy not in RANKED_POLICIES:
         return table
     owner = None if len(table.outputs) > 1 else xml.getparent()
     variable = None if owner is None else child(owner, "variable")
@@ -228,8 +228,8 @@ def _with_output_ranks(table: _Table, xml: etree._Element, reader: CellReader) -
         for output, column in zip(table.outputs, children(xml, "output"), strict=True)
     ]
     if not any(ranks):
-        reader.parse_context.report(rules.DECISION_OUTPUT_VALUES, xml, policy=table.policy.hit)
-    policy = Policy(table.policy.hit, None, tuple(ranks))
+        reader.parse_context.report(rules.DECISION_OUTPUT_VALUES, xml, policy=table.policy.hit_policy)
+    policy = Policy(table.policy.hit_policy, None, tuple(ranks))
     return _Table(
         element_id=table.element_id,
         name=table.name,
@@ -312,7 +312,7 @@ def _compile_table(table: _Table, build: Callable[[Node], Closure]) -> Closure:
     has_default = any(default is not None for default in defaults)
 
     def evaluate(scope: Scope) -> Value:
-        evaluation = cast("DecisionEvaluationState", scope.run)
+        evaluation = cast("DecisionEvaluationState", scope.evaluation)
         raw_inputs = [column(scope) for column in columns]
         values = _coerce_inputs(table, raw_inputs, evaluation)
         if values is None:
@@ -382,7 +382,7 @@ def _coerce_inputs(
             message = f"Expected {column.type.name} from `{column.label}`, but got {shown(value)}."
             evaluation.fail("table_input", table.element_id, message)
             return None
-        if column.holds is not None and not column.holds(coerced, evaluation):
+        if column.is_allowed is not None and not column.is_allowed(coerced, evaluation):
             message = f"Expected `{column.label}` to be one of the column's input values, but got {shown(value)}."
             evaluation.fail("table_input", table.element_id, message)
             return None
@@ -397,7 +397,7 @@ def _coerce_outputs(
     checked = []
     for output, value in zip(table.outputs, raw_outputs, strict=True):
         fits, coerced = coerce_to_type(value, output.type)
-        if fits and (output.holds is None or output.holds(coerced, evaluation)):
+        if fits and (output.is_allowed is None or output.is_allowed(coerced, evaluation)):
             checked.append(coerced)
             continue
         expected = "one of its output values" if fits else output.type.name
@@ -435,7 +435,7 @@ def _record_result(
     record = TableRecord(
         element_id=table.element_id,
         name=table.name,
-        hit_policy=table.policy.hit,
+        hit_policy=table.policy.hit_policy,
         inputs=tuple(zip(labels, values, strict=True)),
         matched=matched,
         result=value,

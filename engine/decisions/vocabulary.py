@@ -21,9 +21,9 @@ DECISION: Final = "decision"
 KNOWLEDGE: Final = "businessKnowledgeModel"
 SERVICE: Final = "decisionService"
 # The elements of a decision requirements graph (DRG).
-DRG: Final = frozenset({INPUT, DECISION, KNOWLEDGE, SERVICE})
+GRAPH_ELEMENT_TAGS: Final = frozenset({INPUT, DECISION, KNOWLEDGE, SERVICE})
 # A boxed expression is decision logic that is written as XML structure.
-BOXED: Final = frozenset(
+BOXED_EXPRESSION_TAGS: Final = frozenset(
     {"literalExpression", "decisionTable", "context", "list", "relation", "invocation", "functionDefinition"}
     | {"conditional", "for", "every", "some", "filter"}
 )
@@ -37,7 +37,7 @@ IGNORED_TAGS: Final = frozenset(
 )
 
 
-def local(xml: etree._Element) -> str:
+def local_name(xml: etree._Element) -> str:
     """Return a tag without its namespace."""
     return str(xml.tag).rpartition("}")[2]
 
@@ -51,7 +51,7 @@ def namespace(xml: etree._Element) -> str:
 def children(xml: etree._Element, *names: str) -> Iterator[etree._Element]:
     """Yield the DMN child elements with the given local names in document order, or all if no name is given."""
     for child in xml.iterchildren("*"):
-        if namespace(child) in VERSIONS and (not names or local(child) in names):
+        if namespace(child) in VERSIONS and (not names or local_name(child) in names):
             yield child
 
 

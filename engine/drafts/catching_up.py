@@ -19,10 +19,10 @@ from engine.bpmn.merging import merge_diagrams, touched_parts
 from engine.drafts.form_merge import merge_forms
 from engine.drafts.rows import DraftRows, to_draft
 from engine.drafts.service import Drafts, diagrams_of
-from engine.drafts.updates import source_of, store_source
+from engine.drafts.updates import load_update_source, store_update_source
 from engine.errors import DeploymentRejected, DraftChanged, InvalidArgument
 from engine.execution.transaction import Transaction
-from engine.services.authority import check
+from engine.services.authority import check_permission
 from engine.services.bundles import form_ids
 from engine.services.deployments import Deployments
 from engine.states import DraftState
@@ -38,8 +38,8 @@ class _MergeResult:
     """The merged files, with the diagram parts and the whole files that had conflicts."""
 
     files: Files
-    parts: tuple[str, ...]
-    whole_files: tuple[str, ...]
+    conflicting_parts: tuple[str, ...]
+    conflicting_files: tuple[str, ...]
 
 
 class DraftMerger:
@@ -58,7 +58,7 @@ class DraftMerger:
             return None
         if (base := self._base_of(draft)) is None:
             return self._overtaken_new_process(draft)
-        source = source_of(self._tx, draft_id)
+        source = load_update_source(self._tx, draft_id)
         ancestor = source.ancestor if source and not source.is_merged else None
         newer = self._deployments.latest(base.key)
         if ancestor is None and newer.bundle_hash == base.bundle_hash:
@@ -76,8 +76,8 @@ class DraftMerger:
         newer_wins, draft_wins = (
             _merge_files(before, draft_files, newer_files, own_wins=wins) for wins in (False, True)
         )
-        parts = tuple(dict.fromkeys((*newer_wins.parts, *draft_wins.parts)))
-        return Overtaken(base, newer, parts, newer_wins.whole_files, newer_wins.files, draft_wins.files, ancestor)
+        parts = tuple(dict.fromkeys((*newer_wins.conflicting_parts, *draft_wins.conflicting_parts)))
+        return Overtaken(base, newer, parts, newer_wins.conflicting_files, newer_wins.files, draft_wins.files, ancestor)
 
     def offer_update(self, definition_id: int, release: Files, *, ancestor: Files, title: str) -> Draft | None:
         """Create a draft that merges a new release into a customised version, unless nothing would change.
@@ -90,7 +90,7 @@ class DraftMerger:
         if _are_equivalent(current, _merge_files(ancestor, release, current, own_wins=True).files, diagrams[0]):
             return None
         draft = self._drafts.create(release, title=title, base_id=definition_id, authors=())
-        store_source(self._tx, draft.id, ancestor=ancestor, release=release)
+        store_update_source(self._tx, draft.id, ancestor=ancestor, release=release)
         overtaken = self.overtaken(draft.id)
         if overtaken is None or overtaken.clashes:
             return draft
@@ -101,8 +101,8 @@ class DraftMerger:
 
         `keep` names the side that wins conflicts, "newer" or "own". With "whole", the draft's files stay as they are.
         """
-        check(self._tx, "draft")
-        row = self._rows.claim(draft_id, revision, *_OPEN_STATES)
+        check_permission(self._tx, "draft")
+        row = self._rows.lock_unchanged(draft_id, revision, *_OPEN_STATES)
         overtaken = self.overtaken(draft_id)
         if overtaken is None or overtaken.newer.id != newer_id:
             raise DraftChanged(revision=row.revision)
@@ -138,7 +138,7 @@ class DraftMerger:
         draft_files = self._rows.files(draft.id)
         newer_files = self._files_of(versions[0], file)
         newer_wins, draft_wins = (_merge_files({}, draft_files, newer_files, own_wins=wins) for wins in (False, True))
-        return Overtaken(versions[0], versions[0], (), newer_wins.whole_files, newer_wins.files, draft_wins.files)
+        return Overtaken(versions[0], versions[0], (), newer_wins.conflicting_files, newer_wins.files, draft_wins.files)
 
     def _diagram_of(self, draft_id: int, process_id: str | None) -> str | None:
         return next((bundle.file for bundle in self._drafts.bundles(draft_id) if bundle.process.id == process_id), None)

@@ -65,12 +65,12 @@ class DraftMigration:
 class _MigrationsToDraft(Migrations):
     """A migration service that treats the draft's processes as if they were deployed."""
 
-    def __init__(self, tx: Transaction, process_id: str, together: Sequence[Bundle]) -> None:
+    def __init__(self, tx: Transaction, process_id: str, draft_bundles: Sequence[Bundle]) -> None:
         super().__init__(tx)
         self._process_id = process_id
         # Finds the steps at which an instance would get stuck in the new versions.
-        self._stuck = StuckVersions(tx, together)
-        self._draft_versions = {bundle.process.id: self._draft_version(bundle) for bundle in together}
+        self._stuck = StuckVersions(tx, draft_bundles)
+        self._draft_versions = {bundle.process.id: self._draft_version(bundle) for bundle in draft_bundles}
         self._analysed[_DRAFT_DEFINITION_ID] = self._draft_versions[process_id]
 
     def _draft_version(self, bundle: Bundle) -> VersionAnalysis:

@@ -21,7 +21,7 @@ from engine.drafts.service import Drafts
 from engine.errors import DeploymentRejected, DraftOvertaken, InvalidArgument, StateConflict
 from engine.execution.transaction import Transaction
 from engine.problems import Problem, Severity
-from engine.services.authority import approves_alone, check
+from engine.services.authority import check_permission, check_self_approval
 from engine.services.deployments import Deployments
 from engine.services.idempotency import Commands
 from engine.services.version_lock import lock_versions
@@ -52,7 +52,7 @@ class Proposals:
         self._deployments = deployments
         self._drafts = drafts
         self._rows = DraftRows(tx)
-        self._catching_up = DraftMerger(tx, deployments, drafts)
+        self._merger = DraftMerger(tx, deployments, drafts)
 
     def propose(
         self,
@@ -129,7 +129,7 @@ class Proposals:
         """
 
         def execute() -> Draft:
-            check(self._tx, "roll_back")
+            check_permission(self._tx, "roll_back")
             definition = self._deployments.get(definition_id)
             if self._deployments.latest(definition.key).bundle_hash == definition.bundle_hash:
                 raise StateConflict(
@@ -159,7 +159,7 @@ class Proposals:
 
     def overtaken(self, draft_id: int) -> Overtaken | None:
         """Return the version deployed since the draft was created, with a merge preview, or None if there is none."""
-        return self._catching_up.overtaken(draft_id)
+        return self._merger.overtaken(draft_id)
 
     def catch_up(self, draft_id: int, *, revision: int, newer_id: int, keep: str = "", note: str = "") -> Draft:
         """Merge a newer deployed version into a draft. This does not make the actor an author of the draft.
@@ -178,7 +178,7 @@ class Proposals:
             DraftChanged: The draft or the current version has changed since the actor saw it.
             InvalidArgument: There are conflicts and `keep` is empty, or a required note is missing.
         """
-        return self._catching_up.catch_up(draft_id, revision=revision, newer_id=newer_id, keep=keep, note=note)
+        return self._merger.catch_up(draft_id, revision=revision, newer_id=newer_id, keep=keep, note=note)
 
     def offer_update(
         self, definition_id: int, release: Mapping[str, bytes], *, ancestor: Mapping[str, bytes], title: str
@@ -197,15 +197,15 @@ class Proposals:
         Raises:
             InvalidArgument: The release does not have exactly one diagram.
         """
-        return self._catching_up.offer_update(definition_id, release, ancestor=ancestor, title=title)
+        return self._merger.offer_update(definition_id, release, ancestor=ancestor, title=title)
 
     def adopt(self, draft_id: int, *, revision: int) -> Draft:
         """Make the actor the only author of a draft, after they have reviewed the other authors' edits.
 
         A former author can then approve the draft, and two people have still seen every change.
         """
-        check(self._tx, "draft")
-        row = self._rows.claim(draft_id, revision, DraftState.EDITING)
+        check_permission(self._tx, "draft")
+        row = self._rows.lock_unchanged(draft_id, revision, DraftState.EDITING)
         actor = self._tx.actor.id
         self._rows.change(row, changed_by=actor, changed_at=self._tx.now)
         self._rows.record_event(draft_id, ADOPTED, row.revision + 1)
@@ -214,7 +214,7 @@ class Proposals:
 
     def withdraw(self, draft_id: int, *, revision: int, note: str = "") -> Draft:
         """Return a proposed draft, or an approved draft that is not yet deployed, to editing."""
-        return self._rows.move(draft_id, revision, DraftState.EDITING, "withdrawn", note=note)
+        return self._rows.change_state(draft_id, revision, DraftState.EDITING, "withdrawn", note=note)
 
     def give_back(self, draft_id: int, *, revision: int, note: str) -> Draft:
         """Reject a proposal and return it to editing, with the reason in `note`.
@@ -225,7 +225,9 @@ class Proposals:
         if not note.strip():
             raise InvalidArgument("Expected a reason, but it is empty.", field="note")
         proposed = DraftState.PROPOSED
-        return self._rows.move(draft_id, revision, DraftState.EDITING, "returned", note=note, only_from=proposed)
+        return self._rows.change_state(
+            draft_id, revision, DraftState.EDITING, "returned", note=note, only_from=proposed
+        )
 
     def approve(
         self, draft_id: int, *, revision: int, note: str = "", single: bool = False, confirmed: Collection[str] = ()
@@ -245,9 +247,9 @@ class Proposals:
             DraftOvertaken: A newer version has been deployed and is not merged into the draft.
         """
         tx = self._tx
-        check(tx, "deploy")
-        row = self._rows.claim(draft_id, revision, DraftState.PROPOSED)
-        is_self_approval = approves_alone(tx, *self._rows.authors(row), single=single)
+        check_permission(tx, "deploy")
+        row = self._rows.lock_unchanged(draft_id, revision, DraftState.PROPOSED)
+        is_self_approval = check_self_approval(tx, *self._rows.authors(row), allow_self_approval=single)
         lock_versions(tx)
         if self.overtaken(draft_id) is not None:
             raise DraftOvertaken(draft_id=draft_id)
@@ -255,8 +257,8 @@ class Proposals:
         for name in self._require_confirmed(draft_id, confirmed if self.grounds(draft_id) else ()):
             self._rows.record_event(draft_id, GROUNDS_CONFIRMED, revision, name)
         if row.effective_at is not None and row.effective_at > tx.now:
-            tx.will_be_due(row.effective_at)
-            return self._rows.move(
+            tx.note_due_time(row.effective_at)
+            return self._rows.change_state(
                 draft_id, revision, DraftState.APPROVED, kind, note=note, only_from=DraftState.PROPOSED
             )
         self._rows.record_event(draft_id, kind, revision, note)
@@ -306,8 +308,8 @@ class Proposals:
         """Mark a validated draft as proposed, so that it waits for another person's approval."""
         if not note.strip():
             raise InvalidArgument("Expected a note that says what changes and why, but it is empty.", field="note")
-        check(self._tx, "propose")
-        row = self._rows.claim(draft_id, revision, DraftState.EDITING)
+        check_permission(self._tx, "propose")
+        row = self._rows.lock_unchanged(draft_id, revision, DraftState.EDITING)
         self._rows.change(
             row,
             state=str(DraftState.PROPOSED),
@@ -353,7 +355,7 @@ class Proposals:
         return [event.note for event in latest if event.kind == kind]
 
 
-def earliest_approved(session: Session) -> dt.datetime | None:
+def next_scheduled_deployment(session: Session) -> dt.datetime | None:
     """Return when an approved draft is to be deployed next."""
     statement = select(_DRAFT.effective_at).where(_APPROVED).order_by(_DRAFT.effective_at).limit(1)
     effective_at: dt.datetime | None = session.connection().execute(statement).scalar()

@@ -14,7 +14,7 @@ from sqlalchemy import delete, func, insert, select, update
 from engine.errors import DraftChanged, DraftNotEditable, DraftNotFound
 from engine.events import DraftMoved
 from engine.execution.transaction import Transaction
-from engine.services.authority import check
+from engine.services.authority import check_permission
 from engine.states import DRAFT_TRANSITIONS, DraftState
 from engine.store import DraftEventRow, DraftFileRow, DraftRow
 from engine.views import Draft
@@ -56,7 +56,9 @@ class DraftRows:
             raise DraftNotFound(draft_id=draft_id)
         return row
 
-    def claim(self, draft_id: int, revision: int, *states: DraftState, files: Collection[str] = ()) -> Row[Any]:
+    def lock_unchanged(
+        self, draft_id: int, revision: int, *states: DraftState, files: Collection[str] = ()
+    ) -> Row[Any]:
         """Lock a draft and check that it is unchanged since `revision`. With `files`, only those are compared.
 
         Raises:
@@ -85,7 +87,7 @@ class DraftRows:
         statement = update(DraftRow).where(_DRAFT.id == row.id).values(revision=row.revision + 1, **values)
         self._tx.connection.execute(statement)
 
-    def move(
+    def change_state(
         self,
         draft_id: int,
         revision: int,
@@ -96,11 +98,11 @@ class DraftRows:
         note: str = "",
     ) -> Draft:
         """Change the state of a draft and record the change in its history."""
-        check(self._tx, "draft")
+        check_permission(self._tx, "draft")
         allowed_states = {
             source_state for source_state, next_states in DRAFT_TRANSITIONS.items() if state in next_states
         }
-        row = self.claim(draft_id, revision, *({only_from} if only_from else allowed_states))
+        row = self.lock_unchanged(draft_id, revision, *({only_from} if only_from else allowed_states))
         self.change(row, state=str(state))
         self.record_event(draft_id, kind, row.revision + 1, note)
         return to_draft(self.read(draft_id))

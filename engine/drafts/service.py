@@ -13,21 +13,21 @@ from sqlalchemy import select
 
 from engine.bpmn.hardened_xml import parse
 from engine.bpmn.limits import Limits
-from engine.bpmn.recent_files import read_recent
+from engine.bpmn.recent_files import read_cached
 from engine.bpmn.rules import UnreadableXml
 from engine.bpmn.vocabulary import PROCESS
 from engine.decisions import Outcome, decide, read_decisions
 from engine.drafts.migration_preview import DraftMigration
 from engine.drafts.rows import EDITED, Changes, DraftRows, to_draft
 from engine.drafts.undo import DraftUndo
-from engine.drafts.updates import SOURCE, source_of
+from engine.drafts.updates import UPDATE_SOURCE_EVENT, load_update_source
 from engine.errors import ExpressionError, InvalidArgument, LimitExceeded, StateConflict
 from engine.execution.transaction import Transaction
 from engine.execution.working_days import working_day_functions
 from engine.feel import FeelError
 from engine.problems import Problem
-from engine.services.authority import check
-from engine.services.bundles import Bundle, bundle_of
+from engine.services.authority import check_permission
+from engine.services.bundles import Bundle, build_bundle
 from engine.services.deployments import Deployments
 from engine.services.pagination import bounded_page_size
 from engine.states import DraftState
@@ -40,7 +40,7 @@ _EVENT: Final = DraftEventRow.__table__.c
 MAX_FILES: Final = 200
 MAX_TITLE_LENGTH: Final = 200
 # "approved_alone" records that the only administrator approved their own draft.
-_APPROVALS: Final = ("approved", "approved_alone")
+_APPROVAL_EVENT_KINDS: Final = ("approved", "approved_alone")
 
 
 class Drafts:
@@ -89,7 +89,7 @@ class Drafts:
 
     def events(self, draft_id: int) -> list[DraftEvent]:
         """Return the history of a draft, oldest entry first."""
-        is_visible = _EVENT.kind.not_in((EDITED, SOURCE))
+        is_visible = _EVENT.kind.not_in((EDITED, UPDATE_SOURCE_EVENT))
         statement = select(DraftEventRow.__table__).where(_EVENT.draft_id == draft_id, is_visible).order_by(_EVENT.id)
         return [
             DraftEvent(row.at, row.kind, row.actor, row.capacity, row.revision, row.note)
@@ -98,7 +98,7 @@ class Drafts:
 
     def offered_release(self, draft_id: int) -> Mapping[str, bytes] | None:
         """Return the unmerged files from which `Proposals.offer_update` made a draft, or None for any other draft."""
-        source = source_of(self._tx, draft_id)
+        source = load_update_source(self._tx, draft_id)
         return source.release if source else None
 
     def authors(self, draft_id: int) -> frozenset[str]:
@@ -126,11 +126,11 @@ class Drafts:
         bundles: list[Bundle] = []
         for name in diagrams_of(files):
             try:
-                definitions = read_recent(files[name], name, self._limits())
+                definitions = read_cached(files[name], name, self._limits())
             except UnreadableXml:
                 continue
             all_files = {**files, **forms_inside([definitions])}
-            bundles += [bundle_of(name, process, all_files) for process in executable_processes(definitions)]
+            bundles += [build_bundle(name, process, all_files) for process in executable_processes(definitions)]
         return bundles
 
     def migrations(self, draft_id: int) -> list[DraftMigration]:
@@ -165,7 +165,7 @@ class Drafts:
         statement = (
             select(_DRAFT.deployment_id, _DRAFT.id, _EVENT.actor, _EVENT.kind)
             .join(DraftEventRow.__table__, _EVENT.draft_id == _DRAFT.id)
-            .where(_DRAFT.deployment_id.in_(deployment_ids), _EVENT.kind.in_(_APPROVALS))
+            .where(_DRAFT.deployment_id.in_(deployment_ids), _EVENT.kind.in_(_APPROVAL_EVENT_KINDS))
             .order_by(_EVENT.id)  # the last one wins, as an approval can be withdrawn before it takes effect
         )
         return {
@@ -189,7 +189,7 @@ class Drafts:
             NotAuthorized: The actor lacks permission.
         """
         tx = self._tx
-        check(tx, "draft")
+        check_permission(tx, "draft")
         self._check_files(files)
         process_id, name = self._process_of(files)
         draft_id = self._rows.add(
@@ -245,13 +245,15 @@ class Drafts:
             DraftChanged: Someone has saved one of these files since `revision`.
             DraftNotEditable: The draft is not in the editing state.
         """
-        check(self._tx, "draft")
-        row = self._rows.claim(draft_id, revision, DraftState.EDITING, files=changes)
+        check_permission(self._tx, "draft")
+        row = self._rows.lock_unchanged(draft_id, revision, DraftState.EDITING, files=changes)
         before = self._rows.files(draft_id)
         files = {name: content for name, content in {**before, **changes}.items() if content is not None}
         self._check_files(files)
         if undoable and not (goes_on and self._undo_history.extend_latest(draft_id, changes, before, files)):
-            self._undo_history.keep(draft_id, row.revision + 1, {name: before.get(name) for name in changes}, files)
+            self._undo_history.record_step(
+                draft_id, row.revision + 1, {name: before.get(name) for name in changes}, files
+            )
         self._rows.put_files(draft_id, changes, row.revision + 1)
         edit = {"changed_at": self._tx.now, "changed_by": self._tx.actor.id}
         self._rows.change(
@@ -278,8 +280,8 @@ class Drafts:
             DraftNotEditable: The draft is not in the editing state.
             StateConflict: There is no undoable change, or another kind of change came after it.
         """
-        check(self._tx, "draft")
-        row = self._rows.claim(draft_id, revision, DraftState.EDITING)
+        check_permission(self._tx, "draft")
+        row = self._rows.lock_unchanged(draft_id, revision, DraftState.EDITING)
         latest_change = self._undo_history.latest(draft_id, self._rows.files(draft_id))
         if latest_change is None:
             raise StateConflict("Expected a change that can be undone, but there is none, or others came after it.")
@@ -292,16 +294,18 @@ class Drafts:
 
     def remark(self, draft_id: int, kind: str, note: str) -> None:
         """Add an application-defined entry to the history of a draft."""
-        check(self._tx, "draft")
+        check_permission(self._tx, "draft")
         self._rows.record_event(draft_id, kind, self._rows.read(draft_id).revision, note)
 
     def discard(self, draft_id: int, *, revision: int) -> Draft:
         """Mark a draft as discarded. `restore` reverses this."""
-        return self._rows.move(draft_id, revision, DraftState.DISCARDED, "discarded")
+        return self._rows.change_state(draft_id, revision, DraftState.DISCARDED, "discarded")
 
     def restore(self, draft_id: int, *, revision: int) -> Draft:
         """Return a discarded draft to editing."""
-        return self._rows.move(draft_id, revision, DraftState.EDITING, "restored", only_from=DraftState.DISCARDED)
+        return self._rows.change_state(
+            draft_id, revision, DraftState.EDITING, "restored", only_from=DraftState.DISCARDED
+        )
 
     def _check_files(self, files: Mapping[str, bytes]) -> None:
         max_bytes = self._tx.config.max_file_bytes

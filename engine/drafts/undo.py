@@ -24,7 +24,7 @@ class DraftUndo:
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
 
-    def keep(self, draft_id: int, revision: int, before: Changes, after: Files) -> None:
+    def record_step(self, draft_id: int, revision: int, before: Changes, after: Files) -> None:
         """Store the content that files had before a revision. None marks a file that the revision added."""
         # The hash of the resulting files later shows whether anything else has changed them.
         digest = _digest(after)

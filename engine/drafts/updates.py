@@ -20,7 +20,7 @@ from engine.store import DraftEventRow, ResourceRow
 
 _EVENT: Final = DraftEventRow.__table__.c
 _RESOURCE: Final = ResourceRow.__table__.c
-SOURCE: Final = "update_source"
+UPDATE_SOURCE_EVENT: Final = "update_source"
 """The kind of event that lists the hashes of an update's files. The draft's history does not show it."""
 
 
@@ -35,22 +35,22 @@ class UpdateSource:
     is_merged: bool
 
 
-def store_source(tx: Transaction, draft_id: int, *, ancestor: Files, release: Files) -> None:
+def store_update_source(tx: Transaction, draft_id: int, *, ancestor: Files, release: Files) -> None:
     """Store both releases with a new draft."""
     note = orjson.dumps({"ancestor": _store(tx, ancestor), "release": _store(tx, release)}).decode()
-    event = {"draft_id": draft_id, "at": tx.now, "kind": SOURCE, "revision": 1, "note": note}
+    event = {"draft_id": draft_id, "at": tx.now, "kind": UPDATE_SOURCE_EVENT, "revision": 1, "note": note}
     tx.connection.execute(insert(DraftEventRow), {**event, "actor": tx.actor.id, "capacity": tx.actor.capacity})
 
 
-def source_of(tx: Transaction, draft_id: int) -> UpdateSource | None:
+def load_update_source(tx: Transaction, draft_id: int) -> UpdateSource | None:
     """Return the source of an update, or None for any other draft."""
     events = select(_EVENT.kind, _EVENT.note).where(
-        _EVENT.draft_id == draft_id, _EVENT.kind.in_((SOURCE, "merged", "undoes_newer"))
+        _EVENT.draft_id == draft_id, _EVENT.kind.in_((UPDATE_SOURCE_EVENT, "merged", "undoes_newer"))
     )
     notes = {row.kind: row.note for row in tx.connection.execute(events)}
-    if SOURCE not in notes:
+    if UPDATE_SOURCE_EVENT not in notes:
         return None
-    hashes = orjson.loads(notes.pop(SOURCE))
+    hashes = orjson.loads(notes.pop(UPDATE_SOURCE_EVENT))
     return UpdateSource(_load(tx, hashes["ancestor"]), _load(tx, hashes["release"]), is_merged=bool(notes))
 
 

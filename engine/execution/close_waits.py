@@ -15,8 +15,8 @@ from engine.events import InstanceEnded, TaskCancelled
 from engine.execution import correlation, element_instances
 from engine.execution.candidates import drop_candidates
 from engine.execution.event_fields import instance_event_fields, task_event_fields
-from engine.execution.incidents import resolve_settled
-from engine.execution.jobs import close_jobs, insert_immediate
+from engine.execution.incidents import resolve_incidents_of_closed_jobs
+from engine.execution.jobs import close_jobs, insert_immediate_job
 from engine.execution.transaction import LockedInstance, Transaction
 from engine.interpreter.contract import CloseReason, WaitClosed, WaitKind
 from engine.states import InstanceState, JobKind, JobState, TaskState
@@ -66,7 +66,7 @@ _OPEN_WORK: Final = Prepared(
 
 
 def close_waits(
-    tx: Transaction, instance: LockedInstance, closed: Iterable[WaitClosed], *, handled: frozenset[str]
+    tx: Transaction, instance: LockedInstance, closed: Iterable[WaitClosed], *, already_closed: frozenset[str]
 ) -> None:
     """Close the rows of finished waits, except for the tasks whose wait IDs are in `already_closed`."""
     by_kind: dict[WaitKind, list[WaitClosed]] = {}
@@ -77,7 +77,7 @@ def close_waits(
         if kind is WaitKind.CONDITION:
             continue
         if kind is WaitKind.USER_TASK:
-            _cancel_tasks_of_waits(tx, instance, [wait for wait in waits if wait not in handled])
+            _cancel_tasks_of_waits(tx, instance, [wait for wait in waits if wait not in already_closed])
         elif kind is WaitKind.CHILD:
             _close_children(tx, instance, effects)
         elif kind in (WaitKind.MESSAGE, WaitKind.SIGNAL):
@@ -117,11 +117,13 @@ def close_instance(
     instance.state = state
     instance.ended_at = tx.now
     instance.end_reason = reason
-    resolve_settled(tx, instance)
+    resolve_incidents_of_closed_jobs(tx, instance)
     instance.record(f"instance_{state}", None, {"reason": reason} if reason else None, by=tx.actor)
     tx.emit(InstanceEnded(**instance_event_fields(tx, instance), state=str(state), reason=reason))
     if instance.message_name is not None and instance.message_key:
-        correlation.start_next_by_message(tx, instance.message_name, instance.message_key, besides=instance.id)
+        correlation.start_next_by_message(
+            tx, instance.message_name, instance.message_key, ended_instance_id=instance.id
+        )
 
 
 def _close_open_work(tx: Transaction, instance: LockedInstance) -> None:
@@ -136,7 +138,7 @@ def _close_open_work(tx: Transaction, instance: LockedInstance) -> None:
         _CANCEL_ALL_JOBS.put(tx.connection, {"run": instance.id})
     if any(open_work.values()):  # Query again, because a job that was starting a child has committed by now.
         for child in tx.connection.execute(_CHILDREN, {"run": instance.id}).all():
-            insert_immediate(tx, JobKind.CANCEL_CHILD, instance_id=child.id, definition_id=child.definition_id)
+            insert_immediate_job(tx, JobKind.CANCEL_CHILD, instance_id=child.id, definition_id=child.definition_id)
 
 
 def _cancel_tasks_of_waits(tx: Transaction, instance: LockedInstance, waits: list[str]) -> None:
@@ -154,13 +156,13 @@ def _cancel_tasks(tx: Transaction, instance: LockedInstance, rows: Iterable[obje
     for row in tasks:
         drop_candidates(tx, row)
         task_id = str(row["id"])
-        reason = instance.ends_because
+        reason = instance.task_cancel_reason
         instance.record(
             "task_cancelled", row["element_id"], {"task": task_id, "reason": reason} if reason else {"task": task_id}
         )
         facts = {**instance_event_fields(tx, instance), **task_event_fields(row)}
         # `handed_on` means that another task inherits this task's due date.
-        tx.emit(TaskCancelled(**facts, reason=reason, handed_on=task_id in instance.handed_on))
+        tx.emit(TaskCancelled(**facts, reason=reason, handed_on=task_id in instance.tasks_passing_on_due_date))
 
 
 def _close_children(tx: Transaction, instance: LockedInstance, effects: list[WaitClosed]) -> None:
@@ -170,4 +172,4 @@ def _close_children(tx: Transaction, instance: LockedInstance, effects: list[Wai
         return
     # This must follow `close_jobs`. A job that was starting a child has committed by now, so the child is visible.
     for child in tx.connection.execute(_CHILDREN_OF_WAITS, {"run": instance.id, "waits": cancelled_waits}).all():
-        insert_immediate(tx, JobKind.CANCEL_CHILD, instance_id=child.id, definition_id=child.definition_id)
+        insert_immediate_job(tx, JobKind.CANCEL_CHILD, instance_id=child.id, definition_id=child.definition_id)

@@ -23,7 +23,7 @@ from sqlalchemy import and_, bindparam, delete, func, insert, or_, select, text,
 
 from engine import codec
 from engine.events import MessagePublished
-from engine.execution.jobs import insert_immediate
+from engine.execution.jobs import insert_immediate_job
 from engine.execution.rows import AnyRow, Columns
 from engine.execution.tenants import PROTECTED_VERSIONS, protected_process_ids, receiving_tenant
 from engine.execution.transaction import Transaction
@@ -260,11 +260,11 @@ def deliver_buffered(tx: Transaction, name: str, key: str | None, subscription: 
 def unsubscribe(tx: Transaction, instance_id: int, wait_ids: list[str]) -> None:
     """Delete the subscriptions of finished waits, and reroute any message that was about to be delivered to them."""
     for row in tx.connection.execute(_UNSUBSCRIBE, {"run": instance_id, "waits": wait_ids}).all():
-        if row.message_id is not None and row.message_id not in tx.delivering:
-            return_message(tx, row.message_id)
+        if row.message_id is not None and row.message_id not in tx.messages_in_delivery:
+            reroute_message(tx, row.message_id)
 
 
-def return_message(tx: Transaction, message: int) -> None:
+def reroute_message(tx: Transaction, message: int) -> None:
     """Return a message to the buffer because its receiver is gone, and look for another receiver."""
     row = tx.connection.execute(_MESSAGE_BY_ID, {"message": message}).one()
     _set_message_state(tx, message, "buffered", None)
@@ -282,23 +282,36 @@ def release_subscription(tx: Transaction, instance_id: int, wait_id: str, messag
         deliver_buffered(tx, row["name"], row["correlation_key"], row["id"], row)
 
 
-def start_next_by_message(tx: Transaction, name: str, key: str, *, besides: int) -> None:
+def start_next_by_message(tx: Transaction, name: str, key: str, *, ended_instance_id: int) -> None:
     """Route the next buffered message with this name and key, after the instance that the last one started ends."""
     lock_correlation(tx, [(name, key)])
-    parameters = {"name": name, "key": key, "now": tx.now, "run": besides, "protected": protected_process_ids(tx)}
+    parameters = {
+        "name": name,
+        "key": key,
+        "now": tx.now,
+        "run": ended_instance_id,
+        "protected": protected_process_ids(tx),
+    }
     message = tx.connection.execute(_BUFFERED_BY_KEY, parameters).first()
     if message is not None:
-        _route_message(tx, message.id, name, key, message.tenant, besides=besides)
+        _route_message(tx, message.id, name, key, message.tenant, except_instance_id=ended_instance_id)
 
 
-def is_running_for(tx: Transaction, name: str, key: str, *, besides: int = 0, tenant: str = "") -> bool:
+def has_instance_started_by(
+    tx: Transaction, name: str, key: str, *, except_instance_id: int = 0, tenant: str = ""
+) -> bool:
     """Return whether an instance that was started by this message name and key has not ended yet."""
-    values = {"name": name, "key": key, "besides": besides, "tenant": tenant}
+    values = {"name": name, "key": key, "besides": except_instance_id, "tenant": tenant}
     return bool(key) and tx.connection.execute(_RUNNING, values).first() is not None
 
 
 def broadcast(
-    tx: Transaction, name: str, variables: Mapping[str, object], *, besides: int | None = None, tenant: str = ""
+    tx: Transaction,
+    name: str,
+    variables: Mapping[str, object],
+    *,
+    except_instance_id: int | None = None,
+    tenant: str = "",
 ) -> int:
     """Send a signal to the subscribed instances and to the start events with its name.
 
@@ -309,10 +322,10 @@ def broadcast(
     parameters = {"name": name, "tenant": tenant, "protected": protected_process_ids(tx)}
     waits: dict[int, list[AnyRow]] = {}
     for row in tx.connection.execute(_LISTENERS, parameters):
-        if row.instance_id != besides:
+        if row.instance_id != except_instance_id:
             waits.setdefault(row.instance_id, []).append(row)
     for instance_id, rows in waits.items():
-        insert_immediate(
+        insert_immediate_job(
             tx,
             JobKind.SIGNAL,
             definition_id=rows[0].definition_id,
@@ -321,13 +334,15 @@ def broadcast(
         )
     starts = tx.connection.execute(_STARTS, {"kind": "signal", **parameters}).all()
     for row in starts:
-        insert_immediate(
+        insert_immediate_job(
             tx, JobKind.SIGNAL, definition_id=row.definition_id, element_id=row.element_id, payload=payload
         )
     return len(waits) + len(starts)
 
 
-def _route_message(tx: Transaction, message: int, name: str, key: str, tenant: str, *, besides: int = 0) -> str | None:
+def _route_message(
+    tx: Transaction, message: int, name: str, key: str, tenant: str, *, except_instance_id: int = 0
+) -> str | None:
     """Find a receiver for a buffered message and schedule the delivery.
 
     The result is the receiving instance's ID, "" if a new instance will be started, or None if there is no receiver.
@@ -338,10 +353,10 @@ def _route_message(tx: Transaction, message: int, name: str, key: str, tenant: s
             if _deliver(tx, message, wait["id"], wait):
                 return str(wait["instance_id"])
     start = tx.connection.execute(_STARTS, {"kind": "message", **parameters}).first()
-    if start is None or is_running_for(tx, name, key, besides=besides, tenant=tenant):
+    if start is None or has_instance_started_by(tx, name, key, except_instance_id=except_instance_id, tenant=tenant):
         return None
     _set_message_state(tx, message, "delivered", None)
-    insert_immediate(
+    insert_immediate_job(
         tx,
         JobKind.MESSAGE,
         definition_id=start.definition_id,
@@ -359,7 +374,7 @@ def _deliver(tx: Transaction, message: int, subscription: int, wait: Columns) ->
     if tx.connection.execute(_RESERVE_SUBSCRIPTION, {"key_id": subscription, "message": message}).rowcount != 1:
         return False
     _set_message_state(tx, message, "delivered", wait["instance_id"])
-    insert_immediate(
+    insert_immediate_job(
         tx,
         JobKind.MESSAGE,
         definition_id=wait["definition_id"],

@@ -17,7 +17,9 @@ from engine.ports import SpelledDueDates
 DueMoments = tuple[dt.datetime | None, dt.datetime | None]
 
 
-def due_moments(tx: Transaction, wait: Wait, variables: Mapping[str, object], now: dt.datetime) -> DueMoments:
+def resolve_due_and_follow_up(
+    tx: Transaction, wait: Wait, variables: Mapping[str, object], now: dt.datetime
+) -> DueMoments:
     """Return a task's due time and follow-up time, counted from `now` with the variables in the task's scope.
 
     A task that resumes an earlier task either inherits its times, or is counted from the earlier task's start.
@@ -33,7 +35,7 @@ def due_moments(tx: Transaction, wait: Wait, variables: Mapping[str, object], no
     )
 
 
-def spelled_due_date(tx: Transaction, wait: Wait, variables: Mapping[str, object], now: dt.datetime) -> object:
+def describe_due_date(tx: Transaction, wait: Wait, variables: Mapping[str, object], now: dt.datetime) -> object:
     """Return the due date value for events, including how it was calculated if the calendar can describe that."""
     calendar = tx.ports.calendar
     if not isinstance(calendar, SpelledDueDates):

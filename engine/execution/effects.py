@@ -15,10 +15,10 @@ from engine import codec, events
 from engine.errors import InvalidVariables
 from engine.execution import correlation, element_instances
 from engine.execution.close_waits import close_instance, close_waits
-from engine.execution.due_dates import due_moments, spelled_due_date
+from engine.execution.due_dates import describe_due_date, resolve_due_and_follow_up
 from engine.execution.event_fields import instance_event_fields
-from engine.execution.incidents import open_incident, resolve_settled
-from engine.execution.jobs import insert_immediate
+from engine.execution.incidents import open_incident, resolve_incidents_of_closed_jobs
+from engine.execution.jobs import insert_immediate_job
 from engine.execution.open_waits import correlation_pair, open_waits
 from engine.execution.tenants import check_candidates
 from engine.execution.transaction import LockedInstance, Transaction
@@ -40,41 +40,41 @@ class EffectWriter:
         self._instance = instance
         self._effects = effects
         # Filtered once, because a step can have very many path effects but has few others.
-        self._actions = [effect for effect in effects if type(effect) not in _PATH_EFFECTS]
-        self._opened: dict[str, contract.Wait] = {}
-        self._closed: dict[str, contract.WaitClosed] = {}
+        self._non_path_effects = [effect for effect in effects if type(effect) not in _PATH_EFFECTS]
+        self._opened_waits: dict[str, contract.Wait] = {}
+        self._closed_waits: dict[str, contract.WaitClosed] = {}
         self._ended: contract.InstanceEnded | None = None
         self._result = ""  # The serialised final variables, if the instance has ended.
         # The due time and follow-up time of each new task, by wait ID.
         self._due: dict[str, tuple[dt.datetime | None, dt.datetime | None]] = {}
 
-    def prepare(self, visible: VisibleVariables) -> None:
+    def prepare(self, variables_at: VisibleVariables) -> None:
         """Classify the effects and calculate due dates. Nothing is written, so a failure needs no rollback.
 
         Raises:
             StepFailed: A task's due date or candidates are refused, or a final variable cannot be stored exactly.
         """
-        for effect in self._actions:
+        for effect in self._non_path_effects:
             if isinstance(effect, contract.WaitOpened):
-                self._opened[effect.wait.id] = effect.wait
+                self._opened_waits[effect.wait.id] = effect.wait
             elif isinstance(effect, contract.WaitClosed):
-                if self._opened.pop(effect.wait_id, None) is None:
-                    self._closed[effect.wait_id] = effect
+                if self._opened_waits.pop(effect.wait_id, None) is None:
+                    self._closed_waits[effect.wait_id] = effect
             elif isinstance(effect, contract.InstanceEnded):
                 self._result = self._serialize_variables(effect.variables)
                 self._ended = effect
-        for wait in list(self._opened.values()):
+        for wait in list(self._opened_waits.values()):
             if wait.kind is not contract.WaitKind.USER_TASK:
                 continue
             check_candidates(self._instance, wait)
             if wait.resumed is not None and wait.resumed.moments is not None:
                 # The new task inherits the due date of the earlier task that it resumes.
-                self._instance.handed_on.add(wait.resumed.task)
+                self._instance.tasks_passing_on_due_date.add(wait.resumed.task)
             if not (wait.due_date is None and wait.follow_up_date is None and wait.resumed is None):
-                variables = visible(wait.id, wait.part)
-                dated_wait = replace(wait, due_date=spelled_due_date(self._tx, wait, variables, self._tx.now))
-                self._due[wait.id] = due_moments(self._tx, dated_wait, variables, self._tx.now)
-                self._opened[wait.id] = dated_wait
+                variables = variables_at(wait.id, wait.part)
+                dated_wait = replace(wait, due_date=describe_due_date(self._tx, wait, variables, self._tx.now))
+                self._due[wait.id] = resolve_due_and_follow_up(self._tx, dated_wait, variables, self._tx.now)
+                self._opened_waits[wait.id] = dated_wait
 
     def _serialize_variables(self, variables: Mapping[str, object]) -> str:
         try:
@@ -97,21 +97,21 @@ class EffectWriter:
         """
         tx = self._tx
         instance = self._instance
-        thrown = [effect for effect in self._actions if isinstance(effect, contract.MessageThrown)]
+        thrown = [effect for effect in self._non_path_effects if isinstance(effect, contract.MessageThrown)]
         pairs: list[tuple[str, str | None]] = [(message.name, message.correlation_key) for message in thrown]
-        pairs += [pair for wait in self._opened.values() if (pair := correlation_pair(wait))]
+        pairs += [pair for wait in self._opened_waits.values() if (pair := correlation_pair(wait))]
         if pairs:
             correlation.lock_correlation(tx, pairs)  # Lock before writing any row, to keep one lock order.
         self._record_history(submitted)
         element_instances.record(instance, self._effects)
-        close_waits(tx, instance, self._closed.values(), handled=handled)
-        if self._opened:
-            open_waits(tx, instance, self._opened.values(), self._due)
+        close_waits(tx, instance, self._closed_waits.values(), already_closed=handled)
+        if self._opened_waits:
+            open_waits(tx, instance, self._opened_waits.values(), self._due)
         self._throw(thrown)
         if self._ended is not None:
-            self._end(self._ended, waits_for_nothing=had_one_token and self._closed.keys() == handled)
+            self._end(self._ended, waits_for_nothing=had_one_token and self._closed_waits.keys() == handled)
         else:
-            resolve_settled(tx, instance)
+            resolve_incidents_of_closed_jobs(tx, instance)
         if instance.parent_id is not None:
             self._notify_parent()
 
@@ -122,7 +122,7 @@ class EffectWriter:
         flows: list[str] = []
         for effect in self._effects:
             if isinstance(effect, contract.ElementEntered):
-                instance.record_entry(effect.element_id, flows)
+                instance.record_element_entered(effect.element_id, flows)
                 flows = []
                 if emits_path_events:
                     facts = instance_event_fields(self._tx, instance)
@@ -164,13 +164,13 @@ class EffectWriter:
                 time_to_live=message.time_to_live,
                 tenant=self._instance.isolated_in,
             )
-        for effect in self._actions:
+        for effect in self._non_path_effects:
             if isinstance(effect, contract.SignalThrown):
                 correlation.broadcast(
                     self._tx,
                     effect.name,
                     effect.variables,
-                    besides=self._instance.id,
+                    except_instance_id=self._instance.id,
                     tenant=self._instance.isolated_in,
                 )
             elif isinstance(effect, contract.ErrorUncaught):
@@ -195,7 +195,7 @@ class EffectWriter:
         # The payload's keys are stored: `told` has the reports, and `handed` has an escalation's or error's variables.
         reports: list[dict[str, object]] = [
             {"variables": effect.outputs, "escalation": effect.code, "handed": effect.variables}
-            for effect in self._actions
+            for effect in self._non_path_effects
             if isinstance(effect, contract.EscalationUncaught)
         ]
         if (ended := self._ended) is not None:
@@ -208,7 +208,7 @@ class EffectWriter:
                 }
         if not reports:
             return
-        insert_immediate(
+        insert_immediate_job(
             self._tx,
             JobKind.CHILD_DONE,
             instance_id=instance.parent_id,

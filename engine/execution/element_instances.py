@@ -62,13 +62,13 @@ def record(instance: LockedInstance, effects: Sequence[Effect]) -> None:
 
 
 def replace_active(
-    instance: LockedInstance, active: Sequence[ElementEntered], *, among: Collection[str] | None = None
+    instance: LockedInstance, active: Sequence[ElementEntered], *, only_tokens: Collection[str] | None = None
 ) -> None:
     """Make these visits active, and cancel the other active ones, or only those of `only_tokens`."""
     tx = instance.tx
     if not tx.config.element_instances:
         return
-    tokens = set(tx.connection.scalars(_ACTIVE_TOKENS, {"run": instance.id}) if among is None else among)
+    tokens = set(tx.connection.scalars(_ACTIVE_TOKENS, {"run": instance.id}) if only_tokens is None else only_tokens)
     for token in sorted(tokens - {visit.token for visit in active}):
         _end(instance, token, "cancelled")
     rows = [_row(instance, visit) for visit in active]

@@ -36,7 +36,7 @@ class HandlerCalls:
         self._facts = facts
         self._uses_savepoint = False
         self._savepoint: AbstractContextManager[None] | None = None
-        self._called: list[tuple[str, HandlerContext]] = []
+        self._completed_calls: list[tuple[str, HandlerContext]] = []
 
     def __enter__(self) -> None:
         self._uses_savepoint = True
@@ -47,9 +47,9 @@ class HandlerCalls:
         if self._savepoint is not None:
             self._savepoint.__exit__(kind, error, trace)
         if error is None:
-            self._tx.handler_calls += self._called
+            self._tx.handler_calls += self._completed_calls
 
-    def has(self, work_type: str) -> bool:
+    def has_handler(self, work_type: str) -> bool:
         """Return whether the application has a handler for a job type."""
         return work_type in self._tx.ports.handlers
 
@@ -83,7 +83,7 @@ class HandlerCalls:
             element_name=element.name if element is not None else None,
             variables=variables,
             headers=headers,
-            after=self._tx.finished,
+            after=self._tx.finished_task,
             process=self._facts["process"],
             process_of=self._tx.process_of,
         )
@@ -104,7 +104,7 @@ class HandlerCalls:
                 raise
             raise _handler_failure(element_id, work_type, error) from error
         result_variables = _validate_result(element_id, work_type, result)
-        self._called.append((work_type, replace(context, variables={**variables, **result_variables})))
+        self._completed_calls.append((work_type, replace(context, variables={**variables, **result_variables})))
         return result_variables
 
 

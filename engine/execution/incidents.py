@@ -103,7 +103,7 @@ def resolve_job_incidents(tx: Transaction, instance: LockedInstance, job_id: int
             resolve_incident(tx, instance, row.id, row.element_id)
 
 
-def resolve_settled(tx: Transaction, instance: LockedInstance) -> None:
+def resolve_incidents_of_closed_jobs(tx: Transaction, instance: LockedInstance) -> None:
     """Resolve the incidents of an instance's jobs that are done or cancelled."""
     if instance.incidents == 0:
         return

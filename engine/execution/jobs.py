@@ -13,7 +13,7 @@ from typing import Any, Final
 from sqlalchemy import bindparam, insert, select, update
 
 from engine import codec
-from engine.execution.incidents import resolve_job_incidents, resolve_settled
+from engine.execution.incidents import resolve_incidents_of_closed_jobs, resolve_job_incidents
 from engine.execution.transaction import LockedInstance, Transaction
 from engine.states import JobKind, JobState
 from engine.store import JobRow
@@ -45,17 +45,17 @@ RETRY_VALUES: Final = {
     "lock_until": None,
 }
 """The column values that reset a job so that it is retried after a repair."""
-_FAILED_WORK: Final = select(_JOB.id, _JOB.wait_id).where(
+_FAILED_EXTERNAL_JOBS: Final = select(_JOB.id, _JOB.wait_id).where(
     _JOB.instance_id == bindparam("run"), OPEN, _JOB.kind == JobKind.EXTERNAL, _JOB.state == JobState.FAILED
 )
-_OFFER_AGAIN: Final = update(JobRow).where(_JOB.id == bindparam("key")).values(RETRY_VALUES)
+_RESET_FOR_RETRY: Final = update(JobRow).where(_JOB.id == bindparam("key")).values(RETRY_VALUES)
 _TAKE: Final = Prepared(
     update(JobRow)
     .where(_JOB.id == bindparam("key"), _JOB.state == JobState.WAITING, ~_JOB.held)
     .values(state=str(JobState.DONE))
 )
-_SETTLE: Final = update(JobRow).where(_JOB.id == bindparam("key")).values(state=str(JobState.DONE))
-_SETTLE_PARKED: Final = (
+_MARK_DONE: Final = update(JobRow).where(_JOB.id == bindparam("key")).values(state=str(JobState.DONE))
+_MARK_RETRY_JOBS_DONE: Final = (
     update(JobRow)
     .where(_JOB.instance_id == bindparam("run"), _JOB.wait_id.in_(bindparam("tokens", expanding=True)))
     .where(_JOB.kind == JobKind.CONTINUE, OPEN)
@@ -69,7 +69,7 @@ _CONTINUATION_JOBS: Final = select(_JOB.id, _JOB.state).where(
 def job_values(tx: Transaction, kind: JobKind, due_at: dt.datetime, **values: Any) -> dict[str, Any]:
     """Return the column values of a new job. `payload` may be a mapping, which is serialised."""
     payload = values.pop("payload", None)
-    tx.will_be_due(due_at)
+    tx.note_due_time(due_at)
     return {
         "kind": str(kind),
         "type": None,
@@ -92,11 +92,11 @@ def job_values(tx: Transaction, kind: JobKind, due_at: dt.datetime, **values: An
     }
 
 
-def insert_immediate(tx: Transaction, kind: JobKind, **values: Any) -> int:
+def insert_immediate_job(tx: Transaction, kind: JobKind, **values: Any) -> int:
     """Insert a job that is due immediately, and return its ID. The command's caller runs it after the commit."""
     row = job_values(tx, kind, tx.now, **values)
     job_id: int = _INSERT.scalar(tx.connection, row)
-    tx.woken.append(job_id)
+    tx.immediate_job_ids.append(job_id)
     return job_id
 
 
@@ -122,20 +122,22 @@ def hold_jobs(tx: Transaction, instance_id: int, *, hold: bool) -> None:
         tx.connection.execute(_RESET_DUE_TIME, {"run": instance_id, "at": tx.now})
 
 
-def offer_failed_work(instance: LockedInstance, attempts_at: Callable[[LockedInstance, str], int]) -> None:
+def retry_failed_external_jobs(instance: LockedInstance, attempts_at: Callable[[LockedInstance, str], int]) -> None:
     """Retry an instance's failed external jobs. Each job's incident is resolved when a worker fetches it."""
     tx = instance.tx
-    for job in tx.connection.execute(_FAILED_WORK, {"run": instance.id}).all():
-        tx.connection.execute(_OFFER_AGAIN, {"key": job.id, "at": tx.now, "left": attempts_at(instance, job.wait_id)})
+    for job in tx.connection.execute(_FAILED_EXTERNAL_JOBS, {"run": instance.id}).all():
+        tx.connection.execute(
+            _RESET_FOR_RETRY, {"key": job.id, "at": tx.now, "left": attempts_at(instance, job.wait_id)}
+        )
 
 
 def retry_job(instance: LockedInstance, job_id: int) -> None:
     """Close the incident of a failed job, and run the job again after the commit."""
     tx = instance.tx
-    tx.connection.execute(_OFFER_AGAIN, {"key": job_id, "at": tx.now, "left": tx.config.job_retries})
+    tx.connection.execute(_RESET_FOR_RETRY, {"key": job_id, "at": tx.now, "left": tx.config.job_retries})
     resolve_job_incidents(tx, instance, job_id)
-    tx.will_be_due(tx.now)
-    tx.woken.append(job_id)
+    tx.note_due_time(tx.now)
+    tx.immediate_job_ids.append(job_id)
 
 
 def take_job(tx: Transaction, job_id: int) -> bool:
@@ -146,7 +148,7 @@ def take_job(tx: Transaction, job_id: int) -> bool:
 def continue_later(instance: LockedInstance, steps: int) -> None:
     """Schedule a job to continue a step, unless one exists. An existing job that has failed awaits its repair."""
     if instance.tx.connection.execute(_CONTINUATION_JOBS, {"run": instance.id}).first() is None:
-        insert_immediate(
+        insert_immediate_job(
             instance.tx,
             JobKind.CONTINUE,
             instance_id=instance.id,
@@ -155,7 +157,7 @@ def continue_later(instance: LockedInstance, steps: int) -> None:
         )
 
 
-def continue_parked(instance: LockedInstance, tokens: Mapping[str, int | None]) -> None:
+def schedule_token_retries(instance: LockedInstance, tokens: Mapping[str, int | None]) -> None:
     """Schedule a separate retry job for each parked token, so that a failure affects only that token.
 
     Args:
@@ -165,21 +167,21 @@ def continue_parked(instance: LockedInstance, tokens: Mapping[str, int | None]) 
     for token, attempts in tokens.items():
         overrides = {} if attempts is None else {"retries": max(1, attempts)}
         columns = {"instance_id": instance.id, "definition_id": instance.definition_id, "wait_id": token, "payload": {}}
-        insert_immediate(instance.tx, JobKind.CONTINUE, **columns, **overrides)
+        insert_immediate_job(instance.tx, JobKind.CONTINUE, **columns, **overrides)
 
 
-def settle_parked(instance: LockedInstance, tokens: Sequence[str]) -> None:
+def close_token_retries(instance: LockedInstance, tokens: Sequence[str]) -> None:
     """Close the retry jobs and incidents of parked tokens that have moved on or been removed."""
     if tokens:
-        instance.tx.connection.execute(_SETTLE_PARKED, {"run": instance.id, "tokens": list(tokens)})
-        resolve_settled(instance.tx, instance)
+        instance.tx.connection.execute(_MARK_RETRY_JOBS_DONE, {"run": instance.id, "tokens": list(tokens)})
+        resolve_incidents_of_closed_jobs(instance.tx, instance)
 
 
-def settle_continuation(instance: LockedInstance) -> None:
+def close_continuation_job(instance: LockedInstance) -> None:
     """Close the continuation job and its incident, after the instance reached its wait states without that job."""
     for row in instance.tx.connection.execute(_CONTINUATION_JOBS, {"run": instance.id}).all():
-        instance.tx.connection.execute(_SETTLE, {"key": row.id})
-    resolve_settled(instance.tx, instance)
+        instance.tx.connection.execute(_MARK_DONE, {"key": row.id})
+    resolve_incidents_of_closed_jobs(instance.tx, instance)
 
 
 def read_payload(text: str | None) -> Mapping[str, Any]:

@@ -74,7 +74,7 @@ class OpenRows:
             for job in self.jobs
         )
 
-    def began(self) -> dict[str, dt.datetime]:
+    def wait_start_times(self) -> dict[str, dt.datetime]:
         """Return the start time of each wait, by wait ID."""
         child_starts = {child["parent_wait_id"]: child["started_at"] for child in self.children}
         rows = (*self.subscriptions, *self.jobs, *self.tasks)

@@ -16,7 +16,7 @@ from engine.events import TaskCreated
 from engine.execution import correlation
 from engine.execution.candidates import add_candidates
 from engine.execution.event_fields import instance_event_fields, task_event_fields
-from engine.execution.jobs import insert_immediate, insert_jobs, job_values
+from engine.execution.jobs import insert_immediate_job, insert_jobs, job_values
 from engine.execution.rows import write_names
 from engine.execution.task_ids import insert_tasks
 from engine.execution.transaction import LockedInstance, Transaction
@@ -159,7 +159,7 @@ def _subscription(instance: LockedInstance, wait: Wait) -> dict[str, Any]:
 def _start_child(tx: Transaction, instance: LockedInstance, wait: Wait) -> None:
     # An input mapping to `business_key` sets the child's business key. Otherwise the child inherits the parent's.
     mapped_key = wait.variables.get("business_key")
-    insert_immediate(
+    insert_immediate_job(
         tx,
         JobKind.START_CHILD,
         **_wait_columns(instance, wait),

@@ -22,9 +22,9 @@ def expect_unprotected_variables(tx: Transaction, process: Process, names: Mappi
     Raises:
         DecidedByOthers: One of the variables is protected.
     """
-    if tx.ports.reserved is not None and (step := writer_of(tx.ports.reserved, process, names)):
+    if tx.ports.reserved is not None and (step := find_step_owning_variables(tx.ports.reserved, process, names)):
         raise DecidedByOthers(element_id=step, names=sorted(names))
-    if tx.ports.reserved is not None and (subjects := subjects_among(tx.ports.reserved, process, names)):
+    if tx.ports.reserved is not None and (subjects := find_subject_variables(tx.ports.reserved, process, names)):
         message = f"Expected variables that are free, but {subjects[0]} says what others decide on; send the run back."
         raise DecidedByOthers(message, names=subjects)
 
@@ -45,7 +45,7 @@ def expect_ordinary_task(tx: Transaction, definition_id: int, element_id: str) -
         raise DecidedByOthers(message, element_id=element_id)
 
 
-def protected_at(instance: LockedInstance, element_id: str) -> frozenset[str]:
+def protected_variables_at(instance: LockedInstance, element_id: str) -> frozenset[str]:
     """Return the variables that data sent to an element must not set, as they hold other steps' decisions."""
     if (reserved := instance.tx.ports.reserved) is None:
         return frozenset()
@@ -62,19 +62,19 @@ def protected_at(instance: LockedInstance, element_id: str) -> frozenset[str]:
 
 def expect_no_decision(instance: LockedInstance, element_id: str, variables: Mapping[str, object]) -> None:
     """Raise `DecidedByOthers` if a task's variables would overwrite the result of another step's decision."""
-    if names := protected_at(instance, element_id).intersection(variables):
+    if names := protected_variables_at(instance, element_id).intersection(variables):
         raise DecidedByOthers(element_id=element_id, names=sorted(names))
 
 
-def without_decisions(
+def without_decision_results(
     instance: LockedInstance, elements: Collection[str], variables: Mapping[str, object]
 ) -> dict[str, object]:
     """Remove decision results from a message or signal. It is delivered later, so its sender cannot get an error."""
-    protected = {name for element_id in elements for name in protected_at(instance, element_id)}
+    protected = {name for element_id in elements for name in protected_variables_at(instance, element_id)}
     return {name: value for name, value in variables.items() if name not in protected}
 
 
-def subjects_among(reserved: Reserved, process: Process, names: Mapping[str, object]) -> list[str]:
+def find_subject_variables(reserved: Reserved, process: Process, names: Mapping[str, object]) -> list[str]:
     """Return the names among `names` that identify the subject of a decision."""
     return [name for name in names if name.partition(".")[0] in reserved.subjects(process)]
 
@@ -91,7 +91,9 @@ def find_bypassed_step(
     bypasses = Bypasses(process)
     required = list(dict.fromkeys([*reserved.required(process), *calls]))
     stops = mandatory_steps(reserved, process, calls)
-    return bypasses.passed_by(*move, stops, visited) or bypasses.gone_around(*move, required, visited)
+    return bypasses.find_bypassed_stop(*move, stops, visited) or bypasses.find_unvisited_stop_on_path(
+        *move, required, visited
+    )
 
 
 def find_decisions_recorded_without_step(reserved: Reserved, process: Process, to: str) -> Iterator[str]:
@@ -102,7 +104,7 @@ def find_decisions_recorded_without_step(reserved: Reserved, process: Process, t
             yield next(iter(decision_steps))
 
 
-def writer_of(reserved: Reserved, process: Process, names: Mapping[str, object]) -> str:
+def find_step_owning_variables(reserved: Reserved, process: Process, names: Mapping[str, object]) -> str:
     """Return the decision step that alone may write one of these variables, or an empty string."""
     roots = {name.partition(".")[0] for name in names}
     return next((step for step, written in reserved.steps(process).items() if not roots.isdisjoint(written)), "")

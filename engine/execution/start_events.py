@@ -10,7 +10,7 @@ from typing import Any, Final
 from sqlalchemy import bindparam, delete, insert, select, update
 
 from engine.bpmn.model import Element, EventDefinition, EventKind, Expression, Process
-from engine.bpmn.starts import awaited_by, triggered_starts
+from engine.bpmn.starts import awaited_events, triggered_starts
 from engine.execution.jobs import insert_jobs, job_values
 from engine.execution.rows import Columns
 from engine.execution.transaction import Transaction
@@ -79,7 +79,7 @@ def next_start_timer(tx: Transaction, job: Columns, payload: Mapping[str, Any]) 
 
 def _start_events(process: Process) -> Iterator[tuple[Element, EventDefinition]]:
     for element in triggered_starts(process):
-        for event in awaited_by(element):
+        for event in awaited_events(element):
             if event.kind in _START_EVENT_KINDS:
                 yield element, event
 

@@ -17,7 +17,7 @@ from typing import Final
 from sqlalchemy import select
 
 from engine import codec
-from engine.bpmn.hardened_xml import parse_any
+from engine.bpmn.hardened_xml import parse_any_xml
 from engine.bpmn.limits import Limits
 from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Expression, Process
 from engine.execution.tenants import calling_processes, protected_process_ids
@@ -44,8 +44,8 @@ def steering_variables(instance: LockedInstance, written: Collection[str]) -> se
         names |= {name for process in processes for control in _loop_expressions(process) for name in names_in(control)}
     assignments = [assignment for process in processes for assignment in _assignments(process)]
     decisions = {element.decision for element in elements if element.decision}
-    candidates = {*written, *(_root(target) for target, _source in assignments if target)}
-    candidates.update(_root(decision.result_variable) for decision in decisions if decision.result_variable)
+    candidates = {*written, *(_root_variable(target) for target, _source in assignments if target)}
+    candidates.update(_root_variable(decision.result_variable) for decision in decisions if decision.result_variable)
     # Add the sources of the names found so far, until no new name appears.
     count = 0
     while len(names) > count:
@@ -56,7 +56,7 @@ def steering_variables(instance: LockedInstance, written: Collection[str]) -> se
         for decision in [decision for decision in decisions if _may_set(decision.result_variable, names)]:
             decisions.remove(decision)
             names |= names_in(decision.decision_id) | _read_by_decision(instance.tx, decision.decision_id, candidates)
-    return names | {name for name in written if _root(name) in names}
+    return names | {name for name in written if _root_variable(name) in names}
 
 
 def steering_results(element: Element, steering: set[str]) -> set[str]:
@@ -74,8 +74,8 @@ def unset_sources(element: Element, steering: set[str], variables: Mapping[str, 
     for output in element.outputs:
         if output.source.is_feel and _may_set(output.target, steering):
             unset = compile_expression(output.source.text).without_value(variables)
-            missing += [name for name, _position in unset if _root(name) not in known]
-        known.add(_root(output.target))
+            missing += [name for name, _position in unset if _root_variable(name) not in known]
+        known.add(_root_variable(output.target))
     return missing
 
 
@@ -183,7 +183,7 @@ def _read_by_decision(tx: Transaction, decision_id: Expression, candidates: Coll
     )
     words = []
     for content in tx.connection.scalars(select(ResourceRow.content).where(ResourceRow.sha256.in_(hashes))):
-        root = parse_any(bytes(content), "decision", limits)
+        root = parse_any_xml(bytes(content), "decision", limits)
         for node in root.iter("{*}text", "{*}inputData", "{*}variable"):
             words += (node.get("name") or node.text or "").split()
     text = " ".join(words)
@@ -203,8 +203,8 @@ def _may_evaluate_to(expression: Expression, value: str) -> bool:
 
 
 def _may_set(target: str | None, names: Collection[str]) -> bool:
-    return not target or _root(target) in names
+    return not target or _root_variable(target) in names
 
 
-def _root(path: str) -> str:
+def _root_variable(path: str) -> str:
     return path.partition(".")[0].strip()

@@ -1,7 +1,7 @@
 """Drives the interpreter: loads an instance, applies an action, runs it and stores the effects.
 
 One such pass is a step. It ends when every token has reached a wait, such as a user task or timer, or when it has run
-the number of elements that its budget allows. In the SQL statements, `run` is the instance's ID.
+the number of elements that its budget allows. In the SQL statements, `instance` is the instance's ID.
 
 No other module drives the interpreter. A failed step leaves no changes, because the interpreter is discarded and the
 handlers' writes are rolled back. The step is then repeated without the token that failed. That token is "parked" at the
@@ -25,7 +25,7 @@ from engine.execution import element_instances
 from engine.execution.decisions import DecisionCalls
 from engine.execution.effects import EffectWriter
 from engine.execution.handlers import HandlerCalls
-from engine.execution.jobs import continue_later, continue_parked, settle_continuation, settle_parked
+from engine.execution.jobs import close_continuation_job, close_token_retries, continue_later, schedule_token_retries
 from engine.execution.tenants import handler_refusal, jobs_see_scope
 from engine.execution.transaction import LockedInstance, Transaction
 from engine.execution.working_days import working_day_functions
@@ -45,11 +45,11 @@ __all__ = [
     "attempts_at",
     "begin",
     "choices",
-    "context_of",
     "handler_facts",
     "is_waiting",
     "load_for_workers",
     "load_state",
+    "make_step_context",
     "read_variables",
     "refresh_element_instances",
     "save_state",
@@ -95,7 +95,11 @@ StepAction = Callable[[LoadedProcess], None]
 
 
 def begin(
-    instance: LockedInstance, variables: Mapping[str, object], *, start_element_id: str | None = None, keep: bool = True
+    instance: LockedInstance,
+    variables: Mapping[str, object],
+    *,
+    start_element_id: str | None = None,
+    defer_on_failure: bool = True,
 ) -> None:
     """Start a newly inserted instance, and run it to its first wait states.
 
@@ -107,7 +111,7 @@ def begin(
     def create_process(context: StepContext, _parts: ProcessState) -> LoadedProcess:
         return LoadedProcess.start(model, dict(variables), context, start_element_id=start_element_id)
 
-    _run_step(_Step(instance, create_process, submitted=variables), keep=keep)
+    _run_step(_Step(instance, create_process, submitted=variables), defer_on_failure=defer_on_failure)
 
 
 def advance(
@@ -117,10 +121,10 @@ def advance(
     part: str = _HEAD,
     submitted: Mapping[str, object] | None = None,
     handled: frozenset[str] = frozenset(),
-    keep: bool = True,
+    defer_on_failure: bool = True,
     steps_before: int = 0,
     retried: str | None = None,
-    kind: type[LoadedProcess] = LoadedProcess,
+    process_class: type[LoadedProcess] = LoadedProcess,
 ) -> None:
     """Apply an action to an instance, and run the instance to its next wait states.
 
@@ -130,18 +134,18 @@ def advance(
         part: The state part that holds the token acted on.
         submitted: The variables that the command's own audit entry already contains.
         handled: Waits whose rows the command has closed.
-        keep: Whether to preserve the action and leave the rest to a job if the whole step fails.
+        defer_on_failure: Whether to preserve the action and leave the rest to a job if the whole step fails.
         steps_before: The number of automatic elements that earlier transactions ran since the last wait state.
         retried: The parked token that the action retries. If it fails again, the step fails.
-        kind: The interpreter class that loads the instance.
+        process_class: The interpreter class that loads the instance.
 
     Raises:
-        StepFailed: The step fails. With `keep`, this is raised only if the action alone also fails.
+        StepFailed: The step fails. With `defer_on_failure`, this is raised only if the action alone also fails.
     """
     model = instance.deployed.model
 
     def create_process(context: StepContext, state: ProcessState) -> LoadedProcess:
-        process = kind.load(model, state, context)
+        process = process_class.load(model, state, context)
         action(process)
         return process
 
@@ -154,15 +158,17 @@ def advance(
         steps_before=steps_before,
         retried=retried,
     )
-    _run_step(step, keep=keep)
+    _run_step(step, defer_on_failure=defer_on_failure)
 
 
 def is_waiting(instance: LockedInstance, wait_id: str, part: str) -> bool:
     """Return whether the wait with this ID is still open. Nothing is written."""
     tx = instance.tx
     state = load_state(tx, instance.id, part)
-    instance.head = state.parts[_HEAD]
-    return LoadedProcess.load(instance.deployed.model, state, context_of(tx, HandlerCalls(tx, {}))).is_waiting(wait_id)
+    instance.state_head = state.parts[_HEAD]
+    return LoadedProcess.load(instance.deployed.model, state, make_step_context(tx, HandlerCalls(tx, {}))).is_waiting(
+        wait_id
+    )
 
 
 def visible_variables(
@@ -216,7 +222,7 @@ def waiting_at(tx: Transaction, definition_id: int, parts: Mapping[str, bytes]) 
     """Return the elements at which a state with all these parts waits, except for call activities."""
     state = ProcessState(dict(parts), parts.__getitem__, lambda names: {name: parts[name] for name in names})
     model = tx.models.get(tx.connection, definition_id).model
-    process = LoadedProcess.load(model, state, context_of(tx, HandlerCalls(tx, {})))
+    process = LoadedProcess.load(model, state, make_step_context(tx, HandlerCalls(tx, {})))
     return [element for token, element, kind in process.tokens() if kind != "child" and not process.is_whole(token)]
 
 
@@ -259,15 +265,17 @@ def _load_for_reading(
     if definition_id is None:
         definition_id = _DEFINITION.scalar(tx.connection, {"run": instance_id})
     model = tx.models.get(tx.connection, definition_id).model
-    return LoadedProcess.load(model, load_state(tx, instance_id, part, head), context_of(tx, HandlerCalls(tx, {})))
+    return LoadedProcess.load(
+        model, load_state(tx, instance_id, part, head), make_step_context(tx, HandlerCalls(tx, {}))
+    )
 
 
 @dataclass(slots=True)
 class _Step:
     """The arguments of one step (see `advance`), with a function that loads the process and acts on it."""
 
-    run: LockedInstance
-    make: Callable[[StepContext, ProcessState], LoadedProcess]
+    instance: LockedInstance
+    create_process: Callable[[StepContext, ProcessState], LoadedProcess]
     part: str = _HEAD
     submitted: Mapping[str, object] = field(default_factory=dict)
     handled: frozenset[str] = frozenset()
@@ -275,9 +283,9 @@ class _Step:
     retried: str | None = None
 
 
-def _run_step(step: _Step, *, keep: bool) -> None:
+def _run_step(step: _Step, *, defer_on_failure: bool) -> None:
     """Attempt a step repeatedly, parking one more failed token each time, as the module docstring describes."""
-    config = step.run.tx.config
+    config = step.instance.tx.config
     if step.steps_before >= config.steps_without_wait:
         raise StepFailed(
             "",
@@ -289,12 +297,12 @@ def _run_step(step: _Step, *, keep: bool) -> None:
         try:
             _attempt(step, config.step_budget, frozenset(parked_tokens))
         except StepFailed as failure:
-            facts = {"instance_id": step.run.id, "element_id": failure.element_id, "code": failure.code}
+            facts = {"instance_id": step.instance.id, "element_id": failure.element_id, "code": failure.code}
             if failure.token not in {None, step.retried, *parked_tokens} and len(parked_tokens) < _MAX_PARKED_TOKENS:
                 log.info("token_parked", extra=facts)
                 parked_tokens.add(str(failure.token))
                 continue
-            if not keep:
+            if not defer_on_failure:
                 raise
             log.info("step_kept_alone", extra=facts)
             _attempt(step, 0)
@@ -303,33 +311,37 @@ def _run_step(step: _Step, *, keep: bool) -> None:
 
 def _attempt(step: _Step, budget: int, avoid: frozenset[str] = frozenset()) -> None:
     """Run a step once, for at most `budget` elements, and store the result. Tokens in `avoid` are parked."""
-    instance = step.run
-    tx = step.run.tx
-    state = load_state(tx, instance.id, step.part, instance.head)
+    instance = step.instance
+    tx = step.instance.tx
+    state = load_state(tx, instance.id, step.part, instance.state_head)
     loaded = track_loaded_parts(state)
     calls = HandlerCalls(tx, handler_facts(instance), partial(handler_refusal, instance))
     with calls:
         decisions = DecisionCalls(tx, instance.definition_id)
-        process = step.make(context_of(tx, calls, decisions, called=instance.parent_id is not None), state)
+        process = step.create_process(
+            make_step_context(tx, calls, decisions, has_parent=instance.parent_id is not None), state
+        )
         finished = process.run(budget, avoid)
         writer = EffectWriter(tx, instance, process.drain())
         writer.prepare(process.variables)
         change = None if writer.ended else process.change()  # An ended instance keeps no state.
-    instance.head = None
+    instance.state_head = None
     writer.write(submitted=step.submitted, handled=step.handled, had_one_token=process.had_one_token)
     if change is not None:
         save_state(tx, instance.id, change, loaded)
         if not finished:
             continue_later(instance, step.steps_before + budget)
         elif instance.incidents:
-            settle_continuation(instance)
+            close_continuation_job(instance)
         before = process.parked_before
         after = process.parked
         if before != after:
             changed = sorted(set(before) ^ set(after))
-            element_instances.replace_active(instance, process.active_elements(changed), among=changed)
-            settle_parked(instance, [token for token in before if token not in after])
-            continue_parked(instance, {token: process.attempts_of(token) for token in after if token not in before})
+            element_instances.replace_active(instance, process.active_elements(changed), only_tokens=changed)
+            close_token_retries(instance, [token for token in before if token not in after])
+            schedule_token_retries(
+                instance, {token: process.attempts_of(token) for token in after if token not in before}
+            )
 
 
 def load_state(tx: Transaction, instance_id: int, part: str, head: bytes | None = None) -> ProcessState:
@@ -379,20 +391,20 @@ def save_state(tx: Transaction, instance_id: int, change: StateChange, loaded: C
     _ADD.put(tx.connection, *new_rows)
 
 
-def context_of(
-    tx: Transaction, calls: HandlerCalls, decisions: DecisionCalls | None = None, *, called: bool = False
+def make_step_context(
+    tx: Transaction, calls: HandlerCalls, decisions: DecisionCalls | None = None, *, has_parent: bool = False
 ) -> StepContext:
     """Return the time, handlers, decisions and settings that the interpreter can use during a step."""
     config = tx.config
     return StepContext(
         now=tx.now,
-        has_handler=calls.has,
+        has_handler=calls.has_handler,
         call_handler=calls.call,
         call_decision=None if decisions is None else decisions.call,
         functions=working_day_functions(tx.ports, lambda: tx.session),
         zone=config.zone,
         max_items=config.max_items,
-        called=called,
+        called=has_parent,
     )
 
 

@@ -26,7 +26,7 @@ from engine.execution import correlation
 from engine.execution.candidates import add_candidates
 from engine.execution.close_waits import close_waits
 from engine.execution.event_fields import instance_event_fields, task_event_fields
-from engine.execution.incidents import resolve_settled
+from engine.execution.incidents import resolve_incidents_of_closed_jobs
 from engine.execution.open_rows import OpenRows
 from engine.execution.rows import Columns
 from engine.execution.run_locks import lock_instance
@@ -270,16 +270,18 @@ def _restore_instance(
     tx = instance.tx
     pairs = [(row["name"], row["correlation_key"]) for row in journal["dropped"] if row["kind"] == WaitKind.MESSAGE]
     correlation.lock_correlation(tx, pairs)
-    instance.ends_because = reason
+    instance.task_cancel_reason = reason
     opened = [WaitClosed(wait, WaitKind(kind), CloseReason.CANCELLED) for wait, kind in journal["opened"]]
-    close_waits(tx, instance, opened, handled=frozenset())
-    resolve_settled(tx, instance)
+    close_waits(tx, instance, opened, already_closed=frozenset())
+    resolve_incidents_of_closed_jobs(tx, instance)
     _undo_handler_calls(instance, journal["worked"])
     tx.connection.execute(_WAIT_AGAIN, {"jobs": journal["jobs"]})
     correlation.subscribe(tx, journal["dropped"])
     save_state(tx, instance.id, state, ())
     refresh_element_instances(instance)
-    restore_tasks(instance, journal["tasks"], instead_of=journal["opened_tasks"], reason=reason, task_id=task_id)
+    restore_tasks(
+        instance, journal["tasks"], withdrawn_task_ids=journal["opened_tasks"], reason=reason, task_id=task_id
+    )
 
 
 def _can_undo(
@@ -344,13 +346,13 @@ def restore_tasks(
     instance: LockedInstance,
     tasks: Iterable[dict[str, Any]],
     *,
-    instead_of: list[int],
+    withdrawn_task_ids: list[int],
     reason: str,
     task_id: int | None = None,
 ) -> None:
     """Reopen tasks as they were, replacing withdrawn ones. `task_id` is the one that the actor asked for."""
     tx = instance.tx
-    tx.connection.execute(_FREE_WAIT_IDS, {"tasks": instead_of, "mark": f"-{instance.revision}"})
+    tx.connection.execute(_FREE_WAIT_IDS, {"tasks": withdrawn_task_ids, "mark": f"-{instance.revision}"})
     for row in tasks:
         tx.connection.execute(
             _RESTORE_TASK, {"key": row["id"], **{f"old_{name}": row[name] for name in _RESTORED_COLUMNS}}

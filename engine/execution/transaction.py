@@ -61,17 +61,17 @@ class Transaction:
         self.models = models
         self.locks_rows = connection.dialect.name == "postgresql"
         self.locked_instances: dict[int, LockedInstance] = {}
-        self.woken: list[int] = []  # The IDs of the immediate jobs that this command created.
-        self.deployed: list[int] = []  # The IDs of the versions that this transaction deployed.
+        self.immediate_job_ids: list[int] = []  # The IDs of the immediate jobs that this command created.
+        self.deployed_definition_ids: list[int] = []  # The IDs of the versions that this transaction deployed.
         self.task_ids: list[int] = []  # IDs allocated in advance for new tasks.
-        self.delivering: set[int] = set()  # The messages that this transaction is delivering.
+        self.messages_in_delivery: set[int] = set()  # The messages that this transaction is delivering.
         self.earliest_due: dt.datetime | None = None
         self.is_delegated = False  # inside `acting`: the application has authorised what follows
         self.approves = False  # Whether the actor is approving an action that another person requested.
         self.dispatched_events: list[Event] = []  # All events that were passed to the listeners.
         # Each call's job type and context, including its result.
         self.handler_calls: list[tuple[str, HandlerContext]] = []
-        self.finished: FinishedTask | None = None  # The completed task from which an instance is now advancing.
+        self.finished_task: FinishedTask | None = None  # The completed task from which an instance is now advancing.
         self._events: list[Event] = []
         self._session: HostSession | None = None
 
@@ -164,9 +164,9 @@ class Transaction:
                     payload = codec.dumps_record(event).decode()
                     outbox_rows.append({"topic": name, "payload": payload, "at": self.now})
         _INSERT_OUTBOX.put(self.connection, *outbox_rows)
-        self._chain_attested()
+        self._append_application_audit_entries()
 
-    def _chain_attested(self) -> None:
+    def _append_application_audit_entries(self) -> None:
         """Append the application's audit entries after the entries of the action that caused them."""
         if self._session is None or not self._session.attested:
             return
@@ -203,7 +203,7 @@ class Transaction:
         """Discard the queued events of a step that is rolled back."""
         self._events.clear()
 
-    def will_be_due(self, moment: dt.datetime) -> None:
+    def note_due_time(self, moment: dt.datetime) -> None:
         """Remember the earliest due time written in this transaction, so that the worker can be woken for it."""
         if self.earliest_due is None or moment < self.earliest_due:
             self.earliest_due = moment
@@ -255,10 +255,10 @@ class LockedInstance:
         self._lock_version: int = row["lock_version"]
         self._history_count: int = row["history_count"]
         self._history_head: bytes = row["history_head"]
-        self.ends_because = ""  # The current command's reason for cancelling tasks, if it gives one.
-        self.handed_on: set[str] = set()  # Tasks whose due dates pass to tasks that this command opens.
+        self.task_cancel_reason = ""  # The current command's reason for cancelling tasks, if it gives one.
+        self.tasks_passing_on_due_date: set[str] = set()  # Tasks whose due dates pass to tasks that this command opens.
         # The main part of the serialised state, if the command has already read it.
-        self.head: bytes | None = None
+        self.state_head: bytes | None = None
         self._pending_entries: list[dict[str, object]] = []
         self._deployed: Deployed | None = None
 
@@ -305,7 +305,7 @@ class LockedInstance:
             details = mask(self.deployed.process.id, details)
         self._append_to_chain(kind, element_id, codec.dumps_canonical(details).decode() if details else "{}", by)
 
-    def record_entry(self, element_id: str, flows: Iterable[str]) -> None:
+    def record_element_entered(self, element_id: str, flows: Iterable[str]) -> None:
         """Add the audit entry for entering an element, with the sequence flows that led to it."""
         self._append_to_chain("element_entered", element_id, _encode_flows(tuple(flows)), SYSTEM)
 

@@ -46,14 +46,16 @@ def call_patterns(function: str, overloads: Sequence[Parameters]) -> str:
 
 
 def _by_position(parameters: Parameters, count: int) -> list[tuple[Mismatch, str]]:
-    if count > len(parameters) and not any(parameter.rest for parameter in parameters):
+    if count > len(parameters) and not any(parameter.is_variadic for parameter in parameters):
         return [(Mismatch.SURPLUS, str(len(parameters) + 1))]
-    missing = [parameter.name for parameter in parameters[count:] if not parameter.optional and not parameter.rest]
+    missing = [
+        parameter.name for parameter in parameters[count:] if not parameter.optional and not parameter.is_variadic
+    ]
     return [(Mismatch.MISSING, name) for name in missing]
 
 
 def _by_name(parameters: Parameters, names: Sequence[str]) -> list[tuple[Mismatch, str]]:
-    takes_names = not any(parameter.rest for parameter in parameters)
+    takes_names = not any(parameter.is_variadic for parameter in parameters)
     accepted = {parameter.name for parameter in parameters if takes_names}
     differences: list[tuple[Mismatch, str]] = []
     supplied: set[str] = set()
@@ -68,6 +70,6 @@ def _by_name(parameters: Parameters, names: Sequence[str]) -> list[tuple[Mismatc
 
 
 def _pattern(parameter: Parameter) -> str:
-    if parameter.rest:
+    if parameter.is_variadic:
         return "…"
     return f"[{parameter.name}]" if parameter.optional else parameter.name

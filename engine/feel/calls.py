@@ -22,7 +22,7 @@ from engine.feel.values import FeelType, FeelValueKind, Function, Value, kind_of
 Build = Callable[[Node], Closure]
 
 
-def name(node: tree.Name, build: Build) -> Closure:  # noqa: ARG001 - all compilers have this signature
+def compile_name(node: tree.Name, build: Build) -> Closure:  # noqa: ARG001 - all compilers have this signature
     """Compile a name, which gives its value in the innermost scope that has it, a built-in function, or null."""
     identifier = node.name
     builtin = BUILTINS.get(identifier)
@@ -37,7 +37,7 @@ def name(node: tree.Name, build: Build) -> Closure:  # noqa: ARG001 - all compil
     return evaluate
 
 
-def function_of(node: tree.FunctionOf, build: Build) -> Closure:
+def compile_function_definition(node: tree.FunctionLiteral, build: Build) -> Closure:
     """Compile a function definition, which captures the scope in which it is evaluated."""
     if node.body is None:
         return lambda _: None
@@ -76,7 +76,7 @@ def _coerce_arguments(values: Sequence[Value], kinds: Sequence[FeelType | None])
     return arguments
 
 
-def call(node: tree.Call, build: Build) -> Closure:
+def compile_call(node: tree.Call, build: Build) -> Closure:
     """Compile a call, which gives null if the callee is not a function or the arguments do not match."""
     if isinstance(node.function, tree.Name):
         # The only special form is `is defined`, which needs its argument unevaluated.
@@ -94,7 +94,7 @@ def call(node: tree.Call, build: Build) -> Closure:
     def evaluate(scope: Scope) -> Value:
         function = callee(scope)
         values = [argument(scope) for argument in arguments]
-        return invoke(function, values, scope.run)
+        return invoke(function, values, scope.evaluation)
 
     return evaluate
 
@@ -103,8 +103,8 @@ def _call_with_one_argument(callee: Closure, argument: Closure) -> Closure:
     def evaluate(scope: Scope) -> Value:
         function = callee(scope)
         if type(function) is Function and function.variadic:
-            return function.call(scope.run, [argument(scope)])
-        return invoke(function, [argument(scope)], scope.run)
+            return function.call(scope.evaluation, [argument(scope)])
+        return invoke(function, [argument(scope)], scope.evaluation)
 
     return evaluate
 
@@ -116,7 +116,7 @@ def _call_by_name(callee: Closure, arguments: list[Closure], names: tuple[str, .
     def evaluate(scope: Scope) -> Value:
         function = callee(scope)
         values = {name: argument(scope) for name, argument in zip(names, arguments, strict=True)}
-        return invoke_by_name(function, values, scope.run)
+        return invoke_by_name(function, values, scope.evaluation)
 
     return evaluate
 
@@ -133,7 +133,7 @@ def _function_named(function_name: str) -> Closure:
                 if type(candidate) is Function:
                     return candidate
             scope = scope.outer
-        host_functions = None if start is None else start.run.functions
+        host_functions = None if start is None else start.evaluation.functions
         if host_functions is not None and function_name in host_functions:
             return _wrap_host_function(host_functions[function_name])
         return builtin

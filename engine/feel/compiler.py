@@ -14,7 +14,7 @@ from engine.feel.tree import Node
 from engine.feel.values import Value
 
 _COMPILERS: Final[dict[type[Node], Callable[[Any, Callable[[Node], Closure]], Closure]]] = {
-    tree.Name: calls.name,
+    tree.Name: calls.compile_name,
     tree.Path: loops.compile_path,
     tree.Filter: loops.compile_filter,
     tree.Negation: operators.compile_negation,
@@ -31,10 +31,10 @@ _COMPILERS: Final[dict[type[Node], Callable[[Any, Callable[[Node], Closure]], Cl
     tree.For: loops.compile_for,
     tree.Quantified: loops.compile_quantified,
     tree.Context: loops.compile_context,
-    tree.ListOf: loops.compile_list,
-    tree.RangeOf: loops.compile_range,
-    tree.FunctionOf: calls.function_of,
-    tree.Call: calls.call,
+    tree.ListLiteral: loops.compile_list,
+    tree.RangeLiteral: loops.compile_range,
+    tree.FunctionLiteral: calls.compile_function_definition,
+    tree.Call: calls.compile_call,
 }
 
 

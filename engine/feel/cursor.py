@@ -11,7 +11,7 @@ from contextlib import contextmanager
 
 from engine.feel.errors import FeelSyntaxError
 from engine.feel.limits import MAX_DEPTH
-from engine.feel.names import Spelling, is_special
+from engine.feel.names import Spelling, has_operator_or_keyword
 from engine.feel.tokens import KEYWORDS, Token, TokenKind, normalize_whitespace
 
 # Built-in functions and types with a keyword in their name.
@@ -50,7 +50,7 @@ class Cursor:
             self._position += 1
         return token
 
-    def at_sign(self, *symbols: str) -> bool:
+    def at_symbol(self, *symbols: str) -> bool:
         """Return whether the next token is one of these operators or punctuation marks."""
         token = self._tokens[self._position]
         return token.kind is TokenKind.SIGN and token.text in symbols
@@ -62,7 +62,7 @@ class Cursor:
 
     def accept(self, symbol: str) -> bool:
         """Consume the next token if it is this symbol, and return whether it was."""
-        matches = self.at_sign(symbol)
+        matches = self.at_symbol(symbol)
         if matches:
             self._position += 1
         return matches
@@ -91,7 +91,7 @@ class Cursor:
         return FeelSyntaxError(f"Expected {expected}, but {actual}", token.start + 1)
 
     @contextmanager
-    def deeper(self) -> Iterator[None]:
+    def nesting_level(self) -> Iterator[None]:
         """Enter one level of nesting, and raise a syntax error beyond `MAX_DEPTH`."""
         self._depth += 1
         if self._depth > MAX_DEPTH:
@@ -107,7 +107,7 @@ class Cursor:
         outer_names = self._known_names
         self._known_names = {
             **outer_names,
-            **{spelling: name for spelling, name in names.items() if is_special(spelling)},
+            **{spelling: name for spelling, name in names.items() if has_operator_or_keyword(spelling)},
         }
         yield
         self._known_names = outer_names

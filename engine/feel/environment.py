@@ -19,33 +19,33 @@ HostFunctions = Mapping[str, Callable[..., Any]]
 class Scope:
     """Names with their values. `outer` is the enclosing scope, and `run` is the current evaluation."""
 
-    __slots__ = ("names", "outer", "run")
+    __slots__ = ("evaluation", "names", "outer")
 
-    def __init__(self, names: Mapping[str, Value], outer: Scope | None, run: Evaluation) -> None:
+    def __init__(self, names: Mapping[str, Value], outer: Scope | None, evaluation: Evaluation) -> None:
         self.names = names
         self.outer = outer
-        self.run = run
+        self.evaluation = evaluation
 
     def inner(self, names: Mapping[str, Value]) -> Scope:
         """Return a scope within this one."""
-        return Scope(names, self, self.run)
+        return Scope(names, self, self.evaluation)
 
 
 class Evaluation(Scope):
     """The outermost scope of one evaluation, with its variables, current time and remaining steps."""
 
-    __slots__ = ("functions", "now", "steps", "zone")
+    __slots__ = ("functions", "now", "steps_left", "zone")
 
     def __init__(
         self, variables: Mapping[str, Value], now: dt.datetime, zone: dt.tzinfo, functions: HostFunctions | None
     ) -> None:
         self.names = variables
         self.outer = None
-        self.run = self
+        self.evaluation = self
         self.now = now
         self.zone = zone
         self.functions = functions
-        self.steps = MAX_STEPS
+        self.steps_left = MAX_STEPS
 
     def spend(self, steps: int) -> None:
         """Deduct steps from the evaluation's budget.
@@ -53,6 +53,6 @@ class Evaluation(Scope):
         Raises:
             LimitReached: The budget is exceeded.
         """
-        self.steps -= steps
-        if self.steps < 0:
+        self.steps_left -= steps
+        if self.steps_left < 0:
             raise LimitReached(f"Expected at most {MAX_STEPS} steps, but the expression takes more")

@@ -17,16 +17,23 @@ from engine.feel.environment import Closure, Evaluation, HostFunctions, Scope
 from engine.feel.errors import FeelSyntaxError, LimitReached
 from engine.feel.free_names import SPECIAL_FORMS, free_names, read_names
 from engine.feel.limits import CACHE_SIZE, CHARACTERS_PER_STEP, LONG_TEXT, LONG_TEXT_CACHE_SIZE, MAX_NESTING, MAX_RESULT
-from engine.feel.names import NameCandidate, Spelling, find_candidates, is_special, resolve_candidates, spelling_of
+from engine.feel.names import (
+    NameCandidate,
+    Spelling,
+    find_candidates,
+    has_operator_or_keyword,
+    resolve_candidates,
+    spelling_of,
+)
 from engine.feel.parser import EMPTY_VOCABULARY, Vocabulary, parse, parse_tests
 from engine.feel.tokens import Token, tokenize
-from engine.feel.tree import Call, Context, For, ListOf, Name, Node, walk_nodes
+from engine.feel.tree import Call, Context, For, ListLiteral, Name, Node, walk_nodes
 from engine.feel.values import FeelType, Range, Value
 
 KnownNames = frozenset[tuple[Spelling, str]]
 Parse = Callable[[str, Sequence[Token], Vocabulary], Node]
 
-_VALUE_BUILDING_NODES: Final = (Call, Context, For, ListOf)  # these can build values larger than the variables
+_VALUE_BUILDING_NODES: Final = (Call, Context, For, ListLiteral)  # these can build values larger than the variables
 _CONTAINER_TYPES: Final = frozenset({list, dict, Range})  # values that can be nested to any depth
 _MAX_CACHED_READINGS: Final = 64  # per text, which can parse differently depending on the names in scope
 
@@ -35,9 +42,9 @@ class CompiledExpression:
     """An expression ready to be evaluated, any number of times and by several threads."""
 
     __slots__ = (
+        "_builds_values",
         "_candidates",
         "_closure",
-        "_makes",
         "_parse",
         "_readings",
         "_tokens",
@@ -56,7 +63,7 @@ class CompiledExpression:
         self._tokens = tokenize(text)
         self._vocabulary = vocabulary
         self.tree, self._closure = self._parse_and_compile(vocabulary)
-        self._makes = any(isinstance(node, _VALUE_BUILDING_NODES) for node in walk_nodes(self.tree))
+        self._builds_values = any(isinstance(node, _VALUE_BUILDING_NODES) for node in walk_nodes(self.tree))
         self._candidates: list[NameCandidate] = find_candidates(text, self._tokens)
         self._readings: dict[KnownNames, Closure] = {}
         try:
@@ -69,7 +76,7 @@ class CompiledExpression:
         #: Names that are read as values but are also names of built-in functions, as in `count > 5`.
         self.like_functions: frozenset[str] = value_names & BUILTINS.keys()
         compound_names = (
-            variant for candidate in self._candidates if not candidate.is_member for variant in candidate.written
+            variant for candidate in self._candidates if not candidate.is_member for variant in candidate.variants
         )
         #: Every variable that may be read in any scope. `a-b` is a variable if one has that name, else a subtraction.
         self.may_read: frozenset[str] = external_names.union(compound_names)
@@ -102,7 +109,7 @@ class CompiledExpression:
             value = closure(scope)
         except RecursionError as error:
             raise LimitReached("Expected less nesting, but the expression goes too deep") from error
-        if self._makes and type(value) in _CONTAINER_TYPES:
+        if self._builds_values and type(value) in _CONTAINER_TYPES:
             check_size(value)
         return value
 
@@ -192,7 +199,7 @@ _cached_long_unary_tests = lru_cache(maxsize=LONG_TEXT_CACHE_SIZE)(_cached_unary
 def vocabulary_of(names: Iterable[str], types: Mapping[str, FeelType] | None) -> Vocabulary:
     """Build the parser's vocabulary from the types and the names that contain operators or keywords."""
     spellings = ((spelling_of(name), name) for name in names)
-    return Vocabulary(frozenset(pair for pair in spellings if is_special(pair[0])), types or {})
+    return Vocabulary(frozenset(pair for pair in spellings if has_operator_or_keyword(pair[0])), types or {})
 
 
 def check_size(value: Value) -> None:

@@ -90,17 +90,17 @@ class FarDate:
 class FarMoment:
     """A time on a `FarDate`, with the part of the `datetime.datetime` interface that FEEL needs."""
 
-    __slots__ = ("_clock", "_day")
+    __slots__ = ("_day", "_time_of_day")
 
     def __init__(self, day: FarDate, clock: dt.time) -> None:
         self._day = day
-        self._clock = clock
+        self._time_of_day = clock
 
     def __getattr__(self, name: str) -> Any:
         if name in ("year", "month", "day", "weekday", "isoweekday", "isocalendar", "toordinal"):
             return getattr(self._day, name)
         if name in ("hour", "minute", "second", "microsecond", "tzinfo"):
-            return getattr(self._clock, name)
+            return getattr(self._time_of_day, name)
         raise AttributeError(name)
 
     def date(self) -> FarDate:
@@ -109,16 +109,18 @@ class FarMoment:
 
     def timetz(self) -> dt.time:
         """Return the time of day with its offset or zone."""
-        return self._clock
+        return self._time_of_day
 
     def timetuple(self) -> time.struct_time:
         """Return the date and time as a `struct_time`."""
         day = self._day.timetuple()
-        return time.struct_time((*day[:3], self._clock.hour, self._clock.minute, self._clock.second, *day[6:]))
+        return time.struct_time(
+            (*day[:3], self._time_of_day.hour, self._time_of_day.minute, self._time_of_day.second, *day[6:])
+        )
 
     def utcoffset(self) -> dt.timedelta | None:
         """Return the UTC offset. A named zone uses the equivalent date in the years 2000 to 2399."""
-        return dt.datetime.combine(self._day.near, self._clock).utcoffset()
+        return dt.datetime.combine(self._day.near, self._time_of_day).utcoffset()
 
     @override
     def __eq__(self, other: object) -> bool:

@@ -55,7 +55,7 @@ def _context_children(node: tree.Context) -> ScopedChildren:
         names |= {name}
 
 
-def _function_children(node: tree.FunctionOf) -> ScopedChildren:
+def _function_children(node: tree.FunctionLiteral) -> ScopedChildren:
     yield node.body, frozenset(name for name, _ in node.parameters)
 
 
@@ -90,7 +90,7 @@ def _call_children(node: tree.Call) -> ScopedChildren:
 
 _FREE_NAME_RULES: Final[ScopingRules] = {
     tree.Context: _context_children,
-    tree.FunctionOf: _function_children,
+    tree.FunctionLiteral: _function_children,
     tree.Filter: _filter_children,
     tree.In: _membership_children,
     tree.For: _loop_children,

@@ -39,7 +39,7 @@ def compile_path(node: tree.Path, build: Build) -> Closure:
         value = base(scope)
         if type(value) is dict:
             return value.get(name)
-        return get_member(value, name, scope.run)
+        return get_member(value, name, scope.evaluation)
 
     return evaluate
 
@@ -50,7 +50,7 @@ def _compile_long_path(node: tree.Path, build: Build) -> Closure:
         node = node.base
         names = (node.name, *names)
     base = build(node.base)
-    return lambda scope: _follow_path(base(scope), names, scope.run)
+    return lambda scope: _follow_path(base(scope), names, scope.evaluation)
 
 
 def _follow_path(value: Value, names: tuple[str, ...], evaluation: Evaluation) -> Value:
@@ -111,7 +111,7 @@ def compile_filter(node: tree.Filter, build: Build) -> Closure:
         if may_be_position and is_number(position := condition(scope)):
             return item_at(items, to_whole_number(position))
         selected = []
-        evaluation = scope.run
+        evaluation = scope.evaluation
         for item in items:
             evaluation.spend(cost)
             if type(item) is dict and not mentions_item:  # fast path, as most lists hold contexts
@@ -186,13 +186,13 @@ def compile_context(node: tree.Context, build: Build) -> Closure:
     return evaluate
 
 
-def compile_list(node: tree.ListOf, build: Build) -> Closure:
+def compile_list(node: tree.ListLiteral, build: Build) -> Closure:
     """Compile a list literal."""
     items = [build(item) for item in node.items]
     return lambda scope: [item(scope) for item in items]
 
 
-def compile_range(node: tree.RangeOf, build: Build) -> Closure:
+def compile_range(node: tree.RangeLiteral, build: Build) -> Closure:
     """Compile a range literal, which is null if its endpoints have different types."""
     start = build(node.start)
     end = build(node.end)
@@ -224,10 +224,10 @@ def compile_for(node: tree.For, build: Build) -> Closure:
     min_steps = cost * _static_iteration_count(node)
 
     def evaluate(scope: Scope) -> Value:
-        if min_steps > scope.run.steps:
-            scope.run.spend(min_steps)  # raises now, because the loop is certain to exceed the limit
+        if min_steps > scope.evaluation.steps_left:
+            scope.evaluation.spend(min_steps)  # raises now, because the loop is certain to exceed the limit
         results: list[Value] = []
-        loop_scope = scope.inner(_Partial(results, scope.run)) if uses_partial else scope
+        loop_scope = scope.inner(_Partial(results, scope.evaluation)) if uses_partial else scope
         for inner in _combinations(iterators, 0, loop_scope, cost):
             if inner is None:
                 return None
@@ -348,7 +348,7 @@ def _combinations(iterators: list[CompiledIterator], level: int, scope: Scope, c
         return
     name, items = binding
     for item in items:
-        scope.run.spend(cost)
+        scope.evaluation.spend(cost)
         inner = scope.inner({name: item})
         if level + 1 == len(iterators):
             yield inner

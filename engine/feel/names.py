@@ -28,7 +28,7 @@ class NameCandidate:
 
     spelling: Spelling
     # variants to look up: as in the text, and without and with spaces around operators
-    written: tuple[str, ...]
+    variants: tuple[str, ...]
     bases: tuple[tuple[str, ...], ...]
     # Whether the name follows a dot.
     is_member: bool
@@ -39,7 +39,7 @@ def spelling_of(name: str) -> Spelling:
     return tuple(token.text for token in tokenize(name)[:-1])
 
 
-def is_special(spelling: Sequence[str]) -> bool:
+def has_operator_or_keyword(spelling: Sequence[str]) -> bool:
     """Return whether a name contains an operator or keyword, so that the parser must be given it."""
     return any(part in NAME_SYMBOLS or part in KEYWORDS for part in spelling)
 
@@ -67,7 +67,7 @@ def resolve_candidates(
     """Return the spellings of the candidates that exist in scope, each with its actual name."""
     known_names = set()
     for candidate in candidates_:
-        for variant in candidate.written:
+        for variant in candidate.variants:
             if not candidate.is_member and variant in variables:
                 known_names.add((candidate.spelling, variant))
                 break

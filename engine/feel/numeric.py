@@ -19,7 +19,7 @@ from engine.feel.values import Value
 Number = int | Decimal | float
 
 PRECISION: Final = 34
-CONTEXT: Final = Context(
+DECIMAL_CONTEXT: Final = Context(
     prec=PRECISION,
     rounding=ROUND_HALF_EVEN,
     Emin=-6143,
@@ -67,7 +67,7 @@ def rounded(value: int) -> int | Decimal:
     """Round an int to 34 significant digits if it has more."""
     if -EXACT_LIMIT < value < EXACT_LIMIT:
         return value
-    return CONTEXT.plus(Decimal(value))
+    return DECIMAL_CONTEXT.plus(Decimal(value))
 
 
 def finite(value: Decimal) -> Decimal | None:
@@ -79,21 +79,21 @@ def add(a: Number, b: Number) -> int | Decimal | None:
     """Return a + b."""
     if type(a) is int and type(b) is int:
         return rounded(a + b)
-    return finite(CONTEXT.add(to_decimal(a), to_decimal(b)))
+    return finite(DECIMAL_CONTEXT.add(to_decimal(a), to_decimal(b)))
 
 
 def subtract(a: Number, b: Number) -> int | Decimal | None:
     """Return a - b."""
     if type(a) is int and type(b) is int:
         return rounded(a - b)
-    return finite(CONTEXT.subtract(to_decimal(a), to_decimal(b)))
+    return finite(DECIMAL_CONTEXT.subtract(to_decimal(a), to_decimal(b)))
 
 
 def multiply(a: Number, b: Number) -> int | Decimal | None:
     """Return a * b."""
     if type(a) is int and type(b) is int and -EXACT_LIMIT < a < EXACT_LIMIT and -EXACT_LIMIT < b < EXACT_LIMIT:
         return rounded(a * b)
-    return finite(CONTEXT.multiply(to_decimal(a), to_decimal(b)))
+    return finite(DECIMAL_CONTEXT.multiply(to_decimal(a), to_decimal(b)))
 
 
 def divide(a: Number, b: Number) -> int | Decimal | None:
@@ -104,19 +104,19 @@ def divide(a: Number, b: Number) -> int | Decimal | None:
         quotient, rest = divmod(a, b)
         if rest == 0:
             return rounded(quotient)
-    return finite(CONTEXT.divide(to_decimal(a), to_decimal(b)))
+    return finite(DECIMAL_CONTEXT.divide(to_decimal(a), to_decimal(b)))
 
 
 def power(a: Number, b: Number) -> int | Decimal | None:
     """Return a to the power of b, or None if the result is not finite.
 
-    A result that is not real or that overflows raises one of `ERRORS`.
+    A result that is not real or that overflows raises one of `ARITHMETIC_ERRORS`.
     """
     if type(a) is int and type(b) is int and b >= 0 and a.bit_length() * b <= _MAX_EXACT_BITS:
         return int(a**b)
     if a == 0 and b == 0:
         return 1
-    return finite(CONTEXT.power(to_decimal(a), to_decimal(b)))
+    return finite(DECIMAL_CONTEXT.power(to_decimal(a), to_decimal(b)))
 
 
 def negate(a: Number) -> int | Decimal | None:
@@ -130,7 +130,7 @@ def format_number(value: Number) -> str:
     """Write a number in full, without an exponent."""
     if isinstance(value, int):
         return str(int(value)) if -EXACT_LIMIT < value < EXACT_LIMIT else format(Decimal(int(value)), "f")
-    return format(CONTEXT.plus(to_decimal(value)), "f")
+    return format(DECIMAL_CONTEXT.plus(to_decimal(value)), "f")
 
 
-ERRORS: Final = (DecimalException, OverflowError, ValueError)
+ARITHMETIC_ERRORS: Final = (DecimalException, OverflowError, ValueError)

@@ -27,7 +27,7 @@ from engine.feel.tree import (
     Name,
     Negation,
     Node,
-    RangeOf,
+    RangeLiteral,
     Tests,
     UnaryRange,
     mentions,
@@ -66,7 +66,7 @@ def compile_negation(node: Negation, build: Build) -> Closure:
         value = operand(scope)
         try:
             return numeric.negate(value) if is_number(value) else temporal.negate(value)
-        except numeric.ERRORS:
+        except numeric.ARITHMETIC_ERRORS:
             return None
 
     return evaluate
@@ -174,7 +174,7 @@ def _add(a: Value, b: Value, scope: Scope) -> Value:
     if isinstance(a, str) and isinstance(b, str):
         if len(a) + len(b) > MAX_STRING:
             raise LimitReached(f"Expected a text of at most {MAX_STRING} characters, but the expression makes more")
-        scope.run.spend((len(a) + len(b)) // CHARACTERS_PER_STEP)
+        scope.evaluation.spend((len(a) + len(b)) // CHARACTERS_PER_STEP)
         return a + b
     return _calculate(numeric.add, temporal.add, a, b)
 
@@ -188,7 +188,7 @@ def _calculate(
         if is_number(a) and is_number(b):
             return numeric_operation(a, b)
         return temporal_operation(a, b)
-    except numeric.ERRORS:
+    except numeric.ARITHMETIC_ERRORS:
         return None
 
 
@@ -228,11 +228,11 @@ def _compile_equality(node: Comparison, build: Build) -> Closure:
     left = build(node.left)
     right = build(node.right)
     if node.sign == "!=":
-        return lambda scope: _logical_not(equal(left(scope), right(scope), scope.run))
+        return lambda scope: _logical_not(equal(left(scope), right(scope), scope.evaluation))
     if isinstance(node.right, Literal) and type(node.right.value) in (str, int, bool):
         return _compile_constant_equality(left, node.right.value)
 
-    return lambda scope: equal(left(scope), right(scope), scope.run)
+    return lambda scope: equal(left(scope), right(scope), scope.evaluation)
 
 
 def _compile_constant_equality(left: Closure, constant: Any) -> Closure:
@@ -243,7 +243,7 @@ def _compile_constant_equality(left: Closure, constant: Any) -> Closure:
         value = left(scope)
         if type(value) is kind:
             return bool(value == constant)
-        return False if value is None else equal(value, constant, scope.run)
+        return False if value is None else equal(value, constant, scope.evaluation)
 
     return evaluate
 
@@ -280,7 +280,7 @@ def _compile_test(node: Node, build: Build) -> Test:
         return lambda _, scope: closure(scope) is True
     if isinstance(node, Literal) and type(node.value) in (str, int, bool):
         return _compile_constant_test(node.value)
-    return lambda value, scope: passes_test(closure(scope), value, scope.run)
+    return lambda value, scope: passes_test(closure(scope), value, scope.evaluation)
 
 
 def _compile_constant_test(constant: Any) -> Test:
@@ -288,7 +288,7 @@ def _compile_constant_test(constant: Any) -> Test:
     kind = type(constant)
 
     def evaluate(value: Value, scope: Scope) -> bool | None:
-        return value == constant if type(value) is kind else passes_test(constant, value, scope.run)
+        return value == constant if type(value) is kind else passes_test(constant, value, scope.evaluation)
 
     return evaluate
 
@@ -297,7 +297,7 @@ def _compile_cell_test(node: Node, build: Build) -> Test:
     """Compile a test in a cell, which can also be a condition that ignores the input and passes if true."""
     test = _compile_test(node, build)
     closure = build(node)
-    if isinstance(node, RangeOf | UnaryRange) or (isinstance(node, Literal) and node.value is not True):
+    if isinstance(node, RangeLiteral | UnaryRange) or (isinstance(node, Literal) and node.value is not True):
         return test
 
     def evaluate(value: Value, scope: Scope) -> bool | None:

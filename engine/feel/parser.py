@@ -105,18 +105,18 @@ class _Parser(OperandParser):
 
     @override
     def expression(self) -> Node:
-        with self.deeper():
+        with self.nesting_level():
             return self.operation(_OR)
 
     @override
     def inner_expression(self) -> Node:
-        return self._parse_unary_range() if self.at_sign(*COMPARISONS) else self.expression()
+        return self._parse_unary_range() if self.at_symbol(*COMPARISONS) else self.expression()
 
     def _parse_unary_range(self) -> Node:
         return UnaryRange(self.advance().text, self.addition())
 
     def unary_tests(self) -> Node:
-        if self.at_sign("-") and self.ahead().kind is TokenKind.END:
+        if self.at_symbol("-") and self.ahead().kind is TokenKind.END:
             self.advance()
             return Tests((), negated=False)
         if self.at_word("not") and self.ahead().text == "(":
@@ -190,9 +190,9 @@ class _Parser(OperandParser):
     # -- unary tests ------------------------------------------------------------------------------------------------
 
     def _parse_tests_after_in(self) -> tuple[Node, ...]:
-        if not self.at_sign("("):
-            return (self._parse_unary_range() if self.at_sign(*COMPARISONS) else self.addition(),)
-        with self.deeper():
+        if not self.at_symbol("("):
+            return (self._parse_unary_range() if self.at_symbol(*COMPARISONS) else self.addition(),)
+        with self.nesting_level():
             self.advance()
             tests = self._parse_enclosed(self._parse_test_list)
         if self.accept(".."):

@@ -21,17 +21,17 @@ from engine.feel.tree import (
     Context,
     Filter,
     For,
-    FunctionOf,
+    FunctionLiteral,
     If,
     Iterator,
-    ListOf,
+    ListLiteral,
     Literal,
     Name,
     Negation,
     Node,
     Path,
     Quantified,
-    RangeOf,
+    RangeLiteral,
 )
 from engine.feel.values import FeelType
 
@@ -60,9 +60,9 @@ class OperandParser(TypeParser):
 
     def unary(self) -> Node:
         """Parse an operand with any leading minus signs."""
-        if not self.at_sign("-"):
+        if not self.at_symbol("-"):
             return self._parse_postfix(self._parse_primary())
-        with self.deeper():
+        with self.nesting_level():
             self.advance()
             operand = self.unary()
         # Fold the minus sign into a number literal.
@@ -75,12 +75,12 @@ class OperandParser(TypeParser):
     def _parse_postfix(self, base: Node) -> Node:
         """Parse the member accesses, filters and calls that follow an operand."""
         step_count = 0
-        while self.at_sign(".", "[", "("):
+        while self.at_symbol(".", "[", "("):
             step_count += 1
             if step_count > MAX_CHAIN:
                 raise self.syntax_error(f"at most {MAX_CHAIN} steps of a path")
             if (
-                self.at_sign("[")
+                self.at_symbol("[")
                 and self._in_range_end
                 and not self._can_begin_operand(self.ahead().text, self.ahead().kind)
             ):
@@ -176,9 +176,9 @@ class OperandParser(TypeParser):
 
     def _parse_list_or_range(self) -> Node:
         closed = self.advance().text == "["
-        if closed and self.at_sign("]") and not self._begins_range():
+        if closed and self.at_symbol("]") and not self._begins_range():
             self.advance()
-            return ListOf(())
+            return ListLiteral(())
         first = self._parse_nested()
         if self.accept(".."):
             return self._parse_range_end(first, start_included=closed)
@@ -188,7 +188,7 @@ class OperandParser(TypeParser):
         while self.accept(","):
             items.append(self._parse_nested())
         self.expect("]")
-        return ListOf(tuple(items))
+        return ListLiteral(tuple(items))
 
     def _begins_range(self) -> bool:
         """Return whether a `]` is the open start of a range, as in `[ ]1..2[ ]`.
@@ -212,18 +212,18 @@ class OperandParser(TypeParser):
     def _parse_range_end(self, start: Node, *, start_included: bool) -> Node:
         was_in_range_end = self._in_range_end
         self._in_range_end = True
-        with self.deeper():
+        with self.nesting_level():
             end = self.addition()
         self._in_range_end = was_in_range_end
-        if not self.at_sign("]", ")", "["):
+        if not self.at_symbol("]", ")", "["):
             raise self.syntax_error("']', ')' or '[' at the end of the range")
-        return RangeOf(start, end, start_included, self.advance().text == "]")
+        return RangeLiteral(start, end, start_included, self.advance().text == "]")
 
     def _parse_context(self) -> Node:
         self.advance()
         entries: list[tuple[str, Node]] = []
         names: dict[Spelling, str] = {}
-        while not self.at_sign("}"):
+        while not self.at_symbol("}"):
             if entries:
                 self.expect(",")
             spelling, name = self._parse_key()
@@ -247,7 +247,7 @@ class OperandParser(TypeParser):
     def _parse_call(self, function: Node) -> Node:
         arguments: list[Node] = []
         names: list[str] = []
-        while not self.at_sign(")"):
+        while not self.at_symbol(")"):
             if arguments:
                 self.expect(",")
             named = self.read_name_until(":")
@@ -265,7 +265,7 @@ class OperandParser(TypeParser):
         self.advance()
         parameters: list[tuple[str, FeelType | None]] = []
         names: dict[Spelling, str] = {}
-        while not self.at_sign(")"):
+        while not self.at_symbol(")"):
             if parameters:
                 self.expect(",")
             parameter = self.read_name_until(":", ",", ")")
@@ -278,7 +278,7 @@ class OperandParser(TypeParser):
         external = self.at_word("external") and self.ahead().text == "{" and self.accept_word("external")
         with self.with_known_names(names):
             body = self._parse_nested()
-        return FunctionOf(tuple(parameters), None if external else body)
+        return FunctionLiteral(tuple(parameters), None if external else body)
 
     # -- conditions and loops -----------------------------------------------------------------------------------------
 
@@ -326,6 +326,6 @@ class OperandParser(TypeParser):
 
 def _literal_context_keys(base: Node) -> dict[Spelling, str]:
     """Return the keys of a context literal, or of the context literals in a list literal."""
-    nodes = base.items if isinstance(base, ListOf) else (base,)
+    nodes = base.items if isinstance(base, ListLiteral) else (base,)
     contexts = [node for node in nodes if isinstance(node, Context)]
     return {spelling_of(name): name for context in contexts for name, _ in context.entries if is_name(name)}

@@ -20,7 +20,7 @@ class TypeParser(Cursor):
 
     def type(self) -> FeelType:
         """Parse a type."""
-        with self.deeper():
+        with self.nesting_level():
             name = self._parse_type_name()
             if name not in _GENERIC or not self.accept("<"):
                 return self.types.get(name) or FeelType(name)
@@ -43,7 +43,7 @@ class TypeParser(Cursor):
         while self._next_token_continues_name():
             words.append(self.advance().text)
         name = " ".join(words)
-        while self.at_sign(".") and self.ahead().kind is TokenKind.WORD:  # a type from an imported model
+        while self.at_symbol(".") and self.ahead().kind is TokenKind.WORD:  # a type from an imported model
             self.advance()
             name = f"{name}.{self.advance().text}"
         return name

@@ -15,7 +15,7 @@ from typing import Final, TypeVar
 
 from engine.feel.environment import Evaluation
 from engine.feel.limits import CHARACTERS_PER_STEP
-from engine.feel.numeric import ERRORS
+from engine.feel.numeric import ARITHMETIC_ERRORS
 from engine.feel.temporal import as_date_time
 from engine.feel.types import conforms
 from engine.feel.values import FeelType, FeelValueKind, Function, Value, kind_of
@@ -29,12 +29,12 @@ _ANY: Final = frozenset(FeelValueKind)
 
 @dataclass(frozen=True, slots=True)
 class Parameter:
-    """A parameter and the kinds of value that it accepts. `rest` means any number of values."""
+    """A parameter and the kinds of value that it accepts. `is_variadic` means any number of values."""
 
     name: str
     kinds: frozenset[FeelValueKind]
     optional: bool = False
-    rest: bool = False
+    is_variadic: bool = False
 
     def coerce(self, value: Value) -> Value:
         """Convert a value of another kind for this parameter, or return `_TYPE_MISMATCH` if that is impossible."""
@@ -59,7 +59,7 @@ class Signature:
     def for_count(self, count: int) -> tuple[Parameter, ...] | None:
         """Return the parameters for `count` arguments, or None if the signature does not accept that many."""
         parameters = self.parameters
-        if parameters and parameters[-1].rest:
+        if parameters and parameters[-1].is_variadic:
             parameters = (*parameters[:-1], *[parameters[-1]] * (count - len(parameters) + 1))
         if count > len(parameters) or any(not omitted.optional for omitted in parameters[count:]):
             return None
@@ -68,7 +68,7 @@ class Signature:
     def order(self, arguments: dict[str, Value]) -> list[Value] | None:
         """Put named arguments in order, with null for gaps. Return None if a name is unknown or missing."""
         names = [parameter.name for parameter in self.parameters]
-        if any(parameter.rest for parameter in self.parameters) or any(name not in names for name in arguments):
+        if any(parameter.is_variadic for parameter in self.parameters) or any(name not in names for name in arguments):
             return None
         last = max((names.index(name) for name in arguments), default=-1)
         if any(parameter.name not in arguments and not parameter.optional for parameter in self.parameters):
@@ -153,7 +153,7 @@ def _build_dispatcher(signatures: Sequence[Signature]) -> Function:
                     if signature.takes_evaluation
                     else signature.function(*coerced)
                 )
-            except ERRORS:
+            except ARITHMETIC_ERRORS:
                 return None
         return None
 

@@ -14,7 +14,7 @@ _BOOLEAN_NODES: Final = (
 )
 
 
-def type_of_function(node: tree.FunctionOf) -> FeelType:
+def type_of_function(node: tree.FunctionLiteral) -> FeelType:
     """Return a function's type, such as `function<number> -> string`. Untyped parameters are `Any`."""
     parameter_types = tuple(declared_type or SIMPLE_TYPES["Any"] for _, declared_type in node.parameters)
     return FeelType(
@@ -28,7 +28,7 @@ def _infer_type(node: Node) -> FeelType:
     if isinstance(node, tree.Context):
         members = tuple((name, _infer_type(entry)) for name, entry in node.entries)
         return FeelType(FeelValueKind.CONTEXT.value, members=members)
-    if isinstance(node, tree.FunctionOf):
+    if isinstance(node, tree.FunctionLiteral):
         return type_of_function(node)
     return SIMPLE_TYPES[FeelValueKind.BOOLEAN.value] if isinstance(node, _BOOLEAN_NODES) else UNKNOWN
 

@@ -15,7 +15,7 @@ from zoneinfo import ZoneInfo
 
 from engine.feel import far_dates
 from engine.feel.moments import offset_of
-from engine.feel.numeric import CONTEXT, is_number, to_decimal, to_whole_number
+from engine.feel.numeric import DECIMAL_CONTEXT, is_number, to_decimal, to_whole_number
 from engine.feel.values import FeelValueKind, Value, YearsMonthsDuration, kind_of
 
 _DAY: Final = dt.timedelta(days=1)
@@ -62,9 +62,9 @@ def multiply(a: Value, b: Value) -> Value:
     if not is_number(b):
         return None
     if isinstance(a, YearsMonthsDuration):
-        return _duration_from_months(CONTEXT.multiply(Decimal(a.months), to_decimal(b)))
+        return _duration_from_months(DECIMAL_CONTEXT.multiply(Decimal(a.months), to_decimal(b)))
     if isinstance(a, dt.timedelta):
-        return _duration_from_microseconds(CONTEXT.multiply(Decimal(a // _MICROSECOND), to_decimal(b)))
+        return _duration_from_microseconds(DECIMAL_CONTEXT.multiply(Decimal(a // _MICROSECOND), to_decimal(b)))
     return None
 
 
@@ -74,9 +74,9 @@ def divide(a: Value, b: Value) -> Value:
         if b == 0:
             return None
         if isinstance(a, YearsMonthsDuration):
-            return _duration_from_months(CONTEXT.divide(Decimal(a.months), to_decimal(b)))
+            return _duration_from_months(DECIMAL_CONTEXT.divide(Decimal(a.months), to_decimal(b)))
         return (
-            _duration_from_microseconds(CONTEXT.divide(Decimal(a // _MICROSECOND), to_decimal(b)))
+            _duration_from_microseconds(DECIMAL_CONTEXT.divide(Decimal(a // _MICROSECOND), to_decimal(b)))
             if isinstance(a, dt.timedelta)
             else None
         )
@@ -91,7 +91,7 @@ def divide(a: Value, b: Value) -> Value:
     return (
         numerator // denominator
         if numerator % denominator == 0
-        else CONTEXT.divide(Decimal(numerator), Decimal(denominator))
+        else DECIMAL_CONTEXT.divide(Decimal(numerator), Decimal(denominator))
     )
 
 
@@ -222,7 +222,7 @@ def _numeric_value(value: Any) -> Value:
     return (
         micros // _MICROSECONDS_PER_SECOND
         if micros % _MICROSECONDS_PER_SECOND == 0
-        else CONTEXT.divide(Decimal(micros), Decimal(_MICROSECONDS_PER_SECOND))
+        else DECIMAL_CONTEXT.divide(Decimal(micros), Decimal(_MICROSECONDS_PER_SECOND))
     )
 
 

@@ -171,14 +171,14 @@ class Context(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class ListOf(Node):
+class ListLiteral(Node):
     """A list literal."""
 
     items: tuple[Node, ...]
 
 
 @dataclass(frozen=True, slots=True)
-class RangeOf(Node):
+class RangeLiteral(Node):
     """A range literal, such as `[1..5]`."""
 
     start: Node
@@ -196,7 +196,7 @@ class UnaryRange(Node):
 
 
 @dataclass(frozen=True, slots=True)
-class FunctionOf(Node):
+class FunctionLiteral(Node):
     """A function literal. `body` is None for an external function, which this engine never calls."""
 
     parameters: tuple[tuple[str, FeelType | None], ...]

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from engine.bpmn.juel import list_entries
+from engine.bpmn.juel import comma_list_to_feel
 from engine.bpmn.model import Expression, UserTaskSettings
 from engine.interpreter.contract import StepContext, StepFailed, Wait
-from engine.interpreter.expressions import EXPRESSION_ERROR, as_whole, describe, evaluate
+from engine.interpreter.expressions import EXPRESSION_ERROR, as_whole_number, describe, evaluate
 from engine.interpreter.scopes import Scope
 from engine.search_text import storable
 
@@ -32,7 +32,7 @@ class Assignment:
         if expression is None:
             return ()
         # `written` is the original text of an expression that was translated from Java's `${…}` syntax.
-        entries = list_entries(expression.written) if expression.written else ()
+        entries = comma_list_to_feel(expression.written) if expression.written else ()
         if sum(map(len, entries)) > 1:
             values = [self._evaluate_entry(parts) for parts in entries]
         else:
@@ -79,7 +79,7 @@ class Assignment:
     def _require_text(self, value: object, expression: Expression, expected: str) -> str:
         if isinstance(value, str) and storable(value):
             return value
-        if (number := as_whole(value)) is None:
+        if (number := as_whole_number(value)) is None:
             raise self._failure(expected, expression, value)
         return str(number)
 

@@ -35,7 +35,7 @@ from engine.interpreter.elements.terminate_event import TerminateEvent
 from engine.interpreter.elements.throw_event import ThrowEvent, ThrowingEndEvent
 from engine.interpreter.elements.user_task import UserTask
 from engine.interpreter.model import ProcessModel
-from engine.interpreter.relations import relate_compensation, relate_events, relate_links, watched_by
+from engine.interpreter.relations import relate_compensation, relate_events, relate_links, watched_variables
 from engine.interpreter.spiffworkflow import Flow, ScopeSpec, silence_library_logs
 
 silence_library_logs()
@@ -115,7 +115,7 @@ def build(process: Process) -> ProcessModel:
     relate_links(process, specs)
     relate_compensation(process, scopes, specs)
     relate_events(process, specs)
-    watched = frozenset(name for element in process.elements.values() for name in watched_by(element))
+    watched = frozenset(name for element in process.elements.values() for name in watched_variables(element))
     has_ad_hoc = any(element.ad_hoc for element in process.elements.values())
     return ProcessModel(process, scopes[process.id], scopes, specs, has_ad_hoc, watched)
 

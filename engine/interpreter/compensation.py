@@ -19,7 +19,7 @@ from engine.bpmn.vocabulary import CONTAINERS
 from engine.interpreter.contract import ElementLeft
 from engine.interpreter.instance import Instance
 from engine.interpreter.scopes import Scope, deep_copy
-from engine.interpreter.spiffworkflow import LIVE, FlowNode, Token
+from engine.interpreter.spiffworkflow import STARTED, FlowNode, Token
 
 
 def record_completion(token: Token) -> None:
@@ -66,17 +66,17 @@ def record_repeated_completion(wrapper: Token) -> None:
     wrapper.workflow.records.add(records, wrapper.id if wrapper.has_place else None)
 
 
-def take_records(workflow: Any, activity: str | None, *, called_off: bool = False) -> list[list[Any]]:
+def take_records(workflow: Any, activity: str | None, *, include_cancelled: bool = False) -> list[list[Any]]:
     """Remove and return a scope's records for one activity, or for all activities.
 
     Each record is paired with the ID of its scope's host token. The last in the list is undone first.
 
     An event sub-process or an ad-hoc choice also takes the records of the enclosing scope. Records of cancelled
-    activities are included only with `called_off`.
+    activities are included only with `include_cancelled`.
     """
     records: list[list[Any]] = []
     while True:
-        scope_records = workflow.records.take_of(activity, called_off=called_off)
+        scope_records = workflow.records.take_of(activity, called_off=include_cancelled)
         host = workflow.host
         records = [*([host.id if host is not None else "", record] for record in scope_records), *records]
         if host is None or not (host.task_spec.handles_events or host.task_spec.holds_choice):
@@ -122,7 +122,7 @@ def _take_inner_records(instance: Instance, token: Token) -> list[list[Any]]:
 
 def interrupt(workflow: Any) -> None:
     """Cancel all tokens of a scope. A cancellable transaction keeps the records of their completed work."""
-    transaction = transaction_of(workflow)
+    transaction = find_transaction_token(workflow)
     activity_token = None if transaction is None else (transaction.wrapper or transaction)
     if activity_token is None or activity_token.task_spec.cancelled_by is None:
         workflow.top_workflow.terminate_scope(workflow)
@@ -130,7 +130,7 @@ def interrupt(workflow: Any) -> None:
         workflow.records.add([record for _, record in cancel_running_tokens(workflow)])
 
 
-def transaction_of(workflow: Any) -> Token | None:
+def find_transaction_token(workflow: Any) -> Token | None:
     """Return the token of the nearest enclosing sub-process or transaction, skipping event sub-processes."""
     host: Token | None = workflow.host
     # `handles_events` marks an event sub-process.
@@ -141,7 +141,7 @@ def transaction_of(workflow: Any) -> Token | None:
 
 def compensate(instance: Instance, driver: Token, records: list[list[Any]]) -> None:
     """Undo the recorded activities one at a time, starting with the last."""
-    driver.mark(LIVE)
+    driver.mark(STARTED)
     driver.pending = records
     _compensate_next(instance, driver)
 
@@ -209,7 +209,7 @@ def _reopen_sub_process(
     token.driver = driver.id
     # Mark the results as already written, so that the output mappings do not run again.
     token.brought = True
-    token.mark(LIVE)
+    token.mark(STARTED)
     _restore_variables(token, values)
     subprocess = instance.create_subprocess(token, spec.element.id)
     handler = subprocess.spec.compensation

@@ -75,7 +75,7 @@ def optional_text(
     value = evaluate(expression, scope, context, element_id)
     if value is None or (isinstance(value, str) and storable(value)):
         return value
-    number = as_whole(value)
+    number = as_whole_number(value)
     if number is not None:
         return str(number)
     if isinstance(value, Decimal):
@@ -116,7 +116,7 @@ def whole_number(expression: Expression | None, scope: Scope, context: StepConte
     value = evaluate(expression, scope, context, element_id)
     if value is None:
         return None
-    number = as_whole(value)
+    number = as_whole_number(value)
     if number is None and isinstance(value, str) and _INTEGER_TEXT.fullmatch(value):
         number = int(value)
     if number is None or abs(number) > _MAX_SETTING:
@@ -128,7 +128,7 @@ def whole_number(expression: Expression | None, scope: Scope, context: StepConte
     return number
 
 
-def as_whole(value: object) -> int | None:
+def as_whole_number(value: object) -> int | None:
     """Return a number without a fraction as an int, and None for any other value."""
     if isinstance(value, bool):
         return None

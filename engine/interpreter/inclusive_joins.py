@@ -141,9 +141,9 @@ def _find_blocking_tokens(join: Join, workflow: Any, tokens: list[Token]) -> lis
     """
     filled_flows = join.filled(workflow)
     empty_flow_sources = [
-        upstream_nodes(join, flow, by_events=True) for flow in join.incoming if flow not in filled_flows
+        upstream_nodes(join, flow, via_boundary_events=True) for flow in join.incoming if flow not in filled_flows
     ]
-    filled_flow_sources = [upstream_nodes(join, flow, by_events=False) for flow in filled_flows]
+    filled_flow_sources = [upstream_nodes(join, flow, via_boundary_events=False) for flow in filled_flows]
     blockers = []
     for token in tokens:
         spec = token.task_spec
@@ -171,12 +171,12 @@ def _externally_blocked_joins(blockers: dict[Join, list[Token]], parked: Mapping
     return blocked
 
 
-def upstream_nodes(join: Join, flow: str, *, by_events: bool) -> frozenset[FlowNode]:
+def upstream_nodes(join: Join, flow: str, *, via_boundary_events: bool) -> frozenset[FlowNode]:
     """Return the nodes from which a path leads to `flow` without passing through the join.
 
-    With `by_events`, a path can lead from an activity to its boundary events. The result is cached.
+    With `via_boundary_events`, a path can lead from an activity to its boundary events. The result is cached.
     """
-    cached = join.reaching.get((flow, by_events))
+    cached = join.reaching.get((flow, via_boundary_events))
     if cached is not None:
         return cached
     sources = join.scope_spec.sources
@@ -192,9 +192,9 @@ def upstream_nodes(join: Join, flow: str, *, by_events: bool) -> frozenset[FlowN
             visited.add(node.door)
         stack.extend(sources[flow_id] for flow_id in node.incoming)
         stack.extend(node.linked_from)
-        if node.host is not None and by_events:
+        if node.host is not None and via_boundary_events:
             stack.append(node.host)
-    join.reaching[flow, by_events] = nodes = frozenset(visited)
+    join.reaching[flow, via_boundary_events] = nodes = frozenset(visited)
     return nodes
 
 

@@ -12,7 +12,7 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Container
 
-from engine.interpreter.spiffworkflow import DUE, Token
+from engine.interpreter.spiffworkflow import READY, Token
 
 
 class PendingEnds:
@@ -49,7 +49,7 @@ class PendingEnds:
         return True
 
     def _is_still_pending(self, event: Token) -> bool:
-        return event.alive and event.state == DUE and event.id not in self._parked
+        return event.alive and event.state == READY and event.id not in self._parked
 
 
 def _enclosing_ids(token: Token) -> list[str]:

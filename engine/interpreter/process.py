@@ -34,7 +34,7 @@ from engine.interpreter.mappings import correct_inputs, write_variables
 from engine.interpreter.model import ProcessModel
 from engine.interpreter.scheduler import RunningInstance
 from engine.interpreter.scopes import Scope, deep_copy
-from engine.interpreter.spiffworkflow import AT_A_JOIN, DUE, Token
+from engine.interpreter.spiffworkflow import AT_A_JOIN, READY, Token
 from engine.interpreter.start import begin_instance
 from engine.interpreter.state_codec import load_head, write_parts
 from engine.interpreter.state_parts import StateParts
@@ -188,7 +188,7 @@ class LoadedProcess:
         self._instance.close_wait(token, CloseReason.CANCELLED)
         # The new wait gets a new ID.
         token.firing += 1
-        token.mark(DUE)
+        token.mark(READY)
         self._instance.work.append(token)
 
     def activate(self, ad_hoc: str, element_ids: Sequence[str]) -> None:
@@ -371,7 +371,7 @@ class LoadedProcess:
         mapped = (
             token for token in all_tokens if isinstance(token.task_spec, WorkNode) and token.task_spec.element.inputs
         )
-        return [token for token in mapped if token.own_scope and (token.state == DUE or token.wait is WaitKind.JOB)]
+        return [token for token in mapped if token.own_scope and (token.state == READY or token.wait is WaitKind.JOB)]
 
     def _ad_hoc_workflows(self) -> list[Any]:
         if not self._instance.model.has_ad_hoc:

@@ -71,7 +71,7 @@ def relate_events(process: Process, specs: Mapping[str, FlowNode]) -> None:
         if element.kind not in _LISTENING_KINDS:
             continue
         awaits_signal = any(definition.kind is EventKind.SIGNAL for definition in element.events)
-        names = watched_by(element)
+        names = watched_variables(element)
         container = process.elements.get(element.scope) if awaits_signal or names else None
         while container is not None:
             spec = specs[container.id]
@@ -81,7 +81,7 @@ def relate_events(process: Process, specs: Mapping[str, FlowNode]) -> None:
             container = process.elements.get(container.scope)
 
 
-def watched_by(element: Element) -> frozenset[str]:
+def watched_variables(element: Element) -> frozenset[str]:
     """Return the variables whose changes a waiting element reacts to."""
     conditions = (name for definition in element.events for name in names_in(definition.condition))
     messages = (element.message, *(definition.message for definition in element.events))

@@ -17,7 +17,7 @@ from engine.interpreter.elements.join import Join
 from engine.interpreter.elements.node import RoutingNode
 from engine.interpreter.inclusive_joins import next_join, refuse_dead_joins
 from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import DONE, DUE, IN_TRANSIT, Token
+from engine.interpreter.spiffworkflow import DONE, IN_TRANSIT, READY, Token
 from engine.interpreter.state_codec import load_body
 
 
@@ -70,7 +70,7 @@ class RunningInstance(Instance):
         token = self.find(token_id)
         if token is not None and token.state in (IN_TRANSIT, DONE):
             self.moving.append(token)
-        elif token is not None and token.state == DUE:
+        elif token is not None and token.state == READY:
             self.work.append(token)
         elif token is not None and token.wait is not None:
             schedule_recheck(self, token)
@@ -85,7 +85,7 @@ class RunningInstance(Instance):
             return 0
         try:
             # A token with `many` represents a loop or multi-instance activity, which now starts its next repetitions.
-            if token.state == DUE and token.many is not None:
+            if token.state == READY and token.many is not None:
                 token.task_spec.spawn(token, remaining)
                 return 0
             queue.popleft()
@@ -93,7 +93,7 @@ class RunningInstance(Instance):
                 if self.endings.holds(token):
                     return 0
                 if node.arrive(token):
-                    token.mark(DUE)
+                    token.mark(READY)
                     node.start(token)
                 return 1
             if token.state == DONE:

@@ -33,8 +33,8 @@ _ROOT_TOKEN = "root"  # noqa: S105 - not a password
 
 IN_TRANSIT = TaskState.FUTURE  # has taken a flow, but has not yet arrived at the element
 AT_A_JOIN = TaskState.WAITING  # waits for tokens on other flows
-DUE = TaskState.READY  # has arrived, and the element is ready to execute
-LIVE = TaskState.STARTED  # waits for an external event or for nested tokens
+READY = TaskState.READY  # has arrived, and the element is ready to execute
+STARTED = TaskState.STARTED  # waits for an external event or for nested tokens
 DONE = TaskState.COMPLETED  # has finished its work and is about to leave
 
 ITEMS_PER_PART = 100  # chunk size of a stored multi-instance collection; saved state depends on it
@@ -207,7 +207,7 @@ class ScopeTokens:
         self.host = host
         self.joining = {}
         self.records = Records(self.top_workflow.parts, "" if host is None else host.id)
-        self.task_tree = Token(self, self.spec.start, None, _ROOT_TOKEN, LIVE)
+        self.task_tree = Token(self, self.spec.start, None, _ROOT_TOKEN, STARTED)
 
     def root_tokens(self) -> list[Token]:
         """Return the top-level tokens of this scope, without their listeners and nested tokens."""

@@ -22,7 +22,7 @@ from engine.execution.candidates import move_candidates
 from engine.execution.close_waits import close_waits
 from engine.execution.effects import EffectWriter
 from engine.execution.event_fields import instance_event_fields, task_event_fields
-from engine.execution.jobs import continue_later, hold_jobs, retry_job, settle_continuation
+from engine.execution.jobs import close_continuation_job, continue_later, hold_jobs, retry_job
 from engine.execution.open_rows import open_tasks
 from engine.execution.rows import read_names
 from engine.execution.stepper import refresh_element_instances, save_state
@@ -66,13 +66,13 @@ def apply_migration(instance: LockedInstance, plan: MigrationPlan, preview: Migr
     assert migrated.change is not None
     previous_version = instance.deployed.definition.version
     _switch_version(instance, plan.target)
-    renamed = {old: new for old, new in migrated.places.items() if old != new}
+    renamed = {old: new for old, new in migrated.element_map.items() if old != new}
     instance.record(MIGRATED, None, _audit_details(instance, preview, previous_version, renamed, reason), by=tx.actor)
-    instance.ends_because = reason
+    instance.task_cancel_reason = reason
     effect_writer = EffectWriter(tx, instance, preview.effects)
     effect_writer.prepare(migrated.process.variables)
     effect_writer.write(submitted={}, handled=frozenset())
-    instance.ends_because = ""
+    instance.task_cancel_reason = ""
     for wait_id, (_choice, since) in migrated.new_timers.items():
         tx.connection.execute(_UPDATE_TIMER_START, {"run": instance.id, "wait": wait_id, "since": since})
     if tx.ports.release_on_migration:
@@ -141,9 +141,9 @@ def undo(instance: LockedInstance, *, reason: str, check_version: Callable[[int]
     waits_to_close = [
         WaitClosed(wait_id, WaitKind(kind), CloseReason.CANCELLED) for wait_id, kind in undo_record["opened"]
     ]
-    instance.ends_because = reason
-    close_waits(tx, instance, waits_to_close, handled=frozenset())
-    settle_continuation(instance)
+    instance.task_cancel_reason = reason
+    close_waits(tx, instance, waits_to_close, already_closed=frozenset())
+    close_continuation_job(instance)
     undo_journal(tx.connection, undo_record["rows"])
     _switch_version(instance, undo_record["source"])
     correlation.subscribe(tx, undo_record["dropped"])
@@ -163,7 +163,7 @@ def undo(instance: LockedInstance, *, reason: str, check_version: Callable[[int]
     restore_tasks(
         instance,
         undo_record.get("cancelled", ()),
-        instead_of=sorted(tasks_before.keys() - tasks_after.keys()),
+        withdrawn_task_ids=sorted(tasks_before.keys() - tasks_after.keys()),
         reason=reason,
     )
     move_candidates(tx, *((change.before, change.after) for change in changes))
@@ -220,7 +220,7 @@ def _migrate_rows(
             journal.change(JobRow, job, definition_id=plan.target, element_id=element_id, **timer_changes)
             and timer_changes
         ):
-            tx.will_be_due(timer_changes["due_at"])
+            tx.note_due_time(timer_changes["due_at"])
     for row in related_rows.subscriptions:
         if row["wait_id"] in closed_wait_ids:
             dropped.append({**row, "message_id": None})

@@ -13,14 +13,14 @@ from engine.ports import Actor
 from engine.services.authority import check_task
 from engine.states import TaskState
 
-_ELIGIBILITY: Final = ("element_id", "candidate_groups", "candidate_users")
+_ELIGIBILITY_COLUMNS: Final = ("element_id", "candidate_groups", "candidate_users")
 
 
 def release_if_ineligible(instance: LockedInstance, change: TaskChange) -> TaskChange:
     """Return the change, without the assignee if they could not claim the task in the instance's new version."""
     before = change.before
     after = change.after
-    if before["assignee"] is None or all(before[name] == after[name] for name in _ELIGIBILITY):
+    if before["assignee"] is None or all(before[name] == after[name] for name in _ELIGIBILITY_COLUMNS):
         return change
     try:
         check_task(

@@ -20,7 +20,7 @@ from engine.logs import EventLog
 from engine.migration.plan import MigrationItem, MigrationPlan, MigrationPromise, Obstacle, ObstacleCode, TimeChoice
 from engine.migration.service import Migrations
 from engine.ports import Actor
-from engine.services.authority import check
+from engine.services.authority import check_permission
 from engine.services.idempotency import Commands
 from engine.services.ids import parse_id
 from engine.services.pagination import bounded_page_size
@@ -76,7 +76,7 @@ class MigrationBatches:
             StateConflict: None of the selected instances is still running on the source version.
             NotAuthorized: The actor lacks permission.
         """
-        check(self._tx, "migrate")
+        check_permission(self._tx, "migrate")
         self._migrations.check(plan)
         instance_query = select(_INSTANCE_COLUMNS.id).where(
             _INSTANCE_COLUMNS.definition_id == plan.source, _INSTANCE_COLUMNS.state.in_(_RUNNING_STATES)
@@ -106,7 +106,7 @@ class MigrationBatches:
             StateConflict: The batch migrated no instances, or is itself an undo batch.
             NotAuthorized: The actor lacks permission.
         """
-        check(self._tx, "migrate")
+        check_permission(self._tx, "migrate")
         row = self._load_batch_row(batch_id)
         if row.undoes is not None:
             raise StateConflict("Expected a batch that moves instances on, but this one brings them back.")
@@ -218,7 +218,7 @@ class MigrationBatches:
         tx.connection.execute(insert(MigrationItemRow).from_select(["batch_id", "instance_id", "state"], rows))
         if not self.count(batch_id):
             raise StateConflict("Expected at least one instance that can be moved, but there is none.")
-        tx.will_be_due(tx.now)
+        tx.note_due_time(tx.now)
         return self.get(batch_id)
 
     def _store_promises(self, batch_id: int, promises: Mapping[str, MigrationPromise]) -> None:

@@ -28,7 +28,7 @@ class Forecast:
     def __init__(self, all_paths: Paths, open_paths: Paths, positions: frozenset[TokenPosition]) -> None:
         self.process = all_paths.process
         # The elements that the instance can still enter.
-        self.ahead = open_paths.ahead(positions)
+        self.ahead = open_paths.elements_ahead(positions)
         self._all_paths = all_paths
         self._paths = open_paths
         self._positions = positions
@@ -49,20 +49,22 @@ class Forecast:
         """Return whether an unreachable step leads to an element that the instance has visited or is at."""
         all_paths = self._all_paths
         elements = self.process.elements
-        if step in all_paths.ahead(self._positions, all_paths.returns):
+        if step in all_paths.elements_ahead(self._positions, all_paths.send_back_edges):
             return False
         current_ids = {position.element_id for position in self._positions}
         step_and_scopes = walk_from(
             [step], lambda element_id: {elements[element_id].scope} - current_ids - {self.process.id}
         )
-        return not all_paths.after(step_and_scopes, all_paths.returns).isdisjoint({*visited, *current_ids})
+        return not all_paths.reachable_from(step_and_scopes, all_paths.send_back_edges).isdisjoint(
+            {*visited, *current_ids}
+        )
 
     @cached_property
     def behind(self) -> set[str]:
         """The elements of the forward route that the instance can only reach by being sent back."""
         all_paths = self._all_paths
-        forward = all_paths.after(all_paths.starts(self.process.id), all_paths.returns)
-        return forward - self._paths.ahead(self._positions, all_paths.returns)
+        forward = all_paths.reachable_from(all_paths.starts(self.process.id), all_paths.send_back_edges)
+        return forward - self._paths.elements_ahead(self._positions, all_paths.send_back_edges)
 
     @cached_property
     def _can_end(self) -> bool:
@@ -86,7 +88,7 @@ class _Avoidance:
 
     def is_possible(self, scope: str, positions: Collection[TokenPosition]) -> bool:
         """Return whether all tokens of a scope can end without the step, or one can end the whole scope."""
-        children = self._paths.inside(scope)
+        children = self._paths.children_of(scope)
         if any(child.triggered_by_event and self._interrupts(child) for child in children):
             return True
         scope_positions = [position for position in positions if self._elements[position.element_id].scope == scope]
@@ -95,7 +97,8 @@ class _Avoidance:
             return False
         ending = self._elements_that_can_end(children)
         if all(
-            self._can_reach_end(position.element_id, ending, leaves=can_leave) for position, can_leave in tokens.items()
+            self._can_reach_end(position.element_id, ending, can_leave=can_leave)
+            for position, can_leave in tokens.items()
         ):
             return True
         return any(self._aborts(self._elements[element_id]) for element_id in self._reachable_elements(tokens))
@@ -136,22 +139,22 @@ class _Avoidance:
             previous_count = len(ending)
             remaining_ids = [element_id for element_id in reversed(remaining_ids) if element_id not in ending]
             for element_id in remaining_ids:
-                if self._can_reach_end(element_id, ending, leaves=self._can_pass(element_id)):
+                if self._can_reach_end(element_id, ending, can_leave=self._can_pass(element_id)):
                     ending.add(element_id)
             if len(ending) == previous_count:
                 return ending
 
-    def _can_reach_end(self, element_id: str, ending: set[str], *, leaves: bool) -> bool:
+    def _can_reach_end(self, element_id: str, ending: set[str], *, can_leave: bool) -> bool:
         """Return whether a token at an element can reach an end, given the `ending` elements that can.
 
-        If `leaves` is false, only an interrupting boundary event can take the token out of the element.
+        If `can_leave` is false, only an interrupting boundary event can take the token out of the element.
         """
         element = self._elements[element_id]
         exits = self._paths.exits[element_id]
         for event in (self._elements[event_id] for event_id in element.boundary):
             if event.interrupting and event.event_kind is not EventKind.COMPENSATE and event.id in ending:
                 return True
-        if not leaves:
+        if not can_leave:
             return False
         if exits.certain:
             return ending.issuperset(exits.certain)
@@ -180,7 +183,7 @@ class _Avoidance:
 
     def _interrupts(self, handler: Element) -> bool:
         """Return whether an event sub-process can end the scope around it."""
-        for child in self._paths.inside(handler.id):
+        for child in self._paths.children_of(handler.id):
             if child.kind is ElementKind.START_EVENT:
                 if child.interrupting and child.event_kind is not EventKind.COMPENSATE:
                     return True
@@ -196,7 +199,7 @@ class _Avoidance:
 
     def _error_ends(self, element: Element) -> Iterator[Element]:
         """Yield the error end events inside an element that no nested sub-process catches."""
-        for child in self._paths.inside(element.id):
+        for child in self._paths.children_of(element.id):
             if child.kind is ElementKind.END_EVENT and any(event.kind is EventKind.ERROR for event in child.events):
                 yield child
             yield from (end for end in self._error_ends(child) if not self._catches(child, end))

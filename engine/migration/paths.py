@@ -39,20 +39,20 @@ class Paths:
             element.id: list(self._successors(element, enters=True)) for element in process.elements.values()
         }
 
-    def inside(self, scope: str) -> list[Element]:
+    def children_of(self, scope: str) -> list[Element]:
         """Return the direct children of the process or of a sub-process."""
         return [self.process.elements[child_id] for child_id in self.process.children.get(scope, ())]
 
     def starts(self, scope: str) -> list[str]:
         """Return the elements at which a scope can start."""
-        children = self.inside(scope)
+        children = self.children_of(scope)
         return [
             child.id
             for child in children
             if child.kind is ElementKind.START_EVENT or child.instantiate or begins_alone(child)
         ]
 
-    def after(self, element_ids: Iterable[str], blocked_edges: Collection[tuple[str, str]] = ()) -> set[str]:
+    def reachable_from(self, element_ids: Iterable[str], blocked_edges: Collection[tuple[str, str]] = ()) -> set[str]:
         """Return these elements and all that can follow them without using a blocked (source, target) pair."""
         return set(
             walk_from(
@@ -63,7 +63,9 @@ class Paths:
             )
         )
 
-    def ahead(self, positions: Iterable[TokenPosition], blocked_edges: Collection[tuple[str, str]] = ()) -> set[str]:
+    def elements_ahead(
+        self, positions: Iterable[TokenPosition], blocked_edges: Collection[tuple[str, str]] = ()
+    ) -> set[str]:
         """Return the elements that an instance can still enter."""
         start_ids = self._event_subprocesses(self.process.id)
         for position in positions:
@@ -79,10 +81,10 @@ class Paths:
                     for target in following
                     if target not in position.fired and (element.id, target) not in blocked_edges
                 ]
-        return self.after(start_ids, blocked_edges)
+        return self.reachable_from(start_ids, blocked_edges)
 
     @cached_property
-    def returns(self) -> frozenset[tuple[str, str]]:
+    def send_back_edges(self) -> frozenset[tuple[str, str]]:
         """The choices that send an instance back, as pairs of source and target.
 
         After such a choice, the instance cannot end without repeating an element that it had to pass to get there.
@@ -134,7 +136,7 @@ class Paths:
         return [*self.exits[element_id].possible.values(), *events]
 
     def _event_subprocesses(self, scope: str) -> list[str]:
-        return [child.id for child in self.inside(scope) if child.triggered_by_event]
+        return [child.id for child in self.children_of(scope) if child.triggered_by_event]
 
     def _successors(self, element: Element, *, enters: bool) -> Iterator[str]:
         """Yield the elements that can start after this one, including its inner starts if `enters` is true."""

@@ -22,7 +22,7 @@ class TokenPosition(NamedTuple):
     fired: frozenset[str] = frozenset()  # The boundary events that cannot fire again.
 
 
-def positions_of(instance: Instance) -> frozenset[TokenPosition]:
+def token_positions(instance: Instance) -> frozenset[TokenPosition]:
     """Return the token positions in the process and all sub-processes of a fully loaded instance."""
     tokens = (token for workflow in instance.workflows() for token in workflow.root_tokens())
     # Omit helper tokens, which listen for an event sub-process or enclose a choice in an ad-hoc sub-process.

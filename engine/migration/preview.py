@@ -13,12 +13,12 @@ from dataclasses import dataclass, field, replace
 from typing import Any, Final
 
 from engine.bpmn.model import Element, Process, UserTaskSettings
-from engine.execution.due_dates import due_moments, spelled_due_date
+from engine.execution.due_dates import describe_due_date, resolve_due_and_follow_up
 from engine.execution.handlers import HandlerCalls
 from engine.execution.open_rows import OpenRows
 from engine.execution.open_waits import DEFAULT_PRIORITY, boundary_parts, fires_at_task_due_date
 from engine.execution.rows import Columns, write_names
-from engine.execution.stepper import context_of, load_state, track_loaded_parts
+from engine.execution.stepper import load_state, make_step_context, track_loaded_parts
 from engine.execution.transaction import Transaction
 from engine.interpreter.contract import Effect, StepFailed, Wait, WaitKind, WaitOpened
 from engine.migration.plan import MigrationPlan, MigrationVerdict, Obstacle, ObstacleCode, TimeChoice, TimeMove
@@ -75,7 +75,9 @@ def preview_migration(tx: Transaction, instance_row: Columns, plan: MigrationPla
     state = load_state(tx, instance_row["id"], _HEAD)
     parts = track_loaded_parts(state)
     route = _build_route(tx, instance_row, plan, open_rows)
-    migrated = migrate(state, route, context_of(tx, HandlerCalls(tx, {}), called=instance_row["parent_id"] is not None))
+    migrated = migrate(
+        state, route, make_step_context(tx, HandlerCalls(tx, {}), has_parent=instance_row["parent_id"] is not None)
+    )
     if migrated.obstacles:
         return _blocked_preview(instance_row, plan, open_rows, migrated)
     redirected = tuple(step for step in migrated.steps if step[0] in route.redirects)
@@ -94,7 +96,7 @@ def _build_route(tx: Transaction, instance_row: Columns, plan: MigrationPlan, op
         target.model,
         element_map,
         plan.times,
-        began={**open_rows.began(), "": instance_row["started_at"]},
+        began={**open_rows.wait_start_times(), "": instance_row["started_at"]},
         entered=load_entry_times(tx, instance_row["id"]),
         due={task["wait_id"]: task["due_at"] or task["follow_up_at"] for task in open_rows.tasks},
         follows=frozenset(
@@ -196,12 +198,14 @@ class _RowPreview:
         old_wait = self._preview.migrated.old_task_waits[retained.id]
         if not self._is_due_as_modelled(row, old_wait, variables):
             self._add_obstacle(ObstacleCode.DATE_WAS_SET, retained)
-        after["due_at"], after["follow_up_at"] = due_moments(self._tx, retained.wait, variables, retained.since)
+        after["due_at"], after["follow_up_at"] = resolve_due_and_follow_up(
+            self._tx, retained.wait, variables, retained.since
+        )
         self._report_time(retained.now, retained.choice or TimeChoice.KEEP, row["due_at"], after["due_at"])
-        due_basis = spelled_due_date(self._tx, retained.wait, variables, retained.since), retained.since
+        due_basis = describe_due_date(self._tx, retained.wait, variables, retained.since), retained.since
         created_at = row["created_at"]
         return TaskChange(
-            row, after, due_basis, (spelled_due_date(self._tx, old_wait, variables, created_at), created_at)
+            row, after, due_basis, (describe_due_date(self._tx, old_wait, variables, created_at), created_at)
         )
 
     def _preview_new_task(self, wait: Wait) -> None:
@@ -209,7 +213,7 @@ class _RowPreview:
         assert self._preview.migrated.process is not None
         variables = self._preview.migrated.process.variables(wait.id)
         try:
-            due_at, _follow_up = due_moments(self._tx, wait, variables, self._tx.now)
+            due_at, _follow_up = resolve_due_and_follow_up(self._tx, wait, variables, self._tx.now)
         except StepFailed as failure:
             self._obstacles.append(Obstacle(ObstacleCode.EXPRESSION_FAILED, "", wait.element_id, failure.message))
         else:
@@ -218,7 +222,7 @@ class _RowPreview:
     def _is_due_as_modelled(self, row: Columns, old_wait: Wait, variables: Mapping[str, object]) -> bool:
         """Return whether a task's due date matches its diagram. A date that was set later takes precedence."""
         try:
-            return bool(due_moments(self._tx, old_wait, variables, row["created_at"])[0] == row["due_at"])
+            return bool(resolve_due_and_follow_up(self._tx, old_wait, variables, row["created_at"])[0] == row["due_at"])
         except StepFailed:
             return False
 

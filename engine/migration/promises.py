@@ -38,7 +38,7 @@ def _missed_steps(
 ) -> Iterator[Obstacle]:
     """Yield an obstacle for each promised step that the instance has not done and is now less sure to do."""
     outlooks = {_path(change): change.outlook for change in verdict.changes if change.outlook is not StepOutlook.LOST}
-    visited = {migrated.places[step] for step in migrated.entered if step in migrated.places}
+    visited = {migrated.element_map[step] for step in migrated.visited_ids if step in migrated.element_map}
     for change in promise.changes:
         if change.outlook not in _AHEAD:
             continue

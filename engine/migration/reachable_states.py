@@ -101,7 +101,7 @@ class ReachableStates:
         if counts_tokens or (scope_element is not None and scope_element.ad_hoc is not None):
             raise TooManyWays
 
-    def is_reachable(self, locations: Iterable[TokenLocation], *, without: str = "") -> bool:
+    def is_reachable(self, locations: Iterable[TokenLocation], *, avoided_id: str = "") -> bool:
         """Return whether an instance can wait with exactly these tokens, never entering the avoided element.
 
         Raises:
@@ -116,7 +116,8 @@ class ReachableStates:
             return True  # The scope's main flow has ended.
         seen: set[_SearchState] = set()
         return any(
-            self._search(_SearchState(start, (), goal, 0), goal, without, seen) for start in self._initial_locations()
+            self._search(_SearchState(start, (), goal, 0), goal, avoided_id, seen)
+            for start in self._initial_locations()
         )
 
     def _search(
@@ -279,8 +280,8 @@ class ReachableStates:
             occupied_ids = {element_id for element_id, _flow in (*resting, *state.waiting)} - {join_id}
             filled = [flow for flow in join.incoming if (join_id, flow) in state.waiting]
             empty = [flow for flow in join.incoming if flow not in filled]
-            awaited_ids = occupied_ids & self._upstream_elements(join, empty, by_events=True)
-            if not awaited_ids - self._upstream_elements(join, filled, by_events=False):
+            awaited_ids = occupied_ids & self._upstream_elements(join, empty, via_boundary_events=True)
+            if not awaited_ids - self._upstream_elements(join, filled, via_boundary_events=False):
                 return join
         return None
 
@@ -301,23 +302,25 @@ class ReachableStates:
             cached = self._downstream_cache[element_id] = frozenset(reachable)
         return cached
 
-    def _upstream_elements(self, join: Element, flows: list[str], *, by_events: bool) -> set[str]:
+    def _upstream_elements(self, join: Element, flows: list[str], *, via_boundary_events: bool) -> set[str]:
         """Return the elements from which a token can reach one of these flows without passing the join."""
         upstream: set[str] = set()
         for flow in flows:
-            cached = self._upstream_cache.get((flow, by_events))
+            cached = self._upstream_cache.get((flow, via_boundary_events))
             if cached is None:
-                cached = self._upstream_cache[flow, by_events] = self._walk_upstream(flow, join.id, by_events=by_events)
+                cached = self._upstream_cache[flow, via_boundary_events] = self._walk_upstream(
+                    flow, join.id, via_boundary_events=via_boundary_events
+                )
             upstream |= cached
         return upstream
 
-    def _walk_upstream(self, flow: str, join_id: str, *, by_events: bool) -> frozenset[str]:
+    def _walk_upstream(self, flow: str, join_id: str, *, via_boundary_events: bool) -> frozenset[str]:
         def predecessors(element_id: str) -> Iterator[str]:
             element = self._process.elements[element_id]
             if element_id != join_id:
                 yield from (self._process.flows[incoming].source for incoming in element.incoming)
                 yield from (throw for throw, catch in self._links.items() if catch == element_id)
-                if element.attached_to is not None and by_events:
+                if element.attached_to is not None and via_boundary_events:
                     yield element.attached_to
 
         return frozenset(walk_from([self._process.flows[flow].source], predecessors)) - {join_id}

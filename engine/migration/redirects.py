@@ -36,13 +36,13 @@ def split_redirects(old: Process, new: Process, elements: ElementMap) -> tuple[E
             continue
         is_other_step = target_id in existing_ids or target_counts[target_id] > 1
         if is_other_step and (
-            target.kind is ElementKind.USER_TASK or target_id in exits(old, source_id, proposed).values()
+            target.kind is ElementKind.USER_TASK or target_id in exit_flows(old, source_id, proposed).values()
         ):
             redirects[source_id] = target_id
     return {source_id: target_id for source_id, target_id in elements.items() if source_id not in redirects}, redirects
 
 
-def exits(old: Process, step: str, element_map: ElementMap) -> dict[str, str]:
+def exit_flows(old: Process, step: str, element_map: ElementMap) -> dict[str, str]:
     """Return the old flows that lead from a removed step to the first remaining elements, each with its new target."""
 
     def onward(flow: str) -> tuple[str, ...]:
@@ -60,8 +60,8 @@ def successors(old: Process, new: Process) -> dict[str, str]:
     existing_ids = set(proposed.values())
     successor_ids = {}
     for step in (element for element in old.elements.values() if element.id not in proposed and _can_leave(element)):
-        flows = (old.flows[flow_id] for flow_id in exits(old, step.id, proposed))
-        next_ids = {proposed[flow.target] for flow in flows if (flow.source, flow.target) not in paths.returns}
+        flows = (old.flows[flow_id] for flow_id in exit_flows(old, step.id, proposed))
+        next_ids = {proposed[flow.target] for flow in flows if (flow.source, flow.target) not in paths.send_back_edges}
         preceding_ids = {new.flows[flow].source for next_id in next_ids for flow in new.elements[next_id].incoming}
         if (
             len(next_ids) == 1
@@ -75,8 +75,8 @@ def successors(old: Process, new: Process) -> dict[str, str]:
 def next_elements(old: Process, new: Process, step: str, stops: Collection[str]) -> set[str]:
     """Return the elements to which a removed step leads, forward or back, without passing one of `stops`."""
     successor = successors(old, new).get(step)
-    returns = Paths(old, {}).returns
-    exit_targets = {} if step in stops else exits(old, step, dict.fromkeys(stops, "") | propose(old, new))
+    returns = Paths(old, {}).send_back_edges
+    exit_targets = {} if step in stops else exit_flows(old, step, dict.fromkeys(stops, "") | propose(old, new))
     return {
         target_id
         for flow_id, target_id in exit_targets.items()

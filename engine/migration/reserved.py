@@ -61,7 +61,7 @@ def find_bypassed_decisions(
                 reserved, old, calls(plan.source), (old_id, source_by_target[new_id]), entered_ids
             )
         else:
-            bypassed_step = Bypasses(new).first_before(
+            bypassed_step = Bypasses(new).find_required_stop_before(
                 new_id,
                 [
                     element_id

@@ -27,11 +27,11 @@ from engine.migration.promises import broken_promises
 from engine.migration.reserved import find_awaited_decisions, find_bypassed_decisions
 from engine.migration.rows import load_last_migration
 from engine.migration.step_changes import VersionAnalysis, step_changes
-from engine.services.authority import check
-from engine.services.deciding_calls import deciding_calls
+from engine.services.authority import check_permission
+from engine.services.deciding_calls import find_calls_with_decisions
 from engine.services.deployments import Deployments
 from engine.services.ids import parse_id
-from engine.services.starting import find_called, find_version
+from engine.services.starting import find_called_version, find_version
 from engine.services.stuck_versions import StuckVersions
 from engine.states import InstanceState, MigrationState
 from engine.store import InstanceRow, MigrationBatchRow, MigrationItemRow
@@ -60,7 +60,7 @@ class Migrations:
             ProcessNotFound: The process version does not exist.
             InvalidArgument: The source and target are not two versions of the same process.
         """
-        old, new = self._versions(source, target)
+        old, new = self._load_both_processes(source, target)
         return MigrationPlan(source, target, mapping.propose(old, new))
 
     def between(self, process_id: str, source: int, target: int) -> MigrationPlan:
@@ -79,7 +79,7 @@ class Migrations:
             ProcessNotFound: The process version does not exist.
             InvalidArgument: The source and target are not two versions of the same process.
         """
-        return redirects.successors(*self._versions(source, target))
+        return redirects.successors(*self._load_both_processes(source, target))
 
     def suggested_destinations(self, plan: MigrationPlan, verdicts: Iterable[MigrationVerdict]) -> dict[str, str]:
         """Return the `successors` of the removed steps that block the previewed instances."""
@@ -99,7 +99,7 @@ class Migrations:
             ProcessNotFound: The process version does not exist.
             InvalidArgument: The source and target are not two versions of the same process.
         """
-        old, new = self._versions(plan.source, plan.target)
+        old, new = self._load_both_processes(plan.source, plan.target)
         return self._stuck_path_obstacles(plan.target) or mapping.check(
             old, new, redirects.split_redirects(old, new, plan.elements)[0]
         )
@@ -155,12 +155,12 @@ class Migrations:
         """
         instance = lock_instance(self._tx, parse_id(instance_id, InstanceNotFound))
         row = self._load_instance_row(instance.id)
-        check(self._tx, "migrate", self._view(row))
+        check_permission(self._tx, "migrate", self._view(row))
         verdict, migration_preview = self._check_and_preview(plan, row)
         if verdict.moves and migration_preview is not None:
             if promise is not None:
-                forecast = self._version(plan.target).forecast(
-                    migration_preview.migrated.after, migration_preview.migrated.evaluate
+                forecast = self._version_analysis(plan.target).forecast(
+                    migration_preview.migrated.new_positions, migration_preview.migrated.evaluate
                 )
                 if obstacles := broken_promises(promise, verdict, migration_preview.migrated, forecast):
                     return replace(verdict, obstacles=obstacles)
@@ -182,7 +182,7 @@ class Migrations:
         """
         instance = lock_instance(self._tx, parse_id(instance_id, InstanceNotFound))
         before = self._load_instance_row(instance.id)
-        check(self._tx, "migrate", self._view(before))
+        check_permission(self._tx, "migrate", self._view(before))
         undo(instance, reason=reason, check_version=self._refuse_stuck)
         instance.save()
         self._mark_undone_in_batches(instance.id, undone_version=before["definition_id"])
@@ -230,8 +230,8 @@ class Migrations:
             return refused(*blockers)
         migration_preview = preview_migration(self._tx, row, plan)
         if migration_preview.verdict.moves:
-            versions = self._versions(plan.source, plan.target)
-            calls = partial(deciding_calls, self._tx, instance_id=row["id"])
+            versions = self._load_both_processes(plan.source, plan.target)
+            calls = partial(find_calls_with_decisions, self._tx, instance_id=row["id"])
             bypassed = find_bypassed_decisions(
                 self._tx, row["id"], plan, versions, migration_preview.verdict.steps, calls=calls
             )
@@ -241,16 +241,16 @@ class Migrations:
             migration_preview.verdict = replace(
                 migration_preview.verdict,
                 changes=step_changes(
-                    self._version(plan.source),
-                    self._version(plan.target),
-                    migration_preview.migrated.places,
+                    self._version_analysis(plan.source),
+                    self._version_analysis(plan.target),
+                    migration_preview.migrated.element_map,
                     migration_preview.migrated,
                 ),
                 resumes_at=tuple(dict.fromkeys(migration_preview.migrated.stuck.values())),
             )
         return migration_preview.verdict, migration_preview
 
-    def _version(self, definition_id: int) -> VersionAnalysis:
+    def _version_analysis(self, definition_id: int) -> VersionAnalysis:
         """Return a version for the step forecast. All previews of this transaction share it."""
         if definition_id not in self._analysed:
             tx = self._tx
@@ -269,7 +269,7 @@ class Migrations:
         if key not in self._callees:
             call_settings = {**asdict(call), "process_id": call.process_id.text}
             try:
-                self._callees[key] = self._version(find_called(self._tx, caller, call_settings))
+                self._callees[key] = self._version_analysis(find_called_version(self._tx, caller, call_settings))
             except ProcessNotFound:
                 self._callees[key] = None
         return self._callees[key]
@@ -292,9 +292,9 @@ class Migrations:
 
     def _deployment_bound_version(self, caller: int, process_id: str) -> int:
         """Return the definition ID that a call resolves to when it is bound to the caller's deployment."""
-        return find_called(self._tx, caller, {"process_id": process_id, "binding": "deployment"})
+        return find_called_version(self._tx, caller, {"process_id": process_id, "binding": "deployment"})
 
-    def _versions(self, source: int, target: int) -> tuple[Process, Process]:
+    def _load_both_processes(self, source: int, target: int) -> tuple[Process, Process]:
         old, new = (self._tx.models.get(self._tx.connection, version) for version in (source, target))
         if old.definition.key != new.definition.key or source == target:
             raise InvalidArgument(

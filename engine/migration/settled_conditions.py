@@ -37,23 +37,25 @@ class SettledConditions:
     def __init__(self, paths: Paths, form: Callable[[str], bytes], reserved: Reserved | None) -> None:
         self._paths = paths
         self._process = paths.process
-        self._form = form
+        self._read_form = form
         self._reserved = reserved
         # By element ID, the variables that the element writes, and whether it may write any others.
         self._written: dict[str, tuple[frozenset[str], bool]] = {}
-        self._stable: dict[frozenset[TokenPosition], dict[str, Expression]] = {}
+        self._stable_conditions_by_positions: dict[frozenset[TokenPosition], dict[str, Expression]] = {}
 
     def at(self, positions: frozenset[TokenPosition], evaluate: Evaluate) -> dict[str, bool]:
         """Return the known results of the conditions ahead of an instance, by flow ID."""
-        if positions not in self._stable:
-            self._stable[positions] = dict(self._stable_conditions(positions))
-        results = {flow: evaluate(condition) for flow, condition in self._stable[positions].items()}
+        if positions not in self._stable_conditions_by_positions:
+            self._stable_conditions_by_positions[positions] = dict(self._stable_conditions(positions))
+        results = {
+            flow: evaluate(condition) for flow, condition in self._stable_conditions_by_positions[positions].items()
+        }
         return {flow: result for flow, result in results.items() if result is not None}
 
     def _stable_conditions(self, positions: frozenset[TokenPosition]) -> Iterator[tuple[str, Expression]]:
         """Yield the flow ID and condition wherever no step can change the result before it is evaluated."""
         current_ids = {position.element_id for position in positions}
-        remaining_ids = self._paths.ahead(positions) | current_ids
+        remaining_ids = self._paths.elements_ahead(positions) | current_ids
         for flow in self._process.flows.values():
             if flow.condition is None or flow.source not in remaining_ids or _depends_on_environment(flow.condition):
                 continue
@@ -64,7 +66,7 @@ class SettledConditions:
             earlier = (
                 remaining_ids
                 if self._repeats(flow.source)
-                else self._paths.ahead(positions, outgoing_edges) | current_ids
+                else self._paths.elements_ahead(positions, outgoing_edges) | current_ids
             )
             if not any(self._writes(element_id, names) for element_id in sorted(earlier)):
                 yield flow.id, flow.condition
@@ -89,7 +91,8 @@ class SettledConditions:
         repeated_ids: set[str] = set()
         for element in elements.values():
             branches = [
-                paths.after([target]) for target in (*paths.exits[element.id].possible.values(), *element.boundary)
+                paths.reachable_from([target])
+                for target in (*paths.exits[element.id].possible.values(), *element.boundary)
             ]
             is_repeatable = (
                 element.multi_instance or element.standard_loop or element.ad_hoc or element.triggered_by_event
@@ -98,7 +101,7 @@ class SettledConditions:
                 repeated_ids.add(element.id)
             forks = len(element.outgoing) > 1 and element.kind is not ElementKind.EXCLUSIVE_GATEWAY
             if not element.interrupting or element.completion_quantity > 1 or (forks and element.id in repeated_ids):
-                repeated_ids |= paths.after([element.id])
+                repeated_ids |= paths.reachable_from([element.id])
             elif forks:
                 repeated_ids |= self._elements_after_unjoined_merge(paths.exits[element.id].possible.values())
         return repeated_ids.union(
@@ -109,7 +112,7 @@ class SettledConditions:
         """Return the elements that concurrent branches share, unless the branches meet at a joining gateway."""
         elements = self._process.elements
         joining = (ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY)
-        reached = [self._paths.after([start_id]) for start_id in branches]
+        reached = [self._paths.reachable_from([start_id]) for start_id in branches]
         shared: set[str] = set()
         for index, branch in enumerate(reached):
             for earlier_branch in reached[:index]:
@@ -167,7 +170,7 @@ class SettledConditions:
                 with suppress(NotFound, KeyError, ValueError, RecursionError):
                     return [
                         *_STANDARD_FORM_VARIABLES,
-                        *_form_variables(orjson.loads(self._form(element.user_task.form_id))),
+                        *_form_variables(orjson.loads(self._read_form(element.user_task.form_id))),
                     ]
             return None
         if computed := element.script or element.decision:

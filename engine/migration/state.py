@@ -18,7 +18,7 @@ from engine.interpreter.scheduler import RunningInstance
 from engine.interpreter.state_codec import load_head, write_parts
 from engine.interpreter.state_parts import StateParts
 from engine.migration.plan import Obstacle, TimeChoice
-from engine.migration.positions import TokenPosition, positions_of
+from engine.migration.positions import TokenPosition, token_positions
 from engine.migration.route import Route
 from engine.migration.settled_conditions import Evaluate
 from engine.migration.tokens import TokenPlacement
@@ -45,10 +45,10 @@ class MigratedState:
     # Task waits with the old version's due dates, by wait ID.
     old_task_waits: Mapping[str, Wait] = field(default_factory=dict)
     needs_continuation: bool = False  # The instance must resume, for example because a condition may already be true.
-    before: frozenset[TokenPosition] = frozenset()  # The token positions in the old version.
-    after: frozenset[TokenPosition] = frozenset()
-    entered: Collection[str] = ()  # The elements of the old version that the instance has visited.
-    places: Mapping[str, str] = field(default_factory=dict)  # The element mapping without the redirected steps.
+    old_positions: frozenset[TokenPosition] = frozenset()  # The token positions in the old version.
+    new_positions: frozenset[TokenPosition] = frozenset()
+    visited_ids: Collection[str] = ()  # The elements of the old version that the instance has visited.
+    element_map: Mapping[str, str] = field(default_factory=dict)  # The element mapping without the redirected steps.
     # Evaluates a condition with the instance's variables.
     evaluate: Evaluate | None = None
     # The element at which each stuck token can retry, by token ID.
@@ -63,15 +63,15 @@ def migrate(state: ProcessState, route: Route, context: StepContext) -> Migrated
     placement = TokenPlacement(old, route)
     if not placement.find_targets():
         return MigratedState(placement.obstacles, tuple(placement.steps))
-    before = positions_of(old)
+    before = token_positions(old)
     placement.move()
     write_parts(old)
     new = RunningInstance(route.target, context, parts)
     load_head(new)
-    wait_update = WaitUpdate(new, route, placement.before)
+    wait_update = WaitUpdate(new, route, placement.old_nodes)
     waits_updated = wait_update.update_waits()
-    after = positions_of(new)  # The task that replaces a removed step still counts as ahead.
-    if not (waits_updated and wait_update.open_tasks(placement.starting)):
+    after = token_positions(new)  # The task that replaces a removed step still counts as ahead.
+    if not (waits_updated and wait_update.open_tasks(placement.replacement_token_ids)):
         return MigratedState(wait_update.obstacles, tuple(placement.steps))
     process = LoadedProcess(new)
     effects = [*old.effects, *process.drain()]
@@ -86,10 +86,10 @@ def migrate(state: ProcessState, route: Route, context: StepContext) -> Migrated
         new_timers=wait_update.new_timers,
         old_task_waits=placement.old_task_waits,
         needs_continuation=new.to_look or bool(new.moving) or (bool(placement.stuck) and not new.parked),
-        before=before,
-        after=after,
-        places=route.places,
-        entered=route.entered,
+        old_positions=before,
+        new_positions=after,
+        element_map=route.places,
+        visited_ids=route.entered,
         evaluate=partial(_evaluate_condition, new),
         stuck=placement.stuck,
     )

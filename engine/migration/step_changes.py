@@ -41,7 +41,7 @@ class VersionAnalysis:
         `form` reads a form by its ID, and `called` finds the version that a call activity would start.
         """
         self.process = process
-        self.called = called
+        self.find_callee = called
         self._all_paths = Paths(process, {})
         self._conditions = SettledConditions(self._all_paths, form, reserved)
         self._forecasts: dict[object, Forecast] = {}
@@ -68,9 +68,11 @@ def step_changes(
 ) -> tuple[StepChange, ...]:
     """Return how a migration changes the steps of one instance."""
     # The conditions of the old version may be what stops a stuck instance, so its whole diagram counts as ahead.
-    before = old.forecast(migrated.before, None if migrated.stuck else migrated.evaluate)
-    after = new.forecast(migrated.after, migrated.evaluate)
-    direct_changes = _compare_forecasts(before, after, element_map, migrated.entered, by_certainty=not migrated.stuck)
+    before = old.forecast(migrated.old_positions, None if migrated.stuck else migrated.evaluate)
+    after = new.forecast(migrated.new_positions, migrated.evaluate)
+    direct_changes = _compare_forecasts(
+        before, after, element_map, migrated.visited_ids, by_certainty=not migrated.stuck
+    )
     return (*direct_changes, *_changes_in_calls((old, new), (before, after), element_map, _MAX_CALL_DEPTH))
 
 
@@ -137,8 +139,8 @@ def _changes_in_calls(
         new_call = new.process.elements[element_map[old_call.id]]
         if old_call.call == new_call.call and old_call.call.binding != "deployment":
             continue
-        old_callee = old.called(old_call)
-        new_callee = new.called(new_call)
+        old_callee = old.find_callee(old_call)
+        new_callee = new.find_callee(new_call)
         call_outlook = after.outlook(new_call.id)
         if old_callee is None or new_callee is None or old_callee is new_callee or call_outlook is None:
             continue

@@ -31,7 +31,7 @@ from engine.interpreter.instance import Instance
 from engine.interpreter.spiffworkflow import AT_A_JOIN, IN_TRANSIT, Flow, FlowNode, ScopeSpec, Token
 from engine.migration.plan import Obstacle, ObstacleCode, TimeChoice
 from engine.migration.reachable_states import ReachableStates, TokenLocation, TooManyWays, same_shape
-from engine.migration.redirects import exits, predecessors
+from engine.migration.redirects import exit_flows, predecessors
 from engine.migration.route import Route
 from engine.migration.stuck_tokens import corrected_flow, is_stuck
 
@@ -47,11 +47,11 @@ class TokenPlacement:
         self.passed_over: list[str] = []
         # The old and new ID of each current element, as an ordered set.
         self.steps: dict[tuple[str, str], None] = {}
-        self.before: dict[str, FlowNode] = {}  # The node in the old version, by token ID.
+        self.old_nodes: dict[str, FlowNode] = {}  # The node in the old version, by token ID.
         # Task waits by wait ID, with the old version's due dates counted from each task's start.
         self.old_task_waits: dict[str, Wait] = {}
         self.stuck: dict[str, str] = {}  # The element at which each stuck token retries, by token ID.
-        self.starting: list[str] = []  # The new tokens that replace those at removed steps.
+        self.replacement_token_ids: list[str] = []  # The new tokens that replace those at removed steps.
         # The node that starts instead of a removed step, by token ID.
         self._redirected: dict[str, FlowNode] = {}
         self._arriving: set[str] = set()  # Stuck tokens that arrive again at the corrected element.
@@ -97,7 +97,7 @@ class TokenPlacement:
                 instance.terminate(token)
                 (new_token,) = instance.set_out(token.workflow, [spec])
                 new_token.flow = self._flows.get(token_id)
-                self.starting.append(new_token.id)
+                self.replacement_token_ids.append(new_token.id)
                 continue
             token.task_spec = spec
             token.flow = self._flows.get(token_id, token.flow)
@@ -144,7 +144,7 @@ class TokenPlacement:
             )
             return
         self._specs[token.id] = target_spec
-        self.before[token.id] = spec
+        self.old_nodes[token.id] = spec
         if not self._is_listener(token):
             self.steps[element.id, target_id] = None
             if is_stuck(token):
@@ -163,7 +163,7 @@ class TokenPlacement:
         target_id = target_spec.element.id
         flow = None
         if isinstance(target_spec, Join):
-            exit_targets = exits(self._route.source.process, step, self._route.places)
+            exit_targets = exit_flows(self._route.source.process, step, self._route.places)
             flow = next(
                 (
                     self._map_join_flow(flow_id, target_spec)
@@ -189,7 +189,7 @@ class TokenPlacement:
         """Put a stuck token on a flow of the new version, because its gateway was replaced or removed."""
         target_spec = flow.target
         self._specs[token.id] = target_spec
-        self.before[token.id] = token.task_spec
+        self.old_nodes[token.id] = token.task_spec
         self.steps[token.task_spec.element.id, target_spec.element.id] = None
         self.stuck[token.id] = target_spec.element.id
         if target_spec.joins:
@@ -325,7 +325,7 @@ class TokenPlacement:
         candidates = [
             incoming
             for incoming in join.incoming
-            if preceding_specs and preceding_specs <= upstream_nodes(join, incoming, by_events=True)
+            if preceding_specs and preceding_specs <= upstream_nodes(join, incoming, via_boundary_events=True)
         ]
         return candidates[0] if len(candidates) == 1 else None
 
@@ -375,7 +375,7 @@ class TokenPlacement:
         passed_over = []
         for element_id in [step for step in steps if origins.get(step) not in entered][:_MAX_CHECKED_STEPS]:
             try:
-                if not states.is_reachable(locations, without=element_id):
+                if not states.is_reachable(locations, avoided_id=element_id):
                     passed_over.append(element_id)
             except TooManyWays:
                 break  # The list is only informative, so it may be incomplete.

@@ -25,7 +25,7 @@ from engine.interpreter.elements.event_sub_process import is_interrupted
 from engine.interpreter.elements.sub_process import SubProcess
 from engine.interpreter.elements.user_task import UserTask
 from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import DONE, LIVE, FlowNode, Token
+from engine.interpreter.spiffworkflow import DONE, STARTED, FlowNode, Token
 from engine.interpreter.start import evaluate_data_objects, set_initial_variables
 from engine.migration.plan import Obstacle, ObstacleCode, TimeChoice
 from engine.migration.route import Route
@@ -49,14 +49,14 @@ class RetainedWait:
 class WaitUpdate:
     """Updates the waits of an instance that has been reloaded in the new version."""
 
-    def __init__(self, instance: Instance, route: Route, before: Mapping[str, FlowNode]) -> None:
+    def __init__(self, instance: Instance, route: Route, old_nodes: Mapping[str, FlowNode]) -> None:
         self.obstacles: list[Obstacle] = []
         self.retained_waits: list[RetainedWait] = []
         # The time choice and start of each new timer, by wait ID.
         self.new_timers: dict[str, tuple[TimeChoice, dt.datetime]] = {}
         self._instance = instance
         self._route = route
-        self._before = before
+        self._old_nodes = old_nodes
 
     def update_waits(self) -> bool:
         """Update all waits for the new version. Record any obstacles, and return whether there were none."""
@@ -69,7 +69,7 @@ class WaitUpdate:
                 if token.id in instance.subprocesses and isinstance(token.task_spec, SubProcess):
                     token.task_spec.make_scope(token)
                 if token.wait is not None:
-                    self._update_wait(token, self._before[token.id])
+                    self._update_wait(token, self._old_nodes[token.id])
         for token in tokens:
             self._open_new_listeners(token)
         for workflow in instance.workflows():
@@ -174,7 +174,7 @@ class WaitUpdate:
         """Listen for the boundary events and event-based gateway branches that only the new version has."""
         spec = token.task_spec
         active_specs = {child.task_spec for child in token.children}
-        if isinstance(spec, EventGateway) and token.state == LIVE:
+        if isinstance(spec, EventGateway) and token.state == STARTED:
             for flow in (flow for flow in spec.flows if flow.target not in active_specs):
                 self._open_wait(flow.target.element, token, partial(spec.let_race, token, flow))
         if not token.entered or token.state == DONE:
@@ -229,7 +229,7 @@ class WaitUpdate:
             return self._route.began.get("")
         if host.wait is not None:
             return self._route.began.get(host.wait_id)
-        element = self._before[host.id].element
+        element = self._old_nodes[host.id].element
         tokens_at_step = [
             token for token in self._instance.index.values() if token.entered and token.task_spec is host.task_spec
         ]

@@ -98,7 +98,9 @@ class ProcessEngine(Verbs):
         if unserved_timeout is not None:
             scheduled_jobs.append(UnclaimedJobMonitor(unserved_timeout))
         self._scheduled_jobs = ScheduledJobRunner(
-            scheduled_jobs, read=self._read, do=lambda operation, now: self._run_command(SYSTEM, operation, now)
+            scheduled_jobs,
+            run_query=self._read,
+            run_command=lambda operation, now: self._run_command(SYSTEM, operation, now),
         )
         self.on_due: Callable[[dt.datetime], None] | None = None  # Wakes a worker that runs in this process.
 
@@ -231,7 +233,7 @@ class ProcessEngine(Verbs):
     @contextmanager
     def trying(self, actor: Actor | str = SYSTEM) -> Iterator[UnitOfWork]:
         """Open a unit of work for a dry run. Leaving the block rolls everything back and runs no follow-up jobs."""
-        with open_unit(self._database, as_actor(actor), self._clock.now(), keeps=False) as uow:
+        with open_unit(self._database, as_actor(actor), self._clock.now(), commits=False) as uow:
             yield uow
 
     @override

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 
 from sqlalchemy.orm import Session
 
-from engine.drafts.proposals import earliest_approved
+from engine.drafts.proposals import next_scheduled_deployment
 from engine.errors import DatabaseUnavailable
 from engine.logs import EventLog
 from engine.migration.batches import oldest_pending_batch_time
@@ -25,10 +25,10 @@ RunCommand = Callable[[Callable[[UnitOfWork], int], dt.datetime | None], int]
 class ScheduledJobRunner:
     """Runs the scheduled jobs of one engine, each batch in its own unit of work."""
 
-    def __init__(self, scheduled_jobs: Sequence[Duty], *, read: RunQuery, do: RunCommand) -> None:
+    def __init__(self, scheduled_jobs: Sequence[Duty], *, run_query: RunQuery, run_command: RunCommand) -> None:
         self._scheduled_jobs = tuple(scheduled_jobs)
-        self._read = read
-        self._do = do
+        self._run_query = run_query
+        self._run_command = run_command
         # The indexes of the scheduled jobs whose last batch failed.
         self._failed: set[int] = set()
 
@@ -74,7 +74,7 @@ class ScheduledJobRunner:
             self._failed.discard(index)
             return 0
         try:
-            item_count = self._do(self._scheduled_jobs[index].run, fixed_now)
+            item_count = self._run_command(self._scheduled_jobs[index].run, fixed_now)
         except Exception as error:  # noqa: BLE001 - an error in the host's code must not stop the engine's jobs
             self._failed.add(index)
             self._log_failure("duty_failed", index, error)
@@ -86,7 +86,7 @@ class ScheduledJobRunner:
 
     def _read_due_time(self, index: int) -> dt.datetime | None:
         try:
-            return self._read(lambda uow: self._scheduled_jobs[index].earliest(uow.session))
+            return self._run_query(lambda uow: self._scheduled_jobs[index].earliest(uow.session))
         except Exception as error:  # noqa: BLE001 - the other due times must still be read
             self._log_failure("duty_unreadable", index, error)
             return None
@@ -119,7 +119,7 @@ class ApprovedDrafts:
 
     def earliest(self, session: Session) -> dt.datetime | None:
         """Return when the next approved draft is due for deployment, or None if there is none."""
-        return earliest_approved(session)
+        return next_scheduled_deployment(session)
 
     def run(self, uow: UnitOfWork) -> int:
         """Deploy the next approved draft that is due."""

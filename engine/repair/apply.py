@@ -95,9 +95,9 @@ def apply_repair(
         repaired.append(process)
         process.repair(steps, times, frozenset(visited))
 
-    instance.ends_because = reason
+    instance.task_cancel_reason = reason
     try:
-        stepper.advance(instance, repair, submitted=submitted, keep=False, kind=RepairedProcess)
+        stepper.advance(instance, repair, submitted=submitted, defer_on_failure=False, process_class=RepairedProcess)
     except Refused as refused:
         raise RepairRefused(RepairVerdict(str(instance.id), revision, (refused.obstacle,))) from refused
     except StepFailed as failure:
@@ -253,7 +253,7 @@ def _abandoned_calls(
 def _time_moves(process: RepairedProcess, after: OpenRows) -> Iterator[TimeMove]:
     """Yield the old and new due time of each timer or task that the repair reopened."""
     due = {row["wait_id"]: row["due_at"] for row in (*after.jobs, *after.tasks) if row["wait_id"] is not None}
-    for wait, choice, earlier in process.instance.decided:
+    for wait, choice, earlier in process.instance.applied_choices:
         if wait.id in due and not earlier.followed_task_id:
             yield TimeMove.seen_at(process.instance.context.now, wait.element_id, choice, earlier.due_at, due[wait.id])
 

@@ -61,7 +61,7 @@ class RepairedInstance(RunningInstance):
     def __init__(self, *arguments: Any) -> None:
         super().__init__(*arguments)
         self.obstacles: list[Obstacle] = []
-        self.decided: list[tuple[Wait, TimeChoice, PreviousTiming]] = []
+        self.applied_choices: list[tuple[Wait, TimeChoice, PreviousTiming]] = []
         self.withdrawn: set[str] = set()  # The IDs of the waits that the repair has ended.
         self.has_placed_tokens = False  # Whether the repair has placed a token. If not, waits open normally.
         # The previous timing of each moved token, by its target element.
@@ -113,13 +113,13 @@ class RepairedInstance(RunningInstance):
         if choice is None:
             self.obstacles.append(Obstacle(ObstacleCode.TIME_UNDECIDED, element_id))
         else:
-            self.decided.append((wait, choice, earlier))
+            self.applied_choices.append((wait, choice, earlier))
         if choice in (None, TimeChoice.RESTART):
             super().open_wait(wait, token)
         elif wait.kind is WaitKind.USER_TASK:
-            self._open_task(wait, token, earlier, keeps=choice is TimeChoice.KEEP)
+            self._open_task(wait, token, earlier, keep_due_time=choice is TimeChoice.KEEP)
         else:
-            self._open_timer(wait, token, earlier, keeps=choice is TimeChoice.KEEP)
+            self._open_timer(wait, token, earlier, keep_due_time=choice is TimeChoice.KEEP)
 
     def _find_earlier(self, wait: Wait) -> PreviousTiming | None:
         """Return the previous timing that a new wait can continue. A wait that is still open is never used."""
@@ -143,8 +143,8 @@ class RepairedInstance(RunningInstance):
     def _is_over(self, earlier: PreviousTiming) -> bool:
         return not earlier.is_open or earlier.wait_id in self.withdrawn
 
-    def _open_task(self, wait: Wait, token: Token, earlier: PreviousTiming, *, keeps: bool) -> None:
-        if keeps:
+    def _open_task(self, wait: Wait, token: Token, earlier: PreviousTiming, *, keep_due_time: bool) -> None:
+        if keep_due_time:
             resumed = Resumed(earlier.task, earlier.since, (earlier.due_at, earlier.follow_up_at))
         else:
             resumed = Resumed(earlier.task, earlier.since)
@@ -152,7 +152,7 @@ class RepairedInstance(RunningInstance):
                 wait = token.task_spec.wait_of(token)
         super().open_wait(replace(wait, resumed=resumed), token)
 
-    def _open_timer(self, wait: Wait, token: Token, earlier: PreviousTiming, *, keeps: bool) -> None:
+    def _open_timer(self, wait: Wait, token: Token, earlier: PreviousTiming, *, keep_due_time: bool) -> None:
         spec = token.task_spec
         # `beside_scope` marks a node that listens for the start of an event sub-process.
         is_listener = spec.beside_scope or isinstance(spec, BoundaryEvent)
@@ -162,8 +162,8 @@ class RepairedInstance(RunningInstance):
             else:
                 self.remove(token)  # The timer has already fired and must not fire again.
         elif earlier.followed_task_id:  # The timer follows its task's due date.
-            super().open_wait(replace(wait, due_at=earlier.due_at or wait.due_at) if keeps else wait, token)
-        elif keeps and earlier.due_at is not None and token.cycle is None:
+            super().open_wait(replace(wait, due_at=earlier.due_at or wait.due_at) if keep_due_time else wait, token)
+        elif keep_due_time and earlier.due_at is not None and token.cycle is None:
             super().open_wait(replace(wait, due_at=earlier.due_at), token)
         else:
             token.cycle = None

@@ -15,9 +15,9 @@ from engine.execution import stepper
 from engine.execution.reserved import (
     find_bypassed_step,
     find_decisions_recorded_without_step,
+    find_step_owning_variables,
+    find_subject_variables,
     mandatory_steps,
-    subjects_among,
-    writer_of,
 )
 from engine.execution.transaction import LockedInstance
 from engine.migration.plan import Obstacle, ObstacleCode
@@ -47,17 +47,19 @@ def find_decision_obstacles(
     visited = load_entry_times(instance.tx, instance.id) if mandatory_ids else {}
     for step in steps:
         current_ids = [tokens[token_id].element_id for token_id in step.tokens if token_id in tokens]
-        if step.act is RepairAct.SET and (decision_step := writer_of(reserved, process, step.variables)):
+        if step.act is RepairAct.SET and (
+            decision_step := find_step_owning_variables(reserved, process, step.variables)
+        ):
             yield Obstacle(ObstacleCode.DECIDED_THERE, decision_step)
         elif step.act in (RepairAct.SKIP, RepairAct.DROP):
             affected_decisions = (
                 element_id
                 for current_id in current_ids
-                for element_id in (current_id, *bypasses.inside(current_id))
+                for element_id in (current_id, *bypasses.nested_element_ids(current_id))
                 if element_id in mandatory_ids
             )
             yield from (Obstacle(ObstacleCode.DECIDED_THERE, element_id) for element_id in affected_decisions)
-            if decision_step := writer_of(reserved, process, step.variables):
+            if decision_step := find_step_owning_variables(reserved, process, step.variables):
                 yield Obstacle(ObstacleCode.DECIDED_THERE, decision_step)
         elif step.act in (RepairAct.MOVE, RepairAct.REPEAT) and step.to in process.elements:
             bypassed = (
@@ -93,7 +95,9 @@ def find_forged_decisions(
     for step in steps:
         # The host itself uses repairs to update its tasks' local subjects, such as an agenda.
         is_host_update = instance.tx.actor.id == SYSTEM.id and step.scope
-        subject_names = [] if is_host_update else subjects_among(reserved, instance.deployed.process, step.variables)
+        subject_names = (
+            [] if is_host_update else find_subject_variables(reserved, instance.deployed.process, step.variables)
+        )
         # A skipped step's form resubmits the current values, with choices as text, so compare them as text.
         if any(step.scope or str(step.variables[name]) != str(current_variables.get(name)) for name in subject_names):
             yield Obstacle(ObstacleCode.DECIDED_ON)

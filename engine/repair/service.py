@@ -10,7 +10,7 @@ from sqlalchemy import bindparam, select
 
 from engine.errors import IncidentNotFound, InstanceNotFound, StateConflict
 from engine.execution import stepper
-from engine.execution.jobs import offer_failed_work
+from engine.execution.jobs import retry_failed_external_jobs
 from engine.execution.open_rows import OpenRows
 from engine.execution.rows import instance_view
 from engine.execution.run_locks import lock_instance
@@ -21,9 +21,9 @@ from engine.repair.apply import REPAIRED, apply_repair, make_item_lookup, waits_
 from engine.repair.plan import RepairAct, RepairPlan, RepairRefused, RepairStep, RepairVerdict
 from engine.repair.reserved import find_decision_obstacles, find_forged_decisions
 from engine.repair.skipped_steps import SkippedSteps
-from engine.services.authority import approves_alone, check
+from engine.services.authority import check_permission, check_self_approval
 from engine.services.checked_variables import checked_variables
-from engine.services.deciding_calls import deciding_calls
+from engine.services.deciding_calls import find_calls_with_decisions
 from engine.services.ids import parse_id
 from engine.services.incidents import Incidents
 from engine.services.instances import Instances
@@ -53,7 +53,7 @@ class Repairs:
             NotAuthorized: The actor lacks permission.
         """
         instance = self._instances.get(instance_id)
-        check(self._tx, act, instance)
+        check_permission(self._tx, act, instance)
         return instance
 
     def deciding_calls(self, instance_id: str) -> list[str]:
@@ -63,7 +63,7 @@ class Repairs:
             InstanceNotFound: The instance does not exist.
         """
         instance = self._instances.get(instance_id)
-        return deciding_calls(self._tx, instance.definition_id, int(instance.id))
+        return find_calls_with_decisions(self._tx, instance.definition_id, int(instance.id))
 
     def approve(self, plan: RepairPlan, *, reason: str, asked_by: str, single: bool = False) -> RepairVerdict:
         """Apply a repair that another person requested. The audit log names both people.
@@ -78,7 +78,7 @@ class Repairs:
             NotAuthorized: The actor lacks permission, or is the requester and `single` is not set.
             RepairRefused: An obstacle blocks the repair.
         """
-        alone = approves_alone(self._tx, asked_by, single=single)
+        alone = check_self_approval(self._tx, asked_by, allow_self_approval=single)
         self._tx.approves = True
         try:
             approval: dict[str, object] = {"asked_by": asked_by}
@@ -107,9 +107,9 @@ class Repairs:
         row: Any = self._tx.connection.execute(_SELECT_INSTANCE, {"key": instance.id}).mappings().one()
         # `asked_as` is the name under which the permission policy knows the step's action.
         for action in dict.fromkeys(step.act.asked_as for step in steps):
-            check(self._tx, action, instance_view(row, instance.deployed.definition))
+            check_permission(self._tx, action, instance_view(row, instance.deployed.definition))
         self._expect_repairable(instance, plan)
-        calls = deciding_calls(self._tx, instance.deployed.definition.id, instance.id)
+        calls = find_calls_with_decisions(self._tx, instance.deployed.definition.id, instance.id)
         current_variables = (
             self._instances.get(plan.instance_id).variables if any(step.variables for step in steps) else {}
         )
@@ -127,7 +127,7 @@ class Repairs:
             if step.act is RepairAct.RETRY:
                 self._retry(instance, step)
         if any(step.act is RepairAct.SET for step in steps):
-            offer_failed_work(instance, attempts_at)
+            retry_failed_external_jobs(instance, attempts_at)
         verdict = apply_repair(instance, plan, steps, reason, revision=revision, **approval)
         self._tx.dispatch()
         return verdict

@@ -44,7 +44,7 @@ class SkippedSteps:
     `asked_by` is the requester, or empty if the repair was not submitted for approval.
     """
 
-    run: LockedInstance
+    instance: LockedInstance
     instances: Instances
     tasks: TaskLists
     reason: str
@@ -55,13 +55,13 @@ class SkippedSteps:
 
         The step is returned. For a skipped decision, it has the variables that the host supplies as the result.
         """
-        tx = self.run.tx
+        tx = self.instance.tx
         if (reserved := tx.ports.reserved) is None:
             return step
         if step.act is RepairAct.LEAVE_OUT:
             for skipped in self._describe_skipped(step):
                 result_variables = checked_variables(tx, reserved.leave_out(tx.session, skipped, tx.now))
-                step = replace(step, variables=result_variables if skipped.instance.id == str(self.run.id) else {})
+                step = replace(step, variables=result_variables if skipped.instance.id == str(self.instance.id) else {})
         elif tx.actor.id != SYSTEM.id and self._skips_work(step):
             for skipped in self._describe_skipped(step):
                 reserved.note_skipped(tx.session, skipped, tx.now)
@@ -70,14 +70,14 @@ class SkippedSteps:
     def _skips_work(self, step: RepairStep) -> bool:
         """Return whether a repair step skips or drops a token, or moves it to an element not yet visited."""
         if step.act is RepairAct.MOVE:
-            return step.to not in load_entry_times(self.run.tx, self.run.id)
+            return step.to not in load_entry_times(self.instance.tx, self.instance.id)
         return step.act in (RepairAct.SKIP, RepairAct.DROP)
 
     def _describe_skipped(self, step: RepairStep) -> Iterator[LeftOut]:
         """Yield the details of each skipped element, once for each affected instance."""
-        tx = self.run.tx
-        process = self.run.deployed.process
-        tokens = stepper.tokens(tx, self.run.id)
+        tx = self.instance.tx
+        process = self.instance.deployed.process
+        tokens = stepper.tokens(tx, self.instance.id)
         for token in (candidate for candidate in tokens if candidate.id in step.tokens):
             element = process.elements[token.element_id]
             ended = self._tokens_ending_with(token, tokens)
@@ -85,12 +85,12 @@ class SkippedSteps:
             ended_ids = {ended_token.id for ended_token in ended}
             child_ids = [
                 row.id
-                for row in tx.connection.execute(_SELECT_RUNNING_CHILDREN, {"run": self.run.id})
+                for row in tx.connection.execute(_SELECT_RUNNING_CHILDREN, {"run": self.instance.id})
                 if row.parent_wait_id.partition(":")[0] in ended_ids
             ]
             tasks_by_instance = {child_id: list(self._open_tasks(child_id)) for child_id in child_ids}
             if direct_tasks or not child_ids:
-                tasks_by_instance[self.run.id] = direct_tasks
+                tasks_by_instance[self.instance.id] = direct_tasks
             for instance_id, tasks in tasks_by_instance.items():
                 yield LeftOut(
                     instance=self.instances.get(str(instance_id)),
@@ -105,7 +105,7 @@ class SkippedSteps:
 
     def _tokens_ending_with(self, token: Token, tokens: Sequence[Token]) -> list[Token]:
         """Return a token and the tokens in its sub-process or multi-instance items, which end with it."""
-        inner_ids = set(Bypasses(self.run.deployed.process).inside(token.element_id))
+        inner_ids = set(Bypasses(self.instance.deployed.process).nested_element_ids(token.element_id))
         # The token represents a whole repeated activity, so all its repetitions end too.
         if token.whole:
             inner_ids.add(token.element_id)
@@ -119,5 +119,5 @@ class SkippedSteps:
     def _open_tasks(self, instance_id: int) -> Iterator[Task]:
         """Yield the open tasks of an instance and, recursively, of the instances that it called."""
         yield from (self.tasks.get(task.id) for task in self.tasks.open_in(str(instance_id), limit=_MAX_TASKS))
-        for child in self.run.tx.connection.execute(_SELECT_RUNNING_CHILDREN, {"run": instance_id}).all():
+        for child in self.instance.tx.connection.execute(_SELECT_RUNNING_CHILDREN, {"run": instance_id}).all():
             yield from self._open_tasks(child.id)

@@ -12,7 +12,7 @@ from engine.errors import InstanceNotFound
 from engine.execution import stepper
 from engine.execution.run_locks import lock_instance
 from engine.execution.transaction import Transaction
-from engine.services.authority import check_choice
+from engine.services.authority import check_ad_hoc_permission
 from engine.services.idempotency import Commands
 from engine.services.ids import parse_id
 from engine.services.instances import Instances
@@ -156,7 +156,7 @@ class OptionalWork:
         ad_hoc = str(arguments["ad_hoc"])
         instance_number = parse_id(instance_id, InstanceNotFound)
         element_id = next((choice.element_id for choice in self.choices(instance_id) if choice.id == ad_hoc), ad_hoc)
-        check_choice(self._tx, self._instances.get(instance_id), element_id)
+        check_ad_hoc_permission(self._tx, self._instances.get(instance_id), element_id)
 
         def advance() -> Instance:
             instance = lock_instance(self._tx, instance_number)

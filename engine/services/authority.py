@@ -104,7 +104,7 @@ def check_task(
     DefaultPolicy(tx.ports.identity).check_task(session, action, task, actor, tx.now)
 
 
-def check(tx: Transaction, action: str, instance: Instance | None = None, **facts: Any) -> None:
+def check_permission(tx: Transaction, action: str, instance: Instance | None = None, **facts: Any) -> None:
     """Check any other action with the host's policy. Without a policy, the host must check before calling.
 
     An action that results from approving another person's request is checked as `approve`. `facts` describe the target
@@ -125,24 +125,24 @@ def check_start(
     """Check with the host's policy whether the actor may start a process version."""
     policy: object = tx.ports.authority
     if tx.actor.id == SYSTEM.id or tx.approves or not isinstance(policy, StartPolicy):
-        check(tx, "start")
+        check_permission(tx, "start")
         return
     process = tx.models.get(tx.connection, definition_id).model.process
     policy.check_start(tx.session, process, variables, tx.actor, tx.now)
     check_target(tx, "start", processes=[process], tenants=[tenant], variables=variables, business_key=key)
 
 
-def check_choice(tx: Transaction, instance: Instance, element_id: str) -> None:
+def check_ad_hoc_permission(tx: Transaction, instance: Instance, element_id: str) -> None:
     """Check with the host's policy whether the actor may control an ad-hoc sub-process."""
     policy: object = tx.ports.authority
     if tx.actor.id == SYSTEM.id or tx.approves or not isinstance(policy, ChoicePolicy):
-        check(tx, "activate", instance)
+        check_permission(tx, "activate", instance)
         return
     process = tx.models.get(tx.connection, instance.definition_id).process
     policy.check_choice(tx.session, process, instance, tx.actor, tx.now, element_id=element_id)
 
 
-def approves_alone(tx: Transaction, *authors: str | None, single: bool) -> bool:
+def check_self_approval(tx: Transaction, *authors: str | None, allow_self_approval: bool) -> bool:
     """Return whether the actor is approving their own request.
 
     `allow_self_approval` is meant for installations that have only one administrator.
@@ -151,7 +151,7 @@ def approves_alone(tx: Transaction, *authors: str | None, single: bool) -> bool:
         NotAuthorized: The actor is an author, and self-approval is not allowed.
     """
     alone = tx.actor.id in authors
-    if alone and not single:
+    if alone and not allow_self_approval:
         raise NotAuthorized(
             "Expected another person than the author to approve this, but they are the same.", act="approve"
         )

@@ -63,7 +63,7 @@ def stored_bundle(tx: Transaction, definition_id: int) -> Bundle:
     return Bundle(deployed.process, deployed.definition.file, files)
 
 
-def bundle_of(file: str, process: Process, files: Files) -> Bundle:
+def build_bundle(file: str, process: Process, files: Files) -> Bundle:
     """Build a process's bundle from its diagram, the forms that it uses, and all other resource files."""
     forms = form_ids(files)
     used_form_ids = {element.user_task.form_id for element in process.elements.values() if element.user_task}

@@ -15,7 +15,7 @@ from engine.bpmn.model import CallSettings
 from engine.errors import ProcessNotFound
 from engine.execution.transaction import Transaction
 from engine.ports import Reserved
-from engine.services.starting import find_called
+from engine.services.starting import find_called_version
 from engine.states import InstanceState
 from engine.store import InstanceRow
 
@@ -26,7 +26,7 @@ _OPEN_CHILDREN: Final = select(_INSTANCE.id, _INSTANCE.definition_id, _INSTANCE.
 )
 
 
-def deciding_calls(tx: Transaction, definition_id: int, instance_id: int) -> list[str]:
+def find_calls_with_decisions(tx: Transaction, definition_id: int, instance_id: int) -> list[str]:
     """Return the IDs of a version's call activities that lead to a person's decision, at any depth.
 
     If an expression names the called process, that process is known only while the instance is waiting for it.
@@ -43,7 +43,7 @@ def deciding_calls(tx: Transaction, definition_id: int, instance_id: int) -> lis
     ):
         if child.parent_element_id not in deciding_ids and (
             _contains_decision(tx, reserved, child.definition_id, set())
-            or deciding_calls(tx, child.definition_id, child.id)
+            or find_calls_with_decisions(tx, child.definition_id, child.id)
         ):
             deciding_ids.add(child.parent_element_id)
     return [step for step in calls if step in deciding_ids]
@@ -56,7 +56,7 @@ def _call_leads_to_decision(
     if not call.process_id.is_feel:
         with suppress(ProcessNotFound):
             return _contains_decision(
-                tx, reserved, find_called(tx, caller, {"process_id": call.process_id.text, **binding}), seen
+                tx, reserved, find_called_version(tx, caller, {"process_id": call.process_id.text, **binding}), seen
             )
     return False
 

@@ -27,7 +27,7 @@ _INSERT_RESOURCE: Final = {
 }
 
 
-def define_decisions(
+def store_decision_versions(
     tx: Transaction,
     deployment_id: int,
     files: Mapping[str, bytes],
@@ -67,7 +67,7 @@ def deployed_decisions(tx: Transaction) -> frozenset[str]:
     return frozenset(tx.connection.execute(select(_DECISION.key).distinct()).scalars())
 
 
-def is_newest_in(tx: Transaction, decision_id: str, hashes: Collection[str]) -> bool:
+def newest_decision_matches(tx: Transaction, decision_id: str, hashes: Collection[str]) -> bool:
     """Return whether the newest version of a decision consists of files with these hashes."""
     newest = tx.connection.execute(_NEWEST, {"key": decision_id}).first()
     return newest is not None and all(sha256 in hashes for sha256 in codec.loads(newest.files).values())

@@ -17,7 +17,7 @@ from engine import codec
 from engine.bpmn.layout import in_utf_8, with_layout
 from engine.bpmn.limits import Limits
 from engine.bpmn.model import Definitions, Process
-from engine.bpmn.recent_files import read_recent
+from engine.bpmn.recent_files import read_cached
 from engine.errors import DeploymentRejected, NotFound, ProcessNotFound
 from engine.events import DefinitionDeployed
 from engine.execution.model_cache import definition_view
@@ -26,9 +26,9 @@ from engine.execution.stepper import StepFailed
 from engine.execution.transaction import Transaction
 from engine.problems import Problem, Severity
 from engine.search_text import fold
-from engine.services.authority import check
-from engine.services.bundles import Bundle, Files, bundle_of, stored_bundle
-from engine.services.decision_versions import define_decisions, deployed_decisions, store_content
+from engine.services.authority import check_permission
+from engine.services.bundles import Bundle, Files, build_bundle, stored_bundle
+from engine.services.decision_versions import deployed_decisions, store_content, store_decision_versions
 from engine.services.pagination import bounded_page_size
 from engine.services.stuck_versions import proposal_problems
 from engine.services.targets import check_target
@@ -114,7 +114,7 @@ class Deployments:
         With `Ports.refuse_stuck`, a path that certainly gets stuck is an error in both cases (a `StuckProblem`).
         """
         result = self._validate(files)
-        problems = proposal_problems(self._tx, result, files, goes_back=goes_back)
+        problems = proposal_problems(self._tx, result, files, is_rollback=goes_back)
         return problems if goes_back else apply_proposal_rules(self._tx, self, result, files, problems)
 
     def deploy(
@@ -133,7 +133,7 @@ class Deployments:
             NotAuthorized: The actor lacks permission.
         """
         tx = self._tx
-        check(tx, "deploy")
+        check_permission(tx, "deploy")
         lock_versions(tx)
         result = self._validate(files)
         processes = [process for file in result.definitions for process in executable_processes(file)]
@@ -165,7 +165,7 @@ class Deployments:
             for definitions in result.definitions
             for process in executable_processes(definitions)
         ]
-        decision_versions = define_decisions(tx, context.deployment_id, files, result.decisions, version_tag)
+        decision_versions = store_decision_versions(tx, context.deployment_id, files, result.decisions, version_tag)
         tx.dispatch()
         return Deployment(
             id=deployment_id,
@@ -316,7 +316,7 @@ class Deployments:
         bundle = self.bundle(definition_id)
         sibling_files: dict[str, bytes] = {}
         for process in executable_processes(
-            read_recent(bundle.files[bundle.file].content, bundle.file, self._limits())
+            read_cached(bundle.files[bundle.file].content, bundle.file, self._limits())
         ):
             if process.id == definition.key:
                 continue
@@ -360,7 +360,7 @@ class Deployments:
     ) -> tuple[ProcessDefinition, bool]:
         """Store a new version of a process unless it is unchanged. Return the version and whether it is new."""
         tx = self._tx
-        bundle = bundle_of(definitions.file, process, context.files)
+        bundle = build_bundle(definitions.file, process, context.files)
         bundle_hash = bundle.sha256
         newest = tx.connection.execute(_LATEST, {"process": process.id}).first()
         if newest is not None and newest.bundle_hash == bundle_hash:
@@ -380,7 +380,7 @@ class Deployments:
             "jobs_see_scope": True,
         }
         definition_id: int = tx.connection.execute(_INSERT_DEFINITION, row).scalar_one()
-        tx.deployed.append(definition_id)
+        tx.deployed_definition_ids.append(definition_id)
         for name, file in bundle.files.items():
             store_content(tx, file.sha256, file.content)
             file_row = {"name": name, "kind": file.kind, "form_id": file.form_id, "sha256": file.sha256}

@@ -1,6 +1,6 @@
 """Changes the due dates of open tasks in bulk, with their timers, audit entries and events.
 
-`Prepared.put` queues a statement, so that several are sent together. The SQL parameter `run` is an instance ID, and the
+`Prepared.put` queues a statement, so that several are sent together. The SQL parameter `instance` is an instance ID, and the
 column `part` names the piece of the instance's saved state to which a task or timer belongs.
 """
 
@@ -35,19 +35,19 @@ _TASKS: Final = (
 _INSTANCES_OF_TASKS: Final = select(_TASK.instance_id).where(_TASK.id.in_(bindparam("keys", expanding=True)), OPEN_TASK)
 # The update checks the state and the assignee again, because on PostgreSQL the row may have been read before its
 # instance was locked.
-_CHANGE: Final = Prepared(
+_SET_DUE_DATE: Final = Prepared(
     update(TaskRow)
     .where(_TASK.id == bindparam("key"), OPEN_TASK, _TASK.assignee.is_not_distinct_from(bindparam("seen_assignee")))
     .values(due_at=bindparam("new_due"))
 )
-_MOVE_TIMER: Final = Prepared(
+_MOVE_TIMER_AT_OLD_DUE_DATE: Final = Prepared(
     update(JobRow)
     .where(OPEN_JOB, _JOB.instance_id == bindparam("run"), _JOB.element_id == bindparam("event"))
     .where(_JOB.part == bindparam("of"), _JOB.kind == str(JobKind.TIMER), _JOB.state == str(JobState.WAITING))
     .where(_JOB.due_at == bindparam("seen_due"))
     .values(due_at=bindparam("new_due"))
 )
-_MOVE_DUE_TIMER: Final = Prepared(
+_MOVE_TIMER_BOUND_TO_DUE_DATE: Final = Prepared(
     update(JobRow)
     .where(OPEN_JOB, _JOB.instance_id == bindparam("run"), _JOB.element_id == bindparam("event"))
     .where(_JOB.part == bindparam("of"), _JOB.kind == str(JobKind.TIMER))
@@ -56,10 +56,10 @@ _MOVE_DUE_TIMER: Final = Prepared(
 
 
 @dataclass(frozen=True, slots=True)
-class DueMove:
+class DueDateChange:
     """An open task, read while its instance was locked, and its new due date."""
 
-    run: LockedInstance
+    instance: LockedInstance
     row: Mapping[str, Any]
     due_at: dt.datetime | None
 
@@ -72,7 +72,9 @@ def lock_tasks(tx: Transaction, task_ids: Iterable[int]) -> list[tuple[LockedIns
     return [(instances[row["instance_id"]], dict(row)) for row in rows if row["instance_id"] in instances]
 
 
-def move_due(tx: Transaction, moves: Sequence[DueMove], *, reason: str, order_ref: str) -> list[dict[str, Any]]:
+def change_due_dates(
+    tx: Transaction, moves: Sequence[DueDateChange], *, reason: str, order_ref: str
+) -> list[dict[str, Any]]:
     """Set the new due dates of tasks with a few batched statements, and return the updated rows.
 
     `order_ref` is the reference of the official order behind the change, or empty.
@@ -80,32 +82,32 @@ def move_due(tx: Transaction, moves: Sequence[DueMove], *, reason: str, order_re
     changed = [{**move.row, "due_at": move.due_at} for move in moves]
     for move, row in zip(moves, changed, strict=True):
         parameters = {"key": row["id"], "seen_assignee": row["assignee"], "new_due": row["due_at"]}
-        _CHANGE.put(tx.connection, parameters, otherwise=lambda key=row["id"]: ConcurrentUpdate(task_id=str(key)))  # type: ignore[misc]
+        _SET_DUE_DATE.put(tx.connection, parameters, otherwise=lambda key=row["id"]: ConcurrentUpdate(task_id=str(key)))  # type: ignore[misc]
         _move_timers(tx, move)
         details = {"task": str(row["id"]), "due_at": row["due_at"], "previous": move.row["due_at"], "reason": reason}
         if order_ref:
             details["order_ref"] = order_ref
-        move.run.record("task_due_changed", row["element_id"], details, by=tx.actor)
-        facts = {**instance_event_fields(tx, move.run), **task_event_fields(row)}
+        move.instance.record("task_due_changed", row["element_id"], details, by=tx.actor)
+        facts = {**instance_event_fields(tx, move.instance), **task_event_fields(row)}
         tx.emit(TaskDueChanged(**facts, previous_due_at=move.row["due_at"], reason=reason, order_ref=order_ref))
     # The candidate rows hold a copy of the due date, by which the inbox is sorted.
     move_candidates(tx, *((move.row, row) for move, row in zip(moves, changed, strict=True)))
-    save_instances(tx, {move.run.id: move.run for move in moves}.values())
+    save_instances(tx, {move.instance.id: move.instance for move in moves}.values())
     tx.dispatch()
     return changed
 
 
-def _move_timers(tx: Transaction, move: DueMove) -> None:
+def _move_timers(tx: Transaction, move: DueDateChange) -> None:
     """Move the task's boundary timers that are bound to its due date or that fire exactly at the old one."""
-    elements = move.run.deployed.process.elements
+    elements = move.instance.deployed.process.elements
     previous = move.row["due_at"]
     task = elements[move.row["element_id"]]
     for event in task.boundary:
-        timer = {"run": move.run.id, "event": event}
+        timer = {"run": move.instance.id, "event": event}
         if fires_at_task_due_date(elements[event]):  # without a due date, the timer never fires
             for part in boundary_parts(task, move.row["part"]):
-                _MOVE_DUE_TIMER.put(tx.connection, {**timer, "of": part, "at": move.due_at or NEVER})
+                _MOVE_TIMER_BOUND_TO_DUE_DATE.put(tx.connection, {**timer, "of": part, "at": move.due_at or NEVER})
         elif move.due_at is not None and previous is not None:
             task_parameters = {"of": move.row["part"], "seen_due": previous, "new_due": move.due_at}
-            _MOVE_TIMER.put(tx.connection, {**timer, **task_parameters})
-        tx.will_be_due(move.due_at or NEVER)
+            _MOVE_TIMER_AT_OLD_DUE_DATE.put(tx.connection, {**timer, **task_parameters})
+        tx.note_due_time(move.due_at or NEVER)

@@ -19,7 +19,7 @@ from engine.audit.verification import ERASED
 from engine.execution.run_locks import lock_instance
 from engine.execution.text_replacement import TextReplacement
 from engine.execution.transaction import Transaction
-from engine.services.authority import check
+from engine.services.authority import check_permission
 from engine.store import Base, HistoryRow
 
 _HISTORY: Final = HistoryRow.__table__.c
@@ -78,7 +78,7 @@ class Erasure:
             NotAuthorized: The actor lacks permission.
             ValueError: The text has fewer than four characters, so it would match inside unrelated words.
         """
-        check(self._tx, "erase")
+        check_permission(self._tx, "erase")
         if len(text.strip()) < MIN_ERASED_LENGTH:
             raise ValueError(f"Expected at least {MIN_ERASED_LENGTH} signs to take out, but got {len(text.strip())}.")
         changed_entries = self._erase_history(text, instead, reason, progress)

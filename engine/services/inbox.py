@@ -21,13 +21,13 @@ from engine.execution.rows import task_view
 from engine.execution.transaction import Transaction
 from engine.services.ids import parse_id
 from engine.services.inbox_lists import (
+    TASK_COLUMNS,
     CameLate,
     QueryShape,
     ScanStrategy,
-    T,
     count_statement,
-    counts_by_due,
-    page_and_counts,
+    due_counts_statement,
+    page_and_counts_statement,
     page_statement,
     waiting_size_statement,
 )
@@ -109,7 +109,7 @@ class Inbox:
         self._tx = tx
         keep_plans(tx.connection)
         self._search_cache: dict[tuple[str, tuple[Named, ...]], SearchMatches] = {}
-        self._sizes: dict[tuple[str, Withheld | None], _WaitingListSize] = {}
+        self._waiting_list_sizes: dict[tuple[str, Withheld | None], _WaitingListSize] = {}
         self._few_at_steps: dict[tuple[str, str], bool] = {}
         self._counts_by_due: dict[_DueCountsKey, tuple[int, ...]] = {}
         self._section_counts: dict[tuple[TaskList, InboxFilter], int] = {}
@@ -118,7 +118,7 @@ class Inbox:
         """Prefetch the first `page` of `TaskList.MINE` with the next query, to save a database round trip."""
         # `locks_rows` is true on PostgreSQL.
         if self._tx.locks_rows and (query := self._build_query(TaskList.MINE, wanted)) is not None:
-            first = query.up_to(min(limit, MAX_PAGE_SIZE) + 1)
+            first = query.with_limit(min(limit, MAX_PAGE_SIZE) + 1)
             page_statement(first.shape).ahead(self._tx.connection, first.values)
 
     def page(
@@ -149,16 +149,16 @@ class Inbox:
         cursor = _parse_cursor(after)
         rows: Sequence[Any] = []
         if query is not None:
-            query = query.up_to(limit + 1)
+            query = query.with_limit(limit + 1)
             if bounds and query.shape.walk in _SORTING_SCANS:
                 apart = apart if wanted.came_late is None else None
                 rows = self._page_and_counts((which, wanted, tuple(bounds)), query.after(cursor), apart)
             else:
                 rows = self._page(query, cursor)
             if which is TaskList.WAITING:
-                rows = sorted([*rows, *self._page(query.by(ScanStrategy.HANDED), cursor)], key=_urgency)
+                rows = sorted([*rows, *self._page(query.with_scan(ScanStrategy.HANDED), cursor)], key=_urgency)
         page_rows = rows[:limit]
-        column = T.ended_at.key if which is TaskList.DONE else T.due_at.key
+        column = TASK_COLUMNS.ended_at.key if which is TaskList.DONE else TASK_COLUMNS.due_at.key
         next_token = _format_cursor(page_rows[-1], column) if len(rows) > limit else None
         return TaskPage(tuple(self._view(row) for row in page_rows), next_token)
 
@@ -197,10 +197,10 @@ class Inbox:
         if query is None:
             return (0,) * len(indexes)
         if query.shape.walk in _SORTING_SCANS:
-            scan_counts = [self._counted_by_due(scan, bounds) for scan in (query, query.by(ScanStrategy.HANDED))]
+            scan_counts = [self._counted_by_due(scan, bounds) for scan in (query, query.with_scan(ScanStrategy.HANDED))]
             return tuple(min(sum(counts[index] for counts in scan_counts), PART_LIMIT + 1) for index in indexes)
         ends = [None, *bounds, None]
-        interval_queries = [query.within(ends[index], ends[index + 1]) for index in indexes]
+        interval_queries = [query.within_due_range(ends[index], ends[index + 1]) for index in indexes]
         counted = iter(self._count((part, PART_LIMIT + 1) for part in interval_queries if part is not None))
         return tuple(0 if part is None else next(counted) for part in interval_queries)
 
@@ -210,11 +210,13 @@ class Inbox:
         """Return the rows of a page, and cache the whole list's counts by due date."""
         which, criteria, bounds = cache_key
         values = query.values | {f"bound_{position}": bound for position, bound in enumerate(bounds)}
-        rows = page_and_counts(query.shape, len(bounds), late_filter, PART_LIMIT + 1).rows(self._tx.connection, values)
+        rows = page_and_counts_statement(query.shape, len(bounds), late_filter, PART_LIMIT + 1).rows(
+            self._tx.connection, values
+        )
         if rows:
             # Every row carries the cumulative counts before each bound, and in "apart" the count for `late_filter`.
             cumulative_counts = [0, *(rows[0][f"before_{position}"] for position in range(len(bounds))), rows[0]["all"]]
-            handed_counts = self._counted_by_due(query.by(ScanStrategy.HANDED), bounds)
+            handed_counts = self._counted_by_due(query.with_scan(ScanStrategy.HANDED), bounds)
             counts = [
                 end - start + handed_count
                 for (start, end), handed_count in zip(pairwise(cumulative_counts), handed_counts, strict=True)
@@ -232,7 +234,7 @@ class Inbox:
     def _counted_by_due(self, query: InboxQuery, bounds: Sequence[dt.datetime]) -> list[int]:
         """Count the tasks of a short list by due date."""
         values = query.values | {f"bound_{position}": bound for position, bound in enumerate(bounds)}
-        rows = counts_by_due(query.shape, len(bounds)).rows(self._tx.connection, values)
+        rows = due_counts_statement(query.shape, len(bounds)).rows(self._tx.connection, values)
         counts = {row["within"]: row["found"] for row in rows}
         return [counts.get(index, 0) for index in range(len(bounds) + 1)]
 
@@ -248,7 +250,7 @@ class Inbox:
 
     def _count(self, queries: Iterable[tuple[InboxQuery, int]]) -> list[int]:
         """Count each query up to its limit. Later segments are skipped if the first one reaches the limit."""
-        segmented = [(query.up_to(limit).to_be_counted, limit) for query, limit in queries]
+        segmented = [(query.with_limit(limit).count_segments, limit) for query, limit in queries]
         first_counts = self._sums([segments[:1] for segments, _limit in segmented])
         rest = [
             segments[1:] if count < limit else []
@@ -274,7 +276,7 @@ class Inbox:
             query = self._choose_waiting_scan(criteria, query)
         if query is None or (criteria.due_from is None and criteria.due_before is None):
             return query
-        return query.within(criteria.due_from, criteria.due_before, undated=criteria.without_due)
+        return query.within_due_range(criteria.due_from, criteria.due_before, undated=criteria.without_due)
 
     def _build_base_query(self, which: TaskList, criteria: InboxFilter) -> InboxQuery | None:
         """Build the query for a list without its due date filter. The waiting list is scanned by subject."""
@@ -333,15 +335,15 @@ class Inbox:
         """
         search = query.shape.search_filter
         if criteria.task_id is not None:
-            return query.by(ScanStrategy.WAITING_BY_URGENCY)
+            return query.with_scan(ScanStrategy.WAITING_BY_URGENCY)
         if search is not None and search.first.only_few_subjects:
-            return query.by(ScanStrategy.WAITING_BY_SUBJECT)
-        size = self._size_of(criteria)
+            return query.with_scan(ScanStrategy.WAITING_BY_SUBJECT)
+        size = self._waiting_list_size(criteria)
         if size.is_small:
-            return query.by(ScanStrategy.WAITING_BY_SUBJECT)
+            return query.with_scan(ScanStrategy.WAITING_BY_SUBJECT)
         query = InboxQuery(query.shape._replace(gathers_subjects=size.steps <= _MAX_COMPLETED_STEPS), query.values)
-        few = query.shape.is_at_steps and self._are_few_at_steps(criteria, query)
-        return query.by(ScanStrategy.WAITING_BY_STEP if few else ScanStrategy.WAITING_BY_URGENCY)
+        few = query.shape.is_limited_to_steps and self._are_few_at_steps(criteria, query)
+        return query.with_scan(ScanStrategy.WAITING_BY_STEP if few else ScanStrategy.WAITING_BY_URGENCY)
 
     def _are_few_at_steps(self, criteria: InboxFilter, query: InboxQuery) -> bool:
         """Return whether the requested steps have few open tasks, counting everyone's tasks."""
@@ -362,16 +364,16 @@ class Inbox:
             self._few_at_steps[cache_key] = any(count <= _MAX_TASKS_AT_STEPS for count in counted)
         return self._few_at_steps[cache_key]
 
-    def _size_of(self, criteria: InboxFilter) -> _WaitingListSize:
+    def _waiting_list_size(self, criteria: InboxFilter) -> _WaitingListSize:
         """Estimate the size of a person's waiting list."""
         cache_key = (criteria.person, criteria.withheld)
-        if cache_key not in self._sizes:
+        if cache_key not in self._waiting_list_sizes:
             keys, values = (criteria.withheld.keys, criteria.withheld.values) if criteria.withheld else (None, {})
             statement = waiting_size_statement(_MAX_COMPLETED_STEPS + 1, _MAX_SORTED_TASKS + 1, keys)
             row = statement.row(self._tx.connection, {"person": criteria.person, **values})
             assert row is not None
-            self._sizes[cache_key] = _WaitingListSize(**row)
-        return self._sizes[cache_key]
+            self._waiting_list_sizes[cache_key] = _WaitingListSize(**row)
+        return self._waiting_list_sizes[cache_key]
 
     def _view(self, row: Any) -> Task:
         return task_view(row, self._tx.models.get(self._tx.connection, row["definition_id"]).definition)

@@ -37,15 +37,15 @@ from sqlalchemy import (
     union_all,
 )
 
-from engine.services.index_hints import among, beginning_at, exists_per_row, hide_selectivity
+from engine.services.index_hints import exists_per_row, hide_selectivity, in_by_index_lookup, in_precomputed_set
 from engine.services.search import SearchTerms
 from engine.store import DefinitionRow, TaskCandidateRow, TaskRow, UtcDateTime
 from engine.store.prepared import Prepared
 from engine.store.task import DONE, NEVER, NO_ASSIGNEE, OPEN
 
-T: Final = TaskRow.__table__.c
-_C: Final = TaskCandidateRow.__table__.c
-_D: Final = DefinitionRow.__table__.c
+TASK_COLUMNS: Final = TaskRow.__table__.c
+_CANDIDATE: Final = TaskCandidateRow.__table__.c
+_DEFINITION: Final = DefinitionRow.__table__.c
 _COMPLETED_TASK: Final = TaskRow.__table__.alias("mine")
 _LATE_TASK: Final = TaskRow.__table__.alias("came")
 # Repeats the condition of the partial index literally, for the alias of the task table.
@@ -130,19 +130,19 @@ class QueryShape(NamedTuple):
     gathers_subjects: bool = False  # Collect the user's subjects once instead of checking each task's subject.
 
     @property
-    def is_at_steps(self) -> bool:
+    def is_limited_to_steps(self) -> bool:
         """Whether the list is limited to certain steps, by process or by a search word found only in step names."""
         return self.process or (self.search_filter is not None and self.search_filter.first.only_steps)
 
     @property
-    def walks_steps(self) -> bool:
+    def scans_by_step(self) -> bool:
         """Whether the scan starts from steps."""
         return self.walk in {ScanStrategy.WAITING_BY_STEP, ScanStrategy.OPEN_AT_STEPS}
 
     @property
-    def begins_at_names(self) -> bool:
+    def scans_by_step_name(self) -> bool:
         """Whether the scan starts from the steps whose names contain the search word."""
-        return self.walks_steps and self.search_filter is not None and self.search_filter.first.only_steps
+        return self.scans_by_step and self.search_filter is not None and self.search_filter.first.only_steps
 
 
 @lru_cache(maxsize=2_000)
@@ -152,15 +152,15 @@ def page_statement(shape: QueryShape) -> Prepared:
         return Prepared(_order_after_cursor(shape, _select_tasks(shape)).limit(_limit(shape)))
     if shape.walk is ScanStrategy.HELD:
         page_keys = _select_held(shape).subquery()
-        rows = select(TaskRow.__table__).join(page_keys, page_keys.c.task_id == T.id)
+        rows = select(TaskRow.__table__).join(page_keys, page_keys.c.task_id == TASK_COLUMNS.id)
         return Prepared(rows.order_by(page_keys.c.due_at, page_keys.c.task_id))
     # The scan reads many entries of a covering index. Only the rows on the page are read in full.
     page_keys = (
-        _order_after_cursor(shape, _select_tasks(shape).with_only_columns(T.id, T.due_at))
+        _order_after_cursor(shape, _select_tasks(shape).with_only_columns(TASK_COLUMNS.id, TASK_COLUMNS.due_at))
         .limit(_limit(shape))
         .subquery()
     )
-    rows = select(TaskRow.__table__).join(page_keys, page_keys.c.id == T.id)
+    rows = select(TaskRow.__table__).join(page_keys, page_keys.c.id == TASK_COLUMNS.id)
     if shape.walk is ScanStrategy.WAITING_BY_URGENCY:
         return Prepared(rows.order_by(page_keys.c.due_at, page_keys.c.id))
     return Prepared(rows.order_by(page_keys.c.due_at.is_(None), page_keys.c.due_at, page_keys.c.id))
@@ -172,32 +172,41 @@ def count_statement(shape: QueryShape) -> Prepared:
     tasks = (
         _select_held(shape)
         if shape.walk is ScanStrategy.HELD
-        else _select_tasks(shape).with_only_columns(T.id).limit(_limit(shape))
+        else _select_tasks(shape).with_only_columns(TASK_COLUMNS.id).limit(_limit(shape))
     )
     return Prepared(select(func.count().label("found")).select_from(tasks.subquery()))
 
 
 @lru_cache(maxsize=500)
-def counts_by_due(shape: QueryShape, bound_count: int) -> Prepared:
+def due_counts_statement(shape: QueryShape, bound_count: int) -> Prepared:
     """Return the statement that counts a short list by due date range.
 
     The column `within` numbers the ranges. Range 0 ends at `bound_0`, and the last range contains the tasks that are
     due after all bounds or have no due date.
     """
-    whens = [(T.due_at < _datetime_parameter(f"bound_{position}"), position) for position in range(bound_count)]
+    whens = [
+        (TASK_COLUMNS.due_at < _datetime_parameter(f"bound_{position}"), position) for position in range(bound_count)
+    ]
     within = case(*whens, else_=bound_count).label("within")
     return Prepared(_select_tasks(shape).with_only_columns(within, func.count().label("found")).group_by(within))
 
 
 @lru_cache(maxsize=500)
-def page_and_counts(shape: QueryShape, bound_count: int, late_filter: CameLate | None, max_late_count: int) -> Prepared:
+def page_and_counts_statement(
+    shape: QueryShape, bound_count: int, late_filter: CameLate | None, max_late_count: int
+) -> Prepared:
     """Return the statement that selects a page together with the counts for the whole list.
 
     If finding the page requires scanning the whole list, one scan serves both purposes. In every row, the columns
     `before_0`, `before_1` and so on count the tasks due before each bound, and `all` is the total. The column named
     "apart" counts the tasks due before the first bound that match `late_filter`, up to `max_late_count`.
     """
-    tasks = _select_tasks(shape).with_only_columns(T.id, T.due_at).cte("found").prefix_with("MATERIALIZED")
+    tasks = (
+        _select_tasks(shape)
+        .with_only_columns(TASK_COLUMNS.id, TASK_COLUMNS.due_at)
+        .cte("found")
+        .prefix_with("MATERIALIZED")
+    )
     count_columns = [
         func.count(case((tasks.c.due_at < _datetime_parameter(f"bound_{position}"), 1))).label(f"before_{position}")
         for position in range(bound_count)
@@ -209,7 +218,7 @@ def page_and_counts(shape: QueryShape, bound_count: int, late_filter: CameLate |
         count_columns.append(_count_up_to(overdue.correlate(None), max_late_count).label("apart"))
     counts = select(*count_columns, func.count().label("all")).select_from(tasks).subquery("numbers")
     page_keys = _order_after_cursor(shape, select(tasks), tasks.c).limit(_limit(shape)).subquery("first")
-    rows = select(TaskRow.__table__, *counts.c).join(page_keys, page_keys.c.id == T.id).join(counts, true())
+    rows = select(TaskRow.__table__, *counts.c).join(page_keys, page_keys.c.id == TASK_COLUMNS.id).join(counts, true())
     return Prepared(rows.order_by(page_keys.c.due_at.is_(None), page_keys.c.due_at, page_keys.c.id))
 
 
@@ -224,7 +233,9 @@ def waiting_size_statement(max_steps: int, max_tasks: int, withheld: Select[tupl
     newest = _order_newest_first(steps.distinct()).limit(literal_column(str(max_steps))).subquery()
     visibility = [] if withheld is None else [_is_visible(withheld, newest.c.business_key)]
     tasks = (
-        select(T.id).join(newest, newest.c.business_key == T.business_key).where(OPEN, _HAS_BUSINESS_KEY, *visibility)
+        select(TASK_COLUMNS.id)
+        .join(newest, newest.c.business_key == TASK_COLUMNS.business_key)
+        .where(OPEN, _HAS_BUSINESS_KEY, *visibility)
     )
     return Prepared(
         select(_count_up_to(steps, max_steps).label("steps"), _count_up_to(tasks, max_tasks).label("tasks"))
@@ -239,32 +250,38 @@ def _select_tasks(shape: QueryShape) -> Select[Any]:
     """Return an unordered query for the tasks of a list."""
     if shape.walk is ScanStrategy.DONE:
         visibility = (
-            [] if shape.withheld is None else [or_(_is_visible(shape.withheld, T.business_key), _was_offered(shape))]
+            []
+            if shape.withheld is None
+            else [or_(_is_visible(shape.withheld, TASK_COLUMNS.business_key), _was_offered(shape))]
         )
         conditions = [*visibility, *_filter_conditions(shape._replace(withheld=None)), *_due_date_conditions(shape)]
-        query = select(TaskRow.__table__).where(DONE, T.completed_by == _PERSON, *conditions)
+        query = select(TaskRow.__table__).where(DONE, TASK_COLUMNS.completed_by == _PERSON, *conditions)
     elif shape.walk is ScanStrategy.WAITING_BY_SUBJECT:
         query = _select_waiting_by_subject(shape)
     elif shape.walk is ScanStrategy.HANDED:
-        handed = select(_C.task_id).where(_C.candidate == literal("h:", Text()) + _PERSON)
+        handed = select(_CANDIDATE.task_id).where(_CANDIDATE.candidate == literal("h:", Text()) + _PERSON)
         steps = select(_COMPLETED_TASK.c.business_key).where(
             _COMPLETED_TASK.c.completed_by == _PERSON, _COMPLETED_WITH_KEY
         )
-        has_not_contributed = ~exists_per_row(steps.where(_COMPLETED_TASK.c.business_key == T.business_key))
-        query = select(TaskRow.__table__).where(T.id.in_(handed), has_not_contributed, *_waiting_conditions(shape))
+        has_not_contributed = ~exists_per_row(steps.where(_COMPLETED_TASK.c.business_key == TASK_COLUMNS.business_key))
+        query = select(TaskRow.__table__).where(
+            TASK_COLUMNS.id.in_(handed), has_not_contributed, *_waiting_conditions(shape)
+        )
     elif shape.walk is ScanStrategy.OPEN_AT_STEPS:
         return _select_at_steps(shape).where(OPEN, _HAS_BUSINESS_KEY, *_filter_conditions(shape))
     else:
         user_subjects = select(_COMPLETED_TASK.c.business_key).where(
             _COMPLETED_TASK.c.completed_by == _PERSON, _COMPLETED_WITH_KEY
         )
-        has_contributed = exists_per_row(user_subjects.where(_COMPLETED_TASK.c.business_key == T.business_key))
+        has_contributed = exists_per_row(
+            user_subjects.where(_COMPLETED_TASK.c.business_key == TASK_COLUMNS.business_key)
+        )
         if shape.gathers_subjects:
-            has_contributed = among(T.business_key, user_subjects)
+            has_contributed = in_precomputed_set(TASK_COLUMNS.business_key, user_subjects)
         query = _select_at_steps(shape).where(
             *_process_conditions(shape), has_contributed, *_waiting_conditions(shape._replace(process=False))
         )
-    return query.where(T.id == _TASK) if shape.task else query
+    return query.where(TASK_COLUMNS.id == _TASK_ID_PARAMETER) if shape.task else query
 
 
 def _select_waiting_by_subject(shape: QueryShape) -> Select[Any]:
@@ -280,9 +297,9 @@ def _select_waiting_by_subject(shape: QueryShape) -> Select[Any]:
     search_words = shape.search_filter.words if shape.search_filter is not None else ()
     scans_whole_list = not shape.ends_soon
     if search_words and search_words[0].only_few_subjects:
-        user_subjects = user_subjects.where(_COMPLETED_TASK.c.business_key.in_(search_words[0].keys()))
+        user_subjects = user_subjects.where(_COMPLETED_TASK.c.business_key.in_(search_words[0].select_business_keys()))
         scans_whole_list = False
-        search_words = search_words if search_words[0].elsewhere else search_words[1:]
+        search_words = search_words if search_words[0].matches_task_details else search_words[1:]
     if shape.ends_soon:
         user_subjects = _order_newest_first(user_subjects)
     # Without OFFSET, PostgreSQL would check a subject's visibility once for each of its completed tasks.
@@ -293,30 +310,31 @@ def _select_waiting_by_subject(shape: QueryShape) -> Select[Any]:
     task_words = tuple(word for word in search_words if not word.only_subjects)
     task_conditions = _waiting_conditions(
         shape._replace(withheld=None, search_filter=SearchTerms(task_words) if task_words else None),
-        whole=scans_whole_list,
+        scans_whole_list=scans_whole_list,
     )
     query = select(TaskRow.__table__)
     if shape.ends_soon:
-        return query.join(subjects, subjects.c.business_key == T.business_key).where(
+        return query.join(subjects, subjects.c.business_key == TASK_COLUMNS.business_key).where(
             *subject_conditions, *task_conditions
         )
     return query.where(
-        beginning_at(T.business_key, select(subjects.c.business_key).where(*subject_conditions)), *task_conditions
+        in_by_index_lookup(TASK_COLUMNS.business_key, select(subjects.c.business_key).where(*subject_conditions)),
+        *task_conditions,
     )
 
 
 def _select_at_steps(shape: QueryShape) -> Select[Any]:
     """Return a query for all tasks, joined to the matching steps if the scan starts from step names."""
     query = select(TaskRow.__table__)
-    if shape.search_filter is None or not shape.begins_at_names:
+    if shape.search_filter is None or not shape.scans_by_step_name:
         return query
-    steps = shape.search_filter.first.steps().subquery("steps")
+    steps = shape.search_filter.first.select_steps().subquery("steps")
     # Adding zero stops SQLite from looking up the steps for each task, so it starts from the few steps instead.
-    of_version = T.definition_id == steps.c.definition_id + literal_column("0")
-    return query.join(steps, and_(of_version, T.element_id == steps.c.element_id))
+    of_version = TASK_COLUMNS.definition_id == steps.c.definition_id + literal_column("0")
+    return query.join(steps, and_(of_version, TASK_COLUMNS.element_id == steps.c.element_id))
 
 
-def _order_after_cursor(shape: QueryShape, query: Select[Any], task: Any = T) -> Select[Any]:
+def _order_after_cursor(shape: QueryShape, query: Select[Any], task: Any = TASK_COLUMNS) -> Select[Any]:
     """Sort a query in list order and skip the rows up to the cursor."""
     cursor_time = _datetime_parameter("after_at")
     cursor_id = bindparam("after_last", type_=BigInteger())
@@ -355,57 +373,66 @@ def _select_held(shape: QueryShape) -> Select[Any]:
 
 def _select_held_by(shape: QueryShape, name: Any, holder: Any) -> Select[Any]:
     """Return an ordered query for one candidate's tasks that have the specified assignee."""
-    query = select(_C.due_at, _C.task_id).where(_C.candidate == name, _C.assignee == holder)
+    query = select(_CANDIDATE.due_at, _CANDIDATE.task_id).where(
+        _CANDIDATE.candidate == name, _CANDIDATE.assignee == holder
+    )
     if shape.starts:
-        query = query.where(_C.due_at >= _datetime_parameter("due_from"))
+        query = query.where(_CANDIDATE.due_at >= _datetime_parameter("due_from"))
     if shape.ends or not shape.undated:
-        query = query.where(_C.due_at < _datetime_parameter("due_before"))
+        query = query.where(_CANDIDATE.due_at < _datetime_parameter("due_before"))
     if shape.task:
-        query = query.where(_C.task_id == _TASK)
+        query = query.where(_CANDIDATE.task_id == _TASK_ID_PARAMETER)
     if shape.process:
-        query = query.where(among(_C.definition_id, _select_process_versions()))
+        query = query.where(in_precomputed_set(_CANDIDATE.definition_id, _select_process_versions()))
     if shape.search_filter is not None:
-        query = query.where(shape.search_filter.condition(_C))
+        query = query.where(shape.search_filter.condition(_CANDIDATE))
     if shape.already_overdue_filter is not None:
-        query = query.where(shape.already_overdue_filter.condition(_C.task_id))
+        query = query.where(shape.already_overdue_filter.condition(_CANDIDATE.task_id))
     if shape.after is not CursorKind.NOTHING:
         cursor_time = _datetime_parameter("after_at")
         cursor_id = bindparam("after_last", type_=BigInteger())
-        query = query.where(_C.due_at >= cursor_time, tuple_(_C.due_at, _C.task_id) > tuple_(cursor_time, cursor_id))
-    return query.order_by(_C.due_at, _C.task_id)
+        query = query.where(
+            _CANDIDATE.due_at >= cursor_time,
+            tuple_(_CANDIDATE.due_at, _CANDIDATE.task_id) > tuple_(cursor_time, cursor_id),
+        )
+    return query.order_by(_CANDIDATE.due_at, _CANDIDATE.task_id)
 
 
-def _waiting_conditions(shape: QueryShape, *, whole: bool = False) -> list[Any]:
+def _waiting_conditions(shape: QueryShape, *, scans_whole_list: bool = False) -> list[Any]:
     """Return the conditions for open tasks that someone else has claimed, or that only others can claim.
 
     SQLite evaluates the conditions in this order, so the least selective one comes last.
     """
     names = [bindparam(f"name_{index}", type_=Text()) for index in range(shape.names)]
-    claimable = select(_C.task_id).where(_C.candidate.in_(names), _C.assignee == NO_ASSIGNEE)
-    if whole:  # The whole list is scanned, so the tasks that the user can claim are collected once.
-        can_claim = among(T.id, claimable)
+    claimable = select(_CANDIDATE.task_id).where(_CANDIDATE.candidate.in_(names), _CANDIDATE.assignee == NO_ASSIGNEE)
+    if scans_whole_list:  # The whole list is scanned, so the tasks that the user can claim are collected once.
+        can_claim = in_precomputed_set(TASK_COLUMNS.id, claimable)
     else:
-        can_claim = exists_per_row(claimable.where(_C.due_at == _due_or_never(), _C.task_id == T.id))
-    belongs_to_others = or_(T.assignee != _PERSON, and_(T.assignee.is_(None), ~can_claim))
+        can_claim = exists_per_row(
+            claimable.where(_CANDIDATE.due_at == _due_or_never(), _CANDIDATE.task_id == TASK_COLUMNS.id)
+        )
+    belongs_to_others = or_(TASK_COLUMNS.assignee != _PERSON, and_(TASK_COLUMNS.assignee.is_(None), ~can_claim))
     return [OPEN, _HAS_BUSINESS_KEY, *_due_date_conditions(shape), *_filter_conditions(shape), belongs_to_others]
 
 
 def _filter_conditions(shape: QueryShape) -> list[ColumnElement[bool]]:
     """Return the conditions for the process, search, visibility and lateness filters."""
     conditions = _process_conditions(shape)
-    by_step = shape.walks_steps
+    by_step = shape.scans_by_step
     search = (
         shape.search_filter.without_first()
-        if shape.search_filter is not None and shape.begins_at_names
+        if shape.search_filter is not None and shape.scans_by_step_name
         else shape.search_filter
     )
     if search is not None:
-        by_subject = shape.walk is not ScanStrategy.WAITING_BY_SUBJECT and not shape.begins_at_names
-        conditions.append(search.condition(T, by_step=by_step and not shape.begins_at_names, by_subject=by_subject))
+        by_subject = shape.walk is not ScanStrategy.WAITING_BY_SUBJECT and not shape.scans_by_step_name
+        conditions.append(
+            search.condition(TASK_COLUMNS, by_step=by_step and not shape.scans_by_step_name, by_subject=by_subject)
+        )
     if shape.withheld is not None:
-        conditions.append(_is_visible(shape.withheld, T.business_key))
+        conditions.append(_is_visible(shape.withheld, TASK_COLUMNS.business_key))
     if shape.already_overdue_filter is not None and shape.walk is not ScanStrategy.OPEN_AT_STEPS:
-        conditions.append(shape.already_overdue_filter.condition(T.id))
+        conditions.append(shape.already_overdue_filter.condition(TASK_COLUMNS.id))
     return conditions
 
 
@@ -413,14 +440,14 @@ def _process_conditions(shape: QueryShape) -> list[ColumnElement[bool]]:
     if not shape.process:
         return []
     return [
-        T.definition_id.in_(_select_process_versions())
-        if shape.walks_steps
-        else among(T.definition_id, _select_process_versions())
+        TASK_COLUMNS.definition_id.in_(_select_process_versions())
+        if shape.scans_by_step
+        else in_precomputed_set(TASK_COLUMNS.definition_id, _select_process_versions())
     ]
 
 
 def _select_process_versions() -> Select[tuple[int]]:
-    return select(_D.id).where(_D.key == bindparam("process", type_=Text()))
+    return select(_DEFINITION.id).where(_DEFINITION.key == bindparam("process", type_=Text()))
 
 
 def _is_visible(withheld: Select[tuple[str]], key: Any) -> ColumnElement[bool]:
@@ -437,7 +464,7 @@ def _was_offered(shape: QueryShape) -> ColumnElement[bool]:
 
     Users can see a task that they completed for as long as they remain in its candidate group.
     """
-    groups = func.coalesce(T.candidate_groups, "")
+    groups = func.coalesce(TASK_COLUMNS.candidate_groups, "")
     # Each name loses its "g:" prefix and is searched for, in quotes, in the JSON list of groups.
     names = [func.substr(bindparam(f"name_{index}", type_=Text()), 3) for index in range(1, shape.names)]
     quoted = [literal('"', Text()) + name + literal('"', Text()) for name in names]
@@ -446,20 +473,20 @@ def _was_offered(shape: QueryShape) -> ColumnElement[bool]:
 
 def _due_date_conditions(shape: QueryShape) -> list[ColumnElement[bool]]:
     if not shape.dated:
-        return [T.due_at.is_(None)]
+        return [TASK_COLUMNS.due_at.is_(None)]
     conditions: list[ColumnElement[bool]] = (
-        [] if shape.undated or shape.starts or shape.ends else [T.due_at.is_not(None)]
+        [] if shape.undated or shape.starts or shape.ends else [TASK_COLUMNS.due_at.is_not(None)]
     )
     if shape.ends:
-        conditions.append(T.due_at < _datetime_parameter("due_before"))
+        conditions.append(TASK_COLUMNS.due_at < _datetime_parameter("due_before"))
     if shape.starts:
-        later = T.due_at >= _datetime_parameter("due_from")
-        conditions.append(or_(later, T.due_at.is_(None)) if shape.undated and not shape.ends else later)
+        later = TASK_COLUMNS.due_at >= _datetime_parameter("due_from")
+        conditions.append(or_(later, TASK_COLUMNS.due_at.is_(None)) if shape.undated and not shape.ends else later)
     return conditions
 
 
 def _due_or_never() -> ColumnElement[dt.datetime]:
-    return func.coalesce(T.due_at, literal(NEVER, UtcDateTime()))
+    return func.coalesce(TASK_COLUMNS.due_at, literal(NEVER, UtcDateTime()))
 
 
 def _datetime_parameter(name: str) -> Any:
@@ -476,4 +503,4 @@ def _limit(shape: QueryShape) -> ColumnElement[int]:
 
 
 _PERSON: Final = bindparam("person", type_=Text())
-_TASK: Final = bindparam("task", type_=BigInteger())
+_TASK_ID_PARAMETER: Final = bindparam("task", type_=BigInteger())

@@ -33,13 +33,13 @@ class InboxQuery(NamedTuple):
     values: dict[str, Any]
 
     @property
-    def to_be_counted(self) -> list[InboxQuery]:
+    def count_segments(self) -> list[InboxQuery]:
         """The queries whose counts add up to the count of this query."""
         if self.shape.walk is ScanStrategy.WAITING_BY_SUBJECT and self.shape.search_filter is None:
             # `ends_soon` optimises the scan for reaching its limit early.
-            return [InboxQuery(self.shape._replace(ends_soon=True), self.values), self.by(ScanStrategy.HANDED)]
+            return [InboxQuery(self.shape._replace(ends_soon=True), self.values), self.with_scan(ScanStrategy.HANDED)]
         if self.shape.walk in _WAITING:
-            return [*self.segments, self.by(ScanStrategy.HANDED)]
+            return [*self.segments, self.with_scan(ScanStrategy.HANDED)]
         return self.segments
 
     @property
@@ -53,15 +53,17 @@ class InboxQuery(NamedTuple):
             InboxQuery(shape._replace(dated=False), self.values),
         ]
 
-    def up_to(self, limit: int) -> InboxQuery:
+    def with_limit(self, limit: int) -> InboxQuery:
         """Return the same query with a row limit."""
         return InboxQuery(self.shape._replace(limit=limit), self.values)
 
-    def by(self, strategy: ScanStrategy) -> InboxQuery:
+    def with_scan(self, strategy: ScanStrategy) -> InboxQuery:
         """Return the same query with a different scan strategy."""
         return InboxQuery(self.shape._replace(walk=strategy), self.values)
 
-    def within(self, start: dt.datetime | None, end: dt.datetime | None, *, undated: bool = True) -> InboxQuery | None:
+    def within_due_range(
+        self, start: dt.datetime | None, end: dt.datetime | None, *, undated: bool = True
+    ) -> InboxQuery | None:
         """Restrict the query to tasks due from `start` and before `end`. Return None if the range is empty."""
         start = max(filter(None, (start, self.values.get("due_from"))), default=None)
         undated = undated and end is None and self.shape.undated

@@ -12,12 +12,12 @@ from sqlalchemy import bindparam, func, or_, select, update
 
 from engine.errors import IncidentNotFound, InstanceNotFound, StateConflict
 from engine.execution.incidents import open_incident, resolve_incident
-from engine.execution.jobs import RETRY_VALUES, insert_immediate
+from engine.execution.jobs import RETRY_VALUES, insert_immediate_job
 from engine.execution.rows import AnyRow, incident_view, instance_view
 from engine.execution.run_locks import lock_instance
 from engine.execution.stepper import attempts_at
 from engine.execution.transaction import LockedInstance, Transaction
-from engine.services.authority import check
+from engine.services.authority import check_permission
 from engine.services.ids import parse_id
 from engine.services.pagination import bounded_page_size
 from engine.services.unclaimed_jobs import NO_WORKER
@@ -26,21 +26,23 @@ from engine.store import DefinitionRow, IncidentRow, InstanceRow, JobRow
 from engine.store.job import OPEN as OPEN_JOB
 from engine.views import Incident
 
-_N: Final = IncidentRow.__table__.c
-_J: Final = JobRow.__table__.c
-_I: Final = InstanceRow.__table__.c
-_FIND: Final = select(IncidentRow.__table__).where(_N.id == bindparam("key"))
-_SELECT_JOB_WAIT_ID: Final = select(_J.wait_id).where(
-    _J.id == bindparam("key"), _J.kind.in_([JobKind.EXTERNAL, JobKind.CONTINUE])
+_INCIDENT: Final = IncidentRow.__table__.c
+_JOB: Final = JobRow.__table__.c
+_INSTANCE: Final = InstanceRow.__table__.c
+_FIND: Final = select(IncidentRow.__table__).where(_INCIDENT.id == bindparam("key"))
+_SELECT_JOB_WAIT_ID: Final = select(_JOB.wait_id).where(
+    _JOB.id == bindparam("key"), _JOB.kind.in_([JobKind.EXTERNAL, JobKind.CONTINUE])
 )
-_RETRIES_SET: Final = select(_J.retries).where(_J.id == bindparam("key"), _J.state == JobState.FAILED)
+_SELECT_FAILED_JOB_RETRIES: Final = select(_JOB.retries).where(
+    _JOB.id == bindparam("key"), _JOB.state == JobState.FAILED
+)
 # An external job can have an incident while it is still available to workers, either because no worker has fetched it
 # or because a variable was corrected.
 _RETRY: Final = (
     update(JobRow)
-    .where(_J.id == bindparam("key"), OPEN_JOB, or_(_J.state == JobState.FAILED, _J.kind == JobKind.EXTERNAL))
+    .where(_JOB.id == bindparam("key"), OPEN_JOB, or_(_JOB.state == JobState.FAILED, _JOB.kind == JobKind.EXTERNAL))
     .values(RETRY_VALUES)
-    .returning(_J.id, _J.kind, _J.type, _J.element_id, _J.wait_id, _J.part)
+    .returning(_JOB.id, _JOB.kind, _JOB.type, _JOB.element_id, _JOB.wait_id, _JOB.part)
 )
 
 
@@ -68,24 +70,28 @@ class Incidents:
         after: int | None = None,
     ) -> list[Incident]:
         """List incidents, newest first. Pass `state=None` to include resolved incidents."""
-        statement = select(IncidentRow.__table__).order_by(_N.id.desc()).limit(bounded_page_size(self._tx, limit))
+        statement = (
+            select(IncidentRow.__table__).order_by(_INCIDENT.id.desc()).limit(bounded_page_size(self._tx, limit))
+        )
         if state is not None:
-            statement = statement.where(_N.state == str(state))
+            statement = statement.where(_INCIDENT.state == str(state))
         if instance_id is not None:
-            statement = statement.where(_N.instance_id == parse_id(instance_id, IncidentNotFound))
+            statement = statement.where(_INCIDENT.instance_id == parse_id(instance_id, IncidentNotFound))
         if process_id is not None:
             definition = DefinitionRow.__table__.c
-            of_process = select(_I.id).where(
-                _I.definition_id.in_(select(definition.id).where(definition.key == process_id))
+            of_process = select(_INSTANCE.id).where(
+                _INSTANCE.definition_id.in_(select(definition.id).where(definition.key == process_id))
             )
-            statement = statement.where(_N.instance_id.in_(of_process))
+            statement = statement.where(_INCIDENT.instance_id.in_(of_process))
         if after is not None:
-            statement = statement.where(_N.id < after)
+            statement = statement.where(_INCIDENT.id < after)
         return [incident_view(row) for row in self._tx.connection.execute(statement).mappings()]
 
     def count(self) -> int:
         """Return the number of open incidents."""
-        statement = select(func.count()).select_from(IncidentRow.__table__).where(_N.state == str(IncidentState.OPEN))
+        statement = (
+            select(func.count()).select_from(IncidentRow.__table__).where(_INCIDENT.state == str(IncidentState.OPEN))
+        )
         return self._tx.connection.execute(statement).scalar_one()
 
     def open(self, instance_id: str, *, code: str, message: str, element_id: str | None = None) -> Incident:
@@ -118,7 +124,7 @@ class Incidents:
         attempts = (
             self._tx.config.job_retries if instance is None or wait_id is None else attempts_at(instance, wait_id)
         )
-        attempts = self._tx.connection.execute(_RETRIES_SET, {"key": row["job_id"]}).scalar() or attempts
+        attempts = self._tx.connection.execute(_SELECT_FAILED_JOB_RETRIES, {"key": row["job_id"]}).scalar() or attempts
         values = {"key": row["job_id"], "at": self._tx.now, "left": attempts}
         job = self._tx.connection.execute(_RETRY, values).first() if row["job_id"] else None
         if job is None:
@@ -127,7 +133,7 @@ class Incidents:
                 incident_id=incident_id,
             )
         if job.kind != JobKind.EXTERNAL:
-            self._tx.woken.append(job.id)
+            self._tx.immediate_job_ids.append(job.id)
         elif instance is not None and self._should_restart_step(instance, job, row["code"]):
             position = {"element_id": job.element_id, "wait_id": job.wait_id, "part": job.part}
             job_fields = {
@@ -136,7 +142,7 @@ class Incidents:
                 # "anew" makes the job restart the step.
                 "payload": {"anew": True},
             }
-            insert_immediate(self._tx, JobKind.CONTINUE, **position, **job_fields, retries=attempts)
+            insert_immediate_job(self._tx, JobKind.CONTINUE, **position, **job_fields, retries=attempts)
         elif row["code"] == NO_WORKER:
             return incident_view(row)
         return self._close(instance, row)
@@ -169,10 +175,12 @@ class Incidents:
         instance_snapshot = None
         if instance is not None:
             instance_row = (
-                self._tx.connection.execute(select(InstanceRow.__table__).where(_I.id == instance.id)).mappings().one()
+                self._tx.connection.execute(select(InstanceRow.__table__).where(_INSTANCE.id == instance.id))
+                .mappings()
+                .one()
             )
             instance_snapshot = instance_view(instance_row, instance.deployed.definition)
-        check(self._tx, action, instance_snapshot)
+        check_permission(self._tx, action, instance_snapshot)
         if row["state"] != IncidentState.OPEN:
             raise StateConflict(
                 "Expected an open incident, but it is resolved.", incident_id=incident_id, by=row["resolved_by"]

@@ -19,7 +19,7 @@ def exists_per_row(subquery: Select[Any]) -> ColumnElement[bool]:
     return subquery.limit(literal_column("1")).scalar_subquery().is_not(None)
 
 
-def among(key: ColumnElement[Any], subquery: Select[Any]) -> ColumnElement[bool]:
+def in_precomputed_set(key: ColumnElement[Any], subquery: Select[Any]) -> ColumnElement[bool]:
     """Return the condition that a key is in the result of a subquery that runs once, before the scan.
 
     This is equivalent to IN. It is wrapped in CASE because PostgreSQL would otherwise start from the subquery's rows
@@ -28,7 +28,7 @@ def among(key: ColumnElement[Any], subquery: Select[Any]) -> ColumnElement[bool]
     return hide_selectivity(key.in_(subquery))
 
 
-class beginning_at(FunctionElement[Any]):  # noqa: N801 - named like an SQL function
+class in_by_index_lookup(FunctionElement[Any]):  # noqa: N801 - named like an SQL function
     """The condition that a key is in a subquery's result, evaluated with one index lookup per result row.
 
     This is equivalent to IN. With IN, PostgreSQL would estimate the size of the result and read the whole table if the
@@ -42,14 +42,14 @@ class beginning_at(FunctionElement[Any]):  # noqa: N801 - named like an SQL func
         super().__init__(key, subquery.scalar_subquery())
 
 
-@compiles(beginning_at)
-def _in(element: beginning_at, compiler: SQLCompiler, **options: Any) -> str:
+@compiles(in_by_index_lookup)
+def _in(element: in_by_index_lookup, compiler: SQLCompiler, **options: Any) -> str:
     key, subquery = (compiler.process(clause, **options) for clause in element.clauses)
     return f"{key} IN {subquery}"
 
 
-@compiles(beginning_at, "postgresql")
-def _any_of_array(element: beginning_at, compiler: SQLCompiler, **options: Any) -> str:
+@compiles(in_by_index_lookup, "postgresql")
+def _any_of_array(element: in_by_index_lookup, compiler: SQLCompiler, **options: Any) -> str:
     key, subquery = (compiler.process(clause, **options) for clause in element.clauses)
     return f"{key} = ANY (ARRAY{subquery})"
 

@@ -35,12 +35,12 @@ from engine.store.job import OPEN as OPEN_JOB
 from engine.store.task import OPEN as OPEN_TASK
 from engine.views import Instance, StepCount
 
-_I: Final = InstanceRow.__table__.c
+_INSTANCE: Final = InstanceRow.__table__.c
 _CHILD_INSTANCE: Final = InstanceRow.__table__.alias("below")
-_T: Final = TaskRow.__table__.c
-_J: Final = JobRow.__table__.c
-_S: Final = SubscriptionRow.__table__.c
-_N: Final = IncidentRow.__table__.c
+_TASK: Final = TaskRow.__table__.c
+_JOB: Final = JobRow.__table__.c
+_SUBSCRIPTION: Final = SubscriptionRow.__table__.c
+_INCIDENT: Final = IncidentRow.__table__.c
 _RUNNING_STATES: Final = (str(InstanceState.ACTIVE), str(InstanceState.SUSPENDED))
 _LISTENER_KINDS: Final = frozenset({ElementKind.BOUNDARY_EVENT, ElementKind.START_EVENT})
 
@@ -91,10 +91,12 @@ class InstanceCounts:
             instance_ids = instance_ids.where(positions.c.late == 1)
         if stuck:
             instance_ids = instance_ids.where(positions.c.stuck == 1)
-        statement = select(InstanceRow.__table__).where(_I.id.in_(instance_ids))
+        statement = select(InstanceRow.__table__).where(_INSTANCE.id.in_(instance_ids))
         if after is not None:
-            statement = statement.where(_I.id < parse_id(after, InstanceNotFound))
-        rows = self._tx.connection.execute(statement.order_by(_I.id.desc()).limit(bounded_page_size(self._tx, limit)))
+            statement = statement.where(_INSTANCE.id < parse_id(after, InstanceNotFound))
+        rows = self._tx.connection.execute(
+            statement.order_by(_INSTANCE.id.desc()).limit(bounded_page_size(self._tx, limit))
+        )
         definition = self._tx.models.get(self._tx.connection, definition_id).definition
         return [instance_view(row, definition) for row in rows.mappings()]
 
@@ -113,7 +115,9 @@ class InstanceCounts:
         """
         elements = self._tx.models.get(self._tx.connection, definition_id).process.elements.values()
         listener_ids = [element.id for element in elements if element.kind in _LISTENER_KINDS]
-        running_ids = select(_I.id).where(_I.definition_id == definition_id, _I.state.in_(_RUNNING_STATES))
+        running_ids = select(_INSTANCE.id).where(
+            _INSTANCE.definition_id == definition_id, _INSTANCE.state.in_(_RUNNING_STATES)
+        )
 
         def select_waits(instance_column: Any, element_column: Any, *, late: Any = 0, stuck: int = 0) -> Select[Any]:
             flags = (cast(late, Integer).label("late"), cast(literal(stuck), Integer).label("stuck"))
@@ -121,12 +125,16 @@ class InstanceCounts:
                 instance_column.in_(running_ids)
             )
 
-        is_late = case((_T.due_at < bindparam("now", self._tx.now, type_=_T.due_at.type), 1), else_=0)
+        is_late = case((_TASK.due_at < bindparam("now", self._tx.now, type_=_TASK.due_at.type), 1), else_=0)
         child = _CHILD_INSTANCE.c
         return union_all(
-            select_waits(_T.instance_id, _T.element_id, late=is_late).where(OPEN_TASK),
-            select_waits(_J.instance_id, _J.element_id).where(OPEN_JOB, _J.element_id.not_in(listener_ids)),
-            select_waits(_S.instance_id, _S.element_id).where(_S.element_id.not_in(listener_ids)),
+            select_waits(_TASK.instance_id, _TASK.element_id, late=is_late).where(OPEN_TASK),
+            select_waits(_JOB.instance_id, _JOB.element_id).where(OPEN_JOB, _JOB.element_id.not_in(listener_ids)),
+            select_waits(_SUBSCRIPTION.instance_id, _SUBSCRIPTION.element_id).where(
+                _SUBSCRIPTION.element_id.not_in(listener_ids)
+            ),
             select_waits(child.parent_id, child.parent_element_id).where(child.state.in_(_RUNNING_STATES)),
-            select_waits(_N.instance_id, _N.element_id, stuck=1).where(OPEN_INCIDENT, _N.element_id.is_not(None)),
+            select_waits(_INCIDENT.instance_id, _INCIDENT.element_id, stuck=1).where(
+                OPEN_INCIDENT, _INCIDENT.element_id.is_not(None)
+            ),
         )

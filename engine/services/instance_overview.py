@@ -22,11 +22,11 @@ from engine.store.job import OPEN as OPEN_JOB
 from engine.store.task import OPEN as OPEN_TASK
 from engine.views import StepCount, WaitingInstance
 
-_I: Final = InstanceRow.__table__.c
-_T: Final = TaskRow.__table__.c
-_J: Final = JobRow.__table__.c
-_S: Final = SubscriptionRow.__table__.c
-_N: Final = IncidentRow.__table__.c
+_INSTANCE: Final = InstanceRow.__table__.c
+_TASK: Final = TaskRow.__table__.c
+_JOB: Final = JobRow.__table__.c
+_SUBSCRIPTION: Final = SubscriptionRow.__table__.c
+_INCIDENT: Final = IncidentRow.__table__.c
 _RUNNING: Final = (str(InstanceState.ACTIVE), str(InstanceState.SUSPENDED))
 # These events only listen in the background, so an instance does not count as waiting at them.
 _LISTENERS: Final = frozenset({ElementKind.BOUNDARY_EVENT, ElementKind.START_EVENT})
@@ -80,14 +80,14 @@ class InstanceOverview:
         ranked = ranked_waits.subquery().c
         statement = (
             select(InstanceRow.__table__, ranked.element, ranked.task, ranked.incident)
-            .where(_I.id == ranked.run, ranked.rank == 1)
-            .order_by(ranked.incident.nulls_last(), ranked.due_at.nulls_last(), _I.id.desc())
+            .where(_INSTANCE.id == ranked.run, ranked.rank == 1)
+            .order_by(ranked.incident.nulls_last(), ranked.due_at.nulls_last(), _INSTANCE.id.desc())
             .limit(bounded_page_size(self._tx, limit))
             .offset(offset)
         )
         rows = self._tx.connection.execute(statement).mappings().all()
         incident_query = select(IncidentRow.__table__).where(
-            _N.id.in_([row["incident"] for row in rows if row["incident"]])
+            _INCIDENT.id.in_([row["incident"] for row in rows if row["incident"]])
         )
         incidents = {row["id"]: incident_view(row) for row in self._tx.connection.execute(incident_query).mappings()}
         return [
@@ -110,21 +110,25 @@ class InstanceOverview:
 
     def _all_waits(self, definition_id: int, inside: str | None) -> Subquery:
         """Return a row for everything for which an instance, or one that it has called, is waiting."""
-        running = (_I.definition_id == definition_id, _I.state.in_(_RUNNING))
+        running = (_INSTANCE.definition_id == definition_id, _INSTANCE.state.in_(_RUNNING))
         child = InstanceRow.__table__.alias("child").c
-        member = _I.id if inside is None else child.id
+        member = _INSTANCE.id if inside is None else child.id
         # The recursive query `family` pairs each counted instance (`run`) with the instances in its call tree
         # (`member`). `caller` is the outermost call activity that leads to the member.
-        roots = select(_I.id.label("run"), member.label("member"), cast(null(), Text).label("caller")).where(*running)
+        roots = select(_INSTANCE.id.label("run"), member.label("member"), cast(null(), Text).label("caller")).where(
+            *running
+        )
         if inside is not None:
-            roots = roots.where(child.parent_id == _I.id, child.parent_element_id == inside, child.state.in_(_RUNNING))
+            roots = roots.where(
+                child.parent_id == _INSTANCE.id, child.parent_element_id == inside, child.state.in_(_RUNNING)
+            )
         family = roots.cte("family", recursive=True)
         called = select(family.c.run, child.id, func.coalesce(family.c.caller, child.parent_element_id))
         family = family.union_all(called.where(child.parent_id == family.c.member, child.state.in_(_RUNNING)))
         elements = self._model.process.elements.values() if inside is None else ()
         listeners = [element.id for element in elements if element.kind in _LISTENERS]
         no_id = cast(null(), BIG)
-        no_date = cast(null(), _T.due_at.type)
+        no_date = cast(null(), _TASK.due_at.type)
 
         def select_waits(table: Any, task: Any = no_id, due_at: Any = no_date, incident: Any = no_id) -> Select[Any]:
             element = func.coalesce(family.c.caller, table.element_id).label("element")
@@ -132,10 +136,10 @@ class InstanceOverview:
             return select(family.c.run, element, *details).where(table.instance_id == family.c.member)
 
         return union_all(
-            select_waits(_T, _T.id, _T.due_at).where(OPEN_TASK),
-            select_waits(_J).where(OPEN_JOB, _J.element_id.not_in(listeners)),
-            select_waits(_S).where(_S.element_id.not_in(listeners)),
-            select_waits(_N, incident=_N.id).where(OPEN_INCIDENT),
+            select_waits(_TASK, _TASK.id, _TASK.due_at).where(OPEN_TASK),
+            select_waits(_JOB).where(OPEN_JOB, _JOB.element_id.not_in(listeners)),
+            select_waits(_SUBSCRIPTION).where(_SUBSCRIPTION.element_id.not_in(listeners)),
+            select_waits(_INCIDENT, incident=_INCIDENT.id).where(OPEN_INCIDENT),
             # This row makes an instance count even if it has no task, job, subscription or incident.
             select(family.c.run, family.c.caller, cast(null(), BIG), no_date, cast(null(), BIG)),
         ).subquery()

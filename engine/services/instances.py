@@ -25,7 +25,7 @@ from engine.execution.run_locks import lock_instance
 from engine.execution.stepper import LoadedProcess, StepFailed
 from engine.execution.tenants import checked_tenant
 from engine.execution.transaction import LockedInstance, Transaction
-from engine.services.authority import check, check_start
+from engine.services.authority import check_permission, check_start
 from engine.services.checked_variables import checked_variables
 from engine.services.idempotency import Commands
 from engine.services.ids import parse_id
@@ -38,21 +38,21 @@ from engine.store.incident import OPEN as OPEN_INCIDENT
 from engine.store.prepared import Prepared
 from engine.views import Instance, Token
 
-_I: Final = InstanceRow.__table__.c
-_N: Final = IncidentRow.__table__.c
-_D: Final = DefinitionRow.__table__.c
-_FIND: Final = Prepared(select(InstanceRow.__table__).where(_I.id == bindparam("key")))
-_SELECT_RUNNING_CHILDREN: Final = select(_I.id).where(
-    _I.parent_id == bindparam("run"), _I.state.in_([InstanceState.ACTIVE, InstanceState.SUSPENDED])
+_INSTANCE: Final = InstanceRow.__table__.c
+_INCIDENT: Final = IncidentRow.__table__.c
+_DEFINITION: Final = DefinitionRow.__table__.c
+_FIND: Final = Prepared(select(InstanceRow.__table__).where(_INSTANCE.id == bindparam("key")))
+_SELECT_RUNNING_CHILDREN: Final = select(_INSTANCE.id).where(
+    _INSTANCE.parent_id == bindparam("run"), _INSTANCE.state.in_([InstanceState.ACTIVE, InstanceState.SUSPENDED])
 )
 
 
 def _running_parts() -> Prepared:
     """Select the stored state of a running instance and of the running instances below it."""
-    is_running = (_I.state == str(InstanceState.ACTIVE)) | (_I.state == str(InstanceState.SUSPENDED))
-    running = select(_I.id, _I.definition_id).where(is_running)
-    tree = running.where(_I.id == bindparam("key")).cte("tree", recursive=True)
-    tree = tree.union_all(running.where(_I.parent_id == tree.c.id))
+    is_running = (_INSTANCE.state == str(InstanceState.ACTIVE)) | (_INSTANCE.state == str(InstanceState.SUSPENDED))
+    running = select(_INSTANCE.id, _INSTANCE.definition_id).where(is_running)
+    tree = running.where(_INSTANCE.id == bindparam("key")).cte("tree", recursive=True)
+    tree = tree.union_all(running.where(_INSTANCE.parent_id == tree.c.id))
     parts = StatePartRow.__table__.c
     return Prepared(
         select(tree.c.id, tree.c.definition_id, parts.part, parts.data).where(parts.instance_id == tree.c.id)
@@ -199,7 +199,7 @@ class Instances:
         """
         valid_variables = checked_variables(self._tx, variables)
         numeric_id = parse_id(instance_id, InstanceNotFound)
-        check(self._tx, "set_variables", self._load_summary(numeric_id), variables=valid_variables)
+        check_permission(self._tx, "set_variables", self._load_summary(numeric_id), variables=valid_variables)
         arguments = {"instance": instance_id, "variables": valid_variables, "reason": reason}
         return self._commands.once(
             Instance,
@@ -272,32 +272,36 @@ class Instances:
         after: str | None = None,
     ) -> list[Instance]:
         """List instances, newest first, without the variables of running ones. `after` is the last ID already read."""
-        statement = select(InstanceRow.__table__).order_by(_I.id.desc()).limit(bounded_page_size(self._tx, limit))
+        statement = (
+            select(InstanceRow.__table__).order_by(_INSTANCE.id.desc()).limit(bounded_page_size(self._tx, limit))
+        )
         if process_id is not None:
-            versions = select(_D.id).where(_D.key == process_id)
+            versions = select(_DEFINITION.id).where(_DEFINITION.key == process_id)
             statement = statement.where(
-                _I.definition_id.in_(versions if version is None else versions.where(_D.version == version))
+                _INSTANCE.definition_id.in_(
+                    versions if version is None else versions.where(_DEFINITION.version == version)
+                )
             )
-        for column, value in ((_I.definition_id, definition_id), (_I.business_key, business_key)):
+        for column, value in ((_INSTANCE.definition_id, definition_id), (_INSTANCE.business_key, business_key)):
             if value is not None:
                 statement = statement.where(column == value)
-        for column, related_id in ((_I.parent_id, parent_id), (_I.root_id, root_id)):
+        for column, related_id in ((_INSTANCE.parent_id, parent_id), (_INSTANCE.root_id, root_id)):
             if related_id is not None:
                 statement = statement.where(column == parse_id(related_id, InstanceNotFound))
         if state is not None:
-            statement = statement.where(_I.state == str(InstanceState(state)))
-        statement = statement if tenants is None else statement.where(_I.tenant.in_(tenants))
+            statement = statement.where(_INSTANCE.state == str(InstanceState(state)))
+        statement = statement if tenants is None else statement.where(_INSTANCE.tenant.in_(tenants))
         if roots_only:
-            statement = statement.where(_I.parent_id.is_(None))
+            statement = statement.where(_INSTANCE.parent_id.is_(None))
         if with_incident:
-            statement = statement.where(_I.incidents > 0)
+            statement = statement.where(_INSTANCE.incidents > 0)
         if after is not None:
-            statement = statement.where(_I.id < parse_id(after, InstanceNotFound))
+            statement = statement.where(_INSTANCE.id < parse_id(after, InstanceNotFound))
         return self._load_instances(statement)
 
     def get_many(self, instance_ids: Collection[str]) -> dict[str, Instance]:
         """Return instances by ID, without the variables of running ones. Unknown IDs are omitted."""
-        has_requested_id = _I.id.in_([parse_id(instance_id, InstanceNotFound) for instance_id in instance_ids])
+        has_requested_id = _INSTANCE.id.in_([parse_id(instance_id, InstanceNotFound) for instance_id in instance_ids])
         return {
             instance.id: instance
             for instance in self._load_instances(select(InstanceRow.__table__).where(has_requested_id))
@@ -312,14 +316,16 @@ class Instances:
 
     def count_by_version(self, process_id: str | None = None) -> dict[int, dict[str, int]]:
         """Count instances by definition ID and state. The extra key `incidents` counts those with an open incident."""
-        count_by_state = select(_I.definition_id, _I.state, func.count().label("runs")).group_by(
-            _I.definition_id, _I.state
+        count_by_state = select(_INSTANCE.definition_id, _INSTANCE.state, func.count().label("runs")).group_by(
+            _INSTANCE.definition_id, _INSTANCE.state
         )
-        ids_with_incident = select(_N.instance_id).where(OPEN_INCIDENT)
-        count_with_incident = select(_I.definition_id, func.count().label("runs")).where(_I.id.in_(ids_with_incident))
-        count_with_incident = count_with_incident.group_by(_I.definition_id)
+        ids_with_incident = select(_INCIDENT.instance_id).where(OPEN_INCIDENT)
+        count_with_incident = select(_INSTANCE.definition_id, func.count().label("runs")).where(
+            _INSTANCE.id.in_(ids_with_incident)
+        )
+        count_with_incident = count_with_incident.group_by(_INSTANCE.definition_id)
         if process_id is not None:
-            versions = _I.definition_id.in_(select(_D.id).where(_D.key == process_id))
+            versions = _INSTANCE.definition_id.in_(select(_DEFINITION.id).where(_DEFINITION.key == process_id))
             count_by_state = count_by_state.where(versions)
             count_with_incident = count_with_incident.where(versions)
         counts: dict[int, dict[str, int]] = {}
@@ -385,7 +391,7 @@ class Instances:
     def _lock(self, instance_id: str, action: str, new_state: InstanceState) -> LockedInstance:
         """Lock an instance, and check that the actor has permission and that the state change is allowed."""
         instance = lock_instance(self._tx, parse_id(instance_id, InstanceNotFound))
-        check(self._tx, action, self._load_summary(instance.id))
+        check_permission(self._tx, action, self._load_summary(instance.id))
         if new_state not in INSTANCE_TRANSITIONS[instance.state]:
             raise InstanceNotActive(
                 f"Expected a run that can be {new_state}, but {instance_id} is {instance.state}.",

@@ -19,14 +19,16 @@ from engine.execution.transaction import LockedInstance, Transaction
 from engine.states import JobKind, JobState
 from engine.store import JobRow
 
-_J: Final = JobRow.__table__.c
+_JOB: Final = JobRow.__table__.c
 _RECORD_FAILURE: Final = (
     update(JobRow)
-    .where(_J.id == bindparam("key"), _J.state == bindparam("seen_state"), _J.retries == bindparam("seen_retries"))
+    .where(
+        _JOB.id == bindparam("key"), _JOB.state == bindparam("seen_state"), _JOB.retries == bindparam("seen_retries")
+    )
     .values(
         state=bindparam("becomes"),
         retries=bindparam("left"),
-        attempts=_J.attempts + 1,
+        attempts=_JOB.attempts + 1,
         due_at=bindparam("at"),
         error=bindparam("why"),
         lock_owner=None,
@@ -109,7 +111,7 @@ def fail_job(
     if due_at is None:
         open_incident(tx, instance, job_id=job["id"], element_id=element, code=failure.code, message=message)
     else:
-        tx.will_be_due(due_at)
+        tx.note_due_time(due_at)
     if instance is not None:
         instance.save()
     tx.dispatch()

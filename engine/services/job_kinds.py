@@ -14,25 +14,25 @@ from typing import Any, Final
 from sqlalchemy import bindparam, select
 
 from engine.bpmn.model import Element, EventKind
-from engine.bpmn.starts import awaited_by
+from engine.bpmn.starts import awaited_events
 from engine.execution import correlation, stepper
 from engine.execution.close_waits import close_instance
-from engine.execution.reserved import without_decisions
+from engine.execution.reserved import without_decision_results
 from engine.execution.rows import AnyRow, Columns
 from engine.execution.start_events import next_start_timer
 from engine.execution.stepper import LoadedProcess, StepFailed
 from engine.execution.tenants import call_refusal, has_restricted_author
 from engine.execution.transaction import LockedInstance, Transaction
 from engine.services.parallel_starts import StartTrigger, collect_start_trigger, parallel_trigger_index
-from engine.services.starting import find_called, start_instance
-from engine.services.steering import ignored_variables
+from engine.services.starting import find_called_version, start_instance
+from engine.services.steering import steering_variables_to_drop
 from engine.states import InstanceState, JobKind
 from engine.store import InstanceRow
 
-_I: Final = InstanceRow.__table__.c
-_PARENT: Final = select(_I.parent_id, _I.root_id, _I.tenant, _I.isolated, _I.business_key).where(
-    _I.id == bindparam("key")
-)
+_INSTANCE: Final = InstanceRow.__table__.c
+_SELECT_CALLER: Final = select(
+    _INSTANCE.parent_id, _INSTANCE.root_id, _INSTANCE.tenant, _INSTANCE.isolated, _INSTANCE.business_key
+).where(_INSTANCE.id == bindparam("key"))
 
 Job = Columns
 
@@ -65,9 +65,9 @@ def _continue(_tx: Transaction, instance: LockedInstance, job: Job, payload: Map
         stepper.advance(instance, lambda process: process.redispatch_job(wait_id, part), part=part)
         return
     if (token := job["wait_id"]) is not None:
-        stepper.advance(instance, lambda process: process.take_up(token), keep=False, retried=token)
+        stepper.advance(instance, lambda process: process.take_up(token), defer_on_failure=False, retried=token)
         return
-    stepper.advance(instance, _no_action, keep=False, steps_before=payload.get("steps", 0))
+    stepper.advance(instance, _no_action, defer_on_failure=False, steps_before=payload.get("steps", 0))
 
 
 def _deliver_message(tx: Transaction, instance: LockedInstance, job: Job, payload: Mapping[str, Any]) -> None:
@@ -80,11 +80,11 @@ def _deliver_message(tx: Transaction, instance: LockedInstance, job: Job, payloa
     variables = stepper.read_variables(message.variables)
     # An ordinary message must not set the results of protected decisions, such as approvals.
     if tx.ports.reserved is not None and message.name not in tx.ports.reserved.messages:
-        variables = without_decisions(instance, [job["element_id"]], variables)
+        variables = without_decision_results(instance, [job["element_id"]], variables)
     # A tenant's message must not set the variables that choose who gets a task.
-    ignored = ignored_variables(instance, [job["element_id"]], variables) if message.tenant else set()
+    ignored = steering_variables_to_drop(instance, [job["element_id"]], variables) if message.tenant else set()
     variables = {name: value for name, value in variables.items() if name not in ignored}
-    tx.delivering.add(message_id)
+    tx.messages_in_delivery.add(message_id)
     details = {"name": message.name, "key": message.correlation_key, "message": message_id, "variables": variables}
     if ignored:
         details["ignored"] = sorted(ignored)
@@ -98,8 +98,8 @@ def _deliver_message(tx: Transaction, instance: LockedInstance, job: Job, payloa
 
 def _deliver_signal(_tx: Transaction, instance: LockedInstance, _job: Job, payload: Mapping[str, Any]) -> None:
     elements = [element for *_wait, element in payload["waits"]]
-    variables = without_decisions(instance, elements, payload["variables"])
-    ignored = ignored_variables(instance, elements, variables) if payload.get("tenant") else set()
+    variables = without_decision_results(instance, elements, payload["variables"])
+    ignored = steering_variables_to_drop(instance, elements, variables) if payload.get("tenant") else set()
     variables = {name: value for name, value in variables.items() if name not in ignored}
     waits = [(wait_id, part) for wait_id, part, _element in payload["waits"]]
     details = {"name": payload["signal"], "variables": variables}
@@ -152,7 +152,7 @@ def _cancel_child(tx: Transaction, instance: LockedInstance, _job: Job, _payload
 def _start_child(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> None:
     parent = job["instance_id"]
     caller = _caller_of(tx, job)
-    definition_id = find_called(tx, job["definition_id"], payload)
+    definition_id = find_called_version(tx, job["definition_id"], payload)
     key = payload.get("business_key")
     isolated = caller.isolated or has_restricted_author(tx, job["definition_id"])
     if isolated and (refusal := call_refusal(tx, definition_id, None if key == caller.business_key else key)):
@@ -185,7 +185,7 @@ def _start_by_message(tx: Transaction, job: Job, payload: Mapping[str, Any]) -> 
     message_id = payload["message"]
     message = correlation.read_message(tx, message_id)
     correlation.lock_correlation(tx, [(message.name, message.correlation_key)])
-    if correlation.is_running_for(tx, message.name, message.correlation_key, tenant=message.tenant):
+    if correlation.has_instance_started_by(tx, message.name, message.correlation_key, tenant=message.tenant):
         correlation.return_to_buffer(tx, message_id)
         return
     start = _start_event_of(tx, job)
@@ -225,7 +225,7 @@ def _trigger_start_event(
     """Start an instance, or store the trigger if the start event is still waiting for other triggers."""
     if trigger_index is not None:
         return collect_start_trigger(
-            tx, job["definition_id"], job["element_id"], len(awaited_by(_start_event_of(tx, job))), trigger
+            tx, job["definition_id"], job["element_id"], len(awaited_events(_start_event_of(tx, job))), trigger
         )
     start_options = {
         "start_element_id": job["element_id"],
@@ -256,11 +256,11 @@ def _caller_of(tx: Transaction, job: Job) -> AnyRow:
         StepFailed: Calls are nested deeper than the engine's limit, as when a process calls itself.
     """
     depth = 1
-    current = tx.connection.execute(_PARENT, {"key": job["instance_id"]}).one()
+    current = tx.connection.execute(_SELECT_CALLER, {"key": job["instance_id"]}).one()
     caller = current
     while current.parent_id is not None:
         depth += 1
-        current = tx.connection.execute(_PARENT, {"key": current.parent_id}).one()
+        current = tx.connection.execute(_SELECT_CALLER, {"key": current.parent_id}).one()
     if depth >= tx.config.max_call_depth:
         limit = tx.config.max_call_depth
         raise StepFailed(

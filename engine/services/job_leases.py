@@ -27,7 +27,7 @@ from engine.execution.rows import job_view
 from engine.execution.run_locks import lock_instance
 from engine.execution.stepper import StepFailed
 from engine.execution.transaction import LockedInstance, Transaction
-from engine.services.authority import check
+from engine.services.authority import check_permission
 from engine.services.checked_variables import checked_variables
 from engine.services.ids import parse_id
 from engine.services.job_failures import JobFailure, fail_job
@@ -42,38 +42,38 @@ from engine.store.job import EXTERNAL, OPEN
 from engine.store.prepared import Prepared
 from engine.views import Job
 
-_J: Final = JobRow.__table__.c
-_I: Final = InstanceRow.__table__.c
-_D: Final = DefinitionRow.__table__.c
-JOB_BY_ID: Final = Prepared(select(JobRow.__table__).where(_J.id == bindparam("key")))
+_JOB: Final = JobRow.__table__.c
+_INSTANCE: Final = InstanceRow.__table__.c
+_DEFINITION: Final = DefinitionRow.__table__.c
+JOB_BY_ID: Final = Prepared(select(JobRow.__table__).where(_JOB.id == bindparam("key")))
 _AVAILABLE: Final = and_(
     EXTERNAL,
-    ~_J.held,
-    _J.due_at <= bindparam("now"),
-    or_(_J.state == str(JobState.WAITING), _J.lock_until <= bindparam("now")),
+    ~_JOB.held,
+    _JOB.due_at <= bindparam("now"),
+    or_(_JOB.state == str(JobState.WAITING), _JOB.lock_until <= bindparam("now")),
 )
 # A subquery, because `EXTERNAL` is SQL text whose column names would be ambiguous in a join.
 _OF_TYPES: Final = (
-    select(_J.type, _J.instance_id).where(_AVAILABLE, _J.type.in_(bindparam("types", expanding=True))).subquery()
+    select(_JOB.type, _JOB.instance_id).where(_AVAILABLE, _JOB.type.in_(bindparam("types", expanding=True))).subquery()
 )
 _COUNTS: Final = (
-    select(_OF_TYPES.c.type, _I.tenant, _D.key, func.count().label("jobs"))
-    .where(_I.id == _OF_TYPES.c.instance_id, _D.id == _I.definition_id)
-    .group_by(_OF_TYPES.c.type, _I.tenant, _D.key)
+    select(_OF_TYPES.c.type, _INSTANCE.tenant, _DEFINITION.key, func.count().label("jobs"))
+    .where(_INSTANCE.id == _OF_TYPES.c.instance_id, _DEFINITION.id == _INSTANCE.definition_id)
+    .group_by(_OF_TYPES.c.type, _INSTANCE.tenant, _DEFINITION.key)
 )
 _SELECT_AVAILABLE: Final = (
     select(JobRow.__table__)
-    .where(_AVAILABLE, _J.type == bindparam("work"))
-    .order_by(_J.due_at, _J.id)
+    .where(_AVAILABLE, _JOB.type == bindparam("work"))
+    .order_by(_JOB.due_at, _JOB.id)
     .limit(bindparam("count"))
 )
 _LEASE: Final = (
     update(JobRow)
-    .where(_J.id.in_(bindparam("jobs", expanding=True)))
+    .where(_JOB.id.in_(bindparam("jobs", expanding=True)))
     .values(state=str(JobState.LOCKED), lock_owner=bindparam("worker"), lock_until=bindparam("until"))
 )
 _LEASED_BY_WORKER: Final = and_(
-    _J.id == bindparam("key"), _J.state == str(JobState.LOCKED), _J.lock_owner == bindparam("worker")
+    _JOB.id == bindparam("key"), _JOB.state == str(JobState.LOCKED), _JOB.lock_owner == bindparam("worker")
 )
 _FINISH: Final = update(JobRow).where(_LEASED_BY_WORKER).values(state=str(JobState.DONE), lock_until=None)
 _EXTEND: Final = update(JobRow).where(_LEASED_BY_WORKER).values(lock_until=bindparam("until"))
@@ -136,7 +136,7 @@ class JobLeases:
         tenants: Collection[str] | None,
         process_ids: Collection[str] | None,
     ) -> list[dict[str, Any]]:
-        check(self._tx, "fetch_jobs", name=job_type, tenants=tenants, process_ids=process_ids)
+        check_permission(self._tx, "fetch_jobs", name=job_type, tenants=tenants, process_ids=process_ids)
         if not worker:
             raise InvalidArgument("Expected the name of the worker, but got none.")
         until = self._lease_end(lease_duration)
@@ -163,7 +163,7 @@ class JobLeases:
         Raises:
             NotAuthorized: The actor may not fetch these jobs.
         """
-        check(self._tx, "fetch_jobs", name=work, tenants=tenants, process_ids=process_ids)
+        check_permission(self._tx, "fetch_jobs", name=work, tenants=tenants, process_ids=process_ids)
         parameters = {"work": work, "now": self._tx.now, "count": 1}
         return self._tx.connection.execute(_select_available_jobs(tenants, process_ids), parameters).first() is not None
 
@@ -182,7 +182,7 @@ class JobLeases:
         if retries < 1:
             raise InvalidArgument(f"Expected retries of at least 1, but got {retries}.")
         instance, job = self._lock_external(job_id, "fail_job")
-        statement = update(JobRow).where(_J.id == job_id, OPEN).values(retries=retries)
+        statement = update(JobRow).where(_JOB.id == job_id, OPEN).values(retries=retries)
         if not self._tx.connection.execute(statement).rowcount:
             raise JobNotFound(job_id=job_id)
         instance.record("job_retries_set", job["element_id"], {"job": job_id, "retries": retries}, by=self._tx.actor)
@@ -196,7 +196,7 @@ class JobLeases:
             JobNotLocked: The job has finished, or this worker does not hold its lease.
             NotAuthorized: The actor may not fetch jobs.
         """
-        check(self._tx, "fetch_jobs")
+        check_permission(self._tx, "fetch_jobs")
         until = self._lease_end(lock)
         job = self._load_row(job_id)
         self._check_job("fetch_jobs", job)
@@ -267,7 +267,7 @@ class JobLeases:
             payload = read_payload(job["payload"])
             job_variables = checked_variables(self._tx, {**payload.get("local", {}), **valid_variables})
             encoded_payload = codec.dumps({**payload, "local": job_variables}).decode()
-            self._tx.connection.execute(update(JobRow).where(_J.id == job_id).values(payload=encoded_payload))
+            self._tx.connection.execute(update(JobRow).where(_JOB.id == job_id).values(payload=encoded_payload))
         fail_job(self._tx, instance, job, JobFailure("job_failed", str(error)), retries=retries, back_off=back_off)
         return self._save_worker_response(instance, job)
 
@@ -323,7 +323,7 @@ class JobLeases:
         self, job_id: int, action: str, variables: Mapping[str, object] | None = None
     ) -> tuple[LockedInstance, dict[str, Any]]:
         """Check permission, lock the instance of an external job, and reload the job under that lock."""
-        check(self._tx, action)
+        check_permission(self._tx, action)
         job = self._load_row(job_id)
         if job["kind"] != JobKind.EXTERNAL:
             raise JobNotFound(job_id=job_id)
@@ -361,11 +361,11 @@ class JobLeases:
 
 
 def _select_available_jobs(tenants: Collection[str] | None, process_ids: Collection[str] | None) -> Select[Any]:
-    conditions = [] if tenants is None else [_I.tenant.in_(tenants)]
+    conditions = [] if tenants is None else [_INSTANCE.tenant.in_(tenants)]
     if process_ids is not None:
-        conditions.append(_I.definition_id.in_(select(_D.id).where(_D.key.in_(process_ids))))
+        conditions.append(_INSTANCE.definition_id.in_(select(_DEFINITION.id).where(_DEFINITION.key.in_(process_ids))))
     return (
-        _SELECT_AVAILABLE.where(select(_I.id).where(_I.id == _J.instance_id, *conditions).exists())
+        _SELECT_AVAILABLE.where(select(_INSTANCE.id).where(_INSTANCE.id == _JOB.instance_id, *conditions).exists())
         if conditions
         else _SELECT_AVAILABLE
     )

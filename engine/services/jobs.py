@@ -18,7 +18,7 @@ from engine.execution.external_work import current_job_views
 from engine.execution.jobs import read_payload, take_job
 from engine.execution.rows import Columns, job_view
 from engine.execution.run_locks import lock_instance, lock_instance_or_skip
-from engine.services.authority import check
+from engine.services.authority import check_permission
 from engine.services.ids import parse_id
 from engine.services.job_failures import JobFailure, fail_job
 from engine.services.job_kinds import run_in_instance, run_start_job
@@ -30,13 +30,13 @@ from engine.store.job import DUE, OPEN, TROUBLED
 from engine.store.prepared import Prepared
 from engine.views import Job
 
-_J: Final = JobRow.__table__.c
+_JOB: Final = JobRow.__table__.c
 _DUE_NOW: Final = Prepared(
-    select(_J.id).where(DUE, _J.due_at <= bindparam("now")).order_by(_J.due_at, _J.id).limit(bindparam("count"))
+    select(_JOB.id).where(DUE, _JOB.due_at <= bindparam("now")).order_by(_JOB.due_at, _JOB.id).limit(bindparam("count"))
 )
-_EARLIEST: Final = Prepared(select(_J.due_at).where(DUE).order_by(_J.due_at, _J.id).limit(1))
+_EARLIEST: Final = Prepared(select(_JOB.due_at).where(DUE).order_by(_JOB.due_at, _JOB.id).limit(1))
 # The job was read before its instance was locked: another transaction may have done it meanwhile.
-_STILL_WAITING: Final = and_(_J.id == bindparam("key"), _J.state == str(JobState.WAITING))
+_STILL_WAITING: Final = and_(_JOB.id == bindparam("key"), _JOB.state == str(JobState.WAITING))
 _HOLD: Final = update(JobRow).where(_STILL_WAITING).values(held=True)
 _CANCEL: Final = update(JobRow).where(_STILL_WAITING).values(state=str(JobState.CANCELLED))
 
@@ -65,7 +65,7 @@ class Jobs(JobLeases):
 
     def get_many(self, job_ids: Sequence[int]) -> list[Job]:
         """Return jobs in the given order and with their current variables. Unknown IDs are omitted."""
-        condition = _J.id.in_([parse_id(job_id, JobNotFound) for job_id in job_ids])
+        condition = _JOB.id.in_([parse_id(job_id, JobNotFound) for job_id in job_ids])
         rows = {
             row["id"]: row for row in self._tx.connection.execute(select(JobRow.__table__).where(condition)).mappings()
         }
@@ -82,18 +82,20 @@ class Jobs(JobLeases):
     ) -> list[Job]:
         """List waiting, leased and failed jobs, oldest first. `troubled` selects those whose last attempt failed."""
         condition = TROUBLED if troubled else OPEN
-        statement = select(JobRow.__table__).where(condition).order_by(_J.id).limit(bounded_page_size(self._tx, limit))
+        statement = (
+            select(JobRow.__table__).where(condition).order_by(_JOB.id).limit(bounded_page_size(self._tx, limit))
+        )
         if instance_id is not None:
-            statement = statement.where(_J.instance_id == parse_id(instance_id, InstanceNotFound))
+            statement = statement.where(_JOB.instance_id == parse_id(instance_id, InstanceNotFound))
         if kind is not None:
-            statement = statement.where(_J.kind == str(kind))
+            statement = statement.where(_JOB.kind == str(kind))
         if after is not None:
-            statement = statement.where(_J.id > after)
+            statement = statement.where(_JOB.id > after)
         return current_job_views(self._tx, self._tx.connection.execute(statement).mappings().all())
 
     def count_due(self) -> int:
         """Return the number of internal jobs that are due."""
-        statement = select(func.count()).select_from(JobRow.__table__).where(DUE, _J.due_at <= self._tx.now)
+        statement = select(func.count()).select_from(JobRow.__table__).where(DUE, _JOB.due_at <= self._tx.now)
         return self._tx.connection.execute(statement).scalar_one()
 
     def due(self, count: int) -> list[int]:
@@ -112,11 +114,16 @@ class Jobs(JobLeases):
             InstanceNotFound: The instance does not exist.
             NotAuthorized: The actor may not run jobs early.
         """
-        check(self._tx, "run_job")
+        check_permission(self._tx, "run_job")
         instance = lock_instance(self._tx, parse_id(instance_id, InstanceNotFound))
-        timers = (OPEN, _J.instance_id == instance.id, _J.kind == str(JobKind.TIMER), _J.state == str(JobState.WAITING))
-        self._tx.connection.execute(update(JobRow).where(*timers, _J.due_at == due_at).values(due_at=to))
-        self._tx.will_be_due(to)
+        timers = (
+            OPEN,
+            _JOB.instance_id == instance.id,
+            _JOB.kind == str(JobKind.TIMER),
+            _JOB.state == str(JobState.WAITING),
+        )
+        self._tx.connection.execute(update(JobRow).where(*timers, _JOB.due_at == due_at).values(due_at=to))
+        self._tx.note_due_time(to)
 
     def run(self, job_id: int, *, wait: bool = False) -> Outcome:
         """Run an internal job in this transaction. Only one transaction can ever commit a given job.
@@ -134,7 +141,7 @@ class Jobs(JobLeases):
         if job is None or job["state"] != JobState.WAITING or job["held"]:
             return Outcome.GONE
         if job["due_at"] > tx.now:
-            check(tx, "run_job")
+            check_permission(tx, "run_job")
         if job["instance_id"] is not None and job["kind"] != JobKind.START_CHILD:
             return self._run_in_instance(job, wait=wait)
         if not take_job(tx, job_id):
@@ -158,7 +165,7 @@ class Jobs(JobLeases):
 
     def record_failure(self, job_id: int, failure: JobFailure) -> None:
         """Record the failure of an internal job, and schedule a retry or create an incident."""
-        check(self._tx, "run_job")
+        check_permission(self._tx, "run_job")
         job = self._load_row(job_id)
         instance = lock_instance(self._tx, job["instance_id"]) if job["instance_id"] is not None else None
         job = self._load_row(job_id)

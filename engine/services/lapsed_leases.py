@@ -22,8 +22,8 @@ from engine.store import JobRow
 
 LEASE_LAPSED: Final = "lease_lapsed"
 
-_J: Final = JobRow.__table__.c
-_UPDATE_PAYLOAD: Final = update(JobRow).where(_J.id == bindparam("key")).values(payload=bindparam("counted"))
+_JOB: Final = JobRow.__table__.c
+_UPDATE_PAYLOAD: Final = update(JobRow).where(_JOB.id == bindparam("key")).values(payload=bindparam("counted"))
 
 
 def record_lapsed_leases(tx: Transaction, jobs: Sequence[Columns]) -> tuple[list[Columns], int]:

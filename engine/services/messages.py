@@ -17,7 +17,7 @@ from engine.execution.tenants import checked_tenant
 from engine.execution.transaction import LockedInstance, Transaction
 from engine.ports import SYSTEM
 from engine.search_text import storable
-from engine.services.authority import check
+from engine.services.authority import check_permission
 from engine.services.checked_variables import checked_variables
 from engine.services.idempotency import Commands
 from engine.services.pagination import bounded_page_size
@@ -26,11 +26,17 @@ from engine.services.starting import start_instance
 from engine.store import SubscriptionRow
 from engine.views import Awaited, Message
 
-_S: Final = SubscriptionRow.__table__.c
+_SUBSCRIPTION: Final = SubscriptionRow.__table__.c
 _AWAITED: Final = (
-    select(_S.kind, _S.name, _S.correlation_key, _S.element_id, _S.instance_id)
-    .where(_S.kind != str(EventKind.CONDITIONAL), _S.message_id.is_(None))
-    .order_by(_S.id)
+    select(
+        _SUBSCRIPTION.kind,
+        _SUBSCRIPTION.name,
+        _SUBSCRIPTION.correlation_key,
+        _SUBSCRIPTION.element_id,
+        _SUBSCRIPTION.instance_id,
+    )
+    .where(_SUBSCRIPTION.kind != str(EventKind.CONDITIONAL), _SUBSCRIPTION.message_id.is_(None))
+    .order_by(_SUBSCRIPTION.id)
     .limit(bindparam("count"))
 )
 
@@ -69,7 +75,7 @@ class Messages:
             raise InvalidArgument("Expected the name of a message, but got none.")
         for text in (name, key, message_id or ""):
             _must_be_storable(text)
-        check(self._tx, "correlate", name=name, tenants=[tenant], variables=variables or {})
+        check_permission(self._tx, "correlate", name=name, tenants=[tenant], variables=variables or {})
         # Messages that carry a protected decision, such as an approval, may be sent only from an `as_system` block.
         reserved = self._tx.ports.reserved
         is_authorised = self._tx.actor.id == SYSTEM.id and self._tx.is_delegated
@@ -119,7 +125,7 @@ class Messages:
         if not signal:
             raise InvalidArgument("Expected the name of a signal, but got none.")
         _must_be_storable(signal)
-        check(self._tx, "broadcast", name=signal, tenants=[tenant], variables=variables or {})
+        check_permission(self._tx, "broadcast", name=signal, tenants=[tenant], variables=variables or {})
         receivers = correlation.broadcast(
             self._tx, signal, checked_variables(self._tx, variables), tenant=checked_tenant(tenant)
         )
@@ -151,7 +157,7 @@ class Messages:
             NotAuthorized: The actor lacks permission.
             StepFailed: A condition cannot be evaluated, or an instance cannot be started.
         """
-        check(self._tx, "evaluate_conditions")
+        check_permission(self._tx, "evaluate_conditions")
         valid_variables = checked_variables(self._tx, variables)
         instance_ids = []
         for definition_id, element in find_triggered_starts(self._tx, valid_variables):

@@ -15,14 +15,16 @@ from engine.services.pagination import bounded_page_size
 from engine.store import CommandRow, MessageRow, OutboxRow
 from engine.store.message import BUFFERED
 
-_O: Final = OutboxRow.__table__.c
-_M: Final = MessageRow.__table__.c
-_K: Final = CommandRow.__table__.c
+_OUTBOX: Final = OutboxRow.__table__.c
+_MESSAGE: Final = MessageRow.__table__.c
+_COMMAND: Final = CommandRow.__table__.c
 _PUT: Final = insert(OutboxRow)
-_TAKE: Final = select(OutboxRow.__table__).order_by(_O.id).limit(bindparam("count")).with_for_update(skip_locked=True)
-_DELETE_SENT: Final = delete(OutboxRow).where(_O.id.in_(bindparam("ids", expanding=True)))
-_EXPIRE: Final = update(MessageRow).where(BUFFERED, _M.expires_at <= bindparam("now")).values(state="expired")
-_DELETE_OLD_COMMANDS: Final = delete(CommandRow).where(_K.at < bindparam("before"))
+_TAKE: Final = (
+    select(OutboxRow.__table__).order_by(_OUTBOX.id).limit(bindparam("count")).with_for_update(skip_locked=True)
+)
+_DELETE_SENT: Final = delete(OutboxRow).where(_OUTBOX.id.in_(bindparam("ids", expanding=True)))
+_EXPIRE: Final = update(MessageRow).where(BUFFERED, _MESSAGE.expires_at <= bindparam("now")).values(state="expired")
+_DELETE_OLD_COMMANDS: Final = delete(CommandRow).where(_COMMAND.at < bindparam("before"))
 
 
 @dataclass(frozen=True, slots=True)

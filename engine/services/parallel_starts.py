@@ -13,7 +13,7 @@ from typing import Any, Final
 from sqlalchemy import bindparam, select, update
 
 from engine.bpmn.model import Element, EventDefinition, EventKind
-from engine.bpmn.starts import awaited_by
+from engine.bpmn.starts import awaited_events
 from engine.execution import correlation
 from engine.execution.jobs import insert_jobs, job_values, read_payload
 from engine.execution.transaction import LockedInstance, Transaction
@@ -21,15 +21,15 @@ from engine.services.starting import start_instance
 from engine.states import JobKind, JobState
 from engine.store import JobRow
 
-_J: Final = JobRow.__table__.c
+_JOB: Final = JobRow.__table__.c
 _SELECT_STORED_TRIGGERS: Final = (
-    select(_J.id, _J.payload)
-    .where(_J.definition_id == bindparam("definition"), _J.element_id == bindparam("element"))
-    .where(_J.instance_id.is_(None), _J.state == str(JobState.WAITING), _J.held)
-    .order_by(_J.id)
+    select(_JOB.id, _JOB.payload)
+    .where(_JOB.definition_id == bindparam("definition"), _JOB.element_id == bindparam("element"))
+    .where(_JOB.instance_id.is_(None), _JOB.state == str(JobState.WAITING), _JOB.held)
+    .order_by(_JOB.id)
 )
 _CONSUME_TRIGGERS: Final = (
-    update(JobRow).where(_J.id.in_(bindparam("jobs", expanding=True))).values(state=str(JobState.DONE))
+    update(JobRow).where(_JOB.id.in_(bindparam("jobs", expanding=True))).values(state=str(JobState.DONE))
 )
 
 
@@ -50,7 +50,7 @@ class StartTrigger:
 
 def parallel_trigger_index(element: Element, kind: EventKind, name: str | None = None) -> int | None:
     """Return a trigger's index in a parallel multiple start event, or None if one trigger is enough."""
-    events = awaited_by(element)
+    events = awaited_events(element)
     if not element.parallel_multiple or len(events) < 2:  # noqa: PLR2004 - several
         return None
     indexes = (index for index, event in enumerate(events) if event.kind is kind and name in (None, _event_name(event)))
@@ -58,7 +58,7 @@ def parallel_trigger_index(element: Element, kind: EventKind, name: str | None =
 
 
 def collect_start_trigger(
-    tx: Transaction, definition_id: int, element_id: str, parts: int, new_trigger: StartTrigger, **columns: Any
+    tx: Transaction, definition_id: int, element_id: str, trigger_count: int, new_trigger: StartTrigger, **columns: Any
 ) -> LockedInstance | None:
     """Store a trigger, and start an instance once all `trigger_count` triggers have been received.
 
@@ -79,7 +79,7 @@ def collect_start_trigger(
         [(job_id, trigger) for job_id, trigger in stored_triggers if trigger.tenant in ("", tenant)]
         for tenant in tenants
     )
-    complete_set = next(filter(None, (_find_complete_set(group, parts) for group in groups)), None)
+    complete_set = next(filter(None, (_find_complete_set(group, trigger_count) for group in groups)), None)
     if complete_set is None:
         return None
     tx.connection.execute(_CONSUME_TRIGGERS, {"jobs": [job_id for job_id, _ in complete_set]})

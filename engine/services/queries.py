@@ -25,21 +25,21 @@ from engine.store.element_ids import instance_id_in
 from engine.views import ElementInstance, Incident, Instance, ProcessDefinition, Task
 
 T = TypeVar("T")
-_I: Final = InstanceRow.__table__
-_D: Final = DefinitionRow.__table__
-_T: Final = TaskRow.__table__
-_N: Final = IncidentRow.__table__
-_J: Final = JobRow.__table__
-_E: Final = ElementInstanceRow.__table__
-_SHARED: Final = {
-    "instance_id": _I.c.id,
-    "tenant": _I.c.tenant,
-    "business_key": _I.c.business_key,
-    "definition_id": _I.c.definition_id,
-    "process_id": _D.c.key,
-    "process_name": _D.c.name,
-    "version": _D.c.version,
-    "version_tag": _D.c.version_tag,
+_INSTANCES: Final = InstanceRow.__table__
+_DEFINITIONS: Final = DefinitionRow.__table__
+_TASKS: Final = TaskRow.__table__
+_INCIDENTS: Final = IncidentRow.__table__
+_JOBS: Final = JobRow.__table__
+_ELEMENT_INSTANCES: Final = ElementInstanceRow.__table__
+_SHARED_FIELDS: Final = {
+    "instance_id": _INSTANCES.c.id,
+    "tenant": _INSTANCES.c.tenant,
+    "business_key": _INSTANCES.c.business_key,
+    "definition_id": _INSTANCES.c.definition_id,
+    "process_id": _DEFINITIONS.c.key,
+    "process_name": _DEFINITIONS.c.name,
+    "version": _DEFINITIONS.c.version,
+    "version_tag": _DEFINITIONS.c.version_tag,
 }
 
 
@@ -81,14 +81,18 @@ class Queries:
 
         The hits belong to no instance, so their instance fields are empty.
         """
-        newer = _D.alias()
-        has_newer = select(newer.c.id).where(newer.c.key == _D.c.key, newer.c.version > _D.c.version).exists()
+        newer = _DEFINITIONS.alias()
+        has_newer = (
+            select(newer.c.id)
+            .where(newer.c.key == _DEFINITIONS.c.key, newer.c.version > _DEFINITIONS.c.version)
+            .exists()
+        )
         fields: Fields = {
-            **{name: _D.c[name] for name in ("id", "name", "version", "version_tag", "file")},
-            "process_id": _D.c.key,
+            **{name: _DEFINITIONS.c[name] for name in ("id", "name", "version", "version_tag", "file")},
+            "process_id": _DEFINITIONS.c.key,
             "is_latest": case((has_newer, 0), else_=1),
         }
-        rows, total = read_page(self._tx, select(_D), fields, query)
+        rows, total = read_page(self._tx, select(_DEFINITIONS), fields, query)
         hits = []
         for row, position in rows:
             definition = definition_view(SimpleNamespace(**row))
@@ -111,32 +115,41 @@ class Queries:
         Further fields are `element_id`, `name`, `kind`, `started_at`, `ended_at`, `incident_id` and `has_incident`.
         """
         incident = (
-            select(func.min(_N.c.id))
-            .join_from(_N, _J, _J.c.id == _N.c.job_id)
+            select(func.min(_INCIDENTS.c.id))
+            .join_from(_INCIDENTS, _JOBS, _JOBS.c.id == _INCIDENTS.c.job_id)
             .where(
-                _N.c.instance_id == _E.c.instance_id, _N.c.state == str(IncidentState.OPEN), _has_token(_J.c.wait_id)
+                _INCIDENTS.c.instance_id == _ELEMENT_INSTANCES.c.instance_id,
+                _INCIDENTS.c.state == str(IncidentState.OPEN),
+                _has_token(_JOBS.c.wait_id),
             )
-            .correlate(_E)
+            .correlate(_ELEMENT_INSTANCES)
             .scalar_subquery()
         )
-        incident_id = case((_I.c.incidents > 0, incident))
-        fields = _fields(_E, "element_id", "name", "kind", "started_at", "ended_at")
-        fields["element_instance_id"] = _E.c.id
+        incident_id = case((_INSTANCES.c.incidents > 0, incident))
+        fields = _fields(_ELEMENT_INSTANCES, "element_id", "name", "kind", "started_at", "ended_at")
+        fields["element_instance_id"] = _ELEMENT_INSTANCES.c.id
         fields["incident_id"] = incident_id
         fields["has_incident"] = case((incident_id.is_(None), 0), else_=1)
-        columns = (_I.c.tenant, _I.c.root_id, _I.c.definition_id, _E.c.token.label("wait_id"))
-        source = select(_E, *columns, incident_id.label("incident_id")).join_from(_E, _I, _I.c.id == _E.c.instance_id)
+        columns = (
+            _INSTANCES.c.tenant,
+            _INSTANCES.c.root_id,
+            _INSTANCES.c.definition_id,
+            _ELEMENT_INSTANCES.c.token.label("wait_id"),
+        )
+        source = select(_ELEMENT_INSTANCES, *columns, incident_id.label("incident_id")).join_from(
+            _ELEMENT_INSTANCES, _INSTANCES, _INSTANCES.c.id == _ELEMENT_INSTANCES.c.instance_id
+        )
         if Condition("state", ["active"]) in query.conditions:
-            source = source.where(_E.c.ended_at.is_(None))  # the condition of the partial index
+            source = source.where(_ELEMENT_INSTANCES.c.ended_at.is_(None))  # the condition of the partial index
         return self._search(source, fields, query, lambda row, _: element_instance_view(row))
 
     def instances(self, query: Query) -> QueryResult[Instance]:
         """Search instances, also by `started_at`, `ended_at`, `parent_id` and `has_incident`."""
-        fields = _fields(_I, "started_at", "ended_at", "parent_id")
-        fields["has_incident"] = case((_I.c.incidents > 0, 1), else_=0)
-        fields["element_instance_id"] = _element_at(_I.c.parent_id, _I.c.parent_wait_id)
-        columns = [column for column in _I.c if column.name != "variables"]
-        source = select(*columns, _I.c.parent_wait_id.label("wait_id")).select_from(_I)
+        fields = _fields(_INSTANCES, "started_at", "ended_at", "parent_id")
+        fields["has_incident"] = case((_INSTANCES.c.incidents > 0, 1), else_=0)
+        fields["element_instance_id"] = _select_element_instance_id(_INSTANCES.c.parent_id, _INSTANCES.c.parent_wait_id)
+        columns = [column for column in _INSTANCES.c if column.name != "variables"]
+        source = select(*columns, _INSTANCES.c.parent_wait_id.label("wait_id")).select_from(_INSTANCES)
         return self._search(
             source, fields, _with_implied_instances(query, "parent_id"), partial(instance_view, variables={})
         )
@@ -148,24 +161,26 @@ class Queries:
         `follow_up_at`. `candidate_group` and `candidate_user` support only the operator `in`.
         """
         fields: Fields = {
-            **_fields(_T, "element_id", "name", "assignee", "priority", "created_at", "due_at", "follow_up_at"),
-            "completed_at": case((_T.c.state == str(TaskState.COMPLETED), _T.c.ended_at)),
-            "element_instance_id": _element_at(_T.c.instance_id, _T.c.wait_id),
-            "candidate_group": partial(_contains, _T.c.candidate_groups),
-            "candidate_user": partial(_contains, _T.c.candidate_users),
+            **_fields(_TASKS, "element_id", "name", "assignee", "priority", "created_at", "due_at", "follow_up_at"),
+            "completed_at": case((_TASKS.c.state == str(TaskState.COMPLETED), _TASKS.c.ended_at)),
+            "element_instance_id": _select_element_instance_id(_TASKS.c.instance_id, _TASKS.c.wait_id),
+            "candidate_group": partial(_contains, _TASKS.c.candidate_groups),
+            "candidate_user": partial(_contains, _TASKS.c.candidate_users),
         }
-        source = select(_T, _I.c.tenant, _I.c.root_id).join_from(_T, _I, _I.c.id == _T.c.instance_id)
+        source = select(_TASKS, _INSTANCES.c.tenant, _INSTANCES.c.root_id).join_from(
+            _TASKS, _INSTANCES, _INSTANCES.c.id == _TASKS.c.instance_id
+        )
         return self._search(source, fields, _with_implied_instances(query, "instance_id"), task_view)
 
     def incidents(self, query: Query) -> QueryResult[Incident]:
         """Search the incidents of instances, also by `element_id`, `code`, `job_id` and `created_at`."""
         source = (
-            select(_N, _I.c.tenant, _I.c.root_id, _I.c.definition_id, _J.c.wait_id)
-            .join_from(_N, _I, _I.c.id == _N.c.instance_id)
-            .outerjoin(_J, _J.c.id == _N.c.job_id)
+            select(_INCIDENTS, _INSTANCES.c.tenant, _INSTANCES.c.root_id, _INSTANCES.c.definition_id, _JOBS.c.wait_id)
+            .join_from(_INCIDENTS, _INSTANCES, _INSTANCES.c.id == _INCIDENTS.c.instance_id)
+            .outerjoin(_JOBS, _JOBS.c.id == _INCIDENTS.c.job_id)
         )
-        fields = _fields(_N, "element_id", "code", "job_id", "created_at")
-        fields["element_instance_id"] = _element_at(_N.c.instance_id, _J.c.wait_id)
+        fields = _fields(_INCIDENTS, "element_id", "code", "job_id", "created_at")
+        fields["element_instance_id"] = _select_element_instance_id(_INCIDENTS.c.instance_id, _JOBS.c.wait_id)
         return self._search(
             source, fields, _with_implied_instances(query, "instance_id"), lambda row, _: incident_view(row)
         )
@@ -179,10 +194,14 @@ class Queries:
         self, source: Select[Any], fields: Fields, query: Query, view: Callable[[RowMapping, ProcessDefinition], T]
     ) -> QueryResult[T]:
         tx = self._tx
-        root = _I.alias()
-        version = _D.alias()
-        root_process = select(version.c.key).where(root.c.id == _I.c.root_id, version.c.id == root.c.definition_id)
-        source = source.join(_D, _D.c.id == _I.c.definition_id).add_columns(root_process.label("root_process"))
+        root = _INSTANCES.alias()
+        version = _DEFINITIONS.alias()
+        root_process = select(version.c.key).where(
+            root.c.id == _INSTANCES.c.root_id, version.c.id == root.c.definition_id
+        )
+        source = source.join(_DEFINITIONS, _DEFINITIONS.c.id == _INSTANCES.c.definition_id).add_columns(
+            root_process.label("root_process")
+        )
         rows, total = read_page(tx, source, fields, query)
         hits = []
         for row, position in rows:
@@ -204,13 +223,13 @@ class Queries:
 
 
 def _fields(table: FromClause, *names: str) -> dict[str, Column]:
-    return {**_SHARED, **{name: table.c[name] for name in ("id", "state", *names)}}
+    return {**_SHARED_FIELDS, **{name: table.c[name] for name in ("id", "state", *names)}}
 
 
 def _has_token(wait_id: Column) -> ColumnElement[bool]:
     """Test whether a wait belongs to an element instance. A repeated wait has a colon and a count after the token."""
     without_count = func.rtrim(func.rtrim(wait_id, "0123456789"), ":")
-    return _E.c.token == case((wait_id.contains(":"), without_count), else_=wait_id)
+    return _ELEMENT_INSTANCES.c.token == case((wait_id.contains(":"), without_count), else_=wait_id)
 
 
 def _with_implied_instances(query: Query, instance_field: str) -> Query:
@@ -223,9 +242,11 @@ def _with_implied_instances(query: Query, instance_field: str) -> Query:
     return replace(query, conditions=[*query.conditions, *implied])
 
 
-def _element_at(instance_id: Column, wait_id: Column) -> Column:
-    element = select(_E.c.id).where(_E.c.instance_id == instance_id, _has_token(wait_id))
-    return element.correlate_except(_E).scalar_subquery()
+def _select_element_instance_id(instance_id: Column, wait_id: Column) -> Column:
+    element = select(_ELEMENT_INSTANCES.c.id).where(
+        _ELEMENT_INSTANCES.c.instance_id == instance_id, _has_token(wait_id)
+    )
+    return element.correlate_except(_ELEMENT_INSTANCES).scalar_subquery()
 
 
 def _contains(names: Column, name: str) -> ColumnElement[bool]:

@@ -44,18 +44,18 @@ from sqlalchemy import (
 )
 
 from engine.search_text import ESCAPE, fts_phrase, like_pattern, sought_words
-from engine.services.index_hints import among, beginning_at, exists_per_row
+from engine.services.index_hints import exists_per_row, in_by_index_lookup, in_precomputed_set
 from engine.store import DefinitionRow, SubjectRow, TaskCandidateRow, TaskNameRow, TaskRow
 from engine.store.prepared import Prepared, first_rows
 from engine.store.subject import TRIGRAM_LENGTH, WORDS_INDEX, WORDS_TABLE
 from engine.store.task import TAKEN
 
-_S: Final = SubjectRow.__table__.c
-_N: Final = TaskNameRow.__table__.c
-_D: Final = DefinitionRow.__table__.c
-_T: Final = TaskRow.__table__.c
-_C: Final = TaskCandidateRow.__table__.c
-_NAMED: Final = TaskRow.__table__.alias("named")
+_SUBJECT: Final = SubjectRow.__table__.c
+_STEP_NAME: Final = TaskNameRow.__table__.c
+_DEFINITION: Final = DefinitionRow.__table__.c
+_TASK: Final = TaskRow.__table__.c
+_CANDIDATE: Final = TaskCandidateRow.__table__.c
+_NAMED_TASK: Final = TaskRow.__table__.alias("named")
 _MAX_ID_DIGITS: Final = 18  # The longest number that fits an integer in both databases.
 _MANY_HOLDERS: Final = 500  # Above this many people and groups, their tasks are assumed to be numerous.
 # SQLite's full-text index of the subjects.
@@ -95,55 +95,63 @@ class SearchWord(NamedTuple):
 
     place: int
     on_sqlite: bool
-    in_names: bool
+    matches_step_names: bool
     subjects: SubjectMatches
-    in_tasks: bool = False  # Matches a task's computed name or its ID.
+    matches_tasks: bool = False  # Matches a task's computed name or its ID.
     # Matches the name of a person who has tasks.
     people: bool = False
     # Matches the name of a candidate group.
     groups: bool = False
-    scattered: bool = False  # Too many tasks match through the three fields above to start from their subjects.
-    names_steps: bool = False  # The application has supplied the steps that the word matches.
+    has_many_task_matches: bool = (
+        False  # Too many tasks match through the three fields above to start from their subjects.
+    )
+    has_supplied_steps: bool = False  # The application has supplied the steps that the word matches.
 
     @property
-    def is_nowhere(self) -> bool:
+    def matches_nothing(self) -> bool:
         """Whether no task can match the word."""
-        return not self.in_names and self.subjects is SubjectMatches.NONE and not self.elsewhere
+        return not self.matches_step_names and self.subjects is SubjectMatches.NONE and not self.matches_task_details
 
     @property
-    def elsewhere(self) -> bool:
+    def matches_task_details(self) -> bool:
         """Whether any task matches by something other than its step or subject."""
-        return self.in_tasks or self.people or self.groups
+        return self.matches_tasks or self.people or self.groups
 
     @property
     def only_few_subjects(self) -> bool:
         """Whether the fastest way to find the matching open tasks is through their subjects."""
-        return not self.in_names and self.subjects is not SubjectMatches.MANY and not self.scattered
+        return (
+            not self.matches_step_names and self.subjects is not SubjectMatches.MANY and not self.has_many_task_matches
+        )
 
     @property
     def only_subjects(self) -> bool:
         """Whether tasks match only through their subjects."""
-        return not self.in_names and not self.elsewhere
+        return not self.matches_step_names and not self.matches_task_details
 
     @property
     def only_steps(self) -> bool:
         """Whether tasks match only through their steps."""
-        return self.subjects is SubjectMatches.NONE and not self.elsewhere
+        return self.subjects is SubjectMatches.NONE and not self.matches_task_details
 
-    def keys(self) -> Select[tuple[str]]:
+    def select_business_keys(self) -> Select[tuple[str]]:
         """Return a query for the business keys whose open tasks may match, reusing the initial lookup's result."""
         # The parameter "reach" lists the business keys of all matching subjects and tasks.
         return self._list_parameter("reach")
 
-    def steps(self) -> Select[tuple[int, str]]:
+    def select_steps(self) -> Select[tuple[int, str]]:
         """Return a query for the steps (version and element) that match by name or that the application supplied."""
-        if not self.names_steps:
+        if not self.has_supplied_steps:
             return _select_matching_steps(self._parameter("like"))
         matches = or_(
-            _has_words(_N.words, self._parameter("like")),
-            (_D.key + "/" + _N.element_id).in_(self._list_parameter("steps")),
+            _has_words(_STEP_NAME.words, self._parameter("like")),
+            (_DEFINITION.key + "/" + _STEP_NAME.element_id).in_(self._list_parameter("steps")),
         )
-        return select(_N.definition_id, _N.element_id).join(DefinitionRow, _D.id == _N.definition_id).where(matches)
+        return (
+            select(_STEP_NAME.definition_id, _STEP_NAME.element_id)
+            .join(DefinitionRow, _DEFINITION.id == _STEP_NAME.definition_id)
+            .where(matches)
+        )
 
     def condition(self, task: Any, *, by_step: bool = False, by_subject: bool = False) -> ColumnElement[bool]:
         """Return the condition that a task, or one of its candidate rows, matches the word.
@@ -152,27 +160,37 @@ class SearchWord(NamedTuple):
         Otherwise each task is checked as it is scanned.
         """
         conditions: list[ColumnElement[bool]] = []
-        if self.in_names:
+        if self.matches_step_names:
             step = tuple_(task.definition_id, task.element_id)
-            conditions.append(step.in_(self.steps()) if by_step else among(step, self.steps()))
+            conditions.append(
+                step.in_(self.select_steps()) if by_step else in_precomputed_set(step, self.select_steps())
+            )
         if self.subjects is SubjectMatches.FEW:
             keys = self._list_parameter("keys")
-            conditions.append(task.business_key.in_(keys) if by_subject else among(task.business_key, keys))
+            conditions.append(
+                task.business_key.in_(keys) if by_subject else in_precomputed_set(task.business_key, keys)
+            )
         elif self.subjects is SubjectMatches.MANY:
-            contains_word = _has_words(_S.words, self._parameter("like"))
-            conditions.append(exists_per_row(select(_S.id).where(_S.key == task.business_key, contains_word)))
-        is_candidate = task is _C
-        if self.in_tasks:
+            contains_word = _has_words(_SUBJECT.words, self._parameter("like"))
+            conditions.append(
+                exists_per_row(select(_SUBJECT.id).where(_SUBJECT.key == task.business_key, contains_word))
+            )
+        is_candidate = task is _CANDIDATE
+        if self.matches_tasks:
             matching_tasks = _select_matching_tasks(
                 self._parameter("like"), bindparam(f"word_{self.place}_number", type_=BigInteger())
             ).subquery()
-            conditions.append(among(task.task_id if is_candidate else task.id, select(matching_tasks.c.id)))
+            conditions.append(
+                in_precomputed_set(task.task_id if is_candidate else task.id, select(matching_tasks.c.id))
+            )
         if self.people:
             person = task.assignee if is_candidate else func.coalesce(task.completed_by, task.assignee)
-            conditions.append(among(person, self._list_parameter("people")))
+            conditions.append(in_precomputed_set(person, self._list_parameter("people")))
         if self.groups:
             conditions.append(
-                among(task.candidate, self._list_parameter("candidates")) if is_candidate else self._is_offered(task)
+                in_precomputed_set(task.candidate, self._list_parameter("candidates"))
+                if is_candidate
+                else self._is_offered(task)
             )
         return or_(*conditions)
 
@@ -234,7 +252,7 @@ class SearchMatches:
             # "is_held" says whether the matching people or groups may have open tasks.
             have_tasks = owner is not None or values["is_held"]
             effective_word = word._replace(people=bool(people and have_tasks), groups=bool(groups and have_tasks))
-            if effective_word.is_nowhere:
+            if effective_word.matches_nothing:
                 return None, {}
             terms.append(
                 (effective_word, values if owner is None else {**values, **_assignee_parameters(people, groups)})
@@ -265,7 +283,7 @@ def _look_up_word(connection: Connection, named: Named) -> tuple[SearchWord, Nam
     values |= _assignee_parameters(named.people, named.groups) | {"steps": _json(named.steps)}
     is_common = len(named.people) + len(named.groups) > _MANY_HOLDERS
     statements = [
-        _IN_NAMES,
+        _ANY_STEP_NAME_MATCHES,
         _subject_matches_statement(on_sqlite=on_sqlite, by_phrase=_can_use_full_text_index(connection, word)),
         _task_matches_statement(MANY_TASKS, on_sqlite=on_sqlite),
     ]
@@ -284,11 +302,11 @@ def _look_up_word(connection: Connection, named: Named) -> tuple[SearchWord, Nam
     search_word = SearchWord(
         place=0,
         on_sqlite=on_sqlite,
-        in_names=bool(in_names["found"] or named.steps),
-        names_steps=bool(named.steps),
+        matches_step_names=bool(in_names["found"] or named.steps),
+        has_supplied_steps=bool(named.steps),
         subjects=subject_matches,
-        in_tasks=bool(tasks[0]["found"]),
-        scattered=is_common or any(matches["found"] > MANY_TASKS for matches in tasks),
+        matches_tasks=bool(tasks[0]["found"]),
+        has_many_task_matches=is_common or any(matches["found"] > MANY_TASKS for matches in tasks),
     )
     business_keys = {
         key for matches in (subjects, *tasks) for key in orjson.loads(matches["keys"] or "[]") if key is not None
@@ -319,7 +337,7 @@ def find_subjects(connection: Connection, text: str) -> Select[tuple[str]]:
         )
         for word in sought_words(text)
     ]
-    return select(_S.key).where(*conditions)
+    return select(_SUBJECT.key).where(*conditions)
 
 
 def _can_use_full_text_index(connection: Connection, word: str) -> bool:
@@ -351,20 +369,20 @@ def _select_json_elements(texts: Any, *, on_sqlite: bool) -> Select[tuple[str]]:
 
 
 def _select_matching_steps(like: Any) -> Select[tuple[int, str]]:
-    return select(_N.definition_id, _N.element_id).where(_has_words(_N.words, like))
+    return select(_STEP_NAME.definition_id, _STEP_NAME.element_id).where(_has_words(_STEP_NAME.words, like))
 
 
 def _select_matching_tasks(like: Any, number: Any) -> CompoundSelect[Any]:
     """Return a query for the tasks whose computed name or ID matches a word."""
-    tasks = select(_NAMED.c.id, _NAMED.c.business_key)
-    named = tasks.where(_NAMED.c.words.is_not(None), _has_words(_NAMED.c.words, like))
-    return union_all(named, tasks.where(_NAMED.c.id == number))
+    tasks = select(_NAMED_TASK.c.id, _NAMED_TASK.c.business_key)
+    named = tasks.where(_NAMED_TASK.c.words.is_not(None), _has_words(_NAMED_TASK.c.words, like))
+    return union_all(named, tasks.where(_NAMED_TASK.c.id == number))
 
 
 def _is_in_subject(like: Any, words: Any, *, by_phrase: bool) -> ColumnElement[bool]:
     if not by_phrase:
-        return _has_words(_S.words, like)
-    return _S.id.in_(_with_phrase(words))
+        return _has_words(_SUBJECT.words, like)
+    return _SUBJECT.id.in_(_with_phrase(words))
 
 
 def _with_phrase(words: Any) -> Select[Any]:
@@ -383,8 +401,8 @@ def _count_and_keys_statement(keys: Select[Any], limit: int, *, on_sqlite: bool)
 @lru_cache
 def _subject_matches_statement(*, on_sqlite: bool, by_phrase: bool) -> Prepared:
     first_matches = _with_phrase(bindparam("phrase", type_=Text())).limit(literal_column(str(MANY_SUBJECTS + 1)))
-    condition = _S.id.in_(first_matches) if by_phrase else _has_words(_S.words, _LIKE)
-    return _count_and_keys_statement(select(_S.key).where(condition), MANY_SUBJECTS, on_sqlite=on_sqlite)
+    condition = _SUBJECT.id.in_(first_matches) if by_phrase else _has_words(_SUBJECT.words, _LIKE)
+    return _count_and_keys_statement(select(_SUBJECT.key).where(condition), MANY_SUBJECTS, on_sqlite=on_sqlite)
 
 
 @lru_cache
@@ -400,11 +418,11 @@ def _assignee_matches_statement(limit: int, *, on_sqlite: bool) -> Prepared:
         _select_json_elements(bindparam(name, type_=Text()), on_sqlite=on_sqlite) for name in ("people", "candidates")
     )
     tasks = union_all(
-        select(_T.business_key).where(TAKEN, beginning_at(_T.assignee, people)),
-        select(_C.business_key).where(beginning_at(_C.candidate, groups)),
+        select(_TASK.business_key).where(TAKEN, in_by_index_lookup(_TASK.assignee, people)),
+        select(_CANDIDATE.business_key).where(in_by_index_lookup(_CANDIDATE.candidate, groups)),
     ).subquery()
     return _count_and_keys_statement(select(tasks.c.business_key), limit, on_sqlite=on_sqlite)
 
 
 _LIKE: Final = bindparam("like", type_=Text())
-_IN_NAMES: Final = Prepared(select(_select_matching_steps(_LIKE).exists().label("found")))
+_ANY_STEP_NAME_MATCHES: Final = Prepared(select(_select_matching_steps(_LIKE).exists().label("found")))

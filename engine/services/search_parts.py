@@ -15,7 +15,7 @@ from sqlalchemy import Connection, select
 from engine.search_text import sought_words
 from engine.store import TaskNameRow
 
-_N: Final = TaskNameRow.__table__.c
+_STEP_NAME: Final = TaskNameRow.__table__.c
 _MIN_PART_LENGTH: Final = 3  # In characters.
 # A run of Thai characters that is long enough for two parts.
 _COMPOUND: Final = re.compile(f"[ก-๎]{{{2 * _MIN_PART_LENGTH},}}")
@@ -29,9 +29,11 @@ def in_parts(connection: Connection, text: str) -> Iterator[str]:
     words = sought_words(text)
     for word in filter(_COMPOUND.fullmatch, words):
         similar_names = (
-            select(_N.words).where(_N.words.like(f"%{word[:_MIN_PART_LENGTH]}%{word[-_MIN_PART_LENGTH:]}%")).distinct()
+            select(_STEP_NAME.words)
+            .where(_STEP_NAME.words.like(f"%{word[:_MIN_PART_LENGTH]}%{word[-_MIN_PART_LENGTH:]}%"))
+            .distinct()
         )
-        names = connection.scalars(similar_names.order_by(_N.words).limit(_MAX_NAMES))
+        names = connection.scalars(similar_names.order_by(_STEP_NAME.words).limit(_MAX_NAMES))
         for parts in dict.fromkeys(filter(None, [_split_to_match(word, name) for name in names if word not in name])):
             yield " ".join(parts if query_word == word else query_word for query_word in words)
 

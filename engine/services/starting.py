@@ -19,21 +19,28 @@ from engine.execution.transaction import LockedInstance, Transaction
 from engine.search_text import storable
 from engine.store import DefinitionRow
 
-_D: Final = DefinitionRow.__table__.c
-_LATEST: Final = select(_D.id).where(_D.key == bindparam("process")).order_by(_D.version.desc()).limit(1)
-_VERSION: Final = select(_D.id).where(_D.key == bindparam("process"), _D.version == bindparam("version"))
+_DEFINITION: Final = DefinitionRow.__table__.c
+_LATEST: Final = (
+    select(_DEFINITION.id).where(_DEFINITION.key == bindparam("process")).order_by(_DEFINITION.version.desc()).limit(1)
+)
+_VERSION: Final = select(_DEFINITION.id).where(
+    _DEFINITION.key == bindparam("process"), _DEFINITION.version == bindparam("version")
+)
 _TAGGED: Final = (
-    select(_D.id)
-    .where(_D.key == bindparam("process"), _D.version_tag == bindparam("tag"))
-    .order_by(_D.version.desc())
+    select(_DEFINITION.id)
+    .where(_DEFINITION.key == bindparam("process"), _DEFINITION.version_tag == bindparam("tag"))
+    .order_by(_DEFINITION.version.desc())
     .limit(1)
 )
 # An unchanged process gets no new version, so use the version that was the latest when the caller was deployed.
 _DEPLOYED_WITH_CALLER: Final = (
-    select(_D.id)
-    .where(_D.key == bindparam("process"))
-    .where(_D.deployment_id <= select(_D.deployment_id).where(_D.id == bindparam("caller")).scalar_subquery())
-    .order_by(_D.version.desc())
+    select(_DEFINITION.id)
+    .where(_DEFINITION.key == bindparam("process"))
+    .where(
+        _DEFINITION.deployment_id
+        <= select(_DEFINITION.deployment_id).where(_DEFINITION.id == bindparam("caller")).scalar_subquery()
+    )
+    .order_by(_DEFINITION.version.desc())
     .limit(1)
 )
 _INITIATOR_PROPERTY: Final = "saanphaen:initiator"  # Names the variable that receives the initiator's ID.
@@ -58,7 +65,7 @@ def find_version(
     return _require_definition_id(row, process_id=process_id, version=version, version_tag=version_tag)
 
 
-def find_called(tx: Transaction, caller: int, call: Mapping[str, Any]) -> int:
+def find_called_version(tx: Transaction, caller: int, call: Mapping[str, Any]) -> int:
     """Find the version that a call activity calls; `call` is the payload of its job.
 
     Raises:

@@ -61,7 +61,7 @@ def expect_no_steering_error(
     _expect_unchanged(instance, written, steering_variables(instance, written), job)
 
 
-def ignored_variables(
+def steering_variables_to_drop(
     instance: LockedInstance, element_ids: Collection[str], variables: Mapping[str, object]
 ) -> set[str]:
     """Return the steering variables to remove from a tenant's message or signal.

@@ -19,29 +19,29 @@ from engine.cache import Cache
 from engine.errors import ProcessNotFound
 from engine.execution.transaction import Transaction
 from engine.problems import Problem, Severity, StuckProblem
-from engine.services.bundles import Bundle, Files, bundle_of, stored_bundle
-from engine.services.decision_versions import is_newest_in
-from engine.services.starting import find_called
+from engine.services.bundles import Bundle, Files, build_bundle, stored_bundle
+from engine.services.decision_versions import newest_decision_matches
+from engine.services.starting import find_called_version
 from engine.store import DefinitionRow
 from engine.validation import OPEN_WAYS, GateResult, called_by, executable_processes, forms_inside, is_decision
 from engine.validation.bundle import read_forms
 from engine.validation.catalogue import structure
-from engine.validation.stuck.findings import StuckFinding, find_stuck, with_path
-from engine.validation.stuck.steps import THROWN, ProcessSource
+from engine.validation.stuck.findings import StuckFinding, find_stuck_steps, with_path
+from engine.validation.stuck.steps import THROWN_EVENT_KINDS, ProcessSource
 from engine.validation.stuck.tables import table_expressions
 
-_D: Final = DefinitionRow.__table__.c
-_LATEST: Final = select(func.max(_D.id)).group_by(_D.key).order_by(_D.key)
+_DEFINITION: Final = DefinitionRow.__table__.c
+_LATEST: Final = select(func.max(_DEFINITION.id)).group_by(_DEFINITION.key).order_by(_DEFINITION.key)
 _SOURCES: Final[Cache[str, ProcessSource]] = Cache(64)
 _MAX_CALL_DEPTH: Final = 8
 
 
-def proposal_problems(tx: Transaction, result: GateResult, files: Files, *, goes_back: bool) -> list[Problem]:
+def proposal_problems(tx: Transaction, result: GateResult, files: Files, *, is_rollback: bool) -> list[Problem]:
     """Apply the stricter rules for proposals to a validation result. See `Deployments.check_proposed`."""
     ports = tx.ports
     # These warnings become errors: those that need a justification and, except in a rollback, paths without an end
     # event (`OPEN_WAYS`) and the rules that the application does not approve.
-    blocking_rules = {*ports.need_grounds, *(() if goes_back else (*OPEN_WAYS, *ports.not_approved))}
+    blocking_rules = {*ports.need_grounds, *(() if is_rollback else (*OPEN_WAYS, *ports.not_approved))}
     problems = [
         replace(problem, severity=Severity.ERROR) if problem.rule in blocking_rules else problem
         for problem in result.problems
@@ -52,11 +52,11 @@ def proposal_problems(tx: Transaction, result: GateResult, files: Files, *, goes
         return problems
     files = {**files, **forms_inside(result.definitions)}
     bundles = [
-        bundle_of(definitions.file, process, files)
+        build_bundle(definitions.file, process, files)
         for definitions in result.definitions
         for process in executable_processes(definitions)
     ]
-    stuck_paths = list(StuckVersions(tx, bundles).in_draft())
+    stuck_paths = list(StuckVersions(tx, bundles).find_caused_by_draft())
     return [
         *(stuck.problem for stuck in stuck_paths),
         *(problem for problem in problems if not any(_explains(stuck, problem) for stuck in stuck_paths)),
@@ -87,9 +87,9 @@ class StuckVersions:
 
     def find(self, version: int | str) -> Sequence[StuckFinding]:
         """Return the stuck paths of a version, given its definition ID or the ID of a drafted process."""
-        return find_stuck(self._linked_source(version, ()))
+        return find_stuck_steps(self._linked_source(version, ()))
 
-    def in_draft(self) -> Iterator[StuckFinding]:
+    def find_caused_by_draft(self) -> Iterator[StuckFinding]:
         """Yield each place where the drafted processes get stuck, or newly make a deployed caller get stuck."""
         called = called_by(bundle.process for bundle in self._drafted.values())
         # A process that the draft calls is judged with the data and the boundary events of its callers.
@@ -160,8 +160,10 @@ class StuckVersions:
             for name, conditions in _conditions(process).items()
             if conditions and None not in conditions
         }
-        earlier = select(func.max(_D.id)).where(_D.key == process.id, _D.bundle_hash != source.content_hash)
-        earlier = earlier.where(_D.id < version) if isinstance(version, int) else earlier
+        earlier = select(func.max(_DEFINITION.id)).where(
+            _DEFINITION.key == process.id, _DEFINITION.bundle_hash != source.content_hash
+        )
+        earlier = earlier.where(_DEFINITION.id < version) if isinstance(version, int) else earlier
         previous = tx.connection.execute(earlier).scalar() if current_conditions else None
         previous_conditions = {} if previous is None else _conditions(tx.models.get(tx.connection, previous).process)
         return frozenset(
@@ -176,7 +178,9 @@ class StuckVersions:
         source = _SOURCES.get_or_load(content_hash, lambda: _source_of(stored_bundle(tx, version)))
         # The tables that were deployed with a version may have been replaced since.
         hashes = {file.sha256 for file in stored_bundle(tx, version).files.values()} if source.tables else ()
-        return replace(source, tables=tuple(table for table in source.tables if is_newest_in(tx, table[0], hashes)))
+        return replace(
+            source, tables=tuple(table for table in source.tables if newest_decision_matches(tx, table[0], hashes))
+        )
 
     def _called_version(self, caller: int | str, call: CallSettings) -> int | str | None:
         """Return the version that a call activity calls, or None if that is only known at run time."""
@@ -193,7 +197,7 @@ class StuckVersions:
             "version": call.version,
         }
         try:
-            return find_called(self._tx, caller if isinstance(caller, int) else 0, call_payload)
+            return find_called_version(self._tx, caller if isinstance(caller, int) else 0, call_payload)
         except ProcessNotFound:
             return None
 
@@ -214,7 +218,7 @@ def _source_of(bundle: Bundle) -> ProcessSource:
 def _results_used_by(process: Process) -> set[str]:
     """Return the called processes whose variables, errors or escalations can affect a process."""
     elements = process.elements.values()
-    catches = any(event.kind in THROWN for element in elements for event in element.events)
+    catches = any(event.kind in THROWN_EVENT_KINDS for element in elements for event in element.events)
     return {
         element.call.process_id.text.strip()
         for element in elements

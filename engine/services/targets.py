@@ -23,17 +23,23 @@ if TYPE_CHECKING:
     from engine.execution.transaction import Transaction
     from engine.ports import Actor
 
-_D: Final = DefinitionRow.__table__.c
-_I: Final = InstanceRow.__table__.c
-_S: Final = SubscriptionRow.__table__.c
-_INSTANCE: Final = select(_I.definition_id, _I.parent_id, _I.tenant, _I.isolated, _I.business_key).where(
-    _I.id == bindparam("id")
+_DEFINITION: Final = DefinitionRow.__table__.c
+_INSTANCE_COLUMNS: Final = InstanceRow.__table__.c
+_SUBSCRIPTION: Final = SubscriptionRow.__table__.c
+_SELECT_INSTANCE: Final = select(
+    _INSTANCE_COLUMNS.definition_id,
+    _INSTANCE_COLUMNS.parent_id,
+    _INSTANCE_COLUMNS.tenant,
+    _INSTANCE_COLUMNS.isolated,
+    _INSTANCE_COLUMNS.business_key,
+).where(_INSTANCE_COLUMNS.id == bindparam("id"))
+_VERSIONS: Final = select(_DEFINITION.id).where(_DEFINITION.key.in_(bindparam("keys", expanding=True)))
+_STARTS: Final = select(_SUBSCRIPTION.definition_id).where(
+    _SUBSCRIPTION.kind == bindparam("kind"),
+    _SUBSCRIPTION.name == bindparam("name"),
+    _SUBSCRIPTION.instance_id.is_(None),
 )
-_VERSIONS: Final = select(_D.id).where(_D.key.in_(bindparam("keys", expanding=True)))
-_STARTS: Final = select(_S.definition_id).where(
-    _S.kind == bindparam("kind"), _S.name == bindparam("name"), _S.instance_id.is_(None)
-)
-_EVENTS: Final = {"correlate": "message", "broadcast": "signal"}
+_EVENT_KIND_BY_ACTION: Final = {"correlate": "message", "broadcast": "signal"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,11 +77,11 @@ def check_target(tx: Transaction, action: str, *, instance_id: int | str | None 
     if not hasattr(policy, "restricts") or not policy.restricts(tx.actor):
         return
     definitions: list[int] = []
-    if action in _EVENTS:
-        definitions += tx.connection.scalars(_STARTS, {"kind": _EVENTS[action], "name": facts["name"]})
+    if action in _EVENT_KIND_BY_ACTION:
+        definitions += tx.connection.scalars(_STARTS, {"kind": _EVENT_KIND_BY_ACTION[action], "name": facts["name"]})
     # Walk up from the instance through its callers to the root instance.
     while instance_id is not None:
-        row = tx.connection.execute(_INSTANCE, {"id": int(instance_id)}).one()
+        row = tx.connection.execute(_SELECT_INSTANCE, {"id": int(instance_id)}).one()
         facts.setdefault("tenants", [row.tenant])
         facts.setdefault("business_key", row.business_key)
         # The root's value wins.

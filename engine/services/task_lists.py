@@ -27,28 +27,28 @@ from engine.store.prepared import Prepared
 from engine.store.task import ANYBODY, NO_ASSIGNEE, OPEN, TAKEN
 from engine.views import Task
 
-_T: Final = TaskRow.__table__.c
-_C: Final = TaskCandidateRow.__table__.c
-_D: Final = DefinitionRow.__table__.c
-_I: Final = InstanceRow.__table__.c
-_P: Final = StatePartRow.__table__.c
-_FIND: Final = Prepared(select(TaskRow.__table__).where(_T.id == bindparam("key")))
+_TASK: Final = TaskRow.__table__.c
+_CANDIDATE: Final = TaskCandidateRow.__table__.c
+_DEFINITION: Final = DefinitionRow.__table__.c
+_INSTANCE: Final = InstanceRow.__table__.c
+_STATE_PART: Final = StatePartRow.__table__.c
+_FIND: Final = Prepared(select(TaskRow.__table__).where(_TASK.id == bindparam("key")))
 # Selects a task and, if it is open, the main part of its instance's state, which is needed next.
 TASK_WITH_STATE: Final = Prepared(
-    select(TaskRow.__table__, _P.data.label("head"))
-    .outerjoin(StatePartRow.__table__, and_(_P.instance_id == _T.instance_id, _P.part == "", OPEN))
-    .where(_T.id == bindparam("key"))
+    select(TaskRow.__table__, _STATE_PART.data.label("head"))
+    .outerjoin(StatePartRow.__table__, and_(_STATE_PART.instance_id == _TASK.instance_id, _STATE_PART.part == "", OPEN))
+    .where(_TASK.id == bindparam("key"))
 )
-_OPEN_IN: Final = Prepared(
+_OPEN_BY_INSTANCE: Final = Prepared(
     select(TaskRow.__table__)
-    .where(_T.instance_id == bindparam("instance"), OPEN)
-    .order_by(_T.id)
+    .where(_TASK.instance_id == bindparam("instance"), OPEN)
+    .order_by(_TASK.id)
     .limit(bindparam("most", type_=Integer))
 )
-_OPEN_FOR: Final = Prepared(
+_OPEN_BY_BUSINESS_KEY: Final = Prepared(
     select(TaskRow.__table__)
-    .where(_T.business_key == bindparam("subject"), OPEN)
-    .order_by(_T.id.desc())
+    .where(_TASK.business_key == bindparam("subject"), OPEN)
+    .order_by(_TASK.id.desc())
     .limit(bindparam("most", type_=Integer))
 )
 _MAX_CANDIDATES: Final = 500  # A query with more groups than this is assumed to be a mistake.
@@ -133,25 +133,25 @@ class TaskLists:
         ids = sorted(parse_id(task_id, TaskNotFound) for task_id in task_ids)
         if not ids:
             return {}
-        rows = self._tx.connection.execute(select(TaskRow.__table__).where(_T.id.in_(ids))).mappings().all()
+        rows = self._tx.connection.execute(select(TaskRow.__table__).where(_TASK.id.in_(ids))).mappings().all()
         get_model = self._tx.models.get
         tasks = [task_view(row, get_model(self._tx.connection, row["definition_id"]).definition) for row in rows]
         return {task.id: task for task in tasks}
 
     def ask_open_in_ahead(self, instance_id: str, *, limit: int) -> None:
         """Prefetch the result of `open_in` with the next query, to save a database round trip."""
-        _OPEN_IN.ahead(self._tx.connection, self._open_in_parameters(instance_id, limit))
+        _OPEN_BY_INSTANCE.ahead(self._tx.connection, self._open_in_parameters(instance_id, limit))
 
     def open_in(self, instance_id: str, *, limit: int) -> list[Task]:
         """Return an instance's open tasks, oldest first, using a precompiled query."""
         get_model = self._tx.models.get
-        rows = _OPEN_IN.rows(self._tx.connection, self._open_in_parameters(instance_id, limit))
+        rows = _OPEN_BY_INSTANCE.rows(self._tx.connection, self._open_in_parameters(instance_id, limit))
         return [task_view(row, get_model(self._tx.connection, row["definition_id"]).definition) for row in rows]
 
     def open_for(self, business_key: str, *, limit: int) -> list[Task]:
         """Return the open tasks of all instances with a business key, newest first, using a precompiled query."""
         get_model = self._tx.models.get
-        rows = _OPEN_FOR.rows(
+        rows = _OPEN_BY_BUSINESS_KEY.rows(
             self._tx.connection, {"subject": business_key, "most": bounded_page_size(self._tx, limit)}
         )
         return [task_view(row, get_model(self._tx.connection, row["definition_id"]).definition) for row in rows]
@@ -190,20 +190,26 @@ class TaskLists:
     def waiting_groups(self, *, limit: int, after: str = "") -> list[str]:
         """Return one sorted page of the candidate groups that have unassigned open tasks."""
         statement = (
-            select(_C.candidate)
+            select(_CANDIDATE.candidate)
             .distinct()
-            .where(_C.candidate > f"g:{after}", _C.candidate.startswith("g:"), _C.assignee == NO_ASSIGNEE)
-            .order_by(_C.candidate)
+            .where(
+                _CANDIDATE.candidate > f"g:{after}",
+                _CANDIDATE.candidate.startswith("g:"),
+                _CANDIDATE.assignee == NO_ASSIGNEE,
+            )
+            .order_by(_CANDIDATE.candidate)
             .limit(bounded_page_size(self._tx, limit))
         )
         return [name.removeprefix("g:") for name in self._tx.connection.execute(statement).scalars()]
 
     def awaited_persons(self, *, limit: int, after: str = "") -> list[str]:
         """Return one sorted page of the assignees of open tasks and the candidate users of unassigned tasks."""
-        candidate_users = select(func.substr(_C.candidate, 3).label("person")).where(
-            _C.candidate > f"u:{after}", _C.candidate.startswith("u:"), _C.assignee == NO_ASSIGNEE
+        candidate_users = select(func.substr(_CANDIDATE.candidate, 3).label("person")).where(
+            _CANDIDATE.candidate > f"u:{after}",
+            _CANDIDATE.candidate.startswith("u:"),
+            _CANDIDATE.assignee == NO_ASSIGNEE,
         )
-        assignees = select(_T.assignee).where(TAKEN, _T.assignee > after)
+        assignees = select(_TASK.assignee).where(TAKEN, _TASK.assignee > after)
         statement = union(candidate_users, assignees).order_by("person").limit(bounded_page_size(self._tx, limit))
         return list(self._tx.connection.execute(statement).scalars())
 
@@ -216,33 +222,37 @@ class TaskLists:
     def _where(self, criteria: TaskFilter) -> Sequence[ColumnElement[bool]]:
         conditions = [*_by_state(criteria), *_by_instance(criteria)]
         for column, value in (
-            (_T.definition_id, criteria.definition_id),
-            (_T.element_id, criteria.element_id),
-            (_T.assignee, criteria.assignee),
-            (_T.completed_by, criteria.completed_by),
+            (_TASK.definition_id, criteria.definition_id),
+            (_TASK.element_id, criteria.element_id),
+            (_TASK.assignee, criteria.assignee),
+            (_TASK.completed_by, criteria.completed_by),
         ):
             if value is not None:
                 conditions.append(column == value)
         if criteria.business_key is not None:
-            conditions.append(_T.instance_id.in_(select(_I.id).where(_I.business_key == criteria.business_key)))
+            conditions.append(
+                _TASK.instance_id.in_(select(_INSTANCE.id).where(_INSTANCE.business_key == criteria.business_key))
+            )
         if criteria.process_id is not None:
-            conditions.append(_T.definition_id.in_(select(_D.id).where(_D.key == criteria.process_id)))
+            conditions.append(
+                _TASK.definition_id.in_(select(_DEFINITION.id).where(_DEFINITION.key == criteria.process_id))
+            )
         conditions += _by_assignment_and_due_date(criteria)
         names = _candidates(criteria)
         if names is not None:
-            conditions.append(_T.id.in_(select(_C.task_id).where(_C.candidate.in_(names))))
+            conditions.append(_TASK.id.in_(select(_CANDIDATE.task_id).where(_CANDIDATE.candidate.in_(names))))
         if criteria.actor is not None:
             conditions.append(self._of_actor(criteria.actor))
         if criteria.name_contains:
-            conditions.append(_T.name.contains(criteria.name_contains, autoescape=True))
+            conditions.append(_TASK.name.contains(criteria.name_contains, autoescape=True))
         return conditions
 
     def _of_actor(self, actor: Actor) -> ColumnElement[bool]:
         """Return the condition that a task is assigned to the actor or that the actor can claim it."""
         names = [f"g:{group}" for group in sorted(self.groups_of(actor))] + [f"u:{actor.id}"]
-        candidate = _T.id.in_(select(_C.task_id).where(_C.candidate.in_(names)))
-        for_anybody = and_(_T.candidate_groups.is_(None), _T.candidate_users.is_(None))
-        return or_(_T.assignee == actor.id, and_(_T.assignee.is_(None), or_(candidate, for_anybody)))
+        candidate = _TASK.id.in_(select(_CANDIDATE.task_id).where(_CANDIDATE.candidate.in_(names)))
+        for_anybody = and_(_TASK.candidate_groups.is_(None), _TASK.candidate_users.is_(None))
+        return or_(_TASK.assignee == actor.id, and_(_TASK.assignee.is_(None), or_(candidate, for_anybody)))
 
     def _after_task(self, after: str | Task, order: str) -> ColumnElement[bool]:
         """Return the condition that a task sorts after the last task of the previous page."""
@@ -251,60 +261,64 @@ class TaskLists:
         if row is None:
             raise TaskNotFound(task_id=key)
         if order == "created":
-            return _T.id > parse_id(key, TaskNotFound)
+            return _TASK.id > parse_id(key, TaskNotFound)
         if order == "ended":
             ended_at = row["ended_at"]
-            return or_(_T.ended_at < ended_at, and_(_T.ended_at == ended_at, _T.id < row["id"]))
+            return or_(_TASK.ended_at < ended_at, and_(_TASK.ended_at == ended_at, _TASK.id < row["id"]))
         due = row["due_at"]
         if due is None:
-            return and_(_T.due_at.is_(None), _T.id > row["id"])
-        later = and_(_T.due_at == due, _T.id > row["id"])
-        return or_(_T.due_at > due, later, _T.due_at.is_(None))
+            return and_(_TASK.due_at.is_(None), _TASK.id > row["id"])
+        later = and_(_TASK.due_at == due, _TASK.id > row["id"])
+        return or_(_TASK.due_at > due, later, _TASK.due_at.is_(None))
 
 
 def _ordered(statement: Select[Any], order: str) -> Select[Any]:
     if order == "created":
-        return statement.order_by(_T.id)
+        return statement.order_by(_TASK.id)
     if order == "due":
-        return statement.order_by(_T.due_at.is_(None), _T.due_at, _T.id)
+        return statement.order_by(_TASK.due_at.is_(None), _TASK.due_at, _TASK.id)
     if order == "ended":
-        return statement.order_by(_T.ended_at.desc(), _T.id.desc())
+        return statement.order_by(_TASK.ended_at.desc(), _TASK.id.desc())
     raise InvalidArgument(f"Expected the order created, due or ended, but got {order!r}.")
 
 
 def _by_instance(criteria: TaskFilter) -> list[ColumnElement[bool]]:
     conditions: list[ColumnElement[bool]] = []
     if criteria.instance_id is not None:
-        conditions.append(_T.instance_id == parse_id(criteria.instance_id, TaskNotFound))
+        conditions.append(_TASK.instance_id == parse_id(criteria.instance_id, TaskNotFound))
     if criteria.instance_ids is not None:
-        conditions.append(_T.instance_id.in_([parse_id(key, TaskNotFound) for key in criteria.instance_ids]))
+        conditions.append(_TASK.instance_id.in_([parse_id(key, TaskNotFound) for key in criteria.instance_ids]))
     if criteria.root_id is not None:
-        conditions.append(_T.instance_id.in_(_instances_of(parse_id(criteria.root_id, TaskNotFound))))
+        conditions.append(_TASK.instance_id.in_(_instances_of(parse_id(criteria.root_id, TaskNotFound))))
     return conditions
 
 
 def _by_state(criteria: TaskFilter) -> list[Any]:
     if criteria.state is None:
-        return [OPEN if criteria.completed_by is None else _T.state == str(TaskState.COMPLETED)]
+        return [OPEN if criteria.completed_by is None else _TASK.state == str(TaskState.COMPLETED)]
     state = TaskState(criteria.state)
     # The database uses a partial index only if the query repeats its condition, `OPEN`, literally.
     if state in (TaskState.CREATED, TaskState.ASSIGNED):
-        return [OPEN, _T.state == str(state)]
-    return [_T.state == str(state)]
+        return [OPEN, _TASK.state == str(state)]
+    return [_TASK.state == str(state)]
 
 
 def _by_assignment_and_due_date(criteria: TaskFilter) -> list[ColumnElement[bool]]:
     conditions: list[ColumnElement[bool]] = []
     if criteria.without_candidates:
-        conditions.append(_T.id.in_(select(_C.task_id).where(_C.candidate == ANYBODY, _C.assignee == NO_ASSIGNEE)))
+        conditions.append(
+            _TASK.id.in_(
+                select(_CANDIDATE.task_id).where(_CANDIDATE.candidate == ANYBODY, _CANDIDATE.assignee == NO_ASSIGNEE)
+            )
+        )
     if criteria.unassigned:
-        conditions.append(_T.assignee.is_(None))
+        conditions.append(_TASK.assignee.is_(None))
     if criteria.due_before is not None:
-        conditions.append(_T.due_at < criteria.due_before)
+        conditions.append(_TASK.due_at < criteria.due_before)
     if criteria.due_from is not None:
-        conditions.append(_T.due_at >= criteria.due_from)
+        conditions.append(_TASK.due_at >= criteria.due_from)
     if criteria.without_due:
-        conditions.append(_T.due_at.is_(None))
+        conditions.append(_TASK.due_at.is_(None))
     return conditions
 
 
@@ -322,4 +336,4 @@ def _candidates(criteria: TaskFilter) -> list[str] | None:
 
 
 def _instances_of(root: int) -> Select[tuple[int]]:
-    return select(_I.id).where(_I.root_id == root)
+    return select(_INSTANCE.id).where(_INSTANCE.root_id == root)

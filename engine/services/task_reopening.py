@@ -62,7 +62,7 @@ class Reopenings:
         """
         task = self._tasks.get(task_id)
         try:
-            self._check(task, actor)
+            self._check_can_reopen(task, actor)
         except (NotAuthorized, TaskAlreadyClaimed, TaskFollowed) as error:
             return error
         return None
@@ -79,7 +79,7 @@ class Reopenings:
         """
         key = parse_id(task_id, TaskNotFound)
         instance = lock_instance(self._tx, int(self._tasks.get(task_id).instance_id))
-        self._check(self._tasks.get(task_id))
+        self._check_can_reopen(self._tasks.get(task_id))
         task_reopening.reopen(instance, key, reason=reason)
         instance.save()
         self._tx.dispatch()
@@ -94,13 +94,13 @@ class Reopenings:
         jobs = Jobs(self._tx)
         # A savepoint does not undo these in-memory lists, so they are cut back by hand. `tx.woken` holds the IDs of the
         # jobs to run after the commit.
-        log_lengths = [(log, len(log)) for log in (tx.dispatched_events, tx.handler_calls, tx.woken)]
+        log_lengths = [(log, len(log)) for log in (tx.dispatched_events, tx.handler_calls, tx.immediate_job_ids)]
         done_ids: set[int] = set()
         try:
             with tx.savepoint():
                 while pending_ids := [
                     job_id
-                    for job_id in tx.woken
+                    for job_id in tx.immediate_job_ids
                     if job_id not in done_ids and _is_delivery_to(jobs.get(job_id), instance)
                 ]:
                     done_ids.add(pending_ids[0])
@@ -114,7 +114,7 @@ class Reopenings:
             return False
         return True
 
-    def _check(self, task: Task, actor: Actor | None = None) -> None:
+    def _check_can_reopen(self, task: Task, actor: Actor | None = None) -> None:
         if task.state is not TaskState.COMPLETED:
             raise TaskFollowed(f"Expected a finished task, but it is {task.state}.", task_id=task.id, kind="")
         check_task(self._tx, "reopen", task, actor=actor)

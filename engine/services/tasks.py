@@ -44,7 +44,7 @@ from engine.execution.transaction import LockedInstance, Transaction
 from engine.ports import SYSTEM, Actor, FinishedTask
 from engine.services.authority import check_task, prefetch_groups
 from engine.services.checked_variables import checked_variables
-from engine.services.due_dates import DueMove, lock_tasks, move_due
+from engine.services.due_dates import DueDateChange, change_due_dates, lock_tasks
 from engine.services.idempotency import Commands
 from engine.services.ids import parse_id
 from engine.services.steering import expect_no_steering
@@ -55,11 +55,11 @@ from engine.store import TaskRow
 from engine.store.prepared import Prepared
 from engine.views import Task
 
-_T: Final = TaskRow.__table__.c
-_TASK_INSTANCE: Final = InstanceLookup(select(_T.instance_id).where(_T.id == bindparam("key")).scalar_subquery())
+_TASK: Final = TaskRow.__table__.c
+_TASK_INSTANCE: Final = InstanceLookup(select(_TASK.instance_id).where(_TASK.id == bindparam("key")).scalar_subquery())
 _HIGHEST_PRIORITY: Final = 100
 _OFFER: Final = Prepared(
-    update(TaskRow).where(_T.id == bindparam("key")).values(candidate_groups=bindparam("new_groups"))
+    update(TaskRow).where(_TASK.id == bindparam("key")).values(candidate_groups=bindparam("new_groups"))
 )
 
 
@@ -69,8 +69,8 @@ def _update_statement(*columns: str) -> Prepared:
 
     The check is needed because, on PostgreSQL, the row may have been read before the lock was acquired.
     """
-    unchanged = _T.state == bindparam("seen_state"), _T.assignee.is_not_distinct_from(bindparam("seen_assignee"))
-    statement = update(TaskRow).where(_T.id == bindparam("key"), *unchanged)
+    unchanged = _TASK.state == bindparam("seen_state"), _TASK.assignee.is_not_distinct_from(bindparam("seen_assignee"))
+    statement = update(TaskRow).where(_TASK.id == bindparam("key"), *unchanged)
     return Prepared(statement.values({name: bindparam(f"new_{name}") for name in columns}))
 
 
@@ -164,9 +164,11 @@ class Tasks(TaskLists):
             TaskNotActive: The task is already completed or cancelled.
             NotAuthorized: The actor lacks permission.
         """
-        instance, row = self._lock(task_id, active=False)
+        instance, row = self._lock(task_id, require_active=False)
         check_task(self._tx, "set_due", self._view(instance, row))
-        (updated_row,) = move_due(self._tx, [DueMove(instance, row, due_at)], reason=reason, order_ref=order_ref)
+        (updated_row,) = change_due_dates(
+            self._tx, [DueDateChange(instance, row, due_at)], reason=reason, order_ref=order_ref
+        )
         return self._view(instance, updated_row)
 
     def set_due_of_many(
@@ -183,8 +185,8 @@ class Tasks(TaskLists):
         if self._tx.actor.id != SYSTEM.id:
             for instance, row in locked_tasks:
                 check_task(self._tx, "set_due", self._view(instance, row))
-        moves = [DueMove(instance, row, moments[str(row["id"])]) for instance, row in locked_tasks]
-        moved = move_due(self._tx, moves, reason=reason, order_ref=order_ref)
+        moves = [DueDateChange(instance, row, moments[str(row["id"])]) for instance, row in locked_tasks]
+        moved = change_due_dates(self._tx, moves, reason=reason, order_ref=order_ref)
         return frozenset(str(row["id"]) for row in moved)
 
     def set_priority(self, task_id: str, priority: int, *, reason: str = "") -> Task:
@@ -248,7 +250,7 @@ class Tasks(TaskLists):
             NotAuthorized: The actor lacks permission.
         """
         valid_variables = checked_variables(self._tx, variables)
-        instance, row = self._lock(task_id, opens=True)
+        instance, row = self._lock(task_id, may_create_tasks=True)
         check_task(self._tx, "escalate", self._view(instance, row))
         expect_unprotected_variables(self._tx, instance.deployed.process, valid_variables)
         details: dict[str, object] = {"task": str(row["id"]), "code": code}
@@ -275,7 +277,7 @@ class Tasks(TaskLists):
             TaskNotFound: The task does not exist.
             TaskNotActive: The task is already completed or cancelled.
         """
-        self._lock(task_id, active=False)
+        self._lock(task_id, require_active=False)
         return self.get(task_id)
 
     def check(self, act: str, task: Task) -> None:
@@ -341,7 +343,7 @@ class Tasks(TaskLists):
     ) -> Task:
         tx = self._tx
         tx.prefetch_for_task(parse_id(task_id, TaskNotFound))
-        instance, row = self._lock(task_id, opens=True)
+        instance, row = self._lock(task_id, may_create_tasks=True)
         check_task(tx, "complete", self._view(instance, row), variables=variables)
         # The variables must not set another step's protected decision, nor let a restricted actor choose assignees.
         expect_no_decision(instance, row["element_id"], variables)
@@ -362,7 +364,7 @@ class Tasks(TaskLists):
         tx.emit(TaskCompleted(**event_fields, variables=variables, outcome=outcome, comment=comment))
         wait_id = row["wait_id"]
         part = row["part"]
-        tx.finished = FinishedTask(str(row["id"]), outcome_labels, outcome)
+        tx.finished_task = FinishedTask(str(row["id"]), outcome_labels, outcome)
         try:
             stepper.advance(
                 instance,
@@ -378,10 +380,12 @@ class Tasks(TaskLists):
                 reason=failure.code,
             ) from failure
         finally:
-            tx.finished = None
+            tx.finished_task = None
         return self._save_and_view(instance, updated_row)
 
-    def _lock(self, task_id: str, *, opens: bool = False, active: bool = True) -> tuple[LockedInstance, dict[str, Any]]:
+    def _lock(
+        self, task_id: str, *, may_create_tasks: bool = False, require_active: bool = True
+    ) -> tuple[LockedInstance, dict[str, Any]]:
         """Lock an open task's instance, and return the instance and the task's row.
 
         With `may_create_tasks`, a task ID is reserved in the same round trip. With `require_active`, the instance must
@@ -391,13 +395,13 @@ class Tasks(TaskLists):
         tx = self._tx
         prefetch_groups(tx)
         instance, (row, *id_rows) = _TASK_INSTANCE.find(
-            tx, {"key": key}, (TASK_WITH_STATE, {"key": key}), *(task_id_prefetch(tx) if opens else ())
+            tx, {"key": key}, (TASK_WITH_STATE, {"key": key}), *(task_id_prefetch(tx) if may_create_tasks else ())
         )
         if instance is None or row is None:
             raise TaskNotFound(task_id=task_id)
         tx.task_ids += [id_row["id"] for id_row in id_rows if id_row is not None]
         # The head is the main part of the instance's saved state, which was read with the task.
-        instance.head = row.pop("head")
+        instance.state_head = row.pop("head")
         if not TASK_TRANSITIONS[row["state"]]:
             raise TaskNotActive(
                 f"Expected an open task, but it is {row['state']}.",
@@ -406,7 +410,7 @@ class Tasks(TaskLists):
                 by=row["completed_by"],
                 at=row["ended_at"],
             )
-        if active:
+        if require_active:
             instance.ensure_active()
         return instance, row
 

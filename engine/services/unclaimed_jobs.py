@@ -28,38 +28,41 @@ if TYPE_CHECKING:
 
 NO_WORKER: Final = "no_worker"
 
-_PAGE: Final = 100
+_BATCH_SIZE: Final = 100
 _MAX_UPDATES_PER_TIMEOUT: Final = 20  # Keeps workers from queuing to update the same activity row.
-_J: Final = JobRow.__table__.c
-_N: Final = IncidentRow.__table__.c
-_K: Final = CommandRow.__table__.c
-_IS_OPEN: Final = _N.state == str(IncidentState.OPEN)
-_FREE_SINCE: Final = case((_J.state == str(JobState.LOCKED), _J.lock_until), else_=_J.due_at)
+_JOB: Final = JobRow.__table__.c
+_INCIDENT: Final = IncidentRow.__table__.c
+_COMMAND: Final = CommandRow.__table__.c
+_IS_OPEN: Final = _INCIDENT.state == str(IncidentState.OPEN)
+_AVAILABLE_SINCE: Final = case((_JOB.state == str(JobState.LOCKED), _JOB.lock_until), else_=_JOB.due_at)
 # An incident that someone has resolved is not opened again while its job remains unchanged.
-_EXISTING_INCIDENT: Final = select(_N.id).where(
-    _N.job_id == _J.id, or_(_IS_OPEN, and_(_N.code == NO_WORKER, _N.created_at > _FREE_SINCE))
+_EXISTING_INCIDENT: Final = select(_INCIDENT.id).where(
+    _INCIDENT.job_id == _JOB.id,
+    or_(_IS_OPEN, and_(_INCIDENT.code == NO_WORKER, _INCIDENT.created_at > _AVAILABLE_SINCE)),
 )
 _UNREPORTED_JOBS: Final = select(
-    _J.id, _J.type, _J.instance_id, _J.element_id, _J.state, _J.due_at, _J.lock_until
-).where(EXTERNAL, ~_J.held, ~_EXISTING_INCIDENT.exists())
-_NEXT_TYPE: Final = Prepared(
-    _UNREPORTED_JOBS.where(_J.type > bindparam("after")).order_by(_J.type, _J.due_at, _J.id).limit(bindparam("count"))
+    _JOB.id, _JOB.type, _JOB.instance_id, _JOB.element_id, _JOB.state, _JOB.due_at, _JOB.lock_until
+).where(EXTERNAL, ~_JOB.held, ~_EXISTING_INCIDENT.exists())
+_JOBS_OF_NEXT_TYPE: Final = Prepared(
+    _UNREPORTED_JOBS.where(_JOB.type > bindparam("after"))
+    .order_by(_JOB.type, _JOB.due_at, _JOB.id)
+    .limit(bindparam("count"))
 )
 # As everywhere, the instance is locked before the job. A job that a worker is fetching right now is skipped.
-_LOCK_UNREPORTED_JOB: Final = _UNREPORTED_JOBS.where(_J.id == bindparam("key")).with_for_update(
+_LOCK_UNREPORTED_JOB: Final = _UNREPORTED_JOBS.where(_JOB.id == bindparam("key")).with_for_update(
     of=JobRow, skip_locked=True
 )
-_INCIDENTS: Final = select(_N.id, _N.job_id, _N.element_id).where(
-    _N.job_id.in_(bindparam("jobs", expanding=True)), _IS_OPEN
+_INCIDENTS: Final = select(_INCIDENT.id, _INCIDENT.job_id, _INCIDENT.element_id).where(
+    _INCIDENT.job_id.in_(bindparam("jobs", expanding=True)), _IS_OPEN
 )
 # The time of the last worker activity for a job type is stored in the command table, under a key that nobody would
 # type. It is purged together with old commands.
 _ACTIVITY_KEY: Final = "\x1ffetch_jobs:{}"
-_LAST_ACTIVITY: Final = Prepared(select(_K.at).where(_K.key == bindparam("key")))
+_LAST_ACTIVITY: Final = Prepared(select(_COMMAND.at).where(_COMMAND.key == bindparam("key")))
 _LAST_ACTIVITY_AND_LEASE: Final = Prepared(
     select(
-        select(_K.at).where(_K.key == bindparam("key")).label("noted_at"),
-        select(func.max(_J.lock_until)).where(LEASED, _J.type == bindparam("work")).label("leased_until"),
+        select(_COMMAND.at).where(_COMMAND.key == bindparam("key")).label("noted_at"),
+        select(func.max(_JOB.lock_until)).where(LEASED, _JOB.type == bindparam("work")).label("leased_until"),
     )
 )
 _UPSERT_ACTIVITY: Final = {
@@ -79,14 +82,14 @@ class UnclaimedJobs:
         tx = self._tx
         incident_count = 0
         overdue_jobs = (job for since, job in _waiting_jobs(tx.connection) if since + patience <= tx.now)
-        for job in list(islice(overdue_jobs, _PAGE)):
+        for job in list(islice(overdue_jobs, _BATCH_SIZE)):
             instance = lock_instance_or_skip(tx, job["instance_id"])
             locked_job = (
                 None
                 if instance is None
                 else tx.connection.execute(_LOCK_UNREPORTED_JOB, {"key": job["id"]}).mappings().first()
             )
-            if instance is None or locked_job is None or _free_since(locked_job) + patience > tx.now:
+            if instance is None or locked_job is None or _available_since(locked_job) + patience > tx.now:
                 continue
             message = (
                 f"Expected a handler or a worker for work of the type {job['type']!r}, but nobody has taken it for"
@@ -160,7 +163,7 @@ class UnclaimedJobMonitor:
 
 def _waiting_jobs(connection: Connection) -> Iterator[tuple[dt.datetime, Columns]]:
     """Yield the oldest jobs of each type that have no incident, each with the time since which it has had no worker."""
-    page = _NEXT_TYPE.rows(connection, {"after": "", "count": _PAGE})
+    page = _JOBS_OF_NEXT_TYPE.rows(connection, {"after": "", "count": _BATCH_SIZE})
     while page:
         job_type = page[0]["type"]
         # A worker at full capacity stops polling, so a lease also shows that the type has a worker.
@@ -169,12 +172,12 @@ def _waiting_jobs(connection: Connection) -> Iterator[tuple[dt.datetime, Columns
         )
         last_activity = max(filter(None, activity.values()), default=None)
         for job in takewhile(lambda job: job["type"] == job_type, page):  # noqa: B023 (used up at once)
-            since = _free_since(job)
+            since = _available_since(job)
             yield since if last_activity is None else max(since, last_activity), job
-        page = _NEXT_TYPE.rows(connection, {"after": job_type, "count": _PAGE})
+        page = _JOBS_OF_NEXT_TYPE.rows(connection, {"after": job_type, "count": _BATCH_SIZE})
 
 
-def _free_since(job: Columns) -> dt.datetime:
+def _available_since(job: Columns) -> dt.datetime:
     """Return when a job becomes available: at its due time, or when its lease expires."""
     since: dt.datetime = job["lock_until"] if job["state"] == JobState.LOCKED else job["due_at"]
     return since

@@ -77,8 +77,8 @@ class Pipeline:
         self._prepared_names: OrderedDict[str, bytes] = OrderedDict()
         self._name_counter = 0
 
-    def execute_batch(self, statements: Sequence[Statement], *, unread: int = 0) -> list[Answer]:
-        """Send statements and return their results, except the first `unread`.
+    def execute_batch(self, statements: Sequence[Statement], *, skip_results: int = 0) -> list[Answer]:
+        """Send statements and return their results, except the first `skip_results`.
 
         If a statement fails, the server skips those after it.
 
@@ -109,7 +109,7 @@ class Pipeline:
             if results[failed_index].error_field(DiagnosticField.SQLSTATE) == _OUTDATED:
                 self._prepared_names.pop(failed_statement.sql, None)
             _raise_statement_error(results[failed_index], failed_statement)
-        return [self._read(results[index]) for index in result_indexes[unread:]]
+        return [self._read(results[index]) for index in result_indexes[skip_results:]]
 
     def _send(
         self, statements: Sequence[Statement], encoded_values: Sequence[list[bytes | None]]

@@ -130,7 +130,7 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
         queries = [Statement(sql, parameters) for sql, parameters in statements]
         try:
             answers = self._statement_pipeline.execute_batch(
-                [*queued, *queries, *(prefetch for prefetch, _ in prefetches)], unread=len(queued)
+                [*queued, *queries, *(prefetch for prefetch, _ in prefetches)], skip_results=len(queued)
             )
         except ServerSilent:
             self._outage.suspect()

@@ -143,7 +143,9 @@ def _touches(gap: Gap, problem: Problem) -> bool:
 
 
 def _build_group(gap: Gap, problems: Sequence[Problem]) -> ProblemGroup:
-    names = (" ".join(xml.get("name", "").split()) for _scope, xml in gap.additions if xml.get("id") in gap.removed)
-    is_flow = len(gap.additions) == 1 and not (gap.is_guess or gap.removed)
+    names = (
+        " ".join(xml.get("name", "").split()) for _scope, xml in gap.additions if xml.get("id") in gap.deleted_node_ids
+    )
+    is_flow = len(gap.additions) == 1 and not (gap.is_guess or gap.deleted_node_ids)
     flow = (gap.sources[0], gap.targets[0]) if is_flow else None
     return ProblemGroup(tuple(problems), (*gap.sources, *gap.targets), tuple(names), flow)

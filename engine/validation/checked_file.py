@@ -9,7 +9,7 @@ from typing import Final
 from engine.bpmn.hardened_xml import is_bpmn_beyond_limits
 from engine.bpmn.limits import Limits
 from engine.bpmn.model import Definitions, Process
-from engine.bpmn.recent_files import read_recent
+from engine.bpmn.recent_files import read_cached
 from engine.bpmn.rules import DANGLING_REFERENCE, UnreadableXml
 from engine.problems import Problem
 from engine.validation.activities import check_activities
@@ -53,14 +53,14 @@ class CheckedFile:
     name: str
     problems: tuple[Problem, ...]
     definitions: Definitions | None = None
-    executed: tuple[Process, ...] = ()
+    executable_processes: tuple[Process, ...] = ()
     is_bpmn: bool = True
 
 
 def check_file(name: str, data: bytes, limits: Limits) -> CheckedFile:
     """Read a file and run every check that needs no other file."""
     try:
-        definitions = read_recent(data, name, limits)
+        definitions = read_cached(data, name, limits)
     except UnreadableXml as error:
         return CheckedFile(name, tuple(error.problems), is_bpmn=is_bpmn_beyond_limits(data, error.problems))
     problems = tuple(_without_consequences([*definitions.problems, *_check_processes(definitions)]))
@@ -72,9 +72,14 @@ def executable_processes(definitions: Definitions) -> tuple[Process, ...]:
     return tuple(process for process in definitions.processes if process.executable)
 
 
-def executed_in(files: Iterable[CheckedFile]) -> list[tuple[Definitions, Process]]:
+def executable_processes_in(files: Iterable[CheckedFile]) -> list[tuple[Definitions, Process]]:
     """Return the executable processes of the files, each with its file's definitions."""
-    return [(file.definitions, process) for file in files if file.definitions is not None for process in file.executed]
+    return [
+        (file.definitions, process)
+        for file in files
+        if file.definitions is not None
+        for process in file.executable_processes
+    ]
 
 
 def _check_processes(definitions: Definitions) -> list[Problem]:
@@ -106,7 +111,10 @@ def _check_processes(definitions: Definitions) -> list[Problem]:
         check_activities(process, report)
         check_expressions(process, report)
     report.problems += check_unread(
-        definitions.unread, definitions.file, drawings=non_executable_ids, refused=frozenset(unsupported_ids)
+        definitions.unread,
+        definitions.file,
+        non_executable_ids=non_executable_ids,
+        unsupported_ids=frozenset(unsupported_ids),
     )
     return report.problems
 

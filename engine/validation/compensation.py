@@ -57,7 +57,7 @@ def _check_host(host: Element, process: Process, report: ProblemCollector) -> No
     if len(compensations) > 1:
         report(scopes.COMPENSATION_DOUBLED, compensations[1], host=host.id, count=len(compensations))
     if compensations and host.for_compensation:
-        report(scopes.COMPENSATION_OF_UNDOING, compensations[0], host=host.id)
+        report(scopes.COMPENSATION_OF_HANDLER, compensations[0], host=host.id)
 
 
 def _check_compensate(

@@ -33,12 +33,12 @@ from engine.feel.tree import (
     Disjunction,
     If,
     In,
-    ListOf,
+    ListLiteral,
     Literal,
     Name,
     Node,
     Path,
-    RangeOf,
+    RangeLiteral,
     UnaryRange,
 )
 from engine.feel.values import FeelValueKind, Value, kind_of
@@ -54,7 +54,7 @@ OTHER_TEXT: Final = "something else"
 _EQUALITY_OPERATORS: Final = ("=", "!=")
 _TRUE: Final = Literal(value=True)
 _TEMPORAL_CONSTRUCTORS: Final = frozenset({"date", "time", "date and time", "duration", "years and months duration"})
-_STEPS: Final = {
+_TEMPORAL_INCREMENTS: Final = {
     FeelValueKind.DATE: dt.timedelta(days=1),
     FeelValueKind.DATE_TIME: dt.timedelta(seconds=1),
     FeelValueKind.DAYS: dt.timedelta(seconds=1),
@@ -78,22 +78,24 @@ class Undecided(Exception):
     """Values of these kinds cannot be gone through."""
 
 
-def missed_case(conditions: Sequence[str], choices: Choices) -> CoverageVerdict:
+def find_missed_case(conditions: Sequence[str], choices: Choices) -> CoverageVerdict:
     """Find a case in which none of the conditions holds."""
-    return _missed_case(tuple(conditions), tuple(sorted(choices.items(), key=lambda entry: entry[0])))
+    return _find_missed_case_cached(tuple(conditions), tuple(sorted(choices.items(), key=lambda entry: entry[0])))
 
 
 @lru_cache(maxsize=1_000)
-def _missed_case(conditions: tuple[str, ...], choices: tuple[tuple[str, frozenset[str]], ...]) -> CoverageVerdict:
+def _find_missed_case_cached(
+    conditions: tuple[str, ...], choices: tuple[tuple[str, frozenset[str]], ...]
+) -> CoverageVerdict:
     try:
         terms = ConditionOperands(dict(choices))
         closures = [compile_tree(terms.replace_terms(compile_expression(text).tree)) for text in conditions]
-        return _try_all(closures, terms)
+        return _try_all_cases(closures, terms)
     except (FeelError, Undecided, RecursionError):
         return _UNKNOWN
 
 
-def _try_all(closures: Sequence[Closure], terms: ConditionOperands) -> CoverageVerdict:
+def _try_all_cases(closures: Sequence[Closure], terms: ConditionOperands) -> CoverageVerdict:
     values = terms.values()
     if math.prod(map(len, values.values())) > _MAX_COMBINATIONS:
         return _UNKNOWN
@@ -102,7 +104,7 @@ def _try_all(closures: Sequence[Closure], terms: ConditionOperands) -> CoverageV
         results = {closure(Evaluation(case, _NOW, dt.UTC, None)) for closure in closures}
         if True in results:
             continue
-        if results == {False} and not terms.guessed:
+        if results == {False} and not terms.may_be_interdependent:
             return CoverageVerdict(covered=False, missed=_describe_case(case, values, closures, terms))
         is_coverage_proved = False
     return _COVERED if is_coverage_proved else _UNKNOWN
@@ -148,7 +150,7 @@ class ConditionOperands:
     """Collects the operands (terms) that conditions compare, and replaces each with a generated name."""
 
     def __init__(self, choices: Choices) -> None:
-        self.guessed = False  # whether some terms may depend on each other in a hidden way
+        self.may_be_interdependent = False  # whether some terms may depend on each other in a hidden way
         self._choices = choices
         self._names: dict[Node, str] = {}
         self._groups: dict[str, _TermGroup] = {}
@@ -186,11 +188,11 @@ class ConditionOperands:
                 test = UnaryRange(
                     operator, self._replace_compared((value, end), ordered=operator not in _EQUALITY_OPERATORS)[1]
                 )
-            case RangeOf(start, end):
+            case RangeLiteral(start, end):
                 _, start, end = self._replace_compared((value, start, end), ordered=True)
                 test = replace(test, start=start, end=end)
-            case ListOf(items):
-                test = ListOf(tuple(self._replace_in_test(value, item) for item in items))
+            case ListLiteral(items):
+                test = ListLiteral(tuple(self._replace_in_test(value, item) for item in items))
             case _:
                 # In a FEEL test, `?` stands for the tested value.
                 if "?" in free_names(test):
@@ -221,26 +223,26 @@ class ConditionOperands:
         if node not in self._names:
             name = self._names[node] = f"{len(self._names)}"  # no variable begins with a digit
             self._groups[name] = _TermGroup({name})
-            self.guessed |= not is_variable(node)
+            self.may_be_interdependent |= not is_variable(node)
         return Name(self._names[node])
 
-    def compared(self) -> Iterator[tuple[str, Node, Sequence[Value], bool]]:
+    def compared_terms(self) -> Iterator[tuple[str, Node, Sequence[Value], bool]]:
         """Yield each term's name, its expression, the constants it is compared with, and whether order matters."""
         for node, name in self._names.items():
             yield name, node, self._groups[name].constants, self._groups[name].ordered
 
     def source_text(self, name: str) -> str:
         """Return a term as it is written."""
-        return next(path_of(node) for node, term_name in self._names.items() if term_name == name)
+        return next(variable_path_text(node) for node, term_name in self._names.items() if term_name == name)
 
     def values(self) -> dict[str, Sequence[Value]]:
         """Return, for each term, one value of each class that the conditions distinguish."""
-        self.guessed |= any(base in self._names for node in self._names for base in _bases(node))
+        self.may_be_interdependent |= any(base in self._names for node in self._names for base in _bases(node))
         values_by_term: dict[str, Sequence[Value]] = {
             name: _representatives(self._groups[name]) for name in self._groups
         }
         for node, name in self._names.items():
-            choices = self._choices.get(path_of(node)) if is_variable(node) else None
+            choices = self._choices.get(variable_path_text(node)) if is_variable(node) else None
             if choices and not self._groups[name].ordered:
                 values_by_term[name] = sorted(choices)
         return values_by_term
@@ -278,10 +280,10 @@ def _neighbours(kind: FeelValueKind, constants: Sequence[Value], distances: rang
         if kind is FeelValueKind.MONTHS:
             yield YearsMonthsDuration(value.months + sign * distance)
             continue
-        if kind not in _STEPS:
+        if kind not in _TEMPORAL_INCREMENTS:
             raise Undecided
         try:
-            yield value + sign * distance * _STEPS[kind]
+            yield value + sign * distance * _TEMPORAL_INCREMENTS[kind]
         except (OverflowError, TypeError) as error:
             raise Undecided from error
 
@@ -298,8 +300,8 @@ def is_variable(node: Node) -> bool:
     return isinstance([node, *_bases(node)][-1], Name)
 
 
-def path_of(node: Node) -> str:
+def variable_path_text(node: Node) -> str:
     """Return a variable or its member as it is written."""
     if isinstance(node, Path):
-        return f"{path_of(node.base)}.{node.name}"
+        return f"{variable_path_text(node.base)}.{node.name}"
     return node.name if isinstance(node, Name) else "…"

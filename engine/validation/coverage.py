@@ -6,11 +6,11 @@ from collections.abc import Iterator, Mapping
 from typing import Any, Final
 
 from engine.bpmn.model import Element, Mapping_, Process
-from engine.bpmn.vocabulary import WITH_DEFAULT
+from engine.bpmn.vocabulary import KINDS_WITH_DEFAULT_FLOW
 from engine.feel import FeelSyntaxError, compile_expression
 from engine.feel.tree import Context, Literal, Name, Node
 from engine.validation.catalogue import structure
-from engine.validation.condition_cases import Choices, missed_case
+from engine.validation.condition_cases import Choices, find_missed_case
 from engine.validation.report import ProblemCollector
 
 Forms = Mapping[str, Mapping[str, Any]]
@@ -27,12 +27,12 @@ def check_coverage(process: Process, forms: Forms, report: ProblemCollector) -> 
     choices: Choices | None = None
     for element in process.elements.values():
         conditions = [process.flows[flow_id].condition for flow_id in element.outgoing]
-        can_miss = element.kind in WITH_DEFAULT and element.default_flow is None
+        can_miss = element.kind in KINDS_WITH_DEFAULT_FLOW and element.default_flow is None
         if not can_miss or not conditions or None in conditions:
             continue
         choices = _collect_choices(process, forms) if choices is None else choices
         texts = [condition.text for condition in conditions if condition is not None and condition.is_feel]
-        verdict = missed_case(texts, choices)
+        verdict = find_missed_case(texts, choices)
         if verdict.missed and len(texts) == len(conditions):
             report(structure.CASE_MISSING, element, case=verdict.missed)
         elif not verdict.covered:

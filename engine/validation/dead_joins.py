@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from engine.bpmn.model import ElementKind, Process
 from engine.validation.catalogue import structure
-from engine.validation.dominators import Alternatives
-from engine.validation.reachability import entries_of, reached_elements
+from engine.validation.dominators import ExclusiveFlowFinder
+from engine.validation.reachability import entry_element_ids, reached_elements
 from engine.validation.report import ProblemCollector
 
 
@@ -24,7 +24,7 @@ def check_dead_joins(process: Process, report: ProblemCollector) -> None:
         return
     reached = reached_elements(process, joins_wait=False)
     reached_with_waiting = reached_elements(process, joins_wait=True)
-    alternatives = Alternatives(process, entries_of(process, process.id))
+    alternatives = ExclusiveFlowFinder(process, entry_element_ids(process, process.id))
     for element in joins:
         sources = [process.flows[flow_id].source for flow_id in element.incoming]
         if (

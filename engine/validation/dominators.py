@@ -15,7 +15,7 @@ _DECISIONS: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.EVENT_
 _ROOT: Final = ""
 
 
-class Alternatives:
+class ExclusiveFlowFinder:
     """Dominators of one process; a node is an element, or a flow out of a decision (`flow:` and its id)."""
 
     def __init__(self, process: Process, entries: Iterable[str]) -> None:
@@ -24,8 +24,8 @@ class Alternatives:
         for element in process.elements.values():
             self._successors[element.id] = self._find_successors(element)
         order = _postorder(self._successors)
-        self._number = {node: number for number, node in enumerate(order)}
-        self._dominator = _immediate_dominators(order, self._successors, self._number)
+        self._postorder_index = {node: number for number, node in enumerate(order)}
+        self._dominator = _immediate_dominators(order, self._successors, self._postorder_index)
 
     def exclusive_flows_into(self, join: Element) -> list[str]:
         """Return flows into a join that cannot all bring a token, because one decision chooses between them."""

@@ -6,13 +6,13 @@ from collections.abc import Iterator
 from typing import Final
 
 from engine.bpmn.model import Element, ElementKind, EventKind, Process
-from engine.bpmn.starts import awaited_by
+from engine.bpmn.starts import awaited_events
 from engine.validation.catalogue import structure
 from engine.validation.report import ProblemCollector
 
-_AWAITED: Final = frozenset({EventKind.MESSAGE, EventKind.TIMER, EventKind.SIGNAL, EventKind.CONDITIONAL})
+_AWAITABLE_EVENT_KINDS: Final = frozenset({EventKind.MESSAGE, EventKind.TIMER, EventKind.SIGNAL, EventKind.CONDITIONAL})
 # For each gateway type, the events that can start an instance, and how the problem message names them.
-_STARTING: Final = {
+_START_EVENTS_BY_GATEWAY_TYPE: Final = {
     "Exclusive": (frozenset({EventKind.MESSAGE, EventKind.SIGNAL}), "messages and signals"),
     "Parallel": (frozenset({EventKind.MESSAGE}), "messages"),
 }
@@ -24,9 +24,9 @@ def check_instantiating(element: Element, process: Process, report: ProblemColle
         report(structure.INSTANTIATE, element, kind=element.kind, what=obstacle)
     if element.kind is not ElementKind.EVENT_BASED_GATEWAY:
         return
-    kinds, events = _STARTING[element.event_gateway_type]
+    kinds, events = _START_EVENTS_BY_GATEWAY_TYPE[element.event_gateway_type]
     for target in _targets(element, process):
-        if any(definition.kind not in kinds for definition in awaited_by(target)):
+        if any(definition.kind not in kinds for definition in awaited_events(target)):
             facts = {"type": element.event_gateway_type, "events": events, "target": target.id}
             report(structure.INSTANTIATE_EVENT, element, **facts)
 
@@ -48,7 +48,7 @@ def check_event_gateway(gateway: Element, process: Process, report: ProblemColle
 
 
 def _check_target(gateway: Element, target: Element, report: ProblemCollector) -> None:
-    awaited = target.kind is ElementKind.INTERMEDIATE_CATCH_EVENT and target.event_kind in _AWAITED
+    awaited = target.kind is ElementKind.INTERMEDIATE_CATCH_EVENT and target.event_kind in _AWAITABLE_EVENT_KINDS
     if not awaited and target.kind is not ElementKind.RECEIVE_TASK:
         report(structure.EVENT_GATEWAY_SUCCESSOR, gateway, target=target.id)
     if len(target.incoming) > 1 and gateway.instantiate:  # the event would both start and continue instances

@@ -10,12 +10,12 @@ from collections.abc import Iterator, Sequence
 from typing import Final
 
 from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Expression, Message, Process
-from engine.bpmn.starts import awaited_by, entry_gateway, triggered_starts
+from engine.bpmn.starts import awaited_events, entry_gateway, triggered_starts
 from engine.bpmn.vocabulary import EVENTS
 from engine.validation.catalogue import refused, scopes, settings
 from engine.validation.report import ProblemCollector
-from engine.validation.timers import check_same_day, check_timers
-from engine.validation.whitelist import EventPosition, position_of
+from engine.validation.timers import check_timer_before_due, check_timers
+from engine.validation.whitelist import EventPosition, event_position
 
 _THROWING: Final = frozenset({EventPosition.THROW, EventPosition.END})
 # The kinds of event definition that one event can have several of.
@@ -25,19 +25,19 @@ _COMBINABLE_THROWS: Final = frozenset(
     | {EventKind.COMPENSATE, EventKind.CANCEL}
 )
 # The kinds of event that carry a code, and how problem messages name them.
-_CODED: Final = {EventKind.ERROR: "an error", EventKind.ESCALATION: "an escalation"}
+_LABELS_OF_CODED_EVENTS: Final = {EventKind.ERROR: "an error", EventKind.ESCALATION: "an escalation"}
 
 
 def check_events(process: Process, report: ProblemCollector) -> None:
     """Report events and message tasks whose trigger is missing or can never be matched."""
     starts: dict[tuple[EventKind, str], str] = {}
     for scope, ids in process.children.items():
-        _check_handlers(scope, list(_starts_of_handlers(ids, process)), report)
+        _check_handlers(scope, list(_event_sub_process_starts(ids, process)), report)
     start_ids = frozenset(element.id for element in triggered_starts(process))
-    _check_conversations(process, report)
+    _check_shared_start_keys(process, report)
     for element in process.elements.values():
         if element.id in start_ids:
-            _check_entry(element, process, starts, report)
+            _check_start_triggers(element, process, starts, report)
         if element.kind is ElementKind.RECEIVE_TASK:
             position = EventPosition.CATCH if is_awaited_by_instance(element, process) else EventPosition.START
             _check_message(element, element.message, position, report)
@@ -46,9 +46,9 @@ def check_events(process: Process, report: ProblemCollector) -> None:
         if element.kind not in EVENTS:
             _check_handlers(element.id, _competing_events(element, process), report)
             continue
-        position = position_of(element, process)
+        position = event_position(element, process)
         check_timers(element, report)
-        check_same_day(element, process, report)
+        check_timer_before_due(element, process, report)
         if len(element.events) > 1:
             _check_multiple_event(element, position, report)
         if element.id in start_ids and not is_awaited_by_instance(element, process):
@@ -67,11 +67,11 @@ def is_awaited_by_instance(element: Element, process: Process) -> bool:
     return bool(element.incoming) or not element.instantiate
 
 
-def _check_entry(
+def _check_start_triggers(
     element: Element, process: Process, starts: dict[tuple[EventKind, str], str], report: ProblemCollector
 ) -> None:
     """Report duplicate start triggers, and start names that only a running instance could compute."""
-    for definition in awaited_by(element):
+    for definition in awaited_events(element):
         name = _trigger_name(definition)
         if not name:
             continue
@@ -83,7 +83,7 @@ def _check_entry(
             report(settings.START_NAME_NOT_LITERAL, element, event=definition.kind)
 
 
-def _check_conversations(process: Process, report: ProblemCollector) -> None:
+def _check_shared_start_keys(process: Process, report: ProblemCollector) -> None:
     """Report starts whose messages share a correlation key.
 
     Only the first of these messages would start an instance (BPMN 2.0.2, 13.2).
@@ -102,14 +102,14 @@ def _check_multiple_event(element: Element, position: EventPosition, report: Pro
     """Report event definitions that cannot be combined with others in one event."""
     combinable = _COMBINABLE_THROWS if position in _THROWING else _COMBINABLE_CATCHES
     if not (position in _THROWING or element.parallel_multiple):
-        combinable |= frozenset(_CODED)
+        combinable |= frozenset(_LABELS_OF_CODED_EVENTS)
     for kind in dict.fromkeys(definition.kind for definition in element.events if definition.kind not in combinable):
         report(refused.MULTIPLE_EVENT, element, event=kind)
     if element.work is not None:
         report(refused.MISPLACED_SETTING, element, name="taskDefinition")
 
 
-def check_uncaught(process: Process, report: ProblemCollector) -> None:
+def check_uncaught_errors(process: Process, report: ProblemCollector) -> None:
     """Warn about errors that no enclosing scope catches, in a process that nothing calls."""
     for element in process.elements.values():
         thrown = element.events if element.kind is ElementKind.END_EVENT else ()
@@ -125,7 +125,7 @@ def _is_caught(element: Element, code: str, process: Process) -> bool:
         # An event sub-process does not catch its own errors.
         siblings = [child for child in process.children[scope] if child != inner]
         parent = process.elements.get(scope)
-        handlers = list(_starts_of_handlers(siblings, process))
+        handlers = list(_event_sub_process_starts(siblings, process))
         if parent is not None:
             handlers += [process.elements[boundary] for boundary in parent.boundary]
         for definition in (definition for handler in handlers for definition in handler.events):
@@ -147,7 +147,7 @@ def _check_definition(
         report(scopes.EVENT_CONDITION_MISSING, element)
     elif definition.kind is EventKind.SIGNAL:
         _check_signal(element, definition, position, report)
-    elif definition.kind in _CODED:
+    elif definition.kind in _LABELS_OF_CODED_EVENTS:
         _check_code(element, definition, position, report)
 
 
@@ -182,7 +182,7 @@ def _check_signal(
 def _check_code(
     element: Element, definition: EventDefinition, position: EventPosition, report: ProblemCollector
 ) -> None:
-    event = _CODED[definition.kind]
+    event = _LABELS_OF_CODED_EVENTS[definition.kind]
     if definition.code is None:
         if position in _THROWING or definition.reference is not None:
             report(settings.CODE_MISSING, element, event=event)
@@ -196,7 +196,7 @@ def _check_handlers(host: str, handlers: Sequence[Element], report: ProblemColle
     A signal reaches all its handlers, but among interrupting handlers only the first in the file receives it.
     """
     caught: set[tuple[EventKind, str, Expression | None]] = set()
-    for handler, definition in ((event, definition) for event in handlers for definition in awaited_by(event)):
+    for handler, definition in ((event, definition) for event in handlers for definition in awaited_events(event)):
         name = _trigger_name(definition)
         if definition.kind is EventKind.TIMER or name is None:
             continue
@@ -220,7 +220,7 @@ def _competing_events(element: Element, process: Process) -> list[Element]:
     return [process.elements[boundary] for boundary in element.boundary]
 
 
-def _starts_of_handlers(ids: Sequence[str], process: Process) -> Iterator[Element]:
+def _event_sub_process_starts(ids: Sequence[str], process: Process) -> Iterator[Element]:
     """Find the start events of the event sub-processes among the elements of a scope."""
     for element in (process.elements[element_id] for element_id in ids):
         if element.triggered_by_event:
@@ -234,6 +234,6 @@ def _trigger_name(definition: EventDefinition) -> str | None:
         return definition.message.name.text
     if definition.kind is EventKind.CANCEL:
         return ""
-    if definition.kind in _CODED:
+    if definition.kind in _LABELS_OF_CODED_EVENTS:
         return definition.code.text if definition.code is not None else ""
     return definition.name.text if definition.name is not None else None

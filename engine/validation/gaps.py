@@ -30,9 +30,9 @@ class Gap:
     sources: tuple[str, ...]  # the remaining nodes before the gap
     targets: tuple[str, ...]  # the remaining nodes after the gap
     additions: tuple[tuple[str, etree._Element], ...]  # each element with the id of its scope
-    removed: tuple[str, ...] = ()  # the ids of the deleted nodes
-    bridges: tuple[str, ...] = ()  # new flows that replace the deleted nodes
-    defaults: tuple[tuple[str, str], ...] = ()  # nodes with the default flow that they had
+    deleted_node_ids: tuple[str, ...] = ()  # the ids of the deleted nodes
+    bridging_flow_ids: tuple[str, ...] = ()  # new flows that replace the deleted nodes
+    default_flows: tuple[tuple[str, str], ...] = ()  # nodes with the default flow that they had
     is_guess: bool = False
 
 
@@ -46,32 +46,32 @@ class Graph:
         ends = {xml.get("id", ""): (xml.get("sourceRef", ""), xml.get("targetRef", "")) for xml in root.iter(_FLOW)}
         self.flows = {key: pair for key, pair in ends.items() if self.elements.keys() >= {key, *pair}}
         attached = [(host, key) for key, xml in self.elements.items() if (host := xml.get("attachedToRef"))]
-        self.after: dict[str, list[str]] = defaultdict(list)
-        self.before: dict[str, list[str]] = defaultdict(list)
+        self.successors: dict[str, list[str]] = defaultdict(list)
+        self.predecessors: dict[str, list[str]] = defaultdict(list)
         for source, target in (*self.flows.values(), *attached):
-            self.after[source].append(target)
-            self.before[target].append(source)
+            self.successors[source].append(target)
+            self.predecessors[target].append(source)
 
     def scope(self, key: str) -> str:
         """Return the id of the process or sub-process around an element."""
         parent = self.elements[key].getparent()
         return "" if parent is None else parent.get("id", "")
 
-    def reached(self, key: str) -> set[str]:
+    def reachable_from(self, key: str) -> set[str]:
         """Return a node and all nodes that follow it in its scope."""
-        return set(walk_from([key], lambda node_id: self.after[node_id]))
+        return set(walk_from([key], lambda node_id: self.successors[node_id]))
 
     def with_gaps_closed(self, gaps: Iterable[Gap]) -> bytes:
         """Return the file with these gaps closed. It has no shapes for them, so it serves only for validation."""
         root = copy.deepcopy(self.root)
         elements = Graph(self.file, root).elements
         for gap in gaps:
-            for key in (*gap.bridges, *(addition.get("id", "") for _scope, addition in gap.additions)):
+            for key in (*gap.bridging_flow_ids, *(addition.get("id", "") for _scope, addition in gap.additions)):
                 if key in elements and (parent := elements[key].getparent()) is not None:
                     parent.remove(elements[key])
             for scope, element in gap.additions:
                 elements[scope].append(copy.deepcopy(element))
-            for key, flow in gap.defaults:
+            for key, flow in gap.default_flows:
                 elements[key].set("default", flow)
         etree.strip_elements(root, f"{{{BPMN}}}incoming", f"{{{BPMN}}}outgoing")
         return etree.tostring(root, encoding="utf-8")
@@ -95,15 +95,21 @@ def find_deletion_gaps(old: Graph, new: Graph) -> Iterator[Gap]:
             sources,
             targets,
             additions=tuple((old.scope(key), old.elements[key]) for key in (*nodes, *flows)),
-            removed=tuple(key for key in nodes if old.elements[key].get("attachedToRef") not in nodes),
-            bridges=tuple(key for key, (source, target) in added.items() if source in sources and target in targets),
-            defaults=tuple((key, flow) for key in sources if (flow := old.elements[key].get("default", "")) in flows),
+            deleted_node_ids=tuple(key for key in nodes if old.elements[key].get("attachedToRef") not in nodes),
+            bridging_flow_ids=tuple(
+                key for key, (source, target) in added.items() if source in sources and target in targets
+            ),
+            default_flows=tuple(
+                (key, flow) for key in sources if (flow := old.elements[key].get("default", "")) in flows
+            ),
         )
 
     deleted_ids = {key for pair in lost_flows.values() for key in pair if key not in new.elements}
     while deleted_ids:
         nodes = list(
-            walk_from([min(deleted_ids)], lambda key: sorted(deleted_ids & {*old.after[key], *old.before[key]}))
+            walk_from(
+                [min(deleted_ids)], lambda key: sorted(deleted_ids & {*old.successors[key], *old.predecessors[key]})
+            )
         )
         deleted_ids.difference_update(nodes)
         if all(old.scope(key) in new.elements for key in nodes):
@@ -124,7 +130,7 @@ def guess_gaps(graph: Graph, dead_ends: Collection[str], cut_off: Collection[str
         key for key in cut_off_ids if graph.scope(key) in graph.elements and graph.scope(key) not in cut_off_ids
     }
     centres = _centres(graph)
-    reachable = {key: graph.reached(key) for key in cut_off_ids}
+    reachable = {key: graph.reachable_from(key) for key in cut_off_ids}
     while cut_off_ids:
         # Connect the largest disconnected part first, because it may contain others.
         largest_head = max(sorted(cut_off_ids), key=lambda key: len(reachable[key]))
@@ -142,7 +148,7 @@ def guess_gaps(graph: Graph, dead_ends: Collection[str], cut_off: Collection[str
             sources = (
                 (candidate_sources & dead_end_ids) - part
                 or candidate_sources & dead_end_ids
-                or {key for key in candidate_sources if graph.after[key]}
+                or {key for key in candidate_sources if graph.successors[key]}
             )
         cut_off_ids -= part
         if sources:

@@ -19,9 +19,9 @@ from engine.ports import DefinitionRule
 from engine.problems import Problem, Severity
 from engine.validation.bundle import Known, called_by, check_bundle, check_decisions, read_forms
 from engine.validation.catalogue import bundle
-from engine.validation.checked_file import CheckedFile, check_file, executed_in
+from engine.validation.checked_file import CheckedFile, check_file, executable_processes_in
 from engine.validation.coverage import Forms, check_coverage
-from engine.validation.events import check_uncaught
+from engine.validation.events import check_uncaught_errors
 from engine.validation.messages import check_messages
 from engine.validation.report import ProblemCollector
 
@@ -83,7 +83,7 @@ def validate(
     resources = read_resources(files, limits)
     checked = [check_file(name, data, limits) for name, data in files.items() if not is_resource(name)]
     problems = [*resources.problems, *(problem for file in checked for problem in file.problems)]
-    bundle_problems = check_together(checked, resources, known=known, rules=rules)
+    bundle_problems = check_across_files(checked, resources, known=known, rules=rules)
     # An application's rule may report a decision's warning again as an error. Only that report is kept.
     repeated = {problem.summary for problem in bundle_problems}
     problems += [problem for problem in resources.decisions.problems if problem.summary not in repeated]
@@ -111,7 +111,7 @@ def read_resources(files: Mapping[str, bytes], limits: Limits) -> Resources:
     return Resources(resources, forms, decisions, (*problems, *form_problems))
 
 
-def check_together(
+def check_across_files(
     checked: Iterable[CheckedFile],
     resources: Resources,
     *,
@@ -120,7 +120,7 @@ def check_together(
 ) -> list[Problem]:
     """Check the references between files, and apply the host application's rules."""
     checked = tuple(checked)
-    executed = executed_in(checked)
+    executed = executable_processes_in(checked)
     embedded_forms = forms_inside(file.definitions for file in checked if file.definitions is not None)
     forms = {**resources.forms, **read_forms(embedded_forms)[0]}
     problems = [*check_bundle(executed, frozenset(forms), known)]
@@ -131,7 +131,7 @@ def check_together(
         report = ProblemCollector(definitions.file)
         check_coverage(process, forms, report)
         if process.id not in called:
-            check_uncaught(process, report)
+            check_uncaught_errors(process, report)
         problems += report.problems
     for definitions in (file.definitions for file in checked if file.definitions is not None):
         for rule in rules:

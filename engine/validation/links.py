@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.bpmn.links import link_ends, link_name, link_of
+from engine.bpmn.links import link_definition, link_name, link_target_candidates
 from engine.bpmn.model import Element, ElementKind, Process
 from engine.validation.catalogue import scopes
 from engine.validation.report import ProblemCollector
@@ -10,7 +10,7 @@ from engine.validation.report import ProblemCollector
 
 def check_links(process: Process, report: ProblemCollector) -> None:
     """Report links that are unnamed, unmatched or duplicated, or that have a flow in place of the jump."""
-    ends = link_ends(process)
+    ends = link_target_candidates(process)
     unmatched_throws = [process.elements[throw] for throw, targets in ends.items() if not targets]
     reported_at_throw = {(throw.scope, link_name(throw)) for throw in unmatched_throws}
     catch_ids_by_event = {throw: [element.id for element in targets] for throw, targets in ends.items()}
@@ -19,7 +19,7 @@ def check_links(process: Process, report: ProblemCollector) -> None:
         for catch in ids:
             catch_ids_by_event[catch] = max(catch_ids_by_event.get(catch, []), ids, key=len)
     for element in process.elements.values():
-        if link_of(element) is None:
+        if link_definition(element) is None:
             continue
         is_catch = element.kind is ElementKind.INTERMEDIATE_CATCH_EVENT
         catch_ids = catch_ids_by_event.get(element.id, [])
@@ -33,7 +33,7 @@ def check_links(process: Process, report: ProblemCollector) -> None:
 
 def _report_unmatched(element: Element, report: ProblemCollector) -> None:
     """Report a link event without a counterpart, using the name or references that it has."""
-    definition = link_of(element)
+    definition = link_definition(element)
     name = link_name(element)
     assert definition is not None
     references = ", ".join(filter(None, (definition.reference, *definition.sources)))

@@ -11,7 +11,7 @@ from engine.validation.catalogue import settings as settings_rules
 from engine.validation.numbers import is_whole_number
 from engine.validation.report import ProblemCollector
 
-_THROWN: Final = frozenset({EventKind.MESSAGE, EventKind.SIGNAL, EventKind.ESCALATION, EventKind.ERROR})
+_THROWABLE_EVENT_KINDS: Final = frozenset({EventKind.MESSAGE, EventKind.SIGNAL, EventKind.ESCALATION, EventKind.ERROR})
 
 
 def check_repetition(element: Element, report: ProblemCollector) -> None:
@@ -59,7 +59,7 @@ def _check_behavior(element: Element, loop: MultiInstance, report: ProblemCollec
         report(settings_rules.BEHAVIOR_EVENT_MISSING, element, behavior=loop.behavior)
     for event in events:
         has_trigger_name = event.message is not None or event.name is not None or event.code is not None
-        if event.kind not in _THROWN or not has_trigger_name:
+        if event.kind not in _THROWABLE_EVENT_KINDS or not has_trigger_name:
             report(settings_rules.BEHAVIOR_EVENT, element, event=event.kind)
 
 

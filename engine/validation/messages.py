@@ -16,7 +16,7 @@ def check_messages(
 ) -> Iterator[Problem]:
     """Warn once of each message that is waited for and that no process of the bundle sends."""
     executable = tuple(executable)
-    sent = sent_elsewhere.union(*(sent_by(process) for _, process in executable))
+    sent = sent_elsewhere.union(*(sent_message_names(process) for _, process in executable))
     if None in sent:  # a computed name could be any message
         return
     seen: set[str] = set()
@@ -29,7 +29,7 @@ def check_messages(
             yield MESSAGE_UNSENT.problem(element_id=element.id, file=definitions.file, line=element.line, message=name)
 
 
-def sent_by(process: Process) -> frozenset[str | None]:
+def sent_message_names(process: Process) -> frozenset[str | None]:
     """Return the names of the messages that a process sends. None represents a computed name."""
     return frozenset(
         None if message.name.is_feel else message.name.text.strip()

@@ -26,7 +26,7 @@ def _outside_the_flow(element: Element) -> bool:
     return element.triggered_by_event or element.for_compensation
 
 
-def entries_of(process: Process, scope: str) -> Iterator[str]:
+def entry_element_ids(process: Process, scope: str) -> Iterator[str]:
     """Yield the elements of a scope at which a token can begin."""
     for element_id in process.children.get(scope, ()):
         element = process.elements[element_id]
@@ -46,7 +46,7 @@ def reached_elements(process: Process, *, joins_wait: bool) -> set[str]:
     def successors(element_id: str) -> Iterator[str]:
         element = process.elements[element_id]
         yield from element.boundary
-        yield from entries_of(process, element_id)
+        yield from entry_element_ids(process, element_id)
         if element_id in links:
             yield links[element_id]
         for flow_id in element.outgoing:
@@ -56,7 +56,7 @@ def reached_elements(process: Process, *, joins_wait: bool) -> set[str]:
             if not is_join or arrived[target.id] == len(target.incoming):
                 yield target.id
 
-    return set(walk_from(entries_of(process, process.id), successors))
+    return set(walk_from(entry_element_ids(process, process.id), successors))
 
 
 def _check_ends(process: Process, reached: set[str], report: ProblemCollector) -> None:

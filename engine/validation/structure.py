@@ -9,15 +9,15 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
-from engine.bpmn.links import link_of
+from engine.bpmn.links import link_definition
 from engine.bpmn.model import Element, ElementKind, EventKind, Process, SequenceFlow
 from engine.bpmn.starts import begins_alone
-from engine.bpmn.vocabulary import ACTIVITIES, EVENTS, WITH_DEFAULT
+from engine.bpmn.vocabulary import ACTIVITIES, EVENTS, KINDS_WITH_DEFAULT_FLOW
 from engine.validation.catalogue import scopes, structure
 from engine.validation.event_gateways import check_event_gateway, check_instantiating
 from engine.validation.report import ProblemCollector
 
-_DECIDING: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
+_GATEWAYS_WITH_CONDITIONS: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
 _EVENTS_WITH_OUTGOING: Final = EVENTS - {ElementKind.END_EVENT}
 _IGNORES_CONDITIONS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.EVENT_BASED_GATEWAY})
 
@@ -27,14 +27,14 @@ def check_structure(process: Process, report: ProblemCollector) -> None:
     for scope, ids in process.children.items():
         _check_starts(process, scope, [process.elements[element_id] for element_id in ids], report)
     for element in process.elements.values():
-        _check_ends(element, report)
+        _check_event_flows(element, report)
         if not element.outgoing and _needs_outgoing_flow(element, process):
             report(structure.PATH_WITHOUT_END, element)
         if element.triggered_by_event:
             _check_event_sub_process(element, report)
         if element.kind is ElementKind.BOUNDARY_EVENT:
             _check_boundary(element, process, report)
-        _check_decision(element, process, report)
+        _check_default_and_conditions(element, process, report)
         if element.kind is ElementKind.COMPLEX_GATEWAY and element.activation is None and len(element.incoming) > 1:
             report(structure.ACTIVATION_MISSING, element)
         if element.kind is ElementKind.EVENT_BASED_GATEWAY:
@@ -101,7 +101,7 @@ def _check_ad_hoc(sub_process: Element, elements: Sequence[Element], report: Pro
             report.warn(structure.AD_HOC_EMPTY, sub_process)
 
 
-def _check_ends(element: Element, report: ProblemCollector) -> None:
+def _check_event_flows(element: Element, report: ProblemCollector) -> None:
     if element.kind is ElementKind.START_EVENT and element.incoming:
         report(
             structure.START_WITH_INCOMING if element.events else structure.START_PASSED,
@@ -111,7 +111,9 @@ def _check_ends(element: Element, report: ProblemCollector) -> None:
     if element.kind is ElementKind.END_EVENT and element.outgoing:
         report(structure.END_WITH_OUTGOING, element, flow=element.outgoing[0])
     needs_outgoing = (
-        element.kind in _EVENTS_WITH_OUTGOING and link_of(element) is None and not _is_compensation_boundary(element)
+        element.kind in _EVENTS_WITH_OUTGOING
+        and link_definition(element) is None
+        and not _is_compensation_boundary(element)
     )
     if needs_outgoing and not element.outgoing:
         report(structure.EVENT_WITHOUT_OUTGOING, element, kind=element.kind)
@@ -137,15 +139,15 @@ def _check_boundary(element: Element, process: Process, report: ProblemCollector
         report(structure.BOUNDARY_WITH_INCOMING, element, flow=element.incoming[0])
 
 
-def _check_decision(element: Element, process: Process, report: ProblemCollector) -> None:
+def _check_default_and_conditions(element: Element, process: Process, report: ProblemCollector) -> None:
     default = element.default_flow
     if default is not None:
-        if element.kind not in WITH_DEFAULT:
+        if element.kind not in KINDS_WITH_DEFAULT_FLOW:
             report(structure.DEFAULT_NOT_ALLOWED, element, kind=element.kind, flow=default)
         elif process.flows[default].source != element.id:
             report(structure.DEFAULT_NOT_OUTGOING, element, flow=default)
     unconditional = [flow_id for flow_id in element.outgoing if process.flows[flow_id].condition is None]
-    if element.kind in _DECIDING and len(element.outgoing) > 1:
+    if element.kind in _GATEWAYS_WITH_CONDITIONS and len(element.outgoing) > 1:
         for flow_id in unconditional:
             if flow_id != default:
                 report(structure.CONDITION_MISSING, process.flows[flow_id], flow=flow_id)

@@ -11,7 +11,7 @@ from typing import Final
 from engine.bpmn.model import EventKind, TimerKind
 from engine.bpmn.vocabulary import EVENTS
 from engine.problems import Rule
-from engine.validation.whitelist import EVENTS_AT, KINDS, MARKERS, EventPosition
+from engine.validation.whitelist import MARKERS, REJECTION_BY_EVENT_POSITION, REJECTION_BY_KIND, EventPosition
 
 _OPENING = """# BPMN support
 
@@ -134,15 +134,16 @@ def _lines() -> Iterator[str]:
     yield from _table(("Situation", "Result", "Example"), PRINCIPLES)
     yield _WHITELIST_NOTE
     yield "## Activities and gateways\n"
-    yield _verdicts((f"`{kind.value}`", rule) for kind, rule in KINDS.items() if kind not in EVENTS)
+    yield _verdicts((f"`{kind.value}`", rule) for kind, rule in REJECTION_BY_KIND.items() if kind not in EVENTS)
     yield "\n## Events\n\nSupported event types depend on the position. `none` is an event without a trigger.\n"
     for name, positions in _POSITION_GROUPS:
         # The unpacking fails if the positions of one group do not support the same events.
         (executed,) = {
-            tuple(event.value for event in EventKind if EVENTS_AT[event, position] is None) for position in positions
+            tuple(event.value for event in EventKind if REJECTION_BY_EVENT_POSITION[event, position] is None)
+            for position in positions
         }
         yield f"- **{name}**: {', '.join(executed)}"
-    refusals = sorted({f"`{rule.code}`" for rule in EVENTS_AT.values() if rule is not None})
+    refusals = sorted({f"`{rule.code}`" for rule in REJECTION_BY_EVENT_POSITION.values() if rule is not None})
     yield "\nValidation rejects an event in a position that does not support its type, such as a timer as an end event."
     yield f"The error code is {' or '.join(refusals)}."
     timer_kinds = ", ".join(f"`{kind.value}`" for kind in TimerKind)

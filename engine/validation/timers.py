@@ -23,7 +23,7 @@ _CRON: Final = re.compile(r"@[a-z]+|[A-Za-z\d*/,?#-]+(?:\s+[A-Za-z\d*/,?#-]+){4,
 _SOME_DAY: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
 _REPEATS: Final = re.compile(r"R(\d{0,9})", re.ASCII)
 # A date without a time: 2026-10-01, @"2026-10-01" or date("2026-10-01").
-_DAY: Final = re.compile(r'(?:@"|date\(\s*")?(\d{4}-\d\d-\d\d)(?:"\s*\)?)?', re.ASCII)
+_DATE_LITERAL: Final = re.compile(r'(?:@"|date\(\s*")?(\d{4}-\d\d-\d\d)(?:"\s*\)?)?', re.ASCII)
 _WITH_TIME: Final = re.compile(r"now\(|date and time\(|\dT\d")
 _MAX_LENGTH: Final = 200  # characters
 # For the groups of `_DURATION`: years, months, weeks, days, hours, minutes and seconds.
@@ -132,7 +132,7 @@ def check_timers(element: Element, report: ProblemCollector) -> None:
         _check_text(timer.kind, timer.value, element, report)
 
 
-def check_same_day(element: Element, process: Process, report: ProblemCollector) -> None:
+def check_timer_before_due(element: Element, process: Process, report: ProblemCollector) -> None:
     """Report a timer that may fire at the start of the day at whose end its task is due."""
     host = process.elements.get(element.attached_to or "")
     due = None if host is None or host.user_task is None else host.user_task.due_date
@@ -150,11 +150,11 @@ def _is_same_day(timer: Expression, due: Expression) -> bool:
     """Return whether a timer names the due date's day without a time, or shares an expression that might."""
     text = timer.text.strip()
     due_text = due.text.strip()
-    if day := _DAY.fullmatch(text):
-        return day[1] in due_text and (not due.is_feel or _DAY.fullmatch(due_text) is not None)
+    if day := _DATE_LITERAL.fullmatch(text):
+        return day[1] in due_text and (not due.is_feel or _DATE_LITERAL.fullmatch(due_text) is not None)
     if timer.is_feel and due.is_feel:
         return text.split() == due_text.split() and not _WITH_TIME.search(text)
-    day = _DAY.fullmatch(due_text)
+    day = _DATE_LITERAL.fullmatch(due_text)
     return day is not None and text.startswith(f"{day[1]}T00:00")
 
 

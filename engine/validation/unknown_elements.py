@@ -140,7 +140,7 @@ HARMLESS_NAMESPACES: Final = (
     "http://www.w3.org/XML/1998/namespace",
     _XSI,
 )
-_TEMPLATES: Final = (
+_HARMLESS_ZEEBE_NAMES: Final = (
     "modelerTemplate",
     "modelerTemplateVersion",
     "modelerTemplateIcon",
@@ -148,7 +148,9 @@ _TEMPLATES: Final = (
     "modelerConfigurationName",
     "properties",  # the reader keeps these where the model allows it
 )
-_HARMLESS: Final = frozenset({(BPMN, name) for name in HARMLESS_ELEMENTS} | {(ZEEBE, name) for name in _TEMPLATES})
+_HARMLESS: Final = frozenset(
+    {(BPMN, name) for name in HARMLESS_ELEMENTS} | {(ZEEBE, name) for name in _HARMLESS_ZEEBE_NAMES}
+)
 
 # The namespaces of other engines, whose extensions affect execution.
 ENGINE_NAMESPACES: Final = (
@@ -240,7 +242,7 @@ def violated_rule(unread: Unread) -> Rule | None:
 
 
 def check_unread(
-    unread: Iterable[Unread], file: str, *, drawings: frozenset[str], refused: frozenset[str]
+    unread: Iterable[Unread], file: str, *, non_executable_ids: frozenset[str], unsupported_ids: frozenset[str]
 ) -> Iterator[Problem]:
     """Yield a problem for each unread element or attribute that matters.
 
@@ -259,14 +261,15 @@ def check_unread(
             continue  # already rejected for its language
         if local(entry.tag) == "field" and entry.element_id in ids_with_foreign_code:
             continue  # the code that receives this field is already rejected
-        if entry.process in drawings and entry.process:
+        if entry.process in non_executable_ids and entry.process:
             continue
         # Even a harmless element is rejected if it hides a flow node, which would never be executed.
         rule = violated_rule(entry) or (
             refusal_rules.NOT_EXECUTED if entry.inside and not _is_root_choreography(entry) else None
         )
         if rule is None or (
-            entry.element_id in refused and rule in (refusal_rules.NOT_EXECUTED, refusal_rules.MISPLACED_SETTING)
+            entry.element_id in unsupported_ids
+            and rule in (refusal_rules.NOT_EXECUTED, refusal_rules.MISPLACED_SETTING)
         ):
             continue
         tag = entry.attribute or entry.tag

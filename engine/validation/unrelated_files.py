@@ -12,9 +12,9 @@ from engine.decisions import DecisionFiles, needed_with, read_decisions
 from engine.decisions.rules import NOT_DMN
 from engine.ports import DefinitionRule
 from engine.validation.bundle import Known, called_by
-from engine.validation.checked_file import CheckedFile, check_file, executed_in
-from engine.validation.gate import GateResult, Resources, check_together, is_decision, is_resource, read_resources
-from engine.validation.messages import sent_by
+from engine.validation.checked_file import CheckedFile, check_file, executable_processes_in
+from engine.validation.gate import GateResult, Resources, check_across_files, is_decision, is_resource, read_resources
+from engine.validation.messages import sent_message_names
 
 _DEFAULT_LIMITS: Final = Limits()
 _IMPORT: Final = b"import"
@@ -46,17 +46,17 @@ def validate_each(
     )
 
     checked = {name: check_file(name, data, limits) for name, data in files.items() if not is_resource(name)}
-    executed = executed_in(checked.values())
-    sent = frozenset(name for _, process in executed for name in sent_by(process) if name is not None)
+    executed = executable_processes_in(checked.values())
+    sent = frozenset(name for _, process in executed for name in sent_message_names(process) if name is not None)
     known = Known(called=called_by(process for _, process in executed), messages=sent)
     files_by_process: dict[str, list[str]] = {}
     for file in checked.values():
-        for process in file.executed:
+        for process in file.executable_processes:
             files_by_process.setdefault(process.id, []).append(file.name)
     for name, file in checked.items():
         problems = [*file.problems]
-        bundle_problems = check_together(
-            _with_called(file, checked, files_by_process), resources, known=known, rules=rules
+        bundle_problems = check_across_files(
+            _with_called_files(file, checked, files_by_process), resources, known=known, rules=rules
         )
         problems += (problem for problem in bundle_problems if problem.file == name)
         results[name] = GateResult(
@@ -87,7 +87,7 @@ def _validate_decision_file(name: str, decisions: Mapping[str, bytes], limits: L
     )
 
 
-def _with_called(
+def _with_called_files(
     file: CheckedFile, checked: Mapping[str, CheckedFile], files_by_process: Mapping[str, Sequence[str]]
 ) -> list[CheckedFile]:
     """Return the files whose processes a file calls, directly or indirectly, followed by the file itself.
@@ -95,10 +95,10 @@ def _with_called(
     If several files define a process, one in the same folder is preferred.
     """
     needed = {file.name: file}
-    included_ids = {process.id for process in file.executed}
+    included_ids = {process.id for process in file.executable_processes}
     waiting = [file]
     while waiting:
-        for process_id in called_by(waiting.pop().executed) - included_ids:
+        for process_id in called_by(waiting.pop().executable_processes) - included_ids:
             if process_id not in files_by_process:
                 continue
             same_folder = [
@@ -106,6 +106,6 @@ def _with_called(
             ]
             called = checked[(same_folder or files_by_process[process_id])[0]]
             needed[called.name] = called
-            included_ids |= {process.id for process in called.executed}
+            included_ids |= {process.id for process in called.executable_processes}
             waiting.append(called)
     return [*(other for other in needed.values() if other is not file), file]

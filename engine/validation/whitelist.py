@@ -28,7 +28,7 @@ class EventPosition(StrEnum):
     BOUNDARY_NON_INTERRUPTING = "non-interrupting boundary event"
 
 
-KINDS: Final[Mapping[ElementKind, Rule | None]] = {
+REJECTION_BY_KIND: Final[Mapping[ElementKind, Rule | None]] = {
     **dict.fromkeys(EVENTS),  # events are checked by position below
     ElementKind.TASK: None,
     ElementKind.USER_TASK: None,
@@ -73,7 +73,7 @@ _ROWS: Final[Mapping[EventKind, tuple[Rule | None, ...]]] = {
 }
 
 
-EVENTS_AT: Final[Mapping[tuple[EventKind, EventPosition], Rule | None]] = {
+REJECTION_BY_EVENT_POSITION: Final[Mapping[tuple[EventKind, EventPosition], Rule | None]] = {
     (event, position): rule for event, row in _ROWS.items() for position, rule in zip(EventPosition, row, strict=True)
 }
 """The rule that rejects each kind of event in each position, or None if the engine executes it."""
@@ -134,7 +134,7 @@ _POSITIONS: Final = {
 }
 
 
-def position_of(element: Element, process: Process) -> EventPosition:
+def event_position(element: Element, process: Process) -> EventPosition:
     """Return the position of an event."""
     if element.kind is ElementKind.BOUNDARY_EVENT:
         return EventPosition.BOUNDARY if element.interrupting else EventPosition.BOUNDARY_NON_INTERRUPTING
@@ -166,13 +166,13 @@ def check_whitelist(process: Process, report: ProblemCollector) -> frozenset[str
 
 
 def _refusals(element: Element, process: Process) -> Iterator[tuple[Rule, Mapping[str, object]]]:
-    rule = KINDS[element.kind]
+    rule = REJECTION_BY_KIND[element.kind]
     if rule is not None:
         yield rule, {}
     if element.kind not in EVENTS:
         return
-    position = position_of(element, process)
+    position = event_position(element, process)
     for event in dict.fromkeys(definition.kind for definition in element.events) or (EventKind.NONE,):
-        rule = EVENTS_AT[event, position]
+        rule = REJECTION_BY_EVENT_POSITION[event, position]
         if rule is not None:
             yield rule, {"event": event, "position": position}

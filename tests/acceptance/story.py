@@ -18,7 +18,7 @@ from workflows.core.files.store import DirectoryStore
 from workflows.core.form_values import mapping, text
 from workflows.plans import commands
 from workflows.plans.documents.render_job import FormRenderer
-from workflows.plans.editions.required_files import DECIDING
+from workflows.plans.editions.required_files import UNIT_DECISION_STEPS
 from workflows.plans.models import Decision, Document
 from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle
@@ -102,7 +102,7 @@ class Story:
         task = self.task(element, unit, plan=plan)
         if element == "hold_meeting":
             assume_meeting_day_over(self.engine, self.key(unit))
-        if element in DECIDING:
+        if element in UNIT_DECISION_STEPS:
             FormRenderer(self.engine, site="").print_due()
         values = dict(variables or {})
         values |= {"outcome": outcome} if outcome else {}

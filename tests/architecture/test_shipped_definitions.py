@@ -10,9 +10,9 @@ from lxml import etree
 
 from engine.validation import Known, validate
 from web.core.task_forms import parse_form
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.install import rules
-from workflows.plans.commands import REISSUED
+from workflows.plans.commands import RESCHEDULED_MESSAGE
 from workflows.plans.process.join_open_cycle import PLANS_JOINED, UNITS_JOINED
 from workflows.processes.definitions import bundle, stages
 
@@ -28,21 +28,23 @@ def tree(process_id: str) -> etree._ElementTree:
 
 def test_all_shipped_diagrams_pass_the_gate_without_a_warning() -> None:
     files: dict[str, bytes] = {}
-    for process_id in ORDER:
+    for process_id in PLANNING_CYCLE_PROCESSES:
         files |= bundle(process_id)
 
-    found = validate(files, rules=rules(), known=Known(messages=frozenset({REISSUED, UNITS_JOINED, PLANS_JOINED})))
+    found = validate(
+        files, rules=rules(), known=Known(messages=frozenset({RESCHEDULED_MESSAGE, UNITS_JOINED, PLANS_JOINED}))
+    )
 
     assert [(p.file, p.element_id, p.rule, p.message) for p in found.problems] == []
 
 
 def test_all_shipped_files_are_in_a_bundle() -> None:
-    used = {name for process_id in ORDER for name in bundle(process_id)}
+    used = {name for process_id in PLANNING_CYCLE_PROCESSES for name in bundle(process_id)}
 
     assert used == {path.name for path in FOLDER.iterdir() if path.suffix in (".bpmn", ".dmn", ".form")}
 
 
-@pytest.mark.parametrize("process_id", ORDER)
+@pytest.mark.parametrize("process_id", PLANNING_CYCLE_PROCESSES)
 def test_every_act_is_explained_and_belongs_to_a_stage(process_id: str) -> None:
     for act in ACTS:
         for node in tree(process_id).iter(f"{BPMN}{act}"):
@@ -53,7 +55,7 @@ def test_every_act_is_explained_and_belongs_to_a_stage(process_id: str) -> None:
                 assert (process_id, str(node.get("id"))) in stages(), node.get("id")
 
 
-@pytest.mark.parametrize("process_id", ORDER)
+@pytest.mark.parametrize("process_id", PLANNING_CYCLE_PROCESSES)
 def test_every_element_and_flow_is_drawn(process_id: str) -> None:
     root = tree(process_id)
     drawn = {node.get("bpmnElement") for node in root.iter(f"{DI}BPMNShape", f"{DI}BPMNEdge")}

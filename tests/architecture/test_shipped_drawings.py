@@ -11,12 +11,12 @@ from lxml import etree
 from engine import DiagramSteps
 from engine.bpmn.layout.board import Board
 from engine.bpmn.layout.drawing import DiagramShape
-from engine.bpmn.layout.routes import crosses
+from engine.bpmn.layout.routes import segment_crosses_shape
 from tests.support.processes.drawings import board_of, crossings, faults, grown
 from web.core.display.diagrams import steps_of
 from workflows.core.process_ids import SHIPPED
 from workflows.processes.definitions import bundle
-from workflows.processes.stages import stages_of
+from workflows.processes.stages import divide_into_stages
 
 STAGE_WIDTH, STAGE_HEIGHT = 1100, 750
 CROSSINGS = {"provincial-plan": 2, "cluster-plan": 2, "action-plan": 1}
@@ -49,7 +49,7 @@ def collisions(board: Board, labels: dict[str, DiagramShape]) -> list[tuple[str,
             if solid.overlaps(label) and not (shape.kind and shape.contains(label)):
                 found.append((key, other))
         for flow, line in board.drawing.edges.items():
-            found += [(key, flow) for segment in pairwise(line) if crosses(*segment, label)]
+            found += [(key, flow) for segment in pairwise(line) if segment_crosses_shape(*segment, label)]
     return found
 
 
@@ -66,7 +66,7 @@ def test_nothing_overlaps_and_few_flows_cross(process_id: str) -> None:
 def test_each_stage_fits_a_screen(process_id: str) -> None:
     content = diagram(process_id)
     shapes = board_of(content).drawing.shapes
-    for stage in stages_of(DiagramSteps(content).parsed().processes[0]):
+    for stage in divide_into_stages(DiagramSteps(content).parsed().processes[0]):
         steps = [shapes[key] for key in stage.elements if not shapes[key].kind]
         assert max(step.right for step in steps) - min(step.x for step in steps) <= STAGE_WIDTH, stage.code
         assert max(step.bottom for step in steps) - min(step.y for step in steps) <= STAGE_HEIGHT, stage.code

@@ -15,7 +15,7 @@ from tests.support.organization.approval_cases import CASES, PLANNER
 from tests.support.security.permissions import A_FORM
 from workflows import install
 from workflows.organization.approvals import changes
-from workflows.organization.approvals.commands import REGISTERED, Command
+from workflows.organization.approvals.commands import COMMANDS_BY_KIND, Command
 from workflows.organization.approvals.differences import read_differences, text, write_differences
 from workflows.organization.approvals.lifecycle import RequestOutdated, as_requester
 from workflows.organization.safeguards.two_person_rule import (
@@ -50,7 +50,7 @@ OVERWRITE_NOTHING = {
 def engine():
     with closing(install.open_engine("sqlite://", clock=ManualClock("2026-03-02T02:00:00+00:00"))) as opened:
         with opened.unit_of_work() as uow:
-            people.seed(uow.session, uow.now)
+            people.seed_invented_people(uow.session, uow.now)
             save_rule(uow.session, TWO_PERSON_DEFAULTS, reason="x", actor=SYSTEM, now=uow.now)
         diagram = process("one").start().user_task("a", groups="governor@TH-52", form="note").end()
         opened.deploy({"one.bpmn": diagram.xml(), "note.form": A_FORM})
@@ -133,7 +133,7 @@ def test_a_change_is_refused_if_its_before_is_not_the_one_that_was_shown(uow, ac
 def test_every_confirmed_record_names_what_it_replaces_or_overwrites_nothing():
     unmarked = {
         kind
-        for kind, command in REGISTERED.items()
+        for kind, command in COMMANDS_BY_KIND.items()
         if issubclass(command, Command) and not command.__module__.startswith("tests.")
         if command.needs_second and command.replaces is Command.replaces
     }

@@ -11,7 +11,7 @@ from tests.support.environment.reference_data import files_or_skip
 from tests.support.product import Product
 from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.imports import BudgetReader, apply_statement, stage_statements
-from workflows.budget.ledger.lines import lines_of
+from workflows.budget.ledger.lines import load_statement_lines
 from workflows.budget.ledger.matching.commands import confirm_matches
 from workflows.budget.ledger.matching.groups import group_lines
 from workflows.budget.ledger.matching.pairing import LineChange, compare_statements
@@ -56,12 +56,12 @@ def test_all_lines_pair_although_the_act_has_damaged_text(bill, act, database_ur
             apply_statement(uow, add_import(uow, ImportKind.BUDGET, str(year.id), file.name, parsed), day_of(uow.now))
 
         statements = stage_statements(uow.session, year.id)
-        before, after = ([one.line for one in lines_of(uow.session, statement)] for statement in statements)
+        before, after = ([one.line for one in load_statement_lines(uow.session, statement)] for statement in statements)
         assert [one.total for one in statements] == [220_258_100_00] * 2
         assert [pair.change for pair in compare_statements(before, after)] == [LineChange.UNCHANGED] * 29
         assert {one.text for one in before} != {one.text for one in after}
 
-        lines = lines_of(uow.session, statements[0])
+        lines = load_statement_lines(uow.session, statements[0])
         groups = [
             group
             for group in group_lines(lines, load_match_targets(uow.session, year.id, lines))

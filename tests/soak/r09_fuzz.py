@@ -20,7 +20,7 @@ from tests.soak.harness.staff import ADMINISTRATORS
 from tests.soak.harness.workspace import SoakWorkspace
 from tests.support.engine.diagram_mutations import RICH, mutated, rearranged
 from tests.support.speedups.sampling import rounds
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.install import open_engine
 from workflows.processes.definitions import bundle
 
@@ -94,7 +94,9 @@ class Senders:
 
 def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Send them all, then start every version that was taken."""
-    outcome = Outcome(f"{size.mutants} mutants of {len(ORDER)} shipped processes and one rich diagram", "")
+    outcome = Outcome(
+        f"{size.mutants} mutants of {len(PLANNING_CYCLE_PROCESSES)} shipped processes and one rich diagram", ""
+    )
     url = place.database("sqlite", "r9")
     with Site(url, place.home("r9"), threads=2) as site:
         site.environment["SAANPHAEN_SINGLE_ADMINISTRATOR"] = "1"  # every version that is taken is started at the end
@@ -127,7 +129,7 @@ def mutant(random: Random) -> dict[str, bytes]:
     """Return a bundle with a damaged file: bytes or tree of a diagram, or bytes of a form."""
     if random.random() < 0.1:
         return {"rich.bpmn": random.choice((mutated, rearranged))(RICH, random)}
-    files = bundle(random.choice(ORDER))
+    files = bundle(random.choice(PLANNING_CYCLE_PROCESSES))
     forms = [name for name in files if name.endswith(".form")]
     (diagram,) = (name for name in files if name.endswith(".bpmn"))
     if forms and random.random() < 0.2:

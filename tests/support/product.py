@@ -26,11 +26,11 @@ from workflows.organization.models import SecondPersonRule
 from workflows.organization.safeguards.two_person_rule import save_rule
 from workflows.plans import commands
 from workflows.plans.documents.render_job import FormRenderer
-from workflows.plans.editions.required_files import DECIDING
+from workflows.plans.editions.required_files import UNIT_DECISION_STEPS
 from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle
 from workflows.plans.states import CycleKind
-from workflows.simulation.replay.people import Performer, office_holder, seed
+from workflows.simulation.replay.people import Performer, office_holder, seed_invented_people
 
 NESDC = "nesdc@TH"
 MORNING = "2026-03-02T02:00:00+00:00"  # Monday 09:00 in Bangkok
@@ -44,7 +44,7 @@ def disable_two_person_rule(uow: UnitOfWork) -> None:
 def _prepare(database_url: str, clock: ManualClock) -> None:
     with closing(install.open_engine(database_url, clock=clock, deploy=True)) as engine:
         with engine.unit_of_work() as uow:
-            seed(uow.session, uow.now)
+            seed_invented_people(uow.session, uow.now)
             disable_two_person_rule(uow)
         create_demo_accounts(engine)
 
@@ -114,7 +114,7 @@ class Product:
         task = self.task(key, element)
         if element == "hold_meeting":
             assume_meeting_day_over(self.engine, key)
-        if element in DECIDING:
+        if element in UNIT_DECISION_STEPS:
             FormRenderer(self.engine, site="").print_due()
         values = dict(variables or {}) | ({"outcome": outcome} if outcome else {})
         return self.engine.complete(task.id, values, self.holder(task.candidate_groups[0]).actor, outcome=outcome)

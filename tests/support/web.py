@@ -24,7 +24,7 @@ from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
 from web import create_app
 from web.core.config.settings import Settings
-from web.core.http.cookies import NAME
+from web.core.http.cookies import COOKIE_NAME
 from web.core.users.current_user import Capacity
 from web.core.users.directory_port import Colleague, DayCounter, DemoPerson, DemoUnit, Directory, PeopleSearchResults
 from web.organization.accounts import service
@@ -266,8 +266,8 @@ def new_browser(app: Flask) -> Browser:
     """Return a browser that already has a CSRF token, which saves rendering a page."""
     client = app.test_client()
     cookies = cast("Any", app.session_interface)
-    if cookies.get_cookie_name(app) == NAME:
-        client.set_cookie(NAME, cookies.get_signing_serializer(app).dumps({"csrf_token": secrets.token_hex(20)}))
+    if cookies.get_cookie_name(app) == COOKIE_NAME:
+        client.set_cookie(COOKIE_NAME, cookies.get_signing_serializer(app).dumps({"csrf_token": secrets.token_hex(20)}))
     return Browser(client)
 
 
@@ -275,7 +275,7 @@ def _token_without_page(client: FlaskClient) -> str:
     """Return the CSRF token without rendering a page, and discard pending flash messages."""
     app: Any = client.application
     signing = app.session_interface.get_signing_serializer(app)
-    cookie = client.get_cookie(NAME)
+    cookie = client.get_cookie(COOKIE_NAME)
     is_valid, session_data = signing.loads_unsafe(cookie.value) if cookie is not None else (False, None)
     if cookie is None or not is_valid or "csrf_token" not in session_data:
         return token_of(client)

@@ -6,11 +6,11 @@ from typing import Final
 
 from web import installed_areas
 from web.administration.access_table.views import sorted_by_heading
-from web.core.declarations.web_area import declared_places, declared_routes
+from web.core.declarations.web_area import declared_navigation_pages, declared_routes
 from web.core.permissions import access_expectations
 from web.core.permissions.access_terms import Route
 
-PLACES: Final = declared_places(installed_areas())
+PLACES: Final = declared_navigation_pages(installed_areas())
 ROUTES: Final = sorted_by_heading(declared_routes(installed_areas()))
 
 

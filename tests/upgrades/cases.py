@@ -160,8 +160,8 @@ def _five_year_plan(office, cases):
             round_,
             [NewOpinion(text="ขอให้ซ่อมฝาย", way=OpinionChannel.PUBLIC, channel="site", given_at=uow.now)],
         )
-        group = groups.make_group(uow, round_, "การซ่อมฝาย").id
-        groups.sort_into(uow, round_, group, Opinion.id == opinion.id)
+        group = groups.get_or_create_group(uow, round_, "การซ่อมฝาย").id
+        groups.move_to_group(uow, round_, group, Opinion.id == opinion.id)
         agency_tasks.assign_group(uow, round_, group, position=AGENCY, due=due)
     cases.add_newest("plan-part")
     cases.add_newest("opinion-answers", group=group)

@@ -20,7 +20,7 @@ from workflows.plans.models import Document
 from workflows.plans.queries import plan_page
 from workflows.simulation.replay import fy2570
 from workflows.simulation.replay.clock import ScriptClock
-from workflows.simulation.replay.people import NU1, PROVINCES, office_holder, seed
+from workflows.simulation.replay.people import NU1, PROVINCES, office_holder, seed_invented_people
 from workflows.simulation.replay.player import Player
 
 HALF: Final = 56  # scenes: consultations are under way, the cluster drafts, dates were not re-issued yet
@@ -28,14 +28,14 @@ HALF: Final = 56  # scenes: consultations are under way, the cluster drafts, dat
 
 def begin(url: str) -> None:
     """Play the first half of the year on an empty database."""
-    engine = install.open_engine(url, clock=ScriptClock(fy2570.OPENED))
+    engine = install.open_engine(url, clock=ScriptClock(fy2570.CYCLE_OPENED_AT))
     install.deploy_definitions(engine)
     with engine.unit_of_work() as uow:
-        seed(uow.session, uow.now)
+        seed_invented_people(uow.session, uow.now)
         units = install.units_for_cycle(uow.session, [*PROVINCES, NU1], uow.now)
     fy2570.open_cycle(engine, units)
     engine.close()
-    _play(url, fy2570.script()[:HALF], since=fy2570.OPENED)
+    _play(url, fy2570.script()[:HALF], since=fy2570.CYCLE_OPENED_AT)
 
 
 def go_on(url: str, played: int, until: int | None = None) -> dict[str, Any]:
@@ -89,7 +89,7 @@ def _play(url: str, scenes: Sequence[Any], *, since: dt.datetime) -> dict[str, A
             player = Player(
                 engine,
                 clock=clock,
-                cast=lambda office, when: office_holder(engine, office, when),
+                find_performer=lambda office, when: office_holder(engine, office, when),
                 store=file_store(Settings(data_dir=Path(folder))),
             )
             lines = [line for found in player.play(scenes) for line in found]

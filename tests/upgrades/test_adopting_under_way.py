@@ -8,7 +8,7 @@ from pathlib import Path
 from tests.support.plans import paper_records
 from tests.support.plans.paper_records import LoneOffice, decided
 from workflows import install
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.plans.models import Document
 from workflows.processes.definitions import bundle
 
@@ -16,7 +16,7 @@ RELEASED = Path(__file__).parents[1] / "fixtures/releases/7c84de6d/files"
 
 
 def deploy_released(engine):
-    for folder in (RELEASED / f"{process_id}-1" for process_id in ORDER):
+    for folder in (RELEASED / f"{process_id}-1" for process_id in PLANNING_CYCLE_PROCESSES):
         if folder.exists():
             engine.deploy({path.name: path.read_bytes() for path in folder.iterdir()})
 
@@ -26,7 +26,7 @@ def test_a_migrated_national_review_takes_the_decision_from_a_letter(database_ur
     monkeypatch.setattr(paper_records, "fill_once", lambda _url, _key, fill: fill())
     with closing(LoneOffice(database_url, tmp_path)) as nan:
         review = nan.task("close_intake").instance_id
-        for process_id in ORDER:
+        for process_id in PLANNING_CYCLE_PROCESSES:
             nan.engine.deploy(bundle(process_id))
         assert nan.engine.migrate(nan.engine.plan_migration("national-review", 1, 2), review).obstacles == ()
 

@@ -9,7 +9,7 @@ from engine import ProcessEngine
 from tests.upgrades.conftest import Released
 from workflows.deadlines.analytics import Selection, StepKind, refresh, step_report, visible_processes
 from workflows.plans.access.visibility import Sight
-from workflows.plans.rules.steps import CLOSING
+from workflows.plans.rules.steps import COLLECTION_CLOSING_STEPS
 
 TASKS = text(
     "SELECT d.key, t.element_id, count(*), count(t.ended_at) FROM bpm_task t"
@@ -28,7 +28,8 @@ def test_every_stored_task_is_counted_once(release, name, request):
                 (key, step.element_id): (step.open, step.completed + step.timed_out + step.cancelled + step.paper)
                 for key in visible_processes(read, Sight("TH"))
                 for step in step_report(read, Selection(key, Sight("TH"))).steps
-                if step.process_id == key and (step.kind is StepKind.TASK or (key, step.element_id) in CLOSING)
+                if step.process_id == key
+                and (step.kind is StepKind.TASK or (key, step.element_id) in COLLECTION_CLOSING_STEPS)
             }
 
     assert stored

@@ -8,7 +8,7 @@ import pytest
 
 from engine import DiagramSteps, validate
 from tests.support.processes.customising import drafts_of, in_force, with_renamed_task
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.install import deploy_definitions, open_engine
 from workflows.processes.definitions import building_block_files, bundle
 from workflows.processes.deploy_rules.required_steps import required_steps
@@ -32,7 +32,7 @@ def test_only_the_customised_process_is_kept(released):
         deploy_definitions(engine)
 
         assert drafts_of(engine) == drafts
-        assert [key for key in ORDER if in_force(engine, key) != bundle(key)] == [PLAN]
+        assert [key for key in PLANNING_CYCLE_PROCESSES if in_force(engine, key) != bundle(key)] == [PLAN]
         assert in_force(engine, PLAN) == own
 
 

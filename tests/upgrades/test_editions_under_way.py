@@ -14,7 +14,7 @@ from web.organization.accounts.demo import create_demo_accounts
 from workflows.install import open_engine
 from workflows.plans import commands
 from workflows.plans.content.queries import edition_content
-from workflows.plans.editions.lifecycle import files_of, get_document, get_edition, hash_of
+from workflows.plans.editions.lifecycle import files_of, get_document, get_edition, hash_files
 from workflows.plans.errors import EditionFrozen, PlanNotFound
 from workflows.plans.handover.legacy_unsealed import seal_submitted_drafts
 from workflows.plans.models import Edition
@@ -61,7 +61,7 @@ def test_editions_of_files_only_are_decided_on_and_read_without_content_or_paper
         with product.engine.reading() as read:
             sealed = read.session.scalars(select(Edition).where(Edition.state != EditionState.DRAFT)).all()
             assert sealed
-            assert [one.hash for one in sealed] == [hash_of(files_of(read.session, one)) for one in sealed]
+            assert [one.hash for one in sealed] == [hash_files(files_of(read.session, one)) for one in sealed]
             assert get_edition(read.session, get_document(read.session, LAMPHUN), 1).state == EditionState.DECIDED
             with pytest.raises(PlanNotFound, match="it has none"):
                 edition_content(read, LAMPHUN, 1)

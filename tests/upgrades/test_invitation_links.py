@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 from engine import downgrade, open_database, upgrade
 from tests.upgrades.filling import fill
 from workflows.core.calendar import BANGKOK
-from workflows.participation.invitations.links import code_of, find_link
+from workflows.participation.invitations.links import find_link, link_code
 from workflows.participation.invitations.models import PersonalLink
 
 
@@ -33,5 +33,5 @@ def test_each_existing_invitation_gets_its_own_link(database_url, request):
             dt.datetime(2027, *day, tzinfo=BANGKOK) for day in ((2, 16), (1, 9))
         ]
         assert links[0].salt != links[1].salt
-        assert [find_link(session, code_of(one, "key"), "key", purpose="consultation") for one in links] == links
+        assert [find_link(session, link_code(one, "key"), "key", purpose="consultation") for one in links] == links
         assert session.scalar(text("SELECT count(*) FROM invitation_contact")) == 0

@@ -21,7 +21,7 @@ from tests.support.files.letters import letters_of_all
 from tests.upgrades import filling, planning
 from tests.upgrades.conftest import EARLY, ON_POSTGRESQL, ON_SQLITE, Released
 from tests.upgrades.story import Stage
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.install import open_engine, rules
 
 
@@ -154,7 +154,7 @@ def test_what_was_deployed_once_can_be_deployed_again(release: Path) -> None:
     folders = sorted((release / "files").iterdir(), key=lambda place: place.name != "called-1")  # whom others call
 
     for folder in folders:
-        if folder.name.rpartition("-")[0] not in ORDER:
+        if folder.name.rpartition("-")[0] not in PLANNING_CYCLE_PROCESSES:
             assert engine.deploy(folder).definitions
     engine.close()
 
@@ -164,7 +164,7 @@ def test_the_product_takes_the_files_of_its_earlier_releases(release: Path) -> N
 
     engine = ProcessEngine.open("sqlite://", ports=Ports(rules=rules()))
 
-    folders = {key: folder for key in ORDER for folder in (release / "files").glob(f"{key}-*")}
+    folders = {key: folder for key in PLANNING_CYCLE_PROCESSES for folder in (release / "files").glob(f"{key}-*")}
     assert folders.keys() >= _IN_EVERY_RELEASE
     for key, folder in folders.items():
         assert engine.deploy(folder).definitions[0].key == key

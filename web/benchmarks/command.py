@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.output import print_as_json, print_line, print_table, steps
+from web.cli.output import print_as_json, print_line, print_table, step_progress
 
 if TYPE_CHECKING:
     from web.benchmarks.rows import Measurement
@@ -106,7 +106,7 @@ def _measure(options: BenchmarkOptions) -> tuple[list[Measurement], BenchmarkRun
             raise click.ClickException("Expected PostgreSQL on this machine or by --postgres URL, but there is none.")
         if bench.lacks_postgres:
             click.echo(_NO_POSTGRES, err=True)
-        with steps(bench.steps) as report_progress:
+        with step_progress(bench.steps) as report_progress:
             return list(bench.rows(report_progress)), bench
 
 
@@ -202,7 +202,7 @@ def _verdict(row: Measurement) -> str:
 
     target = find_target(row)
     measured = target.measured(row) if target is not None else None
-    return "" if target is None or measured is None else _VERDICT_LABELS[target.reached(measured)]
+    return "" if target is None or measured is None else _VERDICT_LABELS[target.level_reached(measured)]
 
 
 def _format_number(value: float | None) -> str:

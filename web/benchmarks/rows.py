@@ -41,7 +41,7 @@ class Target:
         """Return the ratio or the value, whichever this target applies to."""
         return row.ratio if self.of_ratio else row.value
 
-    def reached(self, number: float) -> str:
+    def level_reached(self, number: float) -> str:
         """Return the best level that the number meets, `goal` or `must`, or `short` if it meets neither."""
         for level, limit in (("goal", self.goal), ("must", self.must)):
             is_met = number >= limit if self.higher_is_better else number <= limit

@@ -28,7 +28,7 @@ class BenchmarkRun:
     profile: cProfile.Profile | None = None
     notes: list[str] = field(default_factory=list)
 
-    def size(self, full: T, quick: T) -> T:
+    def full_or_quick(self, full: T, quick: T) -> T:
         """Return the full size, or that of a quick run."""
         return quick if self.quick else full
 

@@ -32,7 +32,7 @@ class Timings:
     cpu: list[float] = field(default_factory=list)
     clock: CpuClock = time.process_time_ns
 
-    def take(self, action: TimedAction) -> None:
+    def time_call(self, action: TimedAction) -> None:
         """Run an action and record how long it took."""
         began = time.perf_counter_ns()
         began_cpu = self.clock()
@@ -53,7 +53,7 @@ class Timings:
         return median(self.cpu)
 
     @property
-    def quiet(self) -> float:
+    def p10(self) -> float:
         """The 10th percentile of the wall-clock times, which approximates the time on an idle machine."""
         return percentile(self.wall, 0.1)
 
@@ -110,6 +110,6 @@ def _run_slice(work: Work, times: Timings, count: int, around: Callable[[], Abst
         if action is None:
             break
         with around():
-            times.take(action)
+            times.time_call(action)
         action_count += 1
     return action_count

@@ -26,7 +26,7 @@ class YearPage(NamedTuple):
     endpoint: str
     label: LazyString
     for_agencies: bool = False
-    details: tuple[YearPage, ...] = ()  # The pages to which a tab links.
+    subpages: tuple[YearPage, ...] = ()  # The pages to which a tab links.
 
 
 TABS: Final = (
@@ -35,7 +35,7 @@ TABS: Final = (
         "budget.projects",
         _l("Projects"),
         for_agencies=True,
-        details=(
+        subpages=(
             YearPage("progress.index", _l("Progress reports"), for_agencies=True),
             YearPage("signals.index", _l("Early warnings")),
             YearPage("spending.year", _l("Comptroller General's figures")),
@@ -44,7 +44,7 @@ TABS: Final = (
     YearPage(
         "budget.overview",
         _l("Requests and budget"),
-        details=(
+        subpages=(
             YearPage("budget_statements.matching", _l("Match lines")),
             YearPage("budget_statements.comparison", _l("Compare budgets")),
             YearPage("budget.history", _l("History")),
@@ -54,14 +54,14 @@ TABS: Final = (
     YearPage(
         "evaluation.year",
         _l("Results"),
-        details=(
+        subpages=(
             YearPage("plan_indicators.index", _l("Indicators")),
             YearPage("year_end.show", _l("Year end")),
             YearPage("delivery_releases.show", _l("Public progress")),
         ),
     ),
 )
-_LOCATIONS: Final = {page.endpoint: (tab, page) for tab in TABS for page in (tab, *tab.details)}
+_LOCATIONS: Final = {page.endpoint: (tab, page) for tab in TABS for page in (tab, *tab.subpages)}
 
 
 @dataclass(slots=True)
@@ -109,18 +109,18 @@ Loader = Callable[[Reading, YearFrame, YearProject], object]
 _SECTIONS: Final[dict[str, Loader]] = {}
 
 
-def year_frame(read: Reading, year_id: int, *, whole: bool = True) -> YearFrame:
+def load_readable_year(read: Reading, year_id: int, *, require_full_access: bool = True) -> YearFrame:
     """Return a year with the user's permissions, or respond with 404 if the user may not read it.
 
     Without `require_full_access`, owning one of the year's projects is enough.
     """
     access = current_access(BudgetAccess)
-    return YearFrame(readable_year(read.session, year_id, access, whole=whole), access)
+    return YearFrame(readable_year(read.session, year_id, access, require_full_access=require_full_access), access)
 
 
-def writable_frame(read: Reading, year_id: int) -> YearFrame:
+def load_writable_year(read: Reading, year_id: int) -> YearFrame:
     """Return a year whose ledger the user may edit, with the user's permissions. Read-only users get a 403."""
-    frame = year_frame(read, year_id)
+    frame = load_readable_year(read, year_id)
     frame.access.require_write(frame.year.unit)
     return frame
 

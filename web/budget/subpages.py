@@ -67,7 +67,7 @@ SUBPAGES: Final = (
             "policy rules and ceilings นโยบาย หลักเกณฑ์ เพดาน",
             template="action_plans/rules/tables.html",
         ),
-        of=_visible_action_plan,
+        locate=_visible_action_plan,
     ),
     subpages(
         Subpage(
@@ -86,7 +86,7 @@ SUBPAGES: Final = (
         ),
         Subpage("ministry_answers.page", template="action_plans/ministries/answers.html"),
         Subpage("objections.page", template="action_plans/ministries/agency_plans.html"),
-        of=_own_action_plan,
+        locate=_own_action_plan,
     ),
     subpages(
         Subpage(
@@ -138,17 +138,17 @@ SUBPAGES: Final = (
         Subpage("delivery_releases.show", "publish", template="monitoring/releases/show.html"),
         Subpage("year_end.show", "carry-over กันเงินเหลื่อมปี", template="monitoring/year_end/show.html"),
         Subpage("evaluation.year", names=(_l("Results"),), template="evaluation/show.html"),
-        of=_current_year,
+        locate=_current_year,
     ),
     subpages(
         Subpage(
             "monitoring.index",
             "standby projects โครงการสำรอง",
-            names=(*(page.label for tab in TABS for page in (tab, *tab.details)), _l("Site visits")),
+            names=(*(page.label for tab in TABS for page in (tab, *tab.subpages)), _l("Site visits")),
         ),
         Subpage(
             "plans.index", "action plan ranking screening proposals จัดลำดับ กลั่นกรอง ข้อเสนอโครงการ", title=_l("Plans")
         ),
-        of=_all_units,
+        locate=_all_units,
     ),
 )

@@ -13,11 +13,11 @@ import click
 
 from web.core.config.databases import describe_database, ensure_installed
 from web.core.config.settings import Settings
-from web.core.config.settings_file import SettingsFile, SettingsFileError, add_file, installed_file
+from web.core.config.settings_file import SettingsFile, SettingsFileError, load_settings_file, with_file_settings
 from web.core.config.system_user import (
     acting_as,
     can_access,
-    own_account,
+    effective_user_name,
     owner_of_first,
     switch_to_account,
     unreadable_program,
@@ -32,7 +32,7 @@ _LIBRARY_VARIABLES: Final = PROXY_VARIABLES | {"REQUESTS_CA_BUNDLE", "SSL_CERT_F
 """The environment variables that libraries read directly, apart from the PostgreSQL client's `PG*` variables."""
 
 
-def read_settings(*, signs: bool = False) -> Settings:
+def read_settings(*, needs_secret_key: bool = False) -> Settings:
     """Read the installation's settings. Environment variables override the settings file.
 
     Set `needs_secret_key` in commands that use the secret key.
@@ -42,29 +42,36 @@ def read_settings(*, signs: bool = False) -> Settings:
         SettingsError: Some settings are invalid.
     """
     file = settings_file()
-    settings = read_environment(signs=signs) if file is None else _read_with_file(file, signs=signs)
+    settings = (
+        read_environment(needs_secret_key=needs_secret_key)
+        if file is None
+        else _read_with_file(file, needs_secret_key=needs_secret_key)
+    )
     return settings.with_demo_mailbox() if settings.demo else settings
 
 
-def _read_with_file(file: SettingsFile, *, signs: bool) -> Settings:
+def _read_with_file(file: SettingsFile, *, needs_secret_key: bool) -> Settings:
     for name, setting in file.settings.items():
         if name.startswith("PG") or name in _LIBRARY_VARIABLES:
             os.environ.setdefault(name, setting.value)
     # Error messages use these to say where in the file a setting is.
     places = {name: file.place_of(name) for name in file.settings if name not in os.environ}
-    return replace(Settings.from_env(add_file(os.environ, file), signs=signs, places=places), settings=file.path)
+    return replace(
+        Settings.from_env(with_file_settings(os.environ, file), signs_cookies=needs_secret_key, places=places),
+        settings=file.path,
+    )
 
 
-def read_environment(*, signs: bool = False) -> Settings:
+def read_environment(*, needs_secret_key: bool = False) -> Settings:
     """Read settings from the environment only, for commands that must ignore this machine's installation.
 
     Raises:
         SettingsError: Some settings are invalid.
     """
-    return Settings.from_env(os.environ, signs=signs)
+    return Settings.from_env(os.environ, signs_cookies=needs_secret_key)
 
 
-def become_service(settings: Settings) -> str | None:
+def switch_to_service_account(settings: Settings) -> str | None:
     """Switch from root to the service account, so that the services can use the files that are written.
 
     Returns the account's name, or None if the process did not switch.
@@ -76,7 +83,7 @@ def become_service(settings: Settings) -> str | None:
     path = None if file is None else file.path
     service = owner_of_first([settings.data_dir, path])
     with acting_as(service):  # a temporary switch, so that root can still load the code that reports errors
-        name = own_account()
+        name = effective_user_name()
         unreadable_path = unreadable_program()
         is_readable = path is None or can_access(path, os.R_OK)
     if unreadable_path is not None:
@@ -92,7 +99,7 @@ def become_service(settings: Settings) -> str | None:
     return name if switch_to_account(service) else None
 
 
-def begin_service(settings: Settings) -> None:
+def prepare_service(settings: Settings) -> None:
     """Prepare `serve` or `worker` by switching to the service account and configuring logging.
 
     Errors before logging starts are reported as for any other command.
@@ -101,17 +108,17 @@ def begin_service(settings: Settings) -> None:
         SettingsFileError: The service may not read the settings file, or the program.
         DatabaseUnavailable: There is no installation, or the service may not use the database file.
     """
-    from web.core.config.running_processes import forget_running, note_running
+    from web.core.config.running_processes import register_running_process, unregister_running_process
     from web.core.runtime.logs import configure_logging, log
 
-    account = become_service(settings)
+    account = switch_to_service_account(settings)
     ensure_installed(settings.database_url)
     if settings.sign_in_providers:
         from web.cli.sign_in_upgrade import upgrade_sign_in
 
         upgrade_sign_in(settings)
-    note_running(settings)
-    click.get_current_context().call_on_close(forget_running)
+    register_running_process(settings)
+    click.get_current_context().call_on_close(unregister_running_process)
     configure_logging(settings)
     if account is not None:
         log.info("account_changed", account=account)
@@ -123,7 +130,7 @@ def settings_file() -> SettingsFile | None:
     Raises:
         SettingsFileError: The file cannot be read or has an invalid line.
     """
-    return installed_file(os.environ, named_file())
+    return load_settings_file(os.environ, named_file())
 
 
 def named_file() -> Path | None:

@@ -37,7 +37,7 @@ def command(*, port: int | None, fresh: bool, prepare: bool) -> None:
     The first start fills a database of its own (SAANPHAEN_DATA_DIR/demo.db, unless a database is named by
     SAANPHAEN_DATABASE_URL or DATABASE_URL); later starts use it. A database that the demo did not make is refused.
     """
-    from web.core.config.databases import make_folder
+    from web.core.config.databases import create_sqlite_folder
 
     if prepare:
         _build_snapshot(_demo_settings(port or None), fresh=fresh)
@@ -46,7 +46,7 @@ def command(*, port: int | None, fresh: bool, prepare: bool) -> None:
     with _reserve_port(requested_settings.host, requested_settings.port) as listener:
         settings = dataclasses.replace(requested_settings, port=int(listener.getsockname()[1]))
         click.echo("Preparing the demo …", err=True)
-        make_folder(settings.database_url)
+        create_sqlite_folder(settings.database_url)
         _ensure_demo_data(settings, fresh=fresh)
         _ensure_office_key(settings)
         _run_services(settings, listener)
@@ -242,10 +242,10 @@ def _run_services(settings: Settings, listener: socket.socket) -> None:
 
 def _merge_journal(settings: Settings) -> None:
     """Merge SQLite's write-ahead log into the database file. Two processes that close at once both skip this."""
-    from web.core.config.databases import revision_at, sqlite_file
+    from web.core.config.databases import read_schema_revision, sqlite_file
 
     if sqlite_file(settings.database_url) is not None:
-        revision_at(settings.database_url)  # the last connection to close merges the journal
+        read_schema_revision(settings.database_url)  # the last connection to close merges the journal
 
 
 class _StopSignal:
@@ -258,11 +258,11 @@ class _StopSignal:
 
 
 def _environment(settings: Settings) -> dict[str, str]:
-    from web.core.config.settings_file import VARIABLE
+    from web.core.config.settings_file import SETTINGS_FILE_VARIABLE
 
     return {
         # An empty value keeps the child processes from reading a settings file.
-        VARIABLE: "",
+        SETTINGS_FILE_VARIABLE: "",
         "SAANPHAEN_DEMO": "1",
         "SAANPHAEN_DATABASE_URL": settings.database_url,
         "SAANPHAEN_PORT": str(settings.port),

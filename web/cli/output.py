@@ -72,7 +72,7 @@ def progress(description: str, *, in_pipe: bool = False) -> Iterator[ProgressCal
 
 
 @contextmanager
-def steps(total: int) -> Iterator[Callable[[str], None]]:
+def step_progress(total: int) -> Iterator[Callable[[str], None]]:
     """Show progress through `total` steps on standard error. Call the yielded function as each step begins."""
     from rich.progress import BarColumn, MofNCompleteColumn, Progress, SpinnerColumn, TextColumn, TimeElapsedColumn
 
@@ -94,7 +94,7 @@ def steps(total: int) -> Iterator[Callable[[str], None]]:
 
 
 @contextmanager
-def stages() -> Iterator[Callable[[str, int, int], None]]:
+def stage_progress() -> Iterator[Callable[[str, int, int], None]]:
     """Show one progress bar for each stage of a job on standard error.
 
     The yielded function takes the stage's description, the amount done and the total, which is 0 if unknown.

@@ -34,12 +34,12 @@ def command(ctx: click.Context, *, year: str, as_json: bool, database_url: str) 
     fails. With --database-url, uploads are stored in the folder named by the environment variable SAANPHAEN_DATA_DIR.
     """
     from web.cli.context import read_environment
-    from web.core.config.databases import is_persistent, make_folder
+    from web.core.config.databases import create_sqlite_folder, is_persistent
     from workflows.simulation import lifecycle
     from workflows.simulation.replay import fy2570
 
     replay = lifecycle.replay if year == "lifecycle" else fy2570.replay
-    make_folder(database_url)
+    create_sqlite_folder(database_url)
     files = read_environment().data_dir / "files" if is_persistent(database_url) else None
     with progress(year.upper()) as report_progress:
         result = _run_with_progress(replay(database_url, files=files), report_progress)

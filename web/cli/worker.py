@@ -47,7 +47,7 @@ def command(*, with_parent: bool) -> None:
     from engine import Worker
     from web import create_app
     from web.administration.operations.worker import HeartbeatWriter
-    from web.cli.context import begin_service, open_installation, read_settings
+    from web.cli.context import open_installation, prepare_service, read_settings
     from web.cli.exit_process import exit_immediately
     from web.core.config.databases import describe_database
     from web.core.display.people_directory import OrganizationDirectory
@@ -58,7 +58,7 @@ def command(*, with_parent: bool) -> None:
     from web.public.worker import Teller
 
     settings = read_settings()
-    begin_service(settings)
+    prepare_service(settings)
     # A random key is enough, because the worker uses the application only to render emails and signs nothing.
     app_settings = settings.with_secret(settings.secret_key or secrets.token_urlsafe(48))
     scheduled_jobs = _scheduled_jobs(app_settings)
@@ -85,7 +85,7 @@ def command(*, with_parent: bool) -> None:
         worker = Worker(engine, after_beat=after_poll)
         ended = threading.Event()
         worker.start()
-        heartbeat_thread = threading.Thread(target=heartbeat.keep, args=(ended,), daemon=True)
+        heartbeat_thread = threading.Thread(target=heartbeat.write_until_stopped, args=(ended,), daemon=True)
         heartbeat_thread.start()
         signal.sigwait(stop_signals)
         threading.Thread(target=_exit_after_timeout, daemon=True).start()

@@ -18,11 +18,11 @@ from web.core.permissions.access_terms import (
     Route,
     line,
     page_lines,
-    under,
+    under_heading,
 )
 
 ROUTES: Final = (
-    *under(
+    *under_heading(
         "everybody",
         Route(
             "GET",
@@ -35,7 +35,7 @@ ROUTES: Final = (
         ),
         Route("POST", "preferences.language", _l("Choose the language"), page_lines(EVERYBODY)),
     ),
-    *under(
+    *under_heading(
         "account",
         Route("GET", "navigation.index", _l("Redirect to the home page"), page_lines(SIGNED_IN)),
         Route("GET", "search.index", _l("Search everything"), page_lines(SIGNED_IN)),

@@ -19,7 +19,7 @@ from flask_login import current_user
 from engine import SYSTEM, Actor, ConcurrentUpdate, EngineError, ExpressionError, ProcessEngine, UnitOfWork
 from web.core.config.settings import Settings
 from web.core.runtime.context_locals import present_app, present_globals
-from web.core.runtime.logs import note_instances
+from web.core.runtime.logs import add_instances_to_log
 from web.core.task_forms.process_variables import UnreadableValue
 from web.core.task_panels.registry import Panels
 from web.core.users.current_user import SignedIn
@@ -113,7 +113,7 @@ def unit_of_work(actor: Actor | None = None, *, idempotency_key: str | None = No
             yield uow
         finally:
             # Add the IDs of the process instances that the transaction locked to the request's log entry.
-            note_instances(uow.locked)
+            add_instances_to_log(uow.locked)
     if actor != SYSTEM:
         setattr(g, _SAVED_KEY, True)
 
@@ -202,7 +202,7 @@ def transact(
                 raise
 
 
-def typed_feel(text: str) -> object:
+def evaluate_typed_feel(text: str) -> object:
     """Evaluate a value that a user typed in FEEL, the expression language of process diagrams.
 
     Raises:

@@ -26,7 +26,7 @@ from web.core.text.template_texts import language
 blueprint = Blueprint("navigation", __name__)
 blueprint.add_app_template_global(own_unit)
 
-_PLACES: Final = "saanphaen.places"
+_PAGES_EXTENSION: Final = "saanphaen.places"
 _MAX_FILTER_LENGTH: Final = 100
 
 
@@ -115,26 +115,26 @@ class MenuEntry(NamedTuple):
 
 def install_navigation(app: Flask, declared: Sequence[NavigationPage]) -> None:
     """Give an application the pages that its areas declare, and let its templates show them."""
-    app.extensions[_PLACES] = declared
+    app.extensions[_PAGES_EXTENSION] = declared
     app.jinja_env.globals.update(section_tabs=section_tabs, rail_part=rail_part)
 
 
-def places() -> Sequence[NavigationPage]:
+def navigation_pages() -> Sequence[NavigationPage]:
     """Return the declared pages of the current application in their order."""
-    declared: Sequence[NavigationPage] = current_app.extensions[_PLACES]
+    declared: Sequence[NavigationPage] = current_app.extensions[_PAGES_EXTENSION]
     return declared
 
 
-def menu_of(user: Any) -> tuple[MenuEntry, ...]:
+def build_menu(user: Any) -> tuple[MenuEntry, ...]:
     """Return the main navigation for the position in which a user acts."""
     sections = MENUS.get(user.capacity.role if user.capacity else "", _OTHER_ROLES)
     app = present_app()
     pages: dict[NavigationSection, list[NavigationPage]] = {section: [] for section in sections}
-    for page in sorted(places(), key=lambda page: page.section not in sections):
+    for page in sorted(navigation_pages(), key=lambda page: page.section not in sections):
         section = _section_for(page, sections)
         if section is not None and may_open(app, page.endpoint, user):
             pages[section].append(page)
-    current = _current_place()
+    current = _current_page()
     return tuple(
         MenuEntry(section, tuple(listed), cached_url_for(listed[0].endpoint), current in listed)
         for section, listed in pages.items()
@@ -153,7 +153,7 @@ def _section_for(page: NavigationPage, sections: Sequence[NavigationSection]) ->
 def _current_menu() -> tuple[MenuEntry, ...]:
     menu: tuple[MenuEntry, ...] | None = g.get("rail")
     if menu is None:
-        menu = menu_of(present_user())
+        menu = build_menu(present_user())
         g.rail = menu
     return menu
 
@@ -189,10 +189,10 @@ def index() -> Response:
     return redirect(cached_url_for("tasks.home"), code=303)
 
 
-def _current_place() -> NavigationPage | None:
+def _current_page() -> NavigationPage | None:
     """Return the requested page if it is declared, otherwise the first declared page of its blueprint."""
     is_of_a_plan = "cycle" in (request.view_args or ())  # Every page of a plan has the plan's cycle in its path.
     name = "plans" if is_of_a_plan else (request.endpoint or "").partition(".")[0]
-    exact = next((page for page in places() if page.is_requested), None)
-    related = (page for page in places() if name in (page.endpoint.partition(".")[0], *page.blueprints))
+    exact = next((page for page in navigation_pages() if page.is_requested), None)
+    related = (page for page in navigation_pages() if name in (page.endpoint.partition(".")[0], *page.blueprints))
     return exact or next(related, None)

@@ -23,7 +23,7 @@ from workflows.participation.partnerships.models import ProofFile
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.storage import sealing
 from workflows.plans.models import PlanFile, ReturnFile
-from workflows.plans.states import WRITTEN
+from workflows.plans.states import GENERATED_FILE_ROLES
 
 log = structlog.get_logger("web.plans")
 _DAMAGED = ErrorText(
@@ -43,10 +43,10 @@ SAVED_POLICY = "default-src 'none'; frame-ancestors 'none'; sandbox"
 def open_stored(file: PlanFile | ReturnFile | ApprovalFile | ProofFile) -> tuple[BinaryIO, int] | None:
     """Return a stream of the file and its size, or None if the content does not match its hash."""
     # These files hold content that was written in the application. They come from the database, not the file store.
-    if isinstance(file, PlanFile) and file.role in WRITTEN:
+    if isinstance(file, PlanFile) and file.role in GENERATED_FILE_ROLES:
         try:
             with reading() as read:
-                content = sealing.bytes_of(read.session, file)
+                content = sealing.read_content_bytes(read.session, file)
         except SealBroken:
             return None
         return io.BytesIO(content), len(content)

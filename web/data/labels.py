@@ -25,7 +25,7 @@ from workflows.data.models import Batch, Series
 from workflows.data.periods import PeriodKind
 from workflows.data.queries.series import dimensions_label as dimensions_label  # noqa: PLC0414 (re-exported)
 from workflows.data.states import Aggregation, Channel, Missing, Status
-from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, full_name
+from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, thai_area_name
 from workflows.organization.geography import CAPITAL, NATION
 
 STATUSES: Final[Mapping[str, object]] = {
@@ -33,13 +33,13 @@ STATUSES: Final[Mapping[str, object]] = {
     Status.PROVISIONAL: _l("Provisional figure"),
     Status.ESTIMATE: _l("Estimate"),
 }
-REASONS: Final[Mapping[str, object]] = {
+MISSING_REASONS: Final[Mapping[str, object]] = {
     Missing.NO_DATA: _l("No data"),
     Missing.NOT_COLLECTED: _l("Not collected"),
     Missing.PENDING: _l("Awaiting data"),
     Missing.EXPECTED: _l("Expected later"),
 }
-KINDS: Final[Mapping[str, object]] = {
+PERIOD_KINDS: Final[Mapping[str, object]] = {
     PeriodKind.YEAR: _l("By calendar year"),
     PeriodKind.FISCAL_YEAR: _l("By fiscal year"),
     PeriodKind.QUARTER: _l("By quarter"),
@@ -62,7 +62,7 @@ AGGREGATIONS: Final[Mapping[str, LazyString]] = {
     Aggregation.MEAN: _l("Yearly mean"),
     Aggregation.LAST: _l("Year-end value"),
 }
-_STEPS: Final[Mapping[str, LazyString]] = {
+_CALCULATION_STEPS: Final[Mapping[str, LazyString]] = {
     **AGGREGATIONS,
     Result.GROWTH: _l("Growth on the previous year"),
     Result.PER_HEAD: _l("Per head"),
@@ -72,7 +72,9 @@ _STEPS: Final[Mapping[str, LazyString]] = {
 
 def formula_label(formula: Formula) -> str:
     """Return the steps of a calculation."""
-    return " · ".join(str(_STEPS[step]) for step in (formula.aggregation, formula.result) if step in _STEPS)
+    return " · ".join(
+        str(_CALCULATION_STEPS[step]) for step in (formula.aggregation, formula.result) if step in _CALCULATION_STEPS
+    )
 
 
 def status_label(status: str) -> str:
@@ -82,12 +84,12 @@ def status_label(status: str) -> str:
 
 def reason_label(reason: str | None) -> str:
     """Return why a period has no number."""
-    return str(REASONS[reason or Missing.NO_DATA])
+    return str(MISSING_REASONS[reason or Missing.NO_DATA])
 
 
 def kind_label(kind: str) -> str:
     """Return the name of a kind of period."""
-    return str(KINDS[kind])
+    return str(PERIOD_KINDS[kind])
 
 
 def origin_label(channel: str) -> str:
@@ -125,7 +127,7 @@ def area_label(area: str, place: str = "") -> str:
 @lru_cache(maxsize=20_000)
 def _area_label(area: str, locale: str) -> str:
     if area.isdecimal():
-        return _english_name(area) if locale == "en" else full_name(area)
+        return _english_name(area) if locale == "en" else thai_area_name(area)
     names = {NATION: _("Whole country"), CAPITAL: _("Bangkok"), "": _("Area not stated")}
     return str(names.get(area) or area_name(area))
 

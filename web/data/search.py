@@ -18,7 +18,7 @@ from workflows.core.search.queries import SearchHit
 from workflows.core.search.terms import Rank
 from workflows.data.expiry import is_expired
 from workflows.data.permissions import DataAccess
-from workflows.data.queries.summaries import summarise
+from workflows.data.queries.summaries import summarise_measures
 from workflows.data.search import search_measures
 
 _RECENT_VALUES: Final = 5
@@ -30,7 +30,7 @@ def _find_measures(search: SearchRequest) -> list[tuple[Rank, SearchHit]]:
 
 def _describe_hits(search: SearchRequest, hits: Sequence[SearchHit]) -> Iterator[Result]:
     today = bangkok_date(search.read.now)
-    for summary in summarise(search.read.session, [hit.record for hit in hits]):
+    for summary in summarise_measures(search.read.session, [hit.record for hit in hits]):
         measure = summary.measure
         values = [
             (period_label(figure.period, line.series.period_kind), with_unit(figure.number, measure.unit))

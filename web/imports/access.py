@@ -9,14 +9,21 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import SIGNED_IN, AccessLine, AccessTarget, ExpectedResponse, Route, under
+from web.core.permissions.access_terms import (
+    SIGNED_IN,
+    AccessLine,
+    AccessTarget,
+    ExpectedResponse,
+    Route,
+    under_heading,
+)
 
 _ACCESS_RULES: Final = (
     AccessLine(AccessTarget.UNKNOWN, {ExpectedResponse.UNKNOWN: frozenset(SIGNED_IN)}, ExpectedResponse.FORBIDDEN),
 )
 
 ROUTES: Final = (
-    *under(
+    *under_heading(
         "plans",
         Route("GET", "imports.show", _l("Preview a list import"), _ACCESS_RULES),
         Route("GET", "imports.rejected", _l("Rows to fix, with reasons (Excel)"), _ACCESS_RULES),

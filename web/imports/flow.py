@@ -29,7 +29,7 @@ from workflows.imports.readers.formats.format_detection import load_file
 from workflows.imports.readers.interpretation.choices import Choices
 from workflows.imports.readers.pipeline.validation import InvalidChoice
 from workflows.imports.reading import read_table, with_offer_questions
-from workflows.imports.remembered_choices import remember
+from workflows.imports.remembered_choices import remember_choices
 from workflows.imports.store import (
     MAX_FILE_NAME_LENGTH,
     ParsedFile,
@@ -37,14 +37,14 @@ from workflows.imports.store import (
     choices_of,
     interpretation_of,
     options_of,
-    recalled_of,
+    recalled_choices_of,
     replace_reading,
     require_preview,
     require_ready,
-    source_of,
+    stored_cells_of,
 )
 from workflows.organization.approvals.commands import ChangeCommand
-from workflows.plans.content.objects.codec import clean
+from workflows.plans.content.objects.codec import clean_content_text
 
 _JSON: Final = re.compile(rb'[\s\[]*\{\s*"')
 
@@ -82,7 +82,7 @@ def store_file(importer: Importer, file: tuple[str, IO[bytes]] | None) -> int:
     """Read and store a file, and return the id of its import. Raises `ReadingRefused`."""
     if file is None:
         raise ReadingRefused(_("Choose a file first."))
-    name = clean(file[0])[:MAX_FILE_NAME_LENGTH]
+    name = clean_content_text(file[0])[:MAX_FILE_NAME_LENGTH]
     try:
         content = load_file(file[1])
         with reading() as read:
@@ -103,7 +103,7 @@ def read_again(
     read: Reading, importer: TableImporter, stored: StoredImport, choices: Choices | None, **options: object
 ) -> ParsedFile:
     """Read the stored cells with other choices (None for the remembered ones) or options. Raises `ReadingRefused`."""
-    source = source_of(stored) or abort(404)
+    source = stored_cells_of(stored) or abort(404)
     reader = importer.reader(stored.name, options_of(stored) | {"kind": stored.table_kind} | options)
     office = current_user_office() if choices is None else ""
     try:
@@ -112,7 +112,7 @@ def read_again(
         raise ReadingRefused(*importer.refusal(error, stored.name)) from error
     except InvalidChoice as error:
         raise ReadingRefused(specific_error_message(error)) from error
-    parsed = parsed if office else with_offer_questions(replace(parsed, recalled=recalled_of(stored)))
+    parsed = parsed if office else with_offer_questions(replace(parsed, recalled=recalled_choices_of(stored)))
     return _validate_parsed(importer, importer.carry_over(read, with_draft(parsed, draft_of(stored)), stored))
 
 
@@ -133,7 +133,7 @@ def save_draft(importer: TableImporter, import_id: int, revision: int | None = N
     transact(save)
 
 
-def apply(importer: Importer, import_id: int, back: str = "") -> Response:
+def apply(importer: Importer, import_id: int, return_url: str = "") -> Response:
     """Handle the preview's form. Redirect to the result, or back to the preview with an error message."""
     try:
         apply_once(importer, import_id)
@@ -142,7 +142,7 @@ def apply(importer: Importer, import_id: int, back: str = "") -> Response:
             if importer.find(read, import_id).is_preview:  # Otherwise a double click has already applied it.
                 # "due" is the flash style for a warning.
                 flash(refusal_of(importer, error), "due")
-    return redirect(back or importer.url(import_id), code=303)
+    return redirect(return_url or importer.url(import_id), code=303)
 
 
 def apply_once(importer: Importer, import_id: int, revision: int | None = None) -> None:
@@ -153,11 +153,11 @@ def apply_once(importer: Importer, import_id: int, revision: int | None = None) 
         if not stored.is_preview:
             return None
         require_ready(stored, request.form.get("revision", type=int) if revision is None else revision)
-        source = source_of(stored) if choices_of(stored) else None
+        source = stored_cells_of(stored) if choices_of(stored) else None
         interpretation = interpretation_of(stored)
         command = importer.apply(uow, stored)
         if source is not None and (command is not None or stored.applied_at is not None):
-            remember(
+            remember_choices(
                 uow.session,
                 current_user_office(),
                 stored.table_kind,
@@ -174,7 +174,7 @@ def apply_once(importer: Importer, import_id: int, revision: int | None = None) 
 
 def refusal_of(importer: Importer, error: PreviewOutdated | QuestionsOpen) -> str:
     """Return why nothing was imported."""
-    return str(importer.outdated) if error.facts.get("target") else specific_error_message(error)
+    return str(importer.outdated_message) if error.facts.get("target") else specific_error_message(error)
 
 
 def _is_correctable(content: bytes, parsed: ParsedFile, refusal: FileUnreadable) -> bool:
@@ -189,8 +189,8 @@ def _is_correctable(content: bytes, parsed: ParsedFile, refusal: FileUnreadable)
 
 def _validate_parsed(importer: Importer, parsed: ParsedFile) -> ParsedFile:
     """Refuse too many rows, and note for the preview why a file may have been unrecognised."""
-    if parsed.rows > importer.most_rows:
-        row_counts = {"count": f"{parsed.rows:,}", "most": f"{importer.most_rows:,}"}
+    if parsed.rows > importer.max_rows:
+        row_counts = {"count": f"{parsed.rows:,}", "most": f"{importer.max_rows:,}"}
         raise ReadingRefused(
             _("The list has %(count)s rows; %(most)s are imported at a time. Send it in several files.", **row_counts)
         )

@@ -44,15 +44,15 @@ class Importer(ABC):
 
     kind: ClassVar[ImportKind]
     title: ClassVar[LazyString]
-    outdated: ClassVar[LazyString]
+    outdated_message: ClassVar[LazyString]
     """The message for `PreviewOutdated(target=True)`, if the importer raises that."""
-    endings: ClassVar[tuple[str, ...]] = TABLE_ENDINGS
+    file_extensions: ClassVar[tuple[str, ...]] = TABLE_ENDINGS
     # The maximum number of rows in one import.
-    most_rows: ClassVar[int] = 5_000
+    max_rows: ClassVar[int] = 5_000
 
     # Identifies the target of the import, such as a plan's id or a province's code.
     scope: str
-    only_own: bool = False
+    only_own_uploads: bool = False
     """Whether the user sees only the files that they have uploaded."""
 
     @override
@@ -116,7 +116,7 @@ class Importer(ABC):
         if lock:
             self.lock(read)
         stored = find_import(read.session, self.kind, self.scope, import_id, lock=lock)
-        if stored is None or (self.only_own and stored.person_id != current_user.actor.id):
+        if stored is None or (self.only_own_uploads and stored.person_id != current_user.actor.id):
             abort(404)
         return stored
 

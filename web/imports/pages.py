@@ -30,9 +30,9 @@ from workflows.imports.store import (
     identical_import,
     interpretation_of,
     options_of,
-    recalled_of,
+    recalled_choices_of,
     recent_imports,
-    source_of,
+    stored_cells_of,
 )
 
 
@@ -42,9 +42,13 @@ def upload_page(importer: Importer, errors: Sequence[str] = ()) -> str:
         page = importer.form(read)
         uploaded_by = _uploader_filter(importer)
         recent_page = offset_page(
-            "page", count_imports(read.session, importer.kind, importer.scope, by=uploaded_by), size=RECENT_PAGE_SIZE
+            "page",
+            count_imports(read.session, importer.kind, importer.scope, uploaded_by=uploaded_by),
+            size=RECENT_PAGE_SIZE,
         )
-        recent = recent_imports(read.session, importer.kind, importer.scope, by=uploaded_by, offset=recent_page.offset)
+        recent = recent_imports(
+            read.session, importer.kind, importer.scope, uploaded_by=uploaded_by, offset=recent_page.offset
+        )
         return render_template(
             page.template,
             importer=importer,
@@ -62,7 +66,7 @@ def import_page(
     """Render the preview of an import, or its result. `sheet` carries a correction that was refused."""
     with reading() as read:
         stored = importer.find(read, import_id)
-        sheet = sheet or sheet_of(read, importer, stored)
+        sheet = sheet or build_sheet_preview(read, importer, stored)
         if stored.state == ImportState.UNDONE:
             page = ImportPage("imports/undone.html")
         elif not stored.is_preview:
@@ -82,15 +86,19 @@ def import_page(
             stored=stored,
             sheet=sheet,
             errors=errors,
-            identical=identical_import(read.session, stored, by=_uploader_filter(importer)),
+            identical=identical_import(read.session, stored, uploaded_by=_uploader_filter(importer)),
             undo_status=undo_status(read, stored),
             **page.context,
         )
 
 
-def sheet_of(read: Reading, importer: Importer, stored: StoredImport) -> SheetPreview | None:
+def build_sheet_preview(read: Reading, importer: Importer, stored: StoredImport) -> SheetPreview | None:
     """Return the sheet of a preview, if its cells and its interpretation are stored."""
-    if not isinstance(importer, TableImporter) or not stored.interpretation or (source := source_of(stored)) is None:
+    if (
+        not isinstance(importer, TableImporter)
+        or not stored.interpretation
+        or (source := stored_cells_of(stored)) is None
+    ):
         return None
     return SheetPreview(
         opened=source,
@@ -99,8 +107,8 @@ def sheet_of(read: Reading, importer: Importer, stored: StoredImport) -> SheetPr
         kind=stored.table_kind,
         url=importer.url(stored.id),
         action=url_for("imports.correct", import_id=stored.id),
-        hidden={"revision": str(stored.revision)},
-        recalled=recalled_of(stored),
+        hidden_fields={"revision": str(stored.revision)},
+        recalled=recalled_choices_of(stored),
         province=importer.province,
         year=read.now.year,
     )
@@ -129,4 +137,4 @@ def reasons_workbook(rows: Iterable[tuple[RowLocation, str, str]]) -> bytes:
 
 
 def _uploader_filter(importer: Importer) -> str | None:
-    return current_user.actor.id if importer.only_own else None
+    return current_user.actor.id if importer.only_own_uploads else None

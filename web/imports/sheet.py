@@ -19,7 +19,7 @@ from flask_babel import gettext as _
 from web.core.text.imports.interpretation import question_text, value_label
 from web.core.text.template_texts import language
 from web.imports.sheet_fields import ChoiceField, ChoiceFields, SubmittedChoices
-from web.imports.sheet_grid import SheetGridCell, contains, lay_out
+from web.imports.sheet_grid import SheetGridCell, contains, lay_out_grid
 from web.imports.sheet_summary import SheetSummary, describe_figures
 from web.imports.sheet_window import Query, Window
 from workflows.imports.readers.findings import RowLocation
@@ -42,7 +42,7 @@ _ALWAYS_SHOWN: Final = (
     Aspect.SHORT_YEARS,
 )
 # Choice values that are not worth showing: no value, or the usual decimal point.
-_ORDINARY: Final = ("", "none", "point")
+_DEFAULT_VALUES: Final = ("", "none", "point")
 _SHOWN_IN_GRID: Final = (Aspect.SHEET, Aspect.HEADER_ROWS, Aspect.RECORD_START)
 
 
@@ -71,7 +71,7 @@ class SheetPreview:
     year: int
     """The current year. A column can be assigned to the years around it."""
     province: str = ""
-    hidden: Mapping[str, str] = field(default_factory=dict)
+    hidden_fields: Mapping[str, str] = field(default_factory=dict)
     recalled: RecalledChoices = field(default_factory=RecalledChoices)
     submitted: SubmittedChoices | None = None
     """The form that was refused, to show again with its errors."""
@@ -133,7 +133,7 @@ class SheetPreview:
         """The URL of the first field that sets a missing period, if there is one."""
         for choice in self.interpretation.choices:
             # An empty value or "none" means that the period is missing.
-            if choice.aspect is Aspect.PERIOD and choice.value in _ORDINARY:
+            if choice.aspect is Aspect.PERIOD and choice.value in _DEFAULT_VALUES:
                 query: Query = {
                     "sheet": self._sheet_number(choice.sheet),
                     "sheet_cell": choice.subject,
@@ -198,7 +198,7 @@ class SheetPreview:
     @cached_property
     def answer_field(self) -> ChoiceField:
         """The field of the next question."""
-        answer = self.fields.of(self.interpretation.questions[0].choice)
+        answer = self.fields.field_for(self.interpretation.questions[0].choice)
         return replace(answer, id="answer", error="" if self.is_editing else answer.error)
 
     @property
@@ -236,7 +236,7 @@ class SheetPreview:
             aspect = setting.choice.aspect
             is_stated = setting.choice.source is not None and aspect not in _SHOWN_IN_GRID
             is_decided = setting.choice.origin in (ChoiceOrigin.USER, ChoiceOrigin.CHECKED)
-            if is_decided or (setting.choice.value not in _ORDINARY and (is_stated or aspect in _ALWAYS_SHOWN)):
+            if is_decided or (setting.choice.value not in _DEFAULT_VALUES and (is_stated or aspect in _ALWAYS_SHOWN)):
                 notable.setdefault((setting.label, setting.text), setting)
         return list(notable.values())
 
@@ -251,7 +251,7 @@ class SheetPreview:
         window = self.window
         rows = []
         continued = set(self.interpretation.continued_rows)
-        grid = lay_out(window.sheet, window.rows, window.columns, buddhist=language() == "th")
+        grid = lay_out_grid(window.sheet, window.rows, window.columns, buddhist=language() == "th")
         for row, cells in zip(window.rows, grid, strict=True):
             role = self.fields.row(window, row.number)
             style = ""
@@ -307,7 +307,7 @@ class SheetPreview:
 
     def link(self, anchor: str = "sheet", **changes: str | int) -> str:
         """Return the URL of the current window with some parameters changed."""
-        return self.url_of(self.window.moved(changes), anchor)
+        return self.url_of(self.window.query_with(changes), anchor)
 
     def url_of(self, query: Query, anchor: str = "sheet") -> str:
         """Return the URL of the preview with a query."""
@@ -318,7 +318,7 @@ class SheetPreview:
     @property
     def encoded_window(self) -> str:
         """The current window as the value of a hidden field."""
-        return _encoded(self.window.moved({}))
+        return _encoded(self.window.query_with({}))
 
 
 def _covers_any(cell: SheetGridCell, refs: Iterable[CellRef]) -> bool:

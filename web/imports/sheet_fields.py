@@ -31,7 +31,7 @@ from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
 from workflows.imports.readers.sheets import column_to_letters
 from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 
-PREFIX: Final = "choice:"
+CHOICE_FIELD_PREFIX: Final = "choice:"
 _YEARS: Final = {"projects": range(-5, 9), "indicators": range(-20, 9)}  # Offsets from the current year.
 _HINTS: Final = {
     Aspect.RANGE: _l("Enter the first and last cell, such as A3:K120."),
@@ -78,7 +78,7 @@ class ChoiceField:
     @property
     def name(self) -> str:
         """The name of the HTML control."""
-        return f"{PREFIX}{self.choice.key}"
+        return f"{CHOICE_FIELD_PREFIX}{self.choice.key}"
 
     @property
     def is_typed(self) -> bool:
@@ -107,7 +107,7 @@ class ChoiceFields:
     year: int
     submitted: SubmittedChoices | None
 
-    def of(self, choice: InterpretationChoice) -> ChoiceField:
+    def field_for(self, choice: InterpretationChoice) -> ChoiceField:
         """Return the field of a choice."""
         key = choice.key
         user_value = self.choices.get(choice.key, "")
@@ -134,7 +134,7 @@ class ChoiceFields:
     def find(self, aspect: Aspect, subject: str, sheet: str | None) -> ChoiceField:
         """Return the field of the reader's choice, or an empty one."""
         blank = InterpretationChoice(aspect=aspect, subject=subject, sheet=sheet, value="", origin=ChoiceOrigin.ASSUMED)
-        return self.of(self._proposed.get(blank.key, blank))
+        return self.field_for(self._proposed.get(blank.key, blank))
 
     def column(self, window: Window, column: int) -> ChoiceField:
         """Return the meaning of a column, preferably in the table that is shown."""
@@ -145,12 +145,12 @@ class ChoiceFields:
             aspect=Aspect.COLUMN, subject=column_to_letters(column), sheet=window.sheet.name, value=IGNORE
         )
         choice = next((table.columns[column] for table in current_tables if column in table.columns), ignored)
-        return self.of(self._proposed.get(choice.key, choice) if choice is not ignored else ignored)
+        return self.field_for(self._proposed.get(choice.key, choice) if choice is not ignored else ignored)
 
     def row(self, window: Window, number: int) -> ChoiceField:
         """Return the role of a row."""
         role = window.roles[number] or ""
-        return self.of(
+        return self.field_for(
             InterpretationChoice(aspect=Aspect.ROW, subject=str(number), sheet=window.sheet.name, value=role)
         )
 
@@ -161,7 +161,7 @@ class ChoiceFields:
         visible = {"", *(str(row.number) for row in window.rows)}
         columns = {column_to_letters(column) for column in window.columns}
         further = [
-            self.of(choice)
+            self.field_for(choice)
             for choice in self._proposed.values()
             if choice.sheet in (sheet, None)
             and choice.aspect not in (*basic, Aspect.COLUMN, Aspect.ROW)

@@ -16,12 +16,12 @@ from flask_babel import gettext as _
 
 from web.core.text.areas import find_area
 from web.imports.sheet import SheetPreview
-from web.imports.sheet_fields import PREFIX, ChoiceField, SubmittedChoices
-from web.imports.sheet_window import PARAMETERS, Window
+from web.imports.sheet_fields import CHOICE_FIELD_PREFIX, ChoiceField, SubmittedChoices
+from web.imports.sheet_window import WINDOW_PARAMETERS, Window
 from workflows.imports.readers.interpretation.choices import Aspect, split_key
 from workflows.imports.readers.pipeline.validation import NONE, InvalidChoice, normalize
-from workflows.imports.readers.values.areas import Areas, province_code
-from workflows.organization.geography import provinces_around
+from workflows.imports.readers.values.areas import AreaLookup, province_code
+from workflows.organization.geography import provinces_overlapping
 
 _NONE_IN_THAI: Final = "ไม่มี"
 
@@ -52,7 +52,7 @@ def _area(text: str, unit: str) -> str:
     """Return the code of a named area, or nothing if the name is unknown, ambiguous or only similar."""
     if (code := find_area(text) or province_code(text)) or not unit:
         return code or ""
-    area_match = Areas(unit, provinces_around(unit)).in_text(text)
+    area_match = AreaLookup(unit, provinces_overlapping(unit)).in_text(text)
     return area_match.area if area_match.area and area_match.doubt is None else ""
 
 
@@ -66,7 +66,7 @@ def _check_rows(sheet: SheetPreview, name: str | None, value: str) -> None:
         raise InvalidEntry(_("These rows are empty. Enter rows with content; the last one is %(row)s.", row=last))
 
 
-def submit(sheet: SheetPreview, form: Mapping[str, str]) -> SubmittedChoices:
+def parse_submitted_choices(sheet: SheetPreview, form: Mapping[str, str]) -> SubmittedChoices:
     """Return the choices after a form, or its errors. Choices that the form does not name are kept."""
     # The buttons discard all corrections, or accept or delete those remembered from earlier files.
     match form.get("act"):
@@ -78,7 +78,11 @@ def submit(sheet: SheetPreview, form: Mapping[str, str]) -> SubmittedChoices:
             choices = _merge_choices(sheet, dict.fromkeys(sheet.remembered, ""))
             return SubmittedChoices(choices=choices, next_url=sheet.url, forget=True)
     entries = {name: form[name] for name in form}
-    texts = {name.removeprefix(PREFIX): text.strip() for name, text in entries.items() if name.startswith(PREFIX)}
+    texts = {
+        name.removeprefix(CHOICE_FIELD_PREFIX): text.strip()
+        for name, text in entries.items()
+        if name.startswith(CHOICE_FIELD_PREFIX)
+    }
     changes = {}
     errors = {}
     if (question_key := entries.get("question")) is not None:
@@ -134,6 +138,8 @@ def _next_url(sheet: SheetPreview, window: Mapping[str, str], entries: Mapping[s
     """
     if not window:
         return sheet.url
-    moves = {name: entries[name] for name in PARAMETERS if name in entries and (entries[name] or name == "sheet_role")}
-    query = Window(sheet.opened, sheet.interpretation, window).moved(moves)
+    moves = {
+        name: entries[name] for name in WINDOW_PARAMETERS if name in entries and (entries[name] or name == "sheet_role")
+    }
+    query = Window(sheet.opened, sheet.interpretation, window).query_with(moves)
     return sheet.url_of({**query, "sheet_edit": 1}) if moves else sheet.url_of(query, anchor="")

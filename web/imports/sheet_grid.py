@@ -48,7 +48,7 @@ def contains(area: CellRange, row: int, column: int) -> bool:
     return area.first_row <= row <= area.last_row and area.first_column <= column <= area.last_column
 
 
-def lay_out(
+def lay_out_grid(
     sheet: Sheet, rows: Sequence[SheetRow], columns: Sequence[int], *, buddhist: bool
 ) -> list[list[SheetGridCell]]:
     """Return the cells of some rows and columns. A merged area shows its value on every page that it reaches."""

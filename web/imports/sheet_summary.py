@@ -26,14 +26,16 @@ class SheetSummary:
         self._is_unit_open = any(question.choice.aspect is Aspect.MONEY_UNIT for question in interpretation.questions)
         count = Decimal(self._outcome.count)
         agreeing = [check for check in checks if check.agrees]  # A gap in the numbers states no count.
-        self._counts = _covering(checks, CheckKind.COUNT, count)
-        self._numbers = [] if self._counts else _covering(agreeing, CheckKind.RUNNING_NUMBERS, count)
-        self._totals = _covering(checks, CheckKind.MONEY, self._outcome.baht)
-        stated = dict.fromkeys([*self._counts, *self._numbers, *self._totals])
+        self._count_checks = _covering_checks(checks, CheckKind.COUNT, count)
+        self._running_number_checks = (
+            [] if self._count_checks else _covering_checks(agreeing, CheckKind.RUNNING_NUMBERS, count)
+        )
+        self._money_checks = _covering_checks(checks, CheckKind.MONEY, self._outcome.baht)
+        stated = dict.fromkeys([*self._count_checks, *self._running_number_checks, *self._money_checks])
         self.sources = list(dict.fromkeys(check.source for check in stated or checks))
         self.differences = [check for check in checks if not check.agrees]
         self.other_differences = [check for check in self.differences if check not in stated]
-        is_covered = bool(stated if self._outcome.baht is None else self._totals)
+        is_covered = bool(stated if self._outcome.baht is None else self._money_checks)
         self.is_confirmed = is_covered and not self.differences and not interpretation.questions
 
     @property
@@ -45,11 +47,13 @@ class SheetSummary:
             records = describe_figures(self._kind, self._outcome.count, None)
             return str(_("We read %(read)s. The total depends on the unit of the amounts.", read=records))
         read = describe_figures(self._kind, self._outcome.count, self._outcome.baht or None)
-        if self._counts or self._totals:
-            count = int(_stated_total(self._counts)) if self._counts else None
-            stated = describe_figures(self._kind, count, _stated_total(self._totals) if self._totals else None)
+        if self._count_checks or self._money_checks:
+            count = int(_stated_total(self._count_checks)) if self._count_checks else None
+            stated = describe_figures(
+                self._kind, count, _stated_total(self._money_checks) if self._money_checks else None
+            )
             return str(_("The file says %(stated)s; we read %(read)s.", stated=stated, read=read))
-        if self._numbers:
+        if self._running_number_checks:
             return str(_("We read %(read)s. Every running number in the file is accounted for.", read=read))
         if self.sources:
             return str(_("We read %(read)s. The file's own figures check only parts of this.", read=read))
@@ -78,7 +82,7 @@ def describe_figures(kind: str, count: int | None, baht: Decimal | None) -> str:
     return str(_("%(records)s and %(amount)s baht", records=records, amount=_format_figure(round(baht, 2))))
 
 
-def _covering(checks: Sequence[Check], kind: CheckKind, read: Decimal | None) -> list[Check]:
+def _covering_checks(checks: Sequence[Check], kind: CheckKind, read: Decimal | None) -> list[Check]:
     """Return checks that together cover all that was read: one for the file, or one for each sheet or table."""
     full_checks = [check for check in checks if check.kind is kind and not check.is_partial]
     by_sheet = list({check.source.sheet: check for check in full_checks}.values())

@@ -21,9 +21,9 @@ from workflows.imports.readers.sheets import CellRange, OpenedFile, column_to_le
 
 Query = Mapping[str, str | int | None]
 
-PARAMETERS: Final = ("sheet", "sheet_role", "sheet_rows", "sheet_columns", "sheet_cell")
-ROWS: Final = 20
-COLUMNS: Final = 26
+WINDOW_PARAMETERS: Final = ("sheet", "sheet_role", "sheet_rows", "sheet_columns", "sheet_cell")
+ROWS_PER_PAGE: Final = 20
+COLUMNS_PER_PAGE: Final = 26
 _MAX_HEADER_ROWS: Final = 6
 _MAX_VARIANTS: Final = 12
 _ADDRESS: Final = re.compile(r"([A-Z]{0,3})(\d{0,7})")
@@ -46,18 +46,20 @@ class Window:
         role_counts = Counter(self.roles.values())
         self.counts = {role: role_counts[role] for role in RowRole if role_counts[role]}
         self.role = next((role for role in self.counts if role == query.get("sheet_role")), None)
-        is_mostly_rejected = len(sheet.rows) > ROWS and 0 < role_counts[RowRole.DATA] < role_counts[RowRole.REJECTED]
-        if is_mostly_rejected and query.keys().isdisjoint(PARAMETERS):  # such as a table of all provinces
+        is_mostly_rejected = (
+            len(sheet.rows) > ROWS_PER_PAGE and 0 < role_counts[RowRole.DATA] < role_counts[RowRole.REJECTED]
+        )
+        if is_mostly_rejected and query.keys().isdisjoint(WINDOW_PARAMETERS):  # such as a table of all provinces
             self.role = RowRole.DATA
 
         rows = [row for row in sheet.rows if self.role in (None, self.roles[row.number])]
         columns = visible_columns(sheet)
         # The cell to which a link points, which decides the default pages.
         self.target = _parse_target_cell(query.get("sheet_cell", ""), columns)
-        self.row_page = _page("sheet_rows", [row.number for row in rows], ROWS, query, self.target.row)
-        self.column_page = _page("sheet_columns", columns, COLUMNS, query, self.target.column)
+        self.row_page = _page("sheet_rows", [row.number for row in rows], ROWS_PER_PAGE, query, self.target.row)
+        self.column_page = _page("sheet_columns", columns, COLUMNS_PER_PAGE, query, self.target.column)
         self.columns = self.column_page.slice(columns)
-        groups = [columns[start : start + COLUMNS] for start in range(0, len(columns), COLUMNS)]
+        groups = [columns[start : start + COLUMNS_PER_PAGE] for start in range(0, len(columns), COLUMNS_PER_PAGE)]
         self.column_groups = [f"{column_to_letters(group[0])}–{column_to_letters(group[-1])}" for group in groups]
         numbers = [row.number for row in self.row_page.slice(rows)]
         self.table = self._table_at(
@@ -67,7 +69,7 @@ class Window:
         visible_numbers = {*numbers, *headers}
         self.rows = [row for row in sheet.rows if row.number in visible_numbers]
 
-    def moved(self, changes: Query) -> Query:
+    def query_with(self, changes: Query) -> Query:
         """Return the query of this window with some changes. Another sheet, role or row starts at its own page."""
         if "sheet" in changes:
             return changes

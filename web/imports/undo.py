@@ -12,10 +12,16 @@ from sqlalchemy import select
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, directory, trying
-from web.core.display.change_authors import by_command
+from web.core.display.change_authors import describe_command_line_author
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.error_pages.field_errors import specific_error_message
-from web.core.forms.change_commands import presentation_of, presents, submit_change, translate_rows, value_kind
+from web.core.forms.change_commands import (
+    presentation_of,
+    register_change_command,
+    register_value_kind,
+    submit_change,
+    translate_rows,
+)
 from web.core.pagination import offset_page
 from web.core.text.formatting import date_time
 from web.core.text.imports.undo import dependency_sentences
@@ -90,7 +96,7 @@ def undo_status(read: Reading, stored: StoredImport) -> str:
     if stored.state == ImportState.UNDONE:
         undo_record = parse(stored.undo)
         name = (
-            by_command(undo_record["operator"])
+            describe_command_line_author(undo_record["operator"])
             if undo_record["operator"]
             else directory().names_of(read.session, [undo_record["by"]]).get(undo_record["by"], undo_record["by"])
         )
@@ -111,7 +117,7 @@ def present_undo(command: type[UndoImport], after: Callable[[], None] = lambda: 
         after()
         flash(_("The import has been undone."), "done")
 
-    presents(
+    register_change_command(
         command,
         title=lambda _read, undo: _("Undo the import of “%(name)s”", name=undo.file_name),
         done=done,
@@ -120,6 +126,6 @@ def present_undo(command: type[UndoImport], after: Callable[[], None] = lambda: 
 
 
 # Register the labels for the list of changes, and every undo command, with the approval pages.
-value_kind("undo_label", lambda _read, code: _LABELS[code])
+register_value_kind("undo_label", lambda _read, code: _LABELS[code])
 for _command in UNDO_COMMANDS:
     present_undo(_command)

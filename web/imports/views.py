@@ -14,13 +14,13 @@ from web.core.error_pages.field_errors import specific_error_message
 from web.core.permissions.route_guards import signed_in
 from web.imports.flow import ReadingRefused, open_import, read_again, save_draft, save_reading
 from web.imports.importer import Importer, TableImporter, current_user_office
-from web.imports.pages import import_page, rejected_rows, sheet_of
-from web.imports.sheet_form import submit
+from web.imports.pages import build_sheet_preview, import_page, rejected_rows
+from web.imports.sheet_form import parse_submitted_choices
 from web.imports.undo import confirmation_page, submit_undo
 from workflows.core.errors import DomainError
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.reading import with_offer_questions
-from workflows.imports.remembered_choices import RecalledChoices, forget
+from workflows.imports.remembered_choices import RecalledChoices, forget_choices
 from workflows.imports.store import require_preview
 from workflows.organization.approvals.undo import undo_command
 
@@ -90,9 +90,9 @@ def _correct(importer: TableImporter, import_id: int) -> Response | tuple[str, i
     with reading() as read:
         stored = importer.find(read, import_id)
         require_preview(stored, request.form.get("revision", type=int))
-        sheet = sheet_of(read, importer, stored) or abort(404)
+        sheet = build_sheet_preview(read, importer, stored) or abort(404)
         revision = stored.revision
-        submitted = submit(sheet, request.form)
+        submitted = parse_submitted_choices(sheet, request.form)
         parsed = None if submitted.errors else read_again(read, importer, stored, submitted.choices)
     if parsed is None:
         return import_page(importer, import_id, sheet=replace(sheet, submitted=submitted)), 422
@@ -101,7 +101,7 @@ def _correct(importer: TableImporter, import_id: int) -> Response | tuple[str, i
     def save(uow: UnitOfWork) -> None:
         save_reading(uow, importer, import_id, corrected, revision)
         if submitted.forget:
-            forget(uow.session, current_user_office(), sheet.kind, sheet.opened, sheet.interpretation)
+            forget_choices(uow.session, current_user_office(), sheet.kind, sheet.opened, sheet.interpretation)
 
     transact(save)
     return redirect(submitted.next_url, code=303)

@@ -22,7 +22,7 @@ from web.core.permissions.access_terms import (
     Route,
     line,
     page_lines,
-    under,
+    under_heading,
 )
 
 _OWN: Final = (
@@ -32,7 +32,7 @@ _OWN: Final = (
 )
 
 ROUTES: Final = (
-    *under(
+    *under_heading(
         "everybody",
         Route(
             "GET",
@@ -52,7 +52,7 @@ ROUTES: Final = (
             (line(AccessTarget.UNKNOWN, EVERYBODY, ExpectedResponse.UNKNOWN, answer=ExpectedResponse.UNKNOWN),),
         ),
     ),
-    *under(
+    *under_heading(
         "account",
         Route("GET", "notifications.index", _l("Your notifications"), page_lines(SIGNED_IN)),
         Route("GET", "notifications.bell", _l("How many messages are unread"), page_lines(SIGNED_IN)),
@@ -82,7 +82,7 @@ ROUTES: Final = (
         ),
         Route("POST", "own_addresses.remove", _l("Remove one of your addresses"), page_lines(SIGNED_IN)),
     ),
-    *under(
+    *under_heading(
         "administration",
         Route("GET", "deliveries.index", _l("Message delivery log"), page_lines(ADMINISTRATORS)),
         Route("POST", "deliveries.find", _l("Find the messages to a person"), page_lines(ADMINISTRATORS)),

@@ -22,7 +22,7 @@ from web.core.text.template_texts import language
 from web.core.text.translated_names import load_translations, translated
 from workflows.core.calendar import end_of
 from workflows.core.calendar.icalendar_files import icalendar_bytes
-from workflows.deadlines.due_dates.revisions import Revision, revisions_of
+from workflows.deadlines.due_dates.revisions import Revision, due_date_revisions
 from workflows.notifications.models import Address
 from workflows.notifications.preference_commands import get_preferences
 from workflows.organization.positions.capacities import is_active
@@ -85,7 +85,7 @@ def calendar_of(read: Reading, person: str) -> Calendar:
     calendar.add("x-published-ttl", "PT1H")
     tasks = list(_due_tasks(read, person))
     load_translations(read.session, language())
-    revisions = revisions_of(read.session, [task.id for task in tasks])
+    revisions = due_date_revisions(read.session, [task.id for task in tasks])
     names = subjects(read.session, sorted({task.business_key for task in tasks if task.business_key}))
     for task in tasks:
         subject = names.get(task.business_key or "")

@@ -25,7 +25,7 @@ from engine import SYSTEM, UnitOfWork
 from web.core.composition import composition, reading, transact
 from web.core.encryption import current_cipher
 from web.core.http.extensions import csrf
-from web.core.outbound.http_client import AddressForbidden, check
+from web.core.outbound.http_client import AddressForbidden, check_url
 from web.core.permissions.route_guards import public, signed_in
 from web.notifications.calendar_feeds import FEED, lookup_hash
 from web.notifications.delivery.http_transports import new_webhook_secret
@@ -72,7 +72,7 @@ def new_webhook() -> str | tuple[str, int]:
     person = current_user.person_id
     settings = composition().settings
     try:
-        check(url, settings.webhook_hosts)
+        check_url(url, settings.webhook_hosts)
     except AddressForbidden:
         return _render_settings(
             OneTimeValues(url=url, url_error=_("Enter an https:// URL that the system operator allows."))
@@ -127,7 +127,7 @@ def new_browser() -> AnyResponse:
         return _not_set_up()
     keys = {name: form.get(name, "")[:MAX_KEY_LENGTH] for name in ("p256dh", "auth")}
     try:
-        url = check(form.get("endpoint", ""), settings.push_hosts)
+        url = check_url(form.get("endpoint", ""), settings.push_hosts)
     except AddressForbidden:
         abort(422)
     if not all(keys.values()):
@@ -215,7 +215,7 @@ def _not_set_up() -> AnyResponse:
 
 def _render_settings(fresh: OneTimeValues) -> str:
     with reading() as read:
-        return settings_page(read, fresh=fresh)
+        return settings_page(read, one_time_values=fresh)
 
 
 def _parse_events(body: bytes) -> list[dict[str, Any]]:

@@ -33,7 +33,7 @@ from workflows.notifications.delivery.log import (
     LogFilter,
     NothingEnclosed,
     StillOnItsWay,
-    count_dead,
+    count_abandoned_deliveries,
     count_refused_deliveries,
     facts_of,
     find_deliveries,
@@ -44,7 +44,7 @@ from workflows.notifications.models import Delivery
 from workflows.notifications.states import DeliveryState
 from workflows.organization.roles import ADMINISTRATOR
 
-PAGE: Final = 25
+PAGE_SIZE: Final = 25
 OVERDUE_AFTER: Final = dt.timedelta(minutes=5)
 MAX_NAME_LENGTH: Final = 100
 blueprint = Blueprint("deliveries", __name__, url_prefix="/deliveries")
@@ -110,7 +110,7 @@ def again() -> Response:
 
     def resend_selected(uow: UnitOfWork) -> int:
         count = 0
-        for delivery in [number for number in dict.fromkeys(selected_ids) if number <= MAX_ID][:PAGE]:
+        for delivery in [number for number in dict.fromkeys(selected_ids) if number <= MAX_ID][:PAGE_SIZE]:
             try:
                 send_again(uow.session, delivery, actor=uow.actor, now=uow.now)
                 count += 1
@@ -182,8 +182,8 @@ def _day_field(_locale: str) -> FormSchema:
 
 
 def _page(read: Reading, criteria: LogCriteria, day: BoundForm, *, people: Hits | None = None, name: str = "") -> str:
-    deliveries = find_deliveries(read.session, criteria.filter, limit=PAGE + 1, before=criteria.before)
-    page_rows, pagination = cursor_page("before", deliveries, PAGE, lambda delivery: delivery.id)
+    deliveries = find_deliveries(read.session, criteria.filter, limit=PAGE_SIZE + 1, before=criteria.before)
+    page_rows, pagination = cursor_page("before", deliveries, PAGE_SIZE, lambda delivery: delivery.id)
     refused, trouble = count_refused_deliveries(read.session)
     names = directory().names_of(read.session, {row.person_id for row in page_rows} | {criteria.person} - {""})
     facts = facts_of(read.session, page_rows)
@@ -210,7 +210,7 @@ def _page(read: Reading, criteria: LogCriteria, day: BoundForm, *, people: Hits 
         ],
         wanted=criteria,
         day=day,
-        dead=count_dead(read.session),
+        dead=count_abandoned_deliveries(read.session),
         refused=refused,
         refusal=describe_delivery_failure(trouble),
         states=DELIVERY_STATES,

@@ -91,7 +91,7 @@ class MuteInput:
     about: str = ""
     reason: str = ""
     days: int = 14
-    is_wrong: bool = False
+    is_invalid: bool = False
 
 
 @blueprint.get("")
@@ -99,7 +99,7 @@ class MuteInput:
 def show() -> str:
     """Show the person's notification settings."""
     with reading() as read:
-        return settings_page(read, typed=MuteInput(about=request.args.get("about", "")[:MAX_KEY_LENGTH]))
+        return settings_page(read, mute_input=MuteInput(about=request.args.get("about", "")[:MAX_KEY_LENGTH]))
 
 
 @blueprint.post("")
@@ -164,8 +164,8 @@ def add_mute() -> Response | tuple[str, int]:
         transact(store_mute)
     except MuteRefused:
         with reading() as read:
-            typed = MuteInput(about=key, reason=reason, days=mute_days, is_wrong=True)
-            return settings_page(read, typed=typed), 422
+            typed = MuteInput(about=key, reason=reason, days=mute_days, is_invalid=True)
+            return settings_page(read, mute_input=typed), 422
     flash(_("Muted for %(days)s days. Messages still appear in your list.", days=mute_days), "done")
     return redirect(url_for("notification_settings.show"), code=303)
 
@@ -203,11 +203,13 @@ def enable_channel(uow: UnitOfWork, person: str, channel: Channel) -> None:
     save_preferences(uow.session, person, replace(preferences, choices=choices), now=uow.now)
 
 
-def settings_page(read: Reading, *, fresh: OneTimeValues | None = None, typed: MuteInput | None = None) -> str:
+def settings_page(
+    read: Reading, *, one_time_values: OneTimeValues | None = None, mute_input: MuteInput | None = None
+) -> str:
     """Render the settings page, with any newly created secrets or rejected input."""
     person = current_user.person_id
     settings = composition().settings
-    typed = typed or MuteInput()
+    mute_input = mute_input or MuteInput()
     row = read.session.get(Person, person)
     muted = mutes_of(read.session, person, read.now)
     subjects = composition().panels.subjects(read, [mute.business_key for mute in muted])
@@ -224,11 +226,11 @@ def settings_page(read: Reading, *, fresh: OneTimeValues | None = None, typed: M
         new_tasks=NEW_TASKS,
         hours=HOURS,
         muted=[(mute, subjects.get(mute.business_key)) for mute in muted],
-        choices=_recent_subjects(read, person, key=typed.about),
+        choices=_recent_subjects(read, person, key=mute_input.about),
         silences=MUTE_DAYS,
         longest_reason=MAX_REASON_LENGTH,
-        typed=typed,
-        fresh=fresh or OneTimeValues(),
+        typed=mute_input,
+        fresh=one_time_values or OneTimeValues(),
         addresses=addresses,
         push_key=public_key(settings.push_key),
         line_account=settings.line_account,

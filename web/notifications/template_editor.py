@@ -22,7 +22,7 @@ from werkzeug.wrappers import Response
 from engine import Draft, DraftChanged, DraftNotEditable, DraftState, UnitOfWork
 from web.core.composition import Reading, reading
 from web.core.display.change_authors import describe_authors
-from web.core.forms.change_commands import presents, value_kind
+from web.core.forms.change_commands import register_change_command, register_value_kind
 from web.core.permissions.route_guards import requires_role
 from web.core.record_forms import Saved
 from web.core.task_panels.registry import TaskSubject
@@ -55,22 +55,26 @@ from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.geography import NATION
 from workflows.organization.roles import ADMIN, ADMINISTRATOR
 
-_SHARED: Final = {MESSAGE: MessageKind.DUE_SOON, DIGEST: MessageKind.DUE_SOON, NEW_TASKS: MessageKind.NEW_TASK}
-_DAYS_LEFT: Final = {MessageKind.OVERDUE: -1, MessageKind.OVERDUE_BELOW: -1, MessageKind.DUE_TODAY: 0}
-_PROVINCE: Final = "TH-52"
+_SAMPLE_KIND_BY_TEMPLATE: Final = {
+    MESSAGE: MessageKind.DUE_SOON,
+    DIGEST: MessageKind.DUE_SOON,
+    NEW_TASKS: MessageKind.NEW_TASK,
+}
+_SAMPLE_DAYS_LEFT: Final = {MessageKind.OVERDUE: -1, MessageKind.OVERDUE_BELOW: -1, MessageKind.DUE_TODAY: 0}
+_SAMPLE_PROVINCE: Final = "TH-52"
 _PLAN_KEY: Final = "preview"
 
-_NOT_OF_DRAFTS: Final = (
+_GLOBAL_ONLY_KINDS: Final = (
     PROCESS_MESSAGE_KINDS | ACCOUNT_MESSAGE_KINDS | {MessageKind.WAY_IN}
 )  # These concern no process's tasks.
-SHARED: Final = (MESSAGE, DIGEST, NEW_TASKS)
+SHARED_TEMPLATES: Final = (MESSAGE, DIGEST, NEW_TASKS)
 blueprint = Blueprint("message_texts", __name__, url_prefix="/message-texts")
 
-presents(ChangeMessageText, subject=lambda _read, command: str(MESSAGE_TEXTS[command.name]))
-value_kind("template_part", lambda _read, part: _("Subject") if part == "subject" else _("Text"))
-value_kind("language", lambda _read, code: _("Thai") if code == "th" else _("English"))
-value_kind("shipped_subject", lambda _read, code: template_language.shipped_text(*code.split("/")).subject)
-value_kind("shipped_body", lambda _read, code: template_language.shipped_text(*code.split("/")).body)
+register_change_command(ChangeMessageText, subject=lambda _read, command: str(MESSAGE_TEXTS[command.name]))
+register_value_kind("template_part", lambda _read, part: _("Subject") if part == "subject" else _("Text"))
+register_value_kind("language", lambda _read, code: _("Thai") if code == "th" else _("English"))
+register_value_kind("shipped_subject", lambda _read, code: template_language.shipped_text(*code.split("/")).subject)
+register_value_kind("shipped_body", lambda _read, code: template_language.shipped_text(*code.split("/")).body)
 
 
 @dataclass(frozen=True, slots=True)
@@ -107,10 +111,12 @@ def index() -> str:
         rows = [
             (name, title, [(language, versions.get((name, language), 0)) for language in LANGUAGES])
             for name, title in MESSAGE_TEXTS.items()
-            if draft is None or name not in _NOT_OF_DRAFTS
+            if draft is None or name not in _GLOBAL_ONLY_KINDS
         ]
         can_undo = draft is not None and draft.state is DraftState.EDITING and read.drafts.can_undo(draft.id)
-        return render_template("notifications/texts.html", rows=rows, shared=SHARED, draft=draft, can_undo=can_undo)
+        return render_template(
+            "notifications/texts.html", rows=rows, shared=SHARED_TEMPLATES, draft=draft, can_undo=can_undo
+        )
 
 
 @blueprint.get("/edit")
@@ -291,7 +297,7 @@ def _effective_template(read: Reading, selection: TemplateSelection) -> MessageT
 def preview_email(read: Reading, name: str, language: str, text: MessageTemplate) -> RenderedMessage:
     """Return the email that the template `name` gives for a sample plan, addressed to the signed-in user."""
     with force_locale(language):
-        kind = _SHARED.get(name) or MessageKind(name)
+        kind = _SAMPLE_KIND_BY_TEMPLATE.get(name) or MessageKind(name)
         samples = [_sample_facts(read, kind)]
         if name in {DIGEST, NEW_TASKS}:
             samples.append({**samples[0], "name": _("Hold the public hearing"), "task_id": "second"})
@@ -312,7 +318,7 @@ def preview_email(read: Reading, name: str, language: str, text: MessageTemplate
         )
         if kind in ACCOUNT_MESSAGE_KINDS:
             return fill_account_template(read, parcel, text, url=url_for("accounts.sign_in", _external=True))
-        unit = _("%(name)s Province", name=area_name(_PROVINCE))
+        unit = _("%(name)s Province", name=area_name(_SAMPLE_PROVINCE))
         plan = TaskSubject(_("Development plan of %(unit)s", unit=unit), unit)
         return render_with_template(read, parcel, text, subjects={_PLAN_KEY: plan})
 
@@ -321,7 +327,7 @@ def _sample_facts(read: Reading, kind: MessageKind) -> dict[str, object]:
     """Return the facts that the sentence of this kind of message needs."""
     calendar = read_calendar(read.session, (NATION,))
     user_id = current_user.person_id
-    day = calendar.non_working_days.shift(day_of(read.now), _DAYS_LEFT.get(kind, 3))
+    day = calendar.non_working_days.shift(day_of(read.now), _SAMPLE_DAYS_LEFT.get(kind, 3))
     due = calendar.due_moment(day).isoformat()
     note = _("Time for a second reading")
     if kind in PROCESS_MESSAGE_KINDS:
@@ -334,7 +340,7 @@ def _sample_facts(read: Reading, kind: MessageKind) -> dict[str, object]:
         return {"name": "2145/2567", "what": AccountChangeKind.SLIP, "group": ADMIN, "from": due, **people}
     project = _("Community tourism project")
     by_kind: dict[MessageKind, dict[str, object]] = {
-        MessageKind.OVERDUE_BELOW: {"as": "superior", "group": f"governor@{_PROVINCE}"},
+        MessageKind.OVERDUE_BELOW: {"as": "superior", "group": f"governor@{_SAMPLE_PROVINCE}"},
         MessageKind.DUE_MOVED: {"reason": _("The Cabinet announced an extra holiday")},
         MessageKind.LEFT_OUT: {"reason": _("The committee could not meet in time"), "basis": _("Order 2145/2567")},
         MessageKind.NOBODYS_TASK: {"title": role_display_name("province_office_head")},
@@ -342,7 +348,7 @@ def _sample_facts(read: Reading, kind: MessageKind) -> dict[str, object]:
         MessageKind.OPINION_ANSWERED: {"answers": {"accepted": 2, "declined": 1}},
         MessageKind.OPINIONS_WAIT: {"count": 3, "read_by": day.isoformat()},
         MessageKind.PLAN_PART: {"name": project},
-        MessageKind.PLAN_OFFER: {"name": project, "province": _PROVINCE},
+        MessageKind.PLAN_OFFER: {"name": project, "province": _SAMPLE_PROVINCE},
         MessageKind.DATA_SUBSCRIPTION: {"name": _("Registered population")},
         MessageKind.PLAN_CUT: {"name": project},
         MessageKind.PLAN_COMMENT: {"name": project, "note": _("Please check the budget.")},

@@ -14,7 +14,7 @@ from web.core.composition import Reading
 from web.core.record_forms import EditForm, LegacyRevision, LongText, Parameter, Text
 from web.notifications.messages import template_language
 from workflows.core.errors import DomainError
-from workflows.notifications.template_syntax import LONGEST_BODY, LONGEST_SUBJECT, InvalidTemplate, check_template
+from workflows.notifications.template_syntax import MAX_BODY_LENGTH, MAX_SUBJECT_LENGTH, InvalidTemplate, check_template
 from workflows.notifications.templates import WordingChanged
 
 
@@ -30,8 +30,8 @@ class TemplateForm(EditForm[StoredTemplate]):
 
     merges = False
 
-    subject = Text(_l("Subject"), limit=LONGEST_SUBJECT, required=False, one_of=True)
-    body = LongText(_l("Text"), limit=LONGEST_BODY, required=False, one_of=True, height=14)
+    subject = Text(_l("Subject"), limit=MAX_SUBJECT_LENGTH, required=False, one_of=True)
+    body = LongText(_l("Text"), limit=MAX_BODY_LENGTH, required=False, one_of=True, height=14)
     reason = Text(_l("Reason"), limit=500, required=False, one_of=True, stored=False)
     # The button that was pressed: "preview", "shipped" to restore the default, or otherwise save.
     act = Parameter(str)

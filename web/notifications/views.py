@@ -22,11 +22,11 @@ from engine import TaskList
 from web.core.composition import Reading, composition, reading, unit_of_work
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions.route_guards import background, signed_in
-from web.core.permissions.visibility import opens_task
+from web.core.permissions.visibility import may_open_task
 from web.core.task_panels.registry import TaskSubject
 from web.core.text.formatting import bangkok_date
 from web.core.users.current_user import Capacity
-from web.notifications.messages.deputy_texts import with_names
+from web.notifications.messages.deputy_texts import with_display_names
 from web.notifications.messages.sentences import (
     NotificationView,
     deduplication_key,
@@ -47,11 +47,11 @@ from workflows.notifications.messages import (
 )
 from workflows.organization.authority import administers
 from workflows.organization.roles import ADMIN
-from workflows.plans.queries.acting_steps import task_done_as
+from workflows.plans.queries.acting_steps import last_task_done_in_capacity
 from workflows.plans.tracking.decision_notifications import NextAction
 
 blueprint = Blueprint("notifications", __name__, url_prefix="/notifications")
-PAGE = 30
+PAGE_SIZE = 30
 
 
 @blueprint.get("")
@@ -62,8 +62,10 @@ def index() -> str:
     unread = request.args.get("show") == "unread"
     with reading() as read:
         person = current_user.person_id
-        messages = list_notifications(read.session, person, limit=PAGE + 1, before=before, unread=unread, gathered=True)
-        page_messages, pagination = cursor_page("before", messages, PAGE, lambda message: message.id)
+        messages = list_notifications(
+            read.session, person, limit=PAGE_SIZE + 1, before=before, unread=unread, grouped=True
+        )
+        page_messages, pagination = cursor_page("before", messages, PAGE_SIZE, lambda message: message.id)
         descriptions = _without_same_day_repeats(page_messages, _describe_messages(read, page_messages))
         days = [
             (day, list(of_day))
@@ -222,10 +224,10 @@ def _done_for_reader(read: Reading, message: NotificationMessage) -> str | None:
     if not (facts.get("for_you") or facts.get("signed")) or facts.get("withdrawn"):
         return None
     name = str(facts.get("signed") or "")
-    task = task_done_as(
+    task = last_task_done_in_capacity(
         read.session, str(facts.get("capacity")), _business_key(message), name=name, until=message.created_at
     )
-    return task if task and opens_task(read, current_user, task) else None
+    return task if task and may_open_task(read, current_user, task) else None
 
 
 def _substitute_url(message: NotificationMessage) -> str:
@@ -283,8 +285,8 @@ def _describe_messages(read: Reading, messages: Sequence[NotificationMessage]) -
     return [
         describe_message(message, subjects.get(_business_key(message)))
         if message.gathered_at is None
-        else describe_task_group(with_names(read, groups[message.gathered_at]), subjects)
-        for message in with_names(read, messages)
+        else describe_task_group(with_display_names(read, groups[message.gathered_at]), subjects)
+        for message in with_display_names(read, messages)
     ]
 
 

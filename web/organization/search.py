@@ -50,7 +50,7 @@ def _find_people(search: SearchRequest) -> list[tuple[Rank, SelectablePerson]]:
         person.person: person
         for text in (*names, search.terms.text)
         for person in find_people(
-            read.session, text, searchable_people, read.now, limit=search.limit, candidates=search.limit * 3
+            read.session, text, searchable_people, read.now, limit=search.limit, candidate_limit=search.limit * 3
         ).people
     }
     return [
@@ -74,7 +74,7 @@ def _describe_people(search: SearchRequest, people: Sequence[SelectablePerson]) 
     for person in people:
         yield Result(
             title=person.name,
-            url=url_for("staffing.person", person_id=person.person) if access.opens(person) else "",
+            url=url_for("staffing.person", person_id=person.person) if access.may_open_record(person) else "",
             icon="person",
             context=[
                 _("Acting for: %(position)s", position=titles[post.position]) if post.acting else titles[post.position]

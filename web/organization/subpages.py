@@ -44,10 +44,10 @@ SUBPAGES: Final = (
         ),
         Subpage("staffing.people", "staff directory รายชื่อบุคลากร", template="staffing/people.html"),
         Subpage("staffing.vacant", "vacancies", template="staffing/vacancies.html"),
-        of=_own_office,
+        locate=_own_office,
     ),
     subpages(
         Subpage("staffing.new_office", "add create เพิ่มหน่วยงาน", template="staffing/new_office.html"),
-        of=own_area,
+        locate=own_area,
     ),
 )

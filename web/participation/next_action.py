@@ -13,26 +13,26 @@ from web.plans.plan_page.next_action import NextAction
 from workflows.core.calendar import day_of
 from workflows.participation.committees.models import Meeting
 from workflows.participation.committees.process import HOLD, MEETING
-from workflows.participation.committees.task_items import open_item
+from workflows.participation.committees.task_items import undecided_item_of_task
 from workflows.participation.invitations.queries import list_invitees
 from workflows.participation.opinions.process.unanswered_check import tally_opinions
 from workflows.participation.stakeholders.permissions import ParticipationAccess
-from workflows.plans.editions.required_files import MINUTES
+from workflows.plans.editions.required_files import HOLD_MEETING_STEP
 from workflows.plans.models import Document
 from workflows.plans.paper_records.wet_signatures import secretary_of
 from workflows.plans.queries import PlanPage, StepView
 from workflows.plans.queries.rounds import RoundView
-from workflows.plans.tracking.plan_status import WINDOW
-from workflows.processes.bindings.waiting import waiting_of
+from workflows.plans.tracking.plan_status import COMMENT_PERIOD_STEP
+from workflows.processes.bindings.waiting import load_waiting_states
 
 
 def meeting_action(read: Reading, document: Document, page: PlanPage, step: StepView | None) -> NextAction | None:
     """Return the work that comes before a task, or that can be done while the public may still comment."""
     if step is None:
-        # `WINDOW` is the wait for the end of the public comment period.
-        is_window_open = any(pending.step == WINDOW for pending in page.pending)
+        # `COMMENT_PERIOD_STEP` is the wait for the end of the public comment period.
+        is_window_open = any(pending.step == COMMENT_PERIOD_STEP for pending in page.pending)
         return _answers_action(read, document, page.rounds[-1]) if is_window_open else None
-    if (step.process_id, step.element_id) == MINUTES and page.rounds:
+    if (step.process_id, step.element_id) == HOLD_MEETING_STEP and page.rounds:
         return _invitations_action(read, document, page.rounds[-1])
     return _committee_action(read, document, step) if secretary_of(document) in step.groups else None
 
@@ -60,17 +60,17 @@ def _answers_action(read: Reading, document: Document, round_: RoundView) -> Nex
         return None
     text = _("Opinions without an answer: %(count)s. You can answer them while more arrive.", count=count)
     # "desk" is the overview page of the round's opinion register.
-    url = register.url("desk") if register.may_work else ""
+    url = register.url("desk") if register.may_edit_round else ""
     return NextAction(_("Answer the opinions received"), text, url, _("Open the register"))
 
 
 def _committee_action(read: Reading, document: Document, step: StepView) -> NextAction | None:
-    if (item := open_item(read.session, step.task_id)) is None:
+    if (item := undecided_item_of_task(read.session, step.task_id)) is None:
         return None
     meeting = read.session.get_one(Meeting, item.meeting_id)
     url = url_for("committees.show", meeting_id=meeting.id)
     date = _("The meeting is on %(date)s.", date=long_date(meeting.day))
-    for waiting in waiting_of(read, MEETING, [meeting])[0].steps:
+    for waiting in load_waiting_states(read, MEETING, [meeting])[0].steps:
         if waiting.action != HOLD:
             due = _("This step is due on %(date)s.", date=long_date(waiting.due_at)) if waiting.due_at else ""
             return _meeting_link_action(document, translated(waiting.name), f"{due} {date}".strip(), url)

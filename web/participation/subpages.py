@@ -41,7 +41,7 @@ SUBPAGES: Final = (
         Subpage("stakeholders.new", "new office stakeholder เพิ่มหน่วยงาน", template="stakeholders/entry.html"),
         Subpage("stakeholders.merge", "offices organisations รวมหน่วยงานซ้ำ", template="stakeholders/merge.html"),
         Subpage("stakeholders.upload", template="stakeholders/upload.html"),
-        of=_own_province,
+        locate=_own_province,
     ),
     subpages(
         Subpage(
@@ -59,7 +59,7 @@ SUBPAGES: Final = (
         Subpage("partnerships.new", "new add MOU", template="partnerships/form.html"),
         Subpage("partnerships.commitments", template="partnerships/commitments.html"),
         Subpage("partnerships.offer_list", template="partnerships/offers.html"),
-        of=own_area,
+        locate=own_area,
     ),
     subpages(
         Subpage("opinions.register", "public hearing comments ความคิดเห็นประชาชน", template="opinions/register.html"),
@@ -74,6 +74,6 @@ SUBPAGES: Final = (
             names=(_l("What you said, what we did"),),
             template="opinions/report.html",
         ),
-        of=_newest_round,
+        locate=_newest_round,
     ),
 )

@@ -28,12 +28,17 @@ from web.core.permissions.access_terms import (
     Route,
     line,
     page_lines,
-    seen_lines,
-    under,
-    written_lines,
+    plan_action_lines,
+    under_heading,
+    viewer_lines,
 )
 
-_FILES: Final = (AccessTarget.OWN_PLAN, AccessTarget.NEIGHBOURS_PLAN, AccessTarget.FAR_PLAN, AccessTarget.FINISHED_PLAN)
+_FILE_TARGETS: Final = (
+    AccessTarget.OWN_PLAN,
+    AccessTarget.NEIGHBOURS_PLAN,
+    AccessTarget.FAR_PLAN,
+    AccessTarget.FINISHED_PLAN,
+)
 # The rows for a file or remark that does not belong to the plan in the URL.
 _PART_LINES: Final = (
     # A user who may edit the plan gets the same response for another plan's part as for a missing part.
@@ -56,33 +61,33 @@ READ_LINES: Final = (
         line(target, NOBODY, ExpectedResponse.UNKNOWN)
         for target in (AccessTarget.NEIGHBOURS_PLAN, AccessTarget.FAR_PLAN)
     ),
-    *seen_lines(AccessTarget.FINISHED_PLAN),
+    *viewer_lines(AccessTarget.FINISHED_PLAN),
     line(AccessTarget.FOREIGN_PART, NOBODY, ExpectedResponse.UNKNOWN),
 )
 
 ROUTES: Final = (
-    *under(
+    *under_heading(
         "tasks",
         Route("POST", "plans.returns.attach", _l("Attach files to your task"), TASK_CONFLICT_ROWS),
         Route("POST", "plans.returns.detach", _l("Remove a file from your task"), TASK_CONFLICT_ROWS),
     ),
-    *under(
+    *under_heading(
         "plans",
         Route("GET", "plans.index", _l("List the plans you can access"), page_lines(SIGNED_IN)),
-        Route("GET", "plans.plan", _l("The page of a plan"), seen_lines(*PLANS)),
-        Route("GET", "plans.diagram", _l("The diagram of a plan's process"), seen_lines(*PLANS)),
+        Route("GET", "plans.plan", _l("The page of a plan"), viewer_lines(*PLANS)),
+        Route("GET", "plans.diagram", _l("The diagram of a plan's process"), viewer_lines(*PLANS)),
         Route(
             "GET",
             "plans.due_sum",
             _l("How a plan step's due date is calculated"),
-            seen_lines(
+            viewer_lines(
                 AccessTarget.OWN_PLAN,
                 AccessTarget.NEIGHBOURS_PLAN,
                 AccessTarget.FAR_PLAN,
             ),
         ),
-        Route("GET", "plans.invitation", _l("The signed invitation to a plan's consultation"), seen_lines(*PLANS)),
-        Route("GET", "plans.spoken", _l("Opinions from invitees and the meeting"), seen_lines(*PLANS)),
+        Route("GET", "plans.invitation", _l("The signed invitation to a plan's consultation"), viewer_lines(*PLANS)),
+        Route("GET", "plans.spoken", _l("Opinions from invitees and the meeting"), viewer_lines(*PLANS)),
         Route("GET", "plans.files.download", _l("A file of a plan"), READ_LINES, trace=_l("File access is logged.")),
         Route(
             "GET",
@@ -115,7 +120,7 @@ ROUTES: Final = (
             "plans.readers.index",
             _l("Who has read the files of a plan"),
             (
-                *written_lines(
+                *plan_action_lines(
                     {
                         **dict.fromkeys(PLANS, ADMINISTRATORS | AUDITORS),
                         AccessTarget.OWN_PLAN: READERS,
@@ -132,7 +137,7 @@ ROUTES: Final = (
             "plans.files.upload",
             _l("Attach a file to a plan"),
             (
-                *written_lines(
+                *plan_action_lines(
                     {
                         AccessTarget.OWN_PLAN: PLANNERS,
                         AccessTarget.CLUSTERS_PLAN: CLUSTER_PLANNERS,
@@ -149,7 +154,7 @@ ROUTES: Final = (
             "plans.files.begin",
             _l("Start an edition as a copy of the last one"),
             (
-                *written_lines(
+                *plan_action_lines(
                     {
                         AccessTarget.OWN_PLAN: PLANNERS,
                         AccessTarget.CLUSTERS_PLAN: CLUSTER_PLANNERS,
@@ -165,7 +170,9 @@ ROUTES: Final = (
             "plans.files.remove",
             _l("Remove a file from a draft"),
             (
-                *written_lines({AccessTarget.OWN_PLAN: PLANNERS, AccessTarget.FINISHED_PLAN: PLANNERS}, *_FILES),
+                *plan_action_lines(
+                    {AccessTarget.OWN_PLAN: PLANNERS, AccessTarget.FINISHED_PLAN: PLANNERS}, *_FILE_TARGETS
+                ),
                 *_PART_LINES,
             ),
         ),
@@ -182,7 +189,7 @@ ROUTES: Final = (
                     )
                     for target in (AccessTarget.OWN_PLAN, AccessTarget.FINISHED_PLAN)
                 ),
-                *written_lines({}, AccessTarget.NEIGHBOURS_PLAN, AccessTarget.FAR_PLAN),
+                *plan_action_lines({}, AccessTarget.NEIGHBOURS_PLAN, AccessTarget.FAR_PLAN),
                 *_PART_LINES,
             ),
         ),
@@ -191,7 +198,7 @@ ROUTES: Final = (
             "plans.observations.carry",
             _l("Carry a remark over with a reason"),
             (
-                *written_lines(
+                *plan_action_lines(
                     {AccessTarget.OWN_PLAN: PLANNERS},
                     AccessTarget.OWN_PLAN,
                     AccessTarget.NEIGHBOURS_PLAN,
@@ -205,7 +212,7 @@ ROUTES: Final = (
             "plans.observations.close",
             _l("Close a remark with evidence"),
             (
-                *written_lines(
+                *plan_action_lines(
                     {AccessTarget.OWN_PLAN: PLANNERS},
                     AccessTarget.OWN_PLAN,
                     AccessTarget.NEIGHBOURS_PLAN,

@@ -14,7 +14,7 @@ from web.core.navigation import PLANS, SETUP, NavigationPage
 from web.core.task_panels.registry import Panels
 from web.data.uses import CITING_USES, MEASURE_USES
 from web.plans.access import ROUTES as PLANS_ACCESS
-from web.plans.attachments.agency_files import attached_slots
+from web.plans.attachments.agency_files import agency_files_panel
 from web.plans.checks import install_panels as install_checks_panels
 from web.plans.checks.access import ROUTES as CHECKS_ACCESS
 from web.plans.checks.blueprint import blueprint as checks_blueprint
@@ -41,7 +41,7 @@ from web.plans.needs.views import blueprint as needs_blueprint
 from web.plans.panels.agendas import register as register_agendas
 from web.plans.panels.circulars import circular_slots
 from web.plans.panels.covering_letter import covering_letter_slots
-from web.plans.panels.invitation_letter import letter_slots, posting_slots
+from web.plans.panels.invitation_letter import invitation_letter_panel, send_invitation_panel
 from web.plans.panels.notice_period import notice_slots
 from web.plans.panels.review_dossiers import dossier_rows, dossier_slots
 from web.plans.panels.task_panels import register as register_task_panels
@@ -83,9 +83,9 @@ def _install_plans_panels(panels: Panels) -> None:
     panels.contribute(dossier_slots, order=6, details=["comparison", "history", "remarks"])
     panels.contribute(circular_slots, order=6, details=["documents"])
     panels.contribute(notice_slots, order=2, details=["about"])
-    panels.contribute(letter_slots, order=2, details=["documents"])
-    panels.contribute(posting_slots, order=2, details=[])
-    panels.contribute(attached_slots, order=9, details=["documents"])
+    panels.contribute(invitation_letter_panel, order=2, details=["documents"])
+    panels.contribute(send_invitation_panel, order=2, details=[])
+    panels.contribute(agency_files_panel, order=9, details=["documents"])
     panels.contribute(covering_letter_slots, order=9, details=["documents"])
     panels.contribute(exchange_slots, order=1, details=[])
     panels.add_row_notes(dossier_rows)

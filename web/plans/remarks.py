@@ -21,7 +21,7 @@ from workflows.plans import commands
 from workflows.plans.errors import ObservationClosed, PlanNotFound
 from workflows.plans.models import Document, Observation
 from workflows.plans.review.answering_editions import find_answering_editions
-from workflows.plans.rules.plan_types import concerns
+from workflows.plans.rules.plan_types import remark_concerns_plan
 from workflows.plans.schedule.cycles import plan_key
 
 remarks = Blueprint("observations", __name__)
@@ -91,7 +91,7 @@ def _plan_for_remark(read: Reading, key: str, observation_id: int) -> Document:
     if not may_draft(current_user, document):
         raise NotAuthorized
     observation = read.session.get(Observation, observation_id)
-    if observation is None or not concerns(read.session, observation, document):
+    if observation is None or not remark_concerns_plan(read.session, observation, document):
         raise PlanNotFound(f"Expected a remark on {key}, but {observation_id} is none.", observation=observation_id)
     return document
 

@@ -24,7 +24,7 @@ from web.core.text.formatting import short_date
 from web.core.text.labels import CYCLE_STATES, label
 from web.core.text.plan_content import KINDS
 from web.core.text.translated_names import in_both_languages, translated
-from web.plans.documents.letter_page import NAMES
+from web.plans.documents.letter_page import LETTER_NAMES
 from web.plans.plan_page.status import plan_status_label
 from web.plans.working_copy import content_address, plan_url_arguments, reads_working_copy
 from workflows.core.database.read_cache import once_per_reading, shared_row
@@ -34,7 +34,7 @@ from workflows.core.search.queries import SearchHit, load_entries
 from workflows.core.search.terms import Rank, SearchTerms, normalised
 from workflows.organization.directory.search_scope import unit_keywords
 from workflows.plans.access.edition_access import Reader
-from workflows.plans.content.objects.issue_numbers import label_of
+from workflows.plans.content.objects.issue_numbers import item_label
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.queries import load_working_copy
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
@@ -44,7 +44,7 @@ from workflows.plans.search.content import DRAFTS, PASSAGE, PROJECT, ReadableCon
 from workflows.plans.search.letters import find_letters
 from workflows.plans.search.scope import VisiblePlan, visible_plans
 from workflows.plans.states import DocumentState
-from workflows.plans.tracking.plan_status import pending_of, plan_statuses
+from workflows.plans.tracking.plan_status import pending_steps_by_plan, plan_statuses
 
 _working_copy: Final = once_per_reading(load_working_copy)
 # The style of the status badge for each plan state: "due" is a warning and "late" an error.
@@ -81,7 +81,7 @@ def _statuses(search: SearchRequest, plan_ids: set[int]) -> dict[int, str]:
         session = search.read.session
         documents = session.scalars(select(Document).where(Document.id.in_(missing))).all()
         drafts = [document for document in documents if document.state == DocumentState.DRAFTING]
-        pending = pending_of(session, drafts, search.read.now) if drafts else {}
+        pending = pending_steps_by_plan(session, drafts, search.read.now) if drafts else {}
         for plan_id, standing in plan_statuses(session, documents).items():
             open_stages = {step.stage for step in pending.get(plan_id, ())}
             stage = next((stage for stage in reversed(list(STAGE_NAMES)) if stage in open_stages), "")
@@ -159,7 +159,7 @@ def _title(search: SearchRequest, entry: SearchEntry) -> str:
         return entry.title
     session = search.read.session
     content = _working_copy(session, shared_row(session, Document, entry.record))
-    return label_of(content, content.items.get(entry.part, entry.title))
+    return item_label(content, content.items.get(entry.part, entry.title))
 
 
 def _edition_url(plan: VisiblePlan, entry: SearchEntry) -> str:
@@ -179,7 +179,9 @@ def _find_letters(search: SearchRequest) -> list[tuple[Rank, SearchHit]]:
     plans = searched_plans(search).values()
     hits = find_letters(session, search.terms, plans, limit=search.limit)
     # The index has the printed name of a letter, which may differ from its name on the pages.
-    if kinds := [kind for kind in NAMES if search.terms.match(*(_letter_name(kind, code) for code in LANGUAGES))]:
+    if kinds := [
+        kind for kind in LETTER_NAMES if search.terms.match(*(_letter_name(kind, code) for code in LANGUAGES))
+    ]:
         is_other = SearchEntry.kind.in_(kinds) & SearchEntry.id.not_in([hit.id for hit in hits])
         if len(hits) < search.limit:
             hits += find_letters(session, SearchTerms(("letter",)), plans, is_other, limit=search.limit)
@@ -189,7 +191,7 @@ def _find_letters(search: SearchRequest) -> list[tuple[Rank, SearchHit]]:
 @cache
 def _letter_name(kind: LetterKind, language: str) -> str:
     with force_locale(language):
-        return str(NAMES[kind])
+        return str(LETTER_NAMES[kind])
 
 
 def _describe_letters(search: SearchRequest, hits: Sequence[SearchHit]) -> Iterator[Result]:
@@ -197,7 +199,7 @@ def _describe_letters(search: SearchRequest, hits: Sequence[SearchHit]) -> Itera
     for entry in load_entries(search.read.session, hits):
         plan = plans[entry.record]
         facts = orjson.loads(entry.facts)
-        name = NAMES[LetterKind(entry.kind)] if entry.kind else _("Recorded from paper")
+        name = LETTER_NAMES[LetterKind(entry.kind)] if entry.kind else _("Recorded from paper")
         yield Result(
             title=f"{name} {facts['number']}".strip(),
             url=url_for("papers.letters", **plan_url_arguments(plan.key)),

@@ -74,7 +74,7 @@ SUBPAGES: Final = (
         Subpage("paper_records.index", template="paper_records/index.html"),
         Subpage("plan_exchange.index", "exchange sealed แลกเปลี่ยน", template="plan_exchange/index.html"),
         Subpage("plans.readers.index", template="plans/readers.html"),
-        of=_newest_plan,
+        locate=_newest_plan,
     ),
     subpages(
         Subpage(
@@ -94,7 +94,7 @@ SUBPAGES: Final = (
         Subpage("findings.compare_newest", "compare changes เปรียบเทียบ", template="findings/compare.html"),
         Subpage("findings.names", template="findings/names.html"),
         Subpage("previous_plan.show", template="evaluation/previous.html"),
-        of=_working_copy,
+        locate=_working_copy,
     ),
     subpages(
         Subpage("cycles.cycle", "all provinces status สถานะทุกจังหวัด", template="cycles/board.html"),
@@ -105,6 +105,6 @@ SUBPAGES: Final = (
             template="cycles/decisions.html",
         ),
         Subpage("cycles.remarks", "observations", template="cycles/remarks.html"),
-        of=_newest_cycle,
+        locate=_newest_cycle,
     ),
 )

@@ -11,9 +11,9 @@ from flask_login import current_user
 from werkzeug.wrappers import Response as AnyResponse
 
 from web.core.composition import Reading, current_or_new_reading, directory, reading
-from web.core.display.skipped_step_labels import skip_marks
+from web.core.display.skipped_step_labels import skipped_step_labels_by_plan
 from web.core.pagination import Page, page_number
-from web.core.permissions.partner_masking import an_invited_office, is_partner
+from web.core.permissions.partner_masking import hidden_office_label, is_partner
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.core.task_forms.values import clean_text
@@ -22,18 +22,25 @@ from web.core.text.areas import areas_asked, cluster_name, is_within, region_nam
 from web.core.text.escalation import diagram_for_reader
 from web.core.text.labels import pending_step_label
 from web.plans.plan_page.overview import edition_to_display, find_file
-from web.plans.plan_page.page import ALL, CONTENT_TABS, PlanView, are_drafts_hidden_from, render_page, visible_document
+from web.plans.plan_page.page import (
+    ALL_PARTS_TAB,
+    CONTENT_TABS,
+    PlanView,
+    are_drafts_hidden_from,
+    render_page,
+    visible_document,
+)
 from web.plans.plan_page.process_instances import list_plan_instances, select_instance
 from web.plans.plan_page.status import describe_wait_due_date, waited_words
-from web.plans.plan_page.tabs import tabs_of
+from web.plans.plan_page.tabs import plan_tabs
 from workflows.core.money import to_million_baht
-from workflows.plans.access.edition_access import Reader, reader_of
+from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.access.visibility import sees_plan
-from workflows.plans.editions.required_files import OPINING
+from workflows.plans.editions.required_files import GIVE_OPINION_STEP
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document
 from workflows.plans.queries import PlanFilter, PlanList, PlanRow, choices, list_plans
-from workflows.plans.queries.listing import SKIPPED_STATES, on_main_line
+from workflows.plans.queries.listing import SKIPPED_STATES, without_side_tasks
 from workflows.plans.rules.steps import STAGE_NAMES
 from workflows.plans.schedule.cycle_permissions import may_open_cycle
 from workflows.plans.schedule.cycles import plan_key
@@ -95,7 +102,7 @@ class PlanListCriteria:
         return {name: value for name, value in parts.items() if value}
 
     @property
-    def filters(self) -> bool:
+    def has_filters(self) -> bool:
         """Whether any filter is set."""
         return bool(self.query())
 
@@ -150,18 +157,18 @@ def read_plan_list(read: Reading, criteria: PlanListCriteria) -> PlanListView:
     plans = list_plans(session, visibility, criteria.as_filter(), now=read.now, page=criteria.page)
     # These filters show the overdue task, even if the plan can continue without it.
     if criteria.state not in LATENESS:
-        plans = on_main_line(read, plans)
-    groups = {group for row in plans.rows if row.waiting for group in row.waiting.groups}
+        plans = without_side_tasks(read, plans)
+    groups = {group for row in plans.rows if row.most_urgent_step for group in row.most_urgent_step.groups}
     titles = people.group_titles(session, groups) if groups else {}
     count_days = people.day_counter(session, read.now)
-    marks = skip_marks(read, [row.plan.plan_key for row in plans.rows])
+    marks = skipped_step_labels_by_plan(read, [row.plan.plan_key for row in plans.rows])
     display_rows = []
     for row in plans.rows:
-        waiting = row.waiting
+        waiting = row.most_urgent_step
         assignees = ", ".join(titles[group] for group in waiting.groups) if waiting else ""
         # A partner organisation must not learn which office was asked for its opinion.
-        if waiting and waiting.element_id == OPINING[1] and is_partner(row.plan):
-            assignees = an_invited_office()
+        if waiting and waiting.element_id == GIVE_OPINION_STEP[1] and is_partner(row.plan):
+            assignees = hidden_office_label()
         display_rows.append(
             PlanListRow(
                 row=row,
@@ -189,13 +196,15 @@ def development_plan_tabs(document: Document) -> list[tuple[str, str, str]]:
     A plan that was only registered after its approval elsewhere has none. An office that sees only its own part gets
     none either.
     """
-    is_own = reader_of(current_user.actor.capacity, document) is Reader.OWN
+    is_own = classify_reader(current_user.actor.capacity, document) is Reader.OWN
     with current_or_new_reading() as read:
         is_on_page = request.blueprints[-1] == blueprint.name  # These views have checked the access.
         is_visible = is_own or is_on_page or sees_plan(read.session, sight(), document.cycle_id, document.unit)
     if document.is_registered or not is_visible:
         return []
-    return tabs_of(document.plan_key, reads_working_copy=is_own and not are_drafts_hidden_from(current_user, document))
+    return plan_tabs(
+        document.plan_key, reads_working_copy=is_own and not are_drafts_hidden_from(current_user, document)
+    )
 
 
 @blueprint.get("")
@@ -219,7 +228,11 @@ def plan(cycle: str, unit: str) -> str | AnyResponse:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         view = PlanView(read, current_user, document)
         requested_tab = request.args.get("tab", "")
-        tab = requested_tab if requested_tab in {ALL, *CONTENT_TABS, *(part.code for part in view.parts)} else ""
+        tab = (
+            requested_tab
+            if requested_tab in {ALL_PARTS_TAB, *CONTENT_TABS, *(part.code for part in view.parts)}
+            else ""
+        )
         if tab in CONTENT_TABS:
             edition = edition_to_display(read.session, document, view.page, is_sent=view.is_past_drafting)
             if content := find_file(edition, FileRole.CONTENT):

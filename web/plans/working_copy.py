@@ -18,9 +18,9 @@ from web.plans.plan_page.page import are_drafts_hidden_from, may_draft, require_
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
-from workflows.plans.content.queries import load_working_copy, whole_and_parts
-from workflows.plans.content.storage.working_copy import POLICY, writable
-from workflows.plans.editions.lifecycle import get_document, last_number
+from workflows.plans.content.queries import load_full_and_assigned_content, load_working_copy
+from workflows.plans.content.storage.working_copy import POLICY, get_writable_plan
+from workflows.plans.editions.lifecycle import get_document, latest_edition_status
 from workflows.plans.models import Document
 from workflows.plans.schedule.cycles import plan_key
 from workflows.plans.states import FINAL_STATES
@@ -59,7 +59,7 @@ def resolve_plan_access(read: Reading, cycle: str, unit: str) -> tuple[Document,
         PlanNotFound: There is no such plan, or the person neither sees it nor has a part of it.
     """
     document = get_document(read.session, plan_key(cycle, unit))
-    if not may_draft(current_user, document) and assigned_parts(read, document, to=current_user.actor.groups):
+    if not may_draft(current_user, document) and assigned_parts(read, document, positions=current_user.actor.groups):
         return document, True
     return require_visible_plan(read, current_user, document), False
 
@@ -74,7 +74,7 @@ def plan_to_write(read: Reading, cycle: str, unit: str) -> Document:
         NotAuthorized: The user may not edit the plan.
         PlanClosed: The plan is in a final state.
     """
-    return writable(read, resolve_plan_access(read, cycle, unit)[0].plan_key, actor=current_user.actor)
+    return get_writable_plan(read, resolve_plan_access(read, cycle, unit)[0].plan_key, actor=current_user.actor)
 
 
 def load_workspace(
@@ -90,11 +90,11 @@ def load_workspace(
     """
     document, has_parts = resolve_plan_access(read, cycle, unit)
     if has_parts and or_parts:
-        whole, content = whole_and_parts(read, document.plan_key, current_user.actor)
+        whole, content = load_full_and_assigned_content(read, document.plan_key, current_user.actor)
     else:
         _ensure_reads_copy(read, document)
         whole = content = load_working_copy(read.session, document, *conditions)
-    last_edition, is_draft = last_number(read.session, document)
+    last_edition, is_draft = latest_edition_status(read.session, document)
     return Workspace(
         document=document,
         content=content,
@@ -126,7 +126,7 @@ def content_address(plan: Content, uid: str, field: str = "") -> str:
     item = plan.items.get(uid)
     if item is None or item.body.kind is Kind.ANNUAL_BASIS:
         return url_for("writing.index", **url_arguments)
-    parent = plan.above(item)
+    parent = plan.parent_of(item)
     if parent is not None and item.body.kind is Kind.INDICATOR and parent.body.kind in PROJECT_PAGE_KINDS:
         item = parent
         field = Kind.INDICATOR

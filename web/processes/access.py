@@ -21,10 +21,10 @@ from web.core.permissions.access_terms import (
     Route,
     managed_lines,
     page_lines,
-    under,
+    under_heading,
 )
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "administration",
     Route("GET", "processes.index", _l("The deployed processes"), page_lines(OVERSEERS)),
     Route("GET", "processes.version", _l("A version of a process"), managed_lines(who=OVERSEERS)),

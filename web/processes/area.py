@@ -17,14 +17,14 @@ from web.organization.approvals.refusals import MARK_REFUSAL
 from web.processes.access import ROUTES as PROCESSES_ACCESS
 from web.processes.error_messages import MESSAGES as PROCESSES_MESSAGES
 from web.processes.instances.case_status import case_status_slots
-from web.processes.instances.earlier_answers import earlier_slots
+from web.processes.instances.earlier_answers import earlier_answers_panel
 from web.processes.routes import blueprint as processes_blueprint
 from web.processes.search import SOURCES as SEARCH_SOURCES
 from web.processes.start import find_case_subjects
 from web.processes.subpages import SUBPAGES
 from web.processes.tasks import blueprint as tasks_blueprint
 from web.processes.tasks.access import ROUTES as TASKS_ACCESS
-from web.processes.tasks.completion.error_display import mark_refusal
+from web.processes.tasks.completion.error_display import attach_error_to_form
 from workflows.core.ordering import Ordered
 
 
@@ -32,7 +32,7 @@ def _install_processes_panels(panels: Panels) -> None:
     """Add what the task page shows about the processes that administrators have added."""
     panels.add_subjects(find_case_subjects)
     panels.contribute(case_status_slots, order=0, details=[])
-    panels.contribute(earlier_slots, order=1, details=["documents"])
+    panels.contribute(earlier_answers_panel, order=1, details=["documents"])
 
 
 AREA: Final = WebArea(
@@ -72,6 +72,6 @@ AREA: Final = WebArea(
     ),
     task_panels=(Ordered(240, _install_processes_panels),),
     error_messages=(PROCESSES_MESSAGES,),
-    provides=(MARK_REFUSAL.provided_by(mark_refusal),),
+    provides=(MARK_REFUSAL.provided_by(attach_error_to_form),),
     search=(*SEARCH_SOURCES, *SUBPAGES),
 )

@@ -31,7 +31,7 @@ from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalati
 from workflows.organization.directory.vacancies import units_with_vacant_role
 from workflows.organization.positions.lane_roles import role_named
 from workflows.organization.positions.role_names import (
-    UNIT,
+    UNIT_PLACEHOLDER,
     RoleNameTaken,
     has_unit_in_title,
     rename_role,
@@ -39,7 +39,7 @@ from workflows.organization.positions.role_names import (
 )
 from workflows.organization.positions.substitute_rules import substitutes_at
 from workflows.organization.positions.titles import unit_name
-from workflows.organization.roles import ADMINISTRATOR, UnitKind, is_added
+from workflows.organization.roles import ADMINISTRATOR, UnitKind, is_custom_role
 from workflows.organization.safeguards.last_administrator import lock_administration
 from workflows.organization.staffing.added_roles import MAX_ROLE_NAME, RoleInvalid, add_role
 from workflows.organization.units import unit_names
@@ -54,7 +54,7 @@ LEVELS: Final = {
 }
 _MAX_UNITS: Final = 100
 _MAX_NAMED_UNITS: Final = 3
-_NAMES: Final = ("name_th", "name_en", "title_th", "title_en")
+_NAME_FIELDS: Final = ("name_th", "name_en", "title_th", "title_en")
 
 
 @dataclass(frozen=True, slots=True)
@@ -132,7 +132,7 @@ class RenameRoleForm(RoleFields, EditForm[Mapping[str, str]]):
 
     def names(self) -> dict[str, str]:
         """Return the names and titles with normalised whitespace and without the placeholder for a unit's name."""
-        return {key: " ".join(getattr(self, key).replace(UNIT, "").split()) for key in _NAMES}
+        return {key: " ".join(getattr(self, key).replace(UNIT_PLACEHOLDER, "").split()) for key in _NAME_FIELDS}
 
 
 @blueprint.get("/processes/roles")
@@ -212,7 +212,7 @@ def describe_role_vacancies(read: Reading, code: str) -> str:
 
 
 def _vacant_units(read: Reading, code: str) -> dict[str, str]:
-    units = units_with_vacant_role(read.session, code, read.now, limit=_MAX_UNITS) if is_added(code) else ()
+    units = units_with_vacant_role(read.session, code, read.now, limit=_MAX_UNITS) if is_custom_role(code) else ()
     return {unit: unit_name(names, language=language()) for unit, names in unit_names(read.session, units).items()}
 
 
@@ -222,7 +222,7 @@ def _list_page(form: Form) -> str:
 
 def _current_role_names(read: Reading, code: str) -> dict[str, str]:
     if renamings := renamings_of(read.session, code, limit=1):
-        return {key: getattr(renamings[0], key) for key in _NAMES}
+        return {key: getattr(renamings[0], key) for key in _NAME_FIELDS}
     role = current_role_names().roles[code]
     return {"name_th": role.name_th, "name_en": role.name_en, "title_th": "", "title_en": ""}
 

@@ -37,12 +37,12 @@ from web.core.permissions.partner_masking import hides_opinion_author
 from web.core.permissions.route_guards import opens
 from web.core.permissions.visibility import task_filter
 from web.core.search.sources import Result, SearchRequest, SearchSource
-from web.core.text.formatting import due_day, short_date
+from web.core.text.formatting import format_due_date, short_date
 from web.core.text.labels import INSTANCE_STATES, TASK_STATES, label
 from web.core.text.translated_names import in_both_languages, translated
 from web.processes.drafts.labels import STATES
-from web.processes.start import startable
-from web.processes.tasks.page_sections.case_numbers import subject_cited
+from web.processes.start import find_startable_process
+from web.processes.tasks.page_sections.case_numbers import subject_of_cited_case
 from web.processes.text.choices import MAX_CHOICES
 from workflows.core.search.terms import Rank, SearchTerms, normalised
 from workflows.organization.custom_cases import is_custom_case
@@ -57,7 +57,7 @@ Case = tuple[Instance, str]
 """A case with the URL at which the user sees it."""
 
 
-def _definitions(search: SearchRequest) -> Sequence[ProcessDefinition]:
+def _latest_definitions(search: SearchRequest) -> Sequence[ProcessDefinition]:
     return search.read.deployments.find(latest_only=True, limit=MAX_CHOICES)
 
 
@@ -77,7 +77,7 @@ def _with_english_steps(search: SearchRequest, search_word: Named) -> Named:
     """Add to a search word the steps whose English names contain it."""
     if not search_word.word.isascii() or not search_word.word[0].isalpha():
         return search_word
-    names = (_steps_in_english(search, definition) for definition in search.shared(_definitions))
+    names = (_steps_in_english(search, definition) for definition in search.shared(_latest_definitions))
     return replace(
         search_word,
         steps=frozenset(step for steps in names for step, name in steps.items() if search_word.word in name),
@@ -86,10 +86,10 @@ def _with_english_steps(search: SearchRequest, search_word: Named) -> Named:
 
 def _search_text(search: SearchRequest) -> str:
     """Return the text to search for. A case number is replaced with that case's subject."""
-    return subject_cited(search.read, search.terms.text) or search.terms.text
+    return subject_of_cited_case(search.read, search.terms.text) or search.terms.text
 
 
-def _tasks(search: SearchRequest) -> list[Task]:
+def _matching_tasks(search: SearchRequest) -> list[Task]:
     read = search.read
     text = _search_text(search)
     named = tuple(_with_english_steps(search, word) for word in match_people_and_positions(read.session, text))
@@ -103,19 +103,19 @@ def _tasks(search: SearchRequest) -> list[Task]:
 
 
 def _find_tasks(search: SearchRequest) -> Iterator[tuple[Rank, Task]]:
-    for task in search.shared_matches(_tasks):
+    for task in search.shared_matches(_matching_tasks):
         rank = search.terms.rank(*in_both_languages(task.name or ""))
         yield (Rank.TEXT if task.ended_at else rank), task
 
 
-def _subjects(search: SearchRequest, records: Sequence[Task | Instance]) -> dict[str | None, str]:
+def _subject_titles(search: SearchRequest, records: Sequence[Task | Instance]) -> dict[str | None, str]:
     keys = sorted({record.business_key for record in records if record.business_key})
     subjects = composition().panels.subjects(search.read, keys, linked=False)
     return {key: translated(subjects[key].title) if key in subjects else key for key in keys}
 
 
 def _describe_tasks(search: SearchRequest, tasks: Sequence[Task]) -> Iterator[Result]:
-    subjects = _subjects(search, tasks)
+    subjects = _subject_titles(search, tasks)
     for task in tasks:
         is_late = task.ended_at is None and task.due_at is not None and task.due_at <= search.read.now
         normal_tone = "" if task.ended_at else "brand"
@@ -126,7 +126,7 @@ def _describe_tasks(search: SearchRequest, tasks: Sequence[Task]) -> Iterator[Re
             context=[subjects.get(task.business_key)],
             status=_("Overdue") if is_late else label(TASK_STATES, task.state),
             tone="late" if is_late else normal_tone,
-            facts=[(_("Due date"), due_day(task.due_at))] if task.due_at else (),
+            facts=[(_("Due date"), format_due_date(task.due_at))] if task.due_at else (),
         )
 
 
@@ -136,7 +136,11 @@ def _case_urls(search: SearchRequest) -> dict[int, str]:
     Administrators and auditors open every case. Others reach a custom case through one of its tasks.
     """
     if not opens("processes.instance"):
-        tasks = (task for task in search.shared_matches(_tasks) if is_custom_case(task.process_id, task.business_key))
+        tasks = (
+            task
+            for task in search.shared_matches(_matching_tasks)
+            if is_custom_case(task.process_id, task.business_key)
+        )
         first_tasks = {task.business_key: task for task in reversed(list(tasks))}.values()
         return {int(task.instance_id): url_for("tasks.show", task_id=task.id) for task in first_tasks}
     session = search.read.session
@@ -154,7 +158,7 @@ def _find_cases(search: SearchRequest) -> Iterator[tuple[Rank, Case]]:
 
 
 def _describe_cases(search: SearchRequest, cases: Sequence[Case]) -> Iterator[Result]:
-    subjects = _subjects(search, [instance for instance, _url in cases])
+    subjects = _subject_titles(search, [instance for instance, _url in cases])
     for instance, url in cases:
         definition = search.read.deployments.get(instance.definition_id)
         normal_tone = "" if instance.ended_at else "brand"
@@ -189,9 +193,9 @@ def _find_processes(search: SearchRequest) -> Iterator[tuple[Rank, ProcessDefini
     may_read_diagrams = opens("processes.version")
     terms = _name_terms(search)
     by_steps = []
-    for definition in search.shared(_definitions):
+    for definition in search.shared(_latest_definitions):
         names = (*in_both_languages(definition.name or ""), translated(definition.name), definition.key)
-        if terms.match(*names) and (may_read_diagrams or startable(search.read, definition)):
+        if terms.match(*names) and (may_read_diagrams or find_startable_process(search.read, definition)):
             yield terms.rank(*names), definition
         elif may_read_diagrams and (count := sum(map(terms.are_in, _step_names(search, definition)))):
             by_steps.append((count, definition))

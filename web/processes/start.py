@@ -18,7 +18,7 @@ from engine import Process, ProcessDefinition, TaskFilter, UnitOfWork
 from web.core.composition import Reading, current_or_new_reading, reading, transact
 from web.core.forms.page_forms import choice_field, choices, page_form, schema, text_field
 from web.core.http.double_submit import submission_key
-from web.core.permissions.installation_scope import served_choices
+from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms import BoundForm, TaskForm
 from web.core.task_panels.registry import TaskSubject
@@ -40,7 +40,7 @@ from workflows.organization.translations.catalogue import is_generated_subject
 
 
 @dataclass(frozen=True, slots=True)
-class Startable:
+class StartableProcess:
     """A process that the current user may start, with the names of the permitted areas by code."""
 
     definition: ProcessDefinition
@@ -101,15 +101,15 @@ def start() -> Response | tuple[str, int]:
     return redirect(url_for("processes.new_matter"), code=303)
 
 
-def startable(read: Reading, definition: ProcessDefinition) -> Startable | None:
+def find_startable_process(read: Reading, definition: ProcessDefinition) -> StartableProcess | None:
     """Return a version with the areas for which the current user may start it, or None if there are none."""
     process = read.deployments.process(definition.id)
     areas = set(areas_for(process, current_user.actor.groups))
-    names = dict(served_choices(clusters_too=True)) if areas else {}
+    names = dict(served_area_choices(clusters_too=True)) if areas else {}
     area_names = {code: name for code, name in names.items() if code in areas}
     if NATION in area_names:
         area_names[NATION] = names.get(starters_area(process, current_user.actor.groups), area_names[NATION])
-    return Startable(definition, process, area_names) if area_names else None
+    return StartableProcess(definition, process, area_names) if area_names else None
 
 
 @blueprint.app_template_global()
@@ -129,15 +129,17 @@ def _subject(title: str, unit: str) -> TaskSubject:
     return TaskSubject(translated(title) if is_generated_subject(title) else title, translated(unit))
 
 
-def _startable_processes(read: Reading) -> list[Startable]:
+def _startable_processes(read: Reading) -> list[StartableProcess]:
     definitions = read.deployments.find(latest_only=True, limit=MAX_CHOICES)
-    candidates = (startable(read, definition) for definition in definitions if definition.key not in SHIPPED)
+    candidates = (
+        find_startable_process(read, definition) for definition in definitions if definition.key not in SHIPPED
+    )
     return [candidate for candidate in candidates if candidate is not None]
 
 
 def _selected_process_and_area(
-    available: Sequence[Startable], parameters: Mapping[str, str]
-) -> tuple[Startable | None, str]:
+    available: Sequence[StartableProcess], parameters: Mapping[str, str]
+) -> tuple[StartableProcess | None, str]:
     """Return the requested process and area.
 
     The area defaults to the only permitted one, and is empty if it is not permitted.
@@ -151,7 +153,7 @@ def _selected_process_and_area(
     return selected, area if area in selected.areas else ""
 
 
-def _build_start_form(read: Reading, selected: Startable, area: str) -> tuple[TaskForm, dict[str, object]]:
+def _build_start_form(read: Reading, selected: StartableProcess, area: str) -> tuple[TaskForm, dict[str, object]]:
     hint = _("Every task of this case shows it.")
     fields = [text_field("subject", _("Subject of the case"), hint=hint, longest=MAX_SUBJECT_LENGTH)]
     variables: dict[str, object] = {}
@@ -163,11 +165,11 @@ def _build_start_form(read: Reading, selected: Startable, area: str) -> tuple[Ta
     return page_form(read, schema("matter", *fields)), variables
 
 
-def _render_list(available: Sequence[Startable]) -> str:
+def _render_list(available: Sequence[StartableProcess]) -> str:
     return render_template("processes/matters.html", every=available)
 
 
-def _render_start_form(selected: Startable, area: str, form: BoundForm) -> str:
+def _render_start_form(selected: StartableProcess, area: str, form: BoundForm) -> str:
     return render_template(
         "processes/matter.html", found=selected, area=area, form=form, once=secrets.token_urlsafe(16)
     )

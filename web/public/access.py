@@ -9,7 +9,15 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import EVERYBODY, AccessTarget, ExpectedResponse, Route, line, page_lines, under
+from web.core.permissions.access_terms import (
+    EVERYBODY,
+    AccessTarget,
+    ExpectedResponse,
+    Route,
+    line,
+    page_lines,
+    under_heading,
+)
 
 _UNKNOWN: Final = line(AccessTarget.UNKNOWN, EVERYBODY, ExpectedResponse.UNKNOWN, answer=ExpectedResponse.UNKNOWN)
 _OPEN: Final = (line(AccessTarget.OWN_PLAN, EVERYBODY, ExpectedResponse.UNKNOWN), _UNKNOWN)
@@ -20,7 +28,7 @@ _NOT_YET: Final = (
 )
 _BY_CODE: Final = (line(AccessTarget.KNOWN, EVERYBODY, ExpectedResponse.UNKNOWN), _UNKNOWN)
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "everybody",
     Route("GET", "public.index", _l("Choose your province"), page_lines(EVERYBODY)),
     Route("GET", "public.status", _l("How far the plan has come"), _OPEN),

@@ -17,7 +17,7 @@ from web.public.paging import paginate_by_length
 from workflows.budget.monitoring.releases.plan_progress import released_progress
 from workflows.participation.opinions.public_queries import approved_edition, public_unit
 from workflows.plans.content.annual.ranked_list import ranked_list
-from workflows.plans.content.public_editions import announced_action_plans, find_sealed
+from workflows.plans.content.public_editions import announced_action_plans, find_public_content
 
 _ANNOUNCING_PROCESSES: Final = ("provincial-plan", "cluster-plan", "action-plan")
 # Task forms prefix their input names with "v:".
@@ -30,7 +30,7 @@ def action_plan_page(code: str, cycle: str) -> Response:
         session = read.session
         unit = public_unit(session, code)
         document = announced_action_plans(session, unit.code).get(cycle) or abort(404)
-        content = find_sealed(session, document, approved_edition(session, document)) or abort(404)
+        content = find_public_content(session, document, approved_edition(session, document)) or abort(404)
         ranking = ranked_list(content)
         page = render_template(
             "public/action_plan.html",

@@ -14,7 +14,7 @@ from web.core.http.downloads import download
 from web.core.permissions.route_guards import public
 from web.core.text.plan_content import KINDS
 from web.plans.attachments.images import send_image
-from web.public.blueprint import CACHE_SECONDS, PLAN, blueprint, cacheable_response
+from web.public.blueprint import CACHE_SECONDS, PLAN_PATH, blueprint, cacheable_response
 from web.public.outline import PublicPlanOutline, outline_of
 from web.public.output_masking import masked
 from web.public.paging import paginate_by_length
@@ -38,47 +38,47 @@ class ApprovedPlan:
 
 def approved_plan(session: Session, plan: PublicPlan | None) -> ApprovedPlan | None:
     """Return the approved edition of a plan, or None before its approval."""
-    if plan is None or not plan.approved:
+    if plan is None or not plan.approved_edition_number:
         return None
-    content = public_queries.public_content(session, plan.document, plan.approved)
+    content = public_queries.public_content(session, plan.document, plan.approved_edition_number)
     outline = outline_of(session, content) if content else None
     return ApprovedPlan(
         plan, outline, public_book(session, plan.document), public_queries.approved_books(session, plan)
     )
 
 
-@blueprint.get(f"{PLAN}/read")
+@blueprint.get(f"{PLAN_PATH}/read")
 @public
 def read_plan(unit: str, cycle: str) -> Response:
     """Show the table of contents, a topic, one item or the results of a search."""
     with reading() as read:
         plan = _plan(read, unit, cycle)
-        content = public_queries.public_content(read.session, plan.document, plan.approved) or abort(404)
+        content = public_queries.public_content(read.session, plan.document, plan.approved_edition_number) or abort(404)
         frame = {"unit": public_queries.public_unit(read.session, unit), "document": plan.document, "plan": plan}
         topic = chosen_topic(read.session, content, is_draft=False)
         if topic is None:
             return cacheable_response(
                 render_template("public/contents.html", approved=approved_plan(read.session, plan), **frame)
             )
-        page = paginate_by_length(topic.entries, lambda entry: len(entry.said))
+        page = paginate_by_length(topic.entries, lambda entry: len(entry.all_text))
         # The template is shared with drafts, for which `heard` is the consultation round.
         return cacheable_response(
             render_template("public/topic.html", heard=None, topic=topic, page=page, kinds=KINDS, **frame)
         )
 
 
-@blueprint.get(f"{PLAN}/images/<sha256>")
+@blueprint.get(f"{PLAN_PATH}/images/<sha256>")
 @public
 def plan_image(unit: str, cycle: str, sha256: str) -> AnyResponse:
     """Serve an image of the approved edition."""
     with reading() as read:
         plan = _plan(read, unit, cycle)
-        if not public_queries.has_image(read.session, plan.document, plan.approved, sha256):
+        if not public_queries.has_image(read.session, plan.document, plan.approved_edition_number, sha256):
             abort(404)
     return send_image(sha256, f"public, max-age={CACHE_SECONDS}")
 
 
-@blueprint.get(f"{PLAN}/book.pdf")
+@blueprint.get(f"{PLAN_PATH}/book.pdf")
 @public
 def generated_book(unit: str, cycle: str) -> Response:
     """Serve the book that the worker printed from masked content."""

@@ -10,10 +10,10 @@ from flask import Blueprint, Response, abort, make_response, request, url_for
 
 from web.core.composition import composition
 from web.core.http.public_site import PREFIX
-from web.public.output_masking import PAGES_OF_AREAS, mask_response, masked, masked_markup, public_on_purpose
+from web.public.output_masking import OTHER_PUBLIC_PAGES, mask_response, masked, masked_markup, public_on_purpose
 
-PLAN: Final = "/<unit>/<cycle>"
-ROUND: Final = f"{PLAN}/<int:number>"
+PLAN_PATH: Final = "/<unit>/<cycle>"
+ROUND_PATH: Final = f"{PLAN_PATH}/<int:number>"
 CACHE_SECONDS: Final = 60
 
 blueprint = Blueprint("public", __name__, url_prefix=PREFIX)
@@ -57,7 +57,7 @@ def _ensure_switched_on() -> None:
 
 @blueprint.after_app_request
 def _gate_pages_of_areas(response: Response) -> Response:
-    return mask_response(response) if request.endpoint in PAGES_OF_AREAS else response
+    return mask_response(response) if request.endpoint in OTHER_PUBLIC_PAGES else response
 
 
 @blueprint.after_app_request

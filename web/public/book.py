@@ -9,12 +9,12 @@ from web.core.composition import reading
 from web.core.permissions.route_guards import public
 from web.core.stored_files import open_stored, send_bytes
 from web.plans.attachments.files import respond_to_damaged_file
-from web.public.blueprint import PLAN, blueprint
+from web.public.blueprint import PLAN_PATH, blueprint
 from workflows.core.files.kinds import KIND_OF_TYPE
 from workflows.participation.opinions import public_queries
 
 
-@blueprint.get(f"{PLAN}/book/<int:file_id>")
+@blueprint.get(f"{PLAN_PATH}/book/<int:file_id>")
 @public
 def book(unit: str, cycle: str, file_id: int) -> Response:
     """Serve the book under the plan's title, because the office's own file name is not public."""

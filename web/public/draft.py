@@ -13,16 +13,16 @@ from web.core.composition import reading
 from web.core.permissions.route_guards import public
 from web.core.text.plan_content import KINDS
 from web.plans.attachments.images import send_image
-from web.public.blueprint import CACHE_SECONDS, ROUND, blueprint, cacheable_response
+from web.public.blueprint import CACHE_SECONDS, ROUND_PATH, blueprint, cacheable_response
 from web.public.outline import outline_of
 from web.public.paging import paginate_by_length
 from web.public.topics import chosen_topic
 from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.process.unanswered_check import tally_opinions
-from workflows.plans.content.objects.issue_numbers import label_of
+from workflows.plans.content.objects.issue_numbers import item_label
 
 
-@blueprint.get(f"{ROUND}/draft")
+@blueprint.get(f"{ROUND_PATH}/draft")
 @public
 def draft(unit: str, cycle: str, number: int) -> Response:
     """Show a draft's list of topics, one topic, one object or the results of a search."""
@@ -34,14 +34,14 @@ def draft(unit: str, cycle: str, number: int) -> Response:
             books = public_queries.draft_books(read.session, round_)
             outline = content and outline_of(read.session, content)
             return cacheable_response(render_template("public/draft.html", heard=round_, outline=outline, books=books))
-        page = paginate_by_length(topic.entries, lambda entry: len(entry.said))
+        page = paginate_by_length(topic.entries, lambda entry: len(entry.all_text))
         commented_uids = public_queries.uids_with_opinions(read.session, round_, {entry.uid for entry in page.rows})
         return cacheable_response(
             render_template("public/topic.html", heard=round_, topic=topic, page=page, said=commented_uids, kinds=KINDS)
         )
 
 
-@blueprint.get(f"{ROUND}/images/<sha256>")
+@blueprint.get(f"{ROUND_PATH}/images/<sha256>")
 @public
 def image(unit: str, cycle: str, number: int, sha256: str) -> AnyResponse:
     """Serve an image of the edition under consultation."""
@@ -52,7 +52,7 @@ def image(unit: str, cycle: str, number: int, sha256: str) -> AnyResponse:
     return send_image(sha256, f"public, max-age={CACHE_SECONDS}")
 
 
-@blueprint.get(f"{ROUND}/opinions")
+@blueprint.get(f"{ROUND_PATH}/opinions")
 @public
 def opinions(unit: str, cycle: str, number: int) -> Response:
     """Show the numbers of opinions and the released texts, optionally only those about one object."""
@@ -60,7 +60,7 @@ def opinions(unit: str, cycle: str, number: int) -> Response:
         round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
         content = public_queries.find_draft(read.session, round_)
         about = request.args.get("about")
-        names = {uid: label_of(content, item) for uid, item in content.items.items()} if content else {}
+        names = {uid: item_label(content, item) for uid, item in content.items.items()} if content else {}
         if about and about not in names:
             abort(404)
         lengths = public_queries.released_lengths(read.session, round_, about=about)

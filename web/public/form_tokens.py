@@ -48,7 +48,7 @@ class TicketIssuer:
 
     def new(self, now: dt.datetime, *, is_open: bool, tries: range = _TRIES) -> Ticket:
         """Return a unique ticket. Nothing is stored."""
-        key = self.mark("work")
+        key = self.keyed_hash("work")
         counter = secrets.choice(tries)
         work = create_challenge("PBKDF2/SHA-256", _COST, counter=counter, hmac_secret=key, hmac_key_secret=key)
         return Ticket(self._serializer.dumps([work.to_dict(), now.isoformat(), is_open]), work.to_dict())
@@ -59,7 +59,7 @@ class TicketIssuer:
             challenge, issued_at, was_open = self._serializer.loads(token)
         except BadData:
             return TicketCheck(secrets.token_hex(16), Doubt.NO_FORM)
-        key = self.mark("work")
+        key = self.keyed_hash("work")
         work = Challenge.from_dict(challenge)
         if now - dt.datetime.fromisoformat(issued_at) > _CHALLENGE_LIFETIME:
             return TicketCheck(work.parameters.nonce, Doubt.NO_WORK, was_open)
@@ -68,10 +68,10 @@ class TicketIssuer:
             work.parameters.nonce, None if is_done else Doubt.NO_WORK, was_open, Ticket(token, challenge)
         )
 
-    def mark(self, purpose: str, *facts: str | int | None) -> bytes:
+    def keyed_hash(self, purpose: str, *facts: str | int | None) -> bytes:
         """Return a keyed hash of the facts, which reveals nothing about them without the installation's secret key."""
         return hmac.digest(self.secret.encode(), ascii((purpose, self.round_id, facts)).encode(), "sha256")
 
     @property
     def _serializer(self) -> URLSafeSerializer:
-        return URLSafeSerializer(self.mark("ticket"))
+        return URLSafeSerializer(self.keyed_hash("ticket"))

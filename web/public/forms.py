@@ -11,8 +11,8 @@ from flask_babel import gettext as _
 
 from web.core.text.formatting import number
 from web.core.text.labels import SECTORS
-from web.core.text.typed_text import with_plain_lines
-from workflows.imports.readers.values.areas import Areas, names_within
+from web.core.text.typed_text import normalize_line_endings
+from workflows.imports.readers.values.areas import AreaLookup, names_within
 from workflows.imports.readers.values.emails import find_addresses
 
 _MIN_TEXT_LENGTH = 4
@@ -28,7 +28,7 @@ class Form:
 
     def text(self) -> str:
         """Return the opinion as it was written."""
-        text = with_plain_lines(request.form.get("text", "")).strip()
+        text = normalize_line_endings(request.form.get("text", "")).strip()
         if len(text) > _MAX_TEXT_LENGTH:
             self.errors["text"] = _(
                 "This has %(length)s characters, but the limit is %(most)s. Shorten it, or send it in parts.",
@@ -74,5 +74,5 @@ def places_in(provinces: tuple[str, ...]) -> list[str]:
 
 
 @lru_cache(maxsize=16)
-def _areas(provinces: tuple[str, ...]) -> Areas:
-    return Areas("", provinces)
+def _areas(provinces: tuple[str, ...]) -> AreaLookup:
+    return AreaLookup("", provinces)

@@ -23,7 +23,7 @@ from web.core.http.extensions import csrf
 from web.core.permissions.route_guards import public
 from web.organization.accounts.credentials.lockout import network_of
 from web.organization.accounts.invites.link_emails import has_mail
-from web.public.blueprint import ROUND, blueprint, cacheable_response, private_response
+from web.public.blueprint import ROUND_PATH, blueprint, cacheable_response, private_response
 from web.public.form_tokens import TicketCheck, TicketIssuer
 from web.public.forms import Form, places_in
 from web.public.outline import OutlineEntry, outline_of
@@ -32,7 +32,7 @@ from workflows.core.calendar import day_of
 from workflows.core.personal_data.masking import PUBLIC_OUTPUT
 from workflows.core.richtext.blocks import TEXT_KINDS
 from workflows.core.thai import shortened
-from workflows.organization.units import members_at
+from workflows.organization.units import cluster_members_at
 from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.errors import RoundNotOpen
 from workflows.participation.opinions.intake import public_submission
@@ -48,7 +48,7 @@ if TYPE_CHECKING:
 _MAX_SUBJECT_LENGTH: Final = 200
 
 
-@blueprint.get(f"{ROUND}/say")
+@blueprint.get(f"{ROUND_PATH}/say")
 @public
 def say(unit: str, cycle: str, number: int) -> Response:
     """Show the form for an opinion on the draft, on one of its objects or on a paragraph."""
@@ -62,7 +62,7 @@ def say(unit: str, cycle: str, number: int) -> Response:
         return private_response(form_page(read, round_, Form(), entry))
 
 
-@blueprint.post(f"{ROUND}/say")
+@blueprint.post(f"{ROUND_PATH}/say")
 @public
 @csrf.exempt  # type: ignore[untyped-decorator]  # nobody is signed in; what comes without our ticket is held
 def send(unit: str, cycle: str, number: int) -> Response:
@@ -101,7 +101,7 @@ def form_page(read: Reading, round_: public_queries.PublicRound, form: Form, ent
     """Render the form with the submitted values, and with its ticket if that is still valid."""
     settings = composition().settings
     tickets, ticket_check = _check_ticket(round_, read.now)
-    is_late = not public_submission.is_in_time(round_, read.now - grace_of(ticket_check))
+    is_late = not public_submission.is_in_time(round_, read.now - grace_period_of(ticket_check))
     return render_template(
         "public/say.html",
         # the consultation round
@@ -142,7 +142,7 @@ def _store_opinion(uow: UnitOfWork, round_: Round, form: Form) -> str | None:
         return None
     name, entry = _requested_entry(uow.session, round_)
     about, passage = (entry.uid, entry.passage) if entry else (None, None)
-    code = code_from(tickets.mark("receipt", ticket_check.nonce, about, passage, text))
+    code = code_from(tickets.keyed_hash("receipt", ticket_check.nonce, about, passage, text))
     new_opinion = NewOpinion(
         text=text,
         way=OpinionChannel.PUBLIC,
@@ -155,13 +155,13 @@ def _store_opinion(uow: UnitOfWork, round_: Round, form: Form) -> str | None:
         about=about,
         passage=passage,
         # the idempotency key
-        once=tickets.mark("once", ticket_check.nonce)[:16].hex(),
+        once=tickets.keyed_hash("once", ticket_check.nonce)[:16].hex(),
     )
     context = public_submission.SubmissionContext(
         code=code,
-        source=source_of(tickets, uow.now),
+        source=submission_source(tickets, uow.now),
         doubt=ticket_check.doubt,
-        grace=grace_of(ticket_check),
+        grace=grace_period_of(ticket_check),
         # the sender agrees that a late opinion goes to the next round
         may_wait="next" in request.form,
         contact=encrypt_contact(settings, email, code) if email else None,
@@ -179,20 +179,24 @@ def _check_ticket(round_: Round, now: dt.datetime) -> tuple[TicketIssuer, Ticket
     return tickets, tickets.check(request.form.get("form_token", ""), request.form.get("work_token", ""), now)
 
 
-def grace_of(ticket_check: TicketCheck) -> dt.timedelta:
+def grace_period_of(ticket_check: TicketCheck) -> dt.timedelta:
     """Return how long a form is still accepted after the closing time."""
     return composition().settings.opinion_grace if ticket_check.was_open else dt.timedelta()
 
 
-def source_of(tickets: TicketIssuer, now: dt.datetime) -> SubmissionSource:
+def submission_source(tickets: TicketIssuer, now: dt.datetime) -> SubmissionSource:
     """Return the keyed hashes of the sender and their network, with the limits by which floods are detected."""
     settings = composition().settings
     day_and_network = (str(day_of(now)), network_of(request.remote_addr or ""))
-    sender = tickets.mark("sender", *day_and_network, request.user_agent.string)
-    network = tickets.mark("network", *day_and_network)
+    sender = tickets.keyed_hash("sender", *day_and_network, request.user_agent.string)
+    network = tickets.keyed_hash("network", *day_and_network)
     return SubmissionSource(sender[:12].hex(), network[:12].hex(), settings.opinions_a_day, settings.opinions_alike)
 
 
 def _provinces(read: Reading, round_: Round) -> tuple[str, ...]:
     unit = round_.document.unit
-    return tuple(members_at(read.session, unit, read.now)) if round_.document.level == PlanLevel.CLUSTER else (unit,)
+    return (
+        tuple(cluster_members_at(read.session, unit, read.now))
+        if round_.document.level == PlanLevel.CLUSTER
+        else (unit,)
+    )

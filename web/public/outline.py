@@ -29,10 +29,10 @@ from workflows.core.richtext.walk import run_text
 from workflows.core.thai import shortened
 from workflows.imports.readers.values.areas import DISTRICT
 from workflows.participation.opinions.public_queries import format_places
-from workflows.plans.content.checks.alignment import trees_of
+from workflows.plans.content.checks.alignment import load_reference_trees
 from workflows.plans.content.diff.block_text import block_lines
 from workflows.plans.content.diff.word_diff import split_into_tokens
-from workflows.plans.content.objects.issue_numbers import label_of
+from workflows.plans.content.objects.issue_numbers import item_label
 from workflows.plans.content.objects.kinds import (
     Activity,
     Body,
@@ -78,7 +78,7 @@ class OutlineEntry:
     full_text: str = ""  # of a block, with its cells and footnotes
 
     @property
-    def said(self) -> str:
+    def all_text(self) -> str:
         """All the text of the entry, including its facts."""
         return " ".join([self.full_text or self.text, *(text for _name, text in (*self.brief, *self.details))])
 
@@ -118,7 +118,7 @@ class PublicPlanOutline:
             OutlineTopic(
                 "aims",
                 _("Goals of the plan"),
-                self.entries(part for goal in goals for part in content.within(goal.uid)),
+                self.entries(part for goal in goals for part in content.subtree(goal.uid)),
             ),
             OutlineTopic("indicators", _("How success is measured"), self.entries(indicators)),
             OutlineTopic("needs", _("Problems and needs of the people"), self.entries(content.every(Need))),
@@ -135,7 +135,7 @@ class PublicPlanOutline:
     def within(self, content: Content, uid: str) -> list[OutlineEntry]:
         """Return the entries of an object and its parts. A chapter ends with what the book generates for it."""
         if not isinstance(content.items[uid].body, Section):
-            return self.entries(content.within(uid))
+            return self.entries(content.subtree(uid))
         parts = (entry for part in content.parts(uid, Body) for entry in self.within(content, part.uid))
         return [*self._entries_by_uid[uid], *parts, *self._generated.get(uid, ())]
 
@@ -154,7 +154,7 @@ class PublicPlanOutline:
             )
             # An item's name finds the item itself, so its links are searched without the name.
             links = [(searchable(" ".join(map(" ".join, entry.brief))), entry) for entry in self._links]
-            self._search_index = [(searchable(entry.said), entry) for entry in (*self.projects, *others)] + links
+            self._search_index = [(searchable(entry.all_text), entry) for entry in (*self.projects, *others)] + links
         searches = spellings(text)
         term_sets = [set(map(without_tones, search)) for search in searches]
         exact = [
@@ -182,7 +182,7 @@ class PublicPlanOutline:
         for part, _title, start in layout.parse_layout(shipped_layout())[layout.BOOK][layout.PART]:
             # The host is the chapter to which the layout appends this part.
             if host := next((chapter for chapter in content.every(Section) if is_host(chapter.body.name, start)), None):
-                items = (item for source in sources.get(part, ()) for item in content.within(source.uid))
+                items = (item for source in sources.get(part, ()) for item in content.subtree(source.uid))
                 entries = self._links if part == layout.BOOK_LINKS else self.entries(items)
                 generated.setdefault(host.uid, []).extend(entries)
         return generated
@@ -193,7 +193,7 @@ class PublicPlanOutline:
             for uid in issue_ids_of(content, project):
                 projects_by_issue[uid].append(project)
         for issue in content.every(Issue):
-            issue_entries = self.entries(content.within(issue.uid))
+            issue_entries = self.entries(content.subtree(issue.uid))
             projects = self.entries(projects_by_issue[issue.uid])
             hint = _describe_totals(projects) or shortened(PUBLIC_OUTPUT.mask(issue.body.objectives), 100)
             yield OutlineTopic(
@@ -207,7 +207,9 @@ _outlines: WeakKeyDictionary[Content, PublicPlanOutline] = WeakKeyDictionary()
 def outline_of(session: Session, content: Content) -> PublicPlanOutline:
     """Return the outline of sealed content. It is cached for as long as the content stays in memory."""
     if content not in _outlines:
-        references = ReferenceNames.of(trees_of(session, content)) if linked_items(content) else ReferenceNames()
+        references = (
+            ReferenceNames.of(load_reference_trees(session, content)) if linked_items(content) else ReferenceNames()
+        )
         _outlines[content] = PublicPlanOutline(content, references)
     return _outlines[content]
 
@@ -219,7 +221,7 @@ def _describe_totals(projects: Sequence[OutlineEntry]) -> str:
 
 def _entries(content: Content, item: Item[Body]) -> Iterator[OutlineEntry]:
     body = item.body
-    name = label_of(content, item).strip() or _("(without a name)")
+    name = item_label(content, item).strip() or _("(without a name)")
     if isinstance(body, Project | Activity):
         yield _project_or_activity_entry(content, item.uid, body, name)
         return
@@ -240,7 +242,7 @@ def _links_entry(content: Content, item: Item[Body], references: ReferenceNames)
     for link in item.body.alignments:
         goal = f"{link.node} {link.name or references.name(link.tree, link.node)}"
         facts.append((references.title(link.tree), "\n".join(filter(None, (goal, link.judgement, link.reason)))))
-    return OutlineEntry(item.uid, item.body.kind, label_of(content, item), brief=tuple(facts))
+    return OutlineEntry(item.uid, item.body.kind, item_label(content, item), brief=tuple(facts))
 
 
 def _project_or_activity_entry(content: Content, uid: str, body: Project | Activity, name: str) -> OutlineEntry:

@@ -32,13 +32,13 @@ PUBLIC_ON_PURPOSE: Final = {
     "survey_options": "A respondent could not tell these options apart if they were masked.",
 }
 """The fields whose personal data is not masked, each with the reason."""
-PAGES_OF_AREAS: Final = frozenset({"papers.ask_code", "papers.check", "papers.check_seal"})
+OTHER_PUBLIC_PAGES: Final = frozenset({"papers.ask_code", "papers.check", "papers.check_seal"})
 """Public pages outside the public site. They are listed here because their packages may not import this module."""
 PRIVATE_PAGES: Final = frozenset({"public.invitation", "public.answer_invitation"})
 """Pages behind a personal link, which name the invitee and the meeting's coordinator."""
 STORED_FILES: Final = frozenset({"public.book", "public.image", "public.plan_image", "public.delivery_photo"})
 """Uploads, which a person checks before they are published."""
-TICKETS: Final = frozenset({"public.say"})
+TICKET_PAGES: Final = frozenset({"public.say"})
 """Pages that also answer with a signed ticket in JSON. It holds no typed text, and masking could damage it."""
 
 _MARKUP_TYPES: Final = frozenset({"text/html", "application/rdf+xml"})
@@ -91,7 +91,7 @@ def mask_response(response: Response) -> Response:
 
 
 def _may_send_file() -> bool:
-    return request.endpoint in STORED_FILES | TICKETS or "has_masked_records" in g
+    return request.endpoint in STORED_FILES | TICKET_PAGES or "has_masked_records" in g
 
 
 def _exempt_texts() -> frozenset[str]:

@@ -18,7 +18,7 @@ from engine import Cache
 from web.core.composition import Reading, reading
 from web.core.display.provenance import public_provenance
 from web.core.permissions.route_guards import public
-from web.core.runtime.cpu_slots import computing
+from web.core.runtime.cpu_slots import heavy_computation
 from web.public import labels
 from web.public.blueprint import blueprint, cacheable_response, full_address
 from web.public.outline import outline_of
@@ -27,7 +27,7 @@ from workflows.core.calendar import BANGKOK
 from workflows.core.thai import shortened
 from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.public_stages import StageProgress
-from workflows.plans.content.public_editions import find_sealed
+from workflows.plans.content.public_editions import find_public_content
 from workflows.plans.documents.errors import NotPrinted
 from workflows.plans.documents.posters import Notice, NoticeKind, NoticeSection, render_notice
 
@@ -48,7 +48,7 @@ class _NoticeCache:
     def get(self, notice: Notice, now: dt.datetime) -> bytes:
         if rendered := self._cache.get(notice):
             return rendered
-        with computing(), self._lock:
+        with heavy_computation(), self._lock:
             return self._cache.get_or_load(notice, lambda: self._render(notice, now))
 
     def _render(self, notice: Notice, now: dt.datetime) -> bytes:
@@ -96,15 +96,19 @@ def _parts(read: Reading, plan: public_queries.PublicPlan, *, in_full: bool) -> 
     parts = []
     round_ = plan.current_round
     if in_full:
-        approved = find_sealed(read.session, plan.document, plan.approved)
-        content = approved if plan.approved or round_ is None else public_queries.find_draft(read.session, round_)
+        approved = find_public_content(read.session, plan.document, plan.approved_edition_number)
+        content = (
+            approved
+            if plan.approved_edition_number or round_ is None
+            else public_queries.find_draft(read.session, round_)
+        )
         topics = [topic for topic in outline_of(read.session, content).topics if topic.hint] if content else []
         rows = [(shortened(masked(topic.name), 120), topic.hint) for topic in topics[:_MAX_TOPICS]]
         if topics[_MAX_TOPICS:]:
             rows.append((_("Read the other topics on the site"), ""))
         stages = (
             (f"{progress.stage}. {labels.STAGES[progress.stage]}", _day_with_source(plan, progress))
-            for progress in plan.stations
+            for progress in plan.stages
         )
         parts += [
             NoticeSection(_("What the plan is about"), tuple(rows)),

@@ -12,13 +12,13 @@ from sqlalchemy.orm import Session
 
 from web.core.composition import reading
 from web.core.permissions.route_guards import public
-from web.public.blueprint import PLAN, blueprint, cacheable_response
+from web.public.blueprint import PLAN_PATH, blueprint, cacheable_response
 from web.public.labels import format_public_amount
 from web.public.outline import OutlineEntry, outline_of
 from web.public.paging import paginate_by_length
 from web.public.support.queries import supported_uids
 from workflows.budget.monitoring.releases.plan_progress import released_progress
-from workflows.imports.readers.values.areas import PROVINCE, full_name
+from workflows.imports.readers.values.areas import PROVINCE, thai_area_name
 from workflows.participation.opinions import public_queries
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.states import PlanLevel
@@ -35,14 +35,14 @@ class District(NamedTuple):
     satang: int
 
 
-@blueprint.get(f"{PLAN}/projects")
+@blueprint.get(f"{PLAN_PATH}/projects")
 @public
 def projects(unit: str, cycle: str) -> Response:
     """List the plan's projects. Before the plan is approved, the page says that there are none yet."""
     with reading() as read:
         owner = public_queries.public_unit(read.session, unit)
         plan = public_queries.find_plan(read.session, owner, cycle, now=read.now) or abort(404)
-        content = public_queries.public_content(read.session, plan.document, plan.approved)
+        content = public_queries.public_content(read.session, plan.document, plan.approved_edition_number)
         page = render_template(
             "public/projects.html",
             unit=owner,
@@ -71,7 +71,7 @@ def _project_list_context(session: Session, content: Content) -> dict[str, objec
             uid for entry in outline.search_entries(search_text) for uid in (entry.uid, content.items[entry.uid].parent)
         }
         rows = [project for project in rows if project.uid in matching_uids]
-    page = paginate_by_length(rows, lambda project: len(project.said))
+    page = paginate_by_length(rows, lambda project: len(project.all_text))
     satang = sum(project.satang for project in rows)
     # These amounts are not divided by year, so the plan's sums do not include them.
     undivided = sum(project.undivided for project in rows)
@@ -98,4 +98,4 @@ def _group_by_district(entries: Sequence[OutlineEntry], *, with_province: bool) 
 def _district_label(code: str, *, with_province: bool) -> str:
     if code == _NO_DISTRICT:
         return str(_("The whole area, or no district named"))
-    return f"{full_name(code)} {full_name(code[:PROVINCE])}" if with_province else full_name(code)
+    return f"{thai_area_name(code)} {thai_area_name(code[:PROVINCE])}" if with_province else thai_area_name(code)

@@ -21,7 +21,7 @@ from web.public.opinion_form import find_entry, form_page
 from web.public.worker import encrypt_contact
 from workflows.budget.monitoring.releases.queries import released_promises
 from workflows.core.personal_data.masking import PUBLIC
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 from workflows.participation.opinions import contacts, public_queries
 from workflows.participation.opinions.answers.report import answer_rows
 from workflows.participation.opinions.errors import RoundNotOpen
@@ -119,7 +119,7 @@ def _render_receipt(read: Reading, code: str, form: Form) -> str:
         heard=public_queries.as_public(session, round_, now=read.now),
         code=format_code(code),
         opinion=opinion,
-        place=full_name(opinion.area) if opinion.area else "",
+        place=thai_area_name(opinion.area) if opinion.area else "",
         entry=find_entry(session, round_, opinion.about, opinion.passage)[1],
         group=answer_rows(session, round_, OpinionGroup.id == opinion.group_id)[0]
         if is_answered and opinion.group_id
@@ -127,7 +127,11 @@ def _render_receipt(read: Reading, code: str, form: Form) -> str:
         # the published progress of the projects that the answer promised
         promises=released_promises(session, opinion.group_id) if is_answered and opinion.group_id else [],
         is_over=round_.is_final or round_.document.state in FINAL_STATES,
-        skips=[skip for skip in public_queries.skips_of(session, round_.document) if skip.round == consultation.round],
+        skips=[
+            skip
+            for skip in public_queries.skipped_consultation_steps(session, round_.document)
+            if skip.round == consultation.round
+        ],
         expected_answer_day=_expected_day(read, round_) if awaits_answer else None,
         release_days=settings.release_days,
         may_correct=public_submission.may_correct(round_, opinion, read.now),

@@ -13,26 +13,28 @@ from flask import Response, abort, make_response, render_template, request
 from web.core.composition import Reading, reading
 from web.core.permissions.route_guards import public
 from web.participation.opinions.report_files import REPORT_FILE_RULE, load_report_content, report_download
-from web.public.blueprint import ROUND, blueprint, cacheable_response
+from web.public.blueprint import ROUND_PATH, blueprint, cacheable_response
 from web.public.output_masking import masked
 from web.public.paging import paginate_by_length
 from workflows.budget.monitoring.releases.queries import released_promises
 from workflows.participation.opinions import public_queries
 from workflows.participation.opinions.answers.groups import get_group
-from workflows.participation.opinions.answers.lost_effects import losses_in
+from workflows.participation.opinions.answers.lost_effects import list_lost_effects
 from workflows.participation.opinions.answers.report import answer_row_index, answer_rows, released_text_lengths
 from workflows.participation.opinions.process.unanswered_check import tally_opinions
 from workflows.plans.models import OpinionGroup
 
 
-@blueprint.get(f"{ROUND}/report")
+@blueprint.get(f"{ROUND_PATH}/report")
 @public
 def report(unit: str, cycle: str, number: int) -> Response:
     """Show all answers, or the answers with one disposition. Before publication, say that they are to come."""
     with reading() as read:
         session = read.session
         round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
-        skips = [skip for skip in public_queries.skips_of(session, round_.document) if skip.round == number]
+        skips = [
+            skip for skip in public_queries.skipped_consultation_steps(session, round_.document) if skip.round == number
+        ]
         if not round_.consultation.published_at:
             return cacheable_response(render_template("public/report_coming.html", heard=round_, skips=skips))
         # Each entry is a topic's ID, disposition and text length.
@@ -49,13 +51,13 @@ def report(unit: str, cycle: str, number: int) -> Response:
             "figures": tally_opinions(session, round_),
         }
         # The topics whose promised change is no longer in the plan.
-        lost_topic_count = len({loss.effect.group_id for loss in losses_in(session, round_)})
+        lost_topic_count = len({loss.effect.group_id for loss in list_lost_effects(session, round_)})
         return cacheable_response(
             render_template("public/report.html", heard=round_, skips=skips, lost=lost_topic_count, **context)
         )
 
 
-@blueprint.get(f"{ROUND}/report/<int:group_id>")
+@blueprint.get(f"{ROUND_PATH}/report/<int:group_id>")
 @public
 def answer(unit: str, cycle: str, number: int, group_id: int) -> Response:
     """Show one answer, with the changes that it caused and the released texts of its opinions."""
@@ -72,7 +74,7 @@ def answer(unit: str, cycle: str, number: int, group_id: int) -> Response:
         return cacheable_response(render_template("public/answer.html", heard=round_, **context))
 
 
-@blueprint.get(f"{ROUND}/{REPORT_FILE_RULE}")
+@blueprint.get(f"{ROUND_PATH}/{REPORT_FILE_RULE}")
 @public
 def report_file(unit: str, cycle: str, number: int, suffix: str) -> Response:
     """Download the table as a file, or show a waiting page while the file is being generated."""

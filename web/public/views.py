@@ -16,7 +16,7 @@ from web.core.permissions.route_guards import public
 from web.public import labels
 from web.public.action_plans import action_plan_page
 from web.public.approved_plan import approved_plan
-from web.public.blueprint import PLAN, ROUND, blueprint, cacheable_response
+from web.public.blueprint import PLAN_PATH, ROUND_PATH, blueprint, cacheable_response
 from web.public.outline import outline_of
 from web.public.support.queries import supported_uids
 from workflows.budget.monitoring.releases.queries import released_years
@@ -40,7 +40,7 @@ def index() -> AnyResponse:
         if unit := own_unit():
             return redirect(url_for("public.status", unit=unit))
         units = public_queries.public_units(read.session)
-        until = public_queries.open_until(read.session, now=read.now)
+        until = public_queries.closing_times_by_unit(read.session, now=read.now)
         return cacheable_response(render_template("public/index.html", units=units, closing_times=until))
 
 
@@ -58,14 +58,14 @@ def status(unit: str) -> Response:
     return _status_page(unit, None)
 
 
-@blueprint.get(PLAN, strict_slashes=False)
+@blueprint.get(PLAN_PATH, strict_slashes=False)
 @public
 def year(unit: str, cycle: str) -> Response:
     """Show the status of one year's plan, or an announced action plan."""
     return action_plan_page(unit, cycle) if is_action_key(cycle) else _status_page(unit, cycle)
 
 
-@blueprint.get(ROUND, strict_slashes=False)
+@blueprint.get(ROUND_PATH, strict_slashes=False)
 @public
 def hearing(unit: str, cycle: str, number: int) -> Response:
     """Show the overview of one round, with links to its pages."""
@@ -73,12 +73,12 @@ def hearing(unit: str, cycle: str, number: int) -> Response:
         round_ = public_queries.public_round(read.session, unit, cycle, number, now=read.now)
         context = {
             "totals": tally_opinions(read.session, round_),
-            "skips": public_queries.skips_of(read.session, round_.document),
+            "skips": public_queries.skipped_consultation_steps(read.session, round_.document),
         }
         return cacheable_response(render_template("public/hearing.html", heard=round_, **context))
 
 
-@blueprint.get(f"{ROUND}/forum")
+@blueprint.get(f"{ROUND_PATH}/forum")
 @public
 def forum(unit: str, cycle: str, number: int) -> Response:
     """Show when and where the forum meets, and how to take part."""

@@ -30,23 +30,23 @@ class AuditResult:
     """The result of auditing one lock file."""
 
     lock: str
-    parts: int  # the number of packages in the lock file
-    looked_up: int = 0
+    package_count: int  # the number of packages in the lock file
+    checked_count: int = 0
     vulnerabilities: list[str] = field(default_factory=list)  # one line for each known vulnerability
-    not_reached: str = ""  # why some packages could not be checked
+    unchecked_reason: str = ""  # why some packages could not be checked
 
     def lines(self) -> list[str]:
         """Return the lines of the report."""
         report = [
             (
-                f"{self.lock}: {self.looked_up} of {self.parts} parts looked up,"
+                f"{self.lock}: {self.checked_count} of {self.package_count} parts looked up,"
                 f" {len(self.vulnerabilities)} known weaknesses."
             )
         ]
         report += [f"  {line}" for line in self.vulnerabilities]
-        if self.looked_up < self.parts:
+        if self.checked_count < self.package_count:
             report.append(
-                f"  NOT CHECKED: the data on weaknesses could not be reached: {self.not_reached or 'no answer'}"
+                f"  NOT CHECKED: the data on weaknesses could not be reached: {self.unchecked_reason or 'no answer'}"
             )
         return report
 
@@ -77,13 +77,13 @@ def read_python(stdout: str, stderr: str) -> AuditResult:
     result = AuditResult("Python", len(python_packages()))
     report = _parse_report(stdout)
     if "dependencies" not in report:
-        result.not_reached = _last_line(stderr)
+        result.unchecked_reason = _last_line(stderr)
         return result
     for package in report["dependencies"]:
         if "skip_reason" in package:
-            result.not_reached = str(package["skip_reason"])
+            result.unchecked_reason = str(package["skip_reason"])
             continue
-        result.looked_up += 1
+        result.checked_count += 1
         result.vulnerabilities += [
             _describe_vulnerability(package, vulnerability) for vulnerability in package.get("vulns", ())
         ]
@@ -95,9 +95,9 @@ def read_front_end(stdout: str, stderr: str) -> AuditResult:
     result = AuditResult("Front end", len(front_end_packages()))
     report = _parse_report(stdout)
     if "auditReportVersion" not in report or "vulnerabilities" not in report:
-        result.not_reached = str(report.get("message") or _last_line(stderr))
+        result.unchecked_reason = str(report.get("message") or _last_line(stderr))
         return result
-    result.looked_up = result.parts
+    result.checked_count = result.package_count
     for name, vulnerability in report["vulnerabilities"].items():
         advisories = [via for via in vulnerability.get("via", ()) if isinstance(via, dict)]
         result.vulnerabilities += [
@@ -110,7 +110,7 @@ def verdict(all_findings: Sequence[AuditResult]) -> int:
     """Return the exit status. Vulnerabilities take precedence over unchecked packages."""
     if any(result.vulnerabilities for result in all_findings):
         return VULNERABLE
-    return INCOMPLETE if any(result.looked_up < result.parts for result in all_findings) else CLEAN
+    return INCOMPLETE if any(result.checked_count < result.package_count for result in all_findings) else CLEAN
 
 
 def _describe_vulnerability(package: Mapping[str, Any], vulnerability: Mapping[str, Any]) -> str:

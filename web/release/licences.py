@@ -92,19 +92,21 @@ _licensing = get_spdx_licensing()
 class LicensedPackage:
     """A package and its licence as an SPDX expression, which is empty if the package states none."""
 
-    part: LockedPackage
+    locked: LockedPackage
     licence: str
 
     @property
     def problem(self) -> str | None:
         """Why the licence is not allowed, or None if it is allowed."""
         if not self.licence:
-            return f"{self.part.name} {self.part.version}: expected a licence, but the package states none."
-        allowed = SHIPPED if self.part.shipped else DEVELOPMENT
+            return f"{self.locked.name} {self.locked.version}: expected a licence, but the package states none."
+        allowed = SHIPPED if self.locked.shipped else DEVELOPMENT
         if is_allowed(self.licence, allowed):
             return None
-        use = "what is shipped" if self.part.shipped else "development"
-        return f"{self.part.name} {self.part.version}: expected a licence allowed for {use}, but found {self.licence}."
+        use = "what is shipped" if self.locked.shipped else "development"
+        return (
+            f"{self.locked.name} {self.locked.version}: expected a licence allowed for {use}, but found {self.licence}."
+        )
 
 
 def is_allowed(expression: str, allowed: Mapping[str, str]) -> bool:
@@ -171,8 +173,8 @@ def _page_lines(python: Sequence[LicensedPackage], front_end: Sequence[LicensedP
     ):
         names_by_licence: dict[str, list[str]] = {}
         for package in packages:
-            if package.part.shipped is shipped:
-                names_by_licence.setdefault(package.licence or "none stated", []).append(package.part.name)
+            if package.locked.shipped is shipped:
+                names_by_licence.setdefault(package.licence or "none stated", []).append(package.locked.name)
         yield from ("", f"## {heading}", "")
         yield from (f"- **{licence}**: {', '.join(names_by_licence[licence])}" for licence in sorted(names_by_licence))
     yield from ("", "## Third-party data and fonts in the repository", "")
@@ -214,7 +216,7 @@ def main(arguments: Sequence[str]) -> int:
         )
     for problem in problems:
         sys.stderr.write(f"{problem}\n")
-    shipped = sum(package.part.shipped for package in (*python, *front_end))
+    shipped = sum(package.locked.shipped for package in (*python, *front_end))
     sys.stdout.write(f"{len(python) + len(front_end)} parts, {shipped} of them shipped; {len(problems)} problems.\n")
     return 1 if problems else 0
 

@@ -33,7 +33,7 @@ def build_bom(version: str) -> Bom:
     bom.metadata.component = product
     for ecosystem, packages in (("pypi", python_licences()), ("npm", front_end_licences())):
         for package in packages:
-            if package.part.shipped:
+            if package.locked.shipped:
                 bom.components.add(_component(ecosystem, package))
     bom.register_dependency(product, bom.components)
     return bom
@@ -47,14 +47,14 @@ def write(version: str, path: Path) -> int:
 
 
 def _component(ecosystem: str, package: LicensedPackage) -> Component:
-    group, _, name = package.part.name.rpartition("/")
-    purl = PackageURL(ecosystem, group or None, name, package.part.version)
+    group, _, name = package.locked.name.rpartition("/")
+    purl = PackageURL(ecosystem, group or None, name, package.locked.version)
     component = Component(
-        name=name, group=group or None, version=package.part.version, purl=purl, bom_ref=purl.to_string()
+        name=name, group=group or None, version=package.locked.version, purl=purl, bom_ref=purl.to_string()
     )
     component.licenses.add(_licences.make_from_string(package.licence))
     if ecosystem == "npm":  # an npm package has one archive, but a Python package can have one per platform
-        for digest in package.part.hashes:
+        for digest in package.locked.hashes:
             algorithm, _, encoded = digest.partition("-")
             hash_algorithm = {"sha512": HashAlgorithm.SHA_512, "sha1": HashAlgorithm.SHA_1}[algorithm]
             component.hashes.add(HashType(alg=hash_algorithm, content=base64.b64decode(encoded).hex()))

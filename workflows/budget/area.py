@@ -14,13 +14,13 @@ from workflows.budget.action_plans.ministries.answers import RecordAnswer
 from workflows.budget.action_plans.ministries.objections import OBJECTION, OBJECTION_COMMANDS
 from workflows.budget.action_plans.process.contracts import ACTION_CYCLE, ACTION_PLAN
 from workflows.budget.action_plans.process.handlers import with_action_plans
-from workflows.budget.action_plans.rules.checks import build_rules_record, objections
+from workflows.budget.action_plans.rules.checks import build_rules_record, find_content_errors
 from workflows.budget.action_plans.screening.letters import unrecorded_letter
 from workflows.budget.action_plans.screening.undo import UndoScreeningImport
 from workflows.budget.evaluation.carried_results import funded_one_offs, latest_actuals
-from workflows.budget.evaluation.chapter import result_lines
+from workflows.budget.evaluation.chapter import build_results_chapter
 from workflows.budget.evaluation.commands import YEAR_EVALUATION
-from workflows.budget.evaluation.next_plan import open_lessons
+from workflows.budget.evaluation.next_plan import count_open_lessons
 from workflows.budget.ledger.follow_up import YEAR, StartFollowUp
 from workflows.budget.ledger.owners import link_years
 from workflows.budget.ledger.undo import UndoBudgetImport
@@ -42,7 +42,7 @@ from workflows.plans.content.new_plan.previous_results import RESULT_SOURCE, Res
 from workflows.plans.content.storage.sealing import ACTION_PLAN_CHECKER
 from workflows.plans.declarations import HandlerTable, PlanningArea
 from workflows.plans.documents.annual_editions import READ_ANNUAL_EDITION, AnnualEdition
-from workflows.plans.editions.generated_files import FILE_EXAMINERS
+from workflows.plans.editions.generated_files import FILE_VALIDATORS
 from workflows.plans.models import Document, Edition
 from workflows.plans.paper_records.external_decisions import SCREENING_LETTER
 from workflows.plans.states import FileRole
@@ -52,7 +52,7 @@ if TYPE_CHECKING:
 
 
 def _handlers(base_handlers: HandlerTable, _parties: Parties) -> HandlerTable:
-    return {**with_action_plans(base_handlers), periods.WORK: periods.request_reports}
+    return {**with_action_plans(base_handlers), periods.REQUEST_REPORTS_HANDLER: periods.request_reports}
 
 
 def _scheduled_jobs(_authority: Authority) -> list[Ordered[Duty]]:
@@ -97,9 +97,11 @@ AREA: Final = PlanningArea(
         UndoSpendingImport,
     ),
     provides=(
-        FILE_EXAMINERS.provided_by({FileRole.CONTENT: objections}),
+        FILE_VALIDATORS.provided_by({FileRole.CONTENT: find_content_errors}),
         ACTION_PLAN_CHECKER.provided_by(build_rules_record),
-        RESULT_SOURCE.provided_by(ResultSource(result_lines, open_lessons, funded_one_offs, latest_actuals)),
+        RESULT_SOURCE.provided_by(
+            ResultSource(build_results_chapter, count_open_lessons, funded_one_offs, latest_actuals)
+        ),
         SCREENING_LETTER.provided_by(unrecorded_letter),
         LEDGER_LINKER.provided_by(link_years),
         READ_ANNUAL_EDITION.provided_by(_read_annual_edition),

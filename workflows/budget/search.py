@@ -15,7 +15,7 @@ from workflows.core.search.models import SearchEntry
 from workflows.core.search.queries import SearchHit, find_entries, may_match
 from workflows.core.search.sources import Changes, IndexableEntry, IndexSource
 from workflows.core.search.terms import SearchTerms
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 from workflows.organization.directory.search_scope import unit_keywords
 
 if TYPE_CHECKING:
@@ -43,7 +43,7 @@ def _entries(read: UnitOfWork, changes: Changes) -> Iterator[IndexableEntry]:
             category="budget",
             scope=year.id,
             title=project.name,
-            text=" · ".join(filter(None, (project.code, project.owner_name, full_name(project.district)))),
+            text=" · ".join(filter(None, (project.code, project.owner_name, thai_area_name(project.district)))),
             keywords=f"{year.fiscal_year} {common_era_years(str(year.fiscal_year))} {unit_keywords(year.unit)}",
         )
 

@@ -47,7 +47,7 @@ def time_of_day(values: Mapping[str, object], name: str) -> dt.time | None:
         return None
 
 
-def unless_dash(answer: str) -> str:
+def blank_if_dash(answer: str) -> str:
     """Return an answer, or an empty string if it is only a dash, which people type to mean "none"."""
     return answer if answer.strip(_DASHES) else ""
 
@@ -98,7 +98,7 @@ def rows(value: object) -> list[Mapping[str, object]]:
     return [row for row in value if isinstance(row, Mapping)]
 
 
-def lines(value: object) -> list[str]:
+def split_into_points(value: object) -> list[str]:
     """Split a text into points, one for each line. A numbered or bulleted point runs up to the next one."""
     text_lines = [line.strip() for line in str(value or "").splitlines() if line.strip(_TRIMMED_CHARACTERS)]
     marker = next((pattern for line in text_lines for pattern in (_NUMBER, _BULLET) if pattern.match(line)), None)
@@ -136,6 +136,6 @@ def join_points(points: Sequence[str]) -> str:
     return "\n".join(point.replace("\n", "\n ") for point in points)
 
 
-def points_of(stored_text: str) -> list[str]:
+def split_stored_points(stored_text: str) -> list[str]:
     """Split the result of `join_points` back into points."""
     return [point.replace("\n ", "\n") for point in re.split(r"\n(?! )", stored_text) if point]

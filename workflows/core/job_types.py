@@ -13,7 +13,7 @@ RESERVED_PREFIX: Final = "saanphaen."
 """The prefix of every new built-in job type."""
 
 # Never extend this list: an office may be using any name that is not in it.
-_WITHOUT_PREFIX: Final = frozenset(
+_UNPREFIXED_BUILT_IN_TYPES: Final = frozenset(
     {
         "action.ask_agencies",
         "action.open",
@@ -62,9 +62,9 @@ _WITHOUT_PREFIX: Final = frozenset(
 
 def is_built_in(job_type: str) -> bool:
     """Return whether a job type belongs to a handler of this release, or is reserved for a later one."""
-    return job_type in _WITHOUT_PREFIX or job_type.startswith(RESERVED_PREFIX)
+    return job_type in _UNPREFIXED_BUILT_IN_TYPES or job_type.startswith(RESERVED_PREFIX)
 
 
 def may_become_built_in(start: str) -> bool:
     """Return whether a computed job type that begins with this text can be a built-in one."""
-    return is_built_in(start) or any(name.startswith(start) for name in (*_WITHOUT_PREFIX, RESERVED_PREFIX))
+    return is_built_in(start) or any(name.startswith(start) for name in (*_UNPREFIXED_BUILT_IN_TYPES, RESERVED_PREFIX))

@@ -34,7 +34,7 @@ PROCESSES_BY_AREA: Final[Mapping[ProcessArea, tuple[str, ...]]] = {
     ProcessArea.DATA: ("data-update",),
 }
 """Every shipped process, in the order in which pages list them."""
-ORDER: Final = (
+PLANNING_CYCLE_PROCESSES: Final = (
     "consultation",
     "provincial-plan",
     "cluster-plan",
@@ -45,5 +45,8 @@ ORDER: Final = (
     "action-cycle",
 )
 """The processes of a planning cycle. Called processes come before their callers."""
-SHIPPED: Final = (*ORDER, *(key for keys in PROCESSES_BY_AREA.values() for key in keys if key not in ORDER))
+SHIPPED: Final = (
+    *PLANNING_CYCLE_PROCESSES,
+    *(key for keys in PROCESSES_BY_AREA.values() for key in keys if key not in PLANNING_CYCLE_PROCESSES),
+)
 """Every shipped process, in the order in which they are deployed."""

@@ -25,7 +25,7 @@ def for_processes(*process_ids: str) -> Callable[[engine.EventListener], Process
     return partial(ProcessListener, frozenset(process_ids))
 
 
-def by_process(*listeners: ProcessListener) -> engine.EventListener:
+def dispatch_by_process(*listeners: ProcessListener) -> engine.EventListener:
     """Combine listeners into one engine listener. Listeners of the same process run in the given order."""
     handlers: dict[str, list[engine.EventListener]] = {}
     for listener in listeners:

@@ -39,7 +39,7 @@ class ExportSheet:
     rows: Iterable[Sequence[Value]]
     locked: Collection[int] = ()  # zero-based columns protected from accidental edits, without a password
     # drop-down formulas by column; other text is allowed
-    offered: Mapping[int, str] = field(default_factory=dict)
+    dropdowns: Mapping[int, str] = field(default_factory=dict)
     wide: Collection[int] = ()  # locked columns that stay as wide as their texts
 
 
@@ -109,7 +109,7 @@ def _fill_worksheet(worksheet: WriteOnlyWorksheet, sheet: ExportSheet) -> None:
         worksheet.column_dimensions[get_column_letter(number)].width = min(
             max(widest + 2, _MIN_COLUMN_WIDTH), _MAX_COLUMN_WIDTH
         )
-    for column_index, formula in sheet.offered.items():
+    for column_index, formula in sheet.dropdowns.items():
         cells = f"{get_column_letter(column_index + 1)}2:{get_column_letter(column_index + 1)}{_LAST_ROW}"
         worksheet.data_validations.append(DataValidation(type="list", formula1=formula, allow_blank=True, sqref=cells))
     lock = _protect(worksheet, sheet) if sheet.locked else lambda cells: cells

@@ -33,12 +33,12 @@ class TopicMatcher:
             zip(document_frequency, map(weight_by_frequency.__getitem__, document_frequency.values()), strict=True)
         )
         self._unseen_weight = weight_by_frequency[0]
-        self._lengths = {
+        self._vector_lengths = {
             topic: math.hypot(*map(mul, counts.values(), map(self._weights.__getitem__, counts)))
             for topic, counts in self._counts.items()
         }
 
-    def likeliest(self, text: str) -> list[int]:
+    def closest_topics(self, text: str) -> list[int]:
         """Return up to three topics that are close to the text, the closest first."""
         ngrams = _extract_ngrams(text[:_MAX_TEXT_LENGTH])
         weights = {ngram: self._weights[ngram] ** 2 for ngram in ngrams & self._weights.keys()}
@@ -49,8 +49,10 @@ class TopicMatcher:
             for topic, counts in self._counts.items()
             if (shared := counts.keys() & weights.keys())
         }
-        close = [topic for topic, score in scores.items() if score >= _MIN_SIMILARITY * length * self._lengths[topic]]
-        return heapq.nlargest(_MAX_SUGGESTIONS, close, key=lambda topic: scores[topic] / self._lengths[topic])
+        close = [
+            topic for topic, score in scores.items() if score >= _MIN_SIMILARITY * length * self._vector_lengths[topic]
+        ]
+        return heapq.nlargest(_MAX_SUGGESTIONS, close, key=lambda topic: scores[topic] / self._vector_lengths[topic])
 
 
 def _extract_ngrams(text: str) -> set[str]:

@@ -27,7 +27,7 @@ _DIGITS: Final = str.maketrans("๐๑๒๓๔๕๖๗๘๙", "0123456789")
 _HAS_DIGITS: Final = re.compile("[๐-๙]")
 
 
-def whole_year(year: int) -> int:
+def expand_short_year(year: int) -> int:
     """Return a year of two digits in full: people write 69 for the year 2569 of the Buddhist era."""
     return year + _BUDDHIST_CENTURY if 0 <= year < 100 else year  # noqa: PLR2004 (two digits)
 
@@ -46,10 +46,10 @@ def tidy(text: str) -> str:
 
 def canonical(text: str) -> str:
     """Normalise a text for comparison, using `tidy` and Arabic digits."""
-    return arabic(tidy(text))
+    return to_arabic_digits(tidy(text))
 
 
-def arabic(text: str) -> str:
+def to_arabic_digits(text: str) -> str:
     """Replace Thai digits with the digits 0 to 9."""
     return text.translate(_DIGITS) if _HAS_DIGITS.search(text) else text
 

@@ -22,14 +22,14 @@ from workflows.data.models import number_text
 from workflows.data.observations import Changes, Observation, ObservationChange, ObservationOrigin, RecordingOutcome
 from workflows.data.periods import first_day
 from workflows.data.states import Channel, Missing, Status, VersionKind
-from workflows.data.versions import BatchFacts, SeriesVersionHistory, Version, current_of, source_key, text_key
+from workflows.data.versions import BatchFacts, SeriesVersionHistory, Version, current_version, source_key, text_key
 
 JUMP_FACTOR: Final = 10
 _MAX_DIGITS: Final = 20
 _MAX_DECIMALS: Final = 30
 _LAST_DAY: Final = dt.date(2199, 12, 31)
 _STATUSES: Final = {status.value: status.value for status in Status}
-_REASONS: Final[dict[str, str]] = {reason.value: reason.value for reason in Missing}
+_MISSING_REASONS: Final[dict[str, str]] = {reason.value: reason.value for reason in Missing}
 _REPORTED: Final = VersionKind.REPORTED.value
 _STORED_OUTCOMES: Final = frozenset({RecordingOutcome.NEW, RecordingOutcome.REVISED, RecordingOutcome.DISAGREES})
 
@@ -46,10 +46,10 @@ class ObservationComparer:
         self.pending: list[tuple[TargetSeries, Version]] = []
         self._origin = origin
         self._batch_ids: dict[str, int] = {}
-        self._seen: dict[TargetSeries, dict[str, tuple[Version, ...]]] = defaultdict(dict)
-        self._cells: dict[TargetSeries, dict[str, Sequence[Version]]] = {}
+        self._incoming_versions: dict[TargetSeries, dict[str, tuple[Version, ...]]] = defaultdict(dict)
+        self._versions_by_target: dict[TargetSeries, dict[str, Sequence[Version]]] = {}
         # Caches the sorted (period, number) pairs of each series.
-        self._numbers: dict[int, list[tuple[str, str]]] = {}
+        self._stored_numbers: dict[int, list[tuple[str, str]]] = {}
 
     def add(self, observation: Observation, target: TargetSeries) -> None:
         """Compare an observation, add the outcome to `changes` and queue any new version in `pending`."""
@@ -58,14 +58,14 @@ class ObservationComparer:
         if established_on and observation.number == 0 and first_day(observation.period, target.kind) < established_on:
             observation = observation._replace(number=None, missing=Missing.NO_DATA)
             self.changes.zeros_before_area += 1
-        if (versions_by_period := self._cells.get(target)) is None:
-            versions_by_period = self._cells[target] = dict(self.history.series[target.id])
+        if (versions_by_period := self._versions_by_target.get(target)) is None:
+            versions_by_period = self._versions_by_target[target] = dict(self.history.series[target.id])
         versions = versions_by_period.get(observation.period, ())
-        incoming_by_period = self._seen[target]
+        incoming_by_period = self._incoming_versions[target]
         new = self._build_version(observation, target, len(versions) + 1)
         earlier = incoming_by_period.get(observation.period, ())
         incoming_by_period[observation.period] = reported = (new,)
-        current = current_of(versions) if versions else None
+        current = current_version(versions) if versions else None
         outcome = RecordingOutcome.NEW
         current_number = None
         source = ""
@@ -145,7 +145,7 @@ class ObservationComparer:
             )
         source_reports = [
             report
-            for report in self.history.reports(versions)
+            for report in self.history.reported_versions(versions)
             if batches[report.batch_id].key == source and batches[report.batch_id].channel != Channel.MANUAL
         ]
         return self._number_outcome(new, current, source_reports[-1] if source_reports else None)
@@ -153,7 +153,11 @@ class ObservationComparer:
     def _number_outcome(self, new: Version, current: Version, last_report: Version | None) -> RecordingOutcome:
         """Return the outcome of a new number. `last_report` is the previous report of the same source."""
         # A source that repeats itself does not overturn a correction or reopen a choice.
-        if last_report is not None and _content(last_report) == _content(new) and not self._replaces(new, current):
+        if (
+            last_report is not None
+            and _content(last_report) == _content(new)
+            and not self._supersedes_imported_file(new, current)
+        ):
             return RecordingOutcome.UNCHANGED
         if current.number is None:
             return RecordingOutcome.NEW
@@ -163,7 +167,7 @@ class ObservationComparer:
             return RecordingOutcome.DISAGREES
         return RecordingOutcome.UNCHANGED if last_report is None else RecordingOutcome.REVISED
 
-    def _replaces(self, new: Version, current: Version) -> bool:
+    def _supersedes_imported_file(self, new: Version, current: Version) -> bool:
         """Return whether a file follows another from the same source, even if only one names that source."""
         are_files = self._origin.channel == self.history.batches[current.batch_id].channel == Channel.IMPORT
         return are_files and current.decision_id is None and not self._sources_differ(current, new)
@@ -175,10 +179,10 @@ class ObservationComparer:
 
     def _find_jump_origin(self, observation: Observation, series_id: int) -> Decimal | None:
         """Return the stored number of this or the closest earlier period, if it is more than tenfold apart."""
-        if (numbers := self._numbers.get(series_id)) is None:
-            current = filter(None, map(current_of, self.history.series[series_id].values()))
+        if (numbers := self._stored_numbers.get(series_id)) is None:
+            current = filter(None, map(current_version, self.history.series[series_id].values()))
             numbers = sorted((row.period, row.number) for row in current if row.number and row.number != "0")
-            self._numbers[series_id] = numbers
+            self._stored_numbers[series_id] = numbers
         if not numbers or not observation.number:
             return None
         index = max(bisect_right(numbers, observation.period, key=itemgetter(0)) - 1, 0)
@@ -207,7 +211,7 @@ def _checked_text(number: Decimal) -> str:
 
 def _missing_value_fields(observation: Observation) -> tuple[None, str, str | None]:
     """Validate an observation without a number, and return its `number`, `missing` and `expected_on`."""
-    if (reason := _REASONS.get(observation.missing)) is None:
+    if (reason := _MISSING_REASONS.get(observation.missing)) is None:
         raise InvalidField(f"The reason for no number must be one of {', '.join(Missing)}.", field="missing")
     if reason != Missing.EXPECTED:
         return None, reason, None

@@ -29,7 +29,7 @@ from workflows.data.versions import (
     add_batch,
     append_versions,
     chunks,
-    current_of,
+    current_version,
     lock_catalogue,
     text_key,
 )
@@ -99,7 +99,7 @@ def choices_for_source(session: Session, measure_id: int, source: str, last_batc
     ]
 
 
-def choose(
+def choose_versions(
     session: Session,
     measure_id: int,
     choices: Sequence[VersionChoice],
@@ -135,7 +135,9 @@ def choose(
     return len(chosen)
 
 
-def undo(session: Session, batch_ids: Collection[int], *, actor: Actor, now: dt.datetime, note: str = "") -> int:
+def undo_batches(
+    session: Session, batch_ids: Collection[int], *, actor: Actor, now: dt.datetime, note: str = ""
+) -> int:
     """Undo batches by restoring the earlier values, and return how many values change.
 
     Revisions that were recorded after these batches stay current.
@@ -183,7 +185,7 @@ def undo_changes(session: Session, batch_ids: Collection[int]) -> list[tuple[Ver
         (current, _restored_version(history, versions, current)._replace(version=len(versions) + 1))
         for cells in history.series.values()
         for versions in cells.values()
-        if (current := current_of(versions)) is not None and current.batch_id in ids
+        if (current := current_version(versions)) is not None and current.batch_id in ids
     ]
 
 
@@ -196,7 +198,7 @@ def withdraw_series(
     rows = [
         _withdrawn_version(current)._replace(version=len(versions) + 1)
         for versions in SeriesVersionHistory(session, [series.id]).series[series.id].values()
-        if (current := current_of(versions)) is not None
+        if (current := current_version(versions)) is not None
     ]
     if rows:
         origin = ObservationOrigin(Channel.WITHDRAWAL, reference=str(measure_id), note=note)
@@ -209,10 +211,10 @@ def withdraw_series(
 
 def _find_disagreement(history: SeriesVersionHistory, versions: Sequence[Version]) -> Disagreement | None:
     """Return the disagreement among the versions of one period, or None if the sources agree."""
-    current = current_of(versions)
+    current = current_version(versions)
     if current is None:
         return None
-    by_source = {history.batches[report.batch_id].key: report for report in history.reports(versions)}
+    by_source = {history.batches[report.batch_id].key: report for report in history.reported_versions(versions)}
     current_source = history.batches[current.batch_id].key
     others = [
         report
@@ -238,10 +240,10 @@ def _withdrawn_version(current: Version) -> Version:
 
 def _restored_version(history: SeriesVersionHistory, versions: Sequence[Version], current: Version) -> Version:
     """Return the version that replaces an undone one: an earlier valid version, or else a withdrawal."""
-    remaining = history.valid(versions)
+    remaining = history.valid_versions(versions)
     if not remaining:
         return _withdrawn_version(current)
-    earlier = current_of(remaining)
+    earlier = current_version(remaining)
     if earlier is None or earlier.number is None:  # Another source's number is now undisputed.
         earlier = remaining[-1]
     return earlier._replace(kind=VersionKind.RESTORED.value)

@@ -21,7 +21,7 @@ from workflows.data.models import Measure, Series, SeriesValue, is_current
 from workflows.data.periods import PeriodKind, last_day, ordinal, shift_period
 from workflows.data.states import Missing
 from workflows.data.versions import chunks
-from workflows.organization.geography import provinces_around
+from workflows.organization.geography import provinces_overlapping
 
 DEFAULT_DELAY_DAYS: Final[dict[str, int]] = {
     PeriodKind.YEAR: 180,
@@ -34,7 +34,7 @@ DEFAULT_DELAY_DAYS: Final[dict[str, int]] = {
 _RECENT_GAPS: Final = 3
 _KINDS: Final[list[str]] = list(PeriodKind)
 _PeriodState = tuple[str, str | None, dt.date | None]  # period, reason for no number, expected day
-_members = cache(provinces_around)
+_provinces_of_catalogue = cache(provinces_overlapping)
 
 
 class _SeriesWithValues(NamedTuple):
@@ -136,7 +136,7 @@ def _select_leading_series(candidates: list[_SeriesWithValues], catalogue: str) 
     """
     nearest = [series for series in candidates if series.area == catalogue]
     if not nearest:
-        members = _members(catalogue)
+        members = _provinces_of_catalogue(catalogue)
         nearest = [series for series in candidates if series.area in members or series.within in members] or candidates
     ends = {(series.latest_period, series.period_kind) for series in nearest}
     _, kind = max(ends, key=lambda end: (last_day(*end), -_KINDS.index(end[1])), default=("", ""))

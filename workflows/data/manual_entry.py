@@ -14,9 +14,9 @@ from sqlalchemy.orm import Session
 from workflows.data.errors import InvalidPeriod
 from workflows.data.imports.reader.periods import FISCAL, split_period
 from workflows.data.models import Measure, Series, SeriesValue, is_current, is_in_use
-from workflows.data.periods import require_fit
+from workflows.data.periods import require_period_kind
 from workflows.data.queries.series import series_order
-from workflows.organization.geography import NATION, cluster_of, provinces_around
+from workflows.organization.geography import NATION, cluster_of, provinces_overlapping
 from workflows.organization.structure.districts import districts_of
 
 _MAX_OFFERED: Final = 300
@@ -46,7 +46,7 @@ def areas_without_series(session: Session, measure: Measure) -> list[str]:
     catalogue = measure.catalogue
     districts = [district.code.rpartition("-")[2] for district in districts_of(catalogue)]
     areas = dict.fromkeys(
-        [catalogue, *provinces_around(catalogue), *districts, cluster_of(catalogue) or catalogue, NATION]
+        [catalogue, *provinces_overlapping(catalogue), *districts, cluster_of(catalogue) or catalogue, NATION]
     )
     query = select(Series.area).where(Series.measure_id == measure.id, Series.area.in_(areas), is_in_use())
     used = set(session.scalars(query))
@@ -60,7 +60,7 @@ def current_value(session: Session, series_id: int, period: str) -> SeriesValue 
     )
 
 
-def typed_period(text: str, kind: str) -> str:
+def parse_typed_period(text: str, kind: str) -> str:
     """Parse a Buddhist or Common Era period, such as `2567` or `ธ.ค. 67` (December 2567).
 
     Raise `InvalidPeriod` or `PeriodMismatch` if the text is not a period of this kind.
@@ -68,5 +68,5 @@ def typed_period(text: str, kind: str) -> str:
     period, rest = split_period(text)
     if rest.strip():
         raise InvalidPeriod(field="period", period=text)
-    require_fit(period.text, kind, fiscal=bool(FISCAL.search(text)))
+    require_period_kind(period.text, kind, fiscal=bool(FISCAL.search(text)))
     return period.text

@@ -30,11 +30,11 @@ from workflows.data.measures import (
 )
 from workflows.data.models import Measure, MeasureName, Series
 from workflows.data.observations import Observation, ObservationOrigin
-from workflows.data.periods import kind_of, require_fit
+from workflows.data.periods import period_kind_of, require_period_kind
 from workflows.data.states import Channel
-from workflows.data.versions import chunks, storable, text_key
+from workflows.data.versions import chunks, storable_text, text_key
 
-_MAX_PLACE: Final = 300
+_MAX_PLACE_LENGTH: Final = 300
 _Identity = tuple[int | str, str, str, str, str, str]
 
 
@@ -65,15 +65,15 @@ def dimension_key(dimensions: Mapping[str, str]) -> str:
     return hashlib.sha256("\n".join(pairs).encode()).hexdigest()[:32] if pairs else ""
 
 
-class Matching:
+class SeriesMatcher:
     """Matches observations to their series. `targets` has one entry for each observation."""
 
     def __init__(self, session: Session, catalogue: str, observations: Sequence[Observation]) -> None:
         self._session = session
         self._catalogue = catalogue
         names = select(MeasureName.key, MeasureName.measure_id).where(MeasureName.catalogue == catalogue)
-        self._names: dict[str, int] = {row.key: row.measure_id for row in session.execute(names)}
-        self._catalogue_measure_ids = set(self._names.values())
+        self._measure_ids_by_name_key: dict[str, int] = {row.key: row.measure_id for row in session.execute(names)}
+        self._catalogue_measure_ids = set(self._measure_ids_by_name_key.values())
         self._name_key = cache(name_key)
         self._series_by_id = {
             series.id: series
@@ -85,7 +85,7 @@ class Matching:
         self.targets: list[TargetSeries] = []
         targets_by_key: dict[tuple[object, ...], TargetSeries] = {}
         for observation in observations:
-            kind = kind_of(observation.period, fiscal=observation.fiscal)
+            kind = period_kind_of(observation.period, fiscal=observation.fiscal)
             key = (
                 observation.series_id,
                 observation.measure_id,
@@ -134,12 +134,12 @@ class Matching:
                 or observation.measure_id not in {None, series.measure_id}
             ):
                 raise MeasureNotFound(series_id=observation.series_id)
-            require_fit(observation.period, series.period_kind, fiscal=observation.fiscal)
+            require_period_kind(observation.period, series.period_kind, fiscal=observation.fiscal)
             location = (series.area, series.place, series.within)
             return TargetSeries(series.measure_id, *location, series.dimension_key, series.period_kind, observation)
-        place = "" if observation.area else tidy(storable(observation.place))
-        if len(place) > _MAX_PLACE:
-            raise InvalidField(f"The name of a place can have at most {_MAX_PLACE} characters.", field="place")
+        place = "" if observation.area else tidy(storable_text(observation.place))
+        if len(place) > _MAX_PLACE_LENGTH:
+            raise InvalidField(f"The name of a place can have at most {_MAX_PLACE_LENGTH} characters.", field="place")
         within = parent_of(observation.area) if observation.area else observation.within
         return TargetSeries(
             self._resolve_measure(observation, kind),
@@ -158,10 +158,10 @@ class Matching:
                 raise MeasureNotFound(measure_id=observation.measure_id)
             return observation.measure_id
         key = self._name_key(observation.name, observation.unit)
-        if key not in self._names and key not in self.new_measures:
+        if key not in self._measure_ids_by_name_key and key not in self.new_measures:
             description = MeasureDescription(observation.name, observation.unit, period_kind=kind)
             self.new_measures[key] = validate_description(description, self._catalogue), observation.source
-        return self._names.get(key, key)
+        return self._measure_ids_by_name_key.get(key, key)
 
     def _find_series(self) -> None:
         """Set the id of every target whose series is already stored."""
@@ -177,7 +177,9 @@ class Matching:
     def _series_row(self, target: TargetSeries) -> dict[str, object]:
         measure = self.measures[target.measure]
         first = target.first
-        dimensions = {storable(name): storable(value) for name, value in first.dimensions.items() if value.strip()}
+        dimensions = {
+            storable_text(name): storable_text(value) for name, value in first.dimensions.items() if value.strip()
+        }
         return {
             "measure_id": measure.id,
             "area": target.area,
@@ -188,5 +190,5 @@ class Matching:
             "dimension_key": target.dimension_key,
             "period_kind": target.kind,
             "is_total": first.is_total,
-            "label": storable(first.label) or " ".join([measure.name, *dimensions.values()]),
+            "label": storable_text(first.label) or " ".join([measure.name, *dimensions.values()]),
         }

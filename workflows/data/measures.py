@@ -22,8 +22,8 @@ from workflows.data.models import Measure, MeasureChange, MeasureName
 from workflows.data.periods import PeriodKind
 from workflows.data.permissions import access_of, readable_measure
 from workflows.data.states import Aggregation, Direction
-from workflows.data.versions import lock_catalogue, storable, text_key
-from workflows.organization.geography import provinces, provinces_around
+from workflows.data.versions import lock_catalogue, storable_text, text_key
+from workflows.organization.geography import provinces, provinces_overlapping
 from workflows.organization.models import Unit
 from workflows.organization.permissions import OWNER_ROLES
 from workflows.organization.roles import group
@@ -82,7 +82,7 @@ def find_measure(session: Session, catalogue: str, name: str, unit: str) -> Meas
 
 def possible_owners(session: Session, catalogue: str) -> list[Unit]:
     """Return the open public offices in the provinces of a catalogue, by name."""
-    offices = units_below(session, provinces_around(catalogue))
+    offices = units_below(session, provinces_overlapping(catalogue))
     return sorted((office for office in offices if office.kind in OWNER_ROLES), key=lambda office: office.name_order)
 
 
@@ -247,10 +247,10 @@ def validate_description(description: MeasureDescription, catalogue: str) -> Mea
     """Return a description with tidy texts, or raise `InvalidField`."""
     clean = replace(
         description,
-        name=tidy(storable(description.name)),
-        unit=tidy(storable(description.unit)),
-        meaning=storable(description.meaning).replace("\r\n", "\n"),
-        method=storable(description.method).replace("\r\n", "\n"),
+        name=tidy(storable_text(description.name)),
+        unit=tidy(storable_text(description.unit)),
+        meaning=storable_text(description.meaning).replace("\r\n", "\n"),
+        method=storable_text(description.method).replace("\r\n", "\n"),
         owner=description.owner or catalogue,
     )
     if not text_key(clean.name):

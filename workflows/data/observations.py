@@ -104,7 +104,7 @@ class Changes:
         return Counter(change.outcome for change in self.items)
 
     @property
-    def written(self) -> int:
+    def written_count(self) -> int:
         """The number of versions that recording adds."""
         counts = self.counts
         return counts[RecordingOutcome.NEW] + counts[RecordingOutcome.REVISED] + counts[RecordingOutcome.DISAGREES]

@@ -26,7 +26,7 @@ class PeriodKind(StrEnum):
 
 
 YEARLY: Final = (PeriodKind.FISCAL_YEAR, PeriodKind.YEAR)
-_MONTHS: Final = {"year": 12, "fiscal_year": 12, "quarter": 3, "fiscal_quarter": 3, "month": 1}
+_MONTHS_PER_PERIOD: Final = {"year": 12, "fiscal_year": 12, "quarter": 3, "fiscal_quarter": 3, "month": 1}
 _PERIOD: Final = re.compile(r"(?:1[89]|2[01])\d\d(?:-(Q[1-4])|-(0[1-9]|1[0-2])(-\d\d)?)?", re.ASCII)
 
 
@@ -36,7 +36,7 @@ def is_fiscal(kind: str) -> bool:
 
 
 @lru_cache(maxsize=4096)
-def kind_of(period: str, *, fiscal: bool = False) -> PeriodKind:
+def period_kind_of(period: str, *, fiscal: bool = False) -> PeriodKind:
     """Return the kind of a period, or raise `InvalidPeriod`. Months and days are never fiscal."""
     match = _PERIOD.fullmatch(period)
     if match is None:
@@ -59,7 +59,7 @@ def ordinal(period: str, kind: str) -> int:
     """Return a number that grows by one from each period of a kind to the next."""
     if kind == PeriodKind.DAY:
         return dt.date.fromisoformat(period).toordinal()
-    return int(period[:4]) * (12 // _MONTHS[kind]) + int(period[5:].lstrip("Q") or 1) - 1
+    return int(period[:4]) * (12 // _MONTHS_PER_PERIOD[kind]) + int(period[5:].lstrip("Q") or 1) - 1
 
 
 def shift_period(period: str, kind: str, steps: int = 1) -> str:
@@ -73,7 +73,7 @@ def first_day(period: str, kind: str) -> dt.date:
     if kind == PeriodKind.DAY:
         return dt.date.fromisoformat(period)
     offset = 3 if is_fiscal(kind) else 0  # The fiscal year begins three months before the calendar year.
-    year, month = divmod(ordinal(period, kind) * _MONTHS[kind] - offset, 12)
+    year, month = divmod(ordinal(period, kind) * _MONTHS_PER_PERIOD[kind] - offset, 12)
     return dt.date(year, month + 1, 1)
 
 
@@ -87,12 +87,12 @@ def period_containing(day: dt.date, kind: str) -> str:
     if kind == PeriodKind.DAY:
         return day.isoformat()
     offset = 3 if is_fiscal(kind) else 0  # The fiscal year begins three months before the calendar year.
-    return _from_ordinal((day.year * 12 + day.month - 1 + offset) // _MONTHS[kind], kind)
+    return _from_ordinal((day.year * 12 + day.month - 1 + offset) // _MONTHS_PER_PERIOD[kind], kind)
 
 
-def require_fit(period: str, kind: str, *, fiscal: bool = False) -> None:
+def require_period_kind(period: str, kind: str, *, fiscal: bool = False) -> None:
     """Raise `PeriodMismatch` unless a period is of this kind. `fiscal` says that it was stated as a fiscal one."""
-    actual_kind = kind_of(period, fiscal=fiscal or is_fiscal(kind))
+    actual_kind = period_kind_of(period, fiscal=fiscal or is_fiscal(kind))
     if actual_kind != kind:
         nearest = period_containing(last_day(period, actual_kind), kind)
         message = f"The period {period} does not fit a series by {kind.replace('_', ' ')}. The nearest is {nearest}."
@@ -102,5 +102,5 @@ def require_fit(period: str, kind: str, *, fiscal: bool = False) -> None:
 def _from_ordinal(number: int, kind: str) -> str:
     if kind == PeriodKind.DAY:
         return dt.date.fromordinal(number).isoformat()
-    year, part = divmod(number, 12 // _MONTHS[kind])
-    return {12: f"{year}", 3: f"{year}-Q{part + 1}", 1: f"{year}-{part + 1:02}"}[_MONTHS[kind]]
+    year, part = divmod(number, 12 // _MONTHS_PER_PERIOD[kind])
+    return {12: f"{year}", 3: f"{year}-Q{part + 1}", 1: f"{year}-{part + 1:02}"}[_MONTHS_PER_PERIOD[kind]]

@@ -19,7 +19,7 @@ from workflows.core.numbers import without_exponent
 from workflows.data import expiry
 from workflows.data.comparison import ObservationComparer
 from workflows.data.errors import InvalidLink, UnconfirmedJump
-from workflows.data.matching import Matching, TargetSeries
+from workflows.data.matching import SeriesMatcher, TargetSeries
 from workflows.data.measures import set_archived
 from workflows.data.models import Measure
 from workflows.data.observations import Changes, Observation, ObservationOrigin
@@ -101,13 +101,13 @@ def _compare(
     *,
     access: DataAccess,
     requested: Collection[int],
-) -> tuple[Matching, ObservationComparer]:
+) -> tuple[SeriesMatcher, ObservationComparer]:
     """Check the permissions, match the observations to series and compare them with the stored values."""
     if not requested and not access.may_read(catalogue):
         access.require_manage(catalogue)
     if origin.url and not origin.url.lower().startswith(("http://", "https://")):
         raise InvalidLink(field="url")
-    matching = Matching(session, catalogue, observations)
+    matching = SeriesMatcher(session, catalogue, observations)
     if matching.new_measures:
         access.require_manage(catalogue)
     for measure in matching.measures.values():
@@ -126,7 +126,7 @@ def _compare(
 
 
 def _versions_to_store(
-    matching: Matching,
+    matching: SeriesMatcher,
     comparison: ObservationComparer,
     batch_ids: dict[int, int],
     origin: ObservationOrigin,

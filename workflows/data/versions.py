@@ -102,7 +102,7 @@ class SeriesVersionHistory:
                     published_on=batch.published_on,
                 )
 
-    def valid(self, versions: Sequence[Version]) -> list[Version]:
+    def valid_versions(self, versions: Sequence[Version]) -> list[Version]:
         """Return the versions that nobody has undone or withdrawn."""
         valid_versions: list[Version] = []
         for version in versions:
@@ -112,12 +112,12 @@ class SeriesVersionHistory:
                 valid_versions.append(version)
         return valid_versions
 
-    def reports(self, versions: Sequence[Version]) -> list[Version]:
+    def reported_versions(self, versions: Sequence[Version]) -> list[Version]:
         """Return the valid versions that a source reported."""
-        return [version for version in self.valid(versions) if version.decision_id is None]
+        return [version for version in self.valid_versions(versions) if version.decision_id is None]
 
 
-def current_of(versions: Sequence[Version]) -> Version | None:
+def current_version(versions: Sequence[Version]) -> Version | None:
     """Return the version in use, as `models.is_current` does in SQL."""
     for version in reversed(versions):
         if version.kind != VersionKind.ALTERNATIVE:
@@ -158,7 +158,7 @@ def add_batch(
     undoes_id: int | None = None,
 ) -> int:
     """Store a batch with its author and origin, and return its id."""
-    texts = {name: storable(getattr(origin, name)) for name in ("source", "url", "file_name", "reference", "note")}
+    texts = {name: storable_text(getattr(origin, name)) for name in ("source", "url", "file_name", "reference", "note")}
     batch = Batch(
         catalogue=catalogue,
         channel=origin.channel,
@@ -175,7 +175,7 @@ def add_batch(
     return batch.id
 
 
-def storable(text: str) -> str:
+def storable_text(text: str) -> str:
     """Return a text without surrounding space and without NUL characters, which PostgreSQL rejects."""
     return text.replace("\0", "").strip()
 

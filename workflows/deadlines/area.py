@@ -12,17 +12,17 @@ from workflows.core.calendar.commands import CALENDAR_GUARD
 from workflows.core.ordering import Ordered
 from workflows.deadlines.due_dates import DeadlineListener, EscalationActionJob, EscalationJob
 from workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
-from workflows.deadlines.holidays.commands import ChangeCalendar, guard_calendar
+from workflows.deadlines.holidays.commands import ChangeCalendar, refuse_unapproved_calendar_change
 from workflows.deadlines.holidays.undo import UndoHolidayImport
 from workflows.deadlines.recalculation import Recounting
-from workflows.deadlines.recalculation.reissues import follow_reissued_date
+from workflows.deadlines.recalculation.reissues import update_rescheduled_deadlines
 from workflows.organization.authority import Authority
 from workflows.organization.declarations import AreaDeclarations
 from workflows.organization.directory.position_holders import OrganizationPositions
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.plans.queries.provenance import finished_at
 from workflows.plans.schedule.rescheduling import DATE_REISSUED
-from workflows.processes.definitions import basis_of
+from workflows.processes.definitions import legal_basis_of
 
 if TYPE_CHECKING:
     from engine import Duty, EventListener
@@ -34,14 +34,14 @@ def calendar_recalculation_job() -> Recounting:
 
 
 def _listeners() -> list[Ordered[EventListener]]:
-    return [Ordered(10, DeadlineListener(areas_of=areas_of, basis_of=basis_of, finished_at=finished_at))]
+    return [Ordered(10, DeadlineListener(areas_of=areas_of, basis_of=legal_basis_of, finished_at=finished_at))]
 
 
 def _scheduled_jobs(_authority: Authority) -> list[Ordered[Duty]]:
     positions = OrganizationPositions()
     return [
         Ordered(30, calendar_recalculation_job()),
-        Ordered(50, EscalationJob(areas_of=areas_of, positions=positions, tells_with_task=True)),
+        Ordered(50, EscalationJob(areas_of=areas_of, positions=positions, announces_new_tasks=True)),
         Ordered(60, EscalationActionJob(positions=positions)),
     ]
 
@@ -54,8 +54,8 @@ AREA: Final = AreaDeclarations(
         UndoHolidayImport,
     ),
     provides=(
-        CALENDAR_GUARD.provided_by(guard_calendar),
-        DATE_REISSUED.provided_by(follow_reissued_date),
+        CALENDAR_GUARD.provided_by(refuse_unapproved_calendar_change),
+        DATE_REISSUED.provided_by(update_rescheduled_deadlines),
     ),
     listeners=_listeners,
     scheduled_jobs=_scheduled_jobs,

@@ -22,7 +22,7 @@ from workflows.imports.readers.interpretation.model import Interpretation, Inter
 from workflows.imports.readers.masking import mask_cells
 from workflows.imports.readers.pipeline.validation import InvalidChoice
 from workflows.imports.readers.sheets import OpenedFile
-from workflows.imports.remembered_choices import RecalledChoices, recall
+from workflows.imports.remembered_choices import RecalledChoices, recall_choices
 from workflows.imports.store import ParsedFile
 
 REMEMBERED: Final = "remembered"
@@ -65,7 +65,9 @@ def read_table(
     attempts: list[ParsedFile] = []
     for kind in reader.kinds:
         attempt = partial(_attempt, reader, opened, kind)
-        recalled = recall(session, office, kind, opened, partial(_interpret, attempt)) if office else RecalledChoices()
+        recalled = (
+            recall_choices(session, office, kind, opened, partial(_interpret, attempt)) if office else RecalledChoices()
+        )
         remembered = {
             key: value for key, value in recalled.applied.items() if not _is_covered_by_user_choice(key, choices)
         }

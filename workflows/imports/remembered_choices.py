@@ -39,8 +39,8 @@ from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
 Interpret = Callable[[Choices], Interpretation]
 _Layouts = Mapping[str | None, HeaderLayout]
 
-_APPLIED: Final = (Aspect.RECORD_START, Aspect.DATE_ORDER)
-_OFFERED: Final = (Aspect.AREA, Aspect.DECIMAL_MARK, Aspect.MONEY_UNIT, Aspect.SUBJECT, Aspect.UNIT)
+_APPLIED_ASPECTS: Final = (Aspect.RECORD_START, Aspect.DATE_ORDER)
+_OFFERED_ASPECTS: Final = (Aspect.AREA, Aspect.DECIMAL_MARK, Aspect.MONEY_UNIT, Aspect.SUBJECT, Aspect.UNIT)
 _ANY_LAYOUT: Final = ""
 _MAX_RECALLED: Final = 1_000
 
@@ -54,7 +54,7 @@ class RecalledChoices:
     """These take effect only if the user confirms them."""
 
 
-def remember(
+def remember_choices(
     session: Session,
     office: str,
     kind: str,
@@ -78,7 +78,9 @@ def remember(
         for row in _load_remembered(session, office, kind)
     }
     delete_for_office = delete(RememberedChoice).filter_by(office=office, kind=kind)
-    session.execute(delete_for_office.where(RememberedChoice.layout.in_(_keys(layouts) | _title_keys(interpretation))))
+    session.execute(
+        delete_for_office.where(RememberedChoice.layout.in_(_layout_keys(layouts) | _title_keys(interpretation)))
+    )
     shared = {"office": office, "kind": kind, "magnitude": _magnitude(interpretation), "changed_at": now}
     rows = [
         {
@@ -98,11 +100,13 @@ def remember(
         session.execute(dialect.insert(RememberedChoice).on_conflict_do_nothing(), rows)
 
 
-def forget(session: Session, office: str, kind: str, opened: OpenedFile, interpretation: Interpretation) -> None:
+def forget_choices(
+    session: Session, office: str, kind: str, opened: OpenedFile, interpretation: Interpretation
+) -> None:
     """Delete the choices that an office would be given for a file."""
     layouts = header_layouts(opened, interpretation)
-    headers = _headers(_load_remembered(session, office, kind), opened)
-    keys = _keys(layouts) | _title_keys(interpretation)
+    headers = _find_remembered_headers(_load_remembered(session, office, kind), opened)
+    keys = _layout_keys(layouts) | _title_keys(interpretation)
     same_layout = RememberedChoice.layout.in_(keys | {row.layout for _first, row in headers.values()})
     same_heading = RememberedChoice.heading.in_(
         {key for layout in layouts.values() for key in layout.headings.values()}
@@ -111,20 +115,22 @@ def forget(session: Session, office: str, kind: str, opened: OpenedFile, interpr
     session.execute(delete(RememberedChoice).filter_by(office=office, kind=kind).where(matches))
 
 
-def recall(session: Session, office: str, kind: str, opened: OpenedFile, interpret: Interpret) -> RecalledChoices:
+def recall_choices(
+    session: Session, office: str, kind: str, opened: OpenedFile, interpret: Interpret
+) -> RecalledChoices:
     """Return the remembered choices for a file. `interpret` reads the file with the given choices."""
     rows = _load_remembered(session, office, kind)
     if not rows:
         return RecalledChoices()
     current = interpret({})
-    headers = _headers(rows, opened)
+    headers = _find_remembered_headers(rows, opened)
     applied = {
-        choice_key(Aspect.HEADER_ROWS, sheet=sheet): _span(first, int(row.value))
+        choice_key(Aspect.HEADER_ROWS, sheet=sheet): _format_row_range(first, int(row.value))
         for sheet, (first, row) in headers.items()
     }
     with_headers = interpret(applied) if applied else current
     layouts = header_layouts(opened, with_headers)
-    columns, is_safe = _columns(rows, layouts, with_headers)
+    columns, is_safe = _recall_column_meanings(rows, layouts, with_headers)
     applied |= columns
     data_rows = (place for place, role in current.roles.items() if role is RowRole.DATA and place.sheet in headers)
     drops_rows = any(place.row < headers[place.sheet][0] for place in data_rows)
@@ -133,8 +139,8 @@ def recall(session: Session, office: str, kind: str, opened: OpenedFile, interpr
             return RecalledChoices(offered=applied)
         current = trial
     # None stands for the corrections that were remembered by title.
-    for aspect in (*_APPLIED, None):
-        remembered = _settings(aspect, rows, layouts, current) if aspect else _sure_corrections(rows, current)
+    for aspect in (*_APPLIED_ASPECTS, None):
+        remembered = _recall_aspect(aspect, rows, layouts, current) if aspect else _sure_corrections(rows, current)
         if not remembered:
             continue
         choices = applied | {key: row.value for key, row in remembered.items()}
@@ -144,8 +150,8 @@ def recall(session: Session, office: str, kind: str, opened: OpenedFile, interpr
             current = trial
     titled = _title_corrections(rows, current)
     offered = {choice.key: row.value for choice, row in titled if _is_other_subject(choice, row.value)}
-    for aspect in _OFFERED:
-        remembered = _settings(aspect, rows, layouts, current)
+    for aspect in _OFFERED_ASPECTS:
+        remembered = _recall_aspect(aspect, rows, layouts, current)
         choices = {key: row.value for key, row in remembered.items()}
         if remembered and aspect is Aspect.MONEY_UNIT:
             trial = interpret(applied | choices)
@@ -160,7 +166,7 @@ def _load_remembered(session: Session, office: str, kind: str) -> Sequence[Remem
     return session.scalars(query.limit(_MAX_RECALLED)).all()
 
 
-def _keys(layouts: _Layouts) -> set[str]:
+def _layout_keys(layouts: _Layouts) -> set[str]:
     return {key for layout in layouts.values() for key in (layout.key, layout.exact_key)}
 
 
@@ -211,13 +217,15 @@ def _entries(choice: InterpretationChoice, opened: OpenedFile, layouts: _Layouts
             sheet = next(candidate for candidate in opened.sheets if candidate.name == choice.sheet)
             if text := header_candidates(sheet, len(numbers)).get(numbers[0]):
                 yield layout.key, text, str(len(numbers))
-        elif heading is not None and choice.aspect in (Aspect.COLUMN, *_APPLIED, *_OFFERED):
+        elif heading is not None and choice.aspect in (Aspect.COLUMN, *_APPLIED_ASPECTS, *_OFFERED_ASPECTS):
             yield layout.key, heading, choice.value
             if choice.aspect is Aspect.COLUMN:
                 yield layout.exact_key, heading, choice.value
 
 
-def _headers(rows: Sequence[RememberedChoice], opened: OpenedFile) -> dict[str | None, tuple[int, RememberedChoice]]:
+def _find_remembered_headers(
+    rows: Sequence[RememberedChoice], opened: OpenedFile
+) -> dict[str | None, tuple[int, RememberedChoice]]:
     """Return the sheets that have a remembered header, each with the row where it begins. The latest one wins."""
     headers = [row for row in rows if row.aspect == Aspect.HEADER_ROWS]
     headers_by_sheet = {}
@@ -229,11 +237,11 @@ def _headers(rows: Sequence[RememberedChoice], opened: OpenedFile) -> dict[str |
     return headers_by_sheet
 
 
-def _span(first: int, height: int) -> str:
+def _format_row_range(first: int, height: int) -> str:
     return f"{first}-{first + height - 1}" if height > 1 else str(first)
 
 
-def _columns(
+def _recall_column_meanings(
     rows: Sequence[RememberedChoice], layouts: _Layouts, proposal: Interpretation
 ) -> tuple[dict[str, str], bool]:
     """Return the remembered meanings of columns, and whether they can be applied without confirmation."""
@@ -262,7 +270,7 @@ def _columns(
     return choices, is_safe
 
 
-def _settings(
+def _recall_aspect(
     aspect: Aspect, rows: Sequence[RememberedChoice], layouts: _Layouts, current: Interpretation
 ) -> dict[str, RememberedChoice]:
     """Return the remembered values for the choices of one aspect that the file leaves open."""

@@ -90,29 +90,33 @@ def find_import(
 
 
 def recent_imports(
-    session: Session, kind: ImportKind, scope: str, *, by: str | None = None, offset: int = 0
+    session: Session, kind: ImportKind, scope: str, *, uploaded_by: str | None = None, offset: int = 0
 ) -> Sequence[StoredImport]:
     """Return one page of imports, most recently changed first, optionally only those of one person."""
-    query = _select_imports(kind, scope, by).order_by(StoredImport.changed_at.desc(), StoredImport.id.desc())
+    query = _select_imports(kind, scope, uploaded_by).order_by(StoredImport.changed_at.desc(), StoredImport.id.desc())
     return session.scalars(query.offset(offset).limit(RECENT_PAGE_SIZE)).all()
 
 
-def waiting_imports(session: Session, kind: ImportKind, scope: str, *, by: str, limit: int) -> list[int]:
+def waiting_imports(session: Session, kind: ImportKind, scope: str, *, uploaded_by: str, limit: int) -> list[int]:
     """Return the ids of a person's newest previews."""
-    query = _select_imports(kind, scope, by).filter_by(state=ImportState.PREVIEW.value).order_by(StoredImport.id.desc())
+    query = (
+        _select_imports(kind, scope, uploaded_by)
+        .filter_by(state=ImportState.PREVIEW.value)
+        .order_by(StoredImport.id.desc())
+    )
     return list(session.scalars(query.with_only_columns(StoredImport.id).limit(limit)))
 
 
-def count_imports(session: Session, kind: ImportKind, scope: str, *, by: str | None = None) -> int:
+def count_imports(session: Session, kind: ImportKind, scope: str, *, uploaded_by: str | None = None) -> int:
     """Count the imports on all pages of `recent_imports`."""
-    return session.scalar(_select_imports(kind, scope, by).with_only_columns(func.count(StoredImport.id))) or 0
+    return session.scalar(_select_imports(kind, scope, uploaded_by).with_only_columns(func.count(StoredImport.id))) or 0
 
 
-def identical_import(session: Session, stored: StoredImport, *, by: str | None = None) -> StoredImport | None:
+def identical_import(session: Session, stored: StoredImport, *, uploaded_by: str | None = None) -> StoredImport | None:
     """Return the latest import of a preview's file that is still in effect."""
     if not (stored.is_preview and stored.sha256):
         return None
-    query = _select_imports(stored.kind, stored.scope, by).filter_by(
+    query = _select_imports(stored.kind, stored.scope, uploaded_by).filter_by(
         state=ImportState.APPLIED.value, sha256=stored.sha256
     )
     return session.scalar(query.order_by(StoredImport.applied_at.desc()).limit(1))
@@ -162,7 +166,7 @@ def mark_applied(
     stored.outcome = json.dumps(outcome, ensure_ascii=False, default=str)
 
 
-def source_of(stored: StoredImport) -> OpenedFile | None:
+def stored_cells_of(stored: StoredImport) -> OpenedFile | None:
     """Return the masked cells of a preview."""
     return build(parse(stored.source), OpenedFile) if stored.source else None
 
@@ -177,7 +181,7 @@ def choices_of(stored: StoredImport) -> dict[str, str]:
     return dict(json.loads(stored.choices))
 
 
-def recalled_of(stored: StoredImport) -> RecalledChoices:
+def recalled_choices_of(stored: StoredImport) -> RecalledChoices:
     """Return the remembered choices that fitted a file when it was uploaded."""
     return RecalledChoices(**json.loads(stored.recalled or "{}"))
 

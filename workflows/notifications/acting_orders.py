@@ -95,7 +95,7 @@ def notify_of_moved_end(session: Session, row: ActingOrder | Absence, cut: TermC
         }
     else:
         facts |= {"person": row.person_id, "name": row.number, "group": row.position, "how": row.kind}
-        holders = session.scalars(_select_represented_people(row, now, cut.planned if cut else row.valid_to)).all()
+        holders = session.scalars(_select_represented_people(row, now, cut.planned_end if cut else row.valid_to)).all()
         # An absence has its own notice.
         facts_by_person = dict.fromkeys(holders if row.absence_id is None else (), facts)
         facts_by_person[row.person_id] = facts | {"own": True}

@@ -12,7 +12,7 @@ from typing import Final
 from sqlalchemy import ColumnElement, exists, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
-from workflows.notifications.models import GATHERED, Notification
+from workflows.notifications.models import IS_GROUPED, Notification
 
 GROUPING_WINDOW: Final = dt.timedelta(minutes=30)
 """How long new tasks can join an unread group. It is also the minimum interval between emails about them."""
@@ -28,7 +28,7 @@ def find_open_groups(session: Session, persons: Collection[str], now: dt.datetim
         select(_NOTIFICATION.person_id, func.max(_NOTIFICATION.gathered_at).label("since"))
         .where(
             _NOTIFICATION.person_id.in_(persons),
-            GATHERED,
+            IS_GROUPED,
             _NOTIFICATION.gathered_at > now - GROUPING_WINDOW,
             _NOTIFICATION.read_at.is_(None),
         )

@@ -168,7 +168,7 @@ def list_notifications(
     limit: int = 20,
     before: int | None = None,
     unread: bool = False,
-    gathered: bool = False,
+    grouped: bool = False,
 ) -> list[NotificationMessage]:
     """Return one page of a person's notifications, the newest first.
 
@@ -178,14 +178,14 @@ def list_notifications(
         limit: The maximum number of notifications.
         before: The ID of the last notification on the previous page.
         unread: Whether to return only unread notifications.
-        gathered: Whether to return only the newest notification of each group.
+        grouped: Whether to return only the newest notification of each group.
     """
     statement = select(*_COLUMNS).where(_NOTIFICATION.person_id == person_id)
     if unread:
         statement = statement.where(_UNREAD)
     if before is not None:
         statement = statement.where(_NOTIFICATION.id < before)
-    if gathered:
+    if grouped:
         statement = statement.where(is_newest(unread=unread))
     return _fetch_messages(
         session, statement.order_by(_NOTIFICATION.id.desc()).limit(max(1, min(limit, MAX_PAGE_SIZE)))

@@ -12,7 +12,7 @@ from workflows.core.database.running_command import FromRequest
 # These are literals because a partial index serves only queries that contain the same condition.
 WAITING = text("due_at IS NOT NULL")
 UNREAD_NEW_TASK = text("task_id IS NOT NULL AND read_at IS NULL")
-GATHERED = text("gathered_at IS NOT NULL")
+IS_GROUPED = text("gathered_at IS NOT NULL")
 
 
 class Notification(Base):
@@ -35,8 +35,8 @@ class Notification(Base):
         Index(
             "ix_note_notification_gathered",
             *("person_id", "gathered_at", "id"),
-            sqlite_where=GATHERED,
-            postgresql_where=GATHERED,
+            sqlite_where=IS_GROUPED,
+            postgresql_where=IS_GROUPED,
         ),
     )
 

@@ -65,7 +65,7 @@ def schedule_deliveries(
     if digest:
         send_at = next_morning(now)
     else:
-        send_at = after_quiet(now + NEW_TASKS_WAIT if is_new_task else now, recipient.preferences.quiet)
+        send_at = after_quiet_hours(now + NEW_TASKS_WAIT if is_new_task else now, recipient.preferences.quiet)
     return [ScheduledDelivery(channel, send_at, digest) for channel in channels]
 
 
@@ -77,7 +77,7 @@ def next_morning(now: dt.datetime) -> dt.datetime:
     return max(now, moment_of(today, OFFICE_OPENS)) + DIGEST_DELAY
 
 
-def after_quiet(now: dt.datetime, quiet: QuietHours | None) -> dt.datetime:
+def after_quiet_hours(now: dt.datetime, quiet: QuietHours | None) -> dt.datetime:
     """Return the first moment, starting from `now`, that is outside the quiet hours, in UTC."""
     if quiet is None or not quiet.covers(now.astimezone(BANGKOK).time()):
         return now

@@ -10,8 +10,8 @@ from workflows.core.errors import DomainError
 DIGEST: Final = "digest"
 NEW_TASKS: Final = "new_tasks"
 LANGUAGES: Final = ("th", "en")
-LONGEST_SUBJECT: Final = 200
-LONGEST_BODY: Final = 5_000
+MAX_SUBJECT_LENGTH: Final = 200
+MAX_BODY_LENGTH: Final = 5_000
 # The placeholders that may appear within a line.
 INLINE_NAMES: Final = frozenset(
     {"person", "sentence", "task", "about", "unit", "due", "why", "count", "date", "account", "way_in", "until"}
@@ -30,9 +30,9 @@ class InvalidTemplate(DomainError):
 
 def check_template(subject: str, body: str) -> None:
     """Raise `InvalidTemplate` if a part is missing or too long, or a placeholder is unknown or misplaced."""
-    if not subject.strip() or "\n" in subject.strip() or len(subject) > LONGEST_SUBJECT:
+    if not subject.strip() or "\n" in subject.strip() or len(subject) > MAX_SUBJECT_LENGTH:
         raise InvalidTemplate(field="subject", why="subject_length")
-    if not body.strip() or len(body) > LONGEST_BODY:
+    if not body.strip() or len(body) > MAX_BODY_LENGTH:
         raise InvalidTemplate(field="body", why="body_length")
     for field, text, allowed in (("subject", subject, INLINE_NAMES), ("body", body, INLINE_NAMES | BLOCK_NAMES)):
         for name in PLACEHOLDER.findall(text):

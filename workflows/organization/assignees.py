@@ -19,14 +19,14 @@ from workflows.organization.roles import IN_PROVINCES, UnitKind, find_role, grou
 if TYPE_CHECKING:
     from engine import Element, Process
 
-UNIT: Final = "unit"
-OFFICE: Final = "starting_office"
+UNIT_VARIABLE: Final = "unit"
+OFFICE_VARIABLE: Final = "starting_office"
 _UNIT_KIND_BY_PLAN_PROCESS: Final = {"provincial-plan": UnitKind.PROVINCE, "cluster-plan": UnitKind.CLUSTER}
 ACTION_PLAN: Final = "action-plan"
 ACTION_CYCLE: Final = "action-cycle"
-CYCLES: Final = frozenset({"planning-cycle", ACTION_CYCLE})
-PLANNING: Final = frozenset(
-    {*_UNIT_KIND_BY_PLAN_PROCESS, *CYCLES, ACTION_PLAN, "consultation", "external-review", "national-review"}
+CYCLE_PROCESSES: Final = frozenset({"planning-cycle", ACTION_CYCLE})
+PLANNING_PROCESSES: Final = frozenset(
+    {*_UNIT_KIND_BY_PLAN_PROCESS, *CYCLE_PROCESSES, ACTION_PLAN, "consultation", "external-review", "national-review"}
 )
 """The processes that a planning cycle starts, or that start each other."""
 PART_OF_A_PLAN: Final = "plan-part"
@@ -57,7 +57,7 @@ SUPPORT_OFFER: Final = "support-offer"
 REGISTRATION: Final = "plan-registration"
 """The process that holds the audit trail of a registered plan."""
 _AREAS: Final = (UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.REGION)
-_ROLE_AT_VARIABLE: Final = re.compile(rf'"(\w+)@"\s*\+\s*({UNIT}|{OFFICE})(?![\w.]|\s*\+)')
+_ROLE_AT_VARIABLE: Final = re.compile(rf'"(\w+)@"\s*\+\s*({UNIT_VARIABLE}|{OFFICE_VARIABLE})(?![\w.]|\s*\+)')
 CONSULTATION: Final = "consultation"
 FEATURE_PROCESSES: Final = frozenset(
     {
@@ -79,7 +79,7 @@ FEATURE_PROCESSES: Final = frozenset(
 )
 """The processes that a feature starts for one of its records, such as a meeting or a progress report."""
 # The processes whose diagram serves both provinces and clusters.
-BOTH_LEVELS: Final = frozenset({CONSULTATION, ACTION_PLAN, *FEATURE_PROCESSES})
+PROCESSES_FOR_BOTH_LEVELS: Final = frozenset({CONSULTATION, ACTION_PLAN, *FEATURE_PROCESSES})
 AT_LEVEL: Final = '=if level = "{level}" then "{role}@" + unit else secretariat'
 """The candidate-group expression for processes that provinces and clusters share.
 
@@ -99,28 +99,37 @@ def role_at_level(expression: str) -> str:
 
 
 def roles_at_variables(process: Process) -> Iterator[tuple[Element, str, str]]:
-    """Yield each task, a known role that does it, and the variable (`UNIT` or `OFFICE`) with the role's unit."""
+    """Yield each task, a known role that does it, and the variable (`UNIT_VARIABLE` or `OFFICE_VARIABLE`) with the role's unit."""
     for element in process.elements.values():
         for role, variable in dict.fromkeys(_ROLE_AT_VARIABLE.findall(_candidate_groups_text(element))):
             if find_role(role) is not None and not (
-                process.id in BOTH_LEVELS and role_at_level(_candidate_groups_text(element))
+                process.id in PROCESSES_FOR_BOTH_LEVELS and role_at_level(_candidate_groups_text(element))
             ):
                 yield element, role, variable
 
 
 def unit_kinds_of(process: Process) -> dict[str, UnitKind | None]:
-    """Return the kind of unit that `UNIT` and `OFFICE` hold in a process, or None for an unused variable."""
+    """Return the kind of unit that `UNIT_VARIABLE` and `OFFICE_VARIABLE` hold in a process, or None for an unused variable."""
     if process.id in _UNIT_KIND_BY_PLAN_PROCESS:
-        return {UNIT: _UNIT_KIND_BY_PLAN_PROCESS[process.id], OFFICE: None}
+        return {UNIT_VARIABLE: _UNIT_KIND_BY_PLAN_PROCESS[process.id], OFFICE_VARIABLE: None}
     variable_kinds = [(variable, role_of(role).level) for _element, role, variable in roles_at_variables(process)]
-    office = next((kind for variable, kind in variable_kinds if variable == OFFICE and kind in IN_PROVINCES), None)
-    area = UnitKind.PROVINCE if office else next((kind for kind in _AREAS if (UNIT, kind) in variable_kinds), None)
-    return {UNIT: area, OFFICE: None if process.id in {*PLANNING, *FEATURE_PROCESSES} else office}
+    office = next(
+        (kind for variable, kind in variable_kinds if variable == OFFICE_VARIABLE and kind in IN_PROVINCES), None
+    )
+    area = (
+        UnitKind.PROVINCE
+        if office
+        else next((kind for kind in _AREAS if (UNIT_VARIABLE, kind) in variable_kinds), None)
+    )
+    return {
+        UNIT_VARIABLE: area,
+        OFFICE_VARIABLE: None if process.id in {*PLANNING_PROCESSES, *FEATURE_PROCESSES} else office,
+    }
 
 
 def has_instances_per_unit(process: Process) -> bool:
     """Return whether each province, cluster or region has its own instances, in which its own people work."""
-    return process.id in BOTH_LEVELS or unit_kinds_of(process)[UNIT] is not None
+    return process.id in PROCESSES_FOR_BOTH_LEVELS or unit_kinds_of(process)[UNIT_VARIABLE] is not None
 
 
 def fixed_to_a_unit(task: Element) -> bool:

@@ -16,20 +16,26 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, Instance, NotAuthorized, Process, Task, TaskAlreadyClaimed
-from workflows.organization.assignees import CYCLES, choosing_positions, first_positions, is_standalone, may_have_role
+from workflows.organization.assignees import (
+    CYCLE_PROCESSES,
+    choosing_positions,
+    first_positions,
+    is_standalone,
+    may_have_role,
+)
 from workflows.organization.geography import areas_or_nation, cluster_of, province_of
 from workflows.organization.positions.capacities import Directory, capacities_of, is_active
-from workflows.organization.roles import ADMIN, CYCLE_DESK, split_group, superiors_of
+from workflows.organization.roles import ADMIN, CYCLE_MANAGER, split_group, superiors_of
 from workflows.organization.safeguards.two_person_rule import (
     ALWAYS_TWO_PERSON,
     TWO_PERSON_DEFAULTS,
     SecondPersonNeeded,
     actions_needing_approval,
 )
-from workflows.organization.structure.installation_scope import is_own_planner
+from workflows.organization.structure.installation_scope import plans_for_served_unit
 
 EXTRA_POSITION_BY_ACTION: Final[Mapping[str, str]] = dict.fromkeys(
-    ("start", "correlate", "activate", "set_due"), CYCLE_DESK
+    ("start", "correlate", "activate", "set_due"), CYCLE_MANAGER
 )
 """Actions that a position besides the administrator may perform everywhere, to open or reschedule a cycle."""
 
@@ -107,7 +113,7 @@ def is_head_of(groups: Collection[str], unit: str) -> bool:
     return any(role in HEADS and position_unit == unit for role, position_unit in map(split_group, groups))
 
 
-def appoints_outside(groups: Collection[str], positions: Collection[str]) -> bool:
+def appoints_outside_own_unit(groups: Collection[str], positions: Collection[str]) -> bool:
     """Return whether any of `positions` is outside the units that `groups` head. Always true for administrators."""
     return administers(groups) or not all(is_head_of(groups, split_group(position)[1]) for position in positions)
 
@@ -123,7 +129,7 @@ def reaches_own_rank(held_positions: Collection[str], positions: Collection[str]
     return any(rank(position) <= highest for position in positions)
 
 
-def orders_outside(groups: Collection[str], positions: Collection[str]) -> bool:
+def delegates_outside_own_authority(groups: Collection[str], positions: Collection[str]) -> bool:
     """Return whether `groups` are neither holder nor superior of one of the positions in an acting order.
 
     This is always true for administrators.
@@ -136,7 +142,9 @@ def may_read_all_deadlines(groups: Collection[str]) -> bool:
     return may_perform("set_due", groups) or is_auditor(groups)
 
 
-def may_choose(groups: Collection[str], process: Process, element_id: str, variables: Mapping[str, object]) -> bool:
+def may_choose_optional_work(
+    groups: Collection[str], process: Process, element_id: str, variables: Mapping[str, object]
+) -> bool:
     """Return whether these positions may begin or end optional work, which is an ad-hoc sub-process.
 
     Besides the positions that may do so everywhere, those that do one of its tasks are allowed.
@@ -173,11 +181,15 @@ class Authority:
     """Decides for the engine whether an action is allowed. Implements `engine.AuthorityPolicy`."""
 
     def __init__(
-        self, directory: Directory, *, wrote: AuthorshipCheck | None = None, from_paper: PaperRecordCheck | None = None
+        self,
+        directory: Directory,
+        *,
+        is_author: AuthorshipCheck | None = None,
+        has_paper_record: PaperRecordCheck | None = None,
     ) -> None:
         self._directory = directory
-        self._has_paper_record = from_paper or (lambda _session, _task_id: False)
-        self._is_author = wrote
+        self._has_paper_record = has_paper_record or (lambda _session, _task_id: False)
+        self._is_author = is_author
 
     def check_task(
         self, session: Session, act: str, task: Task, actor: Actor, at: dt.datetime, *, assignee: str | None = None
@@ -244,7 +256,7 @@ class Authority:
             NotAuthorized: The actor may not start the process.
         """
         groups = self._directory.groups_of(session, actor, at)
-        if process.id in CYCLES and is_own_planner(session, groups):
+        if process.id in CYCLE_PROCESSES and plans_for_served_unit(session, groups):
             return
         if not may_start(groups, process, variables):
             self.check(session, "start", actor, at, None)
@@ -257,7 +269,9 @@ class Authority:
         Raises:
             NotAuthorized: The actor may not choose the optional work.
         """
-        if not may_choose(self._directory.groups_of(session, actor, at), process, element_id, instance.variables):
+        if not may_choose_optional_work(
+            self._directory.groups_of(session, actor, at), process, element_id, instance.variables
+        ):
             self.check(session, "activate", actor, at, instance)
 
     def check_unit(self, session: Session, act: str, actor: Actor, at: dt.datetime, *, unit: str) -> None:
@@ -302,9 +316,9 @@ class Authority:
         self, session: Session, position: str, actor: Actor, at: dt.datetime, *, delegating: bool = False
     ) -> bool:
         """Return whether the actor may appoint to a position or, if `delegating`, let somebody else act in it."""
-        return self.staffing(session, actor, at, delegating=delegating)(position)
+        return self.staffing_predicate(session, actor, at, delegating=delegating)(position)
 
-    def staffing(
+    def staffing_predicate(
         self, session: Session, actor: Actor, at: dt.datetime, *, delegating: bool = False
     ) -> Callable[[str], bool]:
         """Return a function that checks whether the actor may appoint people to a given position.
@@ -328,16 +342,16 @@ class Authority:
 
         Auditors may, as may people who appoint to the position or have it in any of their capacities.
         """
-        may_appoint_to = self.staffing(session, actor, at)
-        acts_as_auditor = self.audits(session, actor, at)
+        may_appoint_to = self.staffing_predicate(session, actor, at)
+        acts_as_auditor = self.works_as_auditor(session, actor, at)
         own_positions = self._directory.groups_of(session, Actor(actor.id), at)
         return lambda position: acts_as_auditor or position in own_positions or may_appoint_to(position)
 
-    def audits(self, session: Session, actor: Actor, at: dt.datetime) -> bool:
+    def works_as_auditor(self, session: Session, actor: Actor, at: dt.datetime) -> bool:
         """Return whether the actor works as an auditor, who reads all records of authority but changes none."""
         return is_auditor(self._directory.groups_of(session, actor, at))
 
-    def heads(self, session: Session, unit: str, actor: Actor, at: dt.datetime) -> bool:
+    def heads_unit(self, session: Session, unit: str, actor: Actor, at: dt.datetime) -> bool:
         """Return whether the actor heads a unit or the province that contains it. Administrators head all units."""
         groups = self._directory.groups_of(session, actor, at)
         return administers(groups) or is_head_of(groups, unit) or is_head_of(groups, province_of(unit) or unit)

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 
 from workflows.organization.assignees import (
-    OFFICE,
-    PLANNING,
-    UNIT,
+    OFFICE_VARIABLE,
+    PLANNING_PROCESSES,
+    UNIT_VARIABLE,
     first_positions,
     is_standalone,
     roles_at_variables,
@@ -53,12 +53,14 @@ def areas_for(process: Process, groups: Collection[str]) -> list[str]:
         UnitKind.CLUSTER: clusters(),
         UnitKind.REGION: regions(),
     }
-    kind = unit_kinds_of(process)[UNIT]
+    kind = unit_kinds_of(process)[UNIT_VARIABLE]
     own_units = {split_group(position)[1] for position in groups}
 
     def may_start_in(area: str) -> bool:
         offices = [unit for unit in own_units if province_of(unit) == area]
-        return any(may_start(groups, process, {UNIT: area, OFFICE: office}) for office in (None, *offices))
+        return any(
+            may_start(groups, process, {UNIT_VARIABLE: area, OFFICE_VARIABLE: office}) for office in (None, *offices)
+        )
 
     areas: Collection[str] = areas_by_kind[kind] if kind else (NATION,)
     return [area for area in areas if may_start_in(area)]
@@ -76,12 +78,14 @@ def offices_for(session: Session, process: Process, groups: Collection[str], are
 
     Return None if the process is not about an office.
     """
-    kind = unit_kinds_of(process)[OFFICE]
+    kind = unit_kinds_of(process)[OFFICE_VARIABLE]
     if kind is None:
         return None
     query = select(Unit).where(Unit.parent == area, Unit.kind == kind, Unit.closed_at.is_(None))
     offices = session.scalars(query.order_by(Unit.name_order).limit(MAX_OFFICES))
-    return [office for office in offices if may_start(groups, process, {UNIT: area, OFFICE: office.code})]
+    return [
+        office for office in offices if may_start(groups, process, {UNIT_VARIABLE: area, OFFICE_VARIABLE: office.code})
+    ]
 
 
 def start_case(
@@ -106,9 +110,14 @@ def start_case(
     unit_name = uow.session.get_one(Unit, new_case.office).name_th if new_case.office else area.name_th
     subject = " ".join(new_case.subject.split())
     # Diagrams read the subject of the case from the variable "matter".
-    variables: dict[str, object] = {**(values or {}), "matter": subject, UNIT: area.code, "unit_name": area.name_th}
+    variables: dict[str, object] = {
+        **(values or {}),
+        "matter": subject,
+        UNIT_VARIABLE: area.code,
+        "unit_name": area.name_th,
+    }
     if new_case.office:
-        variables[OFFICE] = new_case.office
+        variables[OFFICE_VARIABLE] = new_case.office
     if area.kind in (UnitKind.PROVINCE, UnitKind.CLUSTER):
         head, secretariat = (
             ("governor", "province_strategy") if area.kind == UnitKind.PROVINCE else ("cluster_head", "cluster_office")
@@ -131,7 +140,7 @@ def case_business_key(subject: str, unit_name: str) -> str:
 
 def is_custom_case(process_id: str, business_key: str | None) -> bool:
     """Return whether an instance is a case that was started with a subject, or is part of such a case."""
-    return process_id not in PLANNING and parse_case_key(business_key or "") is not None
+    return process_id not in PLANNING_PROCESSES and parse_case_key(business_key or "") is not None
 
 
 def is_multi_instance_step(process: Process, step: str) -> bool:

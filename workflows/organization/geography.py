@@ -125,7 +125,7 @@ def province_of(code: str) -> str | None:
     return province if province in provinces() else None
 
 
-def provinces_around(unit: str) -> list[str]:
+def provinces_overlapping(unit: str) -> list[str]:
     """Return the provinces that a unit lies in or is made of."""
     own_province = province_of(unit)
     return [
@@ -148,7 +148,7 @@ def containing_units(code: str) -> set[str]:
     return {code, cluster_of(code) or code, *areas_or_nation(code)}
 
 
-def lead_of(cluster: str) -> str:
+def lead_province_of(cluster: str) -> str:
     """Return the province whose governor heads a cluster.
 
     Raises:

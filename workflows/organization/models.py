@@ -17,12 +17,12 @@ from workflows.core.database.running_command import FromRequest, running_request
 from workflows.organization.name_order import name_order
 
 # These conditions are literal SQL, because a partial index is used only by a query with the same text.
-ENDING = text("settled_at IS NULL AND valid_to IS NOT NULL")
+END_NOT_PROCESSED = text("settled_at IS NULL AND valid_to IS NOT NULL")
 
-BEGINNING = text("handed_at IS NULL")
-NEW = text("welcomed_at IS NULL")
+HANDOVER_PENDING = text("handed_at IS NULL")
+WELCOME_PENDING = text("welcomed_at IS NULL")
 
-FOLLOWING = text("replaces IS NOT NULL")
+HAS_PREDECESSOR = text("replaces IS NOT NULL")
 
 
 HAS_LEFT = text("left_at IS NOT NULL")
@@ -147,9 +147,9 @@ class PositionAppointment(Base, Term):
         Index("ix_org_holding_person", "person_id"),
         Index("ix_org_holding_position", "position"),
         Index("ix_org_holding_recorded_at", "recorded_at"),  # for auditors, the latest first
-        Index("ix_org_holding_ending", "valid_to", sqlite_where=ENDING, postgresql_where=ENDING),
-        Index("ix_org_holding_replaces", "replaces", sqlite_where=FOLLOWING, postgresql_where=FOLLOWING),
-        Index("ix_org_holding_new", "valid_from", sqlite_where=NEW, postgresql_where=NEW),
+        Index("ix_org_holding_ending", "valid_to", sqlite_where=END_NOT_PROCESSED, postgresql_where=END_NOT_PROCESSED),
+        Index("ix_org_holding_replaces", "replaces", sqlite_where=HAS_PREDECESSOR, postgresql_where=HAS_PREDECESSOR),
+        Index("ix_org_holding_new", "valid_from", sqlite_where=WELCOME_PENDING, postgresql_where=WELCOME_PENDING),
     )
 
     id: Mapped[Key]
@@ -169,7 +169,9 @@ class Absence(Base, Period):
     __table_args__ = (
         Index("ix_org_absence_person_id", "person_id", "valid_from"),
         Index("ix_org_absence_recorded_at", "recorded_at"),  # for auditors, the latest first
-        Index("ix_org_absence_beginning", "valid_from", sqlite_where=BEGINNING, postgresql_where=BEGINNING),
+        Index(
+            "ix_org_absence_beginning", "valid_from", sqlite_where=HANDOVER_PENDING, postgresql_where=HANDOVER_PENDING
+        ),
     )
 
     id: Mapped[Key]
@@ -194,8 +196,10 @@ class ActingOrder(Base, Term):
         Index("ix_org_acting_order_person", "person_id"),
         Index("ix_org_acting_order_position", "position"),
         Index("ix_org_acting_order_recorded_at", "recorded_at"),
-        Index("ix_org_acting_order_ending", "valid_to", sqlite_where=ENDING, postgresql_where=ENDING),
-        Index("ix_org_acting_order_new", "valid_from", sqlite_where=NEW, postgresql_where=NEW),
+        Index(
+            "ix_org_acting_order_ending", "valid_to", sqlite_where=END_NOT_PROCESSED, postgresql_where=END_NOT_PROCESSED
+        ),
+        Index("ix_org_acting_order_new", "valid_from", sqlite_where=WELCOME_PENDING, postgresql_where=WELCOME_PENDING),
     )
 
     id: Mapped[Key]

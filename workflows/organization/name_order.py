@@ -19,7 +19,7 @@ _SPACE = 0x01
 _DIGITS = 0x02
 _LATIN = 0x10
 _THAI = 0x30
-_LAST_THAI: Final = 0x5B
+_THAI_CHARACTER_COUNT: Final = 0x5B
 _MAX_CHARACTERS: Final = 100  # A database index limits the length of its keys.
 
 
@@ -53,6 +53,6 @@ def _sort_code(character: str) -> str:
         return f"{_DIGITS + int(character):02x}"
     if "a" <= character <= "z":
         return f"{_LATIN + code_point - ord('a'):02x}"
-    if ord("ก") <= code_point <= ord("ก") - 1 + _LAST_THAI:
+    if ord("ก") <= code_point <= ord("ก") - 1 + _THAI_CHARACTER_COUNT:
         return f"{_THAI + code_point - ord('ก'):02x}"
     return f"f{code_point:06x}"

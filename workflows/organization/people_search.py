@@ -47,7 +47,7 @@ from workflows.organization.models import (
     covers,
     starts_after,
 )
-from workflows.organization.positions.acting_orders import ActingKind, signing_kind
+from workflows.organization.positions.acting_orders import ActingKind, displayed_acting_kind
 from workflows.organization.positions.role_names import cached_role_names
 from workflows.organization.positions.titles import position_titles
 from workflows.organization.roles import Role, split_group
@@ -63,13 +63,13 @@ from workflows.organization.search_index import (
 )
 from workflows.organization.units import unit_names
 
-INDEX: Final = "org_words_index"
+SQLITE_INDEX: Final = "org_words_index"
 """The name of SQLite's full-text index, which exists if the SQLite library includes FTS5."""
 
-INDEX_OF_POSTGRESQL: Final = "ix_org_words_words"
+POSTGRESQL_INDEX: Final = "ix_org_words_words"
 SHOWN: Final = 12
 _CANDIDATE_LIMIT: Final = 60  # more than are shown, because some match only by a past position
-_indexed: Final[WeakKeyDictionary[Engine, bool]] = WeakKeyDictionary()
+_has_index_by_engine: Final[WeakKeyDictionary[Engine, bool]] = WeakKeyDictionary()
 
 _AT: Final = bindparam("at", type_=UtcDateTime())
 _PERSONS: Final = PreparedOfSome(
@@ -91,7 +91,7 @@ _CURRENT_ORDERS: Final = PreparedOfSome(
         .order_by(ActingOrder.valid_from, ActingOrder.id)
     )
 )
-_INDEX_TABLE: Final = table(INDEX, column("rowid"))
+_INDEX_TABLE: Final = table(SQLITE_INDEX, column("rowid"))
 
 
 class Others(StrEnum):
@@ -141,7 +141,7 @@ class SelectablePerson:
     name: str
     email: str
     left_at: dt.datetime | None = None
-    order: str = ""
+    sort_key: str = ""
     """The sort key of the name."""
     posts: tuple[Post, ...] = ()
     """The person's current positions, with appointments before acting orders."""
@@ -152,7 +152,7 @@ class PeopleSearchResult:
     """The matching people, likely choices first. `has_more` is true if a narrower search would show others."""
 
     people: tuple[SelectablePerson, ...]
-    more: bool
+    has_more: bool
 
 
 def find_people(
@@ -162,7 +162,7 @@ def find_people(
     at: dt.datetime,
     *,
     limit: int = SHOWN,
-    candidates: int = _CANDIDATE_LIMIT,
+    candidate_limit: int = _CANDIDATE_LIMIT,
 ) -> PeopleSearchResult:
     """Return the selectable people who match parts of a name, position, office or email address, in any order.
 
@@ -172,11 +172,11 @@ def find_people(
     words = split_search_words(text)
     session.flush()
     connection = session.connection()
-    tier_queries, values = _tier_queries(among, at, left=among.left and bool(words))
-    tiers = [_matching_person_ids(connection, words, query, values, limit=candidates) for query in tier_queries]
+    tier_queries, values = _tier_queries(among, at, include_inactive=among.left and bool(words))
+    tiers = [_matching_person_ids(connection, words, query, values, limit=candidate_limit) for query in tier_queries]
     nearby_ids = frozenset(person_id for tier in tiers for person_id in tier)
     if words and among.others is not Others.NOBODY:
-        tiers.append(_matching_person_ids(connection, words, limit=candidates))
+        tiers.append(_matching_person_ids(connection, words, limit=candidate_limit))
     # These people may be found by any part of their details. The others need their full name or email address.
     browsable_ids = (
         nearby_ids if among.others is Others.BY_NAME else frozenset(person_id for tier in tiers for person_id in tier)
@@ -189,13 +189,15 @@ def find_people(
     # Most candidates still match, so few batches need their positions loaded.
     for start in range(0, len(people), 2 * limit):
         batch = _with_posts(connection, people[start : start + 2 * limit], at)
-        matches += _current_matches(session, batch, words, listed=browsable_ids)
+        matches += _current_matches(session, batch, words, browsable_ids=browsable_ids)
         if len(matches) > limit:
             break
-    return PeopleSearchResult(tuple(matches[:limit]), more=len(matches) > limit or len(browsable_ids) >= candidates)
+    return PeopleSearchResult(
+        tuple(matches[:limit]), has_more=len(matches) > limit or len(browsable_ids) >= candidate_limit
+    )
 
 
-def find_choosable(session: Session, person: str, among: Among, at: dt.datetime) -> SelectablePerson | None:
+def find_selectable_person(session: Session, person: str, among: Among, at: dt.datetime) -> SelectablePerson | None:
     """Return the chosen person, or None if that person cannot be chosen."""
     session.flush()
     connection = session.connection()
@@ -207,7 +209,7 @@ def find_choosable(session: Session, person: str, among: Among, at: dt.datetime)
     return next(iter(_with_posts(connection, people, at)), None)
 
 
-def people_called(session: Session, word: str) -> frozenset[str]:
+def person_ids_by_name(session: Session, word: str) -> frozenset[str]:
     """Return the ids of all people whose name contains a word. Matches in position titles do not count."""
     words = split_search_words(mended(word))
     person_ids = _matching_person_ids(session.connection(), words) if words else []
@@ -235,7 +237,7 @@ def _ranking_key(
 
     def sort_key(candidate: SelectablePerson) -> tuple[object, ...]:
         is_prefix_match = words and split_titles_and_name(candidate.name)[1].startswith(words[0])
-        return tier_by_person[candidate.person], not is_prefix_match, candidate.order, candidate.person
+        return tier_by_person[candidate.person], not is_prefix_match, candidate.sort_key, candidate.person
 
     return sort_key
 
@@ -249,7 +251,7 @@ def _load_candidates(
             name=row["name"],
             email=row["email"] or "",
             left_at=row["left_at"],
-            order=row["name_order"],
+            sort_key=row["name_order"],
         )
         for row in _PERSONS.rows(connection, ids)
     )
@@ -263,13 +265,13 @@ def _with_posts(connection: Connection, people: Sequence[SelectablePerson], at: 
     for row in _CURRENT_APPOINTMENTS.rows(connection, ids, {"at": at}):
         posts[row["person_id"]].setdefault(row["position"], Post(row["position"], row["title"]))
     for row in _CURRENT_ORDERS.rows(connection, ids, {"at": at}):
-        post = Post(row["position"], acting=signing_kind(row["kind"], row["position"]))
+        post = Post(row["position"], acting=displayed_acting_kind(row["kind"], row["position"]))
         posts[row["person_id"]].setdefault(row["position"], post)
     return [replace(candidate, posts=tuple(posts[candidate.person].values())) for candidate in people]
 
 
 def _current_matches(
-    session: Session, people: Sequence[SelectablePerson], words: Sequence[Word], *, listed: Collection[str]
+    session: Session, people: Sequence[SelectablePerson], words: Sequence[Word], *, browsable_ids: Collection[str]
 ) -> Iterator[SelectablePerson]:
     """Yield the people whose current details match the words.
 
@@ -280,11 +282,11 @@ def _current_matches(
     for candidate in people:
         title, name = split_titles_and_name(candidate.name)
         email = fold(candidate.email)
-        if candidate.person not in listed and not set(name.split()) <= typed and email not in typed:
+        if candidate.person not in browsable_ids and not set(name.split()) <= typed and email not in typed:
             continue
         posts = (text for post in candidate.posts for text in (fold(post.title), position_texts[post.position]))
         if has_words(words, to_index_text(title, name, email, *posts)):
-            yield candidate if candidate.person in listed else replace(candidate, email="")
+            yield candidate if candidate.person in browsable_ids else replace(candidate, email="")
 
 
 def position_search_texts(session: Session, positions: Collection[str]) -> Mapping[str, str]:
@@ -307,7 +309,9 @@ def position_search_texts(session: Session, positions: Collection[str]) -> Mappi
 TierQuery = CompoundSelect[str]
 
 
-def _tier_queries(among: Among, at: dt.datetime, *, left: bool = False) -> tuple[list[TierQuery], Mapping[str, object]]:
+def _tier_queries(
+    among: Among, at: dt.datetime, *, include_inactive: bool = False
+) -> tuple[list[TierQuery], Mapping[str, object]]:
     """Return the queries for the likely choices and for the people of the given areas, and their parameters.
 
     With `include_inactive`, the queries also find people who have left or have not started yet.
@@ -325,14 +329,14 @@ def _tier_queries(among: Among, at: dt.datetime, *, left: bool = False) -> tuple
         tiers.append(likely)
     if among.areas:
         tiers.append(("areas", "inside"))
-    return [_build_tier_query(criteria, left=left) for criteria in tiers], {**values, "at": at}
+    return [_build_tier_query(criteria, include_inactive=include_inactive) for criteria in tiers], {**values, "at": at}
 
 
 @cache
-def _build_tier_query(criteria: tuple[str, ...], *, left: bool) -> TierQuery:
+def _build_tier_query(criteria: tuple[str, ...], *, include_inactive: bool) -> TierQuery:
     """Return the query for people who meet any of the named criteria. It is built once and takes parameters."""
     holders = select(PositionAppointment.person_id).where(covers(PositionAppointment, _AT))
-    if left:
+    if include_inactive:
         present = aliased(PositionAppointment)
         has_no_position = ~exists().where(present.person_id == PositionAppointment.person_id, covers(present, _AT))
         holders = select(PositionAppointment.person_id).where(
@@ -361,7 +365,8 @@ def _index_query(limit: int) -> Prepared:
         .select_from(_INDEX_TABLE)
         .join(SearchableText, SearchableText.id == _INDEX_TABLE.c.rowid)
         .where(
-            literal_column(INDEX).op("MATCH")(bindparam("words", type_=Text())), SearchableText.person_id.is_not(None)
+            literal_column(SQLITE_INDEX).op("MATCH")(bindparam("words", type_=Text())),
+            SearchableText.person_id.is_not(None),
         )
         .limit(limit)
     )
@@ -435,7 +440,7 @@ def _fts5_query(words: Iterable[Word], roles: tuple[Role, ...]) -> str:
 
 
 def _is_indexed(connection: Connection) -> bool:
-    has_index = _indexed.get(connection.engine)
+    has_index = _has_index_by_engine.get(connection.engine)
     if has_index is None:
-        has_index = _indexed[connection.engine] = inspect(connection).has_table(INDEX)
+        has_index = _has_index_by_engine[connection.engine] = inspect(connection).has_table(SQLITE_INDEX)
     return has_index

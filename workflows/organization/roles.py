@@ -49,7 +49,7 @@ class Role:
     superior: str | None
     title_th: str = ""
     title_en: str = ""
-    sole: bool = False
+    has_single_holder: bool = False
 
 
 _TABLE: Final = (
@@ -103,7 +103,7 @@ _TABLE: Final = (
         superior="nesdc",
         title_th="หัวหน้า{unit}",
         title_en="Head of {unit}",
-        sole=True,
+        has_single_holder=True,
     ),
     Role(
         code="cluster_committee",
@@ -132,7 +132,7 @@ _TABLE: Final = (
         superior="nesdc",
         title_th="ผู้ว่าราชการ{unit}",
         title_en="Governor of {unit}",
-        sole=True,
+        has_single_holder=True,
     ),
     Role(
         code="deputy_governor",
@@ -160,7 +160,7 @@ _TABLE: Final = (
         superior="governor",
         title_th="หัวหน้าสำนักงาน{unit}",
         title_en="Head of the office of {unit}",
-        sole=True,
+        has_single_holder=True,
     ),
     Role(
         code="province_strategy",
@@ -220,17 +220,17 @@ _TABLE: Final = (
     ),
 )
 ROLES: Final[Mapping[str, Role]] = {role.code: role for role in _TABLE}
-DECIDING: Final = frozenset(
+DECIDING_ROLES: Final = frozenset(
     {"governor", "cluster_head", "province_committee", "cluster_committee"}
     | {"central_team", "regional_subcommittee", "policy_committee", "cabinet"}
 )
 """The roles that sign or record a body's decisions. Their tasks pass to others only by an acting order."""
-WITHOUT_TASKS: Final = frozenset({"auditor"})
+READ_ONLY_ROLES: Final = frozenset({"auditor"})
 """The read-only roles, which get no steps or tasks."""
 ADMINISTRATOR: Final = "system_admin"
 ADMIN: Final = f"{ADMINISTRATOR}@{NATION}"
 # The position at the national planning agency that opens and reschedules planning cycles.
-CYCLE_DESK: Final = f"nesdc@{NATION}"
+CYCLE_MANAGER: Final = f"nesdc@{NATION}"
 ADDED_LEVELS: Final[Mapping[UnitKind, str]] = {
     UnitKind.PROVINCE: "province_office_head",
     UnitKind.CLUSTER: "cluster_head",
@@ -242,7 +242,7 @@ ADDED_PREFIX: Final = "added_"
 _ADDED: Final = re.compile(rf"{ADDED_PREFIX}({'|'.join(ADDED_LEVELS)})_[0-9a-f]{{8}}")
 
 
-def is_added(code: str) -> bool:
+def is_custom_role(code: str) -> bool:
     """Return whether a code has the form of a role that an administrator added."""
     return _ADDED.fullmatch(code) is not None
 

@@ -51,7 +51,7 @@ class UnitNames(NamedTuple):
 class _NameCache:
     """The unit names that this process has read from a database at one value of the rename counter."""
 
-    renamed: int
+    rename_count: int
     names: dict[str, UnitNames] = field(default_factory=dict)
 
 
@@ -136,14 +136,16 @@ def unit_names(session: Session, codes: Collection[str]) -> Mapping[str, UnitNam
     session_names: dict[str, UnitNames | None] = session.info.setdefault(_SESSION_NAMES_KEY, {})
     missing = set(codes) - session_names.keys()
     if missing:
-        shared = shared_names(session)
+        shared = shared_unit_name_cache(session)
         session_names.update({code: shared.get(code) for code in missing})
         if unread := {code for code in missing if session_names[code] is None}:
             session.flush()
             for row in _NAMES.rows(session.connection(), unread):
                 session_names[row["code"]] = UnitNames(row["name_th"], row["name_en"])
                 sync_name_cache(session, row["renamed"] or 0)
-            shared_names(session).update({code: names for code in unread if (names := session_names[code]) is not None})
+            shared_unit_name_cache(session).update(
+                {code: names for code in unread if (names := session_names[code]) is not None}
+            )
     return {code: names for code in codes if (names := session_names[code]) is not None}
 
 
@@ -153,13 +155,13 @@ def sync_name_cache(session: Session, rename_count: int) -> None:
         return  # The session's own writes must not be shared before they are committed.
     engine = session.connection().engine
     name_cache = _name_caches.get(engine)
-    if name_cache is None or name_cache.renamed < rename_count:
+    if name_cache is None or name_cache.rename_count < rename_count:
         name_cache = _name_caches[engine] = _NameCache(rename_count)
     # A session that sees an older state of the database does not share the names that it reads.
-    session.info[_SHARED_NAMES_KEY] = name_cache.names if name_cache.renamed == rename_count else {}
+    session.info[_SHARED_NAMES_KEY] = name_cache.names if name_cache.rename_count == rename_count else {}
 
 
-def shared_names(session: Session) -> dict[str, UnitNames]:
+def shared_unit_name_cache(session: Session) -> dict[str, UnitNames]:
     """Return this process's cache of unit names. A session that wrote units may roll back, so it gets an empty one."""
     if session.info.get(_UNITS_WRITTEN_KEY):
         return {}
@@ -188,7 +190,7 @@ def units_of_kind(session: Session, kind: UnitKind) -> Sequence[Unit]:
     return session.scalars(select(Unit).where(Unit.kind == kind).order_by(Unit.code)).all()
 
 
-def owing_data(session: Session, provinces: Collection[str]) -> Mapping[str, int]:
+def count_offices_owing_data(session: Session, provinces: Collection[str]) -> Mapping[str, int]:
     """Count the open offices that a plan asks for data, by province. Provinces without any are omitted."""
     owing = select(Unit.parent, func.count()).where(
         Unit.parent.in_(provinces), Unit.owes_data, Unit.closed_at.is_(None)
@@ -196,10 +198,10 @@ def owing_data(session: Session, provinces: Collection[str]) -> Mapping[str, int
     return {parent: count for parent, count in session.execute(owing.group_by(Unit.parent)) if parent is not None}
 
 
-def units_below(session: Session, parents: Collection[str], *, closed: bool = False) -> Sequence[Unit]:
-    """Return the offices and partners in these provinces, ordered by code. `closed` includes closed ones."""
+def units_below(session: Session, parents: Collection[str], *, include_closed: bool = False) -> Sequence[Unit]:
+    """Return the offices and partners in these provinces, ordered by code. `include_closed` includes closed ones."""
     query = select(Unit).where(Unit.parent.in_(set(parents))).order_by(Unit.code)
-    return session.scalars(query if closed else query.where(Unit.closed_at.is_(None))).all()
+    return session.scalars(query if include_closed else query.where(Unit.closed_at.is_(None))).all()
 
 
 def cluster_at(session: Session, province: str, at: dt.datetime) -> str | None:
@@ -209,7 +211,7 @@ def cluster_at(session: Session, province: str, at: dt.datetime) -> str | None:
     )
 
 
-def members_at(session: Session, cluster: str, at: dt.datetime) -> list[str]:
+def cluster_members_at(session: Session, cluster: str, at: dt.datetime) -> list[str]:
     """Return the provinces of a cluster at a moment, the leading one first."""
     return list(
         session.scalars(

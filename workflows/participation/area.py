@@ -71,9 +71,9 @@ def _answers_annex(session: Session, consultation: Consultation, edition: Editio
 
     The renderers are imported on first use, so that a command that prints nothing starts without them.
     """
-    from workflows.participation.documents.opinion_answers import annex_of
+    from workflows.participation.documents.opinion_answers import build_answers_annex
 
-    return annex_of(session, consultation, edition)
+    return build_answers_annex(session, consultation, edition)
 
 
 AREA: Final = PlanningArea(

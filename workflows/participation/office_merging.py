@@ -29,8 +29,8 @@ from workflows.participation.stakeholders.queries import provinces_of
 from workflows.participation.stakeholders.register import CONTACT_FIELDS, PROFILE_FIELDS
 from workflows.participation.surveys.models import SurveyInvitee
 from workflows.plans.content.linking.merged_offices import merged_items
-from workflows.plans.content.linking.offices import drafts_of
-from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.linking.offices import find_draft_plans
+from workflows.plans.content.storage.cache import get_working_content
 
 
 def possible_duplicates(session: Session, unit: str, now: dt.datetime) -> dict[str, str]:
@@ -62,7 +62,7 @@ def can_merge(session: Session, duplicate: Unit, target: Unit) -> bool:
 
 def merge_counts(session: Session, duplicate: Unit, target: Unit) -> dict[str, int]:
     """Count what a merge would move: the items of draft plans by kind, measures, commitments, seats and links."""
-    contents = (content_of(session, plan) for plan in drafts_of(session, duplicate.parent or ""))
+    contents = (get_working_content(session, plan) for plan in find_draft_plans(session, duplicate.parent or ""))
     counts = Counter(str(item.body.kind) for content in contents for item in merged_items(content, duplicate, target))
     invited = session.scalars(select(SurveyInvitee.survey_id).filter_by(unit=target.code)).all()
     conditions = {

@@ -19,7 +19,7 @@ from workflows.organization.staffing.undo_dependencies import OFFICES_IN_PLANS
 from workflows.organization.structure.office_listener import OFFICE_LISTENER
 from workflows.plans.consultation.parties import Parties
 from workflows.plans.content.assignments.ended_plans import PartsOfEndedPlans, unassign_parts_on_stop
-from workflows.plans.content.assignments.submit_parts import PART
+from workflows.plans.content.assignments.submit_parts import PART_BINDING
 from workflows.plans.content.history.undo_import import UndoContentImport
 from workflows.plans.content.history.undo_reference_import import UndoTreeImport
 from workflows.plans.content.linking.offices import apply_merges, link_offices
@@ -48,14 +48,14 @@ from workflows.plans.paper_records.task_letters import RecordClusterLetter, Reco
 from workflows.plans.paper_records.wet_signatures import RecordSignature
 from workflows.plans.process.custom_step_returns import notify_custom_step_returns
 from workflows.plans.process.handlers import Handlers
-from workflows.plans.process.plan_endings import wind_up_stopped
+from workflows.plans.process.plan_endings import finalise_terminated_plan
 from workflows.plans.process.step_rule_commands import ChangeBlockingFindings, ChangeRequiredFiles
 from workflows.plans.process.task_validation import check_submission
 from workflows.plans.process.undo_handlers import INVERSES
 from workflows.plans.registration import audit
 from workflows.plans.registration.commands import RegisterPlan
 from workflows.plans.review.contracts import EXTERNAL_REVIEW, NATIONAL_REVIEW
-from workflows.plans.review.remark_answers import keep_answers
+from workflows.plans.review.remark_answers import store_remark_answers
 from workflows.plans.rules.letter_search import keep_letter_number
 from workflows.plans.rules.process_contracts import CLUSTER_PLAN
 from workflows.plans.schedule.contract import PLANNING_CYCLE
@@ -73,16 +73,20 @@ if TYPE_CHECKING:
 
 
 def _handlers(base_handlers: HandlerTable, parties: Parties) -> HandlerTable:
-    return {**base_handlers, **Handlers(parties).table(), external_decisions.WORK: external_decisions.store_decisions}
+    return {
+        **base_handlers,
+        **Handlers(parties).table(),
+        external_decisions.RECORD_LETTER_TASK_TYPE: external_decisions.store_decisions,
+    }
 
 
 def _planning_listeners(working_days: WorkingDays) -> list[Ordered[EventListener]]:
     return [
         Ordered(10, check_submission),
-        Ordered(30, keep_answers),
+        Ordered(30, store_remark_answers),
         Ordered(40, keep_letter_number),
         Ordered(45, order_book_for_decision),
-        Ordered(50, wind_up_stopped),
+        Ordered(50, finalise_terminated_plan),
         Ordered(60, unassign_parts_on_stop),
         Ordered(90, PlanProgressListener(working_days=working_days, stage_of=stage_of)),
         Ordered(100, notify_signed_on_behalf),
@@ -92,7 +96,7 @@ def _planning_listeners(working_days: WorkingDays) -> list[Ordered[EventListener
 
 def _scheduled_jobs(_authority: Authority) -> list[Ordered[Duty]]:
     return [
-        Ordered(40, NewTaskNotifier(positions=OrganizationPositions(), returns=notify_custom_step_returns)),
+        Ordered(40, NewTaskNotifier(positions=OrganizationPositions(), find_return_reason=notify_custom_step_returns)),
         Ordered(90, PartsOfEndedPlans()),
         Ordered(110, ExpiryTasks()),
     ]
@@ -104,7 +108,7 @@ AREA: Final = PlanningArea(
     planning_listeners=_planning_listeners,
     bindings=(
         Ordered(10, PLAN_REQUESTS),
-        Ordered(20, PART),
+        Ordered(20, PART_BINDING),
         Ordered(160, UPDATE_REQUEST),
     ),
     contracts=(

@@ -23,20 +23,20 @@ from workflows.core.form_values import as_day
 from workflows.organization.assignees import ACTION_CYCLE
 from workflows.organization.geography import NATION
 from workflows.organization.positions.capacities import holders_of
-from workflows.organization.roles import CYCLE_DESK, group
+from workflows.organization.roles import CYCLE_MANAGER, group
 from workflows.organization.structure.installation_scope import planner_of, served_unit_code
 from workflows.plans.editions import files, lifecycle
-from workflows.plans.editions.download_names import without_edition
+from workflows.plans.editions.download_names import remove_edition_label
 from workflows.plans.errors import EditionCannotAnswer, IntakeOpen, ObservationClosed, PlanNotFound
 from workflows.plans.handover import file_copies
 from workflows.plans.models import Cycle, CycleRescheduling, Document, Edition, Observation
 from workflows.plans.review import batches, decisions
 from workflows.plans.review.answering_editions import find_answering_editions
-from workflows.plans.review.national_review import documents_of
-from workflows.plans.review.postponements import ending_with_last_answer
-from workflows.plans.rules.plan_types import concerns
+from workflows.plans.review.national_review import plans_of_cycle
+from workflows.plans.review.postponements import complete_task_after_last_remark
+from workflows.plans.rules.plan_types import remark_concerns_plan
 from workflows.plans.schedule import cycles
-from workflows.plans.schedule.cycle_permissions import ensure_served, managing
+from workflows.plans.schedule.cycle_permissions import as_cycle_manager, ensure_served
 from workflows.plans.schedule.cycles import NewCycle, get_cycle
 from workflows.plans.schedule.local_calendar import proposed_calendar
 from workflows.plans.schedule.rescheduling import DATE_REISSUED, ReissuedDate, find_following_tasks, find_moved_tasks
@@ -51,14 +51,14 @@ from workflows.plans.states import (
     ReviewStage,
 )
 from workflows.plans.tracking import carried_remarks
-from workflows.plans.tracking.waiting_for import REVIEW
+from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 CYCLE_PROCESS = "planning-cycle"
-REISSUED = "cycle-due-reissued"
-INTAKE = "review-intake"
+RESCHEDULED_MESSAGE = "cycle-due-reissued"
+INTAKE_MESSAGE = "review-intake"
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,7 +70,7 @@ class AttachedFile:
     sha256: str
     name: str
     replaced: bool = False  # it replaced another file of the same kind and name
-    doubles: bool = False  # a file of the same name remains: of another kind, or sealed with the whole plan
+    has_duplicate: bool = False  # a file of the same name remains: of another kind, or sealed with the whole plan
 
 
 @dataclass(frozen=True, slots=True)
@@ -127,7 +127,7 @@ def is_intake_closed(uow: UnitOfWork, cycle: Cycle) -> bool:
     if cycle.state != CycleState.ISSUED:
         return False
     if not _has_active_review(uow, cycle):
-        plans = documents_of(uow.session, cycle)
+        plans = plans_of_cycle(uow.session, cycle)
         return any(plan.state not in FINAL_STATES and plan.review_stage != ReviewStage.FINAL for plan in plans)
     return (
         not cycle.gathering
@@ -147,14 +147,14 @@ def reopen_intake(uow: UnitOfWork, cycle_code: str) -> None:
     if not is_intake_closed(uow, cycle):
         raise IntakeOpen(f"Expected the intake of {cycle_code} to be closed with plans missing, but it is not.")
     if not _has_active_review(uow, cycle):  # the earlier review has ended, and later plans wait to be received
-        uow.instances.start(REVIEW, {"cycle": cycle.code, "kind": cycle.kind}, cycle.code)
+        uow.instances.start(NATIONAL_REVIEW_PROCESS, {"cycle": cycle.code, "kind": cycle.kind}, cycle.code)
         return
-    batch = batches.open_next(uow.session, cycle)
-    uow.messages.correlate(INTAKE, str(batch["key"]), {"bundle": batch["bundle"]})
+    batch = batches.open_next_batch(uow.session, cycle)
+    uow.messages.correlate(INTAKE_MESSAGE, str(batch["key"]), {"bundle": batch["bundle"]})
 
 
 def _has_active_review(uow: UnitOfWork, cycle: Cycle) -> bool:
-    instances = uow.instances.find(process_id=REVIEW, business_key=cycle.code, state="active", limit=1)
+    instances = uow.instances.find(process_id=NATIONAL_REVIEW_PROCESS, business_key=cycle.code, state="active", limit=1)
     return bool(instances)
 
 
@@ -166,12 +166,12 @@ def criteria_recorder_groups(session: Session, new_cycle: NewCycle, now: dt.date
     """
     if (served_unit := served_unit_code(session)) != NATION:
         return [planner_of(served_unit)]
-    if holders_of(session, CYCLE_DESK, now):
-        return [CYCLE_DESK]
+    if holders_of(session, CYCLE_MANAGER, now):
+        return [CYCLE_MANAGER]
     provinces = [unit.unit for unit in new_cycle.units if unit.level is PlanLevel.PROVINCE]
     offices = [group("province_strategy", province) for province in provinces]
     offices += [group("cluster_office", unit.unit) for unit in new_cycle.units if unit.level is PlanLevel.CLUSTER]
-    return [CYCLE_DESK, *offices]
+    return [CYCLE_MANAGER, *offices]
 
 
 def reissue_due(
@@ -210,7 +210,7 @@ def reissue_due(
         withdraws=withdraws,
     )
     moved_tasks = find_moved_tasks(session, cycle, step, due, unit)
-    with managing(uow, cycle):
+    with as_cycle_manager(uow, cycle):
         for task, due_at in moved_tasks:
             uow.tasks.set_due(task.task_id, due_at, reason=rescheduling.reason, order_ref=rescheduling.order_ref)
     reissued = ReissuedDate(
@@ -220,8 +220,8 @@ def reissue_due(
     if cycle.state == CycleState.ISSUED:
         payload = {"step": step, "unit": unit or None, "old_due": rescheduling.old_due, "new_due": rescheduling.new_due}
         payload |= {"reason": rescheduling.reason, "order_ref": rescheduling.order_ref}
-        with managing(uow, cycle):
-            uow.messages.correlate(REISSUED, cycle.code, {"reissue": payload}, time_to_live=dt.timedelta(0))
+        with as_cycle_manager(uow, cycle):
+            uow.messages.correlate(RESCHEDULED_MESSAGE, cycle.code, {"reissue": payload}, time_to_live=dt.timedelta(0))
     return rescheduling
 
 
@@ -249,7 +249,7 @@ def attach_file(
         edition = _working_edition(uow, document)
     edition_id = edition.id if edition is not None else None
     file_name = clean_name(name, KIND_OF_TYPE[stored.media_type])
-    if (original_name := without_edition(file_name)) != file_name and files.files_named(
+    if (original_name := remove_edition_label(file_name)) != file_name and files.files_named(
         uow.session, document, edition_id, original_name
     ):
         # the user is uploading a file that was downloaded from this application
@@ -279,7 +279,7 @@ def attach_file(
         supersedes is None and file.supersedes in {namesake.id for namesake in namesakes}
     )
     number = edition.number if edition is not None else None
-    return AttachedFile(file.id, number, file.sha256, file.name, replaced=replaced, doubles=has_duplicate)
+    return AttachedFile(file.id, number, file.sha256, file.name, replaced=replaced, has_duplicate=has_duplicate)
 
 
 def begin_edition(uow: UnitOfWork, plan_key: str) -> int:
@@ -296,7 +296,7 @@ def begin_edition(uow: UnitOfWork, plan_key: str) -> int:
 
 
 def _working_edition(uow: UnitOfWork, document: Document) -> Edition:
-    edition = file_copies.working_edition(uow.session, document, actor=uow.actor, now=uow.now)
+    edition = file_copies.get_or_start_draft(uow.session, document, actor=uow.actor, now=uow.now)
     if lifecycle.has_content(uow.session, document.plan_key):
         file_copies.DRAFT_LISTENER.get()(uow, document)
     return edition
@@ -342,7 +342,7 @@ def ensure_within_quota(uow: UnitOfWork, plan_key: str, *, incoming_bytes: int, 
         FileRefused: The quota would be exceeded.
     """
     files.ensure_within_quota(
-        uow.session, lifecycle.get_document(uow.session, plan_key), coming=incoming_bytes, quota=quota
+        uow.session, lifecycle.get_document(uow.session, plan_key), added_bytes=incoming_bytes, quota=quota
     )
 
 
@@ -368,7 +368,7 @@ def close_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, ed
         EditionCannotAnswer: The edition is not later than the remark, was sent back, or will never be sent.
         ProofRequired: There is no proof.
     """
-    with ending_with_last_answer(uow, plan_key):
+    with complete_task_after_last_remark(uow, plan_key):
         observation, document = _lock_remark(uow, observation_id, plan_key)
         if observation.state != ObservationState.OPEN:
             raise ObservationClosed(f"Expected an open remark, but {observation_id} was closed.")
@@ -395,7 +395,7 @@ def carry_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, re
         ObservationNotDue: The remark is not, or no longer, due in this plan.
         ReasonRequired: There is no reason.
     """
-    with ending_with_last_answer(uow, plan_key):
+    with complete_task_after_last_remark(uow, plan_key):
         observation, document = _lock_remark(uow, observation_id, plan_key)
         carried_remarks.carry_remark_over(
             uow.session, observation, document, reason=reason, actor=uow.actor, now=uow.now
@@ -411,6 +411,6 @@ def _get_open_plan(uow: UnitOfWork, plan_key: str) -> Document:
 def _lock_remark(uow: UnitOfWork, observation_id: int, plan_key: str) -> tuple[Observation, Document]:
     observation = uow.session.get(Observation, observation_id, with_for_update=True)
     document = lifecycle.get_document(uow.session, plan_key)
-    if observation is None or not concerns(uow.session, observation, document):
+    if observation is None or not remark_concerns_plan(uow.session, observation, document):
         raise PlanNotFound(f"Expected an observation {observation_id} of this unit, but there is none.")
     return observation, document

@@ -86,13 +86,13 @@ class ReviewStage(StrEnum):
     REGISTERED = "registered"  # it was reviewed before its unit adopted the installation
 
 
-NATIONAL: Final = frozenset(
+NATIONAL_BODIES: Final = frozenset(
     {DecisionBody.CENTRAL_TEAM, DecisionBody.REGIONAL_SUBCOMMITTEE, DecisionBody.POLICY_COMMITTEE, DecisionBody.CABINET}
 )
 """The bodies of the national review."""
 
 
-AGAINST: Final = frozenset(
+NON_CONSENTING_OUTCOMES: Final = frozenset(
     {
         DecisionOutcome.DISAGREE,
         DecisionOutcome.RETURN,
@@ -105,13 +105,15 @@ AGAINST: Final = frozenset(
     }
 )
 """The outcomes that do not express consent."""
-CONSENTING: Final = frozenset(DecisionOutcome) - AGAINST - {DecisionOutcome.REVISE, DecisionOutcome.NO_CHANGE}
+CONSENTING_OUTCOMES: Final = (
+    frozenset(DecisionOutcome) - NON_CONSENTING_OUTCOMES - {DecisionOutcome.REVISE, DecisionOutcome.NO_CHANGE}
+)
 """The outcomes with which a body endorses an edition as it is."""
-ENDING: Final = frozenset({DecisionOutcome.REJECT, DecisionOutcome.END})
+ENDING_OUTCOMES: Final = frozenset({DecisionOutcome.REJECT, DecisionOutcome.END})
 """The outcomes that end a plan unless its unit chooses to submit it again."""
 
 # The outcomes with which a plan advances to the next step.
-FORWARD: Final = frozenset(
+ADVANCING_OUTCOMES: Final = frozenset(
     {
         DecisionOutcome.APPROVE,
         DecisionOutcome.APPROVE_WITH_OBSERVATIONS,
@@ -133,7 +135,7 @@ NEEDS_REASON: Final = frozenset(
         DecisionOutcome.END,
     }
 )
-ASKS_FOR: Final[Mapping[str, str]] = {
+REQUIRED_FIELD_BY_OUTCOME: Final[Mapping[str, str]] = {
     **dict.fromkeys(NEEDS_REASON, "comment"),
     DecisionOutcome.APPROVE_WITH_OBSERVATIONS: "observations",
 }
@@ -245,11 +247,11 @@ class FileRole(StrEnum):
     CONTENT = "content"  # the objects of the plan as canonical JSON
 
 
-WRITTEN: Final = frozenset({FileRole.CONTENT})
+GENERATED_FILE_ROLES: Final = frozenset({FileRole.CONTENT})
 """The files that only the system writes."""
-UPLOADED: Final = tuple(role for role in FileRole if role not in WRITTEN)
+UPLOADED_FILE_ROLES: Final = tuple(role for role in FileRole if role not in GENERATED_FILE_ROLES)
 """The files that users upload."""
-NAMING_PEOPLE: Final = (FileRole.MINUTES, FileRole.ATTENDANCE, FileRole.OPINIONS)
+PERSONAL_DATA_FILE_ROLES: Final = (FileRole.MINUTES, FileRole.ATTENDANCE, FileRole.OPINIONS)
 """The meeting and survey files that contain the names and telephone numbers of participants."""
 WITHHOLDABLE: Final = (FileRole.SURVEY, FileRole.ATTACHMENT, FileRole.PLAN)
 """The files that partners can read unless the unit withholds them. For `PLAN`, so can the public."""

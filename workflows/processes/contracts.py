@@ -135,7 +135,7 @@ class Contract:
         return " ".join((self.shipped_step(action).name or action.step).split())
 
 
-def follows(
+def required_after(
     action: Action,
     after: Action,
     reason: Reason,
@@ -147,7 +147,7 @@ def follows(
     return Required(action, reason, before, to_finish=True, when=(when or {},), after=after, only_with=only_with)
 
 
-def single_task(process_id: str, action: Action, reason: Reason, *more: Requirement) -> Contract:
+def single_task_contract(process_id: str, action: Action, reason: Reason, *more: Requirement) -> Contract:
     """Return the contract of a process that exists to give somebody one task."""
     return Contract(process_id, (action,), (Required(action, reason, to_finish=True), *more))
 

@@ -35,10 +35,12 @@ def translate(root: etree._Element, context: ParseContext) -> None:
     dialects = dict.fromkeys(_DIALECTS[uri] for uri in namespaces if uri in _DIALECTS)
     is_foreign = bool(dialects.keys() - {camunda_8.translate})
     context.declares_camunda_8 = root.get(EXECUTION_PLATFORM) == "Camunda Cloud"
-    context.has_own_settings = context.declares_camunda_8 or bool(root.xpath(_USES_ZEEBE, namespaces={"zeebe": ZEEBE}))
+    context.has_zeebe_settings = context.declares_camunda_8 or bool(
+        root.xpath(_USES_ZEEBE, namespaces={"zeebe": ZEEBE})
+    )
     # Adding one of this engine's settings to another engine's file does not change how the rest is read.
-    context.uses_camunda_8_rules = context.declares_camunda_8 or (context.has_own_settings and not is_foreign)
-    context.items_are_names = bool(dialects.keys() & _DIALECTS_WITH_NAMED_ITEMS)
+    context.uses_camunda_8_rules = context.declares_camunda_8 or (context.has_zeebe_settings and not is_foreign)
+    context.loops_use_variable_names = bool(dialects.keys() & _DIALECTS_WITH_NAMED_ITEMS)
     for xml in elements if dialects else ():
         for dialect in dialects:
             dialect(xml, context)

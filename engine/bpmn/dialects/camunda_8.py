@@ -15,13 +15,13 @@ from engine.bpmn import rules
 from engine.bpmn.dialects.duplicate_settings import drop_script
 from engine.bpmn.dialects.editing import ForeignSettings, drop
 from engine.bpmn.dialects.filters import is_redundant_filter
-from engine.bpmn.dialects.forms import form_name, take_embedded_form
+from engine.bpmn.dialects.forms import extract_embedded_form, form_name
 from engine.bpmn.parse_context import ParseContext, text_of
 from engine.bpmn.vocabulary import CONDITION, EXTENSION_ELEMENTS, ZEEBE, bpmn, local, zeebe
 
 NAMESPACES: Final = frozenset({ZEEBE})
 
-_EMBEDDED: Final = "camunda-forms:bpmn:"
+_EMBEDDED_FORM_PREFIX: Final = "camunda-forms:bpmn:"
 _SCRIPT_TASK: Final = bpmn("scriptTask")
 _START: Final = bpmn("startEvent")
 
@@ -54,8 +54,8 @@ def _translate_form(setting: etree._Element, foreign: ForeignSettings) -> None:
         _drop_without_effect(setting, foreign)
         return
     key = str(setting.get("formKey"))
-    name = form_name(setting, key.removeprefix(_EMBEDDED))
-    if key.startswith(_EMBEDDED) and name in foreign.context.forms:
+    name = form_name(setting, key.removeprefix(_EMBEDDED_FORM_PREFIX))
+    if key.startswith(_EMBEDDED_FORM_PREFIX) and name in foreign.context.forms:
         del setting.attrib["formKey"]
         setting.set("formId", name)
 
@@ -78,7 +78,7 @@ def _translate_called_element(setting: etree._Element, foreign: ForeignSettings)
 
 _TRANSLATORS: Final[Mapping[str, Callable[[etree._Element, ForeignSettings], None]]] = {
     zeebe("jobPriorityDefinition"): _drop_without_effect,  # jobs are taken in the order in which they fall due
-    zeebe("userTaskForm"): take_embedded_form,
+    zeebe("userTaskForm"): extract_embedded_form,
     zeebe("formDefinition"): _translate_form,
     zeebe("conditionalFilter"): _drop_redundant_filter,
     zeebe("calledElement"): _translate_called_element,

@@ -50,12 +50,12 @@ _PROPAGATE_ALL_ATTRIBUTES: Final = {"in": "propagateAllParentVariables", "out": 
 # These values select a mode and name nothing, so they are not compared.
 _IGNORED_VALUES: Final = frozenset({"external", "external-worker", "dmn", "latest", "true", "false"})
 _EVENT_DEFINITION_TAGS: Final = frozenset({bpmn("messageEventDefinition"), bpmn("signalEventDefinition")})
-_CALLED: Final = "calledElement"
+_CALLED_ELEMENT: Final = "calledElement"
 
 
 def drop_overridden_settings(foreign: ForeignSettings) -> None:
     """Remove an element's settings for another engine if it has equivalent settings for this one."""
-    if not foreign.names() and not foreign.children() and foreign.xml.get(_CALLED) is None:
+    if not foreign.names() and not foreign.children() and foreign.xml.get(_CALLED_ELEMENT) is None:
         return
     for setting in _native_settings(foreign.xml, foreign.context):
         name = local(str(setting.tag))
@@ -66,8 +66,8 @@ def drop_overridden_settings(foreign: ForeignSettings) -> None:
         }
         if attributes.get("collection"):
             attributes["collection"] = as_variable(attributes["collection"])
-        if name == _CALLED and foreign.xml.get(_CALLED) is not None:
-            attributes[_CALLED] = str(foreign.xml.attrib.pop(_CALLED))
+        if name == _CALLED_ELEMENT and foreign.xml.get(_CALLED_ELEMENT) is not None:
+            attributes[_CALLED_ELEMENT] = str(foreign.xml.attrib.pop(_CALLED_ELEMENT))
         foreign_texts = {foreign_name: [text] for foreign_name, text in attributes.items()}
         for child in foreign.children():
             if local(str(child.tag)) in _FOREIGN_EQUIVALENTS.get(name, ()):

@@ -12,7 +12,7 @@ from typing import Final
 from lxml import etree
 
 from engine.bpmn import rules
-from engine.bpmn.juel import is_juel, quoted, to_feel
+from engine.bpmn.juel import feel_string, is_juel, to_feel
 from engine.bpmn.parse_context import ParseContext, expression, has_feel_prefix, text_of
 from engine.bpmn.vocabulary import EXTENSION_ELEMENTS, bpmn, local, namespace, reference, zeebe
 
@@ -40,14 +40,14 @@ class ForeignSettings:
         self.context = context
         self._namespaces = namespaces
         self._names: dict[str, str] = {}
-        self.doubled: list[str] = []  # attributes repeated for several engines of the family
+        self.duplicate_attributes: list[str] = []  # attributes repeated for several engines of the family
         for name in map(str, xml.attrib):
             if (
                 name.startswith("{")
                 and namespace(name) in namespaces
                 and self._names.setdefault(local(name), name) != name
             ):
-                self.doubled.append(name)
+                self.duplicate_attributes.append(name)
 
     @property
     def element_id(self) -> str | None:
@@ -72,7 +72,7 @@ class ForeignSettings:
         key = self._names.pop(name, None)
         return None if key is None else str(self.xml.attrib.pop(key))
 
-    def is_set(self, name: str) -> bool:
+    def take_if_true(self, name: str) -> bool:
         """Take an attribute if it is true, and return whether it was. Other values remain for validation."""
         return self.peek(name) == "true" and self.take(name) is not None
 
@@ -90,7 +90,7 @@ class ForeignSettings:
 
         If an earlier translation wrote a different value to the same attribute, that is reported as a contradiction.
         """
-        conflicting_setting = self._find_conflicting_setting(setting) if self.context.has_own_settings else None
+        conflicting_setting = self._find_conflicting_setting(setting) if self.context.has_zeebe_settings else None
         if conflicting_setting is not None and any(attributes.values()):
             self.report_conflict(next(name for name, value in attributes.items() if value), conflicting_setting)
             return etree.Element(zeebe(setting))  # detached from the tree, so changes to it are discarded
@@ -174,9 +174,9 @@ def declare(foreign: ForeignSettings, kind: str, key: str, **attributes: str) ->
     return declaration
 
 
-def as_source(text: str) -> str:
+def as_setting_value(text: str) -> str:
     """Return a text in a form that the reader accepts: FEEL after `=`, `${…}`, or a literal."""
-    return f"={quoted(text)}" if text.strip().startswith("=") and not has_feel_prefix(text) else text
+    return f"={feel_string(text)}" if text.strip().startswith("=") and not has_feel_prefix(text) else text
 
 
 def is_expression_text(text: str) -> bool:
@@ -198,12 +198,12 @@ def as_variable(name: str) -> str:
     return name if is_juel(name) or name.strip().startswith("=") else f"={name.strip()}"
 
 
-def holds_only(xml: etree._Element, *names: str) -> bool:
+def has_no_children_except(xml: etree._Element, *names: str) -> bool:
     """Return whether all descendants have one of these names, so that translation loses nothing."""
     return all(local(str(descendant.tag)) in names for descendant in xml.iterdescendants("*"))
 
 
-def is_text(xml: etree._Element, *attributes: str) -> bool:
+def is_text_only_element(xml: etree._Element, *attributes: str) -> bool:
     """Return whether an element has no children, and no attributes except these, `id` and `type`."""
     return len(xml) == 0 and {local(str(name)) for name in xml.attrib} <= {"id", "type", *attributes}
 
@@ -213,7 +213,7 @@ def parts_of_role(role: etree._Element) -> list[etree._Element]:
     return [part for part in role.iterdescendants("*") if part.tag not in (bpmn("documentation"), EXTENSION_ELEMENTS)]
 
 
-def only_expression(role: etree._Element) -> str:
+def role_expression_text(role: etree._Element) -> str:
     """Return the text of a resource role's assignment expression, or "" if the role contains anything else."""
     parts = parts_of_role(role)
     # the wrapper and its expression

@@ -45,7 +45,7 @@ def form_name(xml: etree._Element, name: str) -> str:
     return name if process is None else f"{process.get('id')}-{name}"
 
 
-def take_form(foreign: ForeignSettings) -> None:
+def translate_form_fields(foreign: ForeignSettings) -> None:
     """Convert the fields of a user task to a form.
 
     If any field has no equivalent, all fields stay in the tree and validation reports them.
@@ -159,7 +159,7 @@ def _parse_number(text: str) -> int | float:
         raise NotAForm from error
 
 
-def take_embedded_form(xml: etree._Element, foreign: ForeignSettings) -> None:
+def extract_embedded_form(xml: etree._Element, foreign: ForeignSettings) -> None:
     """Move an embedded JSON form into the bundle. Content that is not a form stays in the tree."""
     try:
         form = json.loads(xml.text or "")

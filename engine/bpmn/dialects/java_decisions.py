@@ -8,17 +8,17 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine.bpmn.dialects.editing import ForeignSettings, as_source, drop, holds_only
+from engine.bpmn.dialects.editing import ForeignSettings, as_setting_value, drop, has_no_children_except
 from engine.bpmn.parse_context import text_of
 from engine.bpmn.vocabulary import bpmn, saanphaen
 
 BINDINGS: Final = frozenset({"latest", "deployment", "versionTag"})
 # The values of `mapDecisionResult`. The first is the default.
-_SHAPES: Final = ("resultList", "singleResult", "collectEntries", "singleEntry")
-_KEYS: Final = ("decisionTableReferenceKey", "decisionServiceReferenceKey")
+_RESULT_SHAPES: Final = ("resultList", "singleResult", "collectEntries", "singleEntry")
+_DECISION_KEY_FIELDS: Final = ("decisionTableReferenceKey", "decisionServiceReferenceKey")
 
 
-def take_decision(foreign: ForeignSettings) -> None:
+def translate_decision_call(foreign: ForeignSettings) -> None:
     """Translate the decision of a business rule task, with its binding and the shape of its result."""
     binding = foreign.peek("decisionRefBinding")
     tag = None
@@ -28,8 +28,8 @@ def take_decision(foreign: ForeignSettings) -> None:
     elif binding == "version":  # validation does not accept this binding for decisions
         foreign.take("decisionRefBinding")
         foreign.take("decisionRefVersion")
-    shape = foreign.peek("mapDecisionResult") or _SHAPES[0]
-    if shape in _SHAPES:
+    shape = foreign.peek("mapDecisionResult") or _RESULT_SHAPES[0]
+    if shape in _RESULT_SHAPES:
         foreign.take("mapDecisionResult")
     called = foreign.put(
         "calledDecision",
@@ -41,11 +41,13 @@ def take_decision(foreign: ForeignSettings) -> None:
     called.set(saanphaen("resultAs"), shape)
 
 
-def take_decision_task(foreign: ForeignSettings) -> None:
+def translate_decision_task(foreign: ForeignSettings) -> None:
     """Translate a Flowable decision task. The outputs of the decision become variables."""
-    fields = {str(field.get("name")): field for field in foreign.children("field") if holds_only(field, "string")}
+    fields = {
+        str(field.get("name")): field for field in foreign.children("field") if has_no_children_except(field, "string")
+    }
     field_values = {name: field.get("stringValue") or text_of(field) for name, field in fields.items()}
-    keys = [field_values.pop(name) for name in _KEYS if field_values.get(name)]
+    keys = [field_values.pop(name) for name in _DECISION_KEY_FIELDS if field_values.get(name)]
     # Translate only a task that names one decision and has all its other options switched off.
     if (
         len(keys) != 1
@@ -57,6 +59,6 @@ def take_decision_task(foreign: ForeignSettings) -> None:
     for field in fields.values():
         drop(field)
     foreign.xml.tag = bpmn("businessRuleTask")
-    binding = "deployment" if foreign.is_set("sameDeployment") else "latest"
-    called = foreign.put("calledDecision", decisionId=as_source(keys[0]), bindingType=binding)
+    binding = "deployment" if foreign.take_if_true("sameDeployment") else "latest"
+    called = foreign.put("calledDecision", decisionId=as_setting_value(keys[0]), bindingType=binding)
     called.set(saanphaen("resultAs"), "variables")

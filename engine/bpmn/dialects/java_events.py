@@ -8,7 +8,14 @@ from __future__ import annotations
 
 from typing import Final
 
-from engine.bpmn.dialects.editing import ForeignSettings, as_source, declare, drop, ensure_setting, holds_only
+from engine.bpmn.dialects.editing import (
+    ForeignSettings,
+    as_setting_value,
+    declare,
+    drop,
+    ensure_setting,
+    has_no_children_except,
+)
 from engine.bpmn.dialects.filters import is_redundant_filter
 from engine.bpmn.parse_context import text_of
 from engine.bpmn.vocabulary import CONDITION, ERROR, MESSAGE, bpmn, reference, saanphaen
@@ -22,10 +29,10 @@ _CATCH_VARIABLE_ATTRIBUTES: Final = {
 _ERROR_FIELDS: Final = {"errorCode": "codeVariable", "errorMessage": "messageVariable"}
 
 
-def take_message(foreign: ForeignSettings) -> None:
+def translate_message(foreign: ForeignSettings) -> None:
     """Translate a message whose name is an expression, or whose correlation key is set on the event."""
     if foreign.xml.get("messageRef") is None:
-        name = as_source(foreign.take("messageExpression") or "")
+        name = as_setting_value(foreign.take("messageExpression") or "")
     else:
         name = _declared_name(foreign) if foreign.has_attribute("correlationKey") else ""
     if not name:
@@ -43,25 +50,25 @@ def _declared_name(foreign: ForeignSettings) -> str:
     return next((str(message.get("name") or message_id) for message in messages if message.get("id") == message_id), "")
 
 
-def take_signal(foreign: ForeignSettings) -> None:
+def translate_signal(foreign: ForeignSettings) -> None:
     """Translate a signal whose name is an expression."""
     name = foreign.peek("signalExpression")
     if name and foreign.xml.get("signalRef") is None:
         foreign.take("signalExpression")
-        signal = declare(foreign, "signal", f"signal_of_{foreign.element_id}", name=as_source(name))
+        signal = declare(foreign, "signal", f"signal_of_{foreign.element_id}", name=as_setting_value(name))
         foreign.xml.set("signalRef", str(signal.get("id")))
 
 
-def take_error(foreign: ForeignSettings) -> None:
+def translate_error(foreign: ForeignSettings) -> None:
     """Translate an error code that is used as an error reference, and the variables for the caught error."""
     code = foreign.xml.get("errorRef")
     root = foreign.xml.getroottree().getroot()
     if code and all(error.get("id") != code for error in root.iterchildren(ERROR)):
         declare(foreign, "error", code, errorCode=code)
-    take_catch_variables(foreign)
+    translate_catch_variables(foreign)
 
 
-def take_catch_variables(foreign: ForeignSettings) -> None:
+def translate_catch_variables(foreign: ForeignSettings) -> None:
     """Record which variables receive the code and the message of a caught error or escalation."""
     for name, foreign_names in _CATCH_VARIABLE_ATTRIBUTES.items():
         for foreign_name in foreign_names:
@@ -74,7 +81,7 @@ def take_catch_variables(foreign: ForeignSettings) -> None:
         foreign.report_no_effect("errorVariableTransient")  # this engine keeps the variable longer
 
 
-def take_parts_of_error(foreign: ForeignSettings) -> None:
+def translate_error_fields(foreign: ForeignSettings) -> None:
     """Record which variables receive the fields of an error that a Flowable event catches."""
     definition = foreign.xml.find(bpmn("errorEventDefinition"))
     if definition is None:
@@ -83,14 +90,19 @@ def take_parts_of_error(foreign: ForeignSettings) -> None:
         attributes = dict(child.attrib.items())
         native_attribute = _ERROR_FIELDS.get(str(attributes.get("source")))
         variable = str(attributes.get("target") or "")
-        if native_attribute is None or not variable or set(attributes) != {"source", "target"} or not holds_only(child):
+        if (
+            native_attribute is None
+            or not variable
+            or set(attributes) != {"source", "target"}
+            or not has_no_children_except(child)
+        ):
             continue
         if definition.get(saanphaen(native_attribute)) in (None, variable):
             definition.set(saanphaen(native_attribute), variable)
             drop(child)
 
 
-def take_condition(foreign: ForeignSettings) -> None:
+def drop_redundant_variable_filter(foreign: ForeignSettings) -> None:
     """Remove a conditional event's variable filter if it covers every variable that the condition reads."""
     condition = foreign.xml.find(CONDITION)
     names = foreign.peek("variableName")

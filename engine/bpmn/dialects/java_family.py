@@ -21,26 +21,26 @@ from engine.bpmn.dialects.duplicate_settings import drop_duplicate_attributes, d
 from engine.bpmn.dialects.editing import (
     ForeignSettings,
     as_feel,
-    as_source,
+    as_setting_value,
     drop,
-    holds_only,
+    has_no_children_except,
     is_expression_text,
-    is_text,
+    is_text_only_element,
 )
-from engine.bpmn.dialects.forms import take_form
-from engine.bpmn.dialects.java_decisions import BINDINGS, take_decision, take_decision_task
+from engine.bpmn.dialects.forms import translate_form_fields
+from engine.bpmn.dialects.java_decisions import BINDINGS, translate_decision_call, translate_decision_task
 from engine.bpmn.dialects.java_events import (
-    take_catch_variables,
-    take_condition,
-    take_error,
-    take_message,
-    take_parts_of_error,
-    take_signal,
+    drop_redundant_variable_filter,
+    translate_catch_variables,
+    translate_error,
+    translate_error_fields,
+    translate_message,
+    translate_signal,
 )
-from engine.bpmn.dialects.java_loops import VARIABLE_PATH, take_loop
-from engine.bpmn.dialects.parameters import take_parameters
-from engine.bpmn.dialects.quartz import take_cron
-from engine.bpmn.juel import Untranslatable, quoted
+from engine.bpmn.dialects.java_loops import VARIABLE_PATH, translate_loop
+from engine.bpmn.dialects.parameters import translate_parameters
+from engine.bpmn.dialects.quartz import translate_cron
+from engine.bpmn.juel import Untranslatable, feel_string
 from engine.bpmn.parse_context import ParseContext, has_feel_prefix, text_of
 from engine.bpmn.vocabulary import EXTENSION_ELEMENTS, PROCESS, bpmn, local, reference, saanphaen, zeebe
 
@@ -100,9 +100,9 @@ _EXTERNAL_TASK_TYPES: Final = frozenset({"external", "external-worker"})
 def translate(xml: etree._Element, context: ParseContext) -> None:
     """Translate the Java engines' settings of one BPMN element."""
     foreign = ForeignSettings(xml, NAMESPACES, context)
-    if foreign.doubled:
-        drop_duplicate_attributes(xml, foreign.doubled, context)
-    if context.has_own_settings:
+    if foreign.duplicate_attributes:
+        drop_duplicate_attributes(xml, foreign.duplicate_attributes, context)
+    if context.has_zeebe_settings:
         drop_overridden_settings(foreign)
     for name in foreign.names():
         if name in WITHOUT_EFFECT or foreign.peek(name) == NEUTRAL_VALUES.get(name):
@@ -113,17 +113,17 @@ def translate(xml: etree._Element, context: ParseContext) -> None:
     handler = _TRANSLATORS.get(local(str(xml.tag)))
     if handler is not None:
         handler(foreign)
-    _take_extensions(foreign)
+    _translate_extensions(foreign)
 
 
 def _translate_user_task(foreign: ForeignSettings) -> None:
-    if foreign.is_set("sameDeployment"):
+    if foreign.take_if_true("sameDeployment"):
         foreign.report_no_effect("sameDeployment")  # a form always comes from the instance's own bundle
     for name, (setting, attribute) in _USER_TASK_SETTINGS.items():
         value = foreign.take(name)
         if value is not None and value.strip():
             value = "${initiator}" if value == _INITIATOR_PLACEHOLDER else value
-            foreign.put(setting, **{attribute: as_source(value)})
+            foreign.put(setting, **{attribute: as_setting_value(value)})
     reference = foreign.take("formRef")
     if reference is not None:
         binding = foreign.peek("formRefBinding")
@@ -138,7 +138,7 @@ def _translate_user_task(foreign: ForeignSettings) -> None:
         else:
             foreign.put("formDefinition", formKey=key)
     if reference is None and key is None:
-        take_form(foreign)
+        translate_form_fields(foreign)
 
 
 def _translate_implementation(foreign: ForeignSettings) -> None:
@@ -150,31 +150,35 @@ def _translate_implementation(foreign: ForeignSettings) -> None:
     if foreign.peek("type") in _EXTERNAL_TASK_TYPES and foreign.has_attribute("topic"):
         foreign.take("type")
         target = foreign if event is None else ForeignSettings(event, NAMESPACES, foreign.context)
-        target.put("taskDefinition", type=as_source(foreign.take("topic") or ""))
+        target.put("taskDefinition", type=as_setting_value(foreign.take("topic") or ""))
     elif event is None and foreign.has_attribute("decisionRef"):
-        take_decision(foreign)
+        translate_decision_call(foreign)
     elif event is None and foreign.peek("type") == "dmn":
-        take_decision_task(foreign)
+        translate_decision_task(foreign)
     elif event is None and foreign.has_attribute("expression"):
         _translate_expression_task(foreign)
 
 
 def _translate_message_event(foreign: ForeignSettings) -> None:
     _translate_implementation(foreign)
-    take_message(foreign)
+    translate_message(foreign)
 
 
 def _translate_signal_event(foreign: ForeignSettings) -> None:
     """Translate a signal. The variables that it carries become input mappings of the event."""
-    take_signal(foreign)
+    translate_signal(foreign)
     event = _parent_settings(foreign)
     for child in foreign.children("in"):
-        if holds_only(child) and "businessKey" not in child.attrib and _translate_variable_mapping(child, "in", event):
+        if (
+            has_no_children_except(child)
+            and "businessKey" not in child.attrib
+            and _translate_variable_mapping(child, "in", event)
+        ):
             drop(child)
 
 
 def _translate_multi_instance(foreign: ForeignSettings) -> None:
-    take_loop(foreign, _parent_settings(foreign))
+    translate_loop(foreign, _parent_settings(foreign))
 
 
 def _parent_settings(foreign: ForeignSettings) -> ForeignSettings:
@@ -216,7 +220,7 @@ def _translate_script(foreign: ForeignSettings) -> None:
     is_supported = any(name in language for name in ("feel", "juel")) or has_feel_prefix(text)
     if language and not is_supported:
         foreign.take("resultVariable")  # validation rejects the script for its language
-    if script is None or not is_supported or not is_text(script):
+    if script is None or not is_supported or not is_text_only_element(script):
         return
     expression = text if is_expression_text(text) else f"={text.removeprefix('=')}"
     if "feel" not in language and not is_expression_text(text):
@@ -234,12 +238,12 @@ def _translate_call_activity(foreign: ForeignSettings) -> None:
         return
     key = foreign.take("businessKey")
     if key:
-        foreign.map_input(as_source(key), "business_key")
-    passes_all_variables = foreign.is_set("inheritVariables")
+        foreign.map_input(as_setting_value(key), "business_key")
+    passes_all_variables = foreign.take_if_true("inheritVariables")
     returns_all_variables = False
     for child in foreign.children():
         direction = local(str(child.tag))
-        if direction not in ("in", "out") or not holds_only(child):
+        if direction not in ("in", "out") or not has_no_children_except(child):
             continue
         if child.get("variables") == "all" and set(map(str, child.attrib)) == {"variables"}:
             passes_all_variables |= direction == "in"
@@ -250,7 +254,7 @@ def _translate_call_activity(foreign: ForeignSettings) -> None:
     del xml.attrib["calledElement"]
     foreign.put(
         "calledElement",
-        processId=as_source(called),
+        processId=as_setting_value(called),
         **_take_called_version(foreign),
         propagateAllParentVariables=str(passes_all_variables).lower(),
         propagateAllChildVariables=str(returns_all_variables).lower(),
@@ -269,7 +273,7 @@ def _take_called_version(foreign: ForeignSettings) -> dict[str, str | None]:
         tag = foreign.take("calledElementVersionTag")
     if foreign.peek("calledElementType") == "key":
         foreign.take("calledElementType")
-    if foreign.is_set("sameDeployment"):
+    if foreign.take_if_true("sameDeployment"):
         binding = "deployment"
     return {"bindingType": binding or "latest", "versionTag": tag, "version": version}
 
@@ -280,7 +284,7 @@ def _translate_variable_mapping(child: etree._Element, direction: str, foreign: 
     if direction == "in" and set(attributes) == {"businessKey"}:
         # the caller's own key is inherited anyway
         if "processBusinessKey" not in str(attributes["businessKey"]):
-            foreign.map_input(as_source(str(attributes["businessKey"])), "business_key")
+            foreign.map_input(as_setting_value(str(attributes["businessKey"])), "business_key")
         return True
     target = str(attributes.pop("target", ""))
     expression = attributes.pop("sourceExpression", None)
@@ -289,7 +293,7 @@ def _translate_variable_mapping(child: etree._Element, direction: str, foreign: 
         return False
     if name is not None and not VARIABLE_PATH.fullmatch(str(name)):
         return False
-    source = f"={name}" if name is not None else as_source(str(expression))
+    source = f"={name}" if name is not None else as_setting_value(str(expression))
     if direction == "in":
         foreign.map_input(source, target)
     else:
@@ -299,16 +303,16 @@ def _translate_variable_mapping(child: etree._Element, direction: str, foreign: 
 
 def _translate_timer_cycle(foreign: ForeignSettings) -> None:
     """Translate a timer cycle and its end date, which these engines store in a separate attribute."""
-    take_cron(foreign.xml)
+    translate_cron(foreign.xml)
     end = foreign.take("endDate")
     if end:
-        foreign.xml.set(saanphaen("until"), as_source(end))
+        foreign.xml.set(saanphaen("until"), as_setting_value(end))
 
 
 def _translate_data_object(foreign: ForeignSettings) -> None:
     """Translate the initial value of a data object according to its type."""
     (value, *others) = foreign.children("value") or (None,)
-    if value is None or others or not is_text(value):
+    if value is None or others or not is_text_only_element(value):
         return
     text = text_of(value)
     kind = reference(foreign.xml.get("itemSubjectRef"))
@@ -320,14 +324,14 @@ def _translate_data_object(foreign: ForeignSettings) -> None:
     elif is_literal:
         initial_value = f"={text}"
     else:
-        initial_value = f"={quoted(text)}"
+        initial_value = f"={feel_string(text)}"
     foreign.xml.set(saanphaen("firstValue"), initial_value)
     drop(value)
 
 
 def _drop_empty_condition(foreign: ForeignSettings) -> None:
     """Remove an empty condition, which these engines treat as no condition."""
-    if not text_of(foreign.xml) and is_text(foreign.xml):
+    if not text_of(foreign.xml) and is_text_only_element(foreign.xml):
         foreign.report_no_effect("conditionExpression")
         drop(foreign.xml)
 
@@ -346,7 +350,7 @@ def _translate_start_event(foreign: ForeignSettings) -> None:
     if foreign.take("formKey") or foreign.take("formRef"):
         foreign.take("formRefBinding")
         foreign.report_no_effect("formKey")
-    take_parts_of_error(foreign)
+    translate_error_fields(foreign)
     for child in (*foreign.children("formData"), *foreign.children("formProperty")):
         foreign.report_no_effect(local(str(child.tag)))
         drop(child)
@@ -364,7 +368,7 @@ def _drop_ignored_extensions(foreign: ForeignSettings) -> None:
         for parameters in connector.findall("{*}inputOutput"):
             drop(parameters)
     for child in foreign.children():
-        if local(str(child.tag)) in WITHOUT_EFFECT and is_text(child):
+        if local(str(child.tag)) in WITHOUT_EFFECT and is_text_only_element(child):
             drop(child)
     for name in _UNUSED_ROLES:
         for child in foreign.children(name):
@@ -372,12 +376,14 @@ def _drop_ignored_extensions(foreign: ForeignSettings) -> None:
             drop(child)
 
 
-def _take_extensions(foreign: ForeignSettings) -> None:
+def _translate_extensions(foreign: ForeignSettings) -> None:
     """Translate the extension elements that any BPMN element can have: parameters, properties and retries."""
-    take_parameters(foreign)
+    translate_parameters(foreign)
     _drop_ignored_extensions(foreign)
     for child in foreign.children("properties"):
-        if child.attrib or not all(is_text(property_xml, "name", "value") for property_xml in child.iterchildren("*")):
+        if child.attrib or not all(
+            is_text_only_element(property_xml, "name", "value") for property_xml in child.iterchildren("*")
+        ):
             continue
         for property_xml in list(child.iterchildren("*")):
             foreign.add_property(
@@ -385,7 +391,7 @@ def _take_extensions(foreign: ForeignSettings) -> None:
             )
         drop(child)
     for child in foreign.children("failedJobRetryTimeCycle"):
-        if not is_text(child):
+        if not is_text_only_element(child):
             continue
         cycle = _RETRIES.fullmatch(text_of(child))
         task_definition = foreign.xml.find(f"{EXTENSION_ELEMENTS}/{zeebe('taskDefinition')}")
@@ -409,10 +415,10 @@ _TRANSLATORS: Final[Mapping[str, Callable[[ForeignSettings], None]]] = {
     "timeCycle": _translate_timer_cycle,
     "process": _translate_process,
     "startEvent": _translate_start_event,
-    "boundaryEvent": take_parts_of_error,
-    "errorEventDefinition": take_error,
-    "escalationEventDefinition": take_catch_variables,
-    "conditionalEventDefinition": take_condition,
+    "boundaryEvent": translate_error_fields,
+    "errorEventDefinition": translate_error,
+    "escalationEventDefinition": translate_catch_variables,
+    "conditionalEventDefinition": drop_redundant_variable_filter,
     "dataObject": _translate_data_object,
     "conditionExpression": _drop_empty_condition,
 }

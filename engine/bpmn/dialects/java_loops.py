@@ -12,15 +12,15 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import ForeignSettings, as_variable, drop, holds_only, is_expression_text
-from engine.bpmn.juel import quoted
+from engine.bpmn.dialects.editing import ForeignSettings, as_variable, drop, has_no_children_except, is_expression_text
+from engine.bpmn.juel import feel_string
 from engine.bpmn.vocabulary import local
 
 VARIABLE_PATH: Final = re.compile(r"[^\W\d]\w*(\.[^\W\d]\w*)*")
 """Matches a variable name or a dotted path into a variable."""
 
 
-def take_loop(foreign: ForeignSettings, activity: ForeignSettings) -> None:
+def translate_loop(foreign: ForeignSettings, activity: ForeignSettings) -> None:
     """Translate the collection of a multi-instance activity and the variables that each iteration sees."""
     collection = foreign.peek("collection")
     if collection is not None and not (is_expression_text(collection) or VARIABLE_PATH.fullmatch(collection.strip())):
@@ -34,14 +34,14 @@ def take_loop(foreign: ForeignSettings, activity: ForeignSettings) -> None:
         # `loopCounter` starts at 1, but the index starts at 0.
         activity.map_input("=loopCounter - 1", index)
     for aggregation in foreign.children("variableAggregation"):
-        _take_results(aggregation, foreign)
+        _translate_aggregation(aggregation, foreign)
 
 
-def _take_results(xml: etree._Element, foreign: ForeignSettings) -> None:
+def _translate_aggregation(xml: etree._Element, foreign: ForeignSettings) -> None:
     """Translate a variable aggregation, which collects variables from every iteration into a list."""
     target = xml.get("target")
     parts = list(xml.iterchildren("*"))
-    if not target or set(map(str, xml.attrib)) != {"target"} or not holds_only(xml, "variable"):
+    if not target or set(map(str, xml.attrib)) != {"target"} or not has_no_children_except(xml, "variable"):
         return
     entries: list[str] = []
     for part in parts:
@@ -53,6 +53,6 @@ def _take_results(xml: etree._Element, foreign: ForeignSettings) -> None:
             or set(part.attrib) - {"source", "target"}
         ):
             return
-        entries.append(f"{quoted(part.get('target') or source)}: {source}")
+        entries.append(f"{feel_string(part.get('target') or source)}: {source}")
     foreign.put("loopCharacteristics", outputCollection=target, outputElement=f"={{{', '.join(entries)}}}")
     drop(xml)

@@ -15,8 +15,15 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import ForeignSettings, as_source, declare, drop, holds_only, only_expression
-from engine.bpmn.dialects.quartz import take_cron
+from engine.bpmn.dialects.editing import (
+    ForeignSettings,
+    as_setting_value,
+    declare,
+    drop,
+    has_no_children_except,
+    role_expression_text,
+)
+from engine.bpmn.dialects.quartz import translate_cron
 from engine.bpmn.parse_context import ParseContext, text_of
 from engine.bpmn.vocabulary import SIGNAL, bpmn, local
 
@@ -34,11 +41,11 @@ _NEUTRAL_VALUES: Final = {"adHoc": "false", "waitForCompletion": "true", "indepe
 _PROPERTY_INPUTS: Final = frozenset(
     {"TaskName", "NodeName", "Comment", "Description", "Skippable", "Locale", "Content"}
 )
-_HARMLESS_META: Final = frozenset(
+_KNOWN_METADATA: Final = frozenset(
     {"elementname", "customAsync", "customTags", "customDescription", "customSLADueDate"}
     | {"isAutoConnection.source", "isAutoConnection.target"}
 )
-_TIME: Final = re.compile(
+_JBPM_DURATION: Final = re.compile(
     r"(?=.)(\d{1,9}d)?\s*(\d{1,9}h)?\s*(\d{1,9}m(?!s))?\s*(\d{1,9}s)?\s*(?:(\d{1,12})(?:ms)?)?", re.ASCII
 )
 _WORK_TASKS: Final = frozenset({"task", "serviceTask", "sendTask"})
@@ -59,18 +66,18 @@ def translate(xml: etree._Element, context: ParseContext) -> None:
         _TRANSLATORS[tag](foreign)
     if foreign.has_attribute("language") and xml.get("language") is None:
         xml.set("language", str(foreign.take("language")))
-    _take_extensions(foreign)
+    _drop_ignored_extensions(foreign)
 
 
-def _take_extensions(foreign: ForeignSettings) -> None:
+def _drop_ignored_extensions(foreign: ForeignSettings) -> None:
     """Remove empty scripts, imports, globals and known metadata. An SLA due date remains for validation."""
     for child in foreign.children():
         name = local(str(child.tag))
-        if name in _SCRIPTS and holds_only(child, "script") and not text_of(child):
+        if name in _SCRIPTS and has_no_children_except(child, "script") and not text_of(child):
             drop(child)
-        if not holds_only(child, "metaValue"):
+        if not has_no_children_except(child, "metaValue"):
             continue
-        if name == "metaData" and child.get("name") in _HARMLESS_META - {"customSLADueDate"}:
+        if name == "metaData" and child.get("name") in _KNOWN_METADATA - {"customSLADueDate"}:
             drop(child)
         elif name in ("import", "global"):
             foreign.report_no_effect(name)
@@ -79,13 +86,13 @@ def _take_extensions(foreign: ForeignSettings) -> None:
 
 def _translate_duration(foreign: ForeignSettings) -> None:
     """Write `2d3h10s`, or milliseconds, as an ISO 8601 duration."""
-    duration = _to_iso_duration(text_of(foreign.xml)) if holds_only(foreign.xml) else None
+    duration = _to_iso_duration(text_of(foreign.xml)) if has_no_children_except(foreign.xml) else None
     if duration is not None:
         foreign.xml.text = duration
 
 
 def _to_iso_duration(text: str) -> str | None:
-    match = _TIME.fullmatch(text)
+    match = _JBPM_DURATION.fullmatch(text)
     if match is None:
         return None
     days, hours, minutes, seconds, milliseconds = (part and part.rstrip("dhms") for part in match.groups())
@@ -109,13 +116,13 @@ def _translate_timer_cycle(foreign: ForeignSettings) -> None:
     """
     xml = foreign.xml
     delay, _, period = text_of(xml).partition("###")
-    time = _to_iso_duration(delay) if holds_only(xml) else None
+    time = _to_iso_duration(delay) if has_no_children_except(xml) else None
     if time is not None and time == _to_iso_duration(period or delay):
         xml.text = f"R/{time}"
         return
     if xml.get("language") == "cron":
         del xml.attrib["language"]
-    take_cron(xml)
+    translate_cron(xml)
 
 
 def _declare_signal(foreign: ForeignSettings) -> None:
@@ -123,7 +130,7 @@ def _declare_signal(foreign: ForeignSettings) -> None:
     name = (foreign.xml.get("signalRef") or "").strip()
     root = foreign.xml.getroottree().getroot()
     if name and all(signal.get("id") != name for signal in root.iterchildren(SIGNAL)):
-        declared = declare(foreign, "signal", f"signal_of_{foreign.element_id}", name=as_source(name))
+        declared = declare(foreign, "signal", f"signal_of_{foreign.element_id}", name=as_setting_value(name))
         foreign.xml.set("signalRef", str(declared.get("id")))
 
 
@@ -139,17 +146,17 @@ def _translate_user_task(foreign: ForeignSettings) -> None:
     actor_id, _ = constant_inputs.pop("ActorId", ("", []))
     actors = [actor_id] if actor_id else []
     for owner in list(foreign.xml.iterchildren(bpmn("potentialOwner"))):
-        actor = only_expression(owner)
+        actor = role_expression_text(owner)
         if actor:
             actors.append(actor)
             drop(owner)
     if len(actors) == 1 and "," not in actors[0]:
-        foreign.put("assignmentDefinition", assignee=as_source(actors[0]))  # a sole owner is assigned directly
+        foreign.put("assignmentDefinition", assignee=as_setting_value(actors[0]))  # a sole owner is assigned directly
     elif actors:
         foreign.put("assignmentDefinition", candidateUsers=",".join(actors))
     groups, _ = constant_inputs.pop("GroupId", ("", []))
     if groups:
-        foreign.put("assignmentDefinition", candidateGroups=as_source(groups))
+        foreign.put("assignmentDefinition", candidateGroups=as_setting_value(groups))
     for name, (text, _) in constant_inputs.items():
         if name in _PROPERTY_INPUTS and text:
             foreign.add_property(name, text)
@@ -169,7 +176,7 @@ def _is_simple_association(association: etree._Element) -> bool:
     attribute_names = {
         local(str(name)) for descendant in association.iterdescendants("*") for name in descendant.attrib
     }
-    return attribute_names <= {"id", "type"} and holds_only(
+    return attribute_names <= {"id", "type"} and has_no_children_except(
         association, "sourceRef", "targetRef", "assignment", "from", "to"
     )
 
@@ -183,12 +190,12 @@ def _remove_inputs(xml: etree._Element, inputs: dict[str, str], names: frozenset
             drop(association)
     for specification in list(xml.iterchildren(bpmn("ioSpecification"))):
         for input_xml in list(specification.iterchildren(bpmn("dataInput"))):
-            if input_xml.get("id") in removed_ids and holds_only(input_xml):
+            if input_xml.get("id") in removed_ids and has_no_children_except(input_xml):
                 drop(input_xml)
         for input_xml in list(specification.iterfind(f"{bpmn('inputSet')}/{bpmn('dataInputRefs')}")):
             if text_of(input_xml) in removed_ids:
                 drop(input_xml)
-        if holds_only(specification, "inputSet", "outputSet"):
+        if has_no_children_except(specification, "inputSet", "outputSet"):
             drop(specification)
 
 

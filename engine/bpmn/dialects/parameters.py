@@ -10,15 +10,15 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import ForeignSettings, as_feel, as_source, drop, is_text
-from engine.bpmn.juel import Untranslatable, is_juel, quoted, to_feel
+from engine.bpmn.dialects.editing import ForeignSettings, as_feel, as_setting_value, drop, is_text_only_element
+from engine.bpmn.juel import Untranslatable, feel_string, is_juel, to_feel
 from engine.bpmn.parse_context import has_feel_prefix, text_of
 from engine.bpmn.vocabulary import bpmn, local, saanphaen
 
 _DIRECTIONS: Final = frozenset({"inputParameter", "outputParameter"})
 
 
-def take_parameters(foreign: ForeignSettings) -> None:
+def translate_parameters(foreign: ForeignSettings) -> None:
     """Translate every parameter that has an equivalent. Scripts remain for validation to report."""
     for container in foreign.children("inputOutput"):
         for parameter in list(container.iterchildren("*")):
@@ -48,7 +48,7 @@ def _mapping_source(parameter: etree._Element) -> str | None:
     if set(parameter.attrib) != {"name"}:
         return None
     if not parts:
-        return as_source(text_of(parameter)) or '=""'
+        return as_setting_value(text_of(parameter)) or '=""'
     try:
         return f"={_structure_to_feel(parts[0])}" if len(parts) == 1 else None
     except Untranslatable:
@@ -66,7 +66,7 @@ def _structure_to_feel(xml: etree._Element) -> str:
         case "list":
             return f"[{', '.join(map(_structure_to_feel, parts))}]"
         case "map":
-            entries = (f"{quoted(str(entry.get('key')))}: {_entry_to_feel(entry)}" for entry in parts)
+            entries = (f"{feel_string(str(entry.get('key')))}: {_entry_to_feel(entry)}" for entry in parts)
             return f"{{{', '.join(entries)}}}"
         case "value":
             return _text_to_feel(xml)
@@ -80,9 +80,9 @@ def _entry_to_feel(xml: etree._Element) -> str:
 
 
 def _text_to_feel(xml: etree._Element) -> str:
-    if not is_text(xml, "name", "key"):
+    if not is_text_only_element(xml, "name", "key"):
         raise Untranslatable("it is not a simple value or condition")
     text = text_of(xml)
     if has_feel_prefix(text):
         return f"({as_feel(text)})"
-    return to_feel(text) if is_juel(text) else quoted(text)
+    return to_feel(text) if is_juel(text) else feel_string(text)

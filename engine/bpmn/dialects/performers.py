@@ -12,7 +12,7 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import ForeignSettings, drop, is_formal, only_expression, parts_of_role
+from engine.bpmn.dialects.editing import ForeignSettings, drop, is_formal, parts_of_role, role_expression_text
 from engine.bpmn.parse_context import has_feel_prefix, text_of
 from engine.bpmn.vocabulary import EXTENSION_ELEMENTS, bpmn, local, reference, zeebe
 
@@ -22,7 +22,7 @@ _PERFORMERS: Final = (bpmn("humanPerformer"), bpmn("performer"))
 _DESCRIPTIVE_ROLES: Final = (bpmn("performer"), bpmn("resourceRole"))
 
 
-def take_resource_roles(foreign: ForeignSettings, resources: Mapping[str, str]) -> None:
+def translate_resource_roles(foreign: ForeignSettings, resources: Mapping[str, str]) -> None:
     """Translate the roles that assign a user task. Unsupported roles remain for validation to report.
 
     Args:
@@ -30,14 +30,14 @@ def take_resource_roles(foreign: ForeignSettings, resources: Mapping[str, str]) 
         resources: The names of the file's resources by id; a potential owner that refers to one is a group.
     """
     for xml in list(foreign.xml.iterchildren(*_PERFORMERS)):
-        name = _ONE_USER.sub(r"\1", only_expression(xml)) or _resource_name(xml, resources)
+        name = _ONE_USER.sub(r"\1", role_expression_text(xml)) or _resource_name(xml, resources)
         if name and ("(" not in name or has_feel_prefix(name)):
             foreign.put("assignmentDefinition", assignee=name)
             drop(xml)
     users: list[str] = []
     groups: list[str] = []
     for xml in list(foreign.xml.iterchildren(bpmn("potentialOwner"))):
-        text = only_expression(xml)
+        text = role_expression_text(xml)
         resource = _resource_name(xml, resources)
         if text.startswith("="):  # a FEEL expression yields a list of groups
             foreign.put("assignmentDefinition", candidateGroups=text)

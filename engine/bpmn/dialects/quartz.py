@@ -10,7 +10,7 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import holds_only
+from engine.bpmn.dialects.editing import has_no_children_except
 from engine.bpmn.parse_context import text_of
 
 _DAYS: Final = ("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT")
@@ -21,12 +21,12 @@ _LAST_OR_NTH: Final = re.compile(r"([1-7])(L|#[1-5])", re.ASCII)
 _SPAN: Final = re.compile(r"([1-7])(?:-([1-7]))?(?:/([1-7]))?", re.ASCII)
 
 
-def take_cron(xml: etree._Element) -> None:
+def translate_cron(xml: etree._Element) -> None:
     """Replace the weekday numbers of a cron expression with names, and remove a wildcard year."""
     fields = text_of(xml).split()
     if len(fields) == _FIELD_COUNT + 1 and fields[-1] == "*":
         fields.pop()
-    if len(fields) == _FIELD_COUNT and holds_only(xml):
+    if len(fields) == _FIELD_COUNT and has_no_children_except(xml):
         xml.text = " ".join([*fields[:-1], ",".join(_to_day_names(part) for part in fields[-1].split(","))])
 
 

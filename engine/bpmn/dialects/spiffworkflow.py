@@ -14,8 +14,8 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import ForeignSettings, as_feel, drop, holds_only, is_text
-from engine.bpmn.juel import quoted
+from engine.bpmn.dialects.editing import ForeignSettings, as_feel, drop, has_no_children_except, is_text_only_element
+from engine.bpmn.juel import feel_string
 from engine.bpmn.parse_context import ParseContext, has_feel_prefix, text_of
 from engine.bpmn.vocabulary import local, saanphaen
 
@@ -24,51 +24,51 @@ NAMESPACES: Final = frozenset(
 )
 
 _PYTHON: Final = "Python"
-_EXPRESSIONS: Final = frozenset(
+_EXPRESSION_TAGS: Final = frozenset(
     {"conditionExpression", "condition", "completionCondition", "loopCardinality", "loopCondition"}
 )
-_TIMES: Final = frozenset({"timeDuration", "timeDate", "timeCycle"})
+_TIMER_TAGS: Final = frozenset({"timeDuration", "timeDate", "timeCycle"})
 _QUOTED: Final = re.compile(r"\"([^\"'\\]*)\"|'([^\"'\\]*)'")
 _NUMBER: Final = re.compile(r"-?\d+(\.\d+)?")
-_FORMS: Final = frozenset({"formJsonSchemaFilename", "formUiSchemaFilename"})
-_TEXTS: Final = frozenset({"instructionsForEndUser", "signalButtonLabel"})
+_FORM_PROPERTIES: Final = frozenset({"formJsonSchemaFilename", "formUiSchemaFilename"})
+_TEXT_TAGS: Final = frozenset({"instructionsForEndUser", "signalButtonLabel"})
 _UNIT_TESTS: Final = "unitTests"  # script tests, which only the author needs
 
 
 def translate(xml: etree._Element, context: ParseContext) -> None:
     """Translate the SpiffWorkflow settings of one BPMN element."""
-    _take_language(xml)
+    _translate_expression(xml)
     foreign = ForeignSettings(xml, NAMESPACES, context)
     foreign.take("scriptsOnInstances")  # scripts are refused, wherever they run
     for child in foreign.children():
         match local(str(child.tag)):
             case "properties" if all(
-                is_text(property_xml, "name", "value") for property_xml in child.iterchildren("*")
+                is_text_only_element(property_xml, "name", "value") for property_xml in child.iterchildren("*")
             ):
                 _translate_properties(child, foreign)
-            case "serviceTaskOperator" if holds_only(child, "parameters", "parameter"):
+            case "serviceTaskOperator" if has_no_children_except(child, "parameters", "parameter"):
                 _translate_operator(child, foreign)
-            case "calledDecisionId" if is_text(child):
+            case "calledDecisionId" if is_text_only_element(child):
                 called = foreign.put("calledDecision", decisionId=text_of(child))
                 called.set(saanphaen("resultAs"), "variables")
                 drop(child)
-            case name if name in _TEXTS and is_text(child):
+            case name if name in _TEXT_TAGS and is_text_only_element(child):
                 foreign.add_property(name, text_of(child))
                 drop(child)
             case name if name == _UNIT_TESTS:
                 drop(child)
 
 
-def _take_language(xml: etree._Element) -> None:
+def _translate_expression(xml: etree._Element) -> None:
     """Mark an expression as Python unless it is a literal, and remove the quotes around a timer value."""
     tag = local(str(xml.tag))
     text = text_of(xml)
-    if tag in _EXPRESSIONS and xml.get("language") is None and not text.startswith("="):
+    if tag in _EXPRESSION_TAGS and xml.get("language") is None and not text.startswith("="):
         if text not in ("True", "False", "true", "false") and not text.isdigit():
             xml.set("language", _PYTHON)
-        elif holds_only(xml):
+        elif has_no_children_except(xml):
             xml.text = text.lower()
-    elif tag in _TIMES and holds_only(xml) and (match := _QUOTED.fullmatch(text)):
+    elif tag in _TIMER_TAGS and has_no_children_except(xml) and (match := _QUOTED.fullmatch(text)):
         xml.text = match[1] or match[2]
 
 
@@ -76,7 +76,7 @@ def _translate_properties(properties: etree._Element, foreign: ForeignSettings) 
     for property_xml in list(properties.iterchildren("*")):
         name = str(property_xml.get("name") or "")
         value = str(property_xml.get("value") or "")
-        if name in _FORMS:  # a form outside the bundle, which validation reports
+        if name in _FORM_PROPERTIES:  # a form outside the bundle, which validation reports
             if name == "formJsonSchemaFilename":
                 foreign.put("formDefinition", formKey=value)
         else:
@@ -107,7 +107,7 @@ def _value_to_feel(text: str) -> str | None:
         return as_feel(stripped)
     match = _QUOTED.fullmatch(stripped)
     if match is not None:
-        return quoted(match[1] or match[2] or "")
+        return feel_string(match[1] or match[2] or "")
     if _NUMBER.fullmatch(stripped):
         return stripped
     if stripped in ("True", "False"):

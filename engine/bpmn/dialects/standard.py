@@ -13,29 +13,29 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import ForeignSettings, drop, is_text
-from engine.bpmn.dialects.performers import take_resource_roles
+from engine.bpmn.dialects.editing import ForeignSettings, drop, is_text_only_element
+from engine.bpmn.dialects.performers import translate_resource_roles
 from engine.bpmn.parse_context import ParseContext, has_feel_prefix, text_of
 from engine.bpmn.vocabulary import bpmn, local, saanphaen, zeebe
 
 USER_TASK: Final = bpmn("userTask")
 TASKS_WITH_IMPLEMENTATION: Final = frozenset({bpmn("serviceTask"), bpmn("sendTask"), bpmn("businessRuleTask")})
-_LANGUAGES: Final = {bpmn("scriptTask"): "scriptFormat", bpmn("globalScriptTask"): "scriptLanguage"}
-_FEEL: Final = re.compile(
+_LANGUAGE_ATTRIBUTES: Final = {bpmn("scriptTask"): "scriptFormat", bpmn("globalScriptTask"): "scriptLanguage"}
+_FEEL_LANGUAGE: Final = re.compile(
     r"feel|(text|application)/(x-)?feel|https?://www\.omg\.org/spec/(DMN|FEEL)/\S*", re.IGNORECASE
 )
-_TYPE: Final = re.compile(r"[^\W\d][\w. -]*")
+_TASK_TYPE: Final = re.compile(r"[^\W\d][\w. -]*")
 _TECHNOLOGIES: Final = frozenset({"webService", "unspecified", "other"})  # values from the drafts of BPMN 2.0
-_SETTINGS: Final = tuple(zeebe(name) for name in ("taskDefinition", "calledDecision", "script"))
+_IMPLEMENTATION_SETTINGS: Final = tuple(zeebe(name) for name in ("taskDefinition", "calledDecision", "script"))
 
 
 def translate(xml: etree._Element, context: ParseContext, resources: Mapping[str, str]) -> None:
     """Translate a task's roles, implementation or script. `resources` maps resource IDs to names."""
     if xml.tag == USER_TASK:
-        take_resource_roles(ForeignSettings(xml, (), context), resources)
+        translate_resource_roles(ForeignSettings(xml, (), context), resources)
     elif xml.tag in TASKS_WITH_IMPLEMENTATION:
         _translate_implementation(xml, context)
-    elif xml.tag in _LANGUAGES:
+    elif xml.tag in _LANGUAGE_ATTRIBUTES:
         _translate_script(xml, context)
 
 
@@ -45,12 +45,12 @@ def _translate_implementation(xml: etree._Element, context: ParseContext) -> Non
     # Values such as `##WebService` name a technology, not a task type.
     if not name or name in _TECHNOLOGIES or name.startswith("##") or xml.get("messageRef"):
         return
-    setting = next(xml.iterdescendants(*_SETTINGS), None)
+    setting = next(xml.iterdescendants(*_IMPLEMENTATION_SETTINGS), None)
     if setting is not None:  # the setting takes precedence
         del xml.attrib["implementation"]
         if name not in setting.attrib.values():
             ForeignSettings(xml, (), context).report_conflict("implementation", local(str(setting.tag)))
-    elif _TYPE.fullmatch(name):
+    elif _TASK_TYPE.fullmatch(name):
         del xml.attrib["implementation"]
         ForeignSettings(xml, (), context).put("taskDefinition", type=name)
 
@@ -61,12 +61,14 @@ def _translate_script(xml: etree._Element, context: ParseContext) -> None:
     The standard has no attribute that names a result variable.
     """
     script = xml.find(bpmn("script"))
-    language_attribute = _LANGUAGES[str(xml.tag)]
-    if script is None or not is_text(script):
+    language_attribute = _LANGUAGE_ATTRIBUTES[str(xml.tag)]
+    if script is None or not is_text_only_element(script):
         return
-    if not _FEEL.fullmatch((xml.get(language_attribute) or "").strip()) and not has_feel_prefix(text_of(script)):
+    if not _FEEL_LANGUAGE.fullmatch((xml.get(language_attribute) or "").strip()) and not has_feel_prefix(
+        text_of(script)
+    ):
         return
-    if next(xml.iterdescendants(*_SETTINGS), None) is None:
+    if next(xml.iterdescendants(*_IMPLEMENTATION_SETTINGS), None) is None:
         setting = ForeignSettings(xml, (), context).put("script", expression=f"={text_of(script).removeprefix('=')}")
         setting.set(saanphaen("resultAs"), "variables")
         drop(script)

@@ -7,7 +7,7 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.flow_names import name_flows
+from engine.bpmn.flow_names import write_generated_flow_ids
 from engine.bpmn.hardened_xml import decode_xml, parse
 from engine.bpmn.layout.drawing import draw
 from engine.bpmn.layout.drawn import new_diagram
@@ -18,7 +18,7 @@ from engine.bpmn.reader import read
 from engine.bpmn.vocabulary import BPMNDI, DIAGRAM, SEQUENCE_FLOW
 
 _ENCODING: Final = re.compile(r"""(<\?xml\b[^>]*?\bencoding\s*=\s*["'])[^"']*""")
-_CLOSING: Final = re.compile(r"</[^<>]*>(?:\s|<!--.*?-->|<\?.*?\?>)*\Z", re.DOTALL)
+_ROOT_CLOSING_TAG: Final = re.compile(r"</[^<>]*>(?:\s|<!--.*?-->|<\?.*?\?>)*\Z", re.DOTALL)
 _DEFAULT_LIMITS: Final = Limits()
 
 
@@ -39,7 +39,7 @@ def with_layout(data: bytes, file: str = "", limits: Limits = _DEFAULT_LIMITS) -
     if not drawing.plane or (not drawing.shapes and root.find(DIAGRAM) is not None):
         return data
     text = _prepare_text(data, file, root, definitions)
-    closing_tag = _CLOSING.search(text)
+    closing_tag = _ROOT_CLOSING_TAG.search(text)
     if closing_tag is None:
         return data
     diagram = new_diagram(drawing)
@@ -64,5 +64,5 @@ def _prepare_text(data: bytes, file: str, root: etree._Element, definitions: Def
         return in_utf_8(data, file).decode()
     for xml in empty_diagrams:
         root.remove(xml)
-    name_flows(root, definitions)
+    write_generated_flow_ids(root, definitions)
     return etree.tostring(root, encoding="utf-8", xml_declaration=True).decode()

@@ -56,7 +56,7 @@ def _place_shape(board: Board, step: str, shape: DiagramShape, flows: Flows, lan
     for flow in incoming:
         if outgoing and flow in board.ends:
             outgoing_flow = outgoing.get(board.ends[flow][1]) or next(iter(outgoing.values()))
-            if lane in board.drawing.shapes and board.attempt(
+            if lane in board.drawing.shapes and board.apply_first_successful(
                 [partial(_place_in_new_column, board, flow, block, outgoing_flow, lane)]
             ):
                 return True

@@ -15,13 +15,13 @@ class LayoutBlock:
     drawing: Drawing
     entry: str
     exit: str
-    out: tuple[Point, ...] = ()  # waypoints from the exit step to the block's border, if that edge bends
+    exit_waypoints: tuple[Point, ...] = ()  # waypoints from the exit step to the block's border, if that edge bends
 
     @property
-    def frame(self) -> DiagramShape:
+    def bounding_box(self) -> DiagramShape:
         """The bounding rectangle of the block."""
         shapes = self.drawing.shapes.values()
-        points = [*self.out, *(point for line in self.drawing.edges.values() for point in line)]
+        points = [*self.exit_waypoints, *(point for line in self.drawing.edges.values() for point in line)]
         left = min(*(shape.x for shape in shapes), *(x for x, _ in points), float("inf"))
         top = min(*(shape.y for shape in shapes), *(y for _, y in points), float("inf"))
         right = max(*(shape.right for shape in shapes), *(x for x, _ in points), float("-inf"))
@@ -37,7 +37,7 @@ class LayoutBlock:
     def exit_path(self) -> tuple[Point, ...]:
         """The waypoints of the outgoing edge, up to where it leaves the block on the right."""
         last = self.drawing.shapes[self.exit]
-        return self.out or ((last.right, last.middle[1]),)
+        return self.exit_waypoints or ((last.right, last.middle[1]),)
 
     def moved(self, right: float, down: float) -> LayoutBlock:
         """Return a copy of the block that is shifted right and down."""
@@ -45,16 +45,16 @@ class LayoutBlock:
             name: replace(shape, x=shape.x + right, y=shape.y + down) for name, shape in self.drawing.shapes.items()
         }
         edges = {name: [(x + right, y + down) for x, y in points] for name, points in self.drawing.edges.items()}
-        out = tuple((x + right, y + down) for x, y in self.out)
-        return replace(self, drawing=Drawing(self.drawing.plane, shapes, edges), out=out)
+        out = tuple((x + right, y + down) for x, y in self.exit_waypoints)
+        return replace(self, drawing=Drawing(self.drawing.plane, shapes, edges), exit_waypoints=out)
 
     def mirrored(self) -> LayoutBlock:
         """Return a mirrored copy of the block, for a row that runs from right to left."""
         shapes = {name: replace(shape, x=-shape.right) for name, shape in self.drawing.shapes.items()}
         edges = {name: [(-x, y) for x, y in points] for name, points in self.drawing.edges.items()}
         out = tuple((-x, y) for x, y in self.exit_path)
-        return replace(self, drawing=Drawing(self.drawing.plane, shapes, edges), out=out)
+        return replace(self, drawing=Drawing(self.drawing.plane, shapes, edges), exit_waypoints=out)
 
     def at(self, left: float, height: float) -> LayoutBlock:
         """Return a copy with its left side at `left` and the centre of its entry shape at `entry_y`."""
-        return self.moved(left - self.frame.x, height - self.first.middle[1])
+        return self.moved(left - self.bounding_box.x, height - self.first.middle[1])

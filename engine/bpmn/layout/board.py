@@ -19,7 +19,7 @@ from engine.bpmn.layout.block import LayoutBlock
 from engine.bpmn.layout.drawing import DiagramShape, Drawing
 from engine.bpmn.layout.gaps import CONTAINER_KINDS, DOWN, RIGHT, open_gap
 from engine.bpmn.layout.grid import EVENT_SIZE, straightened
-from engine.bpmn.layout.routes import crosses, join_edges, name_boxes, route
+from engine.bpmn.layout.routes import event_and_gateway_label_boxes, join_edges, route_edge, segment_crosses_shape
 
 _GAP: Final = 40.0  # between steps
 _MIN_SPACING: Final = 20.0  # edge length on each side of an inserted block, and padding inside a container
@@ -54,11 +54,13 @@ class Board:
             for above in (0, _GAP + _MIN_SPACING)
             for segment in horizontal_segments
         ]
-        return self.attempt([*attempts, partial(self._insert_and_reroute, flow_id, block, onward_id)])
+        return self.apply_first_successful([*attempts, partial(self._insert_and_reroute, flow_id, block, onward_id)])
 
     def put_after(self, source: str, block: LayoutBlock, flow_id: str) -> bool:
         """Place a block after a step and connect them with a new edge."""
-        return self.attempt([lambda: self._place_beside(source, block) and self.connect(flow_id, source, block.entry)])
+        return self.apply_first_successful(
+            [lambda: self._place_beside(source, block) and self.connect(flow_id, source, block.entry)]
+        )
 
     def connect(self, flow_id: str, source: str, target: str) -> bool:
         """Route an edge between two steps, around any obstacles. Return whether a route was found."""
@@ -76,10 +78,10 @@ class Board:
         ]
         other_edges = [points for name, points in self.drawing.edges.items() if name != flow_id]
         from_boundary = source in self.hosts
-        label_boxes = name_boxes(
+        label_boxes = event_and_gateway_label_boxes(
             {key: shape for key, shape in shapes.items() if key != source or not from_boundary}, self.labels
         )
-        points = route(
+        points = route_edge(
             shapes[source],
             shapes[target],
             obstacles,
@@ -124,7 +126,7 @@ class Board:
                 self.drawing.edges.pop(name, None)
         return True
 
-    def block_of(self, step: str, shape_ids: Collection[str]) -> LayoutBlock | None:
+    def block_for_step(self, step: str, shape_ids: Collection[str]) -> LayoutBlock | None:
         """Return a block of a step and the shapes that move with it, or None if the step is not drawn."""
         shapes = {name: shape for name, shape in self.drawing.shapes.items() if name in shape_ids}
         inner = {name for name, ends in self.ends.items() if set(ends) <= set(shape_ids)}
@@ -139,7 +141,7 @@ class Board:
             if flow_id not in excluded and ends[0] != ends[1] and (ends[0] in shape_ids) != (ends[1] in shape_ids)
         }
 
-    def attempt(self, changes: Iterable[Callable[[], bool]]) -> bool:
+    def apply_first_successful(self, changes: Iterable[Callable[[], bool]]) -> bool:
         """Apply the first change that succeeds, rolling back each one that fails."""
         for change in changes:
             snapshot = Drawing(self.drawing.plane, dict(self.drawing.shapes), dict(self.drawing.edges)), dict(self.ends)
@@ -150,7 +152,7 @@ class Board:
 
     def _insert_on_segment(self, flow_id: str, segment: int, block: LayoutBlock, onward_id: str) -> bool:
         """Insert a block into a horizontal segment of an edge, lengthening the segment if necessary."""
-        width = block.frame.width
+        width = block.bounding_box.width
         start, end = self.drawing.edges[flow_id][segment : segment + 2]
         left_x, right_x = sorted((start[0], end[0]))
         if right_x - left_x < width + 2 * _MIN_SPACING:
@@ -163,7 +165,7 @@ class Board:
         source, target = self.ends[flow_id]
         oriented = block if leads_right or block.entry == block.exit else block.mirrored()
         placed = oriented.at((left_x + right_x - width) / 2, start[1])
-        frame = placed.frame
+        frame = placed.bounding_box
         if not all(self.drawing.shapes[name].contains(frame) for name in self._containers_of(source)):
             return False
         if not self._add_if_free(placed, flow_id):
@@ -186,7 +188,7 @@ class Board:
         """Insert a block into a horizontal segment of an edge, after moving the neighbouring rows away."""
         points = self.drawing.edges[flow_id]
         row = points[segment][1]
-        self._open_gap(DOWN, row + 1, block.frame.bottom - block.first.middle[1])
+        self._open_gap(DOWN, row + 1, block.bounding_box.bottom - block.first.middle[1])
         self._open_gap(DOWN, row - 1, space_above)
         return len(self.drawing.edges[flow_id]) == len(points) and self._insert_on_segment(
             flow_id, segment, block, onward_id
@@ -207,12 +209,14 @@ class Board:
         if source not in self.drawing.shapes:
             return False
         places = [(row, make_space) for row in range(_MAX_ROWS) for make_space in (False, True)]
-        return self.attempt([partial(self._place_in_row, source, block, row, make_space) for row, make_space in places])
+        return self.apply_first_successful(
+            [partial(self._place_in_row, source, block, row, make_space) for row, make_space in places]
+        )
 
     # only called in this file
     def _place_in_row(self, source: str, block: LayoutBlock, row: int, make_space: bool) -> bool:  # noqa: FBT001
         predecessor = self.drawing.shapes[source]
-        frame = block.frame
+        frame = block.bounding_box
         if make_space:
             self._open_gap(RIGHT, predecessor.right, frame.width + _GAP)
         entry_y = predecessor.middle[1] + row * (frame.height + _GAP)
@@ -220,7 +224,7 @@ class Board:
 
     def _add_if_free(self, block: LayoutBlock, *ignored_edges: str) -> bool:
         """Add a block if it overlaps no shape and no edge except `ignored_edges`. Return whether it was added."""
-        frame = block.frame
+        frame = block.bounding_box
         padded_frame = DiagramShape(
             frame.x - _CLEARANCE, frame.y - _CLEARANCE, frame.width + 2 * _CLEARANCE, frame.height + 2 * _CLEARANCE
         )
@@ -230,7 +234,9 @@ class Board:
             if shape.overlaps(frame if shape.kind in CONTAINER_KINDS else padded_frame):
                 return False
         for name, points in self.drawing.edges.items():
-            if name not in ignored_edges and any(crosses(start, end, frame) for start, end in pairwise(points)):
+            if name not in ignored_edges and any(
+                segment_crosses_shape(start, end, frame) for start, end in pairwise(points)
+            ):
                 return False
         self.drawing.shapes |= block.drawing.shapes
         self.drawing.edges |= block.drawing.edges
@@ -239,12 +245,12 @@ class Board:
     def _grow_containers(self, source: str, block: LayoutBlock) -> LayoutBlock:
         """Enlarge the sub-processes, lanes and pool around the source step so that they contain the block."""
         for name in self._containers_of(source):
-            overflow_above = self.drawing.shapes[name].y + _MIN_SPACING - block.frame.y
+            overflow_above = self.drawing.shapes[name].y + _MIN_SPACING - block.bounding_box.y
             if overflow_above > 0:
                 self._open_gap(DOWN, self.drawing.shapes[name].y + 1, overflow_above)
                 block = block.moved(0, overflow_above)
             container = self.drawing.shapes[name]
-            frame = block.frame
+            frame = block.bounding_box
             self._open_gap(RIGHT, container.right - 1, frame.right + _MIN_SPACING - container.right)
             self._open_gap(DOWN, container.bottom - 1, frame.bottom + _MIN_SPACING - container.bottom)
         return block

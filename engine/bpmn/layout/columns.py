@@ -28,7 +28,7 @@ def put_in_column(board: Board, flow: str, block: LayoutBlock, onward: str) -> b
     if shapes[target].right < shapes[source].x and len({y for _, y in board.drawing.edges.get(flow, ())}) == 1:
         gap_x = shapes[target].right + 1
         block = block.mirrored()
-    open_gap(board.drawing, board.hosts, board.ends, axis=RIGHT, at=gap_x, size=block.frame.width + 3 * _GAP)
+    open_gap(board.drawing, board.hosts, board.ends, axis=RIGHT, at=gap_x, size=block.bounding_box.width + 3 * _GAP)
     placed = block.at(gap_x + _GAP, shapes[source].middle[1])
     shapes |= placed.drawing.shapes
     board.drawing.edges |= placed.drawing.edges | {onward: [shapes[block.exit].middle, shapes[target].middle]}

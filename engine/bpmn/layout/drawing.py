@@ -94,7 +94,7 @@ def draw(definitions: Definitions, scene: Scene) -> Drawing:
         for process_id in processes
         if process_id not in {pool_process_id for _, pool_process_id in pool_rows}
     ]
-    lane_depths = {process_id: _depth(scene.lanes.get(process_id, ())) for process_id in processes}
+    lane_depths = {process_id: _lane_nesting_depth(scene.lanes.get(process_id, ())) for process_id in processes}
     width = max(
         (
             layouts[pool_process_id][pool_process_id].width
@@ -128,7 +128,7 @@ def draw(definitions: Definitions, scene: Scene) -> Drawing:
             drawing,
         )
         top += process_layout.height + _POOL_GAP
-    _draw_lines(scene, drawing)
+    _draw_associations_and_messages(scene, drawing)
     return drawing
 
 
@@ -224,8 +224,8 @@ def _innermost(lanes: Sequence[Lane]) -> Iterator[Lane]:
             yield lane
 
 
-def _depth(lanes: Sequence[Lane]) -> int:
-    return 1 + max(_depth(lane.inner) for lane in lanes) if lanes else 0
+def _lane_nesting_depth(lanes: Sequence[Lane]) -> int:
+    return 1 + max(_lane_nesting_depth(lane.inner) for lane in lanes) if lanes else 0
 
 
 def _draw_lanes(lanes: Sequence[Lane], layout: _ScopeLayout, frame: DiagramShape, drawing: Drawing) -> None:
@@ -278,7 +278,7 @@ def _draw_scopes(process: Process, layouts: Mapping[str, _ScopeLayout], origin: 
             drawing.edges[name] = [(left + x, top + y) for x, y in points]
 
 
-def _draw_lines(scene: Scene, drawing: Drawing) -> None:
+def _draw_associations_and_messages(scene: Scene, drawing: Drawing) -> None:
     for line in scene.associations:
         ends = drawing.shapes.get(line.source), drawing.shapes.get(line.target)
         if line.id not in drawing.edges and ends[0] is not None and ends[1] is not None:

@@ -64,20 +64,20 @@ class DiagramPlane:
         """Read the plane on which an element is drawn, or return None if it is not drawn."""
         shapes = (xml for xml in root.iter(SHAPE) if depicted_element_id(xml) == element_id)
         plane = next((xml.getparent() for xml in shapes), None)
-        return None if plane is None else cls.of(plane, root)
+        return None if plane is None else cls.from_xml(plane, root)
 
     @classmethod
-    def of(cls, plane: etree._Element, root: etree._Element) -> DiagramPlane:
+    def from_xml(cls, plane: etree._Element, root: etree._Element) -> DiagramPlane:
         """Read a plane. Shapes and edges without usable coordinates are skipped and stay unchanged."""
         elements_by_id = {str(xml.get("id")): xml for xml in root.iter(f"{{{BPMN}}}*") if xml.get("id")}
         before = Drawing(depicted_element_id(plane))
         labels: dict[str, DiagramShape] = {}
         for xml in plane.iterchildren(SHAPE):
-            shape = _shape_of(xml, elements_by_id)
+            shape = _read_shape(xml, elements_by_id)
             if shape is not None:
                 before.shapes.setdefault(depicted_element_id(xml), shape)
                 label = xml.find(_LABEL)
-                if label is not None and (box := _shape_of(label, {})):
+                if label is not None and (box := _read_shape(label, {})):
                     labels[depicted_element_id(xml)] = DiagramShape(
                         box.x - shape.x, box.y - shape.y, box.width, box.height
                     )
@@ -140,7 +140,7 @@ def replace_layout(root: etree._Element, drawing: Drawing) -> None:
         if diagram is not None:
             remove_element(diagram)
     first.set("bpmnElement", drawing.plane)
-    diagram_plane = DiagramPlane.of(first, root)
+    diagram_plane = DiagramPlane.from_xml(first, root)
     old = diagram_plane.before
     groups = {name: shape for name, shape in old.shapes.items() if shape.kind == "group"}
     group_frames = {
@@ -159,7 +159,7 @@ def _id_attributes(name: str) -> dict[str, str]:
     return {"id": f"{name}_di", "bpmnElement": name}
 
 
-def _shape_of(xml: etree._Element, elements_by_id: Mapping[str, etree._Element]) -> DiagramShape | None:
+def _read_shape(xml: etree._Element, elements_by_id: Mapping[str, etree._Element]) -> DiagramShape | None:
     bounds = xml.find(_BOUNDS)
     numbers = None if bounds is None else _read_numbers(bounds, "x", "y", "width", "height")
     if numbers is None:

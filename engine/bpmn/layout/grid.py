@@ -23,9 +23,9 @@ EVENT_SIZE: Final = 36.0  # width and height
 _MARGIN: Final = 30.0
 _GUTTER: Final = 50.0
 _ROW_GAP: Final = 40.0
-_TRACK: Final = 12.0  # distance between parallel flows
+_TRACK_SPACING: Final = 12.0  # distance between parallel flows
 _MAX_TRACKS: Final = 12
-_DUMMIES_PER_EDGE: Final = 4  # if flows need more cells than this on average, long flows use a channel
+_MAX_CELLS_PER_FLOW: Final = 4  # if flows need more cells than this on average, long flows use a channel
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,13 +81,13 @@ class _Cell:
 class _Grid:
     """Assigns boxes and flows to cells, and converts the cells to coordinates."""
 
-    def __init__(self, boxes: Mapping[str, Box], links: Sequence[Link], lanes: int) -> None:
+    def __init__(self, boxes: Mapping[str, Box], links: Sequence[Link], lane_count: int) -> None:
         self._boxes = boxes
         self._links = links
-        self._lanes = lanes
+        self._lane_count = lane_count
         self._back_links = _find_back_links(boxes, links)
-        self._layer = _assign_layers(boxes, [link for link in links if link.id not in self._back_links])
-        self._cells = {name: _Cell(self._layer[name], box.lane) for name, box in boxes.items()}
+        self._layer_by_box = _assign_layers(boxes, [link for link in links if link.id not in self._back_links])
+        self._cells = {name: _Cell(self._layer_by_box[name], box.lane) for name, box in boxes.items()}
         self._paths = self._make_paths()
         self._place_rows()
 
@@ -110,11 +110,11 @@ class _Grid:
     def _make_paths(self) -> dict[str, list[_Cell]]:
         """Give long flows a cell in every layer that they pass, unless that would be far too many."""
         spans = {
-            link.id: self._layer[link.target] - self._layer[link.source]
+            link.id: self._layer_by_box[link.target] - self._layer_by_box[link.source]
             for link in self._links
             if link.id not in self._back_links
         }
-        is_within_cell_limit = sum(spans.values()) <= _DUMMIES_PER_EDGE * (len(self._links) + len(self._boxes))
+        is_within_cell_limit = sum(spans.values()) <= _MAX_CELLS_PER_FLOW * (len(self._links) + len(self._boxes))
         paths: dict[str, list[_Cell]] = {}
         for link in self._links:
             if link.id not in spans or (spans[link.id] > 1 and not is_within_cell_limit):
@@ -129,7 +129,7 @@ class _Grid:
         # Cells are mutable and not hashable, so they are keyed by `id()`.
         predecessors: dict[int, list[_Cell]] = {}
         below: set[int] = set()  # cells that a boundary event leads to
-        layers: list[dict[int, _Cell]] = [{} for _ in range(max(self._layer.values(), default=0) + 1)]
+        layers: list[dict[int, _Cell]] = [{} for _ in range(max(self._layer_by_box.values(), default=0) + 1)]
         for cell in self._cells.values():
             layers[cell.layer][id(cell)] = cell
         for link in self._links:
@@ -150,16 +150,16 @@ class _Grid:
                 next_free_row[cell.lane] = cell.row + 1
 
     def _columns(self) -> _Columns:
-        widths = [0.0] * (max(self._layer.values(), default=0) + 1)
+        widths = [0.0] * (max(self._layer_by_box.values(), default=0) + 1)
         for name, box in self._boxes.items():
-            layer = self._layer[name]
+            layer = self._layer_by_box[name]
             widths[layer] = max(widths[layer], box.width)
         turn_counts = [0] * (len(widths) + 1)  # flows that turn in the gutter before each layer
         for link in self._links:
             path = self._paths.get(link.id)
             if path is None:
-                turn_counts[self._layer[link.source] + 1] += 1
-                turn_counts[self._layer[link.target]] += 1
+                turn_counts[self._layer_by_box[link.source] + 1] += 1
+                turn_counts[self._layer_by_box[link.target]] += 1
                 continue
             for cell in path[1:]:
                 turn_counts[cell.layer] += 1
@@ -167,28 +167,28 @@ class _Grid:
 
     def _row_tops(self) -> tuple[list[dict[int, tuple[float, float]]], list[tuple[float, float]]]:
         """Return top and height of each row of each lane, and top and height of the lanes."""
-        heights: list[dict[int, float]] = [{} for _ in range(self._lanes)]
-        boundary_counts: list[dict[int, int]] = [{} for _ in range(self._lanes)]
+        heights: list[dict[int, float]] = [{} for _ in range(self._lane_count)]
+        boundary_counts: list[dict[int, int]] = [{} for _ in range(self._lane_count)]
         for path in self._paths.values():
             for cell in path:
-                heights[cell.lane].setdefault(cell.row, _TRACK)
+                heights[cell.lane].setdefault(cell.row, _TRACK_SPACING)
         for name, box in self._boxes.items():
             cell = self._cells[name]
             heights[cell.lane][cell.row] = max(heights[cell.lane].get(cell.row, 0.0), box.height)
             boundary_counts[cell.lane][cell.row] = max(boundary_counts[cell.lane].get(cell.row, 0), box.boundary_count)
         channels = min(_MAX_TRACKS, len(self._links) - len(self._paths))
-        top = _TRACK * channels
+        top = _TRACK_SPACING * channels
         rows: list[dict[int, tuple[float, float]]] = []
         lanes: list[tuple[float, float]] = []
-        for lane in range(self._lanes):
+        for lane in range(self._lane_count):
             start = 0.0 if lane == 0 else top
             top += _MARGIN
             tops: dict[int, tuple[float, float]] = {}
             for row in range(max(heights[lane], default=-1) + 1):
-                height = heights[lane].get(row, _TRACK)
+                height = heights[lane].get(row, _TRACK_SPACING)
                 tops[row] = (top, height)
                 boundary_count = boundary_counts[lane].get(row, 0)
-                top += height + _ROW_GAP + (EVENT_SIZE / 2 + _TRACK * boundary_count if boundary_count else 0.0)
+                top += height + _ROW_GAP + (EVENT_SIZE / 2 + _TRACK_SPACING * boundary_count if boundary_count else 0.0)
             # The last row needs no gap below it. An empty lane gets 60 units of height in place of rows.
             top += _MARGIN - (_ROW_GAP if tops else -60.0)
             rows.append(tops)
@@ -209,7 +209,7 @@ class _Grid:
             points = [(corner[0] + source.width, start_y)]
         else:
             event_corner = boundary_event_corner(source, corner, link.boundary_index)
-            start_y = event_corner[1] + EVENT_SIZE + _TRACK * (link.boundary_index % _MAX_TRACKS + 1) / 2
+            start_y = event_corner[1] + EVENT_SIZE + _TRACK_SPACING * (link.boundary_index % _MAX_TRACKS + 1) / 2
             points = [
                 (event_corner[0] + EVENT_SIZE / 2, event_corner[1] + EVENT_SIZE),
                 (event_corner[0] + EVENT_SIZE / 2, start_y),
@@ -217,9 +217,9 @@ class _Grid:
         end = (target_corner[0], target_corner[1] + target.height / 2)
         path = self._paths.get(link.id)
         if path is None:
-            channel_y = _TRACK * (columns.next_channel() % _MAX_TRACKS + 1)
-            first_turn_x = columns.turn(self._layer[link.source] + 1)
-            last_turn_x = columns.turn(self._layer[link.target])
+            channel_y = _TRACK_SPACING * (columns.next_channel() % _MAX_TRACKS + 1)
+            first_turn_x = columns.next_turn_x(self._layer_by_box[link.source] + 1)
+            last_turn_x = columns.next_turn_x(self._layer_by_box[link.target])
             points += [
                 (first_turn_x, start_y),
                 (first_turn_x, channel_y),
@@ -229,7 +229,7 @@ class _Grid:
             ]
             return straightened(points)
         for cell in path[1:]:
-            turn = columns.turn(cell.layer)
+            turn = columns.next_turn_x(cell.layer)
             top, size = rows[cell.lane][cell.row]
             points += [(turn, points[-1][1]), (turn, top + size / 2)]
         return straightened([*points, end])
@@ -238,14 +238,14 @@ class _Grid:
 class _Columns:
     """Left edge and width of each layer, and tracks in the gutters before them."""
 
-    def __init__(self, widths: Sequence[float], crossing: Sequence[int]) -> None:
+    def __init__(self, widths: Sequence[float], turn_counts: Sequence[int]) -> None:
         self.spans: list[tuple[float, float]] = []
         self._gutters: list[tuple[float, float]] = []
-        self._crossing = [min(count, _MAX_TRACKS) for count in crossing]
-        self._used = [0] * len(crossing)
+        self._track_counts = [min(count, _MAX_TRACKS) for count in turn_counts]
+        self._used_tracks = [0] * len(turn_counts)
         self._channels = 0
         left = 0.0
-        for width, count in zip([*widths, 0.0], self._crossing, strict=True):
+        for width, count in zip([*widths, 0.0], self._track_counts, strict=True):
             gutter = (_GUTTER if self.spans else _MARGIN) + 4.0 * count
             self._gutters.append((left, gutter))
             left += gutter
@@ -253,14 +253,14 @@ class _Columns:
             left += width
         del self.spans[-1]
         last, gutter = self._gutters[-1]
-        self.width = last + (gutter if self._crossing[-1] else _MARGIN)
+        self.width = last + (gutter if self._track_counts[-1] else _MARGIN)
 
-    def turn(self, layer: int) -> float:
+    def next_turn_x(self, layer: int) -> float:
         """Return where the next flow turns in the gutter before a layer."""
         left, width = self._gutters[layer]
-        count = max(1, self._crossing[layer])
-        place = self._used[layer] % count
-        self._used[layer] += 1
+        count = max(1, self._track_counts[layer])
+        place = self._used_tracks[layer] % count
+        self._used_tracks[layer] += 1
         return left + width * (place + 1) / (count + 1)
 
     def next_channel(self) -> int:

@@ -14,7 +14,7 @@ from typing import Final
 from engine.bpmn.layout.board import Board
 from engine.bpmn.layout.drawing import DiagramShape
 from engine.bpmn.layout.gaps import CONTAINER_KINDS, DOWN, open_gap
-from engine.bpmn.layout.routes import crosses
+from engine.bpmn.layout.routes import segment_crosses_shape
 
 _ROW_HEIGHT: Final = 150.0
 _MARGIN: Final = 15.0
@@ -47,7 +47,9 @@ def move_into_lane(board: Board, steps: Sequence[str], lane: str) -> bool:
             and not any(
                 shape.overlaps(frame) for shape in shapes.values() if shape.kind not in CONTAINER_KINDS - {"expanded"}
             )
-            and not any(crosses(*segment, frame) for points in edges.values() for segment in pairwise(points))
+            and not any(
+                segment_crosses_shape(*segment, frame) for points in edges.values() for segment in pairwise(points)
+            )
         )
 
     # Try the lane's existing rows, nearest first, and then its centre.
@@ -76,7 +78,8 @@ def move_into_lane(board: Board, steps: Sequence[str], lane: str) -> bool:
     obstructed_flows = {
         flow: board.ends[flow]
         for flow, points in edges.items()
-        if flow in board.ends and any(crosses(*segment, shapes[step]) for step in steps for segment in pairwise(points))
+        if flow in board.ends
+        and any(segment_crosses_shape(*segment, shapes[step]) for step in steps for segment in pairwise(points))
     }
     return all(board.connect(flow, *ends) for flow, ends in (flows | obstructed_flows).items())
 

@@ -28,7 +28,7 @@ _LABEL_SIZE: Final = (90.0, 56.0)  # width and height of a three-line label
 _GRAZING_COST: Final = 600.0  # for running along a shape's border or through a label
 
 
-def route(
+def route_edge(
     source: DiagramShape,
     target: DiagramShape,
     obstacles: Sequence[DiagramShape],
@@ -57,9 +57,9 @@ def route(
         """Return the extra cost of the segment from `start` to `stop`, or infinity if it is not allowed."""
         if container is not None and not container.contains(_widened(DiagramShape(*stop, 0, 0))) and stop != route_end:
             return math.inf
-        if any(crosses(start, stop, shape) for shape in obstacles):
+        if any(segment_crosses_shape(start, stop, shape) for shape in obstacles):
             return math.inf
-        grazing = _GRAZING_COST * sum(crosses(start, stop, box) for box in avoided_boxes)
+        grazing = _GRAZING_COST * sum(segment_crosses_shape(start, stop, box) for box in avoided_boxes)
         # Lines to the same point may join.
         return grazing + sum(_conflict_cost((start, stop), segment) for segment, last in segments if last != route_end)
 
@@ -129,7 +129,7 @@ def _nearest_channels(channels: Iterable[float], start: float, end: float) -> se
     return {start, end, *ranked[:_MAX_CHANNELS]}
 
 
-def crosses(from_point: Point, to_point: Point, box: DiagramShape) -> bool:
+def segment_crosses_shape(from_point: Point, to_point: Point, box: DiagramShape) -> bool:
     """Return whether a straight line runs through the inside of a shape."""
     # The line is clipped to the box, one axis at a time. These are fractions of the line's length.
     entry_fraction = 0.0
@@ -156,7 +156,9 @@ def join_edges(first: Sequence[Point], second: Sequence[Point]) -> list[Point]:
     return straightened([*first, *corner, *second])
 
 
-def name_boxes(shapes: Mapping[str, DiagramShape], labels: Mapping[str, DiagramShape]) -> list[DiagramShape]:
+def event_and_gateway_label_boxes(
+    shapes: Mapping[str, DiagramShape], labels: Mapping[str, DiagramShape]
+) -> list[DiagramShape]:
     """Return the label boxes of events and gateways. `labels` has the known ones, relative to their shapes."""
     boxes = []
     for key, shape in shapes.items():

@@ -13,7 +13,7 @@ from engine.bpmn.model import Definitions
 from engine.bpmn.parse_context import text_of
 from engine.bpmn.vocabulary import bpmn, local, reference
 
-_ARTIFACTS: Final = {
+_ARTIFACT_SIZES: Final = {
     bpmn("textAnnotation"): (120.0, 50.0),
     bpmn("dataObjectReference"): (36.0, 50.0),
     bpmn("dataStoreReference"): (50.0, 50.0),
@@ -86,7 +86,7 @@ def read_scene(root: etree._Element, definitions: Definitions) -> Scene:
     for process_xml in root.iterchildren(vocabulary.PROCESS):
         lanes = [lane for lane_set in process_xml.iterchildren(vocabulary.LANE_SET) for lane in _read_lanes(lane_set)]
         scene.lanes[str(process_xml.get("id") or "")] = lanes
-        for xml in process_xml.iter(*_ARTIFACTS, bpmn("association"), *_DATA_ASSOCIATIONS):
+        for xml in process_xml.iter(*_ARTIFACT_SIZES, bpmn("association"), *_DATA_ASSOCIATIONS):
             _add_to_scene(xml, scene)
     return scene
 
@@ -105,8 +105,8 @@ def _add_to_scene(xml: etree._Element, scene: Scene) -> None:
     parent = xml.getparent()
     if not xml_id or parent is None:
         return
-    if xml.tag in _ARTIFACTS:
-        scene.artifacts.append(Artifact(xml_id, str(parent.get("id") or ""), *_ARTIFACTS[str(xml.tag)]))
+    if xml.tag in _ARTIFACT_SIZES:
+        scene.artifacts.append(Artifact(xml_id, str(parent.get("id") or ""), *_ARTIFACT_SIZES[str(xml.tag)]))
     elif xml.tag in _DATA_ASSOCIATIONS:
         end = xml.find(bpmn("sourceRef" if local(str(xml.tag)) == "dataInputAssociation" else "targetRef"))
         data = text_of(end) if end is not None else ""

@@ -16,7 +16,7 @@ from typing import Final
 from lxml import etree
 
 from engine.bpmn import vocabulary
-from engine.bpmn.merging.parts import DRAWING_PREFIX, Parts
+from engine.bpmn.merging.parts import DRAWING_PREFIX, DiagramParts
 
 # x, y, width and height.
 Box = tuple[float, ...]
@@ -26,12 +26,12 @@ _BOUNDS_ATTRIBUTES: Final = ("x", "y", "width", "height")
 _BOUNDS: Final = "{*}Bounds"
 
 
-def fit_drawing(
+def align_merged_drawing(
     merged_parts: Mapping[str, etree._Element],
-    origins: Mapping[str, Parts],
-    base: Parts,
-    our_side: Parts,
-    their_side: Parts,
+    origins: Mapping[str, DiagramParts],
+    base: DiagramParts,
+    our_side: DiagramParts,
+    their_side: DiagramParts,
 ) -> None:
     """Align the shapes and edges of a merged file, each of which was copied from one of the two sides."""
     base_boxes, our_boxes, their_boxes = (_read_boxes(side) for side in (base, our_side, their_side))
@@ -65,7 +65,7 @@ def fit_drawing(
             _move_edge(merged_parts[key], *(_shift(boxes.get(end), merged_boxes.get(end)) for end in ends))
 
 
-def _read_boxes(side: Parts) -> dict[str, Box]:
+def _read_boxes(side: DiagramParts) -> dict[str, Box]:
     bounds = {key: part.xml.find(_BOUNDS) for key, part in side.items() if key.startswith(DRAWING_PREFIX)}
     return {
         key: tuple(_read_number(xml, name) for name in _BOUNDS_ATTRIBUTES)

@@ -19,12 +19,12 @@ from engine.bpmn.layout.drawing import draw
 from engine.bpmn.layout.drawn import replace_layout
 from engine.bpmn.layout.scene import read_scene
 from engine.bpmn.limits import Limits
-from engine.bpmn.merging.drawing import fit_drawing
-from engine.bpmn.merging.parts import DEFAULT_LIMITS, DRAWING_PREFIX, Parts, child_parts
+from engine.bpmn.merging.drawing import align_merged_drawing
+from engine.bpmn.merging.parts import DEFAULT_LIMITS, DRAWING_PREFIX, DiagramParts, child_parts
 from engine.bpmn.merging.rearranged import adopt_layout, is_rearranged
 from engine.bpmn.reader import read
 
-_REFERENCES: Final = (
+_REFERENCE_ATTRIBUTES: Final = (
     "sourceRef",
     "targetRef",
     "attachedToRef",
@@ -46,7 +46,7 @@ _LEADING_CHILD_TAGS: Final = frozenset(
     }
 )
 
-Sides = dict[str, Parts]
+SideByKey = dict[str, DiagramParts]
 """Maps the key of each part to the side from which the merge takes it."""
 
 
@@ -77,7 +77,7 @@ def merge_diagrams(
     Raises:
         DeploymentRejected: One of the three files is not a BPMN file.
     """
-    base, our_side, their_side = (Parts(data, file, limits) for data in (before, own, theirs))
+    base, our_side, their_side = (DiagramParts(data, file, limits) for data in (before, own, theirs))
     winner = our_side if own_wins else their_side
     keys = list(dict.fromkeys((*their_side, *our_side)))
     sides = {key: our_side if our_side.content_of(key) != base.content_of(key) else their_side for key in keys}
@@ -92,7 +92,7 @@ def merge_diagrams(
     while broken_keys := [key for key in dict.fromkeys(_find_broken_dependencies(sides)) if sides[key] is not winner]:
         clashes += broken_keys
         sides |= dict.fromkeys(broken_keys, winner)
-    origins = _with_drawing(sides, our_side, their_side)
+    origins = _select_kept_parts(sides, our_side, their_side)
     root = _build_with_layout(origins, base, our_side, their_side, limits)
     etree.indent(root)
     text = etree.tostring(root, encoding="unicode")
@@ -100,7 +100,7 @@ def merge_diagrams(
 
 
 def _build_with_layout(
-    origins: Sides, base: Parts, our_side: Parts, their_side: Parts, limits: Limits
+    origins: SideByKey, base: DiagramParts, our_side: DiagramParts, their_side: DiagramParts, limits: Limits
 ) -> etree._Element:
     """Return the merged file. A rearranged layout is kept if the other side's additions fit into it."""
 
@@ -124,11 +124,11 @@ def _build_with_layout(
         definitions = read(etree.tostring(root), "", limits)
         replace_layout(root, draw(definitions, read_scene(root, definitions)))
     else:
-        fit_drawing(merged_parts, origins, base, our_side, their_side)
+        align_merged_drawing(merged_parts, origins, base, our_side, their_side)
     return root
 
 
-def _find_broken_dependencies(sides: Sides) -> Iterator[str]:
+def _find_broken_dependencies(sides: SideByKey) -> Iterator[str]:
     """Yield the key of each part that needs a part which the merge would remove, and that part's key."""
     for key, side in sides.items():
         if key.startswith(DRAWING_PREFIX) or key not in side:
@@ -137,14 +137,18 @@ def _find_broken_dependencies(sides: Sides) -> Iterator[str]:
         event_definitions = (child for child in xml.iterchildren("*") if child.tag in vocabulary.EVENT_DEFINITIONS)
         needed = [
             side[key].parent,
-            *(vocabulary.reference(node.get(name)) for node in (xml, *event_definitions) for name in _REFERENCES),
+            *(
+                vocabulary.reference(node.get(name))
+                for node in (xml, *event_definitions)
+                for name in _REFERENCE_ATTRIBUTES
+            ),
         ]
         for needed_key in needed:
             if needed_key in side and needed_key not in sides[needed_key]:
                 yield from (key, needed_key)
 
 
-def _with_drawing(sides: Sides, our_side: Parts, their_side: Parts) -> Sides:
+def _select_kept_parts(sides: SideByKey, our_side: DiagramParts, their_side: DiagramParts) -> SideByKey:
     """Return the parts that the merge keeps. A shape is kept if its element is kept."""
     origins = {key: side for key, side in sides.items() if not key.startswith(DRAWING_PREFIX) and key in side}
     for key, side in sides.items():
@@ -158,7 +162,9 @@ def _with_drawing(sides: Sides, our_side: Parts, their_side: Parts) -> Sides:
     return origins
 
 
-def _build_tree(origins: Sides, our_side: Parts, their_side: Parts) -> tuple[etree._Element, dict[str, etree._Element]]:
+def _build_tree(
+    origins: SideByKey, our_side: DiagramParts, their_side: DiagramParts
+) -> tuple[etree._Element, dict[str, etree._Element]]:
     """Return the merged tree and its parts by key. A new part is placed after its previous sibling."""
     merged_parts = {key: _copy_without_child_parts(side[key].xml) for key, side in origins.items()}
     root = _copy_without_child_parts(their_side.root)
@@ -174,11 +180,11 @@ def _build_tree(origins: Sides, our_side: Parts, their_side: Parts) -> tuple[etr
             ):
                 continue
             container = containers[part.parent]
-            previous_key = part.after
+            previous_key = part.previous_key
             while previous_key and (
                 previous_key not in placed or merged_parts[previous_key].getparent() is not container
             ):
-                previous_key = side[previous_key].after
+                previous_key = side[previous_key].previous_key
             if previous_key:
                 merged_parts[previous_key].addnext(merged_parts[key])
             elif siblings := child_parts(container):
@@ -209,7 +215,7 @@ def _update_flow_references(merged_parts: Mapping[str, etree._Element]) -> None:
 
 
 def _update_lane_references(
-    merged_parts: Mapping[str, etree._Element], base: Parts, our_side: Parts, their_side: Parts
+    merged_parts: Mapping[str, etree._Element], base: DiagramParts, our_side: DiagramParts, their_side: DiagramParts
 ) -> None:
     """List each step in its lanes. Our side decides if it added the step or changed its lanes."""
     base_lanes = base.lanes()

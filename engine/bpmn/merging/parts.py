@@ -14,12 +14,12 @@ from engine.bpmn.limits import Limits
 
 DRAWING_PREFIX: Final = "drawn:"
 """The prefix that turns the ID of a part into the key of its shape or edge."""
-LISTINGS: Final = frozenset({vocabulary.INCOMING, vocabulary.OUTGOING, vocabulary.FLOW_NODE_REF})
+REFERENCE_LIST_TAGS: Final = frozenset({vocabulary.INCOMING, vocabulary.OUTGOING, vocabulary.FLOW_NODE_REF})
 """The reference lists of steps and lanes. The merge rebuilds them instead of comparing them."""
 DEFAULT_LIMITS: Final = Limits()
 _PLANE: Final = f"{{{vocabulary.BPMNDI}}}BPMNPlane"
 _OTHER_PART_NAMES: Final = "participant messageFlow textAnnotation association group dataObject dataObjectReference"
-_PARTS: Final = frozenset(
+_PART_TAGS: Final = frozenset(
     {
         *vocabulary.NODE_KINDS,
         vocabulary.SEQUENCE_FLOW,
@@ -27,7 +27,7 @@ _PARTS: Final = frozenset(
         *map(vocabulary.bpmn, _OTHER_PART_NAMES.split()),
     }
 )
-_TYPE: Final = "{http://www.w3.org/2001/XMLSchema-instance}type"
+_XSI_TYPE: Final = "{http://www.w3.org/2001/XMLSchema-instance}type"
 # Default attribute values, which some editors write and others omit.
 _DEFAULT_VALUES: Final = {
     **dict.fromkeys(("cancelActivity", "isInterrupting", "cancelRemainingInstances", "waitForCompletion"), "true"),
@@ -47,7 +47,7 @@ class DiagramPart:
 
     xml: etree._Element
     parent: str
-    after: str  # the key of the previous sibling part
+    previous_key: str  # the key of the previous sibling part
     content: str
 
 
@@ -65,13 +65,13 @@ class Touch:
     only_moved: bool
 
 
-class Parts(dict[str, DiagramPart]):
+class DiagramParts(dict[str, DiagramPart]):
     """The parts of a file by key. Each part comes after its parent."""
 
     def __init__(self, data: bytes, file: str, limits: Limits) -> None:
         """Parse a file into its parts. Raise `UnreadableXml` if it is not a diagram."""
         super().__init__()
-        self.root = parse(data, file, limits, whole=True)
+        self.root = parse(data, file, limits, round_trip=True)
         self._read(self.root, "")
 
     def content_of(self, key: str) -> str | None:
@@ -117,10 +117,10 @@ def touched_parts(before: bytes, after: bytes, file: str = "", limits: Limits = 
     Raises:
         DeploymentRejected: One of the two files is not a BPMN file.
     """
-    return list(_touches(Parts(before, file, limits), Parts(after, file, limits)))
+    return list(_find_touched_parts(DiagramParts(before, file, limits), DiagramParts(after, file, limits)))
 
 
-def _touches(old: Parts, new: Parts) -> Iterator[Touch]:
+def _find_touched_parts(old: DiagramParts, new: DiagramParts) -> Iterator[Touch]:
     for key, part in {**old, **new}.items():
         same = old.content_of(key) == new.content_of(key)
         if not key.startswith(DRAWING_PREFIX) and not (
@@ -135,7 +135,7 @@ def _is_part(xml: etree._Element, container: etree._Element) -> bool:
         or container.tag == _PLANE
     ):
         return True
-    return bool(xml.get("id")) and (xml.tag in _PARTS or container.tag == vocabulary.DEFINITIONS)
+    return bool(xml.get("id")) and (xml.tag in _PART_TAGS or container.tag == vocabulary.DEFINITIONS)
 
 
 def _part_key(xml: etree._Element, parent: str) -> str:
@@ -154,12 +154,14 @@ def _part_key(xml: etree._Element, parent: str) -> str:
 def _normalize_content(xml: etree._Element) -> tuple[object, ...]:
     """Return an element's content in a comparable form, without its ID, default values and child parts."""
     all_attributes = {
-        str(name): _normalize_number(str(value)) for name, value in xml.items() if name not in ("id", _TYPE)
+        str(name): _normalize_number(str(value)) for name, value in xml.items() if name not in ("id", _XSI_TYPE)
     }
     attributes = sorted(
         (name, value) for name, value in all_attributes.items() if value not in ("", _DEFAULT_VALUES.get(name))
     )
-    children = [child for child in xml.iterchildren("*") if child.tag not in LISTINGS and not _is_part(child, xml)]
+    children = [
+        child for child in xml.iterchildren("*") if child.tag not in REFERENCE_LIST_TAGS and not _is_part(child, xml)
+    ]
     child_contents = (_normalize_content(child) for child in sorted(children, key=lambda child: str(child.tag)))
     # An `extensionElements` without children counts as absent.
     non_empty = [content for content in child_contents if content[0] != vocabulary.EXTENSION_ELEMENTS or content[-1]]

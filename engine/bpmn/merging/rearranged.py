@@ -17,13 +17,13 @@ from engine.bpmn.layout.additions import place_additions
 from engine.bpmn.layout.drawing import DiagramShape
 from engine.bpmn.layout.drawn import EDGE, PLANE, SHAPE, DiagramPlane
 from engine.bpmn.layout.lane_changes import add_lane
-from engine.bpmn.merging.parts import Parts
+from engine.bpmn.merging.parts import DiagramParts
 
 # Up to this many different offsets never count as a rearrangement.
 _SHIFT_THRESHOLD: Final = 4
 
 
-def is_rearranged(base: Parts, side: Parts) -> bool:
+def is_rearranged(base: DiagramParts, side: DiagramParts) -> bool:
     """Return whether most steps moved independently. Opening a gap moves many steps by the same distance."""
     before = _step_shapes(base)
     after = _step_shapes(side)
@@ -32,7 +32,10 @@ def is_rearranged(base: Parts, side: Parts) -> bool:
 
 
 def adopt_layout(
-    root: etree._Element, merged_parts: Mapping[str, etree._Element], layout_side: Parts, other_side: Parts
+    root: etree._Element,
+    merged_parts: Mapping[str, etree._Element],
+    layout_side: DiagramParts,
+    other_side: DiagramParts,
 ) -> bool:
     """Give the merged file one side's layout, and place the other side's additions in it. Return whether they fit."""
     planes = list(root.iter(PLANE))
@@ -45,8 +48,8 @@ def adopt_layout(
             for side in (other_side, layout_side):  # colours are attributes
                 for name, value in side[key].xml.items() if key in side else ():
                     xml.set(name, value)
-    merged_plane = DiagramPlane.of(planes[0], root)
-    layout_board = DiagramPlane.of(layout_planes[0], layout_side.root).board
+    merged_plane = DiagramPlane.from_xml(planes[0], root)
+    layout_board = DiagramPlane.from_xml(layout_planes[0], layout_side.root).board
     board = merged_plane.board
     shapes = board.drawing.shapes
     flows = board.ends
@@ -71,10 +74,10 @@ def adopt_layout(
     return True
 
 
-def _step_shapes(side: Parts) -> dict[str, DiagramShape]:
+def _step_shapes(side: DiagramParts) -> dict[str, DiagramShape]:
     return {
         key: shape
         for plane in side.root.iter(PLANE)
-        for key, shape in DiagramPlane.of(plane, side.root).before.shapes.items()
+        for key, shape in DiagramPlane.from_xml(plane, side.root).before.shapes.items()
         if key in side and side[key].xml.tag in vocabulary.NODE_KINDS
     }

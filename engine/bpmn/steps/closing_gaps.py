@@ -12,9 +12,9 @@ from engine.bpmn.steps.step import steps_in
 def close_gaps(document: BpmnDocument) -> None:
     """Redraw the flows that bridge removed steps, and take out the columns and lanes that these have left empty."""
     original = document.original()
-    planes = {plane.get("id"): DiagramPlane.of(plane, original).board for plane in original.iter(PLANE)}
+    planes = {plane.get("id"): DiagramPlane.from_xml(plane, original).board for plane in original.iter(PLANE)}
     for plane in document.root.iter(PLANE):
-        diagram_plane = DiagramPlane.of(plane, document.root)
+        diagram_plane = DiagramPlane.from_xml(plane, document.root)
         original_board = planes.get(plane.get("id"), diagram_plane.board)
         board = diagram_plane.board
         for flow, ends in list(board.ends.items()):

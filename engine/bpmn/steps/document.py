@@ -8,7 +8,7 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.flow_names import name_flows
+from engine.bpmn.flow_names import write_generated_flow_ids
 from engine.bpmn.hardened_xml import parse
 from engine.bpmn.layout.drawing import draw
 from engine.bpmn.layout.drawn import EDGE, PLANE, SHAPE, depicted_element_id, replace_layout
@@ -49,29 +49,29 @@ class BpmnDocument:
     """The XML tree of a file, with editing operations that keep its references consistent."""
 
     def __init__(self, data: bytes, file: str, limits: Limits) -> None:
-        self.root = parse(data, file, limits, whole=True)
+        self.root = parse(data, file, limits, round_trip=True)
         self._data = data
         self._file = file
         self._limits = limits
-        self._seed = hashlib.sha256(data).hexdigest()[:8]
+        self._id_suffix = hashlib.sha256(data).hexdigest()[:8]
         if any(not flow.get("id") for flow in self.root.iter(SEQUENCE_FLOW)):
-            name_flows(self.root, read(data, file, limits))
+            write_generated_flow_ids(self.root, read(data, file, limits))
         has_flow_refs = next(self.root.iter(INCOMING, OUTGOING), None) is not None
         # Whether steps list their flows in `incoming` and `outgoing` children, which BPMN makes optional.
         self._lists_flows = has_flow_refs or next(self.root.iter(SEQUENCE_FLOW), None) is None
 
-    def written(self) -> bytes:
+    def to_bytes(self) -> bytes:
         """Serialise the edited file."""
         text = etree.tostring(self.root.getroottree(), encoding="unicode")
         return f'<?xml version="1.0" encoding="UTF-8"?>\n{text}\n'.encode()
 
     def original(self) -> etree._Element:
         """Return the XML as it was before any edit."""
-        return parse(self._data, self._file, self._limits, whole=True)
+        return parse(self._data, self._file, self._limits, round_trip=True)
 
     def parsed(self) -> Definitions:
         """Return the model of the file."""
-        return read(self.written(), self._file, self._limits)
+        return read(self.to_bytes(), self._file, self._limits)
 
     def node(self, step: str) -> etree._Element | None:
         """Return a flow node by its id."""
@@ -88,11 +88,11 @@ class BpmnDocument:
     def generate_id(self, stem: str) -> str:
         """Return an id that the file does not have, and that no earlier state of it is likely to have had."""
         used_ids = {xml.get("id") for xml in self.root.iter("*")}
-        new_id = f"{stem}_{self._seed}"
+        new_id = f"{stem}_{self._id_suffix}"
         number = 1
         while new_id in used_ids:
             number += 1
-            new_id = f"{stem}_{self._seed}_{number}"
+            new_id = f"{stem}_{self._id_suffix}_{number}"
         return new_id
 
     def add_flow(self, source: etree._Element, target: str) -> str:
@@ -105,10 +105,10 @@ class BpmnDocument:
         flow = etree.Element(SEQUENCE_FLOW, {"id": flow_id, "sourceRef": start, "targetRef": target})
         after = next(parent.iterchildren(SEQUENCE_FLOW, reversed=True), source)
         insert_element(parent, flow, parent.index(after) + 1)
-        self.list_flow(flow)
+        self.add_flow_references(flow)
         return flow_id
 
-    def list_flow(self, flow: etree._Element) -> None:
+    def add_flow_references(self, flow: etree._Element) -> None:
         """Add a flow to its steps' outgoing and incoming lists, if the file uses such lists."""
         self._add_flow_reference(reference(flow.get("sourceRef")), OUTGOING, str(flow.get("id")))
         self._add_flow_reference(reference(flow.get("targetRef")), INCOMING, str(flow.get("id")))

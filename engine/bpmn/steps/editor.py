@@ -75,7 +75,7 @@ class DiagramSteps:
 
     def written(self) -> bytes:
         """Return the BPMN file with all edits applied."""
-        return self._document.written()
+        return self._document.to_bytes()
 
     def parsed(self) -> Definitions:
         """Return the parsed model of the file with all edits applied."""
@@ -135,7 +135,7 @@ class DiagramSteps:
         source, flow = self._resolve_insertion_point(place)
         fragment = read_fragment(piece, self._document)
         if flow is not None:
-            if fragment.onward is None:
+            if fragment.exit_flow is None:
                 _refuse("end")
             fragment = fragment.without_end()
         source_id = str(source.get("id"))
@@ -146,12 +146,18 @@ class DiagramSteps:
         for part in reversed((*fragment.steps, *fragment.flows)):
             insert_element(parent, part, position)
         for new_flow in fragment.flows:
-            self._document.list_flow(new_flow)
+            self._document.add_flow_references(new_flow)
         self._copy_lanes(source_id, [str(xml.get("id")) for xml in fragment.steps])
         if name:
             self.rename(fragment.block.entry, name)
         fits = self._connect_block(
-            plane, fragment.block, fragment.block.entry, behind=source, on=flow, onward=fragment.onward, lane=lane
+            plane,
+            fragment.block,
+            fragment.block.entry,
+            after_step=source,
+            into_flow=flow,
+            exit_flow=fragment.exit_flow,
+            lane=lane,
         )
         self._save_drawing(plane, fits=fits)
         if lane and not shift_to_lane(self._document, [str(xml.get("id")) for xml in fragment.steps], lane, joining):
@@ -192,7 +198,7 @@ class DiagramSteps:
         if len(outgoing) > 1:
             _refuse("several")
         plane = DiagramPlane.containing(self._document.root, step)
-        block = plane.board.block_of(step, moved_ids) if plane is not None else None
+        block = plane.board.block_for_step(step, moved_ids) if plane is not None else None
         attached_flow_ids = {str(step_flow.get("id")) for step_flow in (*incoming, *outgoing)}
         external_edges = {} if plane is None else plane.board.external_edges(moved_ids, attached_flow_ids)
         fits = self._bypass_step(step, plane, moved_ids)
@@ -200,7 +206,7 @@ class DiagramSteps:
         if flow is None:
             self._document.purge(str(step_flow.get("id")) for step_flow in outgoing)
         exit_flow = next((step_flow for step_flow in outgoing if step_flow.getparent() is not None), None)
-        fits = self._connect_block(plane, block, step, behind=source, on=flow, onward=exit_flow) and fits
+        fits = self._connect_block(plane, block, step, after_step=source, into_flow=flow, exit_flow=exit_flow) and fits
         fits = (
             fits
             and plane is not None
@@ -395,9 +401,9 @@ class DiagramSteps:
         block: LayoutBlock | None,
         entry: str,
         *,
-        behind: etree._Element,
-        on: etree._Element | None,
-        onward: etree._Element | None,
+        after_step: etree._Element,
+        into_flow: etree._Element | None,
+        exit_flow: etree._Element | None,
         lane: str = "",
     ) -> bool:
         """Connect a block after `after_step`, or into `into_flow`. Return whether it fits the drawing.
@@ -405,18 +411,22 @@ class DiagramSteps:
         `entry` is the ID of the block's first step. `exit_flow` is the block's outgoing flow, if it already has one.
         """
         board = plane.board if plane is not None else None
-        if on is None:
-            flow_id = self._document.add_flow(behind, entry)
-            return board is not None and block is not None and board.put_after(str(behind.get("id")), block, flow_id)
-        target = reference(on.get("targetRef"))
-        self._document.redirect_flow(on, entry)
-        if onward is None:
+        if into_flow is None:
+            flow_id = self._document.add_flow(after_step, entry)
+            return (
+                board is not None and block is not None and board.put_after(str(after_step.get("id")), block, flow_id)
+            )
+        target = reference(into_flow.get("targetRef"))
+        self._document.redirect_flow(into_flow, entry)
+        if exit_flow is None:
             onward_id = self._document.add_flow(self._require_step(entry), target)
         else:
-            onward_id = str(onward.get("id"))
-            self._document.redirect_flow(onward, target)
+            onward_id = str(exit_flow.get("id"))
+            self._document.redirect_flow(exit_flow, target)
         place_block = put_in_column if lane else Board.insert_on_flow
-        return board is not None and block is not None and place_block(board, str(on.get("id")), block, onward_id)
+        return (
+            board is not None and block is not None and place_block(board, str(into_flow.get("id")), block, onward_id)
+        )
 
     def _save_drawing(self, plane: DiagramPlane | None, *, fits: bool) -> None:
         """Write the edited drawing, or recompute the layout if there is no drawing or the edit does not fit."""

@@ -23,30 +23,30 @@ from engine.bpmn.vocabulary import BPMN, INCOMING, NODE_KINDS, OUTGOING, PROCESS
 from engine.bpmn.xml_editing import remove_element
 
 _START: Final = bpmn("startEvent")
-_NEXT: Final = "next"
+_PLACEHOLDER_END_ID: Final = "next"
 _REFERENCES: Final = ("id", "sourceRef", "targetRef", "default", "attachedToRef")
 
 
 @dataclass(frozen=True, slots=True)
 class Fragment:
-    """The steps and flows of a fragment. `onward` is the flow to `next`, or None if nothing can follow."""
+    """The steps and flows of a fragment. `exit_flow` is the flow to `next`, or None if nothing can follow."""
 
     steps: tuple[etree._Element, ...]
     flows: tuple[etree._Element, ...]
     # The shapes and edges of the fragment.
     block: LayoutBlock
-    onward: etree._Element | None
+    exit_flow: etree._Element | None
 
     def without_end(self) -> Fragment:
         """Return the fragment without its placeholder end event."""
-        if self.onward is None:
+        if self.exit_flow is None:
             return self
-        end = str(self.onward.get("targetRef"))
-        flow_id = str(self.onward.get("id"))
+        end = str(self.exit_flow.get("targetRef"))
+        flow_id = str(self.exit_flow.get("id"))
         drawing = self.block.drawing
         shapes = {name: shape for name, shape in drawing.shapes.items() if name != end}
         edges = {name: points for name, points in drawing.edges.items() if name != flow_id}
-        exit_id = str(self.onward.get("sourceRef"))
+        exit_id = str(self.exit_flow.get("sourceRef"))
         exit_points = drawing.edges[flow_id]  # extended below, past any shapes beside the end event
         right = max(exit_points[-1][0], *(shape.right for shape in shapes.values()))
         block = LayoutBlock(
@@ -55,7 +55,7 @@ class Fragment:
             exit_id,
             (*exit_points[:-1], (right, exit_points[-1][1])),
         )
-        return Fragment(tuple(xml for xml in self.steps if xml.get("id") != end), self.flows, block, self.onward)
+        return Fragment(tuple(xml for xml in self.steps if xml.get("id") != end), self.flows, block, self.exit_flow)
 
 
 def read_fragment(data: bytes, document: BpmnDocument) -> Fragment:
@@ -72,7 +72,7 @@ def read_fragment(data: bytes, document: BpmnDocument) -> Fragment:
     flows = [] if process is None else list(process.iterchildren(SEQUENCE_FLOW))
     starts = [xml.get("id") for xml in steps if xml.tag == _START]
     start_flows = [flow for flow in flows if flow.get("sourceRef") in starts]
-    exit_flows = [flow for flow in flows if flow.get("targetRef") == _NEXT]
+    exit_flows = [flow for flow in flows if flow.get("targetRef") == _PLACEHOLDER_END_ID]
     if process is None or len(starts) != 1 or len(start_flows) != 1 or len(exit_flows) > 1:
         raise ValueError("Expected a piece that begins by one way and leads on by one, but it differs.")
     steps = [xml for xml in steps if xml.tag != _START]

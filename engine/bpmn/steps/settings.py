@@ -26,7 +26,7 @@ from engine.bpmn.xml_editing import insert_element, remove_element
 
 etree.register_namespace("saanphaen", SAANPHAEN)  # else a file that does not know it gets a prefix like `ns0`
 
-_SETTINGS: Final[Mapping[str, tuple[str, str]]] = {
+_ZEEBE_SETTINGS: Final[Mapping[str, tuple[str, str]]] = {
     "role": ("assignmentDefinition", "candidateGroups"),
     "form": ("formDefinition", "formId"),
     "due": ("taskSchedule", "dueDate"),
@@ -38,7 +38,7 @@ _SETTINGS: Final[Mapping[str, tuple[str, str]]] = {
 """Extension element and attribute by the name of a setting."""
 # `law` is the step's legal basis and `ladder` its escalation policy for reminders. `at="due"` makes a boundary timer
 # follow the due date of its task.
-_ATTRIBUTES: Final = {"law": saanphaen("legalBasis"), "ladder": saanphaen("ladder"), "at": saanphaen("at")}
+_SAANPHAEN_ATTRIBUTES: Final = {"law": saanphaen("legalBasis"), "ladder": saanphaen("ladder"), "at": saanphaen("at")}
 _AD_HOC: Final = bpmn("adHocSubProcess")
 _CONDITIONS: Final[Mapping[str, Mapping[str, str]]] = {
     "condition": {bpmn("conditionalEventDefinition"): CONDITION},
@@ -55,7 +55,7 @@ def settings_of(step: etree._Element) -> dict[str, str]:
     """Return a step's settings by name, omitting those that are not set."""
     extensions = step.find(EXTENSION_ELEMENTS)
     settings: dict[str, str] = {}
-    for name, (tag, attribute) in _SETTINGS.items():
+    for name, (tag, attribute) in _ZEEBE_SETTINGS.items():
         xml = None if extensions is None else extensions.find(zeebe(tag))
         value = None if xml is None else xml.get(attribute)
         if value:
@@ -64,7 +64,9 @@ def settings_of(step: etree._Element) -> dict[str, str]:
     time = None if timer is None else next(timer.iterchildren(_DURATION, _DATE), None)
     if time is not None and text_of(time):
         settings["time"] = text_of(time)
-    settings |= {name: step.get(attribute, "") for name, attribute in _ATTRIBUTES.items() if step.get(attribute)}
+    settings |= {
+        name: step.get(attribute, "") for name, attribute in _SAANPHAEN_ATTRIBUTES.items() if step.get(attribute)
+    }
     documentation = step.find(DOCUMENTATION)
     if documentation is not None and text_of(documentation):
         settings["documentation"] = text_of(documentation)
@@ -76,7 +78,7 @@ def settings_of(step: etree._Element) -> dict[str, str]:
     return settings
 
 
-def conditions_of(step: etree._Element) -> tuple[str, ...]:
+def condition_setting_names(step: etree._Element) -> tuple[str, ...]:
     """Return the names of the condition settings that a step can have.
 
     `condition` triggers a conditional event, `until` completes a multi-instance activity or an ad-hoc sub-process, and
@@ -91,16 +93,16 @@ def write_setting(step: etree._Element, name: str, value: str) -> None:
         _write_time(step, value)
     elif name == "documentation":
         _write_text(step, DOCUMENTATION, value, 0)
-    elif name in _ATTRIBUTES:
-        step.attrib.pop(_ATTRIBUTES[name], None)
+    elif name in _SAANPHAEN_ATTRIBUTES:
+        step.attrib.pop(_SAANPHAEN_ATTRIBUTES[name], None)
         if value:
-            step.set(_ATTRIBUTES[name], value)
+            step.set(_SAANPHAEN_ATTRIBUTES[name], value)
     elif name in _CONDITIONS:
         location = _locate_condition(step, name)
         if location is not None:
             _write_text(*location, value)
     else:
-        _write_extension(step, *_SETTINGS[name], value)
+        _write_extension(step, *_ZEEBE_SETTINGS[name], value)
 
 
 def map_result_variable(step: etree._Element, name: str, old_name: str = "") -> None:

@@ -10,7 +10,7 @@ from lxml import etree
 from engine.bpmn.model import ElementKind, EventKind
 from engine.bpmn.parse_context import text_of
 from engine.bpmn.steps.messages import message_settings
-from engine.bpmn.steps.settings import conditions_of, settings_of
+from engine.bpmn.steps.settings import condition_setting_names, settings_of
 from engine.bpmn.vocabulary import (
     CONDITION_EXPRESSION,
     EVENT_DEFINITIONS,
@@ -117,7 +117,7 @@ def _read_step(
         attached_to=reference(xml.get("attachedToRef")),
         settings=settings_of(xml) | message_settings(xml),
         ways=tuple(_read_flow(flow, default) for flow in flows),
-        asks=conditions_of(xml),
+        asks=condition_setting_names(xml),
         lane=lane_by_step.get(str(xml.get("id")), ""),
     )
 

@@ -113,7 +113,7 @@ def stddev(items: Items) -> Value:
     if mean_value is None:
         return None
     average = numeric.to_decimal(mean_value)
-    context = numeric.CONTEXT
+    context = numeric.DECIMAL_CONTEXT
     squares = [context.power(context.subtract(numeric.to_decimal(item), average), 2) for item in items]
     variance = context.divide(numeric.to_decimal(total(squares)), numeric.to_decimal(len(items) - 1))
     deviation = numeric.finite(context.sqrt(variance))

@@ -25,7 +25,7 @@ from engine.feel.parser import parse
 from engine.feel.signatures import Library
 from engine.feel.temporal import as_date_time
 from engine.feel.tokens import is_name, tokenize
-from engine.feel.tree import Call, Literal, Name, Node, RangeOf
+from engine.feel.tree import Call, Literal, Name, Node, RangeLiteral
 from engine.feel.values import FeelValueKind, Range, Value, YearsMonthsDuration, kind_of
 
 LIBRARY: Final = Library()
@@ -145,7 +145,7 @@ def number_of(value: str | Number) -> Value:
         return None
     if value.lstrip("-").isdigit():
         return numeric.rounded(int(value))
-    return numeric.finite(numeric.CONTEXT.plus(Decimal(value)))
+    return numeric.finite(numeric.DECIMAL_CONTEXT.plus(Decimal(value)))
 
 
 @LIBRARY.add("number", "from: string", "grouping separator: string | Null", "decimal separator?: string | Null")
@@ -164,7 +164,7 @@ def range_of(text: str) -> Value:
         tree = parse(text, tokenize(text))
     except FeelSyntaxError:
         return None
-    if not isinstance(tree, RangeOf):
+    if not isinstance(tree, RangeLiteral):
         return None
     start = _literal(tree.start)
     end = _literal(tree.end)
@@ -191,7 +191,7 @@ class Notation:
     comma: str
     colon: str
     name: Callable[[str], str]
-    plain: Callable[[Value, FeelValueKind], str]
+    format_scalar: Callable[[Value, FeelValueKind], str]
     has_ranges: bool = False
 
 
@@ -242,7 +242,7 @@ def format_parts(value: Value, run: Evaluation, notation: Notation, depth: int =
     elif kind is FeelValueKind.RANGE and notation.has_ranges:
         yield from _format_range(value, run, notation, depth)
     else:
-        yield notation.plain(value, kind)
+        yield notation.format_scalar(value, kind)
 
 
 def _format_scalar(value: Value, kind: FeelValueKind) -> str:

@@ -93,7 +93,7 @@ def _format_scalar(value: Value, kind: FeelValueKind) -> str:
 
 
 def _number(text: str) -> Decimal:
-    return numeric.CONTEXT.create_decimal(text)
+    return numeric.DECIMAL_CONTEXT.create_decimal(text)
 
 
 def _reject_constant(text: str) -> NoReturn:

@@ -113,16 +113,16 @@ def distinct(run: Evaluation, items: Items) -> list[Value]:
         if type(item) in (str, bool, int):
             key = (type(item), item)
             # An `int` can also equal an earlier `Decimal`, which is not in the set.
-            if key in seen_scalars or (type(item) is int and _among(run, item, unique_items)):
+            if key in seen_scalars or (type(item) is int and _has_equal_item(run, item, unique_items)):
                 continue
             seen_scalars.add(key)
-        elif _among(run, item, unique_items):
+        elif _has_equal_item(run, item, unique_items):
             continue
         unique_items.append(item)
     return unique_items
 
 
-def _among(run: Evaluation, item: Value, unique_items: list[Value]) -> bool:
+def _has_equal_item(run: Evaluation, item: Value, unique_items: list[Value]) -> bool:
     run.spend(len(unique_items))
     return any(equal(item, other, run) for other in unique_items)
 

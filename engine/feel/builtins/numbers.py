@@ -16,7 +16,7 @@ from decimal import (
 )
 from typing import Final
 
-from engine.feel.numeric import CONTEXT, Number, finite, negate, to_decimal, to_whole_number, truncated
+from engine.feel.numeric import DECIMAL_CONTEXT, Number, finite, negate, to_decimal, to_whole_number, truncated
 from engine.feel.signatures import Library
 from engine.feel.values import Value, YearsMonthsDuration
 
@@ -110,25 +110,25 @@ def modulo(dividend: Number, divisor: Number) -> Value:
     remainder = _HIGH_PRECISION.remainder(numerator, denominator)
     if remainder and (remainder < 0) is not (denominator < 0):
         remainder = _HIGH_PRECISION.add(remainder, denominator)
-    return finite(CONTEXT.plus(remainder))
+    return finite(DECIMAL_CONTEXT.plus(remainder))
 
 
 @LIBRARY.add("sqrt", "number: number")
 def sqrt(number: Number) -> Value:
     """Return the square root; null below zero."""
-    return None if number < 0 else _preserve_int(number, CONTEXT.sqrt(to_decimal(number)))
+    return None if number < 0 else _preserve_int(number, DECIMAL_CONTEXT.sqrt(to_decimal(number)))
 
 
 @LIBRARY.add("log", "number: number")
 def log(number: Number) -> Value:
     """Return the natural logarithm; null at zero and below."""
-    return None if number <= 0 else _preserve_int(number, CONTEXT.ln(to_decimal(number)))
+    return None if number <= 0 else _preserve_int(number, DECIMAL_CONTEXT.ln(to_decimal(number)))
 
 
 @LIBRARY.add("exp", "number: number")
 def exp(number: Number) -> Value:
     """Return e to the power of a number."""
-    return _preserve_int(number, CONTEXT.exp(to_decimal(number)))
+    return _preserve_int(number, DECIMAL_CONTEXT.exp(to_decimal(number)))
 
 
 @LIBRARY.add("odd", "number: number")

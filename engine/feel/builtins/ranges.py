@@ -118,13 +118,13 @@ def _coincides(a: Span, b: Span) -> bool:
 
 
 Relation = Callable[[Span, Span], bool]
-_BOTH: Final = (("point", "point"), ("point", "range"), ("range", "point"), ("range", "range"))
+_ALL_COMBINATIONS: Final = (("point", "point"), ("point", "range"), ("range", "point"), ("range", "range"))
 _RANGES: Final = (("range", "range"),)
 _POINT_FIRST: Final = (("point", "range"), ("range", "range"))
 _POINT_LAST: Final = (("range", "point"), ("range", "range"))
 _RELATIONS: Final[tuple[tuple[str, Relation, tuple[tuple[str, str], ...]], ...]] = (
-    ("before", _before, _BOTH),
-    ("after", _after, _BOTH),
+    ("before", _before, _ALL_COMBINATIONS),
+    ("after", _after, _ALL_COMBINATIONS),
     ("meets", _meets, _RANGES),
     ("met by", _met_by, _RANGES),
     ("overlaps", _overlaps, _RANGES),

@@ -229,7 +229,7 @@ class _ProgramWriter:
             case Repeat():
                 self._write_repeat(part)
             case Anchor():
-                self.add(Op.ANCHOR, part.sign, part.lines)
+                self.add(Op.ANCHOR, part.symbol, part.lines)
             case Backreference():
                 self.has_backreferences = True
                 self.add(Op.AGAIN, part.number, part.any_case)

@@ -60,7 +60,7 @@ class CapturingGroup(PatternNode):
 class Anchor(PatternNode):
     """`^` or `$`. If `lines` is set, the anchor matches at the start or end of every line."""
 
-    sign: str
+    symbol: str
     lines: bool
 
 

@@ -21,7 +21,7 @@ from engine.interpreter.elements.sub_process import SubProcess
 from engine.interpreter.expressions import evaluate, evaluate_condition
 from engine.interpreter.instance import Instance
 from engine.interpreter.mappings import ensure_own_scope, result_at_path, write_variables
-from engine.interpreter.spiffworkflow import LIVE, ScopeSpec, Token
+from engine.interpreter.spiffworkflow import STARTED, ScopeSpec, Token
 
 _DEFAULT_SETTINGS = AdHoc()
 _CHOICE_SUFFIX = "+"  # appended to the sub-process ID to name its choice node; not valid in an XML ID
@@ -44,7 +44,7 @@ class ChosenActivityScope(RoutingNode):
         """Start the chosen activity in a new scope."""
         instance: Instance = workflow.top_workflow
         token = instance.new_token(self, workflow)
-        token.mark(LIVE)
+        token.mark(STARTED)
         scope = ensure_own_scope(token)
         output_variable = output_variable_name(self.settings.output_element)
         if output_variable is not None:
@@ -108,7 +108,7 @@ class AdHocSubProcess(SubProcess):
             token.scope.values[name] = []
         chosen = self._chosen_by_expression(instance, token)
         subprocess = instance.create_subprocess(token, self.element.id)
-        token.mark(LIVE)
+        token.mark(STARTED)
         if not subprocess.spec.begins:  # nothing can be chosen, so there is nothing to wait for
             instance.close_scope(subprocess)
             return False

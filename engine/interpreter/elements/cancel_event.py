@@ -11,11 +11,11 @@ from typing import Any
 
 from typing_extensions import override
 
-from engine.interpreter.compensation import cancel_running_tokens, compensate, take_records, transaction_of
+from engine.interpreter.compensation import cancel_running_tokens, compensate, find_transaction_token, take_records
 from engine.interpreter.contract import ElementLeft
 from engine.interpreter.elements.node import WorkNode
 from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import LIVE, Token
+from engine.interpreter.spiffworkflow import STARTED, Token
 
 
 class CancelEvent(WorkNode):
@@ -33,7 +33,7 @@ class CancelEvent(WorkNode):
     @override
     def register_pending_end(self, token: Token) -> None:
         """Register that this event is about to end its transaction."""
-        token.workflow.top_workflow.endings.expect(token, transaction_of(token.workflow))
+        token.workflow.top_workflow.endings.expect(token, find_transaction_token(token.workflow))
 
     def call_off(self, workflow: Any) -> None:
         """Stop a transaction and undo its completed work, in all its instances if it has several.
@@ -48,14 +48,14 @@ class CancelEvent(WorkNode):
         while transaction.task_spec.handles_events:
             partial_records += cancel_running_tokens(transaction.workflow, besides=transaction)
             transaction = transaction.workflow.host
-        records = [*take_records(workflow, None, called_off=True), *partial_records]
+        records = [*take_records(workflow, None, include_cancelled=True), *partial_records]
         if transaction.wrapper is not None:
             records = [*_cancel_other_instances(instance, transaction), *records]
         compensate(instance, instance.new_token(self, workflow), records)
 
     def compensated(self, driver: Token) -> None:
         """Leave the transaction by its cancel boundary event."""
-        transaction = transaction_of(driver.workflow)
+        transaction = find_transaction_token(driver.workflow)
         assert transaction is not None
         activity_token = transaction.wrapper or transaction
         activity_token.task_spec.cancelled_by.catch(activity_token, {})
@@ -71,13 +71,13 @@ def _cancel_other_instances(instance: Instance, body: Token) -> list[Any]:
     outer_host = wrapper.workflow.host
     records: list[Any] = [["" if outer_host is None else outer_host.id, record] for record in wrapper.records or ()]
     wrapper.records = None
-    wrapper.mark(LIVE)
+    wrapper.mark(STARTED)
     others = [other for other in wrapper.task_spec.load_bodies(wrapper) if other is not body]
     for queue in (instance.moving, instance.work):
         for token in (token for token in (wrapper, *others) if token in queue):
             queue.remove(token)
-            token.mark(LIVE)
+            token.mark(STARTED)
     for subprocess in (instance.subprocesses[other.id] for other in others if other.id in instance.subprocesses):
         partial_records = cancel_running_tokens(subprocess)
-        records += [*take_records(subprocess, None, called_off=True), *partial_records]
+        records += [*take_records(subprocess, None, include_cancelled=True), *partial_records]
     return records

@@ -62,7 +62,7 @@ class ComplexJoin(Join):
         late_tokens = [
             queue[0] for flow, queue in queues.items() if flow is not None and flow not in (marker.taken_in or ())
         ]
-        marker.scope = self._condition_scope(marker, waiting=False)
+        marker.scope = self._condition_scope(marker, waiting_for_start=False)
         flows = flows_that_hold(instance, marker) if late_tokens else ()
         del queues[None]
         for token in late_tokens:
@@ -78,7 +78,7 @@ class ComplexJoin(Join):
 
     @override
     def take_flows(self, token: Token) -> None:
-        token.scope = self._condition_scope(token, waiting=True)
+        token.scope = self._condition_scope(token, waiting_for_start=True)
         super().take_flows(token)
 
     def _activate_or_reset(self, workflow: Any) -> None:
@@ -87,7 +87,7 @@ class ComplexJoin(Join):
             return
         marker = self._find_marker(workflow)
         if marker is None:
-            scope = self._condition_scope(super().first(workflow), waiting=True)
+            scope = self._condition_scope(super().first(workflow), waiting_for_start=True)
             if evaluate_condition(self.activation, scope, workflow.top_workflow.context, self.element.id):
                 self._activate(workflow)
         elif self.filled(workflow).issuperset(self.incoming):
@@ -126,15 +126,15 @@ class ComplexJoin(Join):
         markers: list[Token] = workflow.joining.get(self, {}).get(None, [])
         return markers[0] if markers else None
 
-    def _condition_scope(self, token: Token, *, waiting: bool) -> Scope:
+    def _condition_scope(self, token: Token, *, waiting_for_start: bool) -> Scope:
         """Return a scope that adds the gateway's token counts and state to the variables."""
         workflow = token.workflow
         counts = {flow: len(queue) for flow, queue in workflow.joining.get(self, {}).items() if flow is not None}
-        if waiting and token.taken_in is not None:
+        if waiting_for_start and token.taken_in is not None:
             counts = dict.fromkeys(token.taken_in, 1)
         gateway_variables = {
             "activationCount": len(counts),
             "activationCounts": {flow: counts.get(flow, 0) for flow in self.incoming},
-            "waitingForStart": waiting,
+            "waitingForStart": waiting_for_start,
         }
         return Scope(token.id, self.element.id, gateway_variables, workflow.scope, writable=False)

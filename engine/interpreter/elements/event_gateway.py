@@ -10,7 +10,7 @@ from engine.interpreter.contract import ElementLeft, FlowTaken
 from engine.interpreter.elements.listening import ListeningNode
 from engine.interpreter.elements.node import RoutingNode
 from engine.interpreter.instance import Instance
-from engine.interpreter.spiffworkflow import LIVE, Flow, Token
+from engine.interpreter.spiffworkflow import STARTED, Flow, Token
 
 
 class EventGateway(RoutingNode):
@@ -18,7 +18,7 @@ class EventGateway(RoutingNode):
 
     @override
     def start(self, token: Token) -> None:
-        token.mark(LIVE)
+        token.mark(STARTED)
         for flow in self.flows:
             self.let_race(token, flow)
 

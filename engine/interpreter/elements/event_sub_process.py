@@ -102,7 +102,7 @@ def is_interrupted(workflow: Any) -> bool:
     )
 
 
-def handlers_of(workflow: Any, running: Token) -> list[ScopeListener]:
+def find_scope_listeners(workflow: Any, running: Token) -> list[ScopeListener]:
     """Return the listeners of a scope that may catch an event thrown from one of its tokens.
 
     An event sub-process does not catch its own events. None starts if only event sub-processes are left in the scope

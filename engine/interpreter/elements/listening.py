@@ -16,7 +16,7 @@ from engine.interpreter.elements.node import RoutingNode
 from engine.interpreter.expressions import evaluate, explain_null, names_in, optional_text, required_text
 from engine.interpreter.instance import Instance
 from engine.interpreter.scopes import Scope
-from engine.interpreter.spiffworkflow import LIVE, ScopeSpec, Token
+from engine.interpreter.spiffworkflow import STARTED, ScopeSpec, Token
 from engine.interpreter.timers import Cycle, UnreadableTimer, resolve_timer
 
 # These events need no wait, because their catching event is looked up when they are thrown.
@@ -91,7 +91,7 @@ class ListeningNode(RoutingNode):
         """
         instance: Instance = token.workflow.top_workflow
         kind = self.definition.kind
-        token.mark(LIVE)
+        token.mark(STARTED)
         for part in self.parts:
             part.open(instance.new_token(part, token.workflow, parent=token), scope, group)
         if self.parts:

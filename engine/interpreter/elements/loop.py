@@ -17,7 +17,7 @@ from engine.interpreter.elements.repeated_activity import RepeatedActivity
 from engine.interpreter.expressions import evaluate_condition
 from engine.interpreter.instance import Instance
 from engine.interpreter.scopes import Scope
-from engine.interpreter.spiffworkflow import DUE, LIVE, Many, ScopeSpec, Token
+from engine.interpreter.spiffworkflow import READY, STARTED, Many, ScopeSpec, Token
 
 _COUNTER = "loopCounter"  # the standard's name; 1 in the first iteration, 0 in a test before it
 
@@ -52,7 +52,7 @@ class LoopActivity(RepeatedActivity):
             or self._condition_holds(token, _counter_scope(token, 0))
         )
         instance.work.popleft()
-        token.mark(LIVE)
+        token.mark(STARTED)
         if should_start:
             self.make_body(token, {_COUNTER: progress.spawned + 1})
         else:
@@ -72,7 +72,7 @@ class LoopActivity(RepeatedActivity):
         instance.emit(ElementLeft(self.element.id, body.id))
         instance.remove(body)
         if should_repeat:
-            wrapper.mark(DUE)
+            wrapper.mark(READY)
             instance.work.append(wrapper)
         else:
             instance.complete(wrapper)

@@ -21,7 +21,7 @@ from engine.interpreter.elements.repeated_activity import RepeatedActivity
 from engine.interpreter.expressions import EXPRESSION_ERROR, evaluate, evaluate_condition, explain_null, whole_number
 from engine.interpreter.instance import Instance
 from engine.interpreter.mappings import result_at_path, write_variables
-from engine.interpreter.spiffworkflow import DONE, DUE, ITEMS_PER_PART, LIVE, Many, ScopeSpec, Token
+from engine.interpreter.spiffworkflow import DONE, ITEMS_PER_PART, READY, STARTED, Many, ScopeSpec, Token
 
 
 class Counters(Mapping[str, Any]):
@@ -116,7 +116,7 @@ class MultiInstanceActivity(RepeatedActivity):
         if progress.spawned == progress.total:
             self._drop_items(token, progress)
         instance.work.popleft()
-        token.mark(LIVE)
+        token.mark(STARTED)
         if progress.total == 0:
             instance.complete(token)
 
@@ -150,7 +150,7 @@ class MultiInstanceActivity(RepeatedActivity):
         if is_complete or progress.done == progress.total:
             self.end_early(wrapper)
         elif self.sequential:
-            wrapper.mark(DUE)
+            wrapper.mark(READY)
             instance.work.append(wrapper)
 
     @override

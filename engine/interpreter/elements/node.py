@@ -15,7 +15,7 @@ from engine.interpreter.contract import ElementEntered, ElementLeft
 from engine.interpreter.flows import select_outgoing_flows
 from engine.interpreter.instance import Instance
 from engine.interpreter.mappings import apply_inputs, apply_results
-from engine.interpreter.spiffworkflow import DONE, DUE, LIVE, FlowNode, Token
+from engine.interpreter.spiffworkflow import DONE, READY, STARTED, FlowNode, Token
 
 
 class RoutingNode(FlowNode):
@@ -43,8 +43,8 @@ class RoutingNode(FlowNode):
         if is_done:
             token.mark(DONE)
             self.leave(token)
-        elif token.state == DUE:
-            token.mark(LIVE)
+        elif token.state == READY:
+            token.mark(STARTED)
 
     def execute(self, token: Token) -> bool:  # noqa: ARG002 - used by subclasses
         """Do the node's work and return whether it is done. If it is not, the token waits."""

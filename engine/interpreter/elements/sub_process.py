@@ -8,7 +8,7 @@ from engine.interpreter.elements.node import WorkNode
 from engine.interpreter.expressions import evaluate
 from engine.interpreter.instance import Instance
 from engine.interpreter.mappings import ensure_own_scope
-from engine.interpreter.spiffworkflow import LIVE, ScopeWorkflow, Token
+from engine.interpreter.spiffworkflow import STARTED, ScopeWorkflow, Token
 
 
 class SubProcess(WorkNode):
@@ -27,7 +27,7 @@ class SubProcess(WorkNode):
         """Create the variable scope and the workflow that holds the sub-process's tokens."""
         self.make_scope(token)
         subprocess: ScopeWorkflow = token.workflow.top_workflow.create_subprocess(token, self.element.id)
-        token.mark(LIVE)
+        token.mark(STARTED)
         return subprocess
 
     def make_scope(self, token: Token) -> None:

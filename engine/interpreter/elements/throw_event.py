@@ -12,7 +12,7 @@ from typing import Any, Final
 from typing_extensions import override
 
 from engine.bpmn.model import Element, EventDefinition, EventKind
-from engine.interpreter.compensation import transaction_of
+from engine.interpreter.compensation import find_transaction_token
 from engine.interpreter.contract import ElementLeft
 from engine.interpreter.elements.cancel_event import CancelEvent
 from engine.interpreter.elements.compensation_event import CompensationTrigger
@@ -118,7 +118,7 @@ class ThrowingEndEvent(ThrowEvent):
             if definition.kind is EventKind.TERMINATE:
                 instance.endings.expect(token, token.workflow.host)
             elif definition.kind is EventKind.CANCEL:
-                instance.endings.expect(token, transaction_of(token.workflow))
+                instance.endings.expect(token, find_transaction_token(token.workflow))
             elif definition.kind in (EventKind.ERROR, EventKind.ESCALATION):
                 register_interrupted_scope(instance, token, definition)
 

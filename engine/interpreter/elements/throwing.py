@@ -24,7 +24,7 @@ from engine.interpreter.contract import (
     WaitKind,
 )
 from engine.interpreter.elements.boundary_event import BoundaryEvent
-from engine.interpreter.elements.event_sub_process import ScopeListener, handlers_of
+from engine.interpreter.elements.event_sub_process import ScopeListener, find_scope_listeners
 from engine.interpreter.elements.listening import EventPart, ListeningNode
 from engine.interpreter.elements.repeated_activity import RepeatedActivity
 from engine.interpreter.expressions import EXPRESSION_ERROR, evaluate, explain_null, optional_text, required_text
@@ -222,7 +222,7 @@ def _find_catcher(
         boundary = None if is_reopened(host) else _best_match(instance, host.task_spec.boundary, host.scope, thrown)
         if boundary is not None:
             return (*boundary, host)
-        listener = _best_match(instance, handlers_of(host.workflow, host), host.workflow.scope, thrown)
+        listener = _best_match(instance, find_scope_listeners(host.workflow, host), host.workflow.scope, thrown)
         if listener is not None:
             return (*listener, host.workflow)
         token = host.workflow.host

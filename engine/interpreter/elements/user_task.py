@@ -11,7 +11,7 @@ from engine.interpreter.elements.node import RoutingNode
 from engine.interpreter.expressions import evaluate, optional_text, whole_number
 from engine.interpreter.instance import Instance
 from engine.interpreter.mappings import local_variables
-from engine.interpreter.spiffworkflow import LIVE, Token
+from engine.interpreter.spiffworkflow import STARTED, Token
 
 _NO_SETTINGS = UserTaskSettings()
 
@@ -21,7 +21,7 @@ class UserTask(RoutingNode):
 
     @override
     def start(self, token: Token) -> None:
-        token.mark(LIVE)
+        token.mark(STARTED)
         token.workflow.top_workflow.open_wait(self.wait_of(token), token)
 
     def wait_of(self, token: Token, *, assigns: bool = True) -> Wait:

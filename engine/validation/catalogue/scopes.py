@@ -95,7 +95,7 @@ COMPENSATION_DOUBLED = Rule(
     "Keep one boundary event with one activity, or the compensation event sub-process.",
     clause="10.7.1",
 )
-COMPENSATION_OF_UNDOING = Rule(
+COMPENSATION_OF_HANDLER = Rule(
     "compensation_of_undoing",
     "Activity {host} is a compensation activity and cannot be compensated itself, but it has a compensation handler.",
     "Remove its compensation handler.",

@@ -58,7 +58,7 @@ def related_constraints(constraints: Collection[Node], expressions: Iterable[Nod
 
 
 @lru_cache(maxsize=4096)
-def solve(constraints: frozenset[Node]) -> Solution | None:
+def solve_constraints(constraints: frozenset[Node]) -> Solution | None:
     """Return an example that satisfies the constraints, or None if they contradict each other."""
     try:
         return _solve(sorted(constraints, key=repr))
@@ -72,7 +72,7 @@ def _solve(constraints: Sequence[Node]) -> Solution | None:
     values = terms.values()
     nodes: dict[str, Node] = {}
     expected_values: dict[str, list[Value]] = {}
-    for name, node, constants, ordered in terms.compared():
+    for name, node, constants, ordered in terms.compared_terms():
         if isinstance(node, Symbol) and node.required:
             values[name] = [value for value in values[name] if value not in (None, "")]
         nodes[name] = node

@@ -12,11 +12,11 @@ from dataclasses import dataclass, field, replace
 from functools import lru_cache
 
 from engine.feel.tree import Conjunction, Literal, Name, Node
-from engine.validation.stuck.constraints import related_constraints, solve
+from engine.validation.stuck.constraints import related_constraints, solve_constraints
 from engine.validation.stuck.symbols import (
     Symbol,
     SymbolOrigin,
-    external,
+    external_symbol,
     negated,
     substituted,
     symbols_in,
@@ -39,26 +39,28 @@ class PathData:
     def value(self, expression: Node) -> Node:
         """Evaluate an expression as far as possible. A variable that nothing has set is external data."""
         variables = dict(self.variables)
-        values = tuple((Name(name), variables.get(name) or external(name)) for name in sorted(variables_in(expression)))
+        values = tuple(
+            (Name(name), variables.get(name) or external_symbol(name)) for name in sorted(variables_in(expression))
+        )
         return substituted(expression, values)
 
     def updated(self, values: Mapping[str, Node]) -> PathData:
         """Return the data with these variables set."""
         return self._with_variables(tuple(sorted({**dict(self.variables), **values}.items()))) if values else self
 
-    def only(self, keep: Callable[[str], bool]) -> PathData:
+    def filter_variables(self, keep: Callable[[str], bool]) -> PathData:
         """Return the data with only the variables whose name `keep` accepts."""
         return self._with_variables(tuple(variable for variable in self.variables if keep(variable[0])))
 
-    def constrained(self, *constraints: Node) -> PathData:
+    def with_constraints(self, *constraints: Node) -> PathData:
         """Return the data with further constraints."""
         return PathData(self.variables, self.constraints.union(constraints), self.certain, self.answers)
 
-    def uncertain(self) -> PathData:
+    def as_uncertain(self) -> PathData:
         """Return the data of a path that may be impossible."""
         return replace(self, certain=False)
 
-    def fresh(self, symbol: Symbol) -> Symbol:
+    def fresh_symbol(self, symbol: Symbol) -> Symbol:
         """Return a copy of a symbol that is distinct from the symbols of earlier loop iterations."""
         used = {
             used_symbol
@@ -69,7 +71,7 @@ class PathData:
             symbol = replace(symbol, visit=symbol.visit + 1)
         return symbol
 
-    def bound(self, symbol: Symbol, value: Node) -> PathData:
+    def with_symbol_replaced(self, symbol: Symbol, value: Node) -> PathData:
         """Replace a symbol in all variables."""
         variables = tuple(
             (name, substituted(node, ((symbol, value),)) if symbol in symbols_in(node) else node)
@@ -92,8 +94,8 @@ class Branch:
     narrows: bool = False  #: Whether that is more than the earlier constraints imply.
 
 
-def branches(
-    data: PathData, conditions: Sequence[Node], *, first_only: bool = True, total: bool = True
+def branch_on_conditions(
+    data: PathData, conditions: Sequence[Node], *, first_only: bool = True, has_default: bool = True
 ) -> Iterator[Branch]:
     """Yield the possible results of testing conditions in order.
 
@@ -104,12 +106,12 @@ def branches(
     presumed = [symbol for symbol in symbols if symbol.origin is SymbolOrigin.PRESUMED]
     presumed_data = data
     for symbol in presumed:
-        presumed_data = presumed_data.bound(symbol, symbol.presumed)
-        data = data.bound(symbol, data.fresh(replace(symbol, origin=SymbolOrigin.EXTERNAL)))
+        presumed_data = presumed_data.with_symbol_replaced(symbol, symbol.presumed)
+        data = data.with_symbol_replaced(symbol, data.fresh_symbol(replace(symbol, origin=SymbolOrigin.EXTERNAL)))
     # If the gateway cannot work with the presumed values, the author expects something else to set them.
     for branch in _evaluate_conditions(presumed_data, conditions, first_only=first_only) if presumed else ():
-        if not branch.failed and (total or branch.true_conditions):
-            data = data.uncertain()
+        if not branch.failed and (has_default or branch.true_conditions):
+            data = data.as_uncertain()
             yield branch
     yield from _evaluate_conditions(data, conditions, first_only=first_only)
 
@@ -129,7 +131,7 @@ def _evaluate_conditions(data: PathData, conditions: Sequence[Node], *, first_on
             continue
         for option, _label in reversed(choice.options):
             answers = (*branch.data.answers, (choice, option))
-            picked = replace(branch.data.bound(choice, Literal(option)), answers=answers)
+            picked = replace(branch.data.with_symbol_replaced(choice, Literal(option)), answers=answers)
             waiting.append((position, replace(branch, data=picked)))
 
 
@@ -152,7 +154,9 @@ def _possible_results(
     """Return the results that a test can still have, each with the constraint that it adds."""
     context = related_constraints(constraints.union(assumed), [test])
     both = ((False, negated(test)), (True, test))
-    return tuple((result, constraint) for result, constraint in both if solve(context | {constraint}) is not None)
+    return tuple(
+        (result, constraint) for result, constraint in both if solve_constraints(context | {constraint}) is not None
+    )
 
 
 @lru_cache(maxsize=1024)
@@ -169,7 +173,7 @@ def _apply_assumptions(branch: Branch, *, first_only: bool) -> Branch:
     data = branch.data
     for constraint in _group_assumptions(branch.assumed):
         earlier = related_constraints(data.constraints, [constraint])
-        solution = solve(earlier | {constraint})
+        solution = solve_constraints(earlier | {constraint})
         # A flow that the author drew is assumed to be possible, unless the path so far constrains its data.
         is_unconstrained = (
             first_only
@@ -177,6 +181,6 @@ def _apply_assumptions(branch: Branch, *, first_only: bool) -> Branch:
             and all(symbol.origin is not SymbolOrigin.UNKNOWN for symbol in symbols_in(constraint))
         )
         if not (is_unconstrained or (solution and solution.certain)):
-            data = data.uncertain()
-        data = data.constrained(constraint)
+            data = data.as_uncertain()
+        data = data.with_constraints(constraint)
     return replace(branch, data=data)

@@ -26,7 +26,7 @@ class SymbolicField:
     limits: tuple[tuple[str, Node], ...] = ()  #: Comparisons that every submitted number satisfies.
 
 
-def fields_of(form: Mapping[str, Any], writer: str, hidden_if: tuple[Node, ...] = ()) -> Iterator[SymbolicField]:
+def symbolic_fields(form: Mapping[str, Any], writer: str, hidden_if: tuple[Node, ...] = ()) -> Iterator[SymbolicField]:
     """Yield the fields of a form or group that step `writer` submits."""
     components = form.get("components")
     for component in components if isinstance(components, list) else ():
@@ -40,7 +40,7 @@ def fields_of(form: Mapping[str, Any], writer: str, hidden_if: tuple[Node, ...] 
         )
         key = component.get("key") or component.get("path")
         if not isinstance(key, str):
-            yield from fields_of(component, writer, (*hidden_if, *hide_conditions))
+            yield from symbolic_fields(component, writer, (*hidden_if, *hide_conditions))
         elif "." in key:
             yield SymbolicField(Symbol(key.partition(".")[0], writer=writer))
         else:

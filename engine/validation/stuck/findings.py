@@ -39,7 +39,7 @@ class StuckFinding:
 
 
 @lru_cache(maxsize=64)
-def find_stuck(source: ProcessSource) -> tuple[StuckFinding, ...]:
+def find_stuck_steps(source: ProcessSource) -> tuple[StuckFinding, ...]:
     """Return one problem for each step at which an instance certainly gets stuck."""
     try:
         ends = StateSpaceSearch(source).run()
@@ -53,7 +53,7 @@ def find_stuck(source: ProcessSource) -> tuple[StuckFinding, ...]:
             step = fault.step
             process = fault.step.graph.process
             problem = fault.rule.problem(element_id=step.id, file="", line=step.element.line, **_facts(fault))
-            ahead = frozenset(after.id for after in step.ahead)
+            ahead = frozenset(after.id for after in step.reachable_steps)
             visits = list(_visits_leading_to(step, move.visits)) if _is_structural(fault) else move.visits
             findings[fault] = StuckFinding(
                 process.name or process.id, with_path(problem, _describe_path(visits)), ahead
@@ -85,8 +85,8 @@ def _visits_leading_to(join: Step, visits: Sequence[Visit]) -> Iterator[Visit]:
         step = visit.step
         flows = visit.flows
         if step.graph is join.graph is graph and step.element.scope == join.element.scope == graph.process.id:
-            leads_there = join in step.ahead
-            flows = tuple(flow for flow in flows if join in step.target(flow).ahead) or flows
+            leads_there = join in step.reachable_steps
+            flows = tuple(flow for flow in flows if join in step.target(flow).reachable_steps) or flows
         if leads_there:
             yield visit._replace(flows=flows)
 

@@ -18,12 +18,18 @@ from typing import Final
 from engine.bpmn.model import ElementKind, EventDefinition, EventKind
 from engine.bpmn.starts import begins_alone
 from engine.validation.catalogue.structure import CANNOT_END
-from engine.validation.stuck.data import PathData, branches
-from engine.validation.stuck.effects import StepEffects, with_unknown_values, without_saved
+from engine.validation.stuck.data import PathData, branch_on_conditions
+from engine.validation.stuck.effects import StepEffects, with_unknown_values, without_saved_variables
 from engine.validation.stuck.liveness import Liveness
-from engine.validation.stuck.routing import dead_join, departures, is_dead, tokens_after_join, without_tokens
-from engine.validation.stuck.states import Fault, Move, State, Thrown, Token, Visit, ended
-from engine.validation.stuck.steps import THROWN, Graph, Step
+from engine.validation.stuck.routing import (
+    dead_join_fault,
+    departure_moves,
+    is_dead_join,
+    tokens_after_join,
+    without_tokens,
+)
+from engine.validation.stuck.states import Fault, Move, State, Thrown, Token, Visit, ending_move
+from engine.validation.stuck.steps import THROWN_EVENT_KINDS, Graph, Step
 
 _MAX_RACING: Final = 4  # tokens whose order is varied because each of them can end the scope
 
@@ -40,51 +46,51 @@ class ProcessScope:
     explore: Callable[[ProcessScope, PathData], Sequence[Move]]  #: Returns the ways in which an inner scope ends.
 
     @cached_property
-    def triggers(self) -> list[Step]:
+    def event_sub_process_starts(self) -> list[Step]:
         """The start events of the scope's event sub-processes."""
-        return [start for step in self.graph.children(self.id) for start in step.triggers]
+        return [start for step in self.graph.children(self.id) for start in step.trigger_events]
 
-    def live(self, tokens: Iterable[Token]) -> frozenset[str]:
+    def live_variables(self, tokens: Iterable[Token]) -> frozenset[str]:
         """Return the variables that can still matter with tokens at these positions."""
-        places = [*(token.at for token in tokens), *(start.element.scope for start in self.triggers)]
-        return self.keep.union(*(self.liveness.before[self.graph.steps[place]] for place in places))
+        places = [*(token.at for token in tokens), *(start.element.scope for start in self.event_sub_process_starts)]
+        return self.keep.union(*(self.liveness.live_before[self.graph.steps[place]] for place in places))
 
-    def starts(self, data: PathData) -> Iterator[Move]:
+    def initial_moves(self, data: PathData) -> Iterator[Move]:
         """Yield the first states of the scope, and the results of event sub-processes that can start at any time."""
         steps = self.graph.children(self.id)
         implicit_tokens = tuple(Token(step.id) for step in steps if begins_alone(step.element))
         starts = [step for step in steps if step.element.kind is ElementKind.START_EVENT or step.element.instantiate]
-        if self.id != self.graph.process.id and len(self.graph.steps[self.id].triggers) > 1:
+        if self.id != self.graph.process.id and len(self.graph.steps[self.id].trigger_events) > 1:
             # Only one start event fires, and the search does not track which.
-            yield from (Move(State((*implicit_tokens, Token(start.id)), data.uncertain()), ()) for start in starts)
+            yield from (Move(State((*implicit_tokens, Token(start.id)), data.as_uncertain()), ()) for start in starts)
         elif self.id != self.graph.process.id or not starts:
             yield Move(State((*implicit_tokens, *(Token(start.id) for start in starts)), data), ())
         else:
             # Several start messages can belong to one instance.
             shared = sum(any(event.message for event in start.catches) for start in starts) > 1
             yield from (
-                Move(State((*implicit_tokens, Token(start.id)), data.uncertain() if shared else data), ())
+                Move(State((*implicit_tokens, Token(start.id)), data.as_uncertain() if shared else data), ())
                 for start in starts
             )
-        for start in self.triggers:
-            if _fires_freely(start, steps) or not start.element.interrupting:
-                later = with_unknown_values(data, {name for step in steps for name in step.writes_inside})
+        for start in self.event_sub_process_starts:
+            if _can_fire_without_throw(start, steps) or not start.element.interrupting:
+                later = with_unknown_values(data, {name for step in steps for name in step.all_written_variables})
                 moves = self._execute(self.graph.steps[start.element.scope], State((), later))
                 yield from (move for move in moves if start.element.interrupting or isinstance(move.end, Fault))
 
     def moves(self, state: State) -> Iterator[Move]:
         """Yield the moves of the token that goes next."""
         steps = self.graph.steps
-        movable = self.movable(state)
+        movable = self.movable_tokens(state)
         joins = [steps[name] for name in dict.fromkeys(token.at for token in state.tokens if token.flow)]
         # Joins are considered only when no token can move without waiting.
-        for join in () if movable and not steps[movable[0].at].delay else joins:
+        for join in () if movable and not steps[movable[0].at].wait_rank else joins:
             if (remaining_tokens := tokens_after_join(join, state.tokens)) is not None:
-                yield from departures(join, state._replace(tokens=remaining_tokens))
+                yield from departure_moves(join, state._replace(tokens=remaining_tokens))
                 return
-            if movable and is_dead(join, state.tokens, self.triggers):
-                fault = dead_join(self.graph, [token for token in state.tokens if token.at == join.id])
-                yield ended(state, (Visit(join),), fault)
+            if movable and is_dead_join(join, state.tokens, self.event_sub_process_starts):
+                fault = dead_join_fault(self.graph, [token for token in state.tokens if token.at == join.id])
+                yield ending_move(state, (Visit(join),), fault)
                 return
         if not movable:
             yield from self._resolve_blocked_joins(state, joins)
@@ -101,19 +107,19 @@ class ProcessScope:
         first = self.graph.steps[movable[0].at]
         movable = [token for token in movable if not token.postponed] or movable
         racing = movable if len(movable) <= _MAX_RACING else [movable[0], movable[-1]]
-        for token in racing if first.delay and first.can_abort else movable[:1]:
+        for token in racing if first.wait_rank and first.can_abort else movable[:1]:
             step = self.graph.steps[token.at]
-            data = state.data.uncertain() if step.delay > first.delay else state.data
+            data = state.data.as_uncertain() if step.wait_rank > first.wait_rank else state.data
             others = State(without_tokens(state.tokens, [token]), data, state.escalated)
             yield from self._execute(step, others)
             yield from self._boundary_moves(step, token, others)
 
-    def movable(self, state: State) -> list[Token]:
+    def movable_tokens(self, state: State) -> list[Token]:
         """Return the tokens that are not at a join, in the order in which they move."""
 
         def order(token: Token) -> tuple[int, ...]:
             step = self.graph.steps[token.at]
-            return token.postponed, step.delay, step.can_abort, len(step.ahead)
+            return token.postponed, step.wait_rank, step.can_abort, len(step.reachable_steps)
 
         tokens = [token for token in dict.fromkeys(state.tokens) if not token.flow]
         return sorted(tokens, key=order) if len(tokens) > 1 else tokens
@@ -121,11 +127,15 @@ class ProcessScope:
     def may_stop_loop(self, step: Step, others: Iterable[Token]) -> bool:
         """Return whether an event or another token could end a loop through, or inside, this step."""
         rivals = [self.graph.steps[token.at] for token in others if not token.flow]
-        rivals += [self.graph.steps[start.element.scope] for start in self.triggers]
-        if any(start.element.interrupting for start in self.triggers) or any(rival.can_abort for rival in rivals):
+        rivals += [self.graph.steps[start.element.scope] for start in self.event_sub_process_starts]
+        if any(start.element.interrupting for start in self.event_sub_process_starts) or any(
+            rival.can_abort for rival in rivals
+        ):
             return True
-        live = self.liveness.before[step]
-        return step.can_end and any(live & after.writes_inside for rival in rivals for after in rival.ahead)
+        live = self.liveness.live_before[step]
+        return step.can_end and any(
+            live & after.all_written_variables for rival in rivals for after in rival.reachable_steps
+        )
 
     def _resolve_blocked_joins(self, state: State, joins: Sequence[Step]) -> Iterator[Move]:
         """Let an inclusive join continue if it waits only for other joins. Without one, the scope is stuck."""
@@ -133,21 +143,24 @@ class ProcessScope:
         if inclusive_joins:
             join = min(inclusive_joins, key=self.graph.children(self.id).index)
             rest = without_tokens(state.tokens, {token for token in state.tokens if token.at == join.id})
-            yield from departures(join, state._replace(tokens=rest))
+            yield from departure_moves(join, state._replace(tokens=rest))
         else:
-            fault = dead_join(self.graph, state.tokens)
-            yield ended(state, (Visit(fault.step),), fault)
+            fault = dead_join_fault(self.graph, state.tokens)
+            yield ending_move(state, (Visit(fault.step),), fault)
 
     def _boundary_moves(self, step: Step, token: Token, state: State) -> Iterator[Move]:
         """Yield a move for each boundary event that can fire. Non-interrupting events fire once per token."""
         for event in step.boundaries:
             interrupts = event.element.interrupting
-            if (interrupts or not token.fired) and _fires_freely(event, step.body):
+            if (interrupts or not token.fired) and _can_fire_without_throw(event, step.body):
                 data = with_unknown_values(
-                    state.data, step.writes_inside - step.writes - self.graph.answers if interrupts else ()
+                    state.data,
+                    step.all_written_variables - step.written_variables - self.graph.form_only_variables
+                    if interrupts
+                    else (),
                 )
                 tokens = (*state.tokens, Token(event.id), *(() if interrupts else [token._replace(fired=event.id)]))
-                data = data.uncertain() if event.is_internal and state.tokens else data
+                data = data.as_uncertain() if event.is_triggered_internally and state.tokens else data
                 yield Move(State(tokens, data, state.escalated), (Visit(step),))
 
     def _execute(self, step: Step, state: State) -> Iterator[Move]:
@@ -165,11 +178,11 @@ class ProcessScope:
         graph, name = (step.called, step.called.process.id) if step.called else (self.graph, step.id)
         call = step.element.call
         if call is None or call.propagate_all_child_variables or step.outputs or step.aborts:
-            keep = self.live(others) | self.liveness.after_body(step)
+            keep = self.live_variables(others) | self.liveness.live_after_body(step)
             yield from self.explore(replace(self, graph=graph, id=name, keep=keep), data)
             return
         # The called process returns nothing, so its search does not depend on the caller's own variables.
-        ends = self.explore(replace(self, graph=graph, id=name, keep=frozenset()), without_saved(data))
+        ends = self.explore(replace(self, graph=graph, id=name, keep=frozenset()), without_saved_variables(data))
         yield from (move for move in ends if move.end)
         for move in [move for move in ends if not move.end][:1]:
             yield move._replace(state=State((), replace(data, answers=())))
@@ -179,7 +192,7 @@ class ProcessScope:
         state = state._replace(data=result.state.data)
         end = result.end
         for thrown in result.state.escalated:
-            catcher = _find_catcher(step.boundaries, thrown) or _find_catcher(self.triggers, thrown)
+            catcher = _find_catcher(step.boundaries, thrown) or _find_catcher(self.event_sub_process_starts, thrown)
             if catcher is None:
                 state = state._replace(escalated=(*state.escalated, thrown))
             elif catcher.element.interrupting:
@@ -195,7 +208,7 @@ class ProcessScope:
             has_exit = any(event.element.interrupting or event.can_abort for event in step.boundaries)
             # An endless loop in the body is not a fault if something outside can end it.
             if end.rule is not CANNOT_END or not (has_exit or self.may_stop_loop(step, state.tokens)):
-                yield ended(state, (), end)
+                yield ending_move(state, (), end)
 
     def _complete(self, step: Step, state: State) -> Iterator[Move]:
         """Apply a step's results, and continue with those for which its loop or event condition lets it end."""
@@ -205,7 +218,7 @@ class ProcessScope:
             results = [
                 branch.data
                 for data in results
-                for branch in branches(data, [test])
+                for branch in branch_on_conditions(data, [test])
                 if bool(branch.true_conditions) is exit_result
             ]
         for data in results:
@@ -215,25 +228,25 @@ class ProcessScope:
         """Throw the step's events, and then send the token along its outgoing flows unless an event ends it."""
         for event in step.throws:
             if event.kind is EventKind.TERMINATE:
-                yield ended(state, (Visit(step),))
+                yield ending_move(state, (Visit(step),))
                 return
-            if event.kind in THROWN:
+            if event.kind in THROWN_EVENT_KINDS:
                 thrown = _thrown(event)
-                state = state._replace(data=state.data.uncertain()) if event.code and event.code.is_feel else state
+                state = state._replace(data=state.data.as_uncertain()) if event.code and event.code.is_feel else state
                 yield from _prepend_visits((Visit(step),), self._throw(step, state, thrown))
-                catcher = _find_catcher(self.triggers, thrown)
+                catcher = _find_catcher(self.event_sub_process_starts, thrown)
                 if event.kind is not EventKind.ESCALATION or (catcher and catcher.element.interrupting):
                     return
                 state = state if catcher else state._replace(escalated=(*state.escalated, thrown))
-        yield from departures(step, state)
+        yield from departure_moves(step, state)
 
     def _throw(self, step: Step, state: State, thrown: Thrown) -> Iterator[Move]:
         """Yield the moves in which something thrown at, or inside, a step interrupts it."""
         catcher = _find_catcher(step.boundaries, thrown) or _find_catcher(
-            () if step.triggers else self.triggers, thrown
+            () if step.trigger_events else self.event_sub_process_starts, thrown
         )
         if catcher is None:
-            yield ended(state, (), thrown)
+            yield ending_move(state, (), thrown)
         elif catcher.element.interrupting and catcher in step.boundaries:
             yield Move(state._replace(tokens=(*state.tokens, Token(catcher.id))), ())
         elif catcher.element.interrupting:
@@ -256,11 +269,11 @@ def _find_catcher(events: Iterable[Step], thrown: Thrown) -> Step | None:
     return next(exact, None) or next(general, None)
 
 
-def _fires_freely(event: Step, body: Sequence[Step]) -> bool:
+def _can_fire_without_throw(event: Step, body: Sequence[Step]) -> bool:
     """Return whether an event can occur without a throw event in the body that it watches."""
-    if not body or any(definition.kind not in THROWN for definition in event.catches):
+    if not body or any(definition.kind not in THROWN_EVENT_KINDS for definition in event.catches):
         return True
-    inside = [inner for step in body for inner in step.inside]
+    inside = [inner for step in body for inner in step.self_and_descendants]
     if any(_find_catcher([event], _thrown(definition)) for step in inside for definition in step.throws):
         return False
     return event.element.event_kind is EventKind.ERROR and any(step.element.work for step in inside)

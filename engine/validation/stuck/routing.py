@@ -14,31 +14,31 @@ from engine.bpmn.model import ElementKind
 from engine.feel.json_values import format_literal
 from engine.feel.tree import Literal, Node, walk_nodes
 from engine.validation.catalogue.structure import CASE_MISSING, JOIN_NEVER_FIRES
-from engine.validation.condition_cases import OTHER_TEXT, is_variable, path_of
-from engine.validation.stuck.constraints import Solution, related_constraints, solve
-from engine.validation.stuck.data import Branch, PathData, branches
-from engine.validation.stuck.states import Fault, Move, State, Token, Visit, ended
+from engine.validation.condition_cases import OTHER_TEXT, is_variable, variable_path_text
+from engine.validation.stuck.constraints import Solution, related_constraints, solve_constraints
+from engine.validation.stuck.data import Branch, PathData, branch_on_conditions
+from engine.validation.stuck.states import Fault, Move, State, Token, Visit, ending_move
 from engine.validation.stuck.steps import Graph, Step
 from engine.validation.stuck.symbols import UNKNOWN, Symbol, SymbolOrigin
 
 
-def departures(step: Step, state: State) -> Iterator[Move]:
+def departure_moves(step: Step, state: State) -> Iterator[Move]:
     """Yield the ways in which a token leaves a completed step. `state` has only the other tokens."""
     element = step.element
     data = state.data
     is_modelled_exactly = element.kind is not ElementKind.COMPLEX_GATEWAY and element.start_quantity == 1
-    if not is_modelled_exactly or step.tests_volatile or UNKNOWN in step.conditions:
+    if not is_modelled_exactly or step.tests_volatile_variables or UNKNOWN in step.conditions:
         data = PathData(certain=False)
     if element.kind is ElementKind.EVENT_BASED_GATEWAY and element.event_gateway_type != "Parallel":
         # Above 1, the gateway's events may depend on the other tokens.
-        data = data.uncertain() if step.delay > 1 and state.tokens else data
+        data = data.as_uncertain() if step.wait_rank > 1 and state.tokens else data
         yield from (_move_along(step, [flow], state, data) for flow in element.outgoing)
     elif element.kind is ElementKind.PARALLEL_GATEWAY or step.is_unconditional:
         yield _move_along(step, element.outgoing, state, data)
     else:
         default = [flow for flow in element.outgoing if flow == element.default_flow]
         is_exclusive = element.kind is ElementKind.EXCLUSIVE_GATEWAY
-        for branch in branches(data, step.conditions, first_only=is_exclusive, total=bool(default)):
+        for branch in branch_on_conditions(data, step.conditions, first_only=is_exclusive, has_default=bool(default)):
             flows = [step.flows[position] for position in branch.true_conditions] or default
             if flows and not branch.failed:
                 yield _move_along(step, flows, state, branch.data)
@@ -57,7 +57,9 @@ def _move_along(step: Step, flows: Sequence[str], state: State, data: PathData) 
 def _missing_case_move(step: Step, state: State, branch: Branch) -> Move:
     """Return the faulty move of a token that has no flow to take. It is certain only if the case can occur."""
     data = branch.data
-    solution = solve(related_constraints(data.constraints, branch.assumed).union(branch.assumed)) or Solution()
+    solution = (
+        solve_constraints(related_constraints(data.constraints, branch.assumed).union(branch.assumed)) or Solution()
+    )
     example = dict(solution.example)
     user_inputs = {
         term: value for term, value in example.items() if isinstance(term, Symbol) and term.origin is SymbolOrigin.TYPED
@@ -68,11 +70,11 @@ def _missing_case_move(step: Step, state: State, branch: Branch) -> Move:
     occurs |= solution.certain and step.expects_other_cases
     # A default flow does not help a condition that is neither true nor false; other rules report those.
     if (branch.assumed and not occurs) or (branch.failed and step.element.default_flow):
-        data = data.uncertain()
+        data = data.as_uncertain()
     elif not branch.assumed and any(symbol.is_outcome for symbol, _value in data.answers):
         data = replace(data, certain=True)  # The outcome alone decides, whichever path led to its task.
     fault = Fault(CASE_MISSING, step, {"case": _describe_case(step, data, example)})
-    return ended(state._replace(data=data), (Visit(step, (), (*data.answers, *user_inputs.items())),), fault)
+    return ending_move(state._replace(data=data), (Visit(step, (), (*data.answers, *user_inputs.items())),), fault)
 
 
 def _describe_case(step: Step, data: PathData, example: dict[Node, object]) -> str:
@@ -81,7 +83,7 @@ def _describe_case(step: Step, data: PathData, example: dict[Node, object]) -> s
     for term in (part for condition in step.conditions for part in walk_nodes(condition) if is_variable(part)):
         value = data.value(term)
         if isinstance(value, Literal) or value in example:
-            values[path_of(term)] = value.value if isinstance(value, Literal) else example[value]
+            values[variable_path_text(term)] = value.value if isinstance(value, Literal) else example[value]
     case = ", ".join(f"{name} = {format_literal(value)}" for name, value in sorted(values.items()))
     if case and OTHER_TEXT not in case:
         return case
@@ -98,13 +100,13 @@ def tokens_after_join(join: Step, tokens: Sequence[Token]) -> tuple[Token, ...] 
         # An inclusive join waits for a token that can reach an empty flow but no flow that already has a token.
         for step in {join.graph.steps[token.at] for token in tokens} - {join}:
             if flows_without_token & step.flows_before(join) and not flows_with_token & step.flows_before(
-                join, events=False
+                join, with_boundary_events=False
             ):
                 return None
     return without_tokens(tokens, (Token(join.id, flow) for flow in flows_with_token))
 
 
-def is_dead(join: Step, tokens: Sequence[Token], triggers: Iterable[Step]) -> bool:
+def is_dead_join(join: Step, tokens: Sequence[Token], triggers: Iterable[Step]) -> bool:
     """Return whether no token can reach a flow that a parallel join needs.
 
     Waiting until another token or an event ends the scope is sound, but only at a join that continues in other cases.
@@ -128,7 +130,7 @@ def without_tokens(tokens: Sequence[Token], removed: Iterable[Token]) -> tuple[T
     return tuple(rest)
 
 
-def dead_join(graph: Graph, tokens: Sequence[Token]) -> Fault:
+def dead_join_fault(graph: Graph, tokens: Sequence[Token]) -> Fault:
     """Return the fault of tokens that wait at joins forever. It names the join that holds up the others."""
     joins = [graph.steps[name] for name in dict.fromkeys(token.at for token in tokens)]
     missing = {join: [flow for flow in join.element.incoming if Token(join.id, flow) not in tokens] for join in joins}

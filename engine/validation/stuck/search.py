@@ -19,13 +19,13 @@ from typing import Final
 from engine.bpmn.model import ElementKind
 from engine.bpmn.walks import walk_from
 from engine.validation.catalogue.structure import CANNOT_END
-from engine.validation.reachability import entries_of
+from engine.validation.reachability import entry_element_ids
 from engine.validation.stuck.data import PathData
 from engine.validation.stuck.effects import MAX_BRANCHES, StepEffects, drop_dead_variables
 from engine.validation.stuck.liveness import Liveness
 from engine.validation.stuck.moves import ProcessScope
-from engine.validation.stuck.routing import dead_join, without_tokens
-from engine.validation.stuck.states import Fault, Move, State, Token, Visit, ended
+from engine.validation.stuck.routing import dead_join_fault, without_tokens
+from engine.validation.stuck.states import Fault, Move, State, Token, Visit, ending_move
 from engine.validation.stuck.steps import Graph, ProcessSource, Step
 from engine.validation.stuck.symbols import reads_clock
 
@@ -54,13 +54,15 @@ class StateSpaceSearch:
     def run(self) -> Sequence[Move]:
         """Return a path to each distinct end, including faults."""
         root = self._root
-        ends = self._explore(root, PathData().updated(root.effects.initial(root.graph)))
+        ends = self._explore(root, PathData().updated(root.effects.initial_values(root.graph)))
         has_fault = any(isinstance(move.end, Fault) and move.state.data.certain for move in ends)
         return [*ends, *_structural_dead_joins(root.graph)] if self._unfinished and not has_fault else ends
 
     def _explore(self, scope: ProcessScope, data: PathData) -> Sequence[Move]:
         """Return the ways in which a scope can end when it starts with this data. The result is cached."""
-        data = drop_dead_variables(data, scope.live(Token(step.id) for step in scope.graph.children(scope.id)))
+        data = drop_dead_variables(
+            data, scope.live_variables(Token(step.id) for step in scope.graph.children(scope.id))
+        )
         if (scope, data) not in self._cached_ends:
             # An inner scope leaves half of the remaining moves for what follows it.
             limit = MAX_MOVES if scope is self._root else (self.moves + MAX_MOVES) // 2
@@ -76,7 +78,7 @@ class StateSpaceSearch:
 def _structural_dead_joins(graph: Graph) -> Iterator[Move]:
     """Yield the shortest path to each join that never continues. This needs no states, so it has no limit."""
     origins: dict[Step, Visit | None] = {
-        graph.steps[entry_id]: None for entry_id in entries_of(graph.process, graph.process.id)
+        graph.steps[entry_id]: None for entry_id in entry_element_ids(graph.process, graph.process.id)
     }
     queue = list(origins)
     for step in queue:
@@ -85,8 +87,8 @@ def _structural_dead_joins(graph: Graph) -> Iterator[Move]:
             path = [Visit(step)]
             while before := origins[path[-1].step]:
                 path.append(before)
-            fault = dead_join(step.graph, [Token(step.id, next(iter(origin.flows), ""))])
-            yield ended(State((), PathData(certain=False)), tuple(reversed(path)), fault)
+            fault = dead_join_fault(step.graph, [Token(step.id, next(iter(origin.flows), ""))])
+            yield ending_move(State((), PathData(certain=False)), tuple(reversed(path)), fault)
             continue
         flows = {step.target(flow): (flow,) for flow in step.element.outgoing}
         starts = (inner for inner in step.body if inner.element.kind is ElementKind.START_EVENT)
@@ -101,29 +103,31 @@ class _StateSpace:
 
     def __init__(self, scope: ProcessScope, data: PathData) -> None:
         self._scope = scope
-        self._numbers: dict[State, int] = {}
+        self._number_by_state: dict[State, int] = {}
         self._states: list[State] = []
         # For each state, the state from which it was first reached and the steps visited on that move.
         self._origins: list[tuple[int | None, tuple[Visit, ...]]] = []
-        self._fired: list[int] = []  # the number of non-interrupting events on the path to each state
-        self._following: dict[int, list[int]] = {}  # only for states whose moves all stay among the known states
-        self._earlier: defaultdict[int, list[int]] = defaultdict(list)
-        self._ending: set[int] = {_END}  # the states from which an end, or a postponement, was reached
+        self._firing_counts: list[int] = []  # the number of non-interrupting events on the path to each state
+        self._successors: dict[int, list[int]] = {}  # only for states whose moves all stay among the known states
+        self._predecessors: defaultdict[int, list[int]] = defaultdict(list)
+        self._states_that_end: set[int] = {_END}  # the states from which an end, or a postponement, was reached
         self._postponed: Counter[tuple[str, bool]] = Counter()
         # How many states were reached through each step and its flows, and with each set of tokens.
         self._arrivals: Counter[object] = Counter()
         # A heap of unexpanded states, as (is uncertain, earlier arrivals at the same step, state number).
         self.queue: list[tuple[bool, int, int]] = []
         self.ends: dict[object, Move] = {}
-        for move in scope.starts(data):
-            self._add(None, move)
+        for move in scope.initial_moves(data):
+            self._add_state(None, move)
 
     def expand(self) -> int:
         """Make the moves of the next state, and return their cost."""
         number = heapq.heappop(self.queue)[-1]
-        reached = [self._add(number, move) for move in islice(self._scope.moves(self._states[number]), MAX_BRANCHES)]
+        reached = [
+            self._add_state(number, move) for move in islice(self._scope.moves(self._states[number]), MAX_BRANCHES)
+        ]
         if 0 < len(reached) < MAX_BRANCHES and None not in reached:
-            self._following[number] = [successor for successor in reached if successor is not None]
+            self._successors[number] = [successor for successor in reached if successor is not None]
         states = (self._states[number if successor is None else successor] for successor in reached)
         return sum(1 + len(state.tokens) // _TOKENS_PER_MOVE + len(state.data.constraints) // 2 for state in states)
 
@@ -132,73 +136,75 @@ class _StateSpace:
         for number in reversed(range(len(self._states))):
             state = self._states[number]
             tokens = (
-                [] if number in self._ending else [token for token in self._scope.movable(state) if not token.postponed]
+                []
+                if number in self._states_that_end
+                else [token for token in self._scope.movable_tokens(state) if not token.postponed]
             )
             step = self._scope.graph.steps[tokens[0].at] if len(tokens) > 1 else None
-            if step is None or not step.delay or self._postponed[step.id, state.data.certain] >= _MAX_POSTPONED:
+            if step is None or not step.wait_rank or self._postponed[step.id, state.data.certain] >= _MAX_POSTPONED:
                 continue
             if step.is_in_loop:
                 self._postponed[step.id, state.data.certain] += 1
                 later = (*without_tokens(state.tokens, tokens[:1]), tokens[0]._replace(postponed=True))
-                self._add(number, Move(state._replace(tokens=later), ()))
-                self._link(number, _END, certain=True)
-                self._following.pop(number, None)
+                self._add_state(number, Move(state._replace(tokens=later), ()))
+                self._record_transition(number, _END, certain=True)
+                self._successors.pop(number, None)
                 if self.queue:
                     return True
         return False
 
-    def _link(self, origin: int | None, target: int, *, certain: bool) -> None:
+    def _record_transition(self, origin: int | None, target: int, *, certain: bool) -> None:
         """Record a move. An end that a certain state reaches only on an uncertain path does not count for it."""
 
         def sources(number: int) -> list[int]:
             is_certain = self._states[number].data.certain
             return [
                 source
-                for source in set(self._earlier[number]) - self._ending
+                for source in set(self._predecessors[number]) - self._states_that_end
                 if self._states[source].data.certain == is_certain
             ]
 
         if origin is not None:
-            self._earlier[target].append(origin)
-            if target in self._ending and (certain or not self._states[origin].data.certain):
+            self._predecessors[target].append(origin)
+            if target in self._states_that_end and (certain or not self._states[origin].data.certain):
                 ending = list(walk_from([origin], sources))
-                self._ending.update(ending)
+                self._states_that_end.update(ending)
 
-    def _add(self, origin: int | None, move: Move) -> int | None:
+    def _add_state(self, origin: int | None, move: Move) -> int | None:
         """Record the state that a move reaches and return its number, or None at an end or a search limit."""
         tokens, data, escalated = move.state
         data = (
             PathData(certain=data.certain)
             if isinstance(move.end, Fault)
-            else drop_dead_variables(data, self._scope.live(tokens))
+            else drop_dead_variables(data, self._scope.live_variables(tokens))
         )
         state = State(tuple(sorted(tokens)), data, tuple(sorted(escalated)))
         if not tokens:
-            self._link(origin, _END, certain=data.certain)
+            self._record_transition(origin, _END, certain=data.certain)
             if (state, move.end) not in self.ends:
-                self.ends[state, move.end] = Move(state, (*self._path(origin), *move.visits), move.end)
+                self.ends[state, move.end] = Move(state, (*self._path_to(origin), *move.visits), move.end)
             return None
         copies = Counter(item for item in (*tokens, *escalated))
         if max(copies.values()) > _MAX_COPIES and self._arrivals[frozenset(copies)]:
             return None
-        fired = 0 if origin is None else self._fired[origin]
+        fired = 0 if origin is None else self._firing_counts[origin]
         if move.visits and (last := move.visits[-1].step.element).attached_to and not last.interrupting:
             fired += 1
-            if fired > _MAX_FIRINGS and state not in self._numbers:
+            if fired > _MAX_FIRINGS and state not in self._number_by_state:
                 return None
-        number = self._numbers.setdefault(state, len(self._states))
+        number = self._number_by_state.setdefault(state, len(self._states))
         if number == len(self._states):
             self._states.append(state)
-            self._fired.append(fired)
+            self._firing_counts.append(fired)
             self._origins.append((origin, move.visits))
             # Steps that were seldom reached go first, so that one part with many states cannot use up the limit.
             place = (data.certain, move.visits[-1][:2] if move.visits else None)
             heapq.heappush(self.queue, (not data.certain, self._arrivals[place], number))
             self._arrivals.update([place, frozenset(copies)])
-        self._link(origin, number, certain=data.certain)
+        self._record_transition(origin, number, certain=data.certain)
         return number
 
-    def _path(self, number: int | None) -> list[Visit]:
+    def _path_to(self, number: int | None) -> list[Visit]:
         backwards: list[Visit] = []
         while number is not None:
             number, visits = self._origins[number]
@@ -209,9 +215,9 @@ class _StateSpace:
         """Yield a path into a set of states that no choice or event can leave, if there is one."""
         # Discard every state that can lead to an end, an unexplored state or an exit that is not modelled.
         trapped = set(range(len(self._states)))
-        escaping = set(walk_from(trapped - self._following.keys(), self._earlier.__getitem__))
+        escaping = set(walk_from(trapped - self._successors.keys(), self._predecessors.__getitem__))
         trapped -= escaping
-        escaping = set(walk_from(filter(self._may_escape, trapped), self._earlier.__getitem__))
+        escaping = set(walk_from(filter(self._may_escape, trapped), self._predecessors.__getitem__))
         trapped -= escaping
         state_number = min((number for number in trapped if self._states[number].data.certain), default=None)
         if state_number is None or self._scope.effects.truncated:
@@ -220,38 +226,42 @@ class _StateSpace:
         walked: dict[int, None] = {}
         while state_number not in walked:
             walked[state_number] = None
-            state_number = self._following[state_number][0]
+            state_number = self._successors[state_number][0]
         cycle = list(walked)[list(walked).index(state_number) :]
         fault = self._loop_fault([self._states[number] for number in cycle])
         state = self._states[state_number]._replace(data=PathData())
         closing_visits = next(self._scope.moves(self._states[cycle[-1]])).visits
-        yield ended(state, (*self._path(cycle[-1]), *closing_visits, Visit(fault.step)), fault)
+        yield ending_move(state, (*self._path_to(cycle[-1]), *closing_visits, Visit(fault.step)), fault)
 
     def _may_escape(self, number: int) -> bool:
         """Return whether something that the search does not model could lead out of a state."""
         scope = self._scope
         state = self._states[number]
-        token, *others = scope.movable(state) or state.tokens
+        token, *others = scope.movable_tokens(state) or state.tokens
         step = scope.graph.steps[token.at]
         # Handlers and the clock can change data without the diagram saying so.
         data_may_change = bool(
-            step.body or not step.tested <= scope.graph.answers or any(map(reads_clock, step.conditions))
+            step.body
+            or not step.tested_variables <= scope.graph.form_only_variables
+            or any(map(reads_clock, step.conditions))
         )
         return (step.can_end and data_may_change) or scope.may_stop_loop(step, others)
 
     def _loop_fault(self, cycle: Sequence[State]) -> Fault:
         """Return the fault that explains a cycle of states: a join that never fires, or else the loop itself."""
         graph = self._scope.graph
-        steps = [graph.steps[token.at] for state in cycle for token in self._scope.movable(state)[:1]]
+        steps = [graph.steps[token.at] for state in cycle for token in self._scope.movable_tokens(state)[:1]]
         steps = [step for step in steps if step.is_in_loop]
         # A reminder loop that would have been terminated after a dead join is not the cause.
-        reachable = {step.id for token in self._scope.movable(cycle[0]) for step in graph.steps[token.at].ahead}
+        reachable = {
+            step.id for token in self._scope.movable_tokens(cycle[0]) for step in graph.steps[token.at].reachable_steps
+        }
         dead = [
             token
             for token in cycle[0].tokens
             if token.at not in reachable and all(token in state.tokens for state in cycle)
         ]
         if dead and steps:
-            return dead_join(graph, dead)
+            return dead_join_fault(graph, dead)
         steps = steps or [graph.steps[token.at] for state in cycle for token in state.tokens]
         return Fault(CANNOT_END, steps[0], {"elements": ", ".join(dict.fromkeys(step.id for step in steps))})

@@ -67,6 +67,6 @@ class Move(NamedTuple):
     end: Thrown | Fault | None = None
 
 
-def ended(state: State, visits: tuple[Visit, ...], end: Thrown | Fault | None = None) -> Move:
+def ending_move(state: State, visits: tuple[Visit, ...], end: Thrown | Fault | None = None) -> Move:
     """Return a move that ends the scope."""
     return Move(state._replace(tokens=()), visits, end)

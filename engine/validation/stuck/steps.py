@@ -14,22 +14,22 @@ from typing import Final
 
 from engine.bpmn.links import link_targets
 from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, Process
-from engine.bpmn.starts import awaited_by
+from engine.bpmn.starts import awaited_events
 from engine.bpmn.walks import walk_from
 from engine.feel.tree import Node
 from engine.validation.coverage import Forms
 from engine.validation.dead_joins import check_dead_joins
-from engine.validation.reachability import entries_of
+from engine.validation.reachability import entry_element_ids
 from engine.validation.report import ProblemCollector
-from engine.validation.stuck.fields import SymbolicField, fields_of
+from engine.validation.stuck.fields import SymbolicField, symbolic_fields
 from engine.validation.stuck.symbols import TRUE, Symbol, parse_condition, parse_expression, variables_in
 
 # A target variable, and the expression that it is set to.
 Assignment = tuple[str, Node]
-THROWN: Final = frozenset({EventKind.ERROR, EventKind.ESCALATION, EventKind.CANCEL})
-_SENT: Final = frozenset({EventKind.MESSAGE, EventKind.SIGNAL})
-_THROWING: Final = frozenset({ElementKind.END_EVENT, ElementKind.INTERMEDIATE_THROW_EVENT})
-_CHOOSING: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
+THROWN_EVENT_KINDS: Final = frozenset({EventKind.ERROR, EventKind.ESCALATION, EventKind.CANCEL})
+_SENT_EVENT_KINDS: Final = frozenset({EventKind.MESSAGE, EventKind.SIGNAL})
+_THROWING_ELEMENT_KINDS: Final = frozenset({ElementKind.END_EVENT, ElementKind.INTERMEDIATE_THROW_EVENT})
+_GATEWAYS_WITH_CONDITIONS: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
 _EXCLUSIVE: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.EVENT_BASED_GATEWAY})
 _JOINS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY})
 
@@ -47,7 +47,7 @@ class ProcessSource:
     lost_flows: frozenset[str] = frozenset()  # The elements that only lost flows since the previous version.
 
 
-def root_of(target: str) -> str:
+def root_variable(target: str) -> str:
     """Return the variable of a target such as `review.outcome`."""
     return target.partition(".")[0].strip()
 
@@ -72,10 +72,10 @@ class Graph:
         return [self.steps[name] for name in self.process.children.get(scope, ())]
 
     @cached_property
-    def answers(self) -> frozenset[str]:
+    def form_only_variables(self) -> frozenset[str]:
         """The variables that only forms set."""
-        computed = {name for step in self.steps.values() for name in step.writes - step.answers}
-        return frozenset(name for step in self.steps.values() for name in step.answers) - computed
+        computed = {name for step in self.steps.values() for name in step.written_variables - step.form_variables}
+        return frozenset(name for step in self.steps.values() for name in step.form_variables) - computed
 
     @cached_property
     def dead_joins(self) -> frozenset[str | None]:
@@ -85,13 +85,13 @@ class Graph:
         return frozenset(problem.element_id for problem in report.problems)
 
     @cached_property
-    def side_writers(self) -> list[Step]:
+    def background_steps(self) -> list[Step]:
         """The compensation handlers and event sub-processes that the process itself starts beside its flow."""
         return [
             step
             for step in self.steps.values()
             if step.element.for_compensation
-            or any(start.is_internal and not start.element.interrupting for start in step.triggers)
+            or any(start.is_triggered_internally and not start.element.interrupting for start in step.trigger_events)
         ]
 
 
@@ -107,9 +107,9 @@ class Step:
         self.key = f"{graph.process.id} {element.id}"
         form = forms.get((element.user_task.form_id or "").strip()) if element.user_task else None
         self.has_form = form is not None
-        self.fields: list[SymbolicField] = list(fields_of(form or {}, self.key))
-        self.throws = element.events if element.kind in _THROWING else ()
-        self.catches = () if element.kind in _THROWING else awaited_by(element)
+        self.fields: list[SymbolicField] = list(symbolic_fields(form or {}, self.key))
+        self.throws = element.events if element.kind in _THROWING_ELEMENT_KINDS else ()
+        self.catches = () if element.kind in _THROWING_ELEMENT_KINDS else awaited_events(element)
         self.is_join = element.kind in _JOINS and len(element.incoming) > 1
         # The outgoing flows except the default. `conditions` is in the same order.
         self.flows = [flow for flow in element.outgoing if flow != element.default_flow]
@@ -150,20 +150,24 @@ class Step:
         if not self.fields:
             return []
         keys = set(variables if self.exports_results else ())
-        keys.update(*(variables_in(value) for target, value in self.outputs if root_of(target) in variables))
+        keys.update(*(variables_in(value) for target, value in self.outputs if root_variable(target) in variables))
         keys.update(*(variables_in(test) for form_field in self.fields for test in form_field.hidden_if))
         return [form_field for form_field in self.fields if form_field.symbol.name in keys & variables]
 
-    def flows_before(self, join: Step, *, events: bool = True) -> set[str]:
+    def flows_before(self, join: Step, *, with_boundary_events: bool = True) -> set[str]:
         """Return the flows that a token here can reach without passing a join, with or without boundary events."""
 
         def following(step: Step) -> list[Step]:
-            return [after for after in (*step.targets, *(step.boundaries if events else ())) if after is not join]
+            return [
+                after
+                for after in (*step.targets, *(step.boundaries if with_boundary_events else ()))
+                if after is not join
+            ]
 
-        if (join, events) not in self._flows_before:
+        if (join, with_boundary_events) not in self._flows_before:
             flows = {flow for step in walk_from([self], following) for flow in step.element.outgoing}
-            self._flows_before[join, events] = flows
-        return self._flows_before[join, events]
+            self._flows_before[join, with_boundary_events] = flows
+        return self._flows_before[join, with_boundary_events]
 
     @cached_property
     def boundaries(self) -> list[Step]:
@@ -178,28 +182,28 @@ class Step:
         return [self.graph.steps[link]] if link else [self.target(flow) for flow in self.element.outgoing]
 
     @cached_property
-    def ahead(self) -> frozenset[Step]:
+    def reachable_steps(self) -> frozenset[Step]:
         """This step and all steps of its scope that a token can reach from it."""
         return frozenset(walk_from([self], lambda step: (*step.targets, *step.boundaries)))
 
     @cached_property
     def is_in_loop(self) -> bool:
         """Whether a token can return to this step."""
-        return any(self in after.ahead for after in (*self.targets, *self.boundaries))
+        return any(self in after.reachable_steps for after in (*self.targets, *self.boundaries))
 
     @cached_property
     def has_concurrent_inputs(self) -> bool:
         """Whether anything can send two tokens towards this step."""
         graph = self.graph
         scope = self.element.scope
-        groups = [[graph.steps[name] for name in entries_of(graph.process, scope)]]
+        groups = [[graph.steps[name] for name in entry_element_ids(graph.process, scope)]]
         for split in graph.children(scope):
             element = split.element
             chooses = element.kind in _EXCLUSIVE and element.event_gateway_type != "Parallel"
             non_interrupting = [event for event in split.boundaries if not event.element.interrupting]
             # A non-interrupting event counts twice, because it can fire more than once.
             groups.append([] if chooses else split.targets * element.completion_quantity + non_interrupting * 2)
-        return any(sum(self in step.ahead for step in group) > 1 for group in groups if len(group) > 1)
+        return any(sum(self in step.reachable_steps for step in group) > 1 for group in groups if len(group) > 1)
 
     @property
     def never_joins(self) -> bool:
@@ -212,12 +216,12 @@ class Step:
         return self.called.children(self.called.process.id) if self.called else self.graph.children(self.id)
 
     @cached_property
-    def inside(self) -> list[Step]:
+    def self_and_descendants(self) -> list[Step]:
         """This step and all steps inside it, at any depth."""
         return list(walk_from([self], lambda step: step.body))
 
     @cached_property
-    def triggers(self) -> list[Step]:
+    def trigger_events(self) -> list[Step]:
         """The start events of an event sub-process."""
         body = self.body if self.element.triggered_by_event else ()
         return [step for step in body if step.element.kind is ElementKind.START_EVENT]
@@ -225,42 +229,42 @@ class Step:
     @cached_property
     def can_end(self) -> bool:
         """Whether any flows lead from here to an end."""
-        return any(not step.targets or step.aborts for step in self.ahead)
+        return any(not step.targets or step.aborts for step in self.reachable_steps)
 
     @cached_property
     def aborts(self) -> bool:
         """Whether this step may end its scope while other tokens are still in it."""
-        thrown = any(event.kind in THROWN for step in self.inside for event in step.throws)
+        thrown = any(event.kind in THROWN_EVENT_KINDS for step in self.self_and_descendants for event in step.throws)
         return thrown or any(event.kind is EventKind.TERMINATE for event in self.throws)
 
     @cached_property
     def can_abort(self) -> bool:
         """Whether a token here can reach a step that `aborts`."""
-        return any(step.aborts for step in self.ahead)
+        return any(step.aborts for step in self.reachable_steps)
 
     @cached_property
-    def is_internal(self) -> bool:
+    def is_triggered_internally(self) -> bool:
         """Whether other parts of the process determine if this event occurs."""
         if any(event.kind in (EventKind.CONDITIONAL, EventKind.ESCALATION) for event in self.catches):
             return True
-        names = {_name_of(event) for event in self.catches if event.kind in _SENT}
+        names = {_trigger_key(event) for event in self.catches if event.kind in _SENT_EVENT_KINDS}
         for step in self.graph.steps.values() if names else ():
             is_sender = step.element.kind is ElementKind.SEND_TASK
             sent = [EventDefinition(EventKind.MESSAGE, message=step.element.message)] if is_sender else step.throws
             shared = [event for event in step.catches if event.kind is EventKind.SIGNAL and step is not self]
-            if not names.isdisjoint(map(_name_of, (*sent, *shared))):
+            if not names.isdisjoint(map(_trigger_key, (*sent, *shared))):
                 return True
         return False
 
     @cached_property
-    def delay(self) -> int:
+    def wait_rank(self) -> int:
         """0 if the step runs at once, 1 if it waits for a person or event, 2 if it may wait for another token."""
         if self.element.kind in (ElementKind.START_EVENT, ElementKind.BOUNDARY_EVENT):
             return 0
         if self.element.kind is ElementKind.EVENT_BASED_GATEWAY:
-            return 2 if any(step.is_internal for step in self.targets) else 1
+            return 2 if any(step.is_triggered_internally for step in self.targets) else 1
         waits = bool(self.catches or self.element.call) or self.element.kind is ElementKind.USER_TASK
-        return max([waits + self.is_internal, *(step.delay for step in self.body)])
+        return max([waits + self.is_triggered_internally, *(step.wait_rank for step in self.body)])
 
     @cached_property
     def has_undeclared_results(self) -> bool:
@@ -271,24 +275,24 @@ class Step:
             or (element.call and not self.called)
             or (element.kind is ElementKind.USER_TASK and not self.has_form)
             or any(settings and settings.result_as == "variables" for settings in (element.script, element.decision))
-            or any(event.kind in _SENT | THROWN for event in self.catches)
+            or any(event.kind in _SENT_EVENT_KINDS | THROWN_EVENT_KINDS for event in self.catches)
         )
 
     @cached_property
-    def keeps_data(self) -> bool:
+    def changes_no_variables(self) -> bool:
         """Whether the step leaves all variables as they are, as most gateways and events do."""
         element = self.element
         assigns = self.inputs or self.fields or self.results or self.outputs or self.has_undeclared_results
         return not (assigns or element.call or element.multi_instance or element.standard_loop or element.ad_hoc)
 
     @cached_property
-    def collection(self) -> str:
+    def output_collection(self) -> str:
         """The variable that collects the results of a repeated activity, if there is one."""
         repeated = self.element.multi_instance or self.element.ad_hoc
-        return root_of(repeated.output_collection or "") if repeated else ""
+        return root_variable(repeated.output_collection or "") if repeated else ""
 
     @cached_property
-    def writes(self) -> frozenset[str]:
+    def written_variables(self) -> frozenset[str]:
         """The variables that the step itself is known to set."""
         names = [target for target, _value in self.outputs]
         if self.exports_results:
@@ -296,27 +300,29 @@ class Step:
                 *(form_field.symbol.name for form_field in self.fields),
                 *(target for target, _value in self.results),
             ]
-        return frozenset(map(root_of, filter(None, [*names, self.collection])))
+        return frozenset(map(root_variable, filter(None, [*names, self.output_collection])))
 
     @cached_property
-    def writes_inside(self) -> frozenset[str]:
+    def all_written_variables(self) -> frozenset[str]:
         """The variables of this process that the step or any step inside it sets."""
         call = self.element.call
         is_shared = call is None or (call.propagate_all_child_variables and self.exports_results)
-        return self.writes.union(*(step.writes_inside for step in self.body if is_shared))
+        return self.written_variables.union(*(step.all_written_variables for step in self.body if is_shared))
 
     @cached_property
-    def answers(self) -> frozenset[str]:
+    def form_variables(self) -> frozenset[str]:
         """The variables that the step sets from its form."""
-        return self._set_from({form_field.symbol.name for form_field in self.fields})
+        return self._variables_set_from_fields({form_field.symbol.name for form_field in self.fields})
 
     @cached_property
-    def outcomes(self) -> frozenset[str]:
+    def outcome_variables(self) -> frozenset[str]:
         """The variables that the step sets from the outcome of its form."""
-        return self._set_from({form_field.symbol.name for form_field in self.fields if form_field.symbol.is_outcome})
+        return self._variables_set_from_fields(
+            {form_field.symbol.name for form_field in self.fields if form_field.symbol.is_outcome}
+        )
 
-    def _set_from(self, keys: set[str]) -> frozenset[str]:
-        mapped = (root_of(target) for target, value in self.outputs if keys & variables_in(value))
+    def _variables_set_from_fields(self, keys: set[str]) -> frozenset[str]:
+        mapped = (root_variable(target) for target, value in self.outputs if keys & variables_in(value))
         return frozenset(mapped).union(keys if self.exports_results else ())
 
     @cached_property
@@ -330,21 +336,26 @@ class Step:
         return None
 
     @cached_property
-    def tested(self) -> frozenset[str]:
+    def tested_variables(self) -> frozenset[str]:
         """The variables that decide whether and where a token leaves."""
         tests = [*self.conditions, self.exit_test[0]] if self.exit_test else self.conditions
         return frozenset(name for test in tests for name in variables_in(test))
 
     @cached_property
-    def tests_volatile(self) -> bool:
+    def tests_volatile_variables(self) -> bool:
         """Whether a tested variable can change at a time that the search does not model."""
-        return any(self.tested & side.writes_inside and self not in side.inside for side in self.graph.side_writers)
+        return any(
+            self.tested_variables & side.all_written_variables and self not in side.self_and_descendants
+            for side in self.graph.background_steps
+        )
 
     @cached_property
     def expects_other_cases(self) -> bool:
         """Whether the conditions are known to be incomplete: a flow was deleted, or a gateway has only one."""
-        return self.id in self.graph.lost_flows or (self.element.kind in _CHOOSING and len(self.element.outgoing) == 1)
+        return self.id in self.graph.lost_flows or (
+            self.element.kind in _GATEWAYS_WITH_CONDITIONS and len(self.element.outgoing) == 1
+        )
 
 
-def _name_of(event: EventDefinition) -> object:
+def _trigger_key(event: EventDefinition) -> object:
     return event.kind, event.message.name if event.message else event.name

@@ -27,10 +27,10 @@ NULL: Final = Literal(None)
 TRUE: Final = Literal(value=True)
 # An arbitrary fixed time for evaluating expressions that do not read the clock.
 ANY_TIME: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
-REST: Final = "\0"  #: The entry of a context that stands for all members that the diagram has not set.
-TESTS: Final = (tree.Comparison, tree.Conjunction, tree.Disjunction, tree.Between, tree.In)
-_COMPUTED: Final = (
-    *TESTS,
+OTHER_MEMBERS_KEY: Final = "\0"  #: The entry of a context that stands for all members that the diagram has not set.
+BOOLEAN_NODE_TYPES: Final = (tree.Comparison, tree.Conjunction, tree.Disjunction, tree.Between, tree.In)
+_FOLDABLE_NODE_TYPES: Final = (
+    *BOOLEAN_NODE_TYPES,
     tree.Chain,
     tree.Negation,
     tree.Path,
@@ -96,7 +96,7 @@ def parse_condition(expression: Expression | None) -> Node:
 
 
 @lru_cache(maxsize=4096)
-def external(name: str) -> Symbol:
+def external_symbol(name: str) -> Symbol:
     """Return the value of a variable that no step has set."""
     return Symbol(name)
 
@@ -145,7 +145,7 @@ def _substituted(node: Node, values: dict[Name, Node]) -> Node:
             return _simplified(
                 tree.Call(function, tuple(_substituted(argument, values) for argument in arguments), names)
             )
-        case tree.For() | tree.Quantified() | tree.FunctionOf() | tree.Filter():
+        case tree.For() | tree.Quantified() | tree.FunctionLiteral() | tree.Filter():
             # These constructs bind their own variables, which must not be replaced.
             free = free_names(node)
             values = {name: value for name, value in values.items() if isinstance(name, Symbol) or name.name in free}
@@ -163,17 +163,19 @@ def _simplified(node: Node) -> Node:
     match node:
         case tree.Path(tree.Context(entries), name):
             members = dict(entries)
-            return members.get(name) or _simplified(tree.Path(members.get(REST, NULL), name))
-        case tree.Call(Name("list contains"), (tree.ListOf(items), value), None) if items and symbols_in(value):
+            return members.get(name) or _simplified(tree.Path(members.get(OTHER_MEMBERS_KEY, NULL), name))
+        case tree.Call(Name("list contains"), (tree.ListLiteral(items), value), None) if items and symbols_in(value):
             return tree.Disjunction(tuple(tree.Comparison("=", value, item) for item in items))
-        case tree.Comparison("=" | "!=" as operator, tree.Context() | tree.ListOf(), Literal(None)):
+        case tree.Comparison("=" | "!=" as operator, tree.Context() | tree.ListLiteral(), Literal(None)):
             return Literal(operator == "!=")
         case tree.Conjunction(parts) | tree.Disjunction(parts):
             # One true part decides an `or`, and one false part decides an `and`.
             deciding = isinstance(node, tree.Disjunction)
             if any(isinstance(part, Literal) and part.value is deciding for part in parts):
                 return Literal(deciding)
-    return _fold_constant(node) if isinstance(node, (*_COMPUTED, tree.Call)) and not symbols_in(node) else node
+    return (
+        _fold_constant(node) if isinstance(node, (*_FOLDABLE_NODE_TYPES, tree.Call)) and not symbols_in(node) else node
+    )
 
 
 def _fold_constant(node: Node) -> Node:

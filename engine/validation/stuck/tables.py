@@ -35,13 +35,16 @@ def table_expressions(files: Mapping[str, bytes]) -> Iterator[tuple[str, Node]]:
 
 
 def _table_expression(grid: Grid) -> Node:
-    rows = tuple((Conjunction((TRUE, *_tests(grid, rule))), _result(grid, rule.outputs)) for rule in grid.rules)
+    rows = tuple(
+        (Conjunction((TRUE, *_rule_conditions(grid, rule))), _output_expression(grid, rule.outputs))
+        for rule in grid.rules
+    )
     defaults = tuple(column.otherwise for column in grid.outputs)
     # Without defaults the result is unknown, because nothing proves that an unmatched input occurs.
-    return If(rows, _result(grid, defaults) if all(defaults) else UNKNOWN)
+    return If(rows, _output_expression(grid, defaults) if all(defaults) else UNKNOWN)
 
 
-def _tests(grid: Grid, rule: GridRule) -> Iterator[Node]:
+def _rule_conditions(grid: Grid, rule: GridRule) -> Iterator[Node]:
     for column, cell in zip(grid.inputs, rule.inputs, strict=True):
         # In DMN, "-" matches any input.
         tests = compile_unary_tests(cell.strip() or "-").tree
@@ -50,7 +53,7 @@ def _tests(grid: Grid, rule: GridRule) -> Iterator[Node]:
             yield negated(test) if tests.negated else test
 
 
-def _result(grid: Grid, cells: tuple[str, ...]) -> Node:
+def _output_expression(grid: Grid, cells: tuple[str, ...]) -> Node:
     entries = tuple((column.text, _feel(cell)) for column, cell in zip(grid.outputs, cells, strict=True))
     return entries[0][1] if len(entries) == 1 else Context(entries)
 

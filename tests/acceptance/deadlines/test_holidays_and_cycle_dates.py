@@ -27,7 +27,7 @@ from workflows.deadlines.recalculation import announce
 from workflows.install import prepare, recounting
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.plans.commands import reissue_due
-from workflows.plans.schedule.cycles import due_row, get_cycle
+from workflows.plans.schedule.cycles import find_cycle_due, get_cycle
 
 
 class Office:
@@ -65,7 +65,7 @@ class Office:
     def day(self) -> dt.date:
         """Return the day of the draft in the calendar of the cycle."""
         with self.story.engine.reading() as read:
-            found = due_row(read.session, get_cycle(read.session, self.story.cycle), "draft", "TH-52")
+            found = find_cycle_due(read.session, get_cycle(read.session, self.story.cycle), "draft", "TH-52")
             assert found is not None
             return day_of(found.due)
 

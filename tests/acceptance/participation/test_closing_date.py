@@ -33,7 +33,7 @@ from web.core.task_forms.translation import translated_form
 from workflows.core.calendar import end_of
 from workflows.core.errors import DomainError
 from workflows.organization.approvals.models import ApprovalRequest
-from workflows.participation.documents.opinion_answers import sheet_of
+from workflows.participation.documents.opinion_answers import build_answers_sheet
 from workflows.participation.opinions.closing_orders import RecordClosingOrder
 from workflows.participation.opinions.early_closing import ClosingOrder, shorten_comment_period
 from workflows.participation.opinions.errors import OpinionsUnanswered, WindowClosed, WindowOpen
@@ -141,7 +141,7 @@ def published(office):
     pages = [office.app.test_client().get(plan + path).text for path in ("", "/1", "/1/draft", "/1/report", "/1/say")]
     pages.append(office.browser("planner").get(f"/plans/{office.key}?tab=consultations").text)
     with office.engine.reading() as read:
-        return [*pages, str(sheet_of(read.session, get_round(read.session, office.key)).lines)]
+        return [*pages, str(build_answers_sheet(read.session, get_round(read.session, office.key)).lines)]
 
 
 def test_only_the_signer_shortens_it_with_a_complete_order(office):

@@ -26,7 +26,7 @@ from tests.support.processes.diagram_edits import deploy_without_contracts
 from workflows.core.calendar import day_of, end_of
 from workflows.participation.opinions.errors import EffectsMissing, OpinionsUnanswered, RoundNotOpen, WindowOpen
 from workflows.participation.opinions.process.waivers import waiver_of
-from workflows.participation.opinions.public_queries import skips_of
+from workflows.participation.opinions.public_queries import skipped_consultation_steps
 from workflows.participation.opinions.register import NewOpinion, add_opinions
 from workflows.participation.opinions.rounds import get_round
 from workflows.plans.models import Opinion
@@ -258,7 +258,7 @@ def test_an_emergency_passes_it_and_stands_on_record(story: Story, steps: list[s
 
     with story.engine.reading() as read:
         waiver = waiver_of(read.session, get_round(read.session, PLAN))
-        public = [(one.reason, one.round) for one in skips_of(read.session, story.document(UNIT))]
+        public = [(one.reason, one.round) for one in skipped_consultation_steps(read.session, story.document(UNIT))]
     assert public == [(WHY, 1)] * len(steps)
     assert (waiver.element_id, waiver.reason, waiver.people) == (steps[-1], WHY, (ANN.id, BOB.id))
     assert (story.document(UNIT).state, bool(of_round(story, "published_at"))) == ("announced", is_published)

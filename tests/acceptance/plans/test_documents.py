@@ -20,10 +20,10 @@ from workflows.plans.documents.forms import BookFormat
 from workflows.plans.documents.models import BookPrinting, GeneratedDocument, Printing, Template
 from workflows.plans.documents.queries import find_editions_by_code
 from workflows.plans.documents.render_job import FormRenderer
-from workflows.plans.editions.required_files import missing_at, signing_of
-from workflows.plans.editions.submission_package import package_of
+from workflows.plans.editions.required_files import missing_files_at_step, signing_step_for
+from workflows.plans.editions.submission_package import build_submission_package
 from workflows.plans.models import PlanFile
-from workflows.plans.signing.document_evidence import DECIDED
+from workflows.plans.signing.document_evidence import EDITION_DECIDED
 from workflows.plans.states import FileRole
 
 
@@ -42,8 +42,11 @@ def resolve(story: Story, outcome: str = "approve") -> None:
 def lacks_forms(story: Story) -> set[bool]:
     document, first = story.document(LAMPANG), edition(story, 1)
     with story.engine.reading() as read:
-        named = " ".join(package_of(read.session, document, first).missing)
-        return {FileRole.FORMS in missing_at(read.session, signing_of(document), document, first), "จ.1" in named}
+        named = " ".join(build_submission_package(read.session, document, first).missing)
+        return {
+            FileRole.FORMS in missing_files_at_step(read.session, signing_step_for(document), document, first),
+            "จ.1" in named,
+        }
 
 
 def test_a_decision_waits_for_the_papers_and_names_their_hashes(story: Story) -> None:
@@ -68,7 +71,7 @@ def test_a_decision_waits_for_the_papers_and_names_their_hashes(story: Story) ->
         (found,) = find_editions_by_code(read.session, printing.code)
         assert (found.verdict, found.body) == ("decided", "province_committee")
     history = story.engine.history(story.task("sign_submission", LAMPANG).instance_id, limit=1_000)
-    (line,) = (one.details for one in history if one.kind == DECIDED)
+    (line,) = (one.details for one in history if one.kind == EDITION_DECIDED)
     assert (sorted(one["sha256"] for one in line["printed"]), len(hashes), line["hash"]) == (hashes, 4, sealed)
     assert lacks_forms(story) == {False}
     with pytest.raises(DBAPIError, match="append-only"), story.engine.unit_of_work() as uow:

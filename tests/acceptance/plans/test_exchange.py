@@ -35,7 +35,7 @@ from workflows.plans.content.objects.annual_values import Evidence
 from workflows.plans.content.objects.kinds import Activity, Project, Section
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Answer, Money, Party
-from workflows.plans.content.storage.working_copy import new_uid, writing
+from workflows.plans.content.storage.working_copy import edit_working_copy, new_uid
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import ClusterInput, IssuedFile, PackageKind, PaperRecord, ReceivedFile
 from workflows.plans.paper_records.exchange.errors import NothingToIssue
@@ -73,7 +73,7 @@ def pair(install):
 
 def add(uow, key, body, parent=None):
     item = Item(uid=new_uid(), body=body, parent=parent)
-    with writing(uow, key) as copy:
+    with edit_working_copy(uow, key) as copy:
         copy.add(item)
     return item.uid
 
@@ -92,7 +92,7 @@ def assert_printed(pdf, *phrases):
 def offer_sample_projects(province, count):
     """Write the demo's plan of the province, and offer its first projects."""
     province.do(lambda uow, _key: plan_content.seed_references(uow.session, uow.now))
-    province.do(plan_content.begin, Round.DRAFT, looks_at_all=False)
+    province.do(plan_content.begin_sample_plan, Round.DRAFT, looks_at_all=False)
     projects = province.content().every(Project)[:count]
     task = province.planner.get(f"/tasks/{province.office.task('record_cluster_letter').id}")
     assert f"{province.url}/offers" in texts(task, "//a/@href")
@@ -208,7 +208,7 @@ def test_a_province_learns_what_became_of_a_withdrawn_a_removed_and_a_deferred_o
     answer(cluster, removed, "taken", "ตามมติ")
     with (
         cluster.office.engine.unit_of_work(cluster.office.actor("planner")) as uow,
-        writing(uow, cluster.office.key) as copy,
+        edit_working_copy(uow, cluster.office.key) as copy,
     ):
         copy.remove(copy.content().every(Project)[-1].uid)
     cluster.office.do("planner", "close_gathering")
@@ -317,7 +317,10 @@ def test_a_signed_action_plan_travels_without_its_evidence(install):
     uid = nan.office.add_project()
     project = nan.content().items[uid].body
     request = replace(project.request, evidence=(Evidence(topic="land", note="PRIVATE-EVIDENCE"),))
-    with nan.office.engine.unit_of_work(nan.office.actor("planner")) as uow, writing(uow, nan.office.key) as copy:
+    with (
+        nan.office.engine.unit_of_work(nan.office.actor("planner")) as uow,
+        edit_working_copy(uow, nan.office.key) as copy,
+    ):
         copy.change(uid, replace(project, request=request))
     nan.office.play_to("record_letter")
     assert f"{nan.url}/exchange" in texts(nan.page("?tab=documents"), "//a/@href")
@@ -420,7 +423,7 @@ def test_a_project_that_the_cluster_accepted_is_not_requested_twice_unnoticed(pa
         assert not accepted_by_cluster(read.session, replace(content.frame, fiscal_year=2033))
     assert accepted == set(uids)
     candidates = list_candidate_projects(content, Content(content.frame, []), accepted)
-    assert [candidate.is_due for candidate in candidates] == [False, False]
+    assert [candidate.needs_money_this_year for candidate in candidates] == [False, False]
     lampang.office.start_after("committee")
     signing = lampang.office.browser("governor").get(f"/tasks/{lampang.office.task('sign_submission').id}")
     assert re.search("กลุ่มจังหวัดของบประมาณด้วย|กลุ่มจังหวัดรับโครงการนี้", texts(signing, "//*[@data-concerns]")[0])

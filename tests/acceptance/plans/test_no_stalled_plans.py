@@ -48,7 +48,7 @@ def story(sqlite_url: str, tmp_path: Path) -> Iterator[Story]:
 
 def stuck(story: Story) -> list[str]:
     with story.engine.reading() as read:
-        return [f"{one.plan_key}: {one.by}" for one in find_pending_steps(read, everybody) if one.is_stuck]
+        return [f"{one.plan_key}: {one.wait_kind}" for one in find_pending_steps(read, everybody) if one.is_stuck]
 
 
 class Officials:
@@ -179,4 +179,4 @@ def test_a_task_of_a_vacant_position_is_told(story: Story) -> None:
     with story.engine.reading() as read:
         (mover,) = find_pending_steps(read, lambda _session, groups, _at: set(groups) - {"province_committee@TH-52"})
 
-    assert (mover.by, mover.groups, mover.is_stuck) == (WaitKind.VACANT, ("province_committee@TH-52",), True)
+    assert (mover.wait_kind, mover.groups, mover.is_stuck) == (WaitKind.VACANT, ("province_committee@TH-52",), True)

@@ -55,7 +55,7 @@ def test_the_board_tells_late_from_on_time_by_working_days(story: Story) -> None
     assert cells["TH-50"]["review_decision"] == (CellState.DONE, 0)
     assert cells["TH-50"]["draft"][0] is CellState.ON_TIME
     assert cells["TH-50"]["consolidate"][0] is CellState.NONE
-    assert {row.unit: row.worst for row in found.rows} == {"TH-50": 0, "TH-52": 5}
+    assert {row.unit: row.max_days_late for row in found.rows} == {"TH-50": 0, "TH-52": 5}
 
 
 def test_the_board_can_be_cut_to_a_cluster(story: Story) -> None:

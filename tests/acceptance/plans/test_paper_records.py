@@ -31,7 +31,7 @@ from workflows.plans.models import (
     PaperRecord,
 )
 from workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply
-from workflows.plans.states import NATIONAL, CycleKind, FileRole
+from workflows.plans.states import NATIONAL_BODIES, CycleKind, FileRole
 from workflows.plans.tracking.waiting_for import find_pending_steps
 
 TOMORROW = ADOPTED + dt.timedelta(days=1)
@@ -57,7 +57,7 @@ def refusal(office, command, by="planner"):
 
 
 def national(office):
-    return office.rows(Decision, Decision.body.in_(NATIONAL))
+    return office.rows(Decision, Decision.body.in_(NATIONAL_BODIES))
 
 
 def test_a_plan_is_returned_by_letter_then_approved_by_one_circular_and_announced(submitted):

@@ -13,7 +13,7 @@ from tests.acceptance.story import LETTER, MEETING, Story
 from workflows.plans import commands
 from workflows.plans.errors import ObservationNotDue
 from workflows.plans.queries import ObservationView, observations
-from workflows.plans.queries.remarks import DueIn, remarks_in
+from workflows.plans.queries.remarks import DueIn, remarks_for_plans
 from workflows.plans.states import CycleKind
 
 LAMPANG = "TH-52"
@@ -37,7 +37,7 @@ def remark(story: Story) -> ObservationView:
 
 def standings(story: Story) -> dict[str, str]:
     with story.engine.reading() as read:
-        (plan,) = remarks_in(read.session, [story.key(LAMPANG)])
+        (plan,) = remarks_for_plans(read.session, [story.key(LAMPANG)])
     return {one.remark.text: one.status for one in plan.remarks}
 
 

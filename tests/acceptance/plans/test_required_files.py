@@ -7,7 +7,13 @@ from sqlalchemy import select
 
 from engine import Actor
 from tests.acceptance.story import LETTER, MEETING, Story
-from workflows.plans.editions.required_files import Demand, EnclosuresMissing, SendingStep, change_rule, rules_of
+from workflows.plans.editions.required_files import (
+    Demand,
+    EnclosuresMissing,
+    SendingStep,
+    change_rule,
+    file_rules_for_step,
+)
 from workflows.plans.models import Sending
 from workflows.plans.states import DocumentState, FileRole
 
@@ -77,5 +83,5 @@ def test_administrators_change_what_a_step_asks_for(story: Story) -> None:
     story.do("sign_submission", LETTER, "sign", unit=LAMPANG)
 
     with story.engine.reading() as read:
-        rule = rules_of(read.session, SendingStep("provincial-plan", "sign_submission"))[FileRole.MINUTES]
+        rule = file_rules_for_step(read.session, SendingStep("provincial-plan", "sign_submission"))[FileRole.MINUTES]
     assert (rule.demand, rule.changed_by) == (Demand.FREE, "admin")

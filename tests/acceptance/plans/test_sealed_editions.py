@@ -18,7 +18,7 @@ from engine import Actor
 from tests.acceptance.story import A_PDF, LETTER, MEETING, Story
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans import commands
-from workflows.plans.editions.lifecycle import files_of, get_document, get_edition, hash_of
+from workflows.plans.editions.lifecycle import files_of, get_document, get_edition, hash_files
 from workflows.plans.errors import EditionFrozen, ReasonRequired
 from workflows.plans.handover.seal_on_send import find_pending_return
 from workflows.plans.handover.shown_content import ShownChanged, editions_shown_by_task, ensure_shown_editions_unchanged
@@ -208,7 +208,7 @@ def test_files_come_before_the_seal_or_go_to_the_next_edition(story: Story) -> N
             assert not sendings
             return
         sealed = get_edition(read.session, plan, first)
-        assert [row.edition_hash for row in sendings] == [sealed.hash] == [hash_of(files_of(read.session, sealed))]
+        assert [row.edition_hash for row in sendings] == [sealed.hash] == [hash_files(files_of(read.session, sealed))]
         assert added in (first, first + 1) or isinstance(added, Exception)
 
 
@@ -234,7 +234,7 @@ def test_a_decision_on_what_was_not_shown_is_refused(story: Story) -> None:
     with pytest.raises(ShownChanged) as refused, story.engine.unit_of_work(Actor("governor", "governor@TH-52")) as uow:
         ensure_shown_editions_unchanged(uow.session, uow.tasks.hold(task.id), seen)
     (change,) = refused.value.changes
-    assert (change.was, change.now, change.since) == (second, 1, story.clock.now())
+    assert (change.shown_number, change.now, change.changed_at) == (second, 1, story.clock.now())
     assert story.open(LAMPANG) == ["sign_submission"]
 
 

@@ -19,7 +19,7 @@ from workflows.organization.positions.acting_orders import ActingKind, issue_act
 from workflows.organization.positions.capacities import capacities_of
 from workflows.plans import commands
 from workflows.plans.content.queries import changed_by
-from workflows.plans.signing.authorship import wrote
+from workflows.plans.signing.authorship import is_author_of_task_plan
 from workflows.plans.states import FileRole
 
 PLAN, PLANNER, DEPUTY = "FY2571-NEW/TH-52", "demo-th52-planner", "demo-th52-deputy"
@@ -105,5 +105,8 @@ def test_a_newer_draft_of_a_colleague_does_not_hide_who_wrote_what_is_signed(sto
 
     task = story.task("sign_submission", "TH-52")
     with story.engine.reading() as read:
-        found = [wrote(read.session, task, one, changed_by=changed_by) for one in ("author", "colleague", "other")]
+        found = [
+            is_author_of_task_plan(read.session, task, one, changed_by=changed_by)
+            for one in ("author", "colleague", "other")
+        ]
         assert found == [True, True, False]

@@ -12,7 +12,7 @@ from engine import Actor, TaskFollowed
 from tests.acceptance.story import NESDC, Story
 from workflows.plans import commands
 from workflows.plans.models import CycleRescheduling, Document
-from workflows.plans.process.action_preview import SideEffectKind, effects_of
+from workflows.plans.process.action_preview import SideEffectKind, collect_side_effects
 from workflows.plans.process.undo_reschedule import DateFollowed, undo_rescheduling
 
 DESK = Actor("nesdc", "nesdc@TH", frozenset({"nesdc@TH"}))
@@ -36,7 +36,7 @@ def test_an_intake_opens_again_for_the_plan_that_was_not_there(story: Story) -> 
 
     with story.engine.unit_of_work(DESK) as uow:
         uow.reopenings.reopen(closed, reason="ลำปางจะส่งวันนี้")
-        told = effects_of(uow)
+        told = collect_side_effects(uow)
     assert [(one.fate, one.groups) for one in told.found] == [(SideEffectKind.ENDS, ("regional_subcommittee@NORTH",))]
     assert story.open() == before
 

@@ -41,11 +41,11 @@ from workflows.plans.models import Consultation, Decision, Document, PlanStep, S
 from workflows.plans.process.handlers import Handlers
 from workflows.plans.queries.registers import decisions_of
 from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.signing.decision_steps import BodiesDecide
+from workflows.plans.signing.decision_steps import ReservedDecisionSteps
 from workflows.plans.states import DocumentState
-from workflows.processes.deploy_rules.required_steps import lawful_steps
+from workflows.processes.deploy_rules.required_steps import legally_protected_steps
 
-BODIES = BodiesDecide(lawful_steps)
+BODIES = ReservedDecisionSteps(legally_protected_steps)
 SHIPPED = ("planning-cycle", "provincial-plan", "cluster-plan", "consultation", "national-review")
 PROVINCE, CLUSTER = "TH-52", "NU1"
 ALWAYS = {  # also in the short form: each is stopped by a rule of its own

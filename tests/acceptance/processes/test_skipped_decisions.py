@@ -27,7 +27,7 @@ from workflows.plans.queries import CellState, board, plan_page
 from workflows.plans.queries.path import StageState
 from workflows.plans.queries.registers import decisions_of
 from workflows.plans.review import decisions
-from workflows.plans.signing.decision_steps import BodiesDecide
+from workflows.plans.signing.decision_steps import ReservedDecisionSteps
 from workflows.plans.states import DocumentState
 
 ANN, BOB = Actor("ann"), Actor("bob")
@@ -214,12 +214,12 @@ def test_a_recording_that_failed_is_tried_again_in_the_name_of_who_decided_and_o
     run = to_the_signature(story)
     task = story.task("sign_submission", "TH-52")
     with monkeypatch.context() as broken:
-        broken.setattr(decisions, "record", lambda *_all, **_named: 1 / 0)
+        broken.setattr(decisions, "record_decision", lambda *_all, **_named: 1 / 0)
         story.engine.complete(
             task.id, LETTER | {"outcome": "sign"}, Actor("governor", "governor@TH-52"), outcome="sign"
         )
     draft = story.upload("TH-52")
-    monkeypatch.setattr(BodiesDecide, "subjects", lambda *_all: ())
+    monkeypatch.setattr(ReservedDecisionSteps, "subjects", lambda *_all: ())
 
     for edition, kept in ((draft, []), (1, [(1, "governor")])):
         story.engine.set_variables(run, {"edition": edition}, actor=ANN)

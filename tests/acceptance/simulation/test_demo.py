@@ -42,10 +42,10 @@ from workflows.plans.content.checks.blocking_rules import check_content_file
 from workflows.plans.content.checks.cited_baselines import baseline_findings
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.offers.queries import offers_to
-from workflows.plans.content.public_editions import find_sealed
+from workflows.plans.content.public_editions import find_public_content
 from workflows.plans.content.queries import working_copy
-from workflows.plans.content.storage.cache import content_of
-from workflows.plans.content.storage.sealing import files_of_content
+from workflows.plans.content.storage.cache import get_working_content
+from workflows.plans.content.storage.sealing import content_files_by_plan
 from workflows.plans.data_requests.models import DataRequest
 from workflows.plans.documents.models import Printing
 from workflows.plans.editions.lifecycle import get_document
@@ -121,7 +121,7 @@ def test_a_cycle_is_in_mid_air_with_one_late_province_and_last_year_stands_behin
 
 def test_each_province_has_content_of_its_own_with_gaps_overlaps_and_remarks_to_close(engine: ProcessEngine) -> None:
     with engine.reading() as read:
-        files = files_of_content(read.session, {f"{demo.CYCLE}/{unit}": 1 for unit in PROVINCES})
+        files = content_files_by_plan(read.session, {f"{demo.CYCLE}/{unit}": 1 for unit in PROVINCES})
         plans = {key[-5:]: check_content_file(read.session, file) for key, file in files.items()}
         pinned = read.session.scalars(select(Observation).where(Observation.about.is_not(None))).all()
         remarks = {(one.unit, one.state, plans[one.unit][0].items[str(one.about)].body.kind) for one in pinned}
@@ -232,7 +232,7 @@ def test_a_receipt_of_last_year_leads_to_a_line_that_has_changed(engine: Process
         round_, opinion = get_by_receipt(read.session, "DEMO-2570-0001")
         held = round_.consultation
         before, after = (
-            find_sealed(read.session, round_.document, n) for n in (held.edition_number, held.amended_number)
+            find_public_content(read.session, round_.document, n) for n in (held.edition_number, held.amended_number)
         )
         (uid,) = read.session.scalars(select(Effect.uid).filter_by(group_id=opinion.group_id))
         assert held.published_at
@@ -272,17 +272,17 @@ def test_the_history_has_one_clear_bottleneck_with_returns_and_escalations(engin
 
 def test_lampang_ranks_more_projects_than_its_envelope_allows(engine: ProcessEngine) -> None:
     with engine.reading() as read:
-        document = get_document(read.session, action_plan.KEY)
-        content = content_of(read.session, document)
+        document = get_document(read.session, action_plan.ACTION_PLAN_KEY)
+        content = get_working_content(read.session, document)
         statuses = Counter(one.status for one in edition_checks(read.session, document, content).values())
         limits = envelope_range(read.session, document, basis_of(content).envelope)
     ranking = ranked_list(content)
 
-    assert [task.element_id for task in engine.tasks(business_key=action_plan.KEY)] == ["rank"]
+    assert [task.element_id for task in engine.tasks(business_key=action_plan.ACTION_PLAN_KEY)] == ["rank"]
     assert statuses == {"passed": 12, "warning": 2, "overridden": 1}
     assert sum(row.request.from_plan for row in ranking.rows) == 5
     assert all(row.satang for row in ranking.rows)
-    assert ranking.rows[-2].running < limits.maximum < ranking.total
+    assert ranking.rows[-2].running_total < limits.maximum < ranking.total
     assert [row.satang for row in ranked_list(content, ministries=True).rows] == [180_000_000_00, 65_000_000_00]
 
 

@@ -9,13 +9,13 @@ from sqlalchemy import select
 
 from tests.support.clock import ManualClock
 from workflows import install
-from workflows.budget.ledger.permissions import access_of
+from workflows.budget.ledger.permissions import budget_access_of
 from workflows.budget.ledger.years import activities_of
-from workflows.budget.monitoring.overview import overviews_of
+from workflows.budget.monitoring.overview import load_monitoring_overviews
 from workflows.budget.monitoring.signals.models import Signal
 from workflows.budget.monitoring.signals.states import WarningRule
 from workflows.simulation.demo.budget import add_budget_year
-from workflows.simulation.replay.people import seed
+from workflows.simulation.replay.people import seed_invented_people
 from workflows.simulation.replay.plan_content import seed_references
 from workflows.simulation.replay.script import at
 
@@ -28,7 +28,7 @@ def test_the_governor_sees_spending_a_late_project_and_warnings(database_url, da
     now = at(day, time)
     with closing(install.open_engine(database_url, clock=ManualClock(now))) as engine:
         with engine.unit_of_work() as uow:
-            seed(uow.session, now)
+            seed_invented_people(uow.session, now)
             seed_references(uow.session, now)
 
         add_budget_year(engine, now)
@@ -37,7 +37,7 @@ def test_the_governor_sees_spending_a_late_project_and_warnings(database_url, da
         assert not engine.incidents()
         assert not engine.tasks()
         with engine.unit_of_work() as uow:
-            (found,) = overviews_of(uow.session, access_of(uow), ["TH-52"], year, now.date())
+            (found,) = load_monitoring_overviews(uow.session, budget_access_of(uow), ["TH-52"], year, now.date())
             assert (found.own.budget, found.own.paid) == (44_100_000_00, 20_155_000_00)
             assert len(found.reported) == len(found.funded) == 8
             assert [row.days_late for row in found.late] == [75]

@@ -47,7 +47,7 @@ def test_the_replay_runs_every_stage_and_leaves_a_balanced_year(database_url, tm
         year = find_year(read.session, "TH-52", 2570)
         position, activities = load_year_position(read.session, year.id), activities_of(read.session, year.id).values()
         assert position.balanced
-        assert sum(one.requested - position.of(one.id).paid for one in activities) == MILLION
+        assert sum(one.requested - position.activity_or_pool(one.id).paid for one in activities) == MILLION
         assert [one.answer.used for one in lessons_for(read.session, "FY2571-NEW/TH-52")] == [True]
         assert not engine.incidents()
     assert command("replay", "lifecycle", "--database-url", database_url).exit_code != 0

@@ -12,7 +12,7 @@ from tests.support.pages.browser import assert_accessible, flaws, served
 from tests.support.web import PASSWORD
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.storage.working_copy import new_uid, writing
+from workflows.plans.content.storage.working_copy import edit_working_copy, new_uid
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
@@ -42,7 +42,7 @@ def test_new_criteria_go_from_the_editor_to_an_override(desk, tmp_path):
     with closing(ActionOffice(f"sqlite:///{tmp_path}/office.db", tmp_path)) as office, served(office.app) as address:
         office.employ("second", "system_admin@TH")
         office.add_project()
-        with office.engine.unit_of_work(office.actor("planner")) as uow, writing(uow, office.key) as copy:
+        with office.engine.unit_of_work(office.actor("planner")) as uow, edit_working_copy(uow, office.key) as copy:
             for name in ("ปรับปรุงถนนสายบ่อเกลือ", "ก่อสร้างฝายบ้านดอนมูล"):
                 copy.add(Item(uid=new_uid(), body=Project(name=name)))
         plan = f"{address}/action-plans/{office.document_id}"

@@ -7,7 +7,7 @@ from playwright.sync_api import expect
 
 from tests.support.budget.visits import BANGKOK, FINDING, VisitOffice, phone_photo
 from tests.support.pages.browser import assert_accessible, flaws, served, submit_task
-from web.core.http.cookies import NAME
+from web.core.http.cookies import COOKIE_NAME
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
@@ -17,8 +17,8 @@ def page(sqlite_url, tmp_path, desk):
     with closing(VisitOffice(sqlite_url, tmp_path)) as office, served(office.app) as address:
         office.finish("water", "2027-01-20")
         (task,) = office.check_tasks("2028-04-03")
-        cookie = office.browser("planner").client.get_cookie(NAME)
-        desk.context.add_cookies([{"name": NAME, "value": cookie.value, "url": address}])
+        cookie = office.browser("planner").client.get_cookie(COOKIE_NAME)
+        desk.context.add_cookies([{"name": COOKIE_NAME, "value": cookie.value, "url": address}])
         desk.goto(f"{address}/tasks/{task.id}")
         yield desk
 

@@ -8,7 +8,7 @@ from playwright.sync_api import expect
 from tests.support.budget.project_changes import CUT
 from tests.support.budget.year_end import YearEndOffice
 from tests.support.pages.browser import assert_accessible, flaws, served
-from web.core.http.cookies import NAME
+from web.core.http.cookies import COOKIE_NAME
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
@@ -30,8 +30,8 @@ def test_a_planner_records_the_year_end(sqlite_url, tmp_path, desk):
         office.spend()
         office.year_id = office.later.id
         office.approve(office.send(CUT))
-        cookie = office.browser("planner").client.get_cookie(NAME)
-        desk.context.add_cookies([{"name": NAME, "value": cookie.value, "url": address}])
+        cookie = office.browser("planner").client.get_cookie(COOKIE_NAME)
+        desk.context.add_cookies([{"name": COOKIE_NAME, "value": cookie.value, "url": address}])
         desk.goto(f"{address}/budget/1/projects/1")
         desk.click("#leftover a")
         desk.fill("[name='v:released_1']", "1,500,000")

@@ -19,7 +19,7 @@ from workflows.plans.content.objects.kinds import Activity, Target
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.queries import content_file
-from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.content.storage.working_copy import edit_working_copy
 
 pytestmark = pytest.mark.browser
 
@@ -82,7 +82,7 @@ def signed_at_short_notice(product: Product) -> None:  # noqa: F811
 def test_an_edition_of_sixty_projects_with_changes_is_one_sheet(product: Product, address: str, desk: Page) -> None:  # noqa: F811
     send(taken(product, LAMPANG, "draft")[0])
     writer, sources = product.holder(WRITER).actor, ("งบจังหวัด", "กระทรวงเกษตรและสหกรณ์", "อบจ.", "งบกลุ่มจังหวัด", "เอกชน")
-    with product.engine.unit_of_work(writer) as uow, writing(uow, LAMPANG) as copy:
+    with product.engine.unit_of_work(writer) as uow, edit_working_copy(uow, LAMPANG) as copy:
         copy.add(Item(uid="aim", body=Target(name="เมืองแห่งความสุข บนฐานทรัพยากรที่ยั่งยืน " * 3)))
         for at, item in enumerate(plans.objects(60, chapters=0)):
             copy.add(item)
@@ -92,9 +92,9 @@ def test_an_edition_of_sixty_projects_with_changes_is_one_sheet(product: Product
     signed_at_short_notice(product)
     product.act(LAMPANG.partition("/")[0], "screen", {"comment": "ปรับลดงบประมาณ " * 100}, "return")
     with product.engine.unit_of_work(writer) as uow:
-        with writing(uow, LAMPANG) as copy:
+        with edit_working_copy(uow, LAMPANG) as copy:
             for at in range(0, 60, 7):
-                project, activity, *_others = copy.part(plans.uid(Kind.PROJECT, at)).items.values()
+                project, activity, *_others = copy.subtree_content(plans.uid(Kind.PROJECT, at)).items.values()
                 copy.change(project.uid, replace(project.body, name=f"ต่อยอด{project.body.name}"))
                 copy.remove(activity.uid)
         file = content_file(uow, LAMPANG)[1].id

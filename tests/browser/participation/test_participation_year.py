@@ -16,10 +16,10 @@ from tests.support.participation.committees import make_packs
 from tests.support.participation.invitations import links_of
 from tests.support.participation.stakeholders import NAN_LIST, fill_register
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
-from workflows.budget.monitoring.releases.commands import release_year
+from workflows.budget.monitoring.releases.commands import publish_year_progress
 from workflows.plans.documents.render_job import FormRenderer
 from workflows.plans.paper_records.task_letters import RecordClusterLetter
-from workflows.simulation.replay.opinion_answers import answer_rest
+from workflows.simulation.replay.opinion_answers import answer_remaining_opinions
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.timeout(900)]
 AREA = "/participation/TH-55"
@@ -81,7 +81,7 @@ def hold_the_consultation(nan, planner, phone, links):
 def answer_the_comment(nan):
     """Close the consultation, which sends the plan to the committee."""
     with nan.engine.unit_of_work(nan.actor("planner")) as uow:
-        answer_rest(uow, nan.key, {"disposition": "noted", "reason": "มีโครงการฝายอยู่ในร่างแผนแล้ว"})
+        answer_remaining_opinions(uow, nan.key, {"disposition": "noted", "reason": "มีโครงการฝายอยู่ในร่างแผนแล้ว"})
     nan.do("planner", "answer")
     nan.confirm(
         nan.submit(RecordClusterLetter(nan.task("record_cluster_letter").id, nan.letter(), {"projects": "ถนน"}))
@@ -121,7 +121,7 @@ def follow_up_the_commitment(nan, planner, year, url):
     expect(page.locator("main tbody .chip-late")).to_have_count(1)
     partnership.keep_late_commitment(page, planner.address, url)
     with nan.engine.unit_of_work() as uow:
-        release_year(uow, year.id)
+        publish_year_progress(uow, year.id)
     paths = {
         "list": f"{AREA}/partnerships",
         "project": f"/budget/{year.id}/projects/{year.projects['water']}",

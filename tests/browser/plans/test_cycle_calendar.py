@@ -13,13 +13,13 @@ from tests.support.pages.browser import ConsoleErrors, assert_accessible, served
 from tests.support.product import NESDC, Product
 from workflows import install
 from workflows.plans import commands
-from workflows.plans.rules.steps import steps_of
+from workflows.plans.rules.steps import calendar_steps_for
 from workflows.plans.schedule.cycles import NewCycle
 from workflows.plans.states import CycleKind
 
 CYCLE = "FY2571-NEW"
 COMMITTEE = "policy_committee@TH"
-STEPS = steps_of(CycleKind.NEW_PLAN)
+STEPS = calendar_steps_for(CycleKind.NEW_PLAN)
 DAYS = (1, 2, 3, 4, 5, 8, 9, 10, 11, 12, 15, 16, 17, 18, 23, 24)  # of February 2570 on which offices are open
 PASTE = """([place, text]) => {
   const data = new DataTransfer();

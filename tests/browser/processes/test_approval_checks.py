@@ -16,7 +16,7 @@ from tests.support.product import Product
 from tests.support.web import DECIDE_FORM, GOVERNOR
 from workflows.organization.models import PositionAppointment
 from workflows.organization.positions.appointments import appoint, end_appointment
-from workflows.organization.positions.capacities import names_of
+from workflows.organization.positions.capacities import names_of_people
 from workflows.organization.roles import ADMIN
 
 pytestmark = pytest.mark.browser
@@ -64,7 +64,7 @@ def test_from_a_draft_that_strands_people_to_its_approval(product: Product, addr
         ).all():
             end_appointment(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
         appoint(uow.session, third, ADMIN, start=uow.now, actor=SYSTEM, now=uow.now)
-        name = names_of(uow.session, [third])[third]
+        name = names_of_people(uow.session, [third])[third]
     desk.reload()
     expect(desk.locator("[data-second-people]")).to_contain_text(f"ผู้มีสิทธิอนุมัติ: {name}")
     desk.get_by_label("กฎหมายที่แก้ไขซึ่งรองรับ").fill("พ.ร.ฎ. (ฉบับที่ 2) พ.ศ. 2570 มาตรา 3")

@@ -20,7 +20,7 @@ from workflows.budget.ledger.corrections import ProjectDetails, correct_project
 from workflows.budget.ledger.funds import Move, free_reservation, move_funds, reserve_funds
 from workflows.budget.ledger.lines import Portion
 from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.projects_from_plan import brief_of
+from workflows.budget.ledger.projects_from_plan import load_project_brief
 from workflows.budget.ledger.shares import confirm_shares
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
 from workflows.budget.ledger.states import ProjectState
@@ -86,8 +86,8 @@ def test_shares_follow_paired_lines_without_prorating(ledger):
         ledger.record(kind, NewLine("a", amount))
     ledger.assign("bill", {1: 60, 2: 40})
     position = ledger.position
-    assert (position.of(1).act, position.of(3).act) == (60, 0)
-    assert (position.of(1).allotted, position.unassigned.allotted) == (None, 50)
+    assert (position.activity_or_pool(1).act, position.activity_or_pool(3).act) == (60, 0)
+    assert (position.activity_or_pool(1).allotted, position.unassigned.allotted) == (None, 50)
     with pytest.raises(errors.SharesExceedLine):
         ledger.assign("allotment", {1: 51})
     ledger.assign("allotment", {1: 50})
@@ -96,7 +96,7 @@ def test_shares_follow_paired_lines_without_prorating(ledger):
     ledger.record("allotment", NewLine("a", 80), days=1)
     assert ledger.position.unassigned.allotted == 30
     ledger.record("allotment", NewLine("a", 100), days=2)
-    assert (ledger.position.of(2).act, ledger.position.of(2).allotted) == (40, 40)
+    assert (ledger.position.activity_or_pool(2).act, ledger.position.activity_or_pool(2).allotted) == (40, 40)
 
 
 def test_a_late_act_counts_once_it_covers_the_moved_money(ledger):
@@ -104,10 +104,10 @@ def test_a_late_act_counts_once_it_covers_the_moved_money(ledger):
     ledger.run(move_funds, [Move(1, 2, 20), Move(1, None, 5)], on=DAY)
     ledger.record("allotment", NewLine("a", 50, shares={1: 25, 2: 20}), days=1, last_movement=2)
     ledger.record("act", NewLine("other words", 100))
-    assert [ledger.position.of(key).budget for key in (1, 2, None)] == [25, 20, 5]
+    assert [ledger.position.activity_or_pool(key).budget for key in (1, 2, None)] == [25, 20, 5]
     assert ledger.position.total.budget == 50
     ledger.assign("act", {1: 100})
-    assert ledger.position.of(1).budget == 75
+    assert ledger.position.activity_or_pool(1).budget == 75
     with pytest.raises(errors.FundsInUse):
         ledger.assign("act", {1: 24})
 
@@ -117,11 +117,11 @@ def test_spending_limits_what_can_move(ledger):
     reversal = NewLine("refund", 0, paid=-5, shares={3: 0})
     ledger.record("spending", NewLine("a", 100, paid=30), NewLine("b", 50, committed=20, paid=15), reversal)
     position = ledger.position
-    assert (position.of(1).paid, position.of(3).paid, position.total.paid) == (None, 10, 40)
+    assert (position.activity_or_pool(1).paid, position.activity_or_pool(3).paid, position.total.paid) == (None, 10, 40)
     with pytest.raises(errors.InsufficientFunds):
         ledger.run(reserve_funds, "all", {1: 60, 2: 40})
     ledger.assign("spending", {1: Portion(60, paid=30), 2: Portion(40, paid=0)})
-    assert ledger.position.of(1).available == 30
+    assert ledger.position.activity_or_pool(1).available == 30
     with pytest.raises(errors.InsufficientFunds):
         ledger.run(move_funds, [Move(3, None, 21, "release")])
 
@@ -145,7 +145,10 @@ def test_random_commands_neither_create_nor_lose_money(ledger):
             accepted += 1
         position = ledger.position
         assert position.total.budget == position.statements["act"].total
-        assert all((position.of(key).budget or 0) >= position.of(key).reserved >= 0 for key in holders)
+        assert all(
+            (position.activity_or_pool(key).budget or 0) >= position.activity_or_pool(key).reserved >= 0
+            for key in holders
+        )
     assert 30 < accepted < 80
 
 
@@ -204,7 +207,7 @@ def test_a_submission_opens_the_year_and_its_process(ledger):
     ledger.play_to("record_letter")
     with ledger.engine.reading() as read:
         project = read.session.get(YearProject, 5)
-        assert (project.rank, brief_of(project).items[uid].body.name) == (1, project.name)
+        assert (project.rank, load_project_brief(project).items[uid].body.name) == (1, project.name)
         assert load_year_position(read.session, project.year_id).total.requested == 123_456_789
     assert ledger.key in ledger.browser("governor").get("/budget/2").text
     assert ledger.asked_on("2027-06-02") == ["record_bill"]

@@ -8,11 +8,11 @@ import pytest
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.progress import ReportOffice
 from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.breakdown import BudgetBreakdown, breakdown_of, project_breakdown
+from workflows.budget.ledger.breakdown import BudgetBreakdown, budget_breakdown, project_breakdown
 from workflows.budget.ledger.errors import BudgetChanged
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
-from workflows.budget.monitoring.overview import MonitoringOverview, UnitMoney, own_money
+from workflows.budget.monitoring.overview import MonitoringOverview, UnitMoney, money_from_ledger
 from workflows.budget.monitoring.progress_sheet.prefilled import prefilled_sheet
 from workflows.budget.monitoring.reports.money_input import read_money
 from workflows.budget.monitoring.reports.queries import funded_project_progress
@@ -64,7 +64,11 @@ def test_a_newer_shared_line_overtakes_contracts_that_it_shows_as_paid(office):
 
     year = ledger(office)
 
-    assert (year.of(PAVING).committed, year.unassigned.committed, year.total.paid) == (None, 0, 8 * MILLION)
+    assert (year.activity_or_pool(PAVING).committed, year.unassigned.committed, year.total.paid) == (
+        None,
+        0,
+        8 * MILLION,
+    )
     assert year.spending_days == [TODAY]
 
 
@@ -72,7 +76,7 @@ def test_a_newer_contract_leaves_the_other_payments_of_a_shared_line(office):
     import_line(office, EARLIER, 8 * MILLION, paid=MILLION, committed=0, shares=ROAD)
     office.report("road", spending={PAVING: Spending(5 * MILLION, 0)})
 
-    assert breakdown_of(ledger(office)).used == 6 * MILLION
+    assert budget_breakdown(ledger(office)).used == 6 * MILLION
 
 
 def test_one_report_says_nothing_about_other_contracts(office):
@@ -82,14 +86,14 @@ def test_one_report_says_nothing_about_other_contracts(office):
     year = ledger(office)
 
     assert project_breakdown(year, 2) == BudgetBreakdown(4 * MILLION, paid=0)
-    assert breakdown_of(year) == BudgetBreakdown(12 * MILLION, 0, MILLION, MILLION)
+    assert budget_breakdown(year) == BudgetBreakdown(12 * MILLION, 0, MILLION, MILLION)
 
 
 def test_one_small_report_does_not_lead_the_summary(office):
     office.report("road", spending={LIGHTS: Spending(MILLION, 0)})
     control = UnitMoney(12 * MILLION, 9 * MILLION, 0, 3 * MILLION, as_of=EARLIER)
 
-    assert MonitoringOverview(office.unit, 2570, control, None, own=own_money(ledger(office))).money is control
+    assert MonitoringOverview(office.unit, 2570, control, None, own=money_from_ledger(ledger(office))).money is control
 
 
 def test_amounts_that_were_checked_against_other_money_are_refused(office):
@@ -125,7 +129,7 @@ def test_a_newer_shared_line_of_payments_keeps_a_reported_contract(office):
 
     year = ledger(office)
 
-    assert (year.of(PAVING).committed, breakdown_of(year).used) == (5 * MILLION, 5 * MILLION)
+    assert (year.activity_or_pool(PAVING).committed, budget_breakdown(year).used) == (5 * MILLION, 5 * MILLION)
     assert year.total.unreported == 4 * MILLION
 
 

@@ -252,7 +252,10 @@ class Closing:
         (change,) = (one for one in results if not isinstance(one, Exception))
         office.approve(change)
         later = office.run(lambda uow, _id: load_year_position(uow.session, change.year_id))
-        assert (later.total.budget, later.of(max(later.activities)).budget) == (later.total.act, self.owed[uid])
+        assert (later.total.budget, later.activity_or_pool(max(later.activities)).budget) == (
+            later.total.act,
+            self.owed[uid],
+        )
 
     def check(self):
         money = self.office.money

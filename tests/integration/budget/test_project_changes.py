@@ -10,12 +10,12 @@ from tests.support.budget.ledger import DAY, MILLION, project_rows
 from tests.support.budget.project_changes import ANSWERS, CUT, ChangeOffice
 from tests.support.plans.paper_records import ago
 from workflows.budget.ledger.errors import BudgetNotFound, InsufficientFunds
-from workflows.budget.ledger.projects_from_plan import brief_of
+from workflows.budget.ledger.projects_from_plan import load_project_brief
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.ledger.states import StatementKind
 from workflows.budget.ledger.years import open_year
 from workflows.budget.project_changes import errors
-from workflows.budget.project_changes.approval_routes import position_for
+from workflows.budget.project_changes.approval_routes import position_for_change_step
 from workflows.budget.project_changes.contract import ACTIONS_BY_STEP
 from workflows.budget.project_changes.projects import find_project
 from workflows.budget.project_changes.proposals import ProjectEdit
@@ -72,7 +72,7 @@ def test_an_approved_change_updates_the_plan_in_force(sqlite_url, tmp_path, unit
         assert office.money() == FUNDED | {"weir": 3 * MILLION, added: MILLION}
         with office.engine.reading() as read:
             water = find_project(read.session, office.year_id, "water")
-            brief = brief_of(water)
+            brief = load_project_brief(water)
             (entry,) = report_entries(read.session, office.year_id)
         body = brief.items["water"].body
         assert (water.district, water.owner_name) == ("5502", "สำนักงานเกษตรจังหวัดน่าน")
@@ -149,7 +149,7 @@ def test_only_the_right_people_request_and_decide(office):
 
 def test_a_body_that_works_here_decides_online(sqlite_url, tmp_path):
     with closing(ChangeOffice(sqlite_url, tmp_path, serves="TH")) as office:
-        office.employ("region", position_for(ProjectChangeStep.REGIONAL, "TH-55"))
+        office.employ("region", position_for_change_step(ProjectChangeStep.REGIONAL, "TH-55"))
         change = office.send(CUT_FLAGSHIP)
         office.approve(change, ProjectChangeStep.REGIONAL)
         with pytest.raises(BodyWorksHere):

@@ -11,7 +11,7 @@ from tests.support.budget.progress import report
 from tests.support.budget.signals import SignalOffice
 from tests.support.files.pdf_text import bare, bare_text_of
 from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.breakdown import breakdown_of
+from workflows.budget.ledger.breakdown import budget_breakdown
 from workflows.budget.ledger.errors import BudgetNotFound
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.ledger.states import StatementKind
@@ -57,7 +57,7 @@ def ledger(office):
 
 def millions(office):
     """Return the year's paid, committed, uncommitted and unreported money."""
-    money = breakdown_of(ledger(office))
+    money = budget_breakdown(ledger(office))
     return tuple(
         (satang or 0) / MILLION for satang in (money.paid, money.committed, money.uncommitted, money.unreported)
     )

@@ -22,7 +22,7 @@ from workflows.budget.monitoring.indicators import IndicatorPoint
 from workflows.budget.monitoring.national.commands import record_report
 from workflows.budget.monitoring.national.figures import SpendingFigures
 from workflows.budget.monitoring.signals import commands
-from workflows.budget.monitoring.signals.queries import scores_of
+from workflows.budget.monitoring.signals.queries import warning_rule_scores
 from workflows.budget.monitoring.signals.recompute import RecomputeSignals, recompute_signals
 from workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
 from workflows.core.calendar import day_of
@@ -42,7 +42,7 @@ def score(office, rule):
     """Return how many items occurred, did not occur and are pending."""
     office.engine.run_due()
     with office.engine.reading() as read:
-        return next((one[3:] for one in scores_of(read.session, office.unit) if one.rule == rule), None)
+        return next((one[3:] for one in warning_rule_scores(read.session, office.unit) if one.rule == rule), None)
 
 
 def evidence(office, rule):

@@ -13,7 +13,7 @@ from engine import NotAuthorized
 from tests.support.budget.visits import BANGKOK, FINDING, VisitOffice, phone_photo, visit
 from tests.support.files.images import store_of
 from tests.support.pages.edit_forms import OpenForm
-from web.administration.backups.stores import named_files
+from web.administration.backups.stores import referenced_upload_hashes
 from web.administration.privacy.retention import purge_expired
 from web.core.composition import EXTENSION
 from workflows.budget.evaluation.commands import conclude_evaluation
@@ -30,7 +30,7 @@ from workflows.budget.monitoring.visits.queries import approved_photo, approved_
 from workflows.core.calendar import day_of
 from workflows.notifications.models import Notification
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rows import file_of_items, frame_of
+from workflows.plans.content.objects.rows import file_of_items, load_plan_frame
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Place
 from workflows.plans.models import Document
@@ -95,7 +95,7 @@ def test_a_photograph_is_compared_with_the_projects_coordinates(office):
     office.open_action_plan(2571)
     with office.engine.unit_of_work() as uow:
         body = Project(name="ถนน", places=(Place(latitude=Decimal("18.787"), longitude=Decimal("100.775")),))
-        frame = frame_of(uow.session, uow.session.get(Document, office.document_id))
+        frame = load_plan_frame(uow.session, uow.session.get(Document, office.document_id))
         uow.session.get(YearProject, 1).brief = file_of_items(frame, [Item(uid="road", body=body)]).decode()
     office.run(commands.record_visit, 1, NEW)
     upload(office, phone_photo(), phone_photo(((18, 46, 55), (100, 46, 30)), colour="blue"))
@@ -133,7 +133,7 @@ def test_backups_and_the_sweep_keep_photographs_until_the_visit_is_withdrawn(off
         for path in store_of(office).stored_paths():
             os.utime(path, (0, 0))
         purge_expired(office.engine, office.app.extensions[EXTENSION].settings, store_of(office))
-        named = query(office, lambda session: named_files(session.connection()))
+        named = query(office, lambda session: referenced_upload_hashes(session.connection()))
         assert named == {path.name for path in store_of(office).stored_paths()}
         return len(named)
 

@@ -19,7 +19,7 @@ from web.benchmarks.throwaway_postgres import Postgres
 from workflows import install
 from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.notifications import messages as notifications
-from workflows.organization.people_search import INDEX, INDEX_OF_POSTGRESQL, Among, Others, find_people
+from workflows.organization.people_search import POSTGRESQL_INDEX, SQLITE_INDEX, Among, Others, find_people
 from workflows.plans.commands import open_cycle
 from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle
@@ -391,7 +391,7 @@ def test_people_are_found_through_the_index_of_their_words(country: QueryPlanIns
         look()
     plans = country.explained([(sql, values) for sql, values in asked if "org_words" in sql], BY_INDEX)
 
-    index = INDEX_OF_POSTGRESQL if country.is_postgresql else f"{INDEX} VIRTUAL TABLE INDEX"
+    index = POSTGRESQL_INDEX if country.is_postgresql else f"{SQLITE_INDEX} VIRTUAL TABLE INDEX"
     assert any(index in plan for plan in plans), plans
     assert not any(re.search(r"\b(Seq Scan on|SCAN) org_(words|person|holding)\b(?!_)", plan) for plan in plans), plans
 

@@ -12,7 +12,7 @@ from web.data.subscriptions.transport import CheckedTransport
 from workflows.data.subscriptions import ckan
 from workflows.data.subscriptions.datasets import read_dataset
 from workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
-from workflows.data.subscriptions.urls import Address, parse_address
+from workflows.data.subscriptions.urls import CkanAddress, parse_address
 
 SITE = "https://data.example"
 TABLE = "ปี,จำนวน\r\n" + "".join(f"{2540 + number},{number}.10\r\n" for number in range(25))
@@ -44,13 +44,13 @@ def failure_of(function, *arguments, **options):
 @pytest.mark.parametrize(
     ("text", "expected"),
     [
-        (f" {SITE}/dataset/dataset_10_34/#top\n", Address(SITE, "dataset_10_34")),
-        ("DATA.example/th/dataset/a/resource/1/download/ข้อมูล 1.csv", Address(SITE, "a")),
-        (f"{SITE}/open/data/en/dataset/activity/a", Address(f"{SITE}/open/data", "a")),
-        (f"{SITE}/api/3/action/package_show?id=a", Address(SITE, "a")),
-        (f"{SITE}/ckan/", Address(f"{SITE}/ckan")),
-        (f"{SITE}/dataset/?q=ขยะ&page=2", Address(SITE, words="ขยะ")),
-        (f"{SITE}/organization/nso", Address(SITE, filter='+organization:"nso"')),
+        (f" {SITE}/dataset/dataset_10_34/#top\n", CkanAddress(SITE, "dataset_10_34")),
+        ("DATA.example/th/dataset/a/resource/1/download/ข้อมูล 1.csv", CkanAddress(SITE, "a")),
+        (f"{SITE}/open/data/en/dataset/activity/a", CkanAddress(f"{SITE}/open/data", "a")),
+        (f"{SITE}/api/3/action/package_show?id=a", CkanAddress(SITE, "a")),
+        (f"{SITE}/ckan/", CkanAddress(f"{SITE}/ckan")),
+        (f"{SITE}/dataset/?q=ขยะ&page=2", CkanAddress(SITE, search_text="ขยะ")),
+        (f"{SITE}/organization/nso", CkanAddress(SITE, filter='+organization:"nso"')),
     ],
 )
 def test_addresses_are_read_as_people_copy_them(text, expected):
@@ -211,7 +211,7 @@ def test_every_address_is_checked(site, monkeypatch, way, allowed):
         return connect(address, timeout)
 
     monkeypatch.setattr(socket, "create_connection", only_to_site)
-    monkeypatch.setattr(http_client, "addresses_of", lambda _host, port: [("127.0.0.1", port)])
+    monkeypatch.setattr(http_client, "resolve_host", lambda _host, port: [("127.0.0.1", port)])
     if way == "catalogue":
         site.url = internal
     if name := {"file redirect": "t.csv", "API redirect": "package_show"}.get(way):

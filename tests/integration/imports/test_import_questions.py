@@ -37,7 +37,7 @@ def import_projects(uow, file, choices):
 def import_staff(uow, file, choices):
     listed = read_staff(file, province="TH-52", choices=choices)
     return staff.import_staff_list(
-        uow.session, listed, "TH-52", StaffImportChoices(), may=bool, reason="x", actor=uow.actor, now=uow.now
+        uow.session, listed, "TH-52", StaffImportChoices(), may_staff=bool, reason="x", actor=uow.actor, now=uow.now
     ).new
 
 

@@ -43,7 +43,7 @@ def warnings(product, row):
         parsed = read_table(uow.session, reader, open_file(workbook(HEADINGS, row)), {})
         review = ListReview(preview_list_import(uow, LAMPANG, load_list(parsed.content)))
         cells = [words for cell in review.cells(review.lines()[0]) for words in cell.doubts]
-        return [words for words in (*dict(review.on_total()), *cells) if "twice" in words]
+        return [words for words in (*dict(review.warnings_affecting_total()), *cells) if "twice" in words]
 
 
 @pytest.mark.parametrize("by_list", [False, True])

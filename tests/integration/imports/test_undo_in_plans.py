@@ -39,7 +39,7 @@ from workflows.plans.content.imports.chapters import TextImportChoices
 from workflows.plans.content.models import Offer
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.values import Kind, Link, Money
-from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.models import Edition, Opinion, OpinionGroup
 
 POND, INCOME, HEADINGS = "ขุดสระเก็บน้ำ", "รายได้เฉลี่ย", ("ชื่อโครงการ", "ปี 2571 (บาท)")
@@ -188,7 +188,7 @@ def test_comments_edits_links_and_sealed_editions_are_named(product):
 def test_a_cited_item_and_a_removed_one_are_named(product):
     number, group = import_projects(product), group_opinions(product, "น้ำ", enter_opinions(product, "ขอสระ"))
     pond, weir = uid_of(product, POND), uid_of(product, WEIR)
-    with round_transaction(product) as (uow, _), writing(uow, LAMPANG) as copy:
+    with round_transaction(product) as (uow, _), edit_working_copy(uow, LAMPANG) as copy:
         uow.session.get_one(OpinionGroup, group).about = pond
         copy.remove(weir)
 

@@ -30,7 +30,7 @@ from workflows.notifications.delivery.log import (
     DeliveryNotFound,
     LogFilter,
     StillOnItsWay,
-    count_dead,
+    count_abandoned_deliveries,
     find_deliveries,
     send_again,
     waiting_since,
@@ -265,7 +265,7 @@ def test_what_did_not_arrive_for_five_days_is_a_dead_letter(session: Session) ->
 
     assert MAX_RETRY_PERIOD < now - at("10:00") < MAX_RETRY_PERIOD + dt.timedelta(hours=8)
     assert took(session, now + dt.timedelta(days=30)) == []
-    assert count_dead(session) == 1
+    assert count_abandoned_deliveries(session) == 1
 
 
 @pytest.mark.repeats_sql
@@ -288,7 +288,7 @@ def test_what_nobody_wants_any_more_is_dropped(session: Session) -> None:
     session.commit()
 
     assert states(session) == ["dropped"]
-    assert count_dead(session) == 0
+    assert count_abandoned_deliveries(session) == 0
 
 
 def test_a_dead_letter_is_sent_once_more_under_another_key(session: Session) -> None:
@@ -304,7 +304,7 @@ def test_a_dead_letter_is_sent_once_more_under_another_key(session: Session) -> 
     assert inside([again]) == [("ann", ["a", "b"])]
     assert again.key != parcel.key
     assert states(session) == ["repeated", "repeated", "waiting", "waiting"]
-    assert count_dead(session) == 0
+    assert count_abandoned_deliveries(session) == 0
 
 
 @pytest.mark.repeats_sql

@@ -45,7 +45,7 @@ def values(provider, server):
 
 def load(values, **changes):
     named = {"mail_from": MAILBOX, **values, **changes}
-    return Settings.from_env({f"SAANPHAEN_{name.upper()}": value for name, value in named.items()}, signs=False)
+    return Settings.from_env({f"SAANPHAEN_{name.upper()}": value for name, value in named.items()}, signs_cookies=False)
 
 
 @pytest.fixture(params=["microsoft", "google"])

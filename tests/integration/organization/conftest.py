@@ -80,7 +80,7 @@ def staffed_engine(database_url: str, clock: ManualClock) -> Iterator[ProcessEng
 
 def _seed(session: Session, now: dt.datetime) -> None:
     """Add the people, and a rule that lets the clerk write to the register without a second person."""
-    people.seed(session, now)
+    people.seed_invented_people(session, now)
     others = actions_needing_approval(session) - {"appoint", "dismiss", "acting_order", "account_access"}
     save_rule(session, others, reason="x", actor=SYSTEM, now=now)
 

@@ -143,10 +143,12 @@ def test_who_may_act_for_whom_follows_from_their_offices(staffed_engine: Process
     with staffed_engine.reading() as read:
         for position, able in offices.items():
             alone = holders_at(read.session, position, NOW)
-            found = set(eligible_positions(read.session, position, NOW, without=alone))
+            found = set(eligible_positions(read.session, position, NOW, unavailable_people=alone))
             assert found >= able, position
             assert found.isdisjoint(strangers), position
-        assert set(eligible_positions(read.session, "auditor@TH", NOW, without=["demo-th-auditor"])) == {"auditor@TH"}
+        assert set(eligible_positions(read.session, "auditor@TH", NOW, unavailable_people=["demo-th-auditor"])) == {
+            "auditor@TH"
+        }
 
 
 @pytest.mark.repeats_sql

@@ -13,7 +13,7 @@ from web.organization.accounts.service import create_account, disable_account
 from web.organization.accounts.sign_in_names import (
     find_account,
     format_login,
-    new_names,
+    new_account_numbers,
     reserve_email_for_sign_in,
     sign_in_names_of,
 )
@@ -93,7 +93,7 @@ def test_people_are_told_the_name_that_leads_to_them_alone(session: Session) -> 
 
 
 def test_new_names_are_free_and_can_be_told_over_the_telephone(session: Session) -> None:
-    names = new_names(session, 300)
+    names = new_account_numbers(session, 300)
 
     assert len(set(names)) == 300
     assert all(len(name) == 6 and name.isdecimal() and name[0] != "0" for name in names)

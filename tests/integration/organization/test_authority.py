@@ -17,7 +17,7 @@ from workflows.organization.authority import Authority
 from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order, withdraw_order
 from workflows.organization.positions.appointments import record_departure
 from workflows.organization.positions.capacities import Directory, capacities_of, capacities_of_any, holders_of
-from workflows.organization.roles import ADMIN, CYCLE_DESK
+from workflows.organization.roles import ADMIN, CYCLE_MANAGER
 from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded, save_rule
 from workflows.simulation.replay.people import people
 
@@ -111,7 +111,7 @@ def test_only_those_who_act_in_the_group_may_do_its_task(staffed: Session, group
         doers = {act for act in TASK_ACTS if may(staffed, act, a_task(group), actor, to=actor.id)}
 
         expected = set(TASK_ACTS) - {"set_due"} if group in actor.groups else set()
-        expected |= {"set_due"} if actor.groups & {CYCLE_DESK, ADMIN} else set()
+        expected |= {"set_due"} if actor.groups & {CYCLE_MANAGER, ADMIN} else set()
         if ADMIN in actor.groups:
             expected |= {"release"}  # to assign it to himself he may not
         assert doers == expected, actor
@@ -130,7 +130,7 @@ def test_repairing_and_deploying_is_the_administrators_and_opening_a_cycle_the_n
 ) -> None:
     allowed = {actor.capacity for actor in everybody(staffed) if may_otherwise(staffed, act, actor)}
 
-    assert allowed == ({ADMIN, CYCLE_DESK} if act in ("start", "correlate") else {ADMIN})
+    assert allowed == ({ADMIN, CYCLE_MANAGER} if act in ("start", "correlate") else {ADMIN})
 
 
 def test_what_is_for_two_nobody_does_alone_but_the_engine_itself(staffed: Session) -> None:

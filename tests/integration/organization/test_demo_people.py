@@ -28,7 +28,12 @@ def test_every_role_of_nu1_and_the_nation_is_filled_at_any_moment(staffed: Sessi
 
     assert {split_group(position)[0] for position in held} == set(ROLES)
     for unit in cast.PROVINCES:
-        offices = (cast.agency_of(unit), f"{cast.LOCAL}@{unit}-PAO", f"governor@{unit}", f"province_strategy@{unit}")
+        offices = (
+            cast.agency_position(unit),
+            f"{cast.LOCAL_GOVERNMENT_ROLE}@{unit}-PAO",
+            f"governor@{unit}",
+            f"province_strategy@{unit}",
+        )
         assert held.issuperset(offices)
 
 
@@ -47,7 +52,7 @@ def test_seeding_again_changes_nothing(staffed: Session) -> None:
     tables = (Person, PositionAppointment, ActingOrder, Position)
     before = [staffed.scalars(select(func.count()).select_from(table)).one() for table in tables]
 
-    cast.seed(staffed, NOW + dt.timedelta(days=400))
+    cast.seed_invented_people(staffed, NOW + dt.timedelta(days=400))
 
     assert [staffed.scalars(select(func.count()).select_from(table)).one() for table in tables] == before
 
@@ -55,7 +60,7 @@ def test_seeding_again_changes_nothing(staffed: Session) -> None:
 def test_the_cast_is_there_on_a_clock_that_stands_before_it(session: Session) -> None:
     early = local(2020, 1, 1)
 
-    cast.seed(session, early)
+    cast.seed_invented_people(session, early)
 
     assert [holder.person for holder in holders_of(session, "governor@TH-52", early)] == [
         "demo-th52-governor",

@@ -6,7 +6,7 @@ from sqlalchemy import select
 
 from engine import SYSTEM, ProcessEngine, UnitOfWork, downgrade, open_database, upgrade
 from workflows.organization.models import PositionAppointment, SearchableText, Unit
-from workflows.organization.people_search import Among, Others, Post, find_choosable, find_people
+from workflows.organization.people_search import Among, Others, Post, find_people, find_selectable_person
 from workflows.organization.positions.appointments import appoint, end_appointment, record_departure, register_person
 
 EVERYBODY = Among(others=Others.EVERYBODY)
@@ -90,7 +90,9 @@ def test_people_elsewhere_are_found_by_those_who_know_them_and_who_has_left_by_n
     assert names(staffed_engine, "far@example.go.th", among) == ["นางทดสอบ ไกลตา"]
     with staffed_engine.reading() as read:
         only = Among(areas=("TH-81",))
-        chosen = {who: find_choosable(read.session, who, only, read.now) is not None for who in (near, far, gone, "x")}
+        chosen = {
+            who: find_selectable_person(read.session, who, only, read.now) is not None for who in (near, far, gone, "x")
+        }
     assert chosen == {near: True, far: False, gone: False, "x": False}
 
 

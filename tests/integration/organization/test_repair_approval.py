@@ -17,9 +17,9 @@ from workflows.processes.repairs import (
     approve_request,
     ask_for_repair,
     close_request,
+    get_repair_request,
+    list_repair_requests,
     needs_second_approver,
-    request_of,
-    requests,
 )
 
 
@@ -77,9 +77,9 @@ def test_one_asks_the_other_is_told_and_approves_and_the_first_hears_of_it(
     with pytest.raises(RequestAnswered), engine.unit_of_work(second) as uow:
         close_request(uow, asked.id, RequestState.REFUSED, note="too late")
     with engine.reading() as read:
-        kept = request_of(read.session, asked.id)
-        assert requests(read.session, waiting=True) == []
-        assert requests(read.session, instance_id=run.id) == [kept]
+        kept = get_repair_request(read.session, asked.id)
+        assert list_repair_requests(read.session, waiting=True) == []
+        assert list_repair_requests(read.session, instance_id=run.id) == [kept]
     assert (kept.state, kept.answered_by, kept.plan, kept.reason) == ("approved", second.id, plan, "x")
 
 
@@ -97,9 +97,9 @@ def test_what_cannot_be_done_any_more_leaves_the_request_waiting(
         approve_request(uow, asked.id, revision=None)
 
     with engine.reading() as read:
-        assert request_of(read.session, asked.id) == asked
+        assert get_repair_request(read.session, asked.id) == asked
         with pytest.raises(RequestNotFound):
-            request_of(read.session, asked.id + 1)
+            get_repair_request(read.session, asked.id + 1)
 
 
 @pytest.mark.repeats_sql

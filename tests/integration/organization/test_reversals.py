@@ -26,9 +26,9 @@ from workflows.organization.positions.reversals import (
 )
 from workflows.organization.positions.successions import (
     appoint_successor,
-    has_moved,
     positions_recorded_since,
     transfer_person,
+    was_transferred,
 )
 
 DAY = dt.timedelta(days=1)
@@ -93,7 +93,7 @@ def test_a_session_takes_no_rights_from_a_position_that_was_written_later(sessio
 
     transfer_person(session, held.id, AGENCY, at=NOW - 10 * DAY, reason="ย้าย", actor=CLERK, now=NOW)
 
-    assert has_moved(session, who, opened, NOW)
+    assert was_transferred(session, who, opened, NOW)
     assert positions_recorded_since(session, who, opened) == {AGENCY}
 
 

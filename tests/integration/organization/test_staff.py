@@ -10,7 +10,7 @@ from sqlalchemy import event
 from engine import SYSTEM
 from tests.integration.organization.conftest import CLERK, NOW
 from workflows.organization.directory.staff import count_people
-from workflows.organization.directory.vacancies import vacant_among
+from workflows.organization.directory.vacancies import filter_vacant_positions
 from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
 from workflows.organization.positions.appointments import appoint, end_appointment, register_person
 from workflows.organization.roles import UnitKind
@@ -49,7 +49,9 @@ def test_a_position_in_which_somebody_acts_is_not_vacant_today(session, kind):
         session, deputy, GOVERNOR, kind=kind, number="1/2568", dated=NOW.date(), start=NOW, actor=SYSTEM, now=NOW
     )
     end_appointment(session, held, end=NOW, reason="เกษียณ", actor=CLERK)
-    ahead = vacant_among(session, [GOVERNOR], NOW + dt.timedelta(days=30), ahead=True)
+    ahead = filter_vacant_positions(session, [GOVERNOR], NOW + dt.timedelta(days=30), in_future=True)
 
-    assert vacant_among(session, [GOVERNOR, "province_office_head@TH-52"], NOW) == {"province_office_head@TH-52"}
+    assert filter_vacant_positions(session, [GOVERNOR, "province_office_head@TH-52"], NOW) == {
+        "province_office_head@TH-52"
+    }
     assert ahead == (set() if kind is ActingKind.IN_PLACE else {GOVERNOR})

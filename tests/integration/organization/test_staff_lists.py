@@ -50,12 +50,12 @@ def taken(session, staff=STAFF, **said):
         said["answers"] = grant_role_answer(4) | said.get("answers", {})
     choice = StaffImportChoices(**{name: said.pop(name) for name in ("answers", "left_out", "ending") if name in said})
     return import_staff_list(
-        session, staff, LAMPANG, choice, may=lambda _one: True, reason="รายชื่อ", actor=CLERK, now=NOW, **said
+        session, staff, LAMPANG, choice, may_staff=lambda _one: True, reason="รายชื่อ", actor=CLERK, now=NOW, **said
     )
 
 
 def compared(session, staff=STAFF):
-    return preview_staff_import(session, staff, LAMPANG, StaffImportChoices(), may=lambda _one: True, now=NOW)
+    return preview_staff_import(session, staff, LAMPANG, StaffImportChoices(), may_staff=lambda _one: True, now=NOW)
 
 
 def rows(session):
@@ -281,7 +281,7 @@ def test_people_of_a_list_begin_with_the_day_and_can_be_moved_on_it_and_back(ses
 
 
 def test_nothing_is_taken_when_the_register_has_changed_meanwhile(session):
-    seen = SeenPreview(StaffImportChoices(), compared(session).mark)
+    seen = SeenPreview(StaffImportChoices(), compared(session).fingerprint)
     governor = register_person(session, "นายอื่น สมมติ").id
     appoint(session, governor, "governor@TH-52", start=NOW, actor=CLERK, now=NOW)
     before = rows(session)
@@ -329,7 +329,7 @@ def test_two_who_bring_the_same_list_at_once_bring_it_once(database_url):
         barrier.wait()
         with engine.unit_of_work(CLERK) as uow:
             return import_staff_list(
-                uow.session, STAFF, LAMPANG, StaffImportChoices(grant_role_answer(4)), may=bool, reason="รายชื่อ", actor=uow.actor, now=uow.now
+                uow.session, STAFF, LAMPANG, StaffImportChoices(grant_role_answer(4)), may_staff=bool, reason="รายชื่อ", actor=uow.actor, now=uow.now
             ).new  # fmt: skip
 
     with ThreadPoolExecutor(2) as clerks:

@@ -43,7 +43,7 @@ from workflows.organization.staffing.appointments import (
     NameSuccessor,
 )
 from workflows.organization.staffing.people import CorrectPerson, EndLastDay, RecordDeparture, UndoDeparture
-from workflows.organization.staffing.preview import label
+from workflows.organization.staffing.preview import staff_label
 from workflows.organization.staffing.term_commands import (
     CloseOffice,
     CorrectTerm,
@@ -235,12 +235,12 @@ def test_the_approver_sees_the_orders_and_absences_that_end_with_a_position(engi
     request = submit(engine, RecordDeparture("leave", START, "x"))
 
     service, *terms = read_differences(request.differences)
-    assert service.item[0] == label("service")
-    assert service.after == (CodedValue("last_day", "2025-06-14"), label("account_ends"))
+    assert service.item[0] == staff_label("service")
+    assert service.after == (CodedValue("last_day", "2025-06-14"), staff_label("account_ends"))
     assert [(row.item[0], row.after[-1]) for row in terms] == [
         (CodedValue("person", "leave"), CodedValue("last_day", "2025-06-14")),
-        *[(CodedValue("ending_order", "leave"), label("ends_with_term"))] * 2,  # the head has two positions
-        (label("absence"), label("ends_with_term")),
+        *[(CodedValue("ending_order", "leave"), staff_label("ends_with_term"))] * 2,  # the head has two positions
+        (staff_label("absence"), staff_label("ends_with_term")),
     ]
     clock.advance(days=3)
     approve(engine, request)
@@ -258,7 +258,9 @@ def test_an_import_shows_every_row_and_ignores_later_answers(engine, clock):
     selection = Selection(left_out=frozenset({0}))
     with engine.reading() as read:
         content = load_staff(read.session.get_one(StoredImport, 1).content)
-        mark = preview_staff_import(read.session, content, "TH-55", StaffImportChoices(), may=bool, now=read.now).mark
+        mark = preview_staff_import(
+            read.session, content, "TH-55", StaffImportChoices(), may_staff=bool, now=read.now
+        ).fingerprint
     request = submit(
         engine, ImportStaffList("TH-55", 1, selection, preview=StaffImportPreview(Selection(), mark, TODAY))
     )
@@ -269,7 +271,12 @@ def test_an_import_shows_every_row_and_ignores_later_answers(engine, clock):
     approve(engine, request)
 
     items = [row.item[0] for row in read_differences(request.differences)]
-    assert items == [label("office"), label("new_person"), label("new_person"), *map(text, sorted(LISTED[1:]))]
+    assert items == [
+        staff_label("office"),
+        staff_label("new_person"),
+        staff_label("new_person"),
+        *map(text, sorted(LISTED[1:])),
+    ]
     assert [holds(engine, has(Person, name=name)) for name in LISTED] == [False, True, True]
 
 
@@ -306,7 +313,7 @@ def test_a_list_with_dated_and_undated_rows_can_be_approved_the_next_day(engine,
         rows = read_differences(read.session.get_one(ChangeRequest, request.id).differences)
     starts = {row.item[0].code: row.after[0].code for row in rows}
     assert [starts[name] for name in LISTED[:2]] == [f"2025-06-{day}", "2025-06-14"]
-    assert label("owes_data") in rows[0].after
+    assert staff_label("owes_data") in rows[0].after
 
 
 def test_the_approver_sees_whose_work_a_successor_takes_over(engine):

@@ -11,10 +11,10 @@ import pytest
 from engine import SYSTEM, ProcessEngine
 from tests.integration.organization.conftest import NOW
 from workflows.organization.positions.substitute_rules import (
-    SUBSTITUTES,
+    DEFAULT_SUBSTITUTES,
     Substitutes,
     SubstitutesChanged,
-    change_rule,
+    change_substitute_rule,
     substitutes_at,
 )
 
@@ -29,7 +29,9 @@ def test_of_two_who_change_a_rule_at_the_same_moment_the_second_is_told(staffed_
         try:
             with staffed_engine.unit_of_work(SYSTEM) as uow:
                 able = Substitutes((other,))
-                change_rule(uow.session, "governor", able, start=NOW, seen=0, reason="x", actor=SYSTEM, now=uow.now)
+                change_substitute_rule(
+                    uow.session, "governor", able, start=NOW, seen=0, reason="x", actor=SYSTEM, now=uow.now
+                )
         except SubstitutesChanged:
             return "told"
         return other
@@ -47,7 +49,7 @@ def test_the_rule_of_the_day_counts_whenever_it_was_written(staffed_engine: Proc
     seen = 0
     for days, other in ((9, "province_strategy"), (3, "province_committee")):
         with staffed_engine.unit_of_work(SYSTEM) as uow:
-            seen = change_rule(
+            seen = change_substitute_rule(
                 uow.session, "governor", Substitutes((other,)), start=NOW + days * DAY, seen=seen, reason="x",
                 actor=SYSTEM, now=uow.now,
             ).id  # fmt: skip
@@ -55,4 +57,4 @@ def test_the_rule_of_the_day_counts_whenever_it_was_written(staffed_engine: Proc
     with staffed_engine.reading() as read:
         found = [substitutes_at(read.session, ["governor"], NOW + days * DAY)["governor"] for days in (0, 3, 8, 9)]
     committee, strategy = Substitutes(("province_committee",)), Substitutes(("province_strategy",))
-    assert found == [SUBSTITUTES["governor"], committee, committee, strategy]
+    assert found == [DEFAULT_SUBSTITUTES["governor"], committee, committee, strategy]

@@ -18,7 +18,7 @@ from workflows.organization.roles import UnitKind
 from workflows.organization.units import (
     add_unit,
     cluster_at,
-    members_at,
+    cluster_members_at,
     move_province,
     seed_units,
     unit_names,
@@ -72,8 +72,8 @@ def test_a_province_belongs_to_its_cluster_of_the_moment(session: Session) -> No
     just_before = LATER - dt.timedelta(microseconds=1)
     assert cluster_at(session, "TH-52", just_before) == "NU1"
     assert cluster_at(session, "TH-52", LATER) == "NU2"
-    assert members_at(session, "NU1", just_before) == ["TH-50", "TH-51", "TH-52", "TH-58"]
-    assert members_at(session, "NU1", LATER) == ["TH-50", "TH-51", "TH-58"]
+    assert cluster_members_at(session, "NU1", just_before) == ["TH-50", "TH-51", "TH-52", "TH-58"]
+    assert cluster_members_at(session, "NU1", LATER) == ["TH-50", "TH-51", "TH-58"]
     assert cluster_at(session, "TH-52", dt.datetime(2010, 1, 1, tzinfo=dt.UTC)) is None
 
 

@@ -16,8 +16,8 @@ from workflows.core.errors import DomainError
 from workflows.install import deploy_definitions, units_for_cycle
 from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
 from workflows.plans.content.annual.requests import basis_of
-from workflows.plans.content.objects.rows import from_file
-from workflows.plans.content.storage.sealing import bytes_of
+from workflows.plans.content.objects.rows import content_from_file
+from workflows.plans.content.storage.sealing import read_content_bytes
 from workflows.plans.handover.ranked_list_sealing import NoProjects
 from workflows.plans.models import Cycle, Decision, Document, Edition, PlanFile
 from workflows.plans.process.join_open_cycle import proposed_dates
@@ -126,7 +126,10 @@ def test_a_sealed_edition_keeps_its_envelope(office):
         set_envelope(uow, office.key, 1_01, provisional=False)
     files = office.rows(PlanFile)
     with office.engine.reading() as read:
-        assert [basis_of(from_file(bytes_of(read.session, one))).envelope for one in files] == [ENVELOPE, 1_01]
+        assert [basis_of(content_from_file(read_content_bytes(read.session, one))).envelope for one in files] == [
+            ENVELOPE,
+            1_01,
+        ]
 
 
 def test_national_bodies_review_online_with_customised_diagrams_and_a_late_unit(database_url, tmp_path):

@@ -19,8 +19,17 @@ from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.access.visibility import Sight, seen_plans, sees_plan
 from workflows.plans.consultation.consultations import invite
 from workflows.plans.models import Consultation, Cycle, Document, PlanStep
-from workflows.plans.queries import BoardCell, BoardRow, CellState, UnitBoardStatus, board, cycles, next_dues, tally
-from workflows.plans.review.decisions import DecisionTarget, record
+from workflows.plans.queries import (
+    BoardCell,
+    BoardRow,
+    CellState,
+    UnitBoardStatus,
+    board,
+    count_by_status,
+    cycles,
+    next_dues,
+)
+from workflows.plans.review.decisions import DecisionTarget, record_decision
 from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle, create_cycle, issue, reschedule_step, set_calendar
 from workflows.plans.states import CycleKind, DocumentState, PlanLevel, StepState
@@ -132,7 +141,7 @@ def test_the_national_review_counts_from_submission_to_cabinet(
     assert cell_of(session, cycle, "TH-52", "review", after=100).state is CellState.LATE  # for the screening
 
     about = DecisionTarget(cycle=cycle, body=DecisionBody.CABINET, document=lampang)
-    record(session, about, {"outcome": DecisionOutcome.NOTE}, actor=PLANNER, now=NOW + dt.timedelta(days=183))
+    record_decision(session, about, {"outcome": DecisionOutcome.NOTE}, actor=PLANNER, now=NOW + dt.timedelta(days=183))
     lampang.state = DocumentState.APPROVED
     session.flush()
 
@@ -251,7 +260,7 @@ def test_the_board_of_the_nation_asks_no_more_than_that_of_one_cluster(session: 
         found = board(session, many.code, now=NOW, working_days=calendar_days)
 
     assert len(found.rows) == 94
-    assert sum(tally(found.rows).values()) == 94
+    assert sum(count_by_status(found.rows).values()) == 94
     assert 0 < len(of_many) == len(of_few) <= 9
 
 

@@ -20,7 +20,7 @@ from workflows.plans.schedule.cycles import (
     calendar_rows,
     create_cycle,
     cycle_non_working_days,
-    due_row,
+    find_cycle_due,
     plans_to_start,
     reschedule_step,
     set_calendar,
@@ -34,7 +34,7 @@ def no_days(_session: Session, _start: dt.datetime, _end: dt.datetime, _unit: st
 
 @pytest.mark.repeats_sql
 def test_a_date_re_issued_after_it_has_passed_keeps_the_original_and_the_reason(session: Session, cycle: Cycle) -> None:
-    before = due_row(session, cycle, "submission", "TH-52")
+    before = find_cycle_due(session, cycle, "submission", "TH-52")
     assert before is not None
     first = before.due
     later = first + dt.timedelta(days=19)
@@ -74,7 +74,7 @@ def test_one_unit_may_get_its_own_date(session: Session, cycle: Cycle) -> None:
         actor=PLANNER, now=NOW,
     )  # fmt: skip
 
-    own, others = due_row(session, cycle, "draft", "TH-52"), due_row(session, cycle, "draft", "TH-50")
+    own, others = find_cycle_due(session, cycle, "draft", "TH-52"), find_cycle_due(session, cycle, "draft", "TH-50")
     assert own is not None
     assert others is not None
     assert own.due == end_of(dt.date(2025, 9, 9))

@@ -19,11 +19,11 @@ from workflows.core.files.store import DirectoryStore
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.editions.files import add_file, remove_file
 from workflows.plans.editions.lifecycle import add_edition, files_of, submit
-from workflows.plans.editions.submission_package import package_of
+from workflows.plans.editions.submission_package import build_submission_package
 from workflows.plans.errors import EditionFrozen, ReasonRequired
-from workflows.plans.handover.file_copies import working_edition
+from workflows.plans.handover.file_copies import get_or_start_draft
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
-from workflows.plans.review.decisions import DecisionTarget, open_observations, record
+from workflows.plans.review.decisions import DecisionTarget, open_observations, record_decision
 from workflows.plans.states import EditionState, FileRole
 
 A_PDF = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
@@ -55,7 +55,7 @@ def attach(
 
 def decide(session: Session, cycle: Cycle, document: Document, edition: Edition, **decision: object) -> None:
     about = DecisionTarget(cycle=cycle, body=DecisionBody.PROVINCE_COMMITTEE, document=document, edition=edition)
-    record(session, about, {"outcome": DecisionOutcome.APPROVE} | decision, actor=PLANNER, now=NOW)
+    record_decision(session, about, {"outcome": DecisionOutcome.APPROVE} | decision, actor=PLANNER, now=NOW)
 
 
 @pytest.mark.repeats_sql
@@ -67,7 +67,7 @@ def test_a_decision_names_the_edition_and_the_hash_of_its_files(
     hashed = edition.hash
 
     about = DecisionTarget(cycle=cycle, body=DecisionBody.PROVINCE_COMMITTEE, document=lampang, edition=edition)
-    decision = record(session, about, {"outcome": "approve"}, actor=PLANNER, now=NOW)
+    decision = record_decision(session, about, {"outcome": "approve"}, actor=PLANNER, now=NOW)
 
     assert (decision.edition_number, decision.edition_hash) == (1, hashed)
     assert edition.state == EditionState.DECIDED
@@ -116,11 +116,11 @@ def test_the_database_itself_keeps_what_was_decided(
 def test_after_a_decision_work_goes_on_in_the_next_edition(
     session: Session, cycle: Cycle, lampang: Document, store: DirectoryStore
 ) -> None:
-    first = working_edition(session, lampang, actor=PLANNER, now=NOW)
+    first = get_or_start_draft(session, lampang, actor=PLANNER, now=NOW)
     attach(session, store, lampang, first)
     decide(session, cycle, lampang, first, outcome="return", comment="ตัวชี้วัดไม่มีข้อมูลฐาน")
 
-    second = working_edition(session, lampang, actor=PLANNER, now=NOW)
+    second = get_or_start_draft(session, lampang, actor=PLANNER, now=NOW)
 
     assert (first.number, second.number, second.state) == (1, 2, EditionState.DRAFT)
 
@@ -174,7 +174,7 @@ def test_a_package_names_the_members_that_are_missing(
     edition = add_edition(session, lampang, actor=PLANNER, now=NOW)
     attach(session, store, lampang, edition)
 
-    package = package_of(session, lampang, edition)
+    package = build_submission_package(session, lampang, edition)
 
     assert package.has_plan
     assert package.missing == ("แบบ จ.1 และแบบ จ.1-1", "รายงานการประชุม", "รายงานผลการสำรวจ")
@@ -184,7 +184,11 @@ def test_a_package_names_the_members_that_are_missing(
 def test_the_package_of_a_cluster_lacks_no_survey(session: Session, plans: dict[str, Document]) -> None:
     edition = add_edition(session, plans["NU1"], actor=PLANNER, now=NOW)
 
-    assert package_of(session, plans["NU1"], edition).missing == ("เล่มแผน", "แบบ กจ.1 และแบบ กจ.1-1", "รายงานการประชุม")
+    assert build_submission_package(session, plans["NU1"], edition).missing == (
+        "เล่มแผน",
+        "แบบ กจ.1 และแบบ กจ.1-1",
+        "รายงานการประชุม",
+    )
 
 
 def test_files_are_known_by_their_content_and_found_by_their_hash(store: DirectoryStore) -> None:

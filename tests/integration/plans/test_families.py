@@ -15,9 +15,9 @@ from workflows.plans.access.visibility import Sight
 from workflows.plans.content.projects.project_search import get_search_scope
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.handover.file_copies import announced_last
+from workflows.plans.handover.file_copies import last_announced_edition
 from workflows.plans.models import Observation
-from workflows.plans.queries.remarks import observations, remarks_in
+from workflows.plans.queries.remarks import observations, remarks_for_plans
 from workflows.plans.queries.review.dossiers import plan_in_force
 from workflows.plans.registration.commands import RegisterPlan
 from workflows.plans.registration.lists import read_lists
@@ -59,8 +59,8 @@ def test_lookups_stay_within_a_family(office):
     with office.engine.reading() as read:
         session, planner = read.session, office.positions["planner"]
         revision = get_document(session, REVISION)
-        assert (announced_last(session, revision), plan_in_force(session, revision)) == (None, None)
-        assert announced_last(session, get_document(session, office.key)).document_id == office.announced
+        assert (last_announced_edition(session, revision), plan_in_force(session, revision)) == (None, None)
+        assert last_announced_edition(session, get_document(session, office.key)).document_id == office.announced
         assert nearest_period(session, "TH-55", 2572) == (2571, 2575)
         assert list(plans_of(session, get_unit(session, "TH-55"))) == ["FY2572-REV"]
         assert not get_search_scope(session, SIGHT, planner).sources
@@ -91,7 +91,7 @@ def test_a_remark_is_due_only_in_the_next_plan_of_its_family(office):
         carry_over_open_remarks(session, revision, CarriedBy.ANNOUNCEMENT, reason="", actor=SYSTEM, now=uow.now)
         due = {
             one.plan_key: [it.due_in.kind for it in one.unanswered]
-            for one in remarks_in(session, [REVISION, office.key])
+            for one in remarks_for_plans(session, [REVISION, office.key])
         }
         assert due == {REVISION: [], office.key: [CycleKind.ACTION_PLAN]}
         assert observations(session, "TH-55") == ()

@@ -86,8 +86,8 @@ def test_a_row_names_what_is_late_by_its_own_fault_first(session: Session, plans
 
     (row,) = list_plans(session, NATION, PlanFilter(late=True), now=NOW).rows
 
-    assert row.waiting is not None
-    assert row.waiting.name == "late"
+    assert row.most_urgent_step is not None
+    assert row.most_urgent_step.name == "late"
 
 
 def test_a_row_tells_the_step_that_is_due_first_and_counts_the_others(
@@ -98,14 +98,14 @@ def test_a_row_tells_the_step_that_is_due_first_and_counts_the_others(
 
     (row,) = list_plans(session, NATION, PlanFilter(text="ลำปาง"), now=NOW).rows
 
-    assert row.waiting is not None
-    assert (row.waiting.name, row.others) == ("first", 2)
-    assert row.waiting.groups == ("province_strategy@TH-52",)
+    assert row.most_urgent_step is not None
+    assert (row.most_urgent_step.name, row.other_task_count) == ("first", 2)
+    assert row.most_urgent_step.groups == ("province_strategy@TH-52",)
 
 
 @pytest.mark.usefixtures("plans")
 def test_pages_hold_every_plan_once_and_end(session: Session, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(listing, "PAGE", 2)
+    monkeypatch.setattr(listing, "PAGE_SIZE", 2)
 
     pages = [list_plans(session, NATION, PlanFilter(), now=NOW, page=page) for page in (1, 2, 3)]
 

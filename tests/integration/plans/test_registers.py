@@ -87,7 +87,7 @@ def test_every_opinion_gets_an_answer_with_a_reason(
     ]
     round_ = Round(consultation, lampang)
     store_meeting_opinions(session, round_, rows, NOW)
-    first, second = consultations.opinions_of(session, consultation)
+    first, second = consultations.list_task_opinions(session, consultation)
     answers = [{"id": first.id, "disposition": "accepted", "reason": "เพิ่มแล้วในบทที่ 2"}]
 
     store_form_answers(session, round_, answers, by=PLANNER.id, now=NOW)

@@ -24,7 +24,7 @@ from workflows.core.form_values import as_day
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.plans.errors import CalendarRefused
 from workflows.plans.models import Cycle, CycleDue, Document, PlanStep
-from workflows.plans.schedule.cycles import due_row, reschedule_step
+from workflows.plans.schedule.cycles import find_cycle_due, reschedule_step
 from workflows.plans.schedule.due_dates import CycleDueDates
 from workflows.plans.schedule.rescheduling import find_following_tasks, find_moved_tasks, preview
 from workflows.plans.states import StepState
@@ -63,10 +63,10 @@ def test_a_unit_with_a_date_of_its_own_stays_and_is_named(
     of_one = preview(session, cycle, step="draft", due=LATER, now=NOW, unit="TH-52")
 
     assert [task.unit for task in told.moved] == ["TH-50"]
-    assert told.own_dates == ("ลำปาง",)
+    assert told.units_with_own_date == ("ลำปาง",)
     assert [task.unit for task in of_one.moved] == ["TH-52"]
     assert as_day(of_one.old_due) == DRAFT_DUE + dt.timedelta(days=5)
-    assert of_one.own_dates == ()
+    assert of_one.units_with_own_date == ()
 
 
 @pytest.mark.repeats_sql
@@ -111,7 +111,7 @@ def test_a_date_before_that_of_a_step_is_counted_from_it_and_goes_with_it(
 def test_a_date_on_which_offices_close_meanwhile_runs_on_for_tasks_that_open_later(
     session: Session, cycle: Cycle
 ) -> None:
-    row = due_row(session, cycle, "draft", "TH-52")
+    row = find_cycle_due(session, cycle, "draft", "TH-52")
     assert row is not None
     day, known = as_day(row.due), {"cycle": cycle.code, "unit": "TH-52"}
     add_holidays(session, [SeedHoliday(day, "วันหยุดพิเศษ", HolidayKind.SPECIAL)], actor="admin", note="มติ", now=NOW)

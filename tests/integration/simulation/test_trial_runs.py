@@ -19,7 +19,7 @@ from workflows.simulation.test_runs.reminders import reminders
 from workflows.simulation.test_runs.runner import RefusalReason, Trial, play_script
 from workflows.simulation.test_runs.script import (
     AdvanceClock,
-    LastDay,
+    AdvanceToLastDay,
     MessageMove,
     Move,
     OptionalStepMove,
@@ -71,7 +71,7 @@ def due(trial: Trial) -> dict[str, dt.datetime | None]:
 def test_due_dates_are_counted_on_the_real_calendar(memory_driver: Driver) -> None:
     with trial_of(memory_driver, APPROVAL, script()) as trial:
         assert due(trial) == {"write": end_of(dt.date(2026, 4, 22))}, "Songkran and two weekends lie between"
-        assert trial.next_move == (day(12), AdvanceClock(until=day(12)))
+        assert trial.next_clock_move == (day(12), AdvanceClock(until=day(12)))
 
 
 def test_what_falls_due_on_the_way_happens_at_its_own_moment(memory_driver: Driver) -> None:
@@ -81,7 +81,7 @@ def test_what_falls_due_on_the_way_happens_at_its_own_moment(memory_driver: Driv
 
 
 def test_the_last_day_of_a_task_is_the_one_that_the_draft_gives_it(memory_driver: Driver) -> None:
-    with trial_of(memory_driver, APPROVAL, script(LastDay(element_id="write"))) as trial:
+    with trial_of(memory_driver, APPROVAL, script(AdvanceToLastDay(element_id="write"))) as trial:
         assert trial.now == moment_of(dt.date(2026, 4, 22), dt.time(12))
 
 
@@ -96,10 +96,10 @@ def test_a_run_is_played_to_its_end_and_nothing_is_left_of_it(memory_driver: Dri
     for wanted in (done, read_script(serialize_script(done))):
         with trial_of(memory_driver, APPROVAL, wanted) as trial:
             assert trial.refused is None
-            assert trial.run is not None
-            assert (trial.run.state, trial.run.ended_at) == (InstanceState.COMPLETED, day(29))
-            assert trial.run.variables == {"unit": "TH-52", "text": "ขอ", "agreed": True}
-            assert [each.step for each in trial.done] == ["เขียนคำขอ", "answered", "", "sign"]
+            assert trial.instance is not None
+            assert (trial.instance.state, trial.instance.ended_at) == (InstanceState.COMPLETED, day(29))
+            assert trial.instance.variables == {"unit": "TH-52", "text": "ขอ", "agreed": True}
+            assert [each.step for each in trial.applied_moves] == ["เขียนคำขอ", "answered", "", "sign"]
 
     with memory_driver.engine.reading() as read:
         assert (read.instances.find(), read.deployments.find()) == ([], [])
@@ -110,8 +110,8 @@ def test_a_move_that_is_not_possible_any_more_ends_the_playing_and_says_why(memo
 
     with trial_of(memory_driver, APPROVAL, script(*twice)) as trial:
         assert trial.refused is not None
-        assert (trial.refused.why, len(trial.done)) == (RefusalReason.NO_TASK, 1)
-        assert [each.name for each in trial.expected] == ["answered"]
+        assert (trial.refused.why, len(trial.applied_moves)) == (RefusalReason.NO_TASK, 1)
+        assert [each.name for each in trial.blocking_events] == ["answered"]
 
 
 @pytest.mark.parametrize(
@@ -148,7 +148,7 @@ def test_a_process_may_wait_for_the_message_that_begins_it(memory_driver: Driver
     heard = process("heard").start(message="come").user_task("act", groups="x@TH").end()
 
     with trial_of(memory_driver, heard, script()) as trial:
-        assert (trial.run, [each.name for each in trial.awaited]) == (None, ["come"])
+        assert (trial.instance, [each.name for each in trial.awaited_events]) == (None, ["come"])
         trial.do(MessageMove(name="come"))
         assert [task.element_id for _answer, task in trial.tasks] == ["act"]
 
@@ -161,7 +161,7 @@ def test_what_is_left_to_choice_is_begun_by_hand_and_can_be_played_again(memory_
     for wanted in (chosen, read_script(serialize_script(chosen))):
         with trial_of(memory_driver, free, wanted) as trial:
             assert trial.refused is None
-            assert [each.step for each in trial.done] == ["สอบถาม"]
+            assert [each.step for each in trial.applied_moves] == ["สอบถาม"]
             assert [task.element_id for _answer, task in trial.tasks] == ["ask"]
             assert [choice.element_id for _run, choice in trial.choices] == ["some"]
     with trial_of(memory_driver, free, script(OptionalStepMove(element_id="some", chosen="nothing"))) as trial:
@@ -181,12 +181,12 @@ def test_the_system_answers_as_somebody_has_chosen_wherever_the_work_is_done(mem
     chosen = Script(begins=day(10), variables={"unit": "TH-52"}, answers=answers)
 
     with trial_of(memory_driver, asks, script()) as usual:
-        assert usual.run is not None
-        assert usual.run.variables["submission"]["edition"] == 1
-        assert set(usual.answered) == {"keep", "send"}
+        assert usual.instance is not None
+        assert usual.instance.variables["submission"]["edition"] == 1
+        assert set(usual.stub_results) == {"keep", "send"}
     with trial_of(memory_driver, asks, read_script(serialize_script(chosen))) as trial:
-        assert trial.run is not None
-        assert trial.run.variables == {"unit": "TH-52", "submission": {"edition": 7}, "paid": True}
+        assert trial.instance is not None
+        assert trial.instance.variables == {"unit": "TH-52", "submission": {"edition": 7}, "paid": True}
 
 
 def test_what_the_check_refuses_is_not_tried(memory_driver: Driver) -> None:
@@ -203,7 +203,7 @@ def test_messages_to_others_are_told_apart_from_those_that_came(memory_driver: D
     )  # fmt: skip
 
     with trial_of(memory_driver, talks, script(MessageMove(name="heard", key="TH-52"))) as trial:
-        assert [(each.name, each.correlation_key) for each in trial.sent] == [("told", "TH-52")]
+        assert [(each.name, each.correlation_key) for each in trial.sent_messages] == [("told", "TH-52")]
         assert trial.is_over
 
 

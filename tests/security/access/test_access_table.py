@@ -33,7 +33,7 @@ from web.core.permissions.access_terms import (
     ExpectedResponse,
     Route,
 )
-from web.core.permissions.route_guards import AccessLevel, access_of
+from web.core.permissions.route_guards import AccessLevel, declared_access
 
 ANSWERS = {
     401: ExpectedResponse.SIGN_IN,
@@ -90,13 +90,15 @@ def _without_what_was_asked(page: str) -> str:
 
 def is_kept_out(walls: PermissionSite, route: Route, who: Identity) -> bool:
     """Tell whether the view's declaration names other roles: it refuses before anybody looks at what is asked for."""
-    access = access_of(walls.product.app, route.endpoint)
+    access = declared_access(walls.product.app, route.endpoint)
     return access.kind is AccessLevel.ROLE and who.standing != ANONYMOUS and role_now(who) not in access.roles
 
 
 def standing_at(walls: PermissionSite, route: Route, thing: AccessTarget, who: Identity) -> str:
     """A page that asks for a role and names no record answers that role alike in every unit."""
-    by_role = thing is AccessTarget.NOTHING and access_of(walls.product.app, route.endpoint).kind is AccessLevel.ROLE
+    by_role = (
+        thing is AccessTarget.NOTHING and declared_access(walls.product.app, route.endpoint).kind is AccessLevel.ROLE
+    )
     return who.role if by_role and who.far else who.standing
 
 
@@ -119,7 +121,7 @@ def speakers(walls: PermissionSite, route: Route, line: AccessLine, chosen: list
     """Return for each answer one who is let in to the first object, and one who is not; in full all."""
     rule, first = rule_of(walls.product.app, route), route.lines[0]
     return one_of_each(
-        (who for who in chosen if address_of(walls, who, rule, line.thing)),
+        (who for who in chosen if address_of(walls, who, rule, line.target)),
         route.endpoint + route.method,
         kind=lambda who: (
             line.answer(who.standing),
@@ -133,13 +135,13 @@ def asking(walls: PermissionSite, route: Route) -> Iterator[tuple[AccessLine, Id
     """Yield who asks for what. In short: for the first object each circle that is refused, for the others speakers."""
     chosen, first = taking_part(route), route.lines[0]
     let_in = [who for who in chosen if first.answer(who.standing) is ExpectedResponse.YES]
-    resting = resting_of(let_in, route.endpoint + first.thing, every=8) if len(let_in) > FEW else set()
+    resting = resting_of(let_in, route.endpoint + first.target, every=8) if len(let_in) > FEW else set()
     told_nothing: set[Identity] = set()
-    for line in sorted(route.lines, key=lambda line: line.thing in NOT_THERE):
+    for line in sorted(route.lines, key=lambda line: line.target in NOT_THERE):
         wanted = set(speakers(walls, route, line, chosen))
         if line is first:
             wanted |= set(chosen) - resting
-        if line.thing in NOT_THERE:  # what they were told of the others is compared with this
+        if line.target in NOT_THERE:  # what they were told of the others is compared with this
             wanted |= told_nothing
         else:
             told_nothing |= {who for who in wanted if line.answer(who.standing) is ExpectedResponse.UNKNOWN}
@@ -153,10 +155,10 @@ def resting_of(cases: list[_Case], name: str, *, every: int) -> set[_Case]:
 
 def ask(walls: PermissionSite, route: Route, line: AccessLine, who: Identity) -> TestResponse | None:
     """Send a line's request as somebody; None where they have no such object."""
-    address = address_of(walls, who, rule_of(walls.product.app, route), line.thing)
+    address = address_of(walls, who, rule_of(walls.product.app, route), line.target)
     if address is None:
         return None
-    form = form_of(walls, who, route.endpoint, line.thing) if route.method == "POST" else None
+    form = form_of(walls, who, route.endpoint, line.target) if route.method == "POST" else None
     return walls.ask(who.name, route.method, address, form)
 
 
@@ -170,26 +172,26 @@ def test_every_method_of_every_address_stands_in_the_table(walls: PermissionSite
 def test_the_table_contradicts_itself_nowhere() -> None:
     assert len(routes_by_key()) == len(ROUTES), "a route stands there twice"
     for route in ROUTES:
-        things = [line.thing for line in route.lines]
+        things = [line.target for line in route.lines]
         assert len(set(things)) == len(things) > 0, route.endpoint
         for line in route.lines:
             named = [standing for who in line.answers.values() for standing in who]
-            assert len(set(named)) == len(named), (route.endpoint, line.thing)
-            assert set(named) <= EVERYBODY, (route.endpoint, line.thing)
+            assert len(set(named)) == len(named), (route.endpoint, line.target)
+            assert set(named) <= EVERYBODY, (route.endpoint, line.target)
 
 
 def test_what_stands_in_an_address_has_a_line_for_what_is_unknown(walls: PermissionSite) -> None:
     for route in ROUTES:
         named = re.sub(r"<any\(.*?\):\w+>", "", rule_of(walls.product.app, route))  # one of some words names no record
         if "<" in named:
-            assert AccessTarget.UNKNOWN in {line.thing for line in route.lines}, route.endpoint
+            assert AccessTarget.UNKNOWN in {line.target for line in route.lines}, route.endpoint
 
 
 @pytest.mark.parametrize("route", ROUTES, ids=lambda route: f"{route.method}-{route.endpoint}")
 def test_the_answers_are_those_of_the_table(walls: PermissionSite, route: Route) -> None:
     kept_out = [who for who in identities() if is_kept_out(walls, route, who)]
     wrong = [
-        f"{line.thing} as {who.name}: {line.answer(who.standing)}, but none of them is let in"
+        f"{line.target} as {who.name}: {line.answer(who.standing)}, but none of them is let in"
         for line in route.lines
         for who in kept_out
         if line.answer(who.standing) is not ExpectedResponse.FORBIDDEN
@@ -201,7 +203,7 @@ def test_the_answers_are_those_of_the_table(walls: PermissionSite, route: Route)
     refused = resting_of(sorted({role_now(who) for _, who in asked if who in kept_out}), route.endpoint, every=6)
     rule = rule_of(walls.product.app, route)
     counts["matrix"] += sum(
-        bool(address_of(walls, who, rule, line.thing)) for line in route.lines for who in identities()
+        bool(address_of(walls, who, rule, line.target)) for line in route.lines for who in identities()
     )
     for line, who in asked:
         if who in kept_out and role_now(who) in refused and not IN_FULL:
@@ -211,11 +213,11 @@ def test_the_answers_are_those_of_the_table(walls: PermissionSite, route: Route)
             continue
         counts["matrix_checked"] += 1
         check_headers(answer, secure=False)
-        got, expected = answered(route, answer), line.answer(standing_at(walls, route, line.thing, who))
+        got, expected = answered(route, answer), line.answer(standing_at(walls, route, line.target, who))
         if got is ExpectedResponse.FORBIDDEN:
             refused.add(role_now(who))
         if got != expected:
-            wrong.append(f"{line.thing} as {who.name}: {got} ({answer.status_code}) instead of {expected}")
+            wrong.append(f"{line.target} as {who.name}: {got} ({answer.status_code}) instead of {expected}")
         if walls.has_changed():
             walls.restore()
             if (route.method == "GET" and route.trace is None) or got not in LET_IN:
@@ -223,11 +225,11 @@ def test_the_answers_are_those_of_the_table(walls: PermissionSite, route: Route)
                     got is ExpectedResponse.CONFLICT and route.endpoint == "tasks.complete"
                 )  # keeps what was typed
                 if not allowed:
-                    wrong.append(f"{line.thing} as {who.name}: {got}, and yet something was written")
-        if got is ExpectedResponse.UNKNOWN and line.thing in NOT_THERE:
+                    wrong.append(f"{line.target} as {who.name}: {got}, and yet something was written")
+        if got is ExpectedResponse.UNKNOWN and line.target in NOT_THERE:
             unknown[who.name] = told(answer)
         elif got is ExpectedResponse.UNKNOWN:
-            foreign.append((who, line.thing, told(answer)))
+            foreign.append((who, line.target, told(answer)))
 
     for who, thing, page in foreign:
         if page != unknown.get(who.name):
@@ -238,6 +240,6 @@ def test_the_answers_are_those_of_the_table(walls: PermissionSite, route: Route)
 def test_the_table_says_of_plans_what_it_says_of_their_lists() -> None:
     seen = routes_by_key()["GET", "plans.plan"]
 
-    assert {line.thing: line.answers[ExpectedResponse.YES] for line in seen.lines if line.thing in VISIBLE_TO} == {
-        line.thing: VISIBLE_TO[line.thing] for line in seen.lines if line.thing in VISIBLE_TO
+    assert {line.target: line.answers[ExpectedResponse.YES] for line in seen.lines if line.target in VISIBLE_TO} == {
+        line.target: VISIBLE_TO[line.target] for line in seen.lines if line.target in VISIBLE_TO
     }

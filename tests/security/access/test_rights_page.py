@@ -10,9 +10,9 @@ import pytest
 from tests.support.security.permissions import PermissionSite
 from tests.support.web_areas import ROUTES
 from web.administration.access_table.labels import (
-    ANSWERS,
     HEADINGS,
-    THINGS,
+    RESPONSE_LABELS,
+    TARGET_LABELS,
     describe_user_categories,
     user_category_labels,
 )
@@ -103,8 +103,8 @@ def test_sets_of_roles_are_told_by_the_name_of_their_group(walls: PermissionSite
 
 
 def test_every_term_of_the_table_has_words() -> None:
-    assert {line.thing for line in LINES} <= THINGS.keys()
-    assert set(ExpectedResponse) == ANSWERS.keys()
+    assert {line.target for line in LINES} <= TARGET_LABELS.keys()
+    assert set(ExpectedResponse) == RESPONSE_LABELS.keys()
     assert {route.heading for route in ROUTES} == HEADINGS.keys()
 
 

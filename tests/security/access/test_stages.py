@@ -27,9 +27,9 @@ from workflows.participation.opinions.process.handlers import store_meeting_opin
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.commands import attach_file
 from workflows.plans.consultation.consultations import invite, open_consultation
-from workflows.plans.editions.lifecycle import get_edition, seal
+from workflows.plans.editions.lifecycle import get_edition, seal_edition
 from workflows.plans.models import DataReturn, Document, PlanFile, Withholding
-from workflows.plans.states import NAMING_PEOPLE, EditionState, FileRole, Sector
+from workflows.plans.states import PERSONAL_DATA_FILE_ROLES, EditionState, FileRole, Sector
 
 MANUAL: Final = Path(__file__).parents[3] / "docs/organization/access-control.md"
 CLUSTER: Final = f"{CYCLE}/NU1"
@@ -57,7 +57,7 @@ def read_table() -> dict[str, dict[str, bool]]:
 
 
 def send_on(session: Session, document: Document, now: dt.datetime) -> None:
-    seal(session, get_edition(session, document, 1), EditionState.SUBMITTED, now=now)
+    seal_edition(session, get_edition(session, document, 1), EditionState.SUBMITTED, now=now)
 
 
 def consult(session: Session, document: Document, now: dt.datetime) -> None:
@@ -178,7 +178,7 @@ def test_the_table_has_these_lines_and_no_other() -> None:
 )
 def test_everybody_is_answered_as_the_manual_says(walls: PermissionSite, what: str, plan: str) -> None:
     stage, sees = LINES[what]
-    for kind in (FileRole.PLAN, FileRole.ATTACHMENT, *NAMING_PEOPLE):
+    for kind in (FileRole.PLAN, FileRole.ATTACHMENT, *PERSONAL_DATA_FILE_ROLES):
         book_of(walls, plan, kind)
     if stage is not None:
         with walls.product.engine.unit_of_work(SYSTEM) as uow:

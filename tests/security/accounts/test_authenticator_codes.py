@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from tests.support.organization.accounts import code_at
 from web.core.encryption import SealBroken, SecretCipher
 from web.organization.accounts.credentials.readable_codes import clean_code
-from web.organization.accounts.credentials.two_factor import STEP, matching_step
+from web.organization.accounts.credentials.two_factor import STEP_SECONDS, matching_step
 
 SECRET = "JBSWY3DPEHPK3PXPJBSWY3DPEHPK3PXP"
 MOMENT = dt.datetime(2026, 11, 24, 2, 30, tzinfo=dt.UTC)
@@ -32,7 +32,7 @@ MOMENT = dt.datetime(2026, 11, 24, 2, 30, tzinfo=dt.UTC)
 def test_codes_are_those_of_rfc_6238(seconds: int, code: str) -> None:
     moment = dt.datetime.fromtimestamp(seconds, dt.UTC)
 
-    assert matching_step("GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ", code, moment) == seconds // STEP
+    assert matching_step("GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ", code, moment) == seconds // STEP_SECONDS
 
 
 @settings(max_examples=60)
@@ -43,7 +43,7 @@ def test_a_code_matches_the_step_that_it_was_made_for(steps: int, seconds: int) 
 
     found = matching_step(SECRET, code, moment)
 
-    assert found == (int(moment.timestamp()) // STEP + steps if abs(steps) <= 1 else found)
+    assert found == (int(moment.timestamp()) // STEP_SECONDS + steps if abs(steps) <= 1 else found)
     assert abs(steps) <= 1 or found is None or pyotp.TOTP(SECRET).generate_otp(found) == code
 
 

@@ -59,7 +59,7 @@ def give_factor(staffed: StaffedInstallation, account: Account) -> str:
     """Let an account have a second step; returns a recovery code."""
     shown, stored = two_factor.new_recovery_codes()
     sealed = SecretCipher(staffed.settings.secret_key).seal(
-        two_factor.new_secret(), purpose=two_factor.purpose_of(account.id)
+        two_factor.new_secret(), purpose=two_factor.secret_encryption_purpose(account.id)
     )
     with staffed.engine.unit_of_work(SYSTEM) as uow:
         two_factor.enable(uow.session, account.id, sealed, step=0, now=uow.now)

@@ -27,9 +27,9 @@ from tests.support.organization.accounts import (
 )
 from tests.support.security.route_urls import addresses
 from tests.support.web import PASSWORD
-from web.core.permissions.route_guards import AccessLevel, access_of
+from web.core.permissions.route_guards import AccessLevel, declared_access
 from web.organization.accounts.credentials import two_factor
-from web.organization.accounts.credentials.two_factor import STEP
+from web.organization.accounts.credentials.two_factor import STEP_SECONDS
 from web.organization.accounts.models import RecoveryCode, SecondFactor
 
 SECRET = "JBSWY3DPEHPK3PXPJBSWY3DPEHPK3PXP"
@@ -190,7 +190,7 @@ def test_set_up_shows_a_picture_and_a_key_and_is_on_after_the_first_code(office:
     assert (
         submit_two_factor_code(submit_password(office), office.code(authenticator)) == 422
     )  # used up by setting it up
-    office.clock.advance(seconds=STEP)
+    office.clock.advance(seconds=STEP_SECONDS)
     assert submit_two_factor_code(submit_password(office), office.code(authenticator)) == 303
 
 
@@ -204,7 +204,7 @@ def test_the_secret_is_stored_sealed_and_opens_for_its_own_account_only(office: 
 
     with office.engine.unit_of_work(SYSTEM) as uow:  # somebody who can write the table puts the own secret in its place
         uow.session.execute(update(SecondFactor).where(SecondFactor.sealed == other).values(sealed=mine))
-    office.clock.advance(seconds=STEP)
+    office.clock.advance(seconds=STEP_SECONDS)
     assert submit_two_factor_code(submit_password(office, "pim"), office.code(authenticator)) == 422
 
 
@@ -245,7 +245,7 @@ def test_turning_it_off_asks_again_for_a_code_and_ends_all_other_sessions(office
     told = browser.post("/account/second-factor/off", {"proof": PASSWORD})
     assert told.status_code == 422  # the password is not enough
 
-    office.clock.advance(seconds=STEP)
+    office.clock.advance(seconds=STEP_SECONDS)
     assert browser.post("/account/second-factor/off", {"proof": office.code(authenticator)}).status_code == 303
 
     assert is_open(browser)
@@ -301,7 +301,7 @@ def test_until_it_is_set_up_nothing_else_is_answered(office: Accounts) -> None:
     answered = set()
 
     for rule, path in addresses(office.app):
-        if access_of(office.app, rule.endpoint).kind is AccessLevel.PUBLIC:
+        if declared_access(office.app, rule.endpoint).kind is AccessLevel.PUBLIC:
             continue
         for method in (rule.methods or set()) & {"GET", "POST"}:
             answer = browser.get(path) if method == "GET" else browser.post(path)

@@ -23,7 +23,10 @@ from workflows.organization.positions.appointments import register_people
 WRONG = "ไม่ใช่รหัสผ่านนี้"
 WAITS = [1, 2, 4, 8, 15, 15, 15]  # minutes after the 8th, 9th … failure
 LIMIT = AttemptLimit(
-    max_attempts=8, forgiven=dt.timedelta(hours=1), first=dt.timedelta(minutes=1), longest=dt.timedelta(minutes=15)
+    max_attempts=8,
+    forget_interval=dt.timedelta(hours=1),
+    first=dt.timedelta(minutes=1),
+    max_wait=dt.timedelta(minutes=15),
 )
 MOMENT = dt.datetime(2026, 11, 24, 2, 30, tzinfo=dt.UTC)
 
@@ -318,9 +321,9 @@ def test_whatever_the_rhythm_of_guessing_few_are_let_through_and_the_wait_has_an
     for pause in pauses:
         now += dt.timedelta(seconds=pause)
         if now < free:
-            assert free - now <= LIMIT.longest
+            assert free - now <= LIMIT.max_wait
             continue
-        attempts = LIMIT.left_of(attempts, now - at) + 1
+        attempts = LIMIT.remaining_attempts_after(attempts, now - at) + 1
         at, free = now, now + LIMIT.wait(attempts)
         passed.append(now)
 
@@ -334,11 +337,13 @@ def test_whatever_the_rhythm_of_guessing_few_are_let_through_and_the_wait_has_an
 @pytest.mark.parametrize("most", [0, 1, 8])
 @pytest.mark.parametrize("attempts", [0.0, 0.5, 1.0, 7.99, 8.0, 9.0, 12.0, 1_000_000.0])
 def test_a_wait_is_never_longer_than_the_longest_and_no_limit_is_no_wait(most: int, attempts: float) -> None:
-    limit = AttemptLimit(max_attempts=most, forgiven=LIMIT.forgiven, first=LIMIT.first, longest=LIMIT.longest)
+    limit = AttemptLimit(
+        max_attempts=most, forget_interval=LIMIT.forget_interval, first=LIMIT.first, max_wait=LIMIT.max_wait
+    )
 
     wait = limit.wait(attempts)
 
-    assert dt.timedelta(0) <= wait <= LIMIT.longest
+    assert dt.timedelta(0) <= wait <= LIMIT.max_wait
     assert (wait > dt.timedelta(0)) is (most > 0 and math.ceil(attempts) >= most)
 
 

@@ -109,8 +109,8 @@ def able(route: Route) -> tuple[Identity, AccessTarget]:
     for line in route.lines:
         for role in MOST_ABLE:
             if line.answer(role) in {ExpectedResponse.YES, ExpectedResponse.CHECKED}:
-                return known[f"home-{role}"], line.thing
-    return known[f"home-{MOST_ABLE[0]}"], route.lines[0].thing  # who is signed in, and told that there is nothing
+                return known[f"home-{role}"], line.target
+    return known[f"home-{MOST_ABLE[0]}"], route.lines[0].target  # who is signed in, and told that there is nothing
 
 
 def addressed(walls: PermissionSite, route: Route) -> tuple[Identity, str, dict[str, Any]]:
@@ -193,7 +193,7 @@ def test_reading_leaves_the_database_as_it_was(walls: PermissionSite, route: Rou
     answer = walls.ask(who.name, method, address)
     walls.product.clock.advance(minutes=-3)
 
-    is_there = {line.thing for line in route.lines} != {
+    is_there = {line.target for line in route.lines} != {
         AccessTarget.UNKNOWN
     }  # of what this installation has not set up
     is_there = is_there and route.endpoint not in NOT_IN_THE_WALLS

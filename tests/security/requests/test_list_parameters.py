@@ -21,7 +21,7 @@ def test_absurd_list_parameters_cause_no_server_error(walls, query):
     for route in (route for route in ROUTES if route.method == "GET"):
         line, rule = route.lines[0], rule_of(walls.product.app, route)
         for who in identities():
-            if line.answer(who.standing) is ExpectedResponse.YES and (url := address_of(walls, who, rule, line.thing)):
+            if line.answer(who.standing) is ExpectedResponse.YES and (url := address_of(walls, who, rule, line.target)):
                 statuses[url] = walls.ask(who.name, "GET", f"{url}{'&' if '?' in url else '?'}{query}").status_code
                 break
 

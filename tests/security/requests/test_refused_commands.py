@@ -36,9 +36,9 @@ def sender(walls: PermissionSite, route: Route) -> tuple[Identity, str, str] | N
         for line in route.lines:
             for who in identities():
                 if who.standing != ANONYMOUS and line.answer(who.standing) is wanted:
-                    address = address_of(walls, who, rule_of(walls.product.app, route), line.thing)
+                    address = address_of(walls, who, rule_of(walls.product.app, route), line.target)
                     if address is not None:
-                        return who, address, line.thing
+                        return who, address, line.target
     return None
 
 

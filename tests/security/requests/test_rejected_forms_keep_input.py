@@ -38,7 +38,7 @@ def somebody(walls: PermissionSite, route: Route) -> tuple[str, str]:
         return found[0].name, found[1]
     admin = next(who for who in identities() if who.standing == "system_admin")
     rule = rule_of(walls.product.app, route)
-    return admin.name, address_of(walls, admin, rule, route.lines[0].thing) or ""
+    return admin.name, address_of(walls, admin, rule, route.lines[0].target) or ""
 
 
 def test_no_refused_command_ends_on_the_page_of_errors(walls: PermissionSite, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -341,7 +341,7 @@ def test_the_same_bytes_are_kept_once_and_survive_who_sent_them_second(store: Di
     second.drop()
 
     assert [path.name for path in store.stored_paths()] == [first.stored.sha256]
-    assert list(store.unfinished()) == []
+    assert list(store.unfinished_uploads()) == []
 
 
 def test_whoever_takes_back_leaves_what_another_has_sent_since(store: DirectoryStore) -> None:

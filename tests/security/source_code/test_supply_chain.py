@@ -119,7 +119,7 @@ def test_the_page_of_licences_lists_every_part(listed: list[licences.LicensedPac
 
     for one in listed:
         under_it = ", ".join(re.findall(rf"^- \*\*{re.escape(one.licence)}\*\*: (.+)", text, re.MULTILINE))
-        assert one.part.name in under_it.split(", "), "run `make licences`"
+        assert one.locked.name in under_it.split(", "), "run `make licences`"
     python, front_end = listed[: len(python_packages())], listed[len(python_packages()) :]
     assert text == licences.page(python, front_end), "run `make licences`"
 
@@ -180,7 +180,7 @@ def test_the_parts_list_holds_every_shipped_part(tmp_path: Path, listed: list[li
 
     assert told["bomFormat"] == "CycloneDX"
     assert told["metadata"]["component"]["version"] == "1.2.3"
-    assert count == len(told["components"]) == len([one for one in listed if one.part.shipped])
+    assert count == len(told["components"]) == len([one for one in listed if one.locked.shipped])
     assert all(component["licenses"] and component["purl"] for component in told["components"])
 
 

@@ -12,7 +12,7 @@ import pytest
 from flask.testing import FlaskClient
 
 from tests.support.product import Product
-from workflows.administration.service_accounts.authentication import SCOPES, TOKEN_PREFIX, hash_of
+from workflows.administration.service_accounts.authentication import SCOPES, TOKEN_PREFIX, hash_service_token
 from workflows.administration.service_accounts.models import ServiceAccount
 
 ALL = SCOPES
@@ -34,7 +34,7 @@ class Api:
                 unit=unit,
                 responsible="IT desk",
                 scopes="\n".join(scopes),
-                token_hash=hash_of(token),
+                token_hash=hash_service_token(token),
                 created_at=uow.now,
                 created_by=uow.actor.id,
                 expires_at=uow.now + dt.timedelta(days=730),

@@ -15,7 +15,7 @@ from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.rule_facts import Facts, Works
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Money
-from workflows.plans.content.storage.working_copy import uid_of, writing
+from workflows.plans.content.storage.working_copy import derive_uid, edit_working_copy
 from workflows.plans.documents.models import Printing, PrintState
 from workflows.plans.editions.lifecycle import get_document
 
@@ -35,11 +35,11 @@ _STEPS = (
 
 def add_project(uow, key, name="ปรับปรุงแหล่งน้ำเพื่อการเกษตร", satang=5_000_000_00):
     """Add a project with one activity to an action plan."""
-    uid = uid_of(key, name)
-    with writing(uow, key) as copy:
+    uid = derive_uid(key, name)
+    with edit_working_copy(uow, key) as copy:
         copy.add(Item(uid=uid, body=Project(name=name, request=Request(facts=Facts(works=Works.OTHER)))))
         money = (Money(year=copy.frame.fiscal_year, satang=satang),)
-        copy.add(Item(uid=uid_of(uid), parent=uid, body=Activity(name=name, money=money)))
+        copy.add(Item(uid=derive_uid(uid), parent=uid, body=Activity(name=name, money=money)))
     return uid
 
 

@@ -10,7 +10,7 @@ from workflows.budget.ledger.statements import NewLine, NewStatement, record_sta
 from workflows.budget.ledger.states import StatementKind
 from workflows.plans.content.objects.kinds import Activity, Indicator, Issue, Project
 from workflows.plans.content.objects.rows import file_of_items
-from workflows.plans.content.objects.tree import Frame, Item
+from workflows.plans.content.objects.tree import Item, PlanFrame
 from workflows.plans.content.objects.values import Direction, Kind, Link, Money, YearValue
 from workflows.plans.registration.commands import RegisterPlan
 from workflows.plans.registration.lists import ListReport, Lists
@@ -38,7 +38,7 @@ def register_old_plan(office, projects=PLANNED, period=None, indicators=2):
         items.append(Item(uid=uid, body=Project(name=name, links=(Link(kind=Kind.ISSUE, uid="issue"),))))
         money = (Money(year=year, satang=10 * MILLION),)
         items.append(Item(uid=f"{uid}-work", parent=uid, body=Activity(name=name, money=money)))
-    frame = Frame(plan="", unit=office.unit, level="province", first_year=2023, last_year=2027, fiscal_year=2023)
+    frame = PlanFrame(plan="", unit=office.unit, level="province", first_year=2023, last_year=2027, fiscal_year=2023)
     lists = Lists((ListReport("projects", "list.xlsx", "0" * 64, 1, ()),), file_of_items(frame, items).decode())
     letter = f"นร 1112/{len(projects)}"
     command = RegisterPlan(

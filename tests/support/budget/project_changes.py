@@ -77,4 +77,6 @@ class ChangeOffice(ActionOffice):
             ids = {uid: activity.id for uid, activity in activities_of(read.session, self.year_id).items()} | {
                 None: None
             }
-            return {uid: amount for uid, key in ids.items() if (amount := getattr(position.of(key), name))}
+            return {
+                uid: amount for uid, key in ids.items() if (amount := getattr(position.activity_or_pool(key), name))
+            }

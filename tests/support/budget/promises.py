@@ -17,7 +17,7 @@ WHY = "กรอบวงเงินถูกปรับลด"
 
 
 def set_budget(product, baht, project=WEIR):
-    activity = content_of(product).within(uid_of(product, project))[1]
+    activity = content_of(product).subtree(uid_of(product, project))[1]
     with round_transaction(product) as (uow, _round):
         body = replace(activity.body, money=(Money(year=2028, satang=100 * baht),))
         commands.change(uow, LAMPANG, activity.uid, body, revision=activity.revision)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from tests.support.plans.paper_records import ago
 from workflows.plans.content.objects.kinds import Activity, Guideline, Issue, Project, ProjectSet, Section
 from workflows.plans.content.objects.rows import file_of_items
-from workflows.plans.content.objects.tree import Frame, Item
+from workflows.plans.content.objects.tree import Item, PlanFrame
 from workflows.plans.content.objects.values import Code, Kind, Link, Money, Party
 from workflows.plans.registration.commands import RegisterPlan
 from workflows.plans.registration.lists import ListReport, Lists
@@ -41,7 +41,7 @@ def register_plan(office, issue="เกษตรมูลค่าสูง", su
         Item(uid="later", body=Project(name="อบรมผู้ปลูกกาแฟ", parties=(FARMING,))),
         _activity("train", "later", (2030, 300_000_00, "")),
     ]
-    frame = Frame(plan="", unit=office.unit, level="province", first_year=2028, last_year=2032, fiscal_year=2028)
+    frame = PlanFrame(plan="", unit=office.unit, level="province", first_year=2028, last_year=2032, fiscal_year=2028)
     report = ListReport("projects", "list.xlsx", "0" * 64, 1, ())
     command = RegisterPlan(
         unit=office.unit,

@@ -18,7 +18,7 @@ from workflows.plans.content.objects.rule_facts import Facts, Works
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Money, Party
 from workflows.plans.content.queries import working_copy
-from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.models import Document
 from workflows.plans.schedule.cycles import get_cycle
 
@@ -29,7 +29,7 @@ OFFICE = "สำนักงานเกษตรจังหวัด"
 def add_projects(office, amounts, *, activities=1, brief=None, **request):
     """Add projects by uid. Each of their activities, `UID-0` and so on, requests the given satang."""
     request = replace(Request(facts=Facts(works=Works.OTHER)), **request)
-    with office.engine.unit_of_work(office.actor("planner")) as uow, writing(uow, office.key) as copy:
+    with office.engine.unit_of_work(office.actor("planner")) as uow, edit_working_copy(uow, office.key) as copy:
         for uid, satang in amounts.items():
             name = f"โครงการพัฒนาแหล่งน้ำและเพิ่มประสิทธิภาพการผลิตสินค้าเกษตรปลอดภัย {uid}"
             copy.add(

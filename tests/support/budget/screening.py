@@ -15,7 +15,7 @@ from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.rule_facts import Facts, Works
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Money
-from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.editions import lifecycle
 from workflows.plans.models import Document
 
@@ -38,7 +38,7 @@ def add_projects(copy):
 
 
 def submit_projects(office, until="record_letter"):
-    with office.engine.unit_of_work(office.actor("planner")) as uow, writing(uow, office.key) as copy:
+    with office.engine.unit_of_work(office.actor("planner")) as uow, edit_working_copy(uow, office.key) as copy:
         add_projects(copy)
     office.play_to(until)
 
@@ -59,7 +59,7 @@ def screened(office):
 def plan_with_preview(uow, year, unit):
     """Store a submitted plan without running its steps, and a previewed file of results. Return both ids."""
     cycle = open_action_plans(uow, year, units_for_cycle(uow.session, [unit], uow.now), envelopes={})
-    with writing(uow, f"{cycle}/{unit}") as copy:
+    with edit_working_copy(uow, f"{cycle}/{unit}") as copy:
         add_projects(copy)
     session = uow.session
     document = copy.document

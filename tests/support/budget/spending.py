@@ -15,7 +15,7 @@ from workflows.imports.models import ImportKind
 from workflows.imports.store import add_import
 from workflows.plans.content.objects.kinds import Guideline, Indicator, Issue
 from workflows.plans.content.objects.rows import file_of_items
-from workflows.plans.content.objects.tree import Frame, Item
+from workflows.plans.content.objects.tree import Item, PlanFrame
 from workflows.plans.content.objects.values import Baseline, YearValue
 from workflows.plans.registration.commands import RegisterPlan
 from workflows.plans.registration.lists import ListReport, Lists
@@ -86,7 +86,7 @@ def register_indicators(office, *more, **fields):
         Item(uid="income", parent="guideline", body=income),
         *more,
     ]
-    frame = Frame(plan="", unit=office.unit, level="province", first_year=2023, last_year=2027, fiscal_year=2023)
+    frame = PlanFrame(plan="", unit=office.unit, level="province", first_year=2023, last_year=2027, fiscal_year=2023)
     lists = Lists((ListReport("indicators", "list.xlsx", "0" * 64, 1, ()),), file_of_items(frame, items).decode())
     command = RegisterPlan(
         unit=office.unit,

@@ -7,7 +7,7 @@ from decimal import Decimal
 from sqlalchemy import select
 
 from engine import SYSTEM
-from workflows.data.matching import Matching
+from workflows.data.matching import SeriesMatcher
 from workflows.data.measures import description_of, edit_measure
 from workflows.data.models import Measure, Series, SeriesValue, is_current
 from workflows.data.observations import Observation, ObservationOrigin
@@ -45,7 +45,7 @@ def record_values(session, values, *, catalogue="TH-52", source=SOURCE, now=NOW,
         now=now,
         confirmed=True,
     )
-    return session.get_one(Series, Matching(session, catalogue, rows[:1]).targets[0].id)
+    return session.get_one(Series, SeriesMatcher(session, catalogue, rows[:1]).targets[0].id)
 
 
 def current_numbers(session, series_id):

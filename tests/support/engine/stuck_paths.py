@@ -10,8 +10,8 @@ from lxml import etree
 
 from engine import Ports, ProcessEngine, StuckProblem, validate, with_layout
 from engine.services.stuck_versions import StuckVersions
-from engine.validation.stuck.constraints import solve
-from engine.validation.stuck.findings import find_stuck
+from engine.validation.stuck.constraints import solve_constraints
+from engine.validation.stuck.findings import find_stuck_steps
 from engine.validation.stuck.symbols import substituted
 from tests.support.engine.bpmn import process
 from workflows.processes.definitions import bundle
@@ -107,7 +107,7 @@ def search_time(engine, process_id):
         version = read.deployments.latest(process_id).id
         versions = StuckVersions(read.deployments._tx)
         assert not versions.find(version)
-        for cache in (find_stuck, solve, substituted):
+        for cache in (find_stuck_steps, solve_constraints, substituted):
             cache.cache_clear()
         started = time.process_time()
         versions.find(version)

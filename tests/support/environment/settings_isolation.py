@@ -29,6 +29,6 @@ def hide_machine_settings() -> None:
     @wraps(start)
     def start_without(self: Any, *arguments: Any, env: Any = None, **options: Any) -> None:
         environment = os.environ if env is None else env
-        start(self, *arguments, env={settings_file.VARIABLE: "", **environment}, **options)
+        start(self, *arguments, env={settings_file.SETTINGS_FILE_VARIABLE: "", **environment}, **options)
 
     subprocess.Popen.__init__ = start_without  # type: ignore[method-assign]

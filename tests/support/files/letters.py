@@ -9,7 +9,7 @@ from lxml import etree
 from sqlalchemy import select
 
 from engine import ProcessEngine
-from workflows.plans.documents.official_letters.printing import build_letter_order, letters_in
+from workflows.plans.documents.official_letters.printing import build_letter_order, list_plan_letters
 from workflows.plans.models import Document
 
 
@@ -23,5 +23,7 @@ def docx_text(docx: bytes) -> str:
 def letters_of_all(engine: ProcessEngine) -> dict[str, str]:
     """Print every letter of every plan, and return the last of each kind."""
     with engine.reading() as read:
-        letters = (letter for plan in read.session.scalars(select(Document)).all() for letter in letters_in(read, plan))
+        letters = (
+            letter for plan in read.session.scalars(select(Document)).all() for letter in list_plan_letters(read, plan)
+        )
         return {letter.kind: docx_text(build_letter_order(read, letter).print("docx")[0]["docx"]) for letter in letters}

@@ -124,7 +124,9 @@ class Accounts(Office):
         """Enable two-factor authentication for an account, and return its authenticator."""
         secret = two_factor.new_secret()
         account = self.account(login)
-        sealed = SecretCipher(self._settings.secret_key).seal(secret, purpose=two_factor.purpose_of(account.id))
+        sealed = SecretCipher(self._settings.secret_key).seal(
+            secret, purpose=two_factor.secret_encryption_purpose(account.id)
+        )
         with self.engine.unit_of_work(SYSTEM) as uow:
             two_factor.enable(uow.session, account.id, sealed, step=0, now=uow.now)
         return pyotp.TOTP(secret)
@@ -140,7 +142,7 @@ class Accounts(Office):
 
 def code_at(authenticator: pyotp.TOTP, moment: dt.datetime, *, steps: int = 0) -> str:
     """Return the code that an authenticator shows at a moment, or some steps away from it."""
-    return authenticator.generate_otp(int(moment.timestamp()) // two_factor.STEP + steps)
+    return authenticator.generate_otp(int(moment.timestamp()) // two_factor.STEP_SECONDS + steps)
 
 
 def attempt_sign_in(browser: Browser, login: str, password: str = PASSWORD, **options: Any) -> TestResponse:

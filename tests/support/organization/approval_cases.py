@@ -21,7 +21,7 @@ from workflows.organization.staffing.people import CorrectPerson
 from workflows.organization.staffing.substitutes import ChangeSubstitutes
 from workflows.organization.staffing.term_commands import EndTerm
 from workflows.plans.documents.form_commands import AddFormVersion
-from workflows.plans.editions.required_files import STEPS, Demand
+from workflows.plans.editions.required_files import STEPS_WITH_FILE_RULES, Demand
 from workflows.plans.process.step_rule_commands import ChangeBlockingFindings, ChangeRequiredFiles, RuleChange
 from workflows.plans.seals.certificates import certificate_row
 from workflows.plans.seals.commands import RegisterCertificate
@@ -32,7 +32,7 @@ HOLIDAY = SeedHoliday(dt.date(2027, 12, 29), "วันหยุดพิเศ�
 
 
 def relaxed(code):
-    return (RuleChange(STEPS[0], code, Demand.REQUIRED, Demand.FREE),)
+    return (RuleChange(STEPS_WITH_FILE_RULES[0], code, Demand.REQUIRED, Demand.FREE),)
 
 
 def holding(uow, position):

@@ -57,7 +57,7 @@ def register(people=(), terms=(), offices=()):
 
 
 def proposed(*lines, known=None, may=lambda _position: True, **choice):
-    return propose(staff_list_of(*lines), known or register(), StaffImportChoices(**choice), may=may)
+    return propose(staff_list_of(*lines), known or register(), StaffImportChoices(**choice), may_staff=may)
 
 
 def known_term(key, person, position=AGRICULTURE, *, start=SINCE, end=None, title="นักวิชาการเกษตร", was_ended=False):

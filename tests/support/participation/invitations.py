@@ -11,7 +11,7 @@ from tests.support.plans.writing import WRITERS
 from tests.support.product import Product
 from tests.support.speedups.database_cache import fill_once
 from workflows.participation.invitations.issuing import add_invitee
-from workflows.participation.invitations.links import code_of
+from workflows.participation.invitations.links import link_code
 from workflows.participation.invitations.queries import list_invitees
 from workflows.participation.opinions.rounds import get_round, round_of
 from workflows.participation.stakeholders.commands import find_or_add
@@ -64,13 +64,13 @@ def invite_one(uow, document_id: int, secret: str) -> tuple[int, str]:
     uow.session.add(consultation)
     uow.session.flush()
     add_invitee(uow, round_of(uow.session, consultation.id), **invented_invitees(1)[0])
-    return consultation.id, code_of(list_invitees(uow.session, consultation.id)[0].link, secret)
+    return consultation.id, link_code(list_invitees(uow.session, consultation.id)[0].link, secret)
 
 
 def links_of(product: Product, key: str = LAMPANG) -> list[str]:
     with product.engine.reading() as read:
         invited = list_invitees(read.session, get_round(read.session, key).id)
-        return [f"/p/i/{code_of(invitee.link, product.app.secret_key)}" for invitee in invited]
+        return [f"/p/i/{link_code(invitee.link, product.app.secret_key)}" for invitee in invited]
 
 
 def planner(product: Product):

@@ -88,8 +88,8 @@ def enter_opinions(product: Product, *texts: str, **fields) -> list[int]:
 def group_opinions(product: Product, topic: str, ids, disposition: str | None = None, reason="งบประมาณปีนี้มีจำกัด") -> int:
     """Put opinions into a group, answered where a disposition is given; returns its id."""
     with round_transaction(product) as (uow, round_):
-        group = groups.make_group(uow, round_, topic).id
-        groups.sort_into(uow, round_, group, Opinion.id.in_(ids))
+        group = groups.get_or_create_group(uow, round_, topic).id
+        groups.move_to_group(uow, round_, group, Opinion.id.in_(ids))
         if disposition:
             groups.answer_group(uow, round_, group, groups.GroupAnswer(Disposition(disposition), reason, "แขวงทางหลวง"))
         return group

@@ -10,7 +10,7 @@ from werkzeug.datastructures import MultiDict
 
 from workflows.imports.models import ImportKind
 from workflows.imports.store import add_import
-from workflows.participation.invitations.links import code_of
+from workflows.participation.invitations.links import link_code
 from workflows.participation.stakeholders.queries import list_stakeholders
 from workflows.participation.surveys.imports.applying import read_file
 from workflows.participation.surveys.invitees import invite, invitees_of
@@ -72,7 +72,7 @@ def running_survey(engine, unit, secret):
         invite(uow, survey_id, [list_stakeholders(uow.session, unit, uow.now)[0].sector])
         parsed = read_file(uow.session, csv_file(form_rows(6)), unit, None)
         stored = add_import(uow, ImportKind.SURVEY, unit, "form.csv", parsed)
-        return code_of(uow.session.scalar(invitees_of(get_survey(uow.session, survey_id))).link, secret), stored.id
+        return link_code(uow.session.scalar(invitees_of(get_survey(uow.session, survey_id))).link, secret), stored.id
 
 
 def submit(client, url, form="//main//form", **changes):

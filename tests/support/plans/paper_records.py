@@ -154,8 +154,8 @@ class LoneOffice:
         """Return the command for all stages up to one, a week apart from 100 days ago."""
         with self.engine.reading() as read:
             document = get_document(read.session, self.key)
-            codes = [stage.code for stage in before_adoption.stages_ahead(read, document)]
-            edition_hash = before_adoption.present_hash(read, document)
+            codes = [stage.code for stage in before_adoption.recordable_stages(read, document)]
+            edition_hash = before_adoption.latest_edition_hash(read, document)
         first = 100 - 7 * (8 - len(codes))
         stages = (
             DoneStage(code, ago(first - 7 * index), f"นน 0017.2/{index + 1}", self.file(f"{code}.pdf"))
@@ -175,7 +175,7 @@ class LoneOffice:
 
     def allow_wet_signatures(self, by="governor", *, allowed=True):
         with self.engine.unit_of_work(self.actor(by)) as uow:
-            wet_signatures.allow(uow, get_document(uow.session, self.key), allowed=allowed)
+            wet_signatures.set_wet_signature_consent(uow, get_document(uow.session, self.key), allowed=allowed)
 
     def signature(self, element="sign_submission", outcome="sign", number="นน 0017.2/900", dated=ADOPTED):
         """Return the command for a wet signature."""

@@ -7,7 +7,7 @@ from typing import Any
 
 from workflows.core.charts.specs import Bar, BarChart, to_json
 from workflows.core.richtext.blocks import Align, Block, BlockKind, Image, Live, NumberFormat, Run
-from workflows.core.richtext.grid import cell_of, table_of
+from workflows.core.richtext.grid import build_cell, build_table
 
 MAP = Image(sha256="ab" * 32, pixel_width=800, pixel_height=600, width=60, alt="แผนที่แสดงเขต 13 อำเภอ")
 
@@ -22,13 +22,13 @@ def numbered(text: str, block_id: str = "", **more: Any) -> Block:
 
 def budget_table() -> Block:
     """Nine columns, two header rows, a list and a footnote in cells, and one amount merged over two years."""
-    tall = [cell_of(text, rowspan=2) for text in ("ที่", "โครงการ", "กิจกรรม", "หน่วยงาน")]
-    activities = cell_of([numbered("สำรวจพื้นที่"), numbered("ขุดลอกอ่างเก็บน้ำ")])
-    office = cell_of([Block(runs=(Run(text="โครงการชลประทาน"), Run(footnote="ร่วมกับท้องถิ่น")))], rowspan=2)
-    merged = cell_of([paragraph("5,000,000", align=Align.RIGHT)], colspan=2)
-    table = table_of(
+    tall = [build_cell(text, rowspan=2) for text in ("ที่", "โครงการ", "กิจกรรม", "หน่วยงาน")]
+    activities = build_cell([numbered("สำรวจพื้นที่"), numbered("ขุดลอกอ่างเก็บน้ำ")])
+    office = build_cell([Block(runs=(Run(text="โครงการชลประทาน"), Run(footnote="ร่วมกับท้องถิ่น")))], rowspan=2)
+    merged = build_cell([paragraph("5,000,000", align=Align.RIGHT)], colspan=2)
+    table = build_table(
         [
-            [*tall[:3], cell_of("งบประมาณ (บาท)", colspan=5), tall[3]],
+            [*tall[:3], build_cell("งบประมาณ (บาท)", colspan=5), tall[3]],
             ["2571", "2572", "2573", "2574", "2575"],
             ["1", "พัฒนาแหล่งน้ำ", activities, merged, "1,200,000", "", "", office],
             ["2", "ฝายชะลอน้ำ", "ก่อสร้างฝาย", "800,000", "850,000", "900,000", "950,000", "990,000"],
@@ -73,7 +73,7 @@ def rich_blocks(image: Image | None = MAP) -> tuple[Block, ...]:
 def frozen_blocks() -> tuple[Block, Block]:
     """A live chart and a live table as a sealed edition holds them."""
     chart = to_json(BarChart("ประชากร", (Bar("เมือง", Decimal(220_000)), Bar("เถิน", Decimal(58_000))), unit="คน"))
-    table = table_of([["ประเด็น", "บาท"], ["เกษตร", "7,500,000"]], header_rows=1)
+    table = build_table([["ประเด็น", "บาท"], ["เกษตร", "7,500,000"]], header_rows=1)
     return (
         Block(id="chart", kind=BlockKind.LIVE, live=Live(query="measure", view="bars"), chart=chart, caption="ประชากร"),
         Block(id="money", kind=BlockKind.LIVE, live=Live(query="money"), table=table, caption="งบประมาณตามประเด็น"),

@@ -23,7 +23,7 @@ def plan(*, fields=("title",), **days):
 
 def ship(monkeypatch, files):
     """Make these files the only shipped process."""
-    monkeypatch.setattr("workflows.processes.shipped.commands._shipped", lambda: [("plan", files)])
+    monkeypatch.setattr("workflows.processes.shipped.commands._shipped_releases", lambda: [("plan", files)])
 
 
 def in_force(engine, key="plan"):

@@ -13,8 +13,8 @@ from workflows.organization.roles import UnitKind
 from workflows.processes.contracts import shipped_process
 from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules.declared_steps import DeclaredSteps
-from workflows.processes.step_edits import NewStep, SelectedStep, insert_step, remove_step, role_levels
-from workflows.processes.step_edits.assignees import assignee
+from workflows.processes.step_edits import NewStep, SelectedStep, group_templates_by_level, insert_step, remove_step
+from workflows.processes.step_edits.assignees import candidate_group_for_role
 
 REFUSED = Path(__file__).parents[2] / "fixtures" / "refused_edits"
 KINDS = ("remove", "approve_before", "approve_after", "skip", "swap", "role")
@@ -77,7 +77,7 @@ class DiagramEdit:
         return _shipped_outline(self.process_id, step)
 
     def _roles(self):
-        levels = role_levels(self._outline(self.step))
+        levels = group_templates_by_level(self._outline(self.step))
         return next(roles for level, roles in _ROLES.items() if level in levels)
 
     def _skip(self, diagram):
@@ -85,7 +85,7 @@ class DiagramEdit:
         onward = _onward(outline)
         if onward is None:
             raise ChangeRefused(why="several")
-        first, *others = (flow.id for flow in outline.flows(before=True, approval=False))
+        first, *others = (flow.id for flow in outline.insertion_flows(before=True, approval=False))
         gateway = diagram.insert(_GATEWAY, first, joining=others)
         diagram.decide(diagram.connect(gateway, onward.target), SKIP_CONDITION)
 
@@ -96,7 +96,7 @@ class DiagramEdit:
         behind = _onward(second)
         if behind is None:
             raise ChangeRefused(why="several")
-        diagram.redirect([flow.id for flow in first.flows(before=True, approval=False)], self.neighbour)
+        diagram.redirect([flow.id for flow in first.insertion_flows(before=True, approval=False)], self.neighbour)
         diagram.redirect([behind.id], self.step)
         diagram.redirect([between.id], behind.target)
 
@@ -104,7 +104,7 @@ class DiagramEdit:
         outline = self._outline(self.step)
         current = outline.step.user_task.candidate_groups.text
         is_head = self._roles()[0] in current or current.strip() in {"signer", "convener"}
-        diagram.assign(self.step, "role", assignee(outline, self._roles()[is_head]))
+        diagram.assign(self.step, "role", candidate_group_for_role(outline, self._roles()[is_head]))
 
 
 def edits_of(process_id) -> Iterator[DiagramEdit]:
@@ -169,4 +169,4 @@ def _onward(outline):
     """Return the flow on which approved work leaves a step."""
     if len(outline.step.outgoing) != 1:
         return None
-    return outline.flows(before=False, approval=False)[0]
+    return outline.insertion_flows(before=False, approval=False)[0]

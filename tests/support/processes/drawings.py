@@ -10,12 +10,12 @@ from lxml import etree
 from engine.bpmn.layout.board import Board
 from engine.bpmn.layout.drawing import DiagramShape
 from engine.bpmn.layout.drawn import PLANE, DiagramPlane
-from engine.bpmn.layout.routes import crosses
+from engine.bpmn.layout.routes import segment_crosses_shape
 
 
 def board_of(content: bytes) -> Board:
     root = etree.fromstring(content)
-    return DiagramPlane.of(next(root.iter(PLANE)), root).board
+    return DiagramPlane.from_xml(next(root.iter(PLANE)), root).board
 
 
 def grown(shape: DiagramShape, by: float) -> DiagramShape:
@@ -44,7 +44,9 @@ def faults(content: bytes) -> list[str]:
     ]
     for flow, line in board.drawing.edges.items():
         for start, end in pairwise(line):
-            problems += [f"{flow} crosses {key}" for key, shape in steps.items() if crosses(start, end, shape)]
+            problems += [
+                f"{flow} crosses {key}" for key, shape in steps.items() if segment_crosses_shape(start, end, shape)
+            ]
             if start[0] != end[0] and start[1] != end[1]:
                 problems.append(f"{flow} is slanted")
         for key, point in zip(board.ends[flow], (line[0], line[-1]), strict=True):

@@ -33,7 +33,7 @@ from workflows.organization.structure.installation_scope import set_served_unit
 from workflows.organization.units import add_unit
 from workflows.plans import commands
 from workflows.plans.documents.models import Printing, PrintState
-from workflows.plans.editions.lifecycle import committee_of, drafters_of, get_document, last_number
+from workflows.plans.editions.lifecycle import committee_of, get_document, latest_edition_status, planner_group_of
 from workflows.plans.paper_records.external_decisions import RecordDecisions, ReportedDecision
 from workflows.plans.paper_records.recording import Letter
 from workflows.plans.process.join_open_cycle import proposed_dates
@@ -277,19 +277,19 @@ class PlanningCase:
 
     def _edition(self, key):
         with self.engine.reading() as read:
-            return last_number(read.session, get_document(read.session, key))[0]
+            return latest_edition_status(read.session, get_document(read.session, key))[0]
 
     def _file(self):
         return self._store.put(io.BytesIO(A_PDF + b"%%%d\n" % len(self.answered)))
 
     def _upload(self, key):
-        with self.engine.unit_of_work(self._holder(drafters_of(self._document(key)))) as uow:
+        with self.engine.unit_of_work(self._holder(planner_group_of(self._document(key)))) as uow:
             commands.attach_file(uow, key, self._file(), name="แผน.pdf", role=FileRole.PLAN)
 
     def _propose_project(self, key):
         self._turns[key] += 1
         if self._turns[key] == 1:
-            with self.engine.unit_of_work(self._holder(drafters_of(self._document(key)))) as uow:
+            with self.engine.unit_of_work(self._holder(planner_group_of(self._document(key)))) as uow:
                 add_project(uow, key)
 
     def _record_letter(self, task, outcome):

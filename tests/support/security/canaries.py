@@ -41,7 +41,7 @@ def plant(walls: PermissionSite, unit: str) -> None:
         now = uow.now
         document = session.scalars(select(Document).where(Document.plan_key == key)).one()
         stored = walls.product.app.extensions["saanphaen"].files.put(io.BytesIO(PDF + word.encode()))
-        edition = file_copies.working_edition(session, document, actor=planner, now=now)
+        edition = file_copies.get_or_start_draft(session, document, actor=planner, now=now)
         files.add_file(
             session, document, stored, name=f"{word}.pdf", role=FileRole.PLAN, edition=edition, actor=planner, now=now
         )

@@ -46,7 +46,7 @@ from web.organization.staffing.staff_import.store import dump_staff
 from workflows.administration.service_accounts.commands import AddServiceAccount, add_as_operator
 from workflows.budget.action_plans.ministries.objections import AddAgencyPlan
 from workflows.budget.action_plans.process.opening import open_action_plans
-from workflows.budget.monitoring.releases.commands import release_year
+from workflows.budget.monitoring.releases.commands import publish_year_progress
 from workflows.data.releases.commands import release
 from workflows.data.releases.description import ReleaseTerms
 from workflows.data.subscriptions.commands import subscribe
@@ -73,15 +73,15 @@ from workflows.organization.units import add_unit
 from workflows.participation.opinions.intake import receipts
 from workflows.plans.content.objects.annual_values import Evidence, Request
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rows import as_file, frame_of
+from workflows.plans.content.objects.rows import file_from_rows, load_plan_frame
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.storage import sealing
 from workflows.plans.content.storage.image_uses import inherit_uses
-from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.data_requests import selection
 from workflows.plans.editions import files, lifecycle
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.editions.required_files import STEPS, Demand
+from workflows.plans.editions.required_files import STEPS_WITH_FILE_RULES, Demand
 from workflows.plans.handover import file_copies
 from workflows.plans.models import Consultation, DataReturn, Document, Observation, Opinion, OpinionGroup, ReturnFile
 from workflows.plans.paper_records.before_adoption import DoneStage, RecordEarlierWork
@@ -123,7 +123,7 @@ def _people(product: Product) -> None:
         for kind in IN_PROVINCES:
             code = FAR[kind]
             add_unit(session, code, kind=kind, parent="TH-81", name_th=f"หน่วย {code}", name_en=code, sector=kind)
-        soles = [group(role.code, HOME[role.level]) for role in ROLES.values() if role.sole]
+        soles = [group(role.code, HOME[role.level]) for role in ROLES.values() if role.has_single_holder]
         for appointment in session.scalars(
             select(PositionAppointment).where(PositionAppointment.position.in_(soles))
         ).all():
@@ -139,7 +139,7 @@ def _people(product: Product) -> None:
             person = _colleague(role.code)
             office = group(role.code, HOME[role.level])
             register_person(session, f"เพื่อนร่วมงาน {role.code}", person_id=person)
-            if role.sole:
+            if role.has_single_holder:
                 _order(session, person, office, now)
             else:
                 appoint(session, person, office, start=now, actor=SYSTEM, now=now)
@@ -192,7 +192,7 @@ def _processes(world: PermissionSite) -> None:
     with engine.unit_of_work(SYSTEM) as uow:
         world.request = ask_for_repair(uow, RepairPlan(world.run, (RepairStep(RepairAct.END),)), reason="walls").id
         save_rule(uow.session, ["enclosures"], reason="walls", actor=SYSTEM, now=uow.now)
-        rule = RuleChange(STEPS[0], "survey", Demand.FREE, Demand.REASON)
+        rule = RuleChange(STEPS_WITH_FILE_RULES[0], "survey", Demand.FREE, Demand.REASON)
         with uow.acting_as(Actor("demo-th-second-admin")):
             world.asked = changes.submit(uow, ChangeRequiredFiles((rule,), "walls")).request.id
         disable_two_person_rule(uow)
@@ -221,7 +221,7 @@ def _plans(world: PermissionSite) -> None:
             ("decided", FINISHED, True),
         ):
             document = session.scalars(select(Document).where(Document.plan_key == key)).one()
-            edition = file_copies.working_edition(session, document, actor=SYSTEM, now=now)
+            edition = file_copies.get_or_start_draft(session, document, actor=SYSTEM, now=now)
             file = files.add_file(
                 session,
                 document,
@@ -234,7 +234,7 @@ def _plans(world: PermissionSite) -> None:
             )
             world.files[name] = file.id
             sealing.update_draft_content_file(
-                session, edition, as_file(frame_of(session, document), ()), actor=SYSTEM, now=now
+                session, edition, file_from_rows(load_plan_frame(session, document), ()), actor=SYSTEM, now=now
             )
             world.files[f"{name}-content"] = lifecycle.files_of(session, edition)[-1].id
             office = {"document_id": document.id, "unit": f"{document.unit}-office"}
@@ -244,7 +244,7 @@ def _plans(world: PermissionSite) -> None:
                 [DataReturn(**office, **fields), ReturnFile(**office, **{key: getattr(file, key) for key in same})]
             )
             if frozen:
-                lifecycle.seal(session, edition, EditionState.DECIDED, now=now)
+                lifecycle.seal_edition(session, edition, EditionState.DECIDED, now=now)
                 world.mark = lifecycle.files_of(session, edition)[-1].sha256[:20]
         for name, key in (("open", LAMPANG), ("neighbour", LAMPHUN), ("far", KRABI)):
             document = session.scalars(select(Document).where(Document.plan_key == key)).one()
@@ -294,7 +294,7 @@ def _action_plans(world: PermissionSite) -> None:
         chosen = units_for_cycle(uow.session, list(units.values()), uow.now)
         cycle = open_action_plans(uow, 2570, chosen, envelopes={})
         world.action_cycle = get_document(uow.session, f"{cycle}/TH-52").cycle_id
-        with writing(uow, f"{cycle}/TH-52") as copy:
+        with edit_working_copy(uow, f"{cycle}/TH-52") as copy:
             stored = world.product.app.extensions["saanphaen"].files.put(io.BytesIO(PDF))
             inherit_uses(uow.session, copy.document.id, "proposal", [stored.sha256])
             evidence = Evidence(topic="", file_name="a.pdf", sha256=stored.sha256, media_type=stored.media_type)
@@ -349,7 +349,7 @@ def _budget(world: PermissionSite) -> None:
         stored_signal(uow, year_id=1, project_id=1)
         visit(uow, store_of(world.product), 1, 1)
         visit(uow, store_of(world.product), 1, 2, approved=True)
-        release_year(uow, 1)
+        publish_year_progress(uow, 1)
         receipt = Attachment("receipt.pdf", store_of(world.product).put(io.BytesIO(PDF)))
         partnerships.deliver(uow, partnerships.recorded(uow, "TH-52"), 100, file=receipt)
         world.budget_import = previewed_bill(uow, 1)

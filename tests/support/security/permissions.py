@@ -15,7 +15,7 @@ from engine import sqlite3
 from tests.support.engine.bpmn import process
 from tests.support.product import Product
 from tests.support.web import token_of
-from web.core.http.cookies import NAME, SECURE_NAME
+from web.core.http.cookies import COOKIE_NAME, SECURE_COOKIE_NAME
 
 CYCLE: Final = "FY2571-NEW"
 LAMPANG = f"{CYCLE}/TH-52"
@@ -142,7 +142,7 @@ class PermissionSite:
         else:
             client = self.product.app.test_client()
         self.tokens[who] = token_of(client)
-        cookie = client.get_cookie(NAME)
+        cookie = client.get_cookie(COOKIE_NAME)
         assert cookie is not None
         self.cookies[who] = cookie.value
 
@@ -168,7 +168,7 @@ class PermissionSite:
 
     def send_raw(self, who: str, address: str, body: Any, *, method: str = "POST", **options: Any) -> TestResponse:
         """Send a request with somebody's cookie and this body."""
-        name = SECURE_NAME if str(options.get("base_url", "")).startswith("https:") else NAME
+        name = SECURE_COOKIE_NAME if str(options.get("base_url", "")).startswith("https:") else COOKIE_NAME
         headers = {"Cookie": f"{name}={self.cookies[who]}", **options.pop("headers", {})}
         answer = self._client.open(address, method=method, data=body, buffered=True, headers=headers, **options)
         answer.close()

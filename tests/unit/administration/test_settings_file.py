@@ -9,13 +9,13 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from web.core.config.settings_file import (
-    VARIABLE,
+    SETTINGS_FILE_VARIABLE,
     SettingsFileError,
-    add_file,
     format_setting_line,
-    installed_file,
+    load_settings_file,
     parse,
     read_file,
+    with_file_settings,
     without_installation,
 )
 
@@ -86,10 +86,10 @@ def test_the_file_that_is_named_counts_then_that_of_the_machine(
     for name in ("flag", "variable", "machine"):
         (tmp_path / name).write_text(f"SAANPHAEN_MAIL_FROM={name}")
     monkeypatch.setattr("web.core.config.settings_file.MACHINE", tmp_path / "machine")
-    named = {VARIABLE: str(tmp_path / "variable")}
+    named = {SETTINGS_FILE_VARIABLE: str(tmp_path / "variable")}
 
     def found(environment: dict[str, str], flag: Path | None = None) -> str | None:
-        file = installed_file(environment, flag)
+        file = load_settings_file(environment, flag)
         return None if file is None else file.path.name
 
     assert found(named, tmp_path / "flag") == "flag"
@@ -99,7 +99,7 @@ def test_the_file_that_is_named_counts_then_that_of_the_machine(
     monkeypatch.setattr("web.core.config.settings_file.MACHINE", tmp_path / "none")
     assert found({}) is None
     with pytest.raises(SettingsFileError, match="there is none"):
-        found({VARIABLE: str(tmp_path / "none")})
+        found({SETTINGS_FILE_VARIABLE: str(tmp_path / "none")})
 
 
 def test_a_file_that_may_not_be_read_is_not_taken_for_absent(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -109,15 +109,15 @@ def test_a_file_that_may_not_be_read_is_not_taken_for_absent(tmp_path: Path, mon
     monkeypatch.setattr(Path, "read_bytes", refuse)
 
     with pytest.raises(SettingsFileError, match="may not"):
-        installed_file({})
+        load_settings_file({})
     # systemd has read it for the service, whose account may not
-    assert installed_file({"SAANPHAEN_DATABASE_URL": "sqlite:///x"}) is None
+    assert load_settings_file({"SAANPHAEN_DATABASE_URL": "sqlite:///x"}) is None
 
 
 def test_the_environment_wins_whichever_way_it_names_the_database(tmp_path: Path) -> None:
     path = tmp_path / "environment"
     path.write_text("SAANPHAEN_DATABASE_URL=sqlite:///file\nSAANPHAEN_PORT=9000\nSAANPHAEN_HOST=::1")
 
-    found = add_file({"DATABASE_URL": "sqlite:///environment", "SAANPHAEN_PORT": "9001"}, read_file(path))
+    found = with_file_settings({"DATABASE_URL": "sqlite:///environment", "SAANPHAEN_PORT": "9001"}, read_file(path))
 
     assert found == {"DATABASE_URL": "sqlite:///environment", "SAANPHAEN_PORT": "9001", "SAANPHAEN_HOST": "::1"}

@@ -45,7 +45,7 @@ def test_preparing_an_act_is_not_in_its_time() -> None:
             yield partial(clock)
 
     for act in acts():
-        times.take(act)
+        times.time_call(act)
 
     assert times.cpu == [2, 2, 2]  # of the act itself, and of looking at the clock after it
 
@@ -77,7 +77,7 @@ def test_a_bar_is_reached_up_to_its_edge(ratio: float, reached: str, full: bool)
     bar = find_target(Measurement("multi-instance", "sqlite", ratio, "ms", 1, ratio))
 
     assert bar is not None
-    assert bar.reached(ratio) == reached
+    assert bar.level_reached(ratio) == reached
     assert (bar.share(ratio) > 1) is full
 
 
@@ -85,7 +85,7 @@ def test_the_stores_have_bars_of_their_own_and_rates_are_better_when_higher() ->
     assert find_target(Measurement("multi-instance", "postgresql", 1, "ms", 1, 1)) == Target(4, 2)
     rate = Target(0.65, 0.8, higher_is_better=True)
 
-    assert [rate.reached(ratio) for ratio in (0.64, 0.65, 0.8)] == ["short", "must", "goal"]
+    assert [rate.level_reached(ratio) for ratio in (0.64, 0.65, 0.8)] == ["short", "must", "goal"]
     assert rate.share(0.4) > 1 > rate.share(0.9)
 
 

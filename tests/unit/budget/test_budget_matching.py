@@ -36,7 +36,7 @@ def line(key, text, amount, **more):
 
 
 def clear(targets, lines):
-    return {key: one.activity.id for key, one in ActivityMatcher(targets).clear_matches(lines).items()}
+    return {key: one.activity.id for key, one in ActivityMatcher(targets).unambiguous_matches(lines).items()}
 
 
 def test_damaged_lines_pair_in_any_order_even_with_swapped_amounts():

@@ -3,7 +3,7 @@
 import pytest
 
 from tests.support.budget.screening import MILLION, PROJECTS
-from workflows.budget.action_plans.screening.reader import read_screening, results_from
+from workflows.budget.action_plans.screening.reader import read_screening, results_by_activity
 from workflows.budget.action_plans.screening.submission import RequestedActivity, RequestedProject
 
 REQUESTS = [
@@ -73,7 +73,7 @@ def read(text, **choices):
 @pytest.mark.parametrize("layout", LISTS)
 def test_every_layout_gives_the_same_results(layout):
     reading = read(LISTS[layout])
-    assert {uid: (one.outcome, one.satang) for uid, one in results_from(reading.lines).items()} == {
+    assert {uid: (one.outcome, one.satang) for uid, one in results_by_activity(reading.lines).items()} == {
         "paving": ("Y1", 6 * MILLION),
         "lights": ("Y1", 2 * MILLION),
         "weir": ("Y2", 3_500_000_00),
@@ -98,11 +98,11 @@ def test_every_layout_gives_the_same_results(layout):
 )
 def test_a_doubtful_row_is_rejected_with_its_cause(rows, problem):
     lines = read(f"{HEADER}\n{rows}").lines
-    assert ({one.problem for one in lines}, results_from(lines)) == ({problem}, {})
+    assert ({one.problem for one in lines}, results_by_activity(lines)) == ({problem}, {})
 
 
 def test_an_unstated_unit_and_a_wrong_total_raise_questions():
     text = f"โครงการ,Y1,Y2\n{WATER},3.5,"
     assert [one.reason for one in read(text).interpretation.questions] == ["amounts_too_small"]
-    assert results_from(read(text, money_unit="million").lines)["weir"].satang == 3_500_000_00
+    assert results_by_activity(read(text, money_unit="million").lines)["weir"].satang == 3_500_000_00
     assert read(LISTS["outline"].replace("รวม,8", "รวม,9")).interpretation.questions

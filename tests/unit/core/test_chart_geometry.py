@@ -2,7 +2,7 @@
 
 from itertools import pairwise
 
-from workflows.core.charts.geometry import rings, seats
+from workflows.core.charts.geometry import district_seats, province_polygons
 
 
 def contains(ring, x, y):
@@ -11,7 +11,11 @@ def contains(ring, x, y):
 
 
 def test_district_seats_lie_in_their_province():
-    outside = {code for code, at in seats().items() if not any(contains(ring, *at) for ring in rings(f"TH-{code[:2]}"))}
+    outside = {
+        code
+        for code, at in district_seats().items()
+        if not any(contains(ring, *at) for ring in province_polygons(f"TH-{code[:2]}"))
+    }
 
     assert len(outside) <= 7  # the outlines are simplified
     assert outside.isdisjoint({"8301", "8302", "8303"})

@@ -35,7 +35,7 @@ from workflows.core.charts import (
     standalone_svg,
     to_json,
 )
-from workflows.core.charts.geometry import outlines, seats
+from workflows.core.charts.geometry import district_seats, province_outlines
 from workflows.core.charts.labels import text_width, wrap_text
 from workflows.core.charts.numbers import class_ranges, label_text
 from workflows.core.charts.svg import PRINT_COLOURS
@@ -193,8 +193,8 @@ def test_every_district_has_its_own_circle_or_is_named_below_the_map():
                 pair[0].get("r")
             )
         drawn |= {area.code[-4:] for area in chart.areas if area.code in circles}
-    assert drawn == set(seats())
-    assert set(outlines()) == {*provinces(), "TH-10"}
+    assert drawn == set(district_seats())
+    assert set(province_outlines()) == {*provinces(), "TH-10"}
 
 
 @pytest.mark.parametrize("chart", SAMPLES.values(), ids=SAMPLES)

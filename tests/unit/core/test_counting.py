@@ -212,6 +212,6 @@ def test_days_off_across_which_a_period_ran_are_not_left_of_it() -> None:
     due, ends = count(start, 30, Unit.CALENDAR, days_off).due, end_of_period(start, 30, Unit.CALENDAR)
 
     assert (due, ends) == (dt.date(2026, 4, 16), dt.date(2026, 4, 13))
-    assert days_left(due, paused, Unit.CALENDAR, days_off, ends=ends) == 3
-    assert days_left(due, dt.date(2026, 4, 14), Unit.CALENDAR, days_off, ends=ends) == 0
-    assert days_left(due, dt.date(2026, 4, 18), Unit.CALENDAR, days_off, ends=ends) == -2
+    assert days_left(due, paused, Unit.CALENDAR, days_off, original_end=ends) == 3
+    assert days_left(due, dt.date(2026, 4, 14), Unit.CALENDAR, days_off, original_end=ends) == 0
+    assert days_left(due, dt.date(2026, 4, 18), Unit.CALENDAR, days_off, original_end=ends) == -2

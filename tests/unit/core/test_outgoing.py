@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from web.core.outbound.http_client import AddressForbidden, check, post
+from web.core.outbound.http_client import AddressForbidden, check_url, post
 
 PUBLIC = frozenset({"*"})
 
@@ -42,13 +42,13 @@ def test_no_name_leads_into_a_network_that_is_not_public(monkeypatch: pytest.Mon
 )  # fmt: skip
 def test_what_is_no_plain_address_of_the_web_is_refused(url: str) -> None:
     with pytest.raises(AddressForbidden):
-        check(url, PUBLIC)
+        check_url(url, PUBLIC)
 
 
 def test_named_hosts_may_stand_in_our_own_network() -> None:
     named = frozenset({"n8n.lampang.local"})
 
-    assert check("http://n8n.lampang.local:5678/a", named)
-    assert check("https://N8N.lampang.local./a", named)
+    assert check_url("http://n8n.lampang.local:5678/a", named)
+    assert check_url("https://N8N.lampang.local./a", named)
     with pytest.raises(AddressForbidden):
-        check("https://example.org/", named)
+        check_url("https://example.org/", named)

@@ -66,4 +66,4 @@ def test_the_steps_of_a_cycle_are_found_by_their_names_in_any_order() -> None:
     ],
 )
 def test_a_ditto_mark_is_the_cell_above_and_quotes_nothing(text: str, last: list[str]) -> None:
-    assert read_lines(text)[-1].written == last
+    assert read_lines(text)[-1].original_cells == last

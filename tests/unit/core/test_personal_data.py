@@ -2,8 +2,8 @@
 
 import pytest
 
-from workflows.core.personal_data.masking import NO_NUMBER, PLAN_TEXT, PUBLIC, STAFF
-from workflows.imports.readers.personal_numbers import find_number
+from workflows.core.personal_data.masking import NUMBER_PLACEHOLDER, PLAN_TEXT, PUBLIC, STAFF
+from workflows.imports.readers.personal_numbers import find_personal_number
 from workflows.plans.access.partner_masking import PartnerMask
 
 MASKS = (PUBLIC.mask, STAFF.mask, PLAN_TEXT.mask, PartnerMask(["นายสมชาย ใจดี"]).mask_text)
@@ -30,14 +30,14 @@ OTHERS = (
 def test_every_audience_gets_the_whole_number_masked(number):
     text = f"ติดต่อ{number} ได้"
 
-    assert {mask(text) for mask in MASKS} == {f"ติดต่อ{NO_NUMBER} ได้"}
-    assert find_number(text)[0] == ("phone" if number in PHONES else "id_number")
+    assert {mask(text) for mask in MASKS} == {f"ติดต่อ{NUMBER_PLACEHOLDER} ได้"}
+    assert find_personal_number(text)[0] == ("phone" if number in PHONES else "id_number")
 
 
 @pytest.mark.parametrize("text", OTHERS)
 def test_amounts_dates_and_codes_stay(text):
     assert {mask(text) for mask in MASKS} == {text}
-    assert find_number(text) is None
+    assert find_personal_number(text) is None
 
 
 @pytest.mark.parametrize("separator", [",", "/", " ", "-", ", ", "\n"])
@@ -58,4 +58,4 @@ def test_thirteen_digits_without_a_check_digit_are_a_code_in_a_plan():
 @pytest.mark.parametrize("after", [" ล้านนา", " บาทหลวง", ",123 หมู่ 4", ",123/4"])
 @pytest.mark.parametrize("number", ["0812345678", "053-123-456", "1101700203450", "1-1017-00203-45-0"])
 def test_a_following_word_or_house_number_does_not_make_an_amount(number, after):
-    assert STAFF.mask(number + after) == NO_NUMBER + after
+    assert STAFF.mask(number + after) == NUMBER_PLACEHOLDER + after

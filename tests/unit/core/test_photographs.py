@@ -27,7 +27,7 @@ SAVED = {
 def test_the_metadata_is_read_and_removed(kind):
     photo = read_photograph(SAVED[kind]())
     assert (photo.place, photo.taken_on) == (pytest.approx((18.78333, 100.775)), dt.date(2027, 2, 10))
-    for stored in (photo.image, photo.small):
+    for stored in (photo.image, photo.thumbnail):
         image = Image.open(io.BytesIO(stored.data))
         assert (image.format, image.size, dict(image.getexif())) == ("JPEG", (60, 120), {})
         assert image.getpixel((30, 10))[1] < 50 < image.getpixel((30, 110))[1]
@@ -37,7 +37,7 @@ def test_the_metadata_is_read_and_removed(kind):
 def test_a_photograph_of_108_megapixels_is_shrunk():
     Image.new("L", (12_000, 9_000)).save(file := io.BytesIO(), "JPEG")
     photo = read_photograph(file.getvalue())
-    assert (photo.image.width, photo.image.height, photo.small.width) == (1600, 1200, 480)
+    assert (photo.image.width, photo.image.height, photo.thumbnail.width) == (1600, 1200, 480)
 
 
 @pytest.mark.parametrize("zero", [0, IFDRational(0, 0)])

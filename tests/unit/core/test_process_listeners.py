@@ -5,14 +5,14 @@ from __future__ import annotations
 import datetime as dt
 
 from engine import events
-from workflows.core.process_listeners import by_process, for_processes
+from workflows.core.process_listeners import dispatch_by_process, for_processes
 
 NOW = dt.datetime(2026, 2, 3, tzinfo=dt.UTC)
 
 
 def test_events_reach_the_listeners_of_their_process_in_order() -> None:
     heard = []
-    dispatch = by_process(
+    dispatch = dispatch_by_process(
         for_processes("a", "b", "a")(lambda _session, event, _now: heard.append(("first", event.process_id))),
         for_processes("b")(lambda _session, event, _now: heard.append(("second", event.process_id))),
     )

@@ -3,7 +3,7 @@
 import pytest
 from geothai import districts, provinces, subdistricts
 
-from workflows.core.personal_data.masking import NO_NAME, PUBLIC, PUBLIC_OUTPUT
+from workflows.core.personal_data.masking import NAME_PLACEHOLDER, PUBLIC, PUBLIC_OUTPUT
 
 OFFICIAL_TEXTS = (
     "โครงการเฉลิมพระเกียรติสมเด็จพระนางเจ้าสุทิดา พัชรสุธาพิมลลักษณ พระบรมราชินี",
@@ -59,7 +59,7 @@ def test_official_text_is_unchanged(text):
     ],
 )
 def test_a_titled_full_name_is_masked(before, name):
-    assert PUBLIC_OUTPUT.mask(f"{before}{name} เกษตรกรจังหวัดน่าน") == f"{before}{NO_NAME} เกษตรกรจังหวัดน่าน"
+    assert PUBLIC_OUTPUT.mask(f"{before}{name} เกษตรกรจังหวัดน่าน") == f"{before}{NAME_PLACEHOLDER} เกษตรกรจังหวัดน่าน"
 
 
 @pytest.mark.parametrize(
@@ -70,7 +70,7 @@ def test_contact_details_are_masked(text):
 
 
 def test_opinions_keep_the_broader_rules():
-    assert PUBLIC.mask("ผมชื่อ สมชาย") == f"ผมชื่อ {NO_NAME}"
+    assert PUBLIC.mask("ผมชื่อ สมชาย") == f"ผมชื่อ {NAME_PLACEHOLDER}"
 
 
 def test_no_district_or_subdistrict_is_masked():

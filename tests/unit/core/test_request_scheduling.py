@@ -16,7 +16,7 @@ from flask import Flask
 
 from web.cli.serve import server as serving
 from web.cli.serve.thread_limits import ThreadLimiter
-from web.core.runtime.cpu_slots import computing
+from web.core.runtime.cpu_slots import heavy_computation
 
 AGES = 30.0
 
@@ -37,7 +37,7 @@ class House:
 
     def open(self, threads: int = 1) -> None:
         self.server = serving.ConnectionLimitingServer(
-            self.app, self.door, workers=10_000, threads=threads, in_turn=True
+            self.app, self.door, workers=10_000, threads=threads, one_at_a_time=True
         )
         self.stack.callback(self.server._waitress.close)
         self.stack.callback(lambda: [line.close_immediately() for line in self.server.lines()])
@@ -49,7 +49,7 @@ class House:
         return name
 
     def compute(self, name: str) -> str:
-        with computing():
+        with heavy_computation():
             return self.hold(name)
 
     def call(self, said: bytes) -> socket.socket:

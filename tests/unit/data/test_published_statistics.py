@@ -20,7 +20,7 @@ def read(content, **options):
 
 
 def first_values(found):
-    return [(line.area or line.place, line.in_order()[0].value) for line in found.lines]
+    return [(line.area or line.place, line.figures_by_date()[0].value) for line in found.lines]
 
 
 def by_period(found):

@@ -147,7 +147,9 @@ def test_a_value_gets_its_measure_area_and_period(table, expected):
     found = read(table)
 
     assert expected in [
-        (float(one.value), line.measure, line.area, one.period.text) for line in found.lines for one in line.in_order()
+        (float(one.value), line.measure, line.area, one.period.text)
+        for line in found.lines
+        for one in line.figures_by_date()
     ]
     assert not {"question", "duplicate", "unknown_area", "total_mismatch"} & {one.code for one in found.findings}
 

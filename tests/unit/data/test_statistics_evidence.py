@@ -4,7 +4,7 @@ import pytest
 
 from tests.unit.data.test_statistics_workbooks import merged_workbook
 from workflows.data.imports.reader import read_indicators
-from workflows.data.imports.reader.examples import examples_of
+from workflows.data.imports.reader.examples import pick_table_examples
 from workflows.imports.readers.errors import FileUnreadable
 
 OUTPUT = "จังหวัด|ผลผลิต (ตัน);ลำปาง|100;น่าน|200"
@@ -215,7 +215,7 @@ def test_each_table_is_corrected_by_itself():
         ("นาปี เนื้อที่ (ข้าวเหนียว)", "ไร่", "5205", [2022]),
         ("อ้อย", None, "TH-55", [2023, 2024]),
     ]
-    tables = examples_of(found.lines, found.tables, ["TH-52"])
+    tables = pick_table_examples(found.lines, found.tables, ["TH-52"])
     assert [[(one.cell.address, one.value) for one in table.examples] for table in tables] == [
         [("B3", "1"), ("C3", "2")],
         [("C7", "4")],
@@ -410,7 +410,7 @@ def test_parts_comparisons_and_publishers_do_not_contradict_the_title(table):
 def test_a_further_page_with_a_blank_corner_has_its_own_periods(pages, periods):
     found = read(f"ผู้ป่วย{' ปี 2567' * ('ม.ค.' in pages)};{pages}")
 
-    figures = [one for line in found.lines if line.area == "5205" for one in line.in_order()]
+    figures = [one for line in found.lines if line.area == "5205" for one in line.figures_by_date()]
     assert [(one.period.text, one.value) for one in figures] == list(zip(periods, (1, 2, 3, 4), strict=True))
     assert codes(found) == []
 
@@ -440,7 +440,7 @@ def test_a_running_number_after_the_labels_is_no_rank():
 def test_only_the_year_that_a_title_forecasts_is_an_estimate():
     found = read("ผลพยากรณ์ข้าว ปี 2568;จังหวัด|2567|2568;ลำปาง|1|2;น่าน|3|4")
 
-    assert [one.is_estimate for one in found.lines[0].in_order()] == [False, True]
+    assert [one.is_estimate for one in found.lines[0].figures_by_date()] == [False, True]
 
 
 def test_rows_that_are_labelled_with_their_rank_keep_the_unit():

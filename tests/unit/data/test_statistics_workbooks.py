@@ -300,6 +300,6 @@ def test_a_value_gets_its_measure_unit_area_and_period(rows, expected):
     assert expected in [
         (one.value, line.measure, line.unit, line.area, one.period.text)
         for line in found.lines
-        for one in line.in_order()
+        for one in line.figures_by_date()
     ]
     assert {one.code for one in found.findings} <= {"column_unused", "beside_year"}

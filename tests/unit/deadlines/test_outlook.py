@@ -29,11 +29,11 @@ def history(chance: random.Random, mean: float, cases: int, *, patience: float) 
     for _ in range(cases):
         days, watched = geometric(chance, mean), geometric(chance, patience)
         (ended if days <= watched else still_open).append(min(days, watched))
-    return Durations.learn(ended, still_open)
+    return Durations.estimate(ended, still_open)
 
 
 def test_without_open_cases_it_is_the_plain_share_of_the_past() -> None:
-    learnt = Durations.learn([1, 2, 2, 3, 10])
+    learnt = Durations.estimate([1, 2, 2, 3, 10])
 
     assert [learnt.quantile(share) for share in (0.2, 0.5, 0.6, 0.8, 1.0)] == [1, 2, 2, 3, 10]
     assert learnt.quantile(0.5, waited=4) == 10
@@ -42,7 +42,7 @@ def test_without_open_cases_it_is_the_plain_share_of_the_past() -> None:
 
 def test_the_estimate_is_that_of_the_textbook() -> None:
     # Remission times in weeks of Freireich et al. (1963), treated group: S(10) = 0.753, S(16) = 0.627, S(23) = 0.448.
-    learnt = Durations.learn([6, 6, 6, 7, 10, 13, 16, 22, 23], [6, 9, 10, 11, 17, 19, 20, 25, 32, 32, 34, 35])
+    learnt = Durations.estimate([6, 6, 6, 7, 10, 13, 16, 22, 23], [6, 9, 10, 11, 17, 19, 20, 25, 32, 32, 34, 35])
     surviving = {day: round(1 - share, 3) for day, share in zip(learnt.days, learnt.ended, strict=True)}
 
     assert surviving == {6: 0.857, 7: 0.807, 10: 0.753, 13: 0.690, 16: 0.627, 22: 0.538, 23: 0.448}
@@ -83,13 +83,13 @@ def test_the_same_plan_on_the_same_day_gives_the_same_answer() -> None:
 
 
 def test_too_few_cases_forecast_nothing_and_say_how_many_there_are() -> None:
-    few, many = Durations.learn([3] * (MIN_FORECAST_CASES - 1)), Durations.learn([3] * 50)
+    few, many = Durations.estimate([3] * (MIN_FORECAST_CASES - 1)), Durations.estimate([3] * 50)
 
     step = outlook_of_step(few, MONDAY, MONDAY, WEEKDAYS)
     plan = outlook_of_path([many, few], MONDAY, MONDAY, WEEKDAYS, seed=1)
 
-    assert (step.likely, step.safe, step.enough, step.cases) == (None, None, False, MIN_FORECAST_CASES - 1)
-    assert (plan.enough, plan.cases) == (False, MIN_FORECAST_CASES - 1)
+    assert (step.likely, step.safe, step.has_enough_cases, step.cases) == (None, None, False, MIN_FORECAST_CASES - 1)
+    assert (plan.has_enough_cases, plan.cases) == (False, MIN_FORECAST_CASES - 1)
 
 
 @given(
@@ -100,7 +100,7 @@ def test_too_few_cases_forecast_nothing_and_say_how_many_there_are() -> None:
 def test_a_forecast_never_lies_in_the_past_nor_out_of_order(
     ended: list[int], still_open: list[int], waited: int
 ) -> None:
-    learnt = Durations.learn(ended, still_open)
+    learnt = Durations.estimate(ended, still_open)
     today = WEEKDAYS.shift(MONDAY, waited)
 
     outlook = outlook_of_step(learnt, MONDAY, today, WEEKDAYS)

@@ -7,8 +7,8 @@ from web.cli.importing.read import findings_as_json
 from web.cli.importing.read_documents import text_as_json
 from web.cli.language import use_language
 from web.core.text.imports.causes import notices
-from web.core.text.imports.word_documents import notices_of
-from workflows.imports.readers.causes import by_cause
+from web.core.text.imports.word_documents import document_notices
+from workflows.imports.readers.causes import group_by_cause
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.plans.content.document_reader.reader import read_text
 
@@ -59,7 +59,7 @@ def test_a_notice_stays_short_however_many_rows_it_has():
 
 @pytest.mark.parametrize(("count", "causes"), [(10, 10), (11, 1)])
 def test_a_few_mistakes_stay_separate(count, causes):
-    assert len(by_cause(at_rows(Code.SUM_MISMATCH, range(1, count + 1)))) == causes
+    assert len(group_by_cause(at_rows(Code.SUM_MISMATCH, range(1, count + 1)))) == causes
 
 
 def test_years_share_a_cause_and_other_columns_do_not():
@@ -69,13 +69,13 @@ def test_years_share_a_cause_and_other_columns_do_not():
         ReaderFinding(code=Code.COLUMN_UNUSED, sheet=sheet, column=at, text=at) for sheet in "abc" for at in "DEF"
     ]
 
-    assert [len(cause) for cause in by_cause([*years, *emails, *columns])] == [12, 18, 3, 3, 3]
+    assert [len(cause) for cause in group_by_cause([*years, *emails, *columns])] == [12, 18, 3, 3, 3]
 
 
 def test_a_frequent_note_about_a_document_is_given_once():
     text = read_text(document(*(p(f"ย่อหน้า {number} ", r("ผิด", "<w:strike/>")) for number in range(30))))
 
-    (notice,), (entry,) = notices_of(text), text_as_json(text)["findings"]
+    (notice,), (entry,) = document_notices(text), text_as_json(text)["findings"]
 
     assert "29 more: “ย่อหน้า 1”, “ย่อหน้า 2”" in notice
     assert [row["at"]["block"] for row in entry["rows"]] == list(range(1, 31))

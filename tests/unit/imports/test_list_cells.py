@@ -21,7 +21,7 @@ from tests.support.imports.formatted_files import (
 )
 from tests.support.imports.list_files import rewritten, workbook
 from workflows.imports.readers.cells.ditto import Dittos, is_ditto
-from workflows.imports.readers.cells.preparation import prepare
+from workflows.imports.readers.cells.preparation import prepare_cells
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import InterpretationOutcome
@@ -33,7 +33,7 @@ class Seen:
     def __init__(self, content, choices=None, **options):
         interpreter = Interpreter(choices)
         content = content.encode() if isinstance(content, str) else content
-        opened, findings = prepare(open_file(content), interpreter, **options)
+        opened, findings = prepare_cells(open_file(content), interpreter, **options)
         self.sheet = opened.sheets[0]
         self.rows = [[format_cell_value(value) for value in row.values] for row in self.sheet.rows]
         self.findings = [(one.code, one.at.row, one.kind) for one in findings]
@@ -221,7 +221,7 @@ def test_a_ditto_mark_repeats_any_value(mark):
 
 @pytest.mark.parametrize("text", ["-", '4"', ",", "do", "เช่นเดียวกัน"])
 def test_other_free_text_is_no_ditto_mark(text):
-    assert not is_ditto(text, words=False)
+    assert not is_ditto(text, include_phrases=False)
 
 
 @pytest.mark.parametrize(

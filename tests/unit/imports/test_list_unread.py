@@ -12,7 +12,7 @@ from workflows.data.imports.reader import read_indicators
 from workflows.imports.readers.errors import FileUnreadable
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.hidden_data import file_findings
+from workflows.imports.readers.hidden_data import unread_content_findings
 from workflows.imports.readers.sheets import MAX_COLUMNS
 from workflows.organization.staff_import.reader import read_staff
 from workflows.plans.content.project_reader import read_projects
@@ -59,7 +59,7 @@ def test_an_empty_text_and_zero_are_values_unless_a_program_left_them_to_excel(c
 
     opened = open_file(rewritten(workbook(("a",)), *changes))
 
-    assert (opened.sheets[0].rows[0].values, [one.text for one in file_findings(opened)]) == (values, told)
+    assert (opened.sheets[0].rows[0].values, [one.text for one in unread_content_findings(opened)]) == (values, told)
 
 
 def test_those_of_libreoffice_are_told_too() -> None:
@@ -68,5 +68,5 @@ def test_those_of_libreoffice_are_told_too() -> None:
     style = b'<table:style table:name="h"><table:table-properties table:display="false"/></table:style>'
     hidden = rewritten(content, (b"<table:table ", style + b'<table:table table:style-name="h" '))
 
-    assert [(one.code, one.text) for one in file_findings(open_file(formula))] == [(Code.UNCOMPUTED, "B1")]
-    assert file_findings(open_file(hidden)) == [ReaderFinding(code=Code.HIDDEN_SHEET, sheet="รายชื่อ")]
+    assert [(one.code, one.text) for one in unread_content_findings(open_file(formula))] == [(Code.UNCOMPUTED, "B1")]
+    assert unread_content_findings(open_file(hidden)) == [ReaderFinding(code=Code.HIDDEN_SHEET, sheet="รายชื่อ")]

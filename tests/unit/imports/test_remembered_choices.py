@@ -15,7 +15,7 @@ from workflows.data.imports.reader import read_indicators
 from workflows.imports.models import RememberedChoice
 from workflows.imports.readers.errors import FileUnreadable
 from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.remembered_choices import RecalledChoices, forget, recall, remember
+from workflows.imports.remembered_choices import RecalledChoices, forget_choices, recall_choices, remember_choices
 from workflows.participation.readers.opinions import read_opinions
 from workflows.plans.content.project_reader import read_projects
 
@@ -43,12 +43,12 @@ def interpret(opened, choices):
 
 def imported(session, rows, choices):
     opened = open_file(workbook(*rows, sheet="old"))
-    remember(session, "TH-52", "projects", opened, interpret(opened, choices), now=NOW)
+    remember_choices(session, "TH-52", "projects", opened, interpret(opened, choices), now=NOW)
 
 
 def recalled(session, rows, office="TH-52", kind="projects"):
     opened = open_file(workbook(*rows, sheet="new"))
-    return recall(session, office, kind, opened, lambda choices: interpret(opened, choices))
+    return recall_choices(session, office, kind, opened, lambda choices: interpret(opened, choices))
 
 
 def test_a_column_is_recognised_in_another_position_and_year_for_the_same_office_and_kind(session):
@@ -105,7 +105,7 @@ def test_choices_can_be_replaced_and_forgotten(session):
     assert recalled(session, LARGE).applied == {"column:B@new": "place"}
 
     opened = open_file(workbook(*LARGE))
-    forget(session, "TH-52", "projects", opened, interpret(opened, {}))
+    forget_choices(session, "TH-52", "projects", opened, interpret(opened, {}))
     assert recalled(session, LARGE) == RecalledChoices()
 
 
@@ -149,14 +149,14 @@ def test_header_rows_are_found_by_their_text_and_can_be_forgotten(session):
     assert recalled(session, [*LARGE, *rows]).applied == {}, "it would drop the table above"
 
     opened = open_file(workbook(*rows))
-    forget(session, "TH-52", "projects", opened, interpret(opened, {}))
+    forget_choices(session, "TH-52", "projects", opened, interpret(opened, {}))
     assert recalled(session, rows) == RecalledChoices()
 
 
 def recalled_with(session, read, choices, first, second=None):
     old, new = (open_file(workbook(*rows, sheet="S")) for rows in (first, second or first))
-    remember(session, "TH-52", "list", old, read(old, choices=choices).interpretation, now=NOW)
-    return recall(session, "TH-52", "list", new, lambda given: read(new, choices=given).interpretation)
+    remember_choices(session, "TH-52", "list", old, read(old, choices=choices).interpretation, now=NOW)
+    return recall_choices(session, "TH-52", "list", new, lambda given: read(new, choices=given).interpretation)
 
 
 def test_a_date_order_is_applied_unless_the_file_shows_another(session):

@@ -1,6 +1,6 @@
 """A page of the sheet preview keeps the merged areas and the formatting of the file."""
 
-from web.imports.sheet_grid import lay_out, visible_columns
+from web.imports.sheet_grid import lay_out_grid, visible_columns
 from workflows.imports.readers.sheets import CellRange, MarkedCell, MarkKind, Sheet, SheetRow
 
 
@@ -13,7 +13,7 @@ def test_a_merged_area_is_clipped_to_the_page_and_keeps_its_value():
     merged, marks = [CellRange(1, 0, 9, 2), CellRange(2, 2, 2, 3)], [MarkedCell(5, 3, MarkKind.STRUCK)]
     sheet = Sheet(name="S", rows=rows, merged=merged, hidden_columns={1}, marks=marks)
 
-    grid = lay_out(sheet, rows[1:], visible_columns(sheet), buddhist=True)
+    grid = lay_out_grid(sheet, rows[1:], visible_columns(sheet), buddhist=True)
 
     assert [[(cell.text, cell.rowspan, cell.colspan, cell.mark) for cell in row] for row in grid] == [
         [("group", 2, 2, None), ("2571", 1, 1, None)],

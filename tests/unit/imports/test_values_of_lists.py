@@ -7,7 +7,7 @@ from decimal import Decimal
 import pytest
 
 from workflows.core.thai import canonical
-from workflows.imports.readers.personal_numbers import find_number
+from workflows.imports.readers.personal_numbers import find_personal_number
 from workflows.imports.readers.sheets import Value
 from workflows.imports.readers.values.amounts import read_money, read_number
 from workflows.imports.readers.values.years import read_year
@@ -92,6 +92,6 @@ def test_texts_are_compared_in_one_form() -> None:
     ],
 )
 def test_numbers_of_persons_are_found_in_texts(text: str, number: str | None) -> None:
-    found = find_number(text)
+    found = find_personal_number(text)
 
     assert (found[1] if found else None) == number

@@ -18,7 +18,7 @@ from workflows.notifications.preferences import (
     QuietHours,
     RecipientSettings,
 )
-from workflows.notifications.scheduling import after_quiet, next_morning, schedule_deliveries
+from workflows.notifications.scheduling import after_quiet_hours, next_morning, schedule_deliveries
 
 NIGHT = QuietHours(dt.time(20, 0), dt.time(7, 0))
 NOON_BREAK = QuietHours(dt.time(12, 0), dt.time(13, 0))
@@ -130,7 +130,7 @@ def test_who_cannot_be_reached_is_told_in_the_application_only() -> None:
     ],
 )
 def test_nothing_leaves_in_quiet_hours(quiet: QuietHours | None, told: dt.datetime, leaves: dt.datetime) -> None:
-    assert after_quiet(told, quiet) == leaves
+    assert after_quiet_hours(told, quiet) == leaves
 
 
 @given(
@@ -141,7 +141,7 @@ def test_nothing_leaves_in_quiet_hours(quiet: QuietHours | None, told: dt.dateti
 def test_silence_ends_within_a_day_and_is_never_broken(minutes: int, start: dt.time, end: dt.time) -> None:
     now, quiet = at("00:00") + dt.timedelta(minutes=minutes), QuietHours(start, end)
 
-    leaves = after_quiet(now, quiet)
+    leaves = after_quiet_hours(now, quiet)
 
     assert now <= leaves < now + dt.timedelta(days=1)
     assert not quiet.covers(leaves.astimezone(BANGKOK).time())

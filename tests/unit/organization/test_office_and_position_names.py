@@ -5,7 +5,12 @@ from __future__ import annotations
 import pytest
 
 from workflows.organization.roles import UnitKind
-from workflows.organization.staff_import.role_matching import is_acting, office_in_job_title, office_of, role_in
+from workflows.organization.staff_import.role_matching import (
+    is_acting,
+    office_in_job_title,
+    office_of,
+    role_for_job_title,
+)
 from workflows.organization.structure.office_names import read_office
 
 LAMPANG = "TH-52"
@@ -54,9 +59,9 @@ def test_other_offices_stay_others(one, other):
 
 
 def test_what_another_province_has_is_told():
-    assert read_office("สำนักงานเกษตรจังหวัดลำพูน", LAMPANG).elsewhere == "TH-51"
-    assert read_office("เทศบาลเมืองลำพูน", LAMPANG).elsewhere == "TH-51"
-    assert read_office("เทศบาลเมืองตากใบ", "TH-96").elsewhere is None  # a name that begins like a province
+    assert read_office("สำนักงานเกษตรจังหวัดลำพูน", LAMPANG).other_province == "TH-51"
+    assert read_office("เทศบาลเมืองลำพูน", LAMPANG).other_province == "TH-51"
+    assert read_office("เทศบาลเมืองตากใบ", "TH-96").other_province is None  # a name that begins like a province
 
 
 def test_words_that_say_no_kind_are_not_guessed():
@@ -92,7 +97,7 @@ def test_words_that_say_no_kind_are_not_guessed():
 def test_the_role_is_what_office_and_position_say(unit, position, role):
     office = read_office(unit or office_in_job_title(position, LAMPANG), LAMPANG)
 
-    assert role_in(office, position, LAMPANG) == role
+    assert role_for_job_title(office, position, LAMPANG) == role
 
 
 @pytest.mark.parametrize(

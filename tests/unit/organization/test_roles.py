@@ -14,7 +14,7 @@ from workflows.organization.geography import (
     areas_or_nation,
     cluster_of,
     clusters,
-    lead_of,
+    lead_province_of,
     province_of,
     provinces,
     regions,
@@ -34,7 +34,7 @@ def test_every_cluster_has_one_leading_province_and_lies_in_one_region() -> None
     for code, cluster in clusters().items():
         members = [province for province in provinces().values() if province.cluster == code]
 
-        assert [province.code for province in members if province.leads] == [lead_of(code)]
+        assert [province.code for province in members if province.leads] == [lead_province_of(code)]
         assert {province.region for province in members} == {cluster.region}
 
 

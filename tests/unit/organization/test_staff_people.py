@@ -84,7 +84,7 @@ def test_what_was_corrected_stays_unless_somebody_chooses_the_list():
     assert (email.answer, title.answer) == ("keep:right@lp.example", "keep:เกษตรจังหวัด")
     assert (states(chosen), [*differing_fields(chosen.people[0])]) == ([LineState.CHANGED], ["name"])
     assert chosen.terms[0].changes == (AppointmentChangeKind.TITLE,)
-    assert found.mark != chosen.mark
+    assert found.fingerprint != chosen.fingerprint
 
 
 def test_whoever_may_have_moved_is_asked_about():

@@ -98,7 +98,7 @@ def test_the_secretary_is_asked_for_and_serves_as_long_as_in_the_own_job():
     assert (open_.secretary.options, open_.appointed) == (["line:2", "line:0", LEAVE_VACANT], [])
     (term,) = answered.appointed
     assert (term.position, term.who.name, term.end) == (COMMITTEE, "นายใหญ่ สมมติ", answered.terms[1].end)
-    assert (answered.vacancies, answered.mark == open_.mark) == ([], False)
+    assert (answered.vacancies, answered.fingerprint == open_.fingerprint) == ([], False)
 
 
 def test_the_secretary_is_not_asked_for_when_the_list_or_the_register_has_one():

@@ -55,7 +55,7 @@ def test_what_the_register_says_already_changes_nothing():
     found = proposed(staff_line("นายก้อง สมมติ", email="kong@lp.example"), staff_line("ก้อง สมมติ"), known=known)
 
     assert states(found) == [LineState.KNOWN] * 2
-    assert not found.does_anything
+    assert not found.has_changes
     assert not found.gone
 
 
@@ -82,9 +82,9 @@ def test_what_cannot_be_taken_says_why():
 def test_the_mark_tells_whether_it_is_still_what_somebody_has_seen():
     one, other = staff_line("นายก้อง สมมติ"), staff_line("นายกล้า สมมติ")
 
-    assert proposed(one).mark == proposed(one).mark
-    assert proposed(one).mark != proposed(one, other).mark
-    assert proposed(one, other).mark != proposed(one, other, left_out={1}).mark
+    assert proposed(one).fingerprint == proposed(one).fingerprint
+    assert proposed(one).fingerprint != proposed(one, other).fingerprint
+    assert proposed(one, other).fingerprint != proposed(one, other, left_out={1}).fingerprint
 
 
 def written(found, known):
@@ -98,7 +98,7 @@ def written(found, known):
     return held + [
         (term.position, term.who.person.id if term.who.person else term.who, start, term.end)
         for term in found.terms
-        if (start := term.written_from(NOW)) is not None
+        if (start := term.new_appointment_start(NOW)) is not None
     ]
 
 
@@ -125,7 +125,7 @@ def test_every_line_is_taken_or_says_why_whatever_is_answered(lines, data):
         assert taken.isdisjoint(found.whys)
         assert taken | found.whys.keys() | found.skipped.keys() == set(range(len(lines)))
         for (position, who, start, end), other in permutations(written(found, known), 2):
-            alone = role_of(split_group(position)[0]).sole
+            alone = role_of(split_group(position)[0]).has_single_holder
             if position == other[0] and (alone or who == other[1]) and end != start and other[2] != other[3]:
                 assert (end is not None and end <= other[2]) or (other[3] is not None and other[3] <= start)
         answers |= {one.key: data.draw(st.sampled_from(one.options)) for one in found.questions}

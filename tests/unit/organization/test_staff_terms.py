@@ -156,8 +156,8 @@ def test_whom_the_list_no_longer_names_is_told_and_ended_only_when_chosen():
     found = proposed(staff_line("นายก้อง สมมติ"), known=known)
     chosen = proposed(staff_line("นายก้อง สมมติ"), known=known, ending={2, 99})
 
-    assert ([term.id for term in found.gone], found.does_anything) == ([2], False)
-    assert (chosen.ending, chosen.does_anything) == ({2}, True)
+    assert ([term.id for term in found.gone], found.has_changes) == ([2], False)
+    assert (chosen.ending, chosen.has_changes) == ({2}, True)
 
 
 def test_who_leaves_the_service_by_a_list_is_in_none_of_its_lines_and_holds_nothing_else():
@@ -229,9 +229,9 @@ def test_who_was_moved_by_hand_stays_there_until_somebody_chooses_the_list(since
 
     assert (question.asked, question.answer) == (QuestionKind.SPELLING, f"keep:place:{fishery}")
     assert (states(found), found.terms[0].position) == ([LineState.KNOWN], fishery)
-    assert (found.gone, found.does_anything) == ([], False)
+    assert (found.gone, found.has_changes) == ([], False)
     (term,) = chosen.terms
-    assert (term.position, term.gives_up.id, term.written_from(NOW), chosen.gone) == (AGRICULTURE, 2, NOW, [])
+    assert (term.position, term.gives_up.id, term.new_appointment_start(NOW), chosen.gone) == (AGRICULTURE, 2, NOW, [])
     assert proposed(staff_line("นายก้อง สมมติ", start=NOW.date()), known=known).terms[0].changes == (
         AppointmentChangeKind.NEW,
     )

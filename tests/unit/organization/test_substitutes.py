@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from workflows.organization.positions.substitute_rules import SUBSTITUTES, Substitutes
+from workflows.organization.positions.substitute_rules import DEFAULT_SUBSTITUTES, Substitutes
 from workflows.organization.roles import ROLES
 
 MANUAL = Path(__file__).parents[3] / "docs/organization/README.md"
@@ -19,4 +19,4 @@ def test_the_manual_has_the_table_of_those_who_may_act_for_others() -> None:
         if line.startswith("| `"):
             told |= dict.fromkeys(roles, Substitutes(*map(tuple, able)))
 
-    assert told == {role: SUBSTITUTES.get(role, Substitutes()) for role in ROLES}
+    assert told == {role: DEFAULT_SUBSTITUTES.get(role, Substitutes()) for role in ROLES}

@@ -6,7 +6,7 @@ import pytest
 
 from tests.support.imports import list_files
 from tests.support.imports.list_files import csv_text, open_document, web_page, workbook
-from workflows.core.personal_data.masking import NO_NAME
+from workflows.core.personal_data.masking import NAME_PLACEHOLDER
 from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from workflows.participation.readers.opinions import read_opinions
 from workflows.participation.readers.opinions.sender_names import SenderNames, contains_full_name
@@ -91,13 +91,16 @@ def test_columns_of_persons_are_left_out_and_their_names_found_in_any_text():
     read = read_opinions(workbook(heads, *rows, hidden="B"))
     told = (("A", "name"), ("B", "name"), ("C", "phone"), ("D", "contact"), (2, "phone"), (3, "name"))
     assert set(found(read)) == {("hidden", "B", None), *(("personal_data", *one) for one in told)}
-    assert [one.nameless for one in read.lines] == ["โทร ๐๘๐-๐๐๐-๐๐๐๑", f"ถาม{NO_NAME}ได้"]
+    assert [one.nameless for one in read.lines] == ["โทร ๐๘๐-๐๐๐-๐๐๐๑", f"ถาม{NAME_PLACEHOLDER}ได้"]
 
 
 def test_names_are_struck_and_the_words_that_sound_like_them_stay():
     names = SenderNames(["นายสมบูรณ์ แก้วคำ", "น้ำ", "กลุ่มผู้ใช้น้ำ แม่วัง", "Ann Lee"])
-    assert names.mask_names("ลุงสมบูรณ์ กับสมบูรณ์เเก้วคํา ANN LEE") == f"ลุง{NO_NAME} กับ{NO_NAME} {NO_NAME}"
-    assert names.mask_names("ผมสมบูรณ์ครับ", "นายสมบูรณ์ แก้วคำ") == f"ผม{NO_NAME}ครับ"
+    assert (
+        names.mask_names("ลุงสมบูรณ์ กับสมบูรณ์เเก้วคํา ANN LEE")
+        == f"ลุง{NAME_PLACEHOLDER} กับ{NAME_PLACEHOLDER} {NAME_PLACEHOLDER}"
+    )
+    assert names.mask_names("ผมสมบูรณ์ครับ", "นายสมบูรณ์ แก้วคำ") == f"ผม{NAME_PLACEHOLDER}ครับ"
     plain = "น้ำในแม่น้ำเคยอุดมสมบูรณ์ กลุ่มผู้ใช้น้ำ แม่วัง"
     assert names.mask_names(plain, "น้ำ") == names.mask_names(plain, "สมบูรณ์") == plain
     assert [*map(contains_full_name, ("ติดต่อนางมาลี มีสุข", "นายอำเภอ มาดูแล้ว", "ตำบลนางแล ขาดน้ำ"))] == [True, False, False]
@@ -120,8 +123,12 @@ def test_a_sheet_of_all_counts_once_and_two_villages_twice():
 
 def test_words_inside_other_words_do_not_mislead():
     sectors = ("องค์กรพัฒนาเอกชน", "ราชการส่วนท้องถิ่น", "สำนักงานท้องถิ่นจังหวัด", "ประชาชน (ข้าราชการบำนาญ)")
-    assert [*map(SECTORS.meant, sectors)] == ["civil", "local", "regional", "citizen"]
-    assert [*map(CHANNEL_VOCABULARY.meant, ("แบบฟอร์มออนไลน์", "กลุ่มไลน์", "ประชุมออนไลน์"))] == ["public", "line", "meeting"]
+    assert [*map(SECTORS.best_match, sectors)] == ["civil", "local", "regional", "citizen"]
+    assert [*map(CHANNEL_VOCABULARY.best_match, ("แบบฟอร์มออนไลน์", "กลุ่มไลน์", "ประชุมออนไลน์"))] == [
+        "public",
+        "line",
+        "meeting",
+    ]
 
 
 def test_other_lists_are_refused():

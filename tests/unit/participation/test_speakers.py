@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from workflows.core.personal_data.masking import NO_NAME, NO_NUMBER
+from workflows.core.personal_data.masking import NAME_PLACEHOLDER, NUMBER_PLACEHOLDER
 from workflows.plans.access.partner_masking import PartnerMask
 
 ON_RECORD: tuple[str, ...] = (
@@ -30,7 +30,9 @@ ON_RECORD += ("ผู้ใหญ่สมพร แก้วใส (บ้า�
     ],
 )
 def test_persons_are_left_out_however_they_are_addressed(typed: str, read: str) -> None:
-    assert PartnerMask(ON_RECORD).mask_text(typed) == read.replace("N", NO_NAME).replace("#", NO_NUMBER)
+    assert PartnerMask(ON_RECORD).mask_text(typed) == read.replace("N", NAME_PLACEHOLDER).replace(
+        "#", NUMBER_PLACEHOLDER
+    )
 
 
 def test_offices_amounts_and_words_that_hold_a_short_name_stay() -> None:
@@ -42,4 +44,4 @@ def test_offices_amounts_and_words_that_hold_a_short_name_stay() -> None:
 def test_an_answer_that_has_lapsed_is_veiled_like_one_that_stands() -> None:
     shown = {"proof": "นายบุญมี", "sent_back": (2, "นายบุญมี")}
 
-    assert PartnerMask(ON_RECORD).mask_view(shown) == {"proof": NO_NAME, "sent_back": (2, NO_NAME)}
+    assert PartnerMask(ON_RECORD).mask_view(shown) == {"proof": NAME_PLACEHOLDER, "sent_back": (2, NAME_PLACEHOLDER)}

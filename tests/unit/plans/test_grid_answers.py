@@ -26,7 +26,7 @@ CELLS = {"S1:2024": "-5", "S1:2025": "0", "S2:2025": "คงเดิม"}
 def test_answers(typed, stored):
     answer = read_answer(typed, last=Decimal(7), today=TODAY, unit="ตัน")
     assert answer.text == stored
-    assert CellAnswer.stored(stored) == answer
+    assert CellAnswer.from_stored(stored) == answer
 
 
 @pytest.mark.parametrize(("typed", "problem"), [

@@ -6,7 +6,13 @@ import pytest
 
 from engine import GridColumn
 from web.core.task_forms.numbers import unit_from_label
-from web.processes.text.tables.cells import cell_to_feel, describe_cells, format_cell, usable_choice_labels, value_of
+from web.processes.text.tables.cells import (
+    cell_to_feel,
+    describe_cells,
+    format_cell,
+    parse_trial_value,
+    usable_choice_labels,
+)
 
 OUTCOMES = usable_choice_labels(
     [("approve", "เห็นชอบ"), ("return", "ส่งกลับ"), ("both", "ก, ข"), ("x", "ซ้ำ"), ("y", "ซ้ำ")]
@@ -71,11 +77,11 @@ def test_a_result_comes_back_as_it_was(text: str, kind: str) -> None:
 def test_what_is_entered_for_a_try_has_the_type_of_its_column() -> None:
     entered = [("1,250", "number"), ("๕", ""), ("เมือง", ""), ("yes", "boolean"), ("1/10/2570", "date"), ("", "number")]
 
-    values = [value_of(text, kind, lambda feel: feel) for text, kind in entered]
+    values = [parse_trial_value(text, kind, lambda feel: feel) for text, kind in entered]
 
     assert [str(value) for value in values] == ["1250", "5", "เมือง", "True", "2027-10-01", "None"]
-    assert value_of("=[1]", "number", lambda feel: f"FEEL {feel}") == "FEEL [1]"
-    assert value_of("ส่งกลับ", "string", str, OUTCOMES) == "return"
+    assert parse_trial_value("=[1]", "number", lambda feel: f"FEEL {feel}") == "FEEL [1]"
+    assert parse_trial_value("ส่งกลับ", "string", str, OUTCOMES) == "return"
 
 
 @pytest.mark.parametrize(

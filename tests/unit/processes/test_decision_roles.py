@@ -3,7 +3,7 @@
 import pytest
 
 from engine.validation import validate
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules.validation import decision_roles
 
@@ -17,7 +17,7 @@ def findings(process_id, *edits):
     return {one.element_id for one in decision_roles(definitions, files)}
 
 
-@pytest.mark.parametrize("process_id", ORDER)
+@pytest.mark.parametrize("process_id", PLANNING_CYCLE_PROCESSES)
 def test_the_shipped_diagrams_pass(process_id):
     assert findings(process_id) == set()
 

@@ -10,7 +10,7 @@ from workflows.core.process_ids import SHIPPED
 from workflows.install import CONTRACTS
 from workflows.processes.contracts import ACTION, shipped_process
 from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules.case_paths import holds
+from workflows.processes.deploy_rules.case_paths import evaluate_condition
 from workflows.processes.deploy_rules.declared_steps import DeclaredSteps
 from workflows.processes.step_edits import NewStep, insert_step
 
@@ -65,7 +65,7 @@ def test_a_contract_names_real_steps_and_gives_short_reasons(contract):
     ],
 )
 def test_a_condition_is_decided_only_by_what_is_known(condition, result):
-    assert holds(condition, {"a.outcome": "approve", "level": "province", "amount": 5}) is result
+    assert evaluate_condition(condition, {"a.outcome": "approve", "level": "province", "amount": 5}) is result
 
 
 @pytest.mark.parametrize(

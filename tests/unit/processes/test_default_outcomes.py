@@ -9,7 +9,7 @@ from engine import DiagramSteps
 from tests.support.engine.stuck_paths import joined_before
 from tests.support.processes.deletions import without
 from workflows import install
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.processes.definitions import bundle
 from workflows.processes.step_edits import NewStep, insert_step
 
@@ -41,7 +41,7 @@ def with_outcome(files, name, value="unlawful", label=UNLAWFUL):
 
 
 def test_the_shipped_processes_pass(engine):
-    assert [one for key in ORDER for one in problems(engine, bundle(key))] == []
+    assert [one for key in PLANNING_CYCLE_PROCESSES for one in problems(engine, bundle(key))] == []
 
 
 @pytest.mark.parametrize(

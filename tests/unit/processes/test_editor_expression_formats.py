@@ -67,7 +67,7 @@ def test_dates_times_and_people_are_read_and_written_back() -> None:
     for case in CASES["waits"]:
         wait = read_wait(case["text"])
         assert (list(wait) if wait else None) == case.get("read")
-        assert wait is None or write_wait(wait[0], whole=wait[1]) == case["text"]
+        assert wait is None or write_wait(wait[0], statutory=wait[1]) == case["text"]
     for case in CASES["people"]:
         who = read_assignee(case["text"])
         assert (list(who) if who else None) == case.get("read")

@@ -9,10 +9,10 @@ from tests.support.engine.bpmn import process as drawn
 from tests.support.engine.bpmn_xml import bpmn_file, flow, line
 from tests.support.web import DECIDE_FILE
 from web.processes.text import step_order
-from web.processes.text.expressions.condition_form import first_answer
+from web.processes.text.expressions.condition_form import guess_path_answer
 from web.processes.text.expressions.known_values import KnownValue, KnownValues
 from web.processes.text.step_order import StepOrder, steps_before
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.processes.definitions import bundle
 
 OUTCOME = KnownValue("outcome", "ผล", "choice", (("approve", "เห็นชอบ"), ("reject", "ไม่เห็นชอบ"), ("x", "ส่งกลับ")))
@@ -30,10 +30,12 @@ STEPS = (
 def test_a_way_back_is_for_sending_back_and_no_answer_is_proposed_twice(way: str, onward: str, answer: str) -> None:
     steps = DiagramSteps(bpmn_file(STEPS + (flow("g", "e", onward) if onward else flow("g", "e")))).steps()
 
-    assert first_answer(OUTCOME, next(one for step in steps for one in step.ways if one.id == way), steps) == answer
+    assert (
+        guess_path_answer(OUTCOME, next(one for step in steps for one in step.ways if one.id == way), steps) == answer
+    )
 
 
-@pytest.mark.parametrize("name", ORDER)
+@pytest.mark.parametrize("name", PLANNING_CYCLE_PROCESSES)
 def test_all_steps_at_once_find_before_them_what_each_finds_alone(name: str) -> None:
     for process in validate(bundle(name)).definitions[0].processes:
         order = StepOrder(process)

@@ -9,9 +9,9 @@ import pytest
 
 from web.core.task_forms import FormSchemaError
 from web.processes.editor.forms.document import FormDocument, PlacedComponent, component_hash
-from web.processes.editor.forms.field_keys import is_usable, key_from_label, rename
+from web.processes.editor.forms.field_keys import is_valid_key, key_from_label, rename_key_references
 from web.processes.editor.forms.field_settings import apply_settings
-from web.processes.editor.forms.field_types import name_of
+from web.processes.editor.forms.field_types import answer_key_of
 from web.processes.editor.forms.options import write_options
 
 FORM = {
@@ -39,7 +39,7 @@ def document(form: dict[str, Any] | None = None) -> FormDocument:
 
 
 def named(found: FormDocument, name: str) -> PlacedComponent:
-    return next(part for part in found.parts() if name_of(part.component) == name)
+    return next(part for part in found.parts() if answer_key_of(part.component) == name)
 
 
 def test_what_the_editor_does_not_know_survives_a_change() -> None:
@@ -62,7 +62,7 @@ def test_fields_move_among_their_neighbours_into_groups_and_out() -> None:
     found.move(first, -1)  # the first stays
     found.move(first, 1)
     group = found.parts()[2]
-    found.put_into(found.parts()[1], group.id)
+    found.move_into(found.parts()[1], group.id)
 
     assert [(part.component["type"], part.depth) for part in found.parts()] == [
         ("table", 0), ("group", 0), ("checkbox", 1), ("textarea", 1), ("textfield", 1), ("text", 0),
@@ -73,7 +73,7 @@ def test_fields_move_among_their_neighbours_into_groups_and_out() -> None:
 def test_whatever_asks_for_an_answer_follows_its_new_name() -> None:
     found = document()
 
-    rename(found, "changed", "แก้ไขแล้ว")
+    rename_key_references(found, "changed", "แก้ไขแล้ว")
 
     assert named(found, "why").component["conditional"]["hide"] == "=แก้ไขแล้ว != true"
     assert found.parts()[-1].component["text"] == "changed: {{แก้ไขแล้ว}} {{unchanged}}"
@@ -90,9 +90,9 @@ def test_a_name_is_made_of_the_label_and_can_be_asked_for() -> None:
     ]
 
     assert made[:5] == ["งบประมาณที่ขอ", "budget_of_2570_2", "_5_ปี", "answer", "_for"]
-    assert all(map(is_usable, made))
+    assert all(map(is_valid_key, made))
     assert len(made[5]) <= 41
-    assert not any(map(is_usable, ["", "a.b", "5", "if"]))
+    assert not any(map(is_valid_key, ["", "a.b", "5", "if"]))
 
 
 def test_an_option_keeps_its_value_and_what_else_it_says_when_it_is_called_otherwise() -> None:

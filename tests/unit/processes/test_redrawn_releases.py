@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from engine import merge_diagrams, touched_parts
-from engine.bpmn.merging.parts import DEFAULT_LIMITS, Parts
+from engine.bpmn.merging.parts import DEFAULT_LIMITS, DiagramParts
 from engine.bpmn.merging.rearranged import is_rearranged
 from tests.support.processes.drawings import board_of, crossings, faults
 from workflows.processes.definitions import bundle
@@ -27,7 +27,7 @@ EDITS = {
 
 
 def has_layout_of(original, content):
-    return not is_rearranged(Parts(original, FILE, DEFAULT_LIMITS), Parts(content, FILE, DEFAULT_LIMITS))
+    return not is_rearranged(DiagramParts(original, FILE, DEFAULT_LIMITS), DiagramParts(content, FILE, DEFAULT_LIMITS))
 
 
 def changes(before, after):

@@ -15,15 +15,17 @@ from engine import DiagramSteps, Limits, Process
 from engine.bpmn.reader import read
 from tests.support.engine.bpmn_xml import flow, line
 from tests.support.speedups.sampling import sample_cases
-from workflows.core.process_ids import ORDER
-from workflows.processes.definitions import bundle, required_by
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from workflows.processes.definitions import bundle, legally_required_steps
 from workflows.processes.deploy_rules.added_steps import find_bypassed_steps
 from workflows.processes.deploy_rules.exempting_answers import exempting_answers
-from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS, laws_of, required_steps
+from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS, laws_by_step, required_steps
 
 Edit = Callable[[str], str]
 IN_THE_RELEASE = [
-    process_id for process_id in ORDER if process_id not in {"external-review", "action-plan", "action-cycle"}
+    process_id
+    for process_id in PLANNING_CYCLE_PROCESSES
+    if process_id not in {"external-review", "action-plan", "action-cycle"}
 ]
 RELEASED = Path(__file__).parents[2] / "fixtures/releases/1a77777/files"
 COMMITTEE, SIGNATURE, CONSULTATION, REVIEW = "committee_resolution", "sign_submission", "consult", "await_outcome"
@@ -39,7 +41,7 @@ def process(xml: str) -> Process:
 
 def found(new: str, old: str) -> dict[str, str]:
     before = process(old)
-    steps = {" ".join(str(before.elements[step].name).split()): step for step in laws_of(before)}
+    steps = {" ".join(str(before.elements[step].name).split()): step for step in laws_by_step(before)}
     problems = required_steps(None, "a.bpmn", process(new), before)
     return {
         steps[one.facts["name"]]: one.rule.removeprefix("required_step_")
@@ -171,7 +173,7 @@ INSERTED = {
 }  # fmt: skip
 
 
-@pytest.mark.parametrize("process_id", ORDER)
+@pytest.mark.parametrize("process_id", PLANNING_CYCLE_PROCESSES)
 def test_steps_may_be_put_on_every_way(process_id: str) -> None:
     xml = re.sub(r"<bpmndi:BPMNDiagram.*</bpmndi:BPMNDiagram>", "", shipped(process_id), flags=re.DOTALL)
     old, refused = process(xml), {}
@@ -249,7 +251,7 @@ def test_a_consultation_cannot_end_before_its_meeting() -> None:
 @pytest.mark.parametrize("process_id", IN_THE_RELEASE)
 def test_the_shipped_version_follows_the_released_one_which_has_no_marks(process_id: str) -> None:
     released = (RELEASED / f"{process_id}-1/{process_id}.bpmn").read_text()
-    step = next(iter(laws_of(process(shipped(process_id)))))
+    step = next(iter(laws_by_step(process(shipped(process_id)))))
 
     assert "requiredBy" not in released
     assert found(shipped(process_id), released) == found(shipped(process_id), shipped(process_id)) == {}
@@ -257,20 +259,20 @@ def test_the_shipped_version_follows_the_released_one_which_has_no_marks(process
 
 
 def test_only_sections_whose_words_are_known_are_cited() -> None:
-    laws = {(step, law) for key in ORDER for step, law in required_by(key).items()}
+    laws = {(step, law) for key in PLANNING_CYCLE_PROCESSES for step, law in legally_required_steps(key).items()}
 
     assert {one for _step, law in laws for one in re.findall(r"มาตรา ([\d/]+)", law)} == {"53/1", "53/2", "24", "34"}
     assert "survey" not in dict(laws)  # that the decree asks for it is known from news only
 
 
-@pytest.mark.parametrize("process_id", [key for key in ORDER if required_by(key)])
+@pytest.mark.parametrize("process_id", [key for key in PLANNING_CYCLE_PROCESSES if legally_required_steps(key)])
 def test_no_marked_step_of_any_shipped_process_goes_unrefused(process_id: str) -> None:
     old = shipped(process_id)
-    others = re.sub(rf'="({"|".join(required_by(process_id))})"', r'="other_\1"', old)
+    others = re.sub(rf'="({"|".join(legally_required_steps(process_id))})"', r'="other_\1"', old)
 
     problems = required_steps(None, "a.bpmn", process(others), process(old))
 
-    assert [one.rule for one in problems] == ["required_step_gone"] * len(required_by(process_id))
+    assert [one.rule for one in problems] == ["required_step_gone"] * len(legally_required_steps(process_id))
 
 
 @pytest.mark.parametrize("process_id", ["provincial-plan", "cluster-plan"])

@@ -12,7 +12,7 @@ from tests.support.engine.bpmn import process
 from web.core.display.stages import STAGE_LABELS
 from workflows.core.process_ids import SHIPPED
 from workflows.processes.definitions import bundle
-from workflows.processes.stages import stages_of
+from workflows.processes.stages import divide_into_stages
 
 RELEASES = Path(__file__).parents[2] / "fixtures" / "releases"
 PLAN = bundle("provincial-plan")["provincial-plan.bpmn"]
@@ -33,7 +33,7 @@ def chain(length):
 @pytest.mark.parametrize("key", SHIPPED)
 def test_every_shipped_element_is_in_one_labelled_stage(key):
     model = parse(bundle(key)[f"{key}.bpmn"])
-    stages = stages_of(model)
+    stages = divide_into_stages(model)
 
     assert sorted(element for stage in stages for element in stage.elements) == sorted(model.elements)
     assert all(stage.name or stage.code in STAGE_LABELS for stage in stages)
@@ -43,7 +43,7 @@ def test_every_release_of_the_plan_has_the_statutory_path():
     released = [file.read_bytes() for file in RELEASES.glob("*/files/*/provincial-plan.bpmn")]
     assert released
     for xml in (PLAN, *released):
-        stages = {stage.code: stage for stage in stages_of(parse(xml)) if not stage.is_parallel}
+        stages = {stage.code: stage for stage in divide_into_stages(parse(xml)) if not stage.is_parallel}
         assert list(stages) == PATH
         assert stages["review"].returns_to == ("consultation", "submission")
 
@@ -54,7 +54,7 @@ def test_an_inserted_step_joins_the_stage_before_it():
         b"</bpmn:process>", added + b"</bpmn:process>"
     )
 
-    stages = stages_of(parse(xml))
+    stages = divide_into_stages(parse(xml))
 
     assert [stage.code for stage in stages if not stage.is_parallel] == PATH
     assert [stage.code for stage in stages if "legal" in stage.elements] == ["consultation"]
@@ -62,13 +62,13 @@ def test_an_inserted_step_joins_the_stage_before_it():
 
 @pytest.mark.parametrize(("steps", "stages"), [(0, 1), (3, 3), (40, 8)])
 def test_an_unmarked_diagram_has_one_to_eight_stages(steps, stages):
-    assert len(stages_of(chain(steps))) == stages
+    assert len(divide_into_stages(chain(steps))) == stages
 
 
 def test_an_office_names_its_own_stage():
     model = chain(4)
     marked = replace(model.elements["step_1"], properties={"saanphaen:stageName": "review"})
 
-    stages = stages_of(replace(model, elements={**model.elements, "step_1": marked}))
+    stages = divide_into_stages(replace(model, elements={**model.elements, "step_1": marked}))
 
     assert [stage.name for stage in stages] == ["Step 0", "review"]

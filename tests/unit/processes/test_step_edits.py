@@ -9,12 +9,12 @@ from lxml import etree
 
 from engine import ChangeRefused, DiagramSteps
 from engine.bpmn.layout.drawn import PLANE, DiagramPlane
-from engine.bpmn.layout.routes import crosses
+from engine.bpmn.layout.routes import segment_crosses_shape
 from tests.support.speedups.sampling import sample_cases
 from workflows import install
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules.added_steps import bypasses
+from workflows.processes.deploy_rules.added_steps import find_bypasses
 from workflows.processes.step_edits import (
     CORRECTION,
     NewStep,
@@ -51,17 +51,22 @@ def structure(files, file):
 
 def drawing_faults(files, file):
     root, process = etree.fromstring(files[file]), parsed(files, file)
-    drawing = DiagramPlane.of(next(root.iter(PLANE)), root).before
+    drawing = DiagramPlane.from_xml(next(root.iter(PLANE)), root).before
     shapes = {key: drawing.shapes[key] for key, one in process.elements.items() if not one.attached_to}
     # Coordinates are rounded, so a line may begin a fraction of a pixel inside its own shape.
     shapes = {key: replace(one, x=one.x + 0.1, width=one.width - 0.2) for key, one in shapes.items() if not one.kind}
     lines = [(flow, line) for flow in process.flows for line in pairwise(drawing.edges[flow])]
     overlaps = {(one, other) for one, other in combinations(shapes, 2) if shapes[one].overlaps(shapes[other])}
-    return overlaps | {(flow, key) for flow, line in lines for key, shape in shapes.items() if crosses(*line, shape)}
+    return overlaps | {
+        (flow, key) for flow, line in lines for key, shape in shapes.items() if segment_crosses_shape(*line, shape)
+    }
 
 
 TASKS = [
-    (key, step.id) for key in ORDER for step in parsed(bundle(key), f"{key}.bpmn").elements.values() if step.user_task
+    (key, step.id)
+    for key in PLANNING_CYCLE_PROCESSES
+    for step in parsed(bundle(key), f"{key}.bpmn").elements.values()
+    if step.user_task
 ]
 
 
@@ -109,7 +114,7 @@ def test_the_recommended_return(step, before, target):
 def test_the_paths_that_bypass_a_new_step(errors, new, place, joining, repeating):
     files = insert_step(PLAN, FILE, new, **place).files
 
-    (found,) = bypasses(parsed(files), parsed(PLAN))
+    (found,) = find_bypasses(parsed(files), parsed(PLAN))
 
     assert ([one.source for one in found.joining], [one.source for one in found.repeating]) == (joining, repeating)
     assert found.branching == [("must_review", "sign_unchanged")]

@@ -9,7 +9,7 @@ import pytest
 from engine import GATE_RULES, DecisionGrids, validate
 from workflows.budget.action_plans.rules.envelope import EnvelopeRange, range_from_table
 from workflows.budget.project_changes.values import Case
-from workflows.organization.translations.catalogue import SHIPPED
+from workflows.organization.translations.catalogue import SHIPPED_CATALOGUE
 from workflows.processes import definitions
 from workflows.processes.decision_tables.contracts import CONTRACTS
 from workflows.processes.decision_tables.evaluation import CompiledDecisionTable
@@ -82,7 +82,7 @@ def test_the_blocking_mistakes_are_warnings_of_the_engine_so_that_older_files_st
 def test_the_legend_explains_every_case_of_a_project_change():
     meanings = CONTRACTS["saanphaen-change-authority"].meanings
     assert list(meanings["change_case"]) == [str(int(case)) for case in Case]
-    assert all(SHIPPED.find(text) for codes in meanings.values() for text in codes.values())
+    assert all(SHIPPED_CATALOGUE.find(text) for codes in meanings.values() for text in codes.values())
 
 
 def test_the_shipped_tables_pass_and_cannot_be_left_out():
@@ -100,7 +100,9 @@ def test_shipped_decisions_leave_ordinary_ids_to_the_offices():
 
 def test_every_input_has_an_english_label():
     inputs = [one for contract in CONTRACTS.values() for one in contract.inputs.values()]
-    assert [text for one in inputs for text in (one.label, *one.choices.values()) if not SHIPPED.find(text)] == []
+    assert [
+        text for one in inputs for text in (one.label, *one.choices.values()) if not SHIPPED_CATALOGUE.find(text)
+    ] == []
 
 
 def test_the_envelope_is_exact_to_the_satang():

@@ -11,7 +11,7 @@ from flask_babel import Babel
 
 from engine import Grid, GridColumn, GridRule
 from web.processes.text.expressions.known_values import KnownValue
-from web.processes.text.tables.analysis import describe_default_result, remarks_on
+from web.processes.text.tables.analysis import analyse_table, describe_default_result
 from web.processes.text.tables.cells import NUMBER, cell_to_feel
 
 KNOWN = {
@@ -51,7 +51,9 @@ def table(*rows: tuple[str, str], policy: str = "FIRST", otherwise: str = "") ->
     ],
 )
 def test_values_that_never_come_and_rules_that_are_never_reached(grid: Grid, expected: list[tuple[str, str]]) -> None:
-    assert [(one.rule, one.column) for one in remarks_on(grid, KNOWN) if "rule matches" not in one.message] == expected
+    assert [
+        (one.rule, one.column) for one in analyse_table(grid, KNOWN) if "rule matches" not in one.message
+    ] == expected
 
 
 def amounts(*cells: str, label: str = "วงเงิน", kind: str = "number", otherwise: str = "") -> Grid:
@@ -80,7 +82,7 @@ def amounts(*cells: str, label: str = "วงเงิน", kind: str = "number"
     ],
 )
 def test_what_no_rule_fits_is_told(grid: Grid, gaps: list[str]) -> None:
-    assert [one.message.removeprefix("No rule matches this case: ") for one in remarks_on(grid, KNOWN)] == gaps
+    assert [one.message.removeprefix("No rule matches this case: ") for one in analyse_table(grid, KNOWN)] == gaps
 
 
 def test_the_result_when_no_rule_fits() -> None:

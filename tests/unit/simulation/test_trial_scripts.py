@@ -7,7 +7,7 @@ from decimal import Decimal
 
 from workflows.simulation.test_runs.script import (
     AdvanceClock,
-    LastDay,
+    AdvanceToLastDay,
     MessageMove,
     Script,
     TaskAnswer,
@@ -23,7 +23,7 @@ SCRIPT = Script(
         TaskAnswer(element_id="draft", values={"budget": Decimal("1.50"), "rows": [{"name": "ก"}]}, outcome="approve"),
         MessageMove(name="answered", key="TH-52", values={"review": {"final": True}}),
         AdvanceClock(until=BEGINS + dt.timedelta(days=3)),
-        LastDay(element_id="draft", place=1),
+        AdvanceToLastDay(element_id="draft", place=1),
         TaskAnswer(element_id="draft", place=2),
     ),
 )
@@ -38,6 +38,6 @@ def test_a_stored_script_is_the_same_script() -> None:
 
 
 def test_whoever_goes_back_keeps_the_moves_before() -> None:
-    assert SCRIPT.upto(2).moves == SCRIPT.moves[:2]
-    assert SCRIPT.upto(-1).moves == ()
-    assert SCRIPT.upto(2).then(*SCRIPT.moves[2:]) == SCRIPT
+    assert SCRIPT.truncated(2).moves == SCRIPT.moves[:2]
+    assert SCRIPT.truncated(-1).moves == ()
+    assert SCRIPT.truncated(2).with_moves(*SCRIPT.moves[2:]) == SCRIPT

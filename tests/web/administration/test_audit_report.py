@@ -118,7 +118,7 @@ def test_what_a_repair_of_an_earlier_release_has_decided_is_pointed_out(
         monkeypatch.setattr(f"engine.repair.service.{guard}", lambda *_all: ())
     for module in ("sources", "handlers"):
         monkeypatch.setattr(f"workflows.plans.{module}.ensure_decided", lambda context, *_all: context.actor)
-    monkeypatch.setattr("workflows.plans.signing.decision_steps.BodiesDecide.note_skipped", lambda *_all: None)
+    monkeypatch.setattr("workflows.plans.signing.decision_steps.ReservedDecisionSteps.note_skipped", lambda *_all: None)
 
     def answer(run: str, step: str, **said: object) -> None:
         drafting.clock.advance(hours=1)

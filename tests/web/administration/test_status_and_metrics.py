@@ -70,7 +70,7 @@ def test_a_clock_set_back_hides_no_dead_worker_and_calls_no_living_one_silent(of
         living(office.clock.now())
         assert answers() == first == (False, 1, False)
     with office.engine.reading() as read:
-        assert [worker.name for worker in WorkerMonitor().look(read.session, read.now)] == [living._name]
+        assert [worker.name for worker in WorkerMonitor().read_workers(read.session, read.now)] == [living._name]
 
     office.clock.advance(hours=-1)
     answers()
@@ -89,7 +89,9 @@ def test_the_page_shows_workers_backlog_what_was_given_up_and_the_backups(
     assert "กำหนดเวลาและขั้นตอนของกระบวนการ" in page
     assert "ข้อความที่ส่งไม่สำเร็จ" in page
     assert "ไม่พบไฟล์สำรองข้อมูลบนเครื่องนี้" in page
-    monkeypatch.setattr(health_page, "last_good", lambda _folder: dt.datetime(2026, 11, 23, 19, 15, tzinfo=dt.UTC))
+    monkeypatch.setattr(
+        health_page, "last_intact_backup_at", lambda _folder: dt.datetime(2026, 11, 23, 19, 15, tzinfo=dt.UTC)
+    )
     parts = office.app.extensions["saanphaen"]
     office.app.extensions["saanphaen"] = replace(parts, settings=replace(parts.settings, settings=MACHINE))
     night = JobSchedule(ScheduleState.PLANNED, dt.datetime(2026, 11, 24, 19, 15, tzinfo=dt.UTC))

@@ -8,7 +8,7 @@ from tests.support.api.client import api
 from tests.support.engine import camunda_modeler
 from tests.support.engine.bpmn import bundle, process
 from tests.support.processes.customising import without_contracts
-from web.api.v2.keys import KeyKind, key_of
+from web.api.v2.keys import KeyKind, encode_key
 from workflows.administration.service_accounts.statutory_processes import STATUTORY, key_refusal, shipped_events
 from workflows.core.process_ids import SHIPPED
 from workflows.plans.schedule.cycles import NewCycle
@@ -144,7 +144,7 @@ def test_an_administrators_process_is_no_way_into_statutory_work(api):
         own("waiting").catch("wait", message="continue", key_='="a"').call("call", "=next"),
     ):
         api.engine.deploy(bundle(builder.end()))
-    key, chosen = key_of(KeyKind.INSTANCE, api.engine.start("waiting").id), {"next": "planning-cycle"}
+    key, chosen = encode_key(KeyKind.INSTANCE, api.engine.start("waiting").id), {"next": "planning-cycle"}
     post(client, "process-instances", 403, processDefinitionId="outer")
     post(client, "signals/broadcast", 403, signalName="alarm")
     for name in ("begin", "continue"):

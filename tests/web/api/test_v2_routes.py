@@ -16,8 +16,8 @@ from engine.services import queries, query_pages
 from engine.store import IncidentRow
 from tests.support.api.api_models import DESK, OTHER, OWN, THAI_ID, files, post, search, start, upload
 from tests.support.api.client import ALL, Api, api
-from web.api.v2.aliases import alias_of, original_of
-from web.api.v2.keys import KeyKind, element_key, id_of, instance_of_element
+from web.api.v2.aliases import from_api_id, to_api_id
+from web.api.v2.keys import KeyKind, decode_key, element_key, instance_of_element
 
 __all__ = ["api"]
 Route = tuple[str, str, str, dict[str, Any]]
@@ -175,14 +175,14 @@ def test_completion_applies_the_checks_of_the_form(api: Api, own: FlaskClient) -
     assert huge.status_code == 400
     sent = {"amount": 1.1, "day": "2026-03-02", "urgent": True, "lines": [{"count": 2}], "unit": "x", "order": "B"}
     post(own, f"{task}/completion", 204, variables=sent)
-    stored = api.engine.variables(str(id_of(KeyKind.INSTANCE, key)))
+    stored = api.engine.variables(str(decode_key(KeyKind.INSTANCE, key)))
     assert stored == {**sent, "amount": Decimal("1.1"), "day": dt.date(2026, 3, 2), "unit": OWN}
     post(own, f"{task}/completion", 409, variables=sent)
 
 
 def test_variables_are_plain_exact_json(api: Api, own: FlaskClient) -> None:
     key = start(own, "archive", variables={"a": {"$decimal": "1"}, "b": 10**30, "z": "x" * 9000})
-    api.engine.set_variables(str(id_of(KeyKind.INSTANCE, key)), {"c": [Decimal("1.50"), dt.timedelta(days=1)]})
+    api.engine.set_variables(str(decode_key(KeyKind.INSTANCE, key)), {"c": [Decimal("1.50"), dt.timedelta(days=1)]})
     *short, long = search(own, "variables", processInstanceKey=key)
     assert [one["value"] for one in short] == ['{"$decimal":"1"}', str(10**30), '[1.50,"P1D"]']
     assert long["isTruncated"]
@@ -206,8 +206,8 @@ def test_deployments_warn_or_refuse_and_a_timeout_leaves_the_instance_running(ap
 
 @pytest.mark.parametrize("identifier", ["order", "cafe", THAI_ID, "_hex_61", "1a"])
 def test_aliases_are_ascii_and_reversible(identifier: str) -> None:
-    assert alias_of(identifier).isascii()
-    assert original_of(alias_of(identifier)) == original_of(identifier) == identifier
+    assert to_api_id(identifier).isascii()
+    assert from_api_id(to_api_id(identifier)) == from_api_id(identifier) == identifier
 
 
 @pytest.mark.usefixtures("routes")

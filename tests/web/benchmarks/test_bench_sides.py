@@ -13,7 +13,7 @@ from web.benchmarks.baselines import flask_app
 from web.benchmarks.baselines.approvals import ApprovalBaseline
 from web.benchmarks.baselines.connections import BaselineConnection
 from web.benchmarks.baselines.due_timers import TimerBaseline
-from web.benchmarks.baselines.plain_spiffworkflow import NaivePeer
+from web.benchmarks.baselines.plain_spiffworkflow import PersistentSpiffWorkflow
 
 NOW = dt.datetime(2026, 11, 25, 3, 0, tzinfo=dt.UTC)
 
@@ -91,7 +91,7 @@ def test_the_floor_fires_each_due_timer_once(database_url: str) -> None:
 
 
 def test_the_naive_peer_really_runs_the_process(database_url: str) -> None:
-    with closing(NaivePeer(database_url)) as peer:
+    with closing(PersistentSpiffWorkflow(database_url)) as peer:
         approved, refused = peer.start({"unit": "TH-52"}), peer.start({"unit": "TH-51"})
 
         first = peer.open_task(approved)

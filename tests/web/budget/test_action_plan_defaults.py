@@ -10,21 +10,21 @@ from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.proposals import WEIR, register_plan
 from workflows.budget.action_plans.proposals.copy_projects import list_candidate_projects
 from workflows.budget.action_plans.screening.commands import record_results
-from workflows.budget.action_plans.screening.results import Y1, as_requested
+from workflows.budget.action_plans.screening.results import Y1, result_for_full_request
 from workflows.budget.action_plans.screening.submission import get_submission
 from workflows.budget.ledger.models import YearActivity, YearProject
-from workflows.budget.ledger.origins import origin_of
+from workflows.budget.ledger.origins import find_project_origin
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.ledger.states import StatementKind
-from workflows.budget.monitoring.releases.commands import release_year
+from workflows.budget.monitoring.releases.commands import publish_year_progress
 from workflows.core.calendar import day_of
 from workflows.plans.content.annual.ranked_list import ranked_list
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.project_names import works_named
-from workflows.plans.content.objects.tree import Content, Frame, Item
+from workflows.plans.content.objects.project_names import infer_kind_of_work
+from workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from workflows.plans.content.objects.values import Party
 from workflows.plans.content.queries import working_copy
-from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models.paper_record import PaperRecord
 from workflows.plans.queries.names import subjects
@@ -49,7 +49,7 @@ def found(browser, url, path):
     ["ยกระดับท่องเที่ยวชุมชน", "สร้างรายได้ให้ชุมชน", "ปรับปรุงพันธุ์ข้าว", "งบบริหารจัดการ"],
 )
 def test_an_unclear_name_suggests_no_kind_of_work(name):
-    assert works_named(name) is None
+    assert infer_kind_of_work(name) is None
 
 
 def test_proposing_begins_with_picking_and_a_name_answers_no_question(office):
@@ -60,7 +60,7 @@ def test_proposing_begins_with_picking_and_a_name_answers_no_question(office):
     assert found(agency, f"{task}?empty=1", "//form/@data-draft")
 
     agency.post(f"{office.url}/pick", {"uid": "weir"})
-    with office.engine.unit_of_work(office.actor("planner")) as uow, writing(uow, office.key) as copy:
+    with office.engine.unit_of_work(office.actor("planner")) as uow, edit_working_copy(uow, office.key) as copy:
         copy.add(Item(uid="flats", body=Project(name="ก่อสร้างแฟลตข้าราชการ")))
     (form,) = found(planner, f"{office.url}/proposals", "//form[@data-add-administration]")
     planner.post(form.action, dict(form.form_values()))
@@ -80,9 +80,9 @@ def test_a_submitted_plan_links_to_the_ledger_and_offers_the_screening_letter(of
     (project,) = office.rows(YearProject)
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         activity = get_submission(uow.session, get_document(uow.session, office.key)).activities["build"]
-        results = {"build": as_requested(activity, Y1)}
+        results = {"build": result_for_full_request(activity, Y1)}
         record_results(uow, office.document_id, results, source="หนังสือที่ นร 1112/ว 501")
-        plan, action_plan = origin_of(uow.session, project)
+        plan, action_plan = find_project_origin(uow.session, project)
 
     editions = [f"/plans/{entry.cycle}/TH-55/files/{entry.file_id}/content" for entry in (plan, action_plan)]
     for url in (*editions, f"{office.url}/ranking", f"{office.url}/proposals"):
@@ -114,7 +114,7 @@ def test_the_announcement_publishes_the_plan_at_the_offered_address(office):
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         line = NewLine(WEIR, 2_000_000_00, shares={activity.id: 2_000_000_00})
         record_statement(uow, activity.year_id, NewStatement(StatementKind.ACT, day_of(uow.now), [line]))
-        release_year(uow, activity.year_id)
+        publish_year_progress(uow, activity.year_id)
     (link,) = found(citizen, path, "//*[@data-progress-link]/@href")
     assert link == f"/p/TH-55/delivery/2571/projects/{activity.project_id}"
 
@@ -128,7 +128,7 @@ def test_the_announcement_publishes_the_plan_at_the_offered_address(office):
     ],
 )
 def test_only_planners_pick_for_the_provincial_office(name, lead, is_open):
-    frame = Frame(plan="", unit="TH-55", level="province", first_year=2028, last_year=2032, fiscal_year=2028)
+    frame = PlanFrame(plan="", unit="TH-55", level="province", first_year=2028, last_year=2032, fiscal_year=2028)
     project = Item(uid="a", body=Project(name=name, parties=(Party(name=lead),) if lead else ()))
     (candidate,) = list_candidate_projects(Content(frame, [project]), Content(frame, []))
     assert candidate.is_open_to(None)

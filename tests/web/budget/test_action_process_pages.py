@@ -11,7 +11,7 @@ from werkzeug.datastructures import MultiDict
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.plans.reviewing_bodies import fields_of
 from workflows.plans.content.annual.requests import basis_of
-from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.models import Decision, Document, Edition
 
 NEW = "/action-plans/new"
@@ -97,7 +97,7 @@ def test_the_nation_opens_several_units_with_their_envelopes(office):
     assert "จัดลำดับโครงการ" in admin.get(admin.post(NEW, form).location).text
     documents = office.rows(Document)
     with office.engine.reading() as read:
-        envelopes = {one.unit: basis_of(content_of(read.session, one)).envelope for one in documents}
+        envelopes = {one.unit: basis_of(get_working_content(read.session, one)).envelope for one in documents}
     assert envelopes == {"NU2": 400_000_000_00, "TH-55": None}
 
 

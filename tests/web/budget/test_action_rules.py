@@ -17,8 +17,8 @@ from workflows.budget.action_plans.rules.envelope import envelope_range
 from workflows.plans.content.objects.annual_values import Evidence
 from workflows.plans.content.objects.rule_facts import Facts, Works
 from workflows.plans.content.queries import content_file, load_working_copy
-from workflows.plans.content.storage.sealing import bytes_of
-from workflows.plans.content.storage.working_copy import uid_of, writing
+from workflows.plans.content.storage.sealing import read_content_bytes
+from workflows.plans.content.storage.working_copy import derive_uid, edit_working_copy
 from workflows.plans.editions.lifecycle import get_document
 from workflows.processes import definitions
 from workflows.processes.shipped.commands import upgrade
@@ -34,11 +34,11 @@ def office(database_url, tmp_path):
 
 
 def change(office, uid, satang=None, **request):
-    with office.engine.unit_of_work(office.actor("planner")) as uow, writing(uow, office.key) as copy:
-        project, activity = copy.find(uid).body, copy.find(uid_of(uid)).body
+    with office.engine.unit_of_work(office.actor("planner")) as uow, edit_working_copy(uow, office.key) as copy:
+        project, activity = copy.find(uid).body, copy.find(derive_uid(uid)).body
         copy.change(uid, replace(project, request=replace(project.request, **request)))
         if satang:
-            copy.change(uid_of(uid), replace(activity, money=(replace(activity.money[0], satang=satang),)))
+            copy.change(derive_uid(uid), replace(activity, money=(replace(activity.money[0], satang=satang),)))
     return check(office, uid)
 
 
@@ -69,7 +69,7 @@ def deploy_and_adopt(office, *edits):
 def recorded(office):
     with office.engine.reading() as read:
         file = content_file(read, office.key)[1]
-        return file.sha256, orjson.loads(bytes_of(read.session, file))["checks"]
+        return file.sha256, orjson.loads(read_content_bytes(read.session, file))["checks"]
 
 
 def submit(browser, address, action, fields):

@@ -128,7 +128,7 @@ def test_an_allotment_counts_a_transfer_once(office, reflects):
     with office.engine.unit_of_work() as uow:
         line = next(one.line for one in load_year_position(uow.session, 1).lines["allotment"] if one.remainder)
         confirm_shares(uow, 1, {line.id: {1: MILLION, 4: line.amount - MILLION}})
-    halves = [position(office).of(key).budget * 2 // MILLION for key in (1, 3, None)]
+    halves = [position(office).activity_or_pool(key).budget * 2 // MILLION for key in (1, 3, None)]
     assert halves == ([14, 5, 1] if reflects else [16, 3, 1])
     form = html.fromstring(planner.get("/budget/1/statements/new?correct=1").text)
     assert bool(form.xpath("//*[@name='v:includes_transfers'][@checked]")) == reflects

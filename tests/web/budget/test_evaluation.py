@@ -17,14 +17,14 @@ from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.budget.progress import report
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
 from workflows import install
-from workflows.budget.evaluation.chapter import result_lines
+from workflows.budget.evaluation.chapter import build_results_chapter
 from workflows.budget.evaluation.commands import conclude_evaluation, reopen_evaluation, save_judgement, save_lesson
-from workflows.budget.evaluation.next_plan import answer_lesson, lessons_for, open_lessons
+from workflows.budget.evaluation.next_plan import answer_lesson, count_open_lessons, lessons_for
 from workflows.budget.evaluation.queries import evaluation_figures
 from workflows.budget.evaluation.scopes import EvaluationScope
 from workflows.budget.monitoring.actuals import record_actual
 from workflows.budget.monitoring.indicators import IndicatorPoint
-from workflows.budget.monitoring.releases.commands import release_year, withdraw_year
+from workflows.budget.monitoring.releases.commands import publish_year_progress, unpublish_year_progress
 from workflows.budget.monitoring.reports.status import reported_statuses
 from workflows.core.calendar import day_of
 from workflows.data.releases.commands import release
@@ -155,7 +155,7 @@ def test_a_judgement_survives_the_registration_of_a_plan(office):
 def test_the_next_plan_opens_with_results_and_lessons(office, start):
     if start == "last_year":
         register_old_plan(office)
-    run(office, release_year, office.year.id)
+    run(office, publish_year_progress, office.year.id)
     run(office, save_lesson, YEAR, "a", "road", "ขอใช้ที่ดินก่อน")
     planner = office.browser("planner")
     assert "data-open-lessons" in planner.get(f"/tasks/{office.task('work_plan').id}").text
@@ -192,13 +192,13 @@ def test_a_revision_gets_only_the_lessons_that_its_plan_has_not_answered(office)
     office.do("planner", "adopt_criteria", calendar=usual_calendar(ADOPTED), **circular)
     with office.engine.reading() as uow:
         assert [one.lesson.id for one in lessons_for(uow.session, "FY2572-REV/TH-55")] == [second]
-        assert open_lessons(uow.session, office.key) == 0
+        assert count_open_lessons(uow.session, office.key) == 0
 
 
 def test_the_chapter_has_only_public_values(office):
     def shown():
         (plan,) = office.rows(Document, Document.plan_key == office.key)
-        text = str(run(office, lambda uow: result_lines(uow.session, plan, day_of(uow.now))))
+        text = str(run(office, lambda uow: build_results_chapter(uow.session, plan, day_of(uow.now))))
         return [one for one in ("980.5", "777", "888", "ยังไม่เผยแพร่ผล") if one in text]
 
     register_old_plan(office)
@@ -213,18 +213,18 @@ def test_the_chapter_has_only_public_values(office):
 def test_the_chapter_has_ledger_totals_only_while_they_are_released(office):
     def shown():
         (plan,) = office.rows(Document, Document.plan_key == office.key)
-        text = str(run(office, lambda uow: result_lines(uow.session, plan, day_of(uow.now))))
+        text = str(run(office, lambda uow: build_results_chapter(uow.session, plan, day_of(uow.now))))
         return [one for one in ("เบิกจ่ายแล้ว 5,000,000 บาท", "ได้รับงบประมาณ 12", "ล่าสุดของปี พ.ศ. 2569") if one in text]
 
     assert shown() == ["ล่าสุดของปี พ.ศ. 2569"]
-    run(office, release_year, office.year.id)
+    run(office, publish_year_progress, office.year.id)
     assert shown() == ["เบิกจ่ายแล้ว 5,000,000 บาท", "ได้รับงบประมาณ 12"]
-    run(office, withdraw_year, office.year.id)
+    run(office, unpublish_year_progress, office.year.id)
     assert shown() == ["ล่าสุดของปี พ.ศ. 2569"]
 
 
 def test_budget_years_alone_give_judgements_lessons_and_gaps(office):
-    run(office, release_year, office.year.id)
+    run(office, publish_year_progress, office.year.id)
     run(office, save_judgement, YEAR, "overall", "ช้ากว่าที่คาด")
     run(office, save_judgement, YEAR, figures(office, YEAR).issues[0].key, "ได้ผลบางส่วน")
     for text, used in (("ซื้อก่อนฝน", True), ("รวมงานเล็ก", False)):
@@ -233,7 +233,7 @@ def test_budget_years_alone_give_judgements_lessons_and_gaps(office):
 
     def shown():
         (plan,) = office.rows(Document, Document.plan_key == office.key)
-        text = str(run(office, lambda uow: result_lines(uow.session, plan, day_of(uow.now))))
+        text = str(run(office, lambda uow: build_results_chapter(uow.session, plan, day_of(uow.now))))
         assert "ไม่มีข้อมูลการเบิกจ่าย 6,000,000 บาท" in text
         return [one for one in ("2569: ช้ากว่าที่คาด", "ได้ผลบางส่วน", "ซื้อก่อนฝน", "รวมงานเล็ก") if one in text]
 

@@ -107,7 +107,7 @@ def propose(office):
 )
 def test_every_order_gives_the_same_links(database_url, tmp_path, monkeypatch, steps, seals_issues):
     if not seals_issues:  # Earlier releases sealed only the typed names.
-        monkeypatch.setattr("workflows.plans.registration.lists.with_issues", lambda content: content)
+        monkeypatch.setattr("workflows.plans.registration.lists.with_derived_issues", lambda content: content)
         monkeypatch.setattr("workflows.plans.registration.lists.unlinked_issue_names", lambda _items: ())
     with closing(ActionOffice(database_url, tmp_path, opened=False)) as office:
         for step in steps:
@@ -120,7 +120,7 @@ def test_every_order_gives_the_same_links(database_url, tmp_path, monkeypatch, s
 
     road = plan.every(Project)[0]
     assert [issue.body.name for issue in plan.every(Issue)] == [FARMING, TRANSPORT]
-    assert [plan.above(item).body.name for item in plan.every(Indicator)] == [FARMING, FARMING, TRANSPORT]
+    assert [plan.parent_of(item).body.name for item in plan.every(Indicator)] == [FARMING, FARMING, TRANSPORT]
     assert [party.unit for party in road.body.parties] == [office.highways]
     assert (recorded.owner, recorded.issue_name) == (office.highways, TRANSPORT)
     assert recorded.issue_uid == issues_of(plan, road)[0].uid

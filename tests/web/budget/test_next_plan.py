@@ -17,13 +17,13 @@ from workflows.budget.evaluation.carried_results import is_contracted_one_off, i
 from workflows.budget.evaluation.figures import DeliveryResult, ProjectResult, ProjectYear
 from workflows.budget.evaluation.planned_results import PlanOutline
 from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.origins import match_projects, origin_of
+from workflows.budget.ledger.origins import find_project_origin, match_projects
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.ledger.states import StatementKind
 from workflows.budget.monitoring.actuals import record_actual
 from workflows.budget.monitoring.indicators import IndicatorPoint
 from workflows.budget.monitoring.project_status import ProjectStatus
-from workflows.budget.monitoring.releases.commands import release_year, withdraw_year
+from workflows.budget.monitoring.releases.commands import publish_year_progress, unpublish_year_progress
 from workflows.budget.monitoring.releases.plan_progress import ReleasedProgress
 from workflows.core.calendar import day_of
 from workflows.plans.content.errors import SealBroken
@@ -33,7 +33,7 @@ from workflows.plans.content.objects.kinds import Issue, Project
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind, Link
 from workflows.plans.content.queries import working_copy
-from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.content.storage.working_copy import edit_working_copy
 
 NEXT = "/plans/FY2571-NEW/TH-55"
 
@@ -49,7 +49,7 @@ def office(database_url, tmp_path):
 def test_a_project_is_traced_to_its_plan_by_uid_or_name(office):
     projects = office.rows(YearProject)
     with office.engine.reading() as read:
-        plans = {project.uid: origin_of(read.session, project).plan for project in projects}
+        plans = {project.uid: find_project_origin(read.session, project).plan for project in projects}
     assert {uid: plan.uid for uid, plan in plans.items() if plan} == {"road": "road", "water": "same-name"}
     assert plans["road"].announced_on.year == 2022
 
@@ -201,13 +201,13 @@ def test_the_public_plan_follows_only_released_progress(office):
         return page.xpath("//*[@data-progress-link]/@href"), {offer.rpartition("/")[2] for offer in offers}
 
     with office.engine.unit_of_work(office.actor("planner")) as uow:
-        release_year(uow, office.year.id)
+        publish_year_progress(uow, office.year.id)
         report(uow, office.year, "water", milestone="finished")
     pages = [f"/p/TH-55/delivery/2569/projects/{office.year.projects[uid]}" for uid in ("road", "water")]
     assert links() == (pages, {"same-name", "never", "early"})
     assert [links(page)[1] for page in pages] == [set(), {"water#offer"}]
     with office.engine.unit_of_work(office.actor("planner")) as uow:
-        withdraw_year(uow, office.year.id)
+        unpublish_year_progress(uow, office.year.id)
     assert links() == ([], {"road", "same-name", "never", "early"})
 
 
@@ -217,7 +217,7 @@ def test_a_project_with_a_later_planned_year_is_not_finished():
 
 def test_a_namesake_is_not_copied_and_a_copy_follows_a_matched_issue_name(office):
     matched = Link(kind=Kind.ISSUE, uid="economy", typed="การท่องเที่ยวและเศรษฐกิจชุมชน")
-    with office.engine.unit_of_work(office.actor("planner")) as uow, writing(uow, office.key) as copy:
+    with office.engine.unit_of_work(office.actor("planner")) as uow, edit_working_copy(uow, office.key) as copy:
         copy.add(Item(uid="economy", body=Issue(name="เศรษฐกิจสร้างสรรค์")))
         copy.add(Item(uid="imported", body=Project(name="ถนนท่องเที่ยว", links=(matched,))))
     planner = office.browser("planner")

@@ -23,7 +23,7 @@ from web.core.composition import EXTENSION
 from workflows.budget.evaluation.scopes import EvaluationScope
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.ledger.years import ActivityRow, ProjectRow
-from workflows.budget.monitoring.releases.commands import release_year
+from workflows.budget.monitoring.releases.commands import publish_year_progress
 from workflows.budget.monitoring.reports.recording import Spending
 from workflows.budget.monitoring.year_end.commands import release_leftover, settle_year
 from workflows.budget.monitoring.year_end.settlement import SettlementDecision
@@ -160,7 +160,7 @@ class Outputs:
     """Everything that the product says about the year on one day."""
 
     def __init__(self, year):
-        year.run(release_year)
+        year.run(publish_year_progress)
         self.browser = year.browser("planner")
         self.api = Api(year).client("TH-55")
         self.table = self.page("/budget/1/projects")

@@ -20,7 +20,7 @@ from workflows.budget.action_plans.proposals.editing import RequestEdit, edit_re
 from workflows.budget.action_plans.ranking.commands import move_project
 from workflows.plans.content import commands
 from workflows.plans.content.annual.requests import Funder, basis_of, funder_of, requested_amount
-from workflows.plans.content.checks.findings import Gap, findings_of
+from workflows.plans.content.checks.findings import Gap, list_open_findings
 from workflows.plans.content.errors import StructureReadOnly
 from workflows.plans.content.history.undo import undo
 from workflows.plans.content.models import ContentChange
@@ -103,10 +103,10 @@ def test_picking_copies_one_year_once_and_the_structure_is_read_only(office):
     weir = content.items["weir"].body
 
     assert content.items.keys() == {"annual-basis", "issue", "water", "weir", "build", "canal", "dig"}
-    assert content.of_projects(requested_amount) == {"weir": 2_000_000_25, "canal": 9_000_000_00}
+    assert content.map_projects(requested_amount) == {"weir": 2_000_000_25, "canal": 9_000_000_00}
     assert (weir.reason, weir.codes[0].value, weir.links[0].uid, weir.parties) == ("ขาดน้ำ", "71-1", "water", (FARMING,))
     assert request(office, "canal").ministry == "กรมชลประทาน"
-    assert {one.code for one in findings_of(content)} == {Gap.BRIEF_INCOMPLETE, Gap.NO_PLACE, Gap.NO_OFFICE}
+    assert {one.code for one in list_open_findings(content)} == {Gap.BRIEF_INCOMPLETE, Gap.NO_PLACE, Gap.NO_OFFICE}
     with pytest.raises(StructureReadOnly):
         do(office, commands.change, "issue", Issue(name="อื่น"), revision=1)
     planner = office.browser("planner")
@@ -211,7 +211,7 @@ def test_an_import_leaves_out_other_years_and_flags_issues_only_with_a_developme
     preview = import_list(bare, planner, ("ชื่อโครงการ", "ประเด็นการพัฒนา", "งบประมาณ"), *rows)
 
     def unmatched():
-        return [one.field for one in findings_of(do(bare, working_copy)) if one.code is Gap.UNMATCHED]
+        return [one.field for one in list_open_findings(do(bare, working_copy)) if one.code is Gap.UNMATCHED]
 
     assert found(preview, "//*[@data-other-years]/text()") == ["ระบบไม่นำเข้าแถวของปีงบประมาณอื่น: 3"]
     assert "เฉพาะปีงบประมาณ พ.ศ. 2571 รวม 870,000 บาท โดยนับรวมจำนวนเงินที่ไม่ระบุปี" in preview.text

@@ -18,7 +18,7 @@ from workflows.plans.content.annual.ranked_list import ranked_list
 from workflows.plans.content.objects.kinds import Activity
 from workflows.plans.content.objects.rule_facts import Facts, Works
 from workflows.plans.content.objects.values import Money
-from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.models import FileRead
 
 JSON = {"Accept": "application/json"}
@@ -103,7 +103,7 @@ def test_of_two_simultaneous_moves_one_is_saved_and_the_other_is_refused(office)
 def test_the_secretary_cuts_drops_and_undoes_without_touching_other_money(office):
     office.play_to("committee_resolution")
     others = (Money(year=2028, satang=7, source="อปท."), Money(year=2029, satang=9))
-    with office.engine.unit_of_work(office.actor("planner")) as uow, writing(uow, office.key) as copy:
+    with office.engine.unit_of_work(office.actor("planner")) as uow, edit_working_copy(uow, office.key) as copy:
         copy.change("b-0", Activity(name="ฝาย", money=(Money(year=2028, satang=MILLION), *others)))
     browser, before = office.browser("secretary"), ranked_list(content(office)).version
     page, editor = page_of(browser, f"{office.url}?edit=b"), "//*[@data-ranking-editor]/td/form"

@@ -17,8 +17,8 @@ from workflows.budget.ledger.statements import NewLine, NewStatement, record_sta
 from workflows.budget.ledger.states import StatementKind
 from workflows.budget.monitoring.indicators import IndicatorPoint, IndicatorStatus, indicators_for
 from workflows.budget.monitoring.national.commands import record_report, set_targets
-from workflows.budget.monitoring.national.figures import SpendingFigures, history_of, latest_reports
-from workflows.budget.monitoring.national.targets import targets_of
+from workflows.budget.monitoring.national.figures import SpendingFigures, latest_reports, national_spending_history
+from workflows.budget.monitoring.national.targets import load_spending_targets
 from workflows.data.observations import Observation, ObservationOrigin
 from workflows.data.recording import record
 from workflows.data.states import Channel
@@ -42,7 +42,7 @@ def query(office, function, scope="TH-55", year=2569):
 
 
 def paid(office, unit="TH-55"):
-    return [one.paid // MILLION for one in query(office, history_of, unit).values()]
+    return [one.paid // MILLION for one in query(office, national_spending_history, unit).values()]
 
 
 def open_year(office):
@@ -80,7 +80,7 @@ def test_repeated_older_corrected_and_undone_imports(office):
     for url, before in ((corrected, [15, 51]), (first, [15, 50]), (older, [15])):
         assert paid(office) == before
         submit(planner, f"{url}/undo")
-    assert (paid(office), query(office, targets_of).at(DAY).percent) == ([], 87)
+    assert (paid(office), query(office, load_spending_targets).at(DAY).percent) == ([], 87)
     assert upload(planner, report_file(day="6 มีนาคม 2590")).status_code == 422
 
 
@@ -88,7 +88,7 @@ def test_only_a_national_office_changes_what_other_units_see(office):
     planner = office.browser("planner")
     import_report(planner)
     assert set(query(office, latest_reports, ["TH-55", "TH-52", "TH"])) == {"TH-55"}
-    assert query(office, targets_of, "TH-52").at(DAY).percent == 87
+    assert query(office, load_spending_targets, "TH-52").at(DAY).percent == 87
     for scope in ("TH", "TH-52"):
         with pytest.raises(NotAuthorized), office.engine.unit_of_work(office.actor("planner")) as uow:
             record_report(uow, scope, 2569, DAY, {"TH-52": SpendingFigures(1, 0, 0)})
@@ -116,7 +116,7 @@ def test_targets_are_revised_but_never_interpolated(office):
         )
     assert submit(planner, TARGETS, {"used_all_9": "80"}).status_code == 422
     submit(planner, TARGETS, {"used_all_3": "๓๗.๕ %", "used_all_9": "80", "used_all_10": "", "source": "ว 1"})
-    targets = query(office, targets_of)
+    targets = query(office, load_spending_targets)
     assert targets.at(DAY) == (80, dt.date(2026, 6, 30), "ว 1")
     assert targets.last_due(DAY) == (Decimal("37.5"), dt.date(2025, 12, 31), "ว 1")
     assert (targets.at(dt.date(2026, 7, 1)), targets.at(DAY, "paid")) == (None, None)
@@ -132,7 +132,7 @@ def test_an_older_client_saves_only_the_targets_that_it_changed(office):
     submit(planner, TARGETS, {"used_all_9": "80", "source": "ว 1"})
     cells = {"used_all_9": "79", "was_used_all_9": "79", "used_all_3": "37.5", "was_used_all_3": "", "source": "ว 2"}
     assert planner.post(TARGETS, cells).status_code == 303
-    targets = query(office, targets_of)
+    targets = query(office, load_spending_targets)
     assert (targets.at(DAY)[0], targets.last_due(DAY)[0]) == (80, Decimal("37.5"))
 
 

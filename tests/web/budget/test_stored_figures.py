@@ -16,7 +16,7 @@ from workflows.budget.evaluation.chapter import OUTCOME_LABELS, PART_LABELS
 from workflows.budget.evaluation.commands import conclude_evaluation
 from workflows.budget.evaluation.queries import find_evaluation
 from workflows.budget.evaluation.scopes import EvaluationScope
-from workflows.budget.monitoring.releases.commands import release_year
+from workflows.budget.monitoring.releases.commands import publish_year_progress
 from workflows.budget.monitoring.releases.queries import current_release
 from workflows.budget.monitoring.reports.recording import NewReport, record_reports
 from workflows.budget.monitoring.year_end.commands import settle_year
@@ -48,7 +48,7 @@ def test_a_lapsed_project_reads_the_same_in_both_formats(database_url, tmp_path)
         office.run(record_reports, [NewReport(2, dt.date(2026, 7, 1), percent=0, expected_end=EXPECTED_END)])
         office.spend(SPENT | {"weir": (0, 0)})
         office.run(settle_year)
-        office.run(release_year)
+        office.run(publish_year_progress)
         with office.engine.unit_of_work(office.actor("planner")) as uow:
             conclude_evaluation(uow, SCOPE)
         public, statuses, amounts = shown(office)

@@ -7,7 +7,7 @@ import pytest
 import web.core.composition
 from engine import DatabaseUnavailable
 from tests.support.web import Browser, Office
-from web.core.permissions.route_guards import UndeclaredAccess, access_of
+from web.core.permissions.route_guards import UndeclaredAccess, declared_access
 
 
 def test_an_unknown_page_is_told_in_thai(office: Office) -> None:
@@ -94,7 +94,7 @@ def test_every_answer_has_the_strict_headers(office: Office) -> None:
 def test_every_route_of_the_application_declares_its_access(office: Office) -> None:
     rules = {rule.endpoint for rule in office.app.url_map.iter_rules()}
 
-    assert {access_of(office.app, endpoint).kind for endpoint in rules} <= {"public", "signed_in", "role"}
+    assert {declared_access(office.app, endpoint).kind for endpoint in rules} <= {"public", "signed_in", "role"}
     assert issubclass(UndeclaredAccess, Exception)
 
 

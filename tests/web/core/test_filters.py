@@ -47,7 +47,7 @@ def product(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Product]:
     product.open_cycle([code for code, place in places.items() if place.region in REGIONS], fiscal_year=2576)
     product.clock.advance(days=28)
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(listing, "PAGE", 9)
+        patch.setattr(listing, "PAGE_SIZE", 9)
         yield product
     product.close()
 

@@ -15,7 +15,7 @@ from web.administration.privacy.anonymisation import anonymise
 from web.administration.privacy.person import named_subject
 from web.core.help import guide
 from web.core.search.sources import GROUPS
-from workflows.core.search.indexing import insert_entries, row_of
+from workflows.core.search.indexing import build_index_row, insert_entries
 from workflows.core.search.models import SearchEntry
 from workflows.core.search.sources import IndexableEntry
 from workflows.core.search.terms import SearchTerms
@@ -26,7 +26,7 @@ from workflows.participation.committees.models import Meeting
 from workflows.plans.models import Consultation, Document, Opinion
 from workflows.plans.search.content import ReadableContent
 from workflows.simulation.demo.english import translate_text
-from workflows.simulation.replay.people import agency_of
+from workflows.simulation.replay.people import agency_position
 
 PLANNER = "province_strategy@TH-52"
 NEIGHBOUR = "province_strategy@TH-51"
@@ -126,14 +126,14 @@ def test_a_draft_is_found_by_its_unit_and_in_part_by_an_assigned_office(site):
     def drafts(position):
         return {link for link in site.links(position, "แม่ฮ่องสอน เกษตร", "plans") if "/TH-58/content/" in link}
 
-    assigned = drafts(agency_of("TH-58"))
+    assigned = drafts(agency_position("TH-58"))
     assert set() < assigned < drafts("province_strategy@TH-58")
-    assert all(site.opens(agency_of("TH-58"), link) for link in assigned)
+    assert all(site.opens(agency_position("TH-58"), link) for link in assigned)
     assert not any(map(drafts, (ADMIN, PLANNER, "nesdc@TH", "local_government@TH-58-PAO")))
 
 
 def test_a_partner_finds_the_invitation_but_not_the_minutes(site):
-    partner = agency_of("TH-51")
+    partner = agency_position("TH-51")
 
     assert site.links(partner, "ลพ ๐๐๑๗.๒/ว๘๑๒", "letters")
     assert site.links(NEIGHBOUR, "รายงานการประชุม", "letters")
@@ -148,7 +148,7 @@ def test_people_of_another_province_are_not_found(site):
 
 
 def test_masked_words_are_neither_found_nor_counted_nor_shown(site):
-    partner = agency_of("TH-52")
+    partner = agency_position("TH-52")
     before = site.page(partner, "ดอยงาม").text_content()
     site.add_opinion("นายบุญเหลือ ดอยงาม ขอกังหันลม โทร 0812345678", speaker="นายบุญเหลือ ดอยงาม")
 
@@ -169,7 +169,7 @@ def test_only_the_unit_and_auditors_find_a_held_opinion(site):
     finders = {position for position in positions if site.links(position, "กระเช้าลอยฟ้า", "opinions")}
 
     assert finders == {position for position in positions if position.endswith("@TH-52")} | {"auditor@TH"}
-    assert site.links(agency_of("TH-52"), "เรือดำน้ำ") == []
+    assert site.links(agency_position("TH-52"), "เรือดำน้ำ") == []
     (link,) = site.links(PLANNER, "เรือดำน้ำ")
     assert site.browser(PLANNER).get(link).text.count("data-opinion=") == 1
 
@@ -288,7 +288,7 @@ def test_english_finds_the_same_opinions_as_thai(site):
     for columns in ({}, {"state": "held"}, {"channel": "site"}):
         site.add_opinion("สร้างแนวกันไฟป่าชุมชน", **columns)
 
-    for position, count in ((PLANNER, 3), (agency_of("TH-52"), 1), (NEIGHBOUR, 0)):
+    for position, count in ((PLANNER, 3), (agency_position("TH-52"), 1), (NEIGHBOUR, 0)):
         english = site.links(position, "lampang build community firebreaks", "opinions")
         assert english == site.links(position, "ลำปาง สร้างแนวกันไฟป่าชุมชน", "opinions")
         assert len(english) == count
@@ -329,7 +329,7 @@ def test_an_activity_named_like_its_project_is_listed_only_if_the_project_is_not
         for kind, title, text in parts
     )
     with site.engine.unit_of_work() as uow:
-        insert_entries(uow.session, [row_of("draft", entry) for entry in entries])
+        insert_entries(uow.session, [build_index_row("draft", entry) for entry in entries])
 
         for query, kind in (("ทางเดินไม้", "project"), ("ริมบึง", "activity")):
             hits = ReadableContent([0], [], {}).find(uow.session, SearchTerms.parse(query), "project", limit=5)

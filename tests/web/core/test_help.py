@@ -14,7 +14,7 @@ from web.core.help.task_guides import guide_url
 from web.core.http.preferences import LANGUAGES
 from web.release.translations import catalogue_files, read_catalogue
 from workflows.organization.roles import ROLES
-from workflows.organization.translations.catalogue import SHIPPED
+from workflows.organization.translations.catalogue import SHIPPED_CATALOGUE
 from workflows.organization.translations.sources import source_texts
 
 DEFINITIONS = guide.PAGES.parents[3] / "workflows" / "processes" / "definitions"
@@ -106,9 +106,9 @@ def test_every_shipped_task_has_one_how_to_and_other_tasks_get_the_general_one(o
 
 def test_every_quoted_label_is_in_the_interface_with_that_translation():
     known = {(message.string, message.id) for path in catalogue_files() for message in read_catalogue(path)}
-    known |= {(name, SHIPPED.find(name)) for name, _roles in shipped_tasks()}
+    known |= {(name, SHIPPED_CATALOGUE.find(name)) for name, _roles in shipped_tasks()}
     forms = {path.name: path.read_bytes() for path in DEFINITIONS.rglob("*.form")}
-    known |= {(text, SHIPPED.find(text)) for text in source_texts(forms)}
+    known |= {(text, SHIPPED_CATALOGUE.find(text)) for text in source_texts(forms)}
     quoted = [
         (slug, pair)
         for slug, page in guide.pages("th").items()

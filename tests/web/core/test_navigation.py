@@ -11,7 +11,7 @@ from lxml import html
 
 from tests.support.web import Office
 from tests.support.web_areas import PLACES
-from web.core.navigation import menu_of
+from web.core.navigation import build_menu
 from web.core.permissions.route_guards import may_open
 from workflows.organization.roles import ROLES
 
@@ -35,7 +35,7 @@ def test_every_role_has_at_most_six_entries_which_list_each_of_its_pages_once(of
             if acting.role == "auditor":
                 allowed.remove("tasks.inbox")
 
-            menu = menu_of(user)
+            menu = build_menu(user)
 
             assert len(menu) <= 6, acting
             assert menu[0].url == ("/audit" if acting.role == "auditor" else "/tasks")

@@ -11,9 +11,9 @@ import pytest
 
 import web
 from engine import EngineError
-from web.core.error_pages.error_handlers import status_of
+from web.core.error_pages.error_handlers import http_status_for_error
 from web.core.error_pages.error_messages import ERROR_MESSAGES as RULES
-from web.core.error_pages.field_errors import refusal_of
+from web.core.error_pages.field_errors import describe_form_refusal
 from workflows.core.errors import DomainError
 
 ROOT = Path(web.__file__).parents[1]
@@ -49,13 +49,17 @@ def refusals() -> dict[str, DomainError | EngineError]:
 @pytest.mark.usefixtures("english")
 def test_each_code_has_its_rule_or_is_named_here_with_why_it_needs_none() -> None:
     found = refusals()
-    told = {code: refusal_of(one, status_of(one)) for code, one in found.items() if status_of(one) != 404}
-    general = {refusal_of(Exception(), status).words for status in (403, 409, 413, 422)}
+    told = {
+        code: describe_form_refusal(one, http_status_for_error(one))
+        for code, one in found.items()
+        if http_status_for_error(one) != 404
+    }
+    general = {describe_form_refusal(Exception(), status).message for status in (403, 409, 413, 422)}
 
-    without = {code for code, refusal in told.items() if refusal.words in general}
+    without = {code for code, refusal in told.items() if refusal.message in general}
 
     assert without == NOT_FROM_A_PAGE | NO_REFUSAL | TOLD_BY_ITS_VIEW | SAID_BY_STATUS | SOMEBODY_WAS_FASTER
     assert all(told[code].is_outdated for code in SOMEBODY_WAS_FASTER)
     assert set(RULES) <= set(found)
-    assert told["role_name_taken"].words == "Another role has this name. Give another one."
-    assert told["task_already_claimed"].words.startswith("Someone else has claimed this task.")
+    assert told["role_name_taken"].message == "Another role has this name. Give another one."
+    assert told["task_already_claimed"].message.startswith("Someone else has claimed this task.")

@@ -94,7 +94,7 @@ def test_kinds_and_scanner_are_read() -> None:
 
 def test_a_port_that_no_machine_has_is_refused() -> None:
     with pytest.raises(SettingsError, match="SAANPHAEN_PORT: expected the number of a port, at most 65535"):
-        Settings.from_env({"SAANPHAEN_PORT": "99999"}, signs=False)
+        Settings.from_env({"SAANPHAEN_PORT": "99999"}, signs_cookies=False)
 
 
 @pytest.mark.parametrize(

@@ -19,7 +19,7 @@ from tests.support.product import Product
 from web.core.text.periods import period_label
 from web.data.pages import sentences, views
 from web.data.uses import MeasureUse
-from workflows.data.decisions import undo
+from workflows.data.decisions import undo_batches
 from workflows.data.measures import MeasureDescription, add_measure
 from workflows.data.models import Measure
 from workflows.data.observations import ObservationOrigin
@@ -164,7 +164,7 @@ def test_a_citation_shows_its_own_number_and_source_after_a_revision_and_an_undo
     assert not site.open(f"{citation}2").text("superseded")
     for batch in (2, 1):
         with site.product.engine.unit_of_work() as uow:
-            undo(uow.session, [batch], actor=SYSTEM, now=NOW)
+            undo_batches(uow.session, [batch], actor=SYSTEM, now=NOW)
     assert site.open(f"{citation}2").text("value") == "12 คน"
     assert "undone" in site.text("superseded")
     assert {site.browser.get(f"{site.url}{citation}{version}").status_code for version in (9, 2**40, 2**70)} == {404}
@@ -326,7 +326,7 @@ def test_a_withdrawn_series_is_reachable_only_by_citation(on_both):
         catalogue = Catalogue(uow.session)
         again = catalogue.record({"2022": 777}, dimensions={"row": "mislabelled"})
         assert catalogue.numbers == {"2022": 777}
-        undo(uow.session, again.batch_ids, actor=SYSTEM, now=NOW)
+        undo_batches(uow.session, again.batch_ids, actor=SYSTEM, now=NOW)
         assert catalogue.numbers == {}
 
 

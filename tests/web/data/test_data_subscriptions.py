@@ -81,7 +81,7 @@ class Scenario:
             stored = uow.session.get_one(StoredImport, import_id)
             if choices:
                 reader = DataReader("TH-52", DataOptions.of(store.options_of(stored)))
-                parsed = read_table(uow.session, reader, store.source_of(stored), choices)
+                parsed = read_table(uow.session, reader, store.stored_cells_of(stored), choices)
                 store.replace_reading(stored, parsed, revision=stored.revision, now=uow.now)
             apply_import(uow, stored)
         self.wait()
@@ -199,7 +199,7 @@ def test_a_crash_is_reported_and_keeps_the_schedule(s, monkeypatch):
 
 
 def test_no_transaction_is_open_during_a_request(s, monkeypatch):
-    monkeypatch.setattr("workflows.core.jobs.queue.HEARTBEAT", 3600)
+    monkeypatch.setattr("workflows.core.jobs.queue.HEARTBEAT_SECONDS", 3600)
     browser, steps, open_counts = s.product.browser(s.actor.id), [], []
     s.site.before_request = lambda: open_counts.append(sum(steps))
 

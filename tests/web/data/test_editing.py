@@ -9,7 +9,7 @@ import pytest
 from engine import NotAuthorized
 from tests.support.data.catalogue import Catalogue, record_values
 from tests.support.pages.form_users import FormUsers, text_at_xpath
-from workflows.data.decisions import undo
+from workflows.data.decisions import undo_batches
 from workflows.data.errors import MeasureNotFound
 from workflows.data.measures import archive_measure, owner_position, possible_owners
 
@@ -169,7 +169,7 @@ def test_readers_change_nothing_and_another_province_finds_nothing(product):
             with pytest.raises(error):
                 archive_measure(data.session, 1, **by)
             with pytest.raises(error):
-                undo(data.session, [1], **by)
+                undo_batches(data.session, [1], **by)
             for target in ({"series_id": 1}, {"measure_id": 1}):
                 with pytest.raises(error):
                     record_values(data.session, {"2023": 1}, catalogue=position[-5:], **target, **by)

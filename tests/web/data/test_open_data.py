@@ -18,7 +18,7 @@ from tests.support.product import Product
 from tests.web.plans.test_plan_pages import PLANNER
 from web.public.data import dcat
 from workflows.data.calculations.formulas import Formula
-from workflows.data.calculations.queries import figures_of
+from workflows.data.calculations.queries import calculate_figures
 from workflows.data.errors import MeasureNotFound
 from workflows.data.models import Measure
 from workflows.data.observations import ObservationOrigin
@@ -317,7 +317,7 @@ def test_a_public_sum_uses_only_released_numbers(product):
     record(product, {"2022-01": 50})
     with product.engine.reading() as read:
         formula = Formula(Catalogue(read.session).series.id, "year", "sum")
-        figures = figures_of(read.session, [formula], released=True)[formula]
+        figures = calculate_figures(read.session, [formula], released=True)[formula]
     assert [(figure.year, figure.number) for figure in figures if figure.is_complete] == [("2022", 120)]
     for public in ([], [160]):
         with product.engine.reading() as read:

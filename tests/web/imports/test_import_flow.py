@@ -215,7 +215,9 @@ def test_privacy_reports_list_imports_as_staff_lists_and_content_lists(product, 
         upload(product.browser(case.person), case, case.file())
     with product.engine.unit_of_work() as uow:
         admin, planner = (
-            json.loads("".join(export(uow.session, find_subject(uow.session, one), uow.now, texts=True)))["tables"]
+            json.loads("".join(export(uow.session, find_subject(uow.session, one), uow.now, include_mentions=True)))[
+                "tables"
+            ]
             for one in (ADMIN, PLANNER)
         )
         uow.session.execute(update(StoredImport).values(changed_at=uow.now.replace(year=2000)))

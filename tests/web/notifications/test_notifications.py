@@ -179,7 +179,7 @@ def test_all_are_marked_as_read_but_not_what_came_meanwhile(office: Office) -> N
 
 
 def test_the_list_goes_on_page_by_page(office: Office, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("web.notifications.views.PAGE", 2)
+    monkeypatch.setattr("web.notifications.views.PAGE_SIZE", 2)
     for name in ("หนึ่ง", "สอง", "สาม"):
         tell(office, name=name)
     browser = office.browser("somchai")

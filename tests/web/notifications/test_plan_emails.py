@@ -34,7 +34,7 @@ from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.documents.rendering.style import DocumentStyle, shipped_layout, shipped_letters, shipped_source
 from workflows.plans.models import FileRead
 from workflows.plans.review.corrections import correct
-from workflows.plans.review.recorded_decisions import recorded_in
+from workflows.plans.review.recorded_decisions import decisions_recorded_in_task
 
 UNIT = "TH-52"
 PLANNER, GOVERNOR = f"province_strategy@{UNIT}", f"governor@{UNIT}"
@@ -202,7 +202,9 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: ReviewStory) -> None:
     assert lacks(letter("resolution"), "มติ ส่งกลับแก้ไข", "1. เพิ่มแผนที่", "ฉบับที่ ๑") == []
     with story.engine.unit_of_work(story.actor(resolved)) as uow:
         said = MEETING | {"meeting_no": "2/2568", "outcome": "return", "comment": "ขาด", "observations": "1. เพิ่มแผนที่"}
-        correct(uow, resolved, recorded_in(uow.session, resolved.id)[0].current_version.id, said, why="พิมพ์ผิด")
+        correct(
+            uow, resolved, decisions_recorded_in_task(uow.session, resolved.id)[0].current_version.id, said, why="พิมพ์ผิด"
+        )
     assert lacks(letter("resolution"), "ครั้งที่ ๒/๒๕๖๘", "เนื่องจาก พิมพ์ผิด") == []
     assert lacks(letter("answers"), "๑\nเพิ่มแผนที่") == []
     answers = [{"id": 1, "how": "answered", "proof": "หน้า 12"}]

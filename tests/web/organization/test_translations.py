@@ -18,7 +18,7 @@ from web.core.task_forms.translation import translated_form
 from workflows.core.calendar.shipped_holidays import shipped_holidays
 from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
 from workflows.notifications.channels import Channel
-from workflows.organization.translations.catalogue import SHIPPED, has_thai
+from workflows.organization.translations.catalogue import SHIPPED_CATALOGUE, has_thai
 from workflows.organization.translations.custom import check_translation, save_translations
 from workflows.organization.translations.sources import source_texts
 from workflows.plans.rules.steps import STAGE_NAMES
@@ -53,9 +53,9 @@ def test_every_shipped_text_has_a_translation_with_the_same_formulas(drafting):
     with drafting.engine.reading() as read:
         texts += [policy.title for policy in read_escalation_policies(read.session).policies_by_name.values()]
 
-    assert [text for text in texts if not SHIPPED.find(text)] == []
+    assert [text for text in texts if not SHIPPED_CATALOGUE.find(text)] == []
     for text in texts:
-        check_translation(text, SHIPPED.find(text))
+        check_translation(text, SHIPPED_CATALOGUE.find(text))
 
 
 @pytest.mark.parametrize(
@@ -71,7 +71,7 @@ def test_every_shipped_text_has_a_translation_with_the_same_formulas(drafting):
     ],
 )
 def test_a_generated_name_is_translated_only_if_all_its_parts_are_known(thai, english):
-    assert SHIPPED.find(thai) == english
+    assert SHIPPED_CATALOGUE.find(thai) == english
 
 
 def test_pages_and_diagrams_follow_the_readers_language(drafting):
@@ -100,7 +100,7 @@ def test_typed_text_and_stored_outcomes_stay_thai(office, decided):
 
     shown = governor.get(page).text
     assert "วางแผนงาน" in shown
-    assert SHIPPED.find("วางแผนงาน") not in shown
+    assert SHIPPED_CATALOGUE.find("วางแผนงาน") not in shown
     with office.engine.reading() as read:
         stored = str([line.details for line in read.history.latest(decided.instance_id, kinds=("task_completed",))])
     assert "ส่งกลับแก้ไข" in stored

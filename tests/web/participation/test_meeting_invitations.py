@@ -40,7 +40,7 @@ from workflows.participation.invitations import check_in, replies
 from workflows.participation.invitations.issuing import issue_links
 from workflows.participation.invitations.links import find_link, scanned_code
 from workflows.participation.invitations.models import InviteeContact, Participation, WalkIn
-from workflows.participation.invitations.report import SectorCounts, count_by_sector, total_of
+from workflows.participation.invitations.report import SectorCounts, count_by_sector, sum_sector_counts
 from workflows.participation.opinions.rounds import Round, get_round
 from workflows.plans.consultation import consultations
 from workflows.plans.editions.generated_minutes import generated_minutes
@@ -117,7 +117,7 @@ def test_an_invitee_replies_and_comments_but_cannot_check_in(product, monkeypatc
     assert "&lt;b&gt;" in visit(product, link).text
     post(product, DOOR, {"scan_token": link})
     with pytest.raises(NotAuthorized), round_transaction(product, "governor@TH-52") as (uow, round_):
-        check_in.mark(uow, round_, 2, "attended")
+        check_in.set_presence(uow, round_, 2, "attended")
     assert present(product) == {}
 
     monkeypatch.setattr(replies, "MAX_COMMENTS", 1)
@@ -259,7 +259,7 @@ def test_next_years_meeting_is_compared_with_this_one_and_refuses_its_codes(prod
     record_minutes(product)
     key = f"{product.open_cycle(['TH-52'], fiscal_year=2576)}/TH-52"
     with round_transaction(product) as (uow, round_):
-        assert total_of(count_by_sector(uow.session, round_).values()) == SectorCounts(6, 1, 1, 1, 0, None)
+        assert sum_sector_counts(count_by_sector(uow.session, round_).values()) == SectorCounts(6, 1, 1, 1, 0, None)
         document, session = get_document(uow.session, key), uow.session
         run = str(document.process_instance_id)
         held = consultations.open_consultation(session, document, edition=None, instance_id=run, now=uow.now)
@@ -363,7 +363,7 @@ def test_an_invitees_older_page_saves_only_what_the_invitee_changed(product):
 def test_the_minutes_take_their_date_from_the_desk_and_offer_chairs_from_the_register(product):
     task, links = f"/tasks/{product.task(LAMPANG, 'hold_meeting').id}", links_of(product)
     with product.engine.unit_of_work() as uow:
-        check_in.mark_many(uow, get_round(uow.session, LAMPANG), {}, "4-6")
+        check_in.set_presences(uow, get_round(uow.session, LAMPANG), {}, "4-6")
     assert OpenForm(planner(product), task, "v:chair")["v:held_on:day"] == ""
     scan(planner(product), links[0])  # a test, long before the meeting
     product.clock.advance(days=11)

@@ -11,8 +11,8 @@ from tests.support.budget.ledger import funded_year
 from tests.support.budget.project_changes import ChangeOffice
 from tests.support.budget.proposals import register_plan
 from tests.support.participation.partnerships import PARTNER, deliver, pledge, proposed, recorded
-from web.administration.backups.stores import named_files
-from workflows.budget.monitoring.releases.commands import release_year
+from web.administration.backups.stores import referenced_upload_hashes
+from workflows.budget.monitoring.releases.commands import publish_year_progress
 from workflows.participation.partnerships.models import Commitment, Offer, Partnership, ProofFile
 from workflows.participation.partnerships.queries import unused_by_partnerships
 
@@ -25,7 +25,7 @@ OFFER = {"organisation": PARTNER, "text": "สมทบ <b>ค่าท่อ</b
 def office(database_url, tmp_path):
     with closing(ChangeOffice(database_url, tmp_path, fiscal_year=2570)) as office:
         with office.engine.unit_of_work() as uow:
-            release_year(uow, office.year_id)
+            publish_year_progress(uow, office.year_id)
         yield office
 
 
@@ -74,7 +74,7 @@ def test_an_offer_becomes_a_signed_agreement_without_retyping(office):
     with planner.get(f"{url}/files/{file.id}") as download:
         assert download.data == A_PDF
     with office.engine.reading() as read:
-        assert file.sha256 in named_files(read.session.connection())
+        assert file.sha256 in referenced_upload_hashes(read.session.connection())
         assert unused_by_partnerships(read.session, frozenset({file.sha256, "other"})) == {"other"}
 
 

@@ -38,8 +38,8 @@ from workflows.plans.content.objects.kinds import Indicator, Need, Project
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Party
 from workflows.plans.content.queries import working_copy
-from workflows.plans.content.storage.working_copy import new_uid, writing
-from workflows.plans.editions.lifecycle import get_document, last_edition, seal
+from workflows.plans.content.storage.working_copy import edit_working_copy, new_uid
+from workflows.plans.editions.lifecycle import get_document, last_edition, seal_edition
 from workflows.plans.models import DataReturn, Edition, Opinion, OpinionGroup
 from workflows.plans.states import EditionState
 from workflows.simulation.replay.participation.surveys import add_survey
@@ -77,7 +77,7 @@ def bodies(office, kind):
 
 
 def add_projects(office, *offices):
-    with office.engine.unit_of_work(office.actor("planner")) as uow, writing(uow, office.key) as copy:
+    with office.engine.unit_of_work(office.actor("planner")) as uow, edit_working_copy(uow, office.key) as copy:
         for name in offices:
             copy.add(Item(uid=new_uid(), body=Project(name="ฝาย", parties=(Party(name=name),))))
 
@@ -131,7 +131,7 @@ def test_references_follow_a_merge(office, planner):
     assert (entries(office)[TOURISM].phone, entries(office)[TOURISM].email) == ("054710000", "tour@example.org")
     assert bodies(office, Project)[0].parties[0].unit == office.rows(Measure)[0].owner == register(office, HEAD) == kept
     with office.engine.reading() as read:
-        assert load_register_snapshot(read.session, office.unit, [], read.now).by_key[
+        assert load_register_snapshot(read.session, office.unit, [], read.now).offices_by_name_key[
             office_name_key(HEAD, office.unit)
         ] == [kept]
 
@@ -140,7 +140,7 @@ def test_an_indicators_owner_follows_a_merge(office):
     duplicate = register(office, HEAD)
     kept = register(office, TOURISM)
     with office.engine.unit_of_work(office.actor("planner")) as uow:
-        with writing(uow, office.key) as copy:
+        with edit_working_copy(uow, office.key) as copy:
             copy.add(Item(uid=new_uid(), body=Indicator(name="รายได้", owner=Party(name=HEAD))))
         merge_offices(uow, office.unit, duplicate, kept)
     assert bodies(office, Indicator)[0].owner == Party(name=TOURISM, unit=kept)
@@ -258,7 +258,7 @@ def test_the_draft_after_a_sealed_edition_follows_a_merge(office, start):
     add_projects(office, HEAD)
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         edition = last_edition(uow.session, get_document(uow.session, office.key))
-        seal(uow.session, edition, EditionState.SUBMITTED, now=uow.now)
+        seal_edition(uow.session, edition, EditionState.SUBMITTED, now=uow.now)
         sealed_hash = edition.hash
         merge_offices(uow, office.unit, duplicate, kept)
     assert bodies(office, Project)[0].parties[0].name == HEAD
@@ -280,7 +280,7 @@ def test_an_action_plans_locked_indicator_does_not_block_a_merge(sqlite_url, tmp
         duplicate = register(office, HEAD)
         kept = register(office, TOURISM)
         with office.engine.unit_of_work(office.actor("planner")) as uow:
-            with writing(uow, office.key) as copy:
+            with edit_working_copy(uow, office.key) as copy:
                 copy.add(Item(uid=new_uid(), body=Indicator(name="รายได้", owner=Party(name=HEAD))))
                 update_basis(copy, source_plan="FY2566/TH-55")
             merge_offices(uow, office.unit, duplicate, kept)

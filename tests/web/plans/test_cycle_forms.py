@@ -16,11 +16,11 @@ from engine import ProcessEngine
 from tests.support.clock import ManualClock
 from web.core.task_forms import BoundForm, TaskForm, parse_form
 from web.core.task_forms import told as in_words
-from web.core.task_forms.values import show_value
+from web.core.task_forms.values import value_to_inputs
 from workflows.plans.rules.steps import usual_calendar
 from workflows.processes import definitions
 from workflows.processes.calendar_steps import CALENDAR
-from workflows.simulation.replay.fy2570 import _CALENDAR as REAL
+from workflows.simulation.replay.fy2570 import _DUE_DATE_BY_STEP as REAL
 
 FOLDER = Path(definitions.__file__).parent
 TODAY = dt.date(2026, 11, 24)
@@ -62,7 +62,7 @@ def typed(form: TaskForm, variables: Mapping[str, Any], **dates: str) -> Typed:
     sent = {name: list(texts) for name, texts in known.items()} | {"v:basis": ["มติ ก.น.บ."]}
     due = next(child for entry in parse_form((FOLDER / "cycle-criteria.form").read_bytes()).walk() for child in entry.children if child.key == "due")  # fmt: skip
     for step, date in dates.items():
-        for name, texts in show_value(due, dt.date.fromisoformat(date)).items():
+        for name, texts in value_to_inputs(due, dt.date.fromisoformat(date)).items():
             sent[f"{PLACES[step]}:{name.rpartition(':')[2]}"] = texts
     return sent
 

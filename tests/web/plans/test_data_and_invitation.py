@@ -18,7 +18,7 @@ from tests.support.web import Browser
 from tests.web.core.task_forms.test_date_limits import parts
 from tests.web.plans.decisions.test_shown_editions import A_PDF, GOVERNOR, LAMPHUN, PLANNER, to_the_draft, upload
 from tests.web.plans.test_effect_confirmation import begin, filled, to_the_minutes
-from web.administration.backups.stores import named_files
+from web.administration.backups.stores import referenced_upload_hashes
 from workflows.core.calendar import day_of
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.offices import add_office
@@ -99,7 +99,7 @@ def test_an_agency_attaches_takes_out_and_sends_and_the_planner_opens(
         kept = read.session.scalars(select(ReturnFile.sha256)).one()
         assert read.session.scalars(select(FileRead.name)).all() == ["ลำไย.pdf"]
         assert unreferenced_hashes(read.session, [kept]) == set()
-        assert kept in named_files(read.session.connection())
+        assert kept in referenced_upload_hashes(read.session.connection())
 
     _status, panel = attach(other, theirs.id, "บัญชี.xlsx", workbook(("ชื่อโครงการ", "ปี 2571"), ("ฝาย", 500_000)))
     assert "ผู้จัดทำแผนนำเข้า" in words(panel, "//*[@data-only-attached]")[0]

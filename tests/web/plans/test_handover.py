@@ -161,7 +161,7 @@ def test_the_book_is_ordered_early_and_the_signer_learns_of_incomplete_indicator
     office.do("secretary", "committee_resolution", "return", meeting_no="1/2569", meeting_date=ADOPTED, comment="More")
     office.do("planner", "amend", edition=2, substance_changed=False)
     with office.engine.reading() as read:
-        assert read.session.scalars(select(BookPrinting)).one().is_coming
+        assert read.session.scalars(select(BookPrinting)).one().is_pending
     FormRenderer(office.engine, site="").print_due()
     office.do("secretary", "committee_resolution", "approve", meeting_no="2/2569", meeting_date=ADOPTED)
 

@@ -16,7 +16,7 @@ from tests.web.plans.decisions.test_recording_decisions import bodies, correct, 
 from workflows.core.calendar import day_of
 from workflows.notifications.messages import mark_all_read
 from workflows.plans.models import CycleDue, Document, PlanStep
-from workflows.plans.queries.remarks import observations, remarks_in
+from workflows.plans.queries.remarks import observations, remarks_for_plans
 from workflows.plans.tracking.plan_status import is_overdue
 
 __all__ = ["bodies"]
@@ -120,7 +120,7 @@ def test_a_corrected_remark_keeps_its_place_and_its_sub_points(bodies: ReviewSto
 
     with bodies.engine.reading() as read:
         assert [one.text for one in observations(read.session, "TH-52")] == POINTS
-        (plan,) = remarks_in(read.session, [bodies.key("TH-52")])
+        (plan,) = remarks_for_plans(read.session, [bodies.key("TH-52")])
     assert [one.remark.text for one in plan.remarks] == POINTS
     listed = html.fromstring(bodies.page(region).text).xpath("//*[@data-recorded]//li[not(.//li)]")
     assert POINTS[1] in [one.text_content() for one in listed]

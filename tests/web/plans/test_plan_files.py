@@ -23,7 +23,7 @@ from web.core.composition import EXTENSION
 from workflows.core.files.kinds import DOCX
 from workflows.core.files.limits import Limits
 from workflows.core.files.store import DirectoryStore
-from workflows.plans.editions.lifecycle import seal
+from workflows.plans.editions.lifecycle import seal_edition
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.states import DocumentState, EditionState
 
@@ -66,7 +66,7 @@ def fetch(browser: Browser, file: PlanFile, address: str = LAMPANG, query: str =
 
 def close_edition(product: Product, state: EditionState) -> None:
     with product.engine.unit_of_work(SYSTEM) as uow:
-        seal(uow.session, uow.session.scalars(select(Edition)).one(), state, now=uow.now)
+        seal_edition(uow.session, uow.session.scalars(select(Edition)).one(), state, now=uow.now)
 
 
 # --- accepted

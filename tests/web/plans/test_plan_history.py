@@ -14,7 +14,7 @@ from engine import SYSTEM
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import NESDC, Product
-from workflows.core.form_values import lines
+from workflows.core.form_values import split_into_points
 from workflows.organization.models import PositionAppointment
 from workflows.organization.positions.appointments import end_appointment
 from workflows.plans import commands
@@ -161,4 +161,4 @@ def test_who_signs_after_the_position_has_ended_is_told_so(bodies: ReviewStory) 
     ],
 )
 def test_a_point_runs_until_the_next_number_or_bullet(typed: str, points: list[str]) -> None:
-    assert lines(typed) == points == lines("\n".join(points))
+    assert split_into_points(typed) == points == split_into_points("\n".join(points))

@@ -17,7 +17,7 @@ from tests.web.plans.test_plan_pages import upload
 from workflows.deadlines.impact.diagrams import shipped_process
 from workflows.install import search_indexer
 from workflows.plans.content import commands
-from workflows.plans.content.baselines.trends import trends_of
+from workflows.plans.content.baselines.trends import build_trend_charts
 from workflows.plans.content.objects.kinds import Activity, Indicator, Issue, Project, Target
 from workflows.plans.content.objects.values import Baseline, Kind, Link, Money, YearValue
 from workflows.plans.editions.lifecycle import get_document
@@ -232,6 +232,6 @@ def test_a_trend_has_earlier_years_only_for_readers_of_the_catalogue(drafting):
 
     with drafting.engine.reading() as read:
         for catalogue, values in (("TH-52", [2, 3, 9]), ("TH-50", [3, 9])):
-            trend, of_month = trends_of(read.session, [indicator, monthly], [catalogue])
+            trend, of_month = build_trend_charts(read.session, [indicator, monthly], [catalogue])
             assert [point.value for point in (*trend.points, *trend.targets)] == values
             assert of_month is None

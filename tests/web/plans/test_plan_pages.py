@@ -141,7 +141,7 @@ def test_only_late_plans_when_that_is_asked(drafting: Product) -> None:
 
 
 def test_a_long_list_comes_in_pages(drafting: Product, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(listing, "PAGE", 2)
+    monkeypatch.setattr(listing, "PAGE_SIZE", 2)
     browser = as_(drafting, "demo-th-nesdc")
 
     first, second, beyond = (browser.get(f"/plans?page={page}").text for page in (1, 2, 99))

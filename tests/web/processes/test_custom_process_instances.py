@@ -18,7 +18,7 @@ from tests.support.product import Product
 from tests.support.web import Browser
 from web.cli import cli
 from workflows import install
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import list_notifications
 from workflows.processes.definitions import bundle
@@ -125,7 +125,7 @@ def test_steps_side_by_side_that_give_the_same_result_are_found() -> None:
         assert found(built.file() | FORMS) == [("b", "a", "opinion")]
     for built in (_side_by_side("rule"), _side_by_side(gateway="exclusive"), _side_by_side(outputs={"b": "=opinion"})):
         assert found(built.file() | FORMS) == []
-    assert [one for key in ORDER for one in found(bundle(key))] == []
+    assert [one for key in PLANNING_CYCLE_PROCESSES for one in found(bundle(key))] == []
 
 
 def test_answers_of_several_that_nothing_collects_are_found() -> None:
@@ -137,7 +137,7 @@ def test_answers_of_several_that_nothing_collects_are_found() -> None:
         return process("p").start().user_task("a", groups=PLANS, form="say", each="=xs", **more).end().file() | FORMS
 
     assert (found(asked()), found(asked(collect="all", result="=opinion"))) == (["opinion"], [])
-    assert [one for key in ORDER for one in found(bundle(key))] == []
+    assert [one for key in PLANNING_CYCLE_PROCESSES for one in found(bundle(key))] == []
 
 
 def test_each_of_two_reviewers_gives_their_own_answer_and_both_are_read(product: Product) -> None:

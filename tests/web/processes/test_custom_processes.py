@@ -17,8 +17,8 @@ from tests.support.web import Browser
 from web.processes.text.expressions.diagram_values import read_assignee
 from web.processes.text.expressions.result_roles import assignee_for_role, read_by_result
 from workflows import install
-from workflows.core.process_ids import ORDER
-from workflows.organization.assignees import PLANNING
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
+from workflows.organization.assignees import PLANNING_PROCESSES
 from workflows.organization.custom_cases import NewCase, offices_for, start_case
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.offices import add_office
@@ -227,9 +227,11 @@ def test_outcomes_that_no_way_tells_apart_are_found() -> None:
 
 
 def test_the_shipped_processes_have_neither_finding() -> None:
-    problems = [one for key in ORDER for one in validate(bundle(key), rules=install.rules()).problems]
+    problems = [
+        one for key in PLANNING_CYCLE_PROCESSES for one in validate(bundle(key), rules=install.rules()).problems
+    ]
 
-    assert set(ORDER) == PLANNING
+    assert set(PLANNING_CYCLE_PROCESSES) == PLANNING_PROCESSES
     assert [
         (one.element_id, one.facts)
         for one in problems

@@ -26,7 +26,7 @@ from workflows.plans.content.objects.citations import baseline_from
 from workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Need, Project, Section, Target
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Alignment, Citation, Kind, Link, MeasureLink
-from workflows.plans.content.storage.working_copy import new_uid, writing
+from workflows.plans.content.storage.working_copy import edit_working_copy, new_uid
 from workflows.plans.documents.models import BookPrinting
 from workflows.plans.documents.public_book_recall import recall_public_books
 from workflows.plans.documents.render_job import FormRenderer
@@ -56,7 +56,7 @@ def indicator(office, name, number, *, released):
 
 
 def submit(office, *bodies):
-    with office.engine.unit_of_work(office.actor("planner")) as uow, writing(uow, office.key) as copy:
+    with office.engine.unit_of_work(office.actor("planner")) as uow, edit_working_copy(uow, office.key) as copy:
         for body in bodies:
             copy.add(Item(uid=new_uid(), body=body))
     office.start_after("committee")
@@ -97,7 +97,7 @@ def test_the_plan_and_its_book_show_only_what_is_public(office):
         shown = [text for text in ("ฝายบ้านดอน", "73,519", "86,247", "000-0123") if bare(text) in output]
         assert shown == ["ฝายบ้านดอน", "73,519"]
     with office.engine.reading() as read:
-        assert read.session.scalars(select(BookPrinting)).one().is_coming
+        assert read.session.scalars(select(BookPrinting)).one().is_pending
 
     with office.engine.unit_of_work() as uow:
         recall_public_books(uow.session)

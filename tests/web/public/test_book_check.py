@@ -131,5 +131,5 @@ def test_a_slow_check_neither_holds_up_the_page_nor_runs_twice(product, monkeypa
         may_end.set()
     with product.app.app_context():
         for content in (WORD_BOOK, DAMAGED_PDF):
-            personal_data.start_check(DirectoryStore(product.files).put(io.BytesIO(content))).result(60)
+            personal_data.start_personal_data_check(DirectoryStore(product.files).put(io.BytesIO(content))).result(60)
     assert len(concerns(product, "sign_invitation", "unread")) == len(paths) == 2

@@ -86,7 +86,7 @@ def planted_typed_cell(cell):
 
 def typed_columns(table):
     """Return the columns that people fill, as the privacy inventory lists them. A new column must be listed there."""
-    columns = BY_TABLE[table].of(ColumnKind.TEXT, ColumnKind.NAME) if table in BY_TABLE else []
+    columns = BY_TABLE[table].columns_of_kind(ColumnKind.TEXT, ColumnKind.NAME) if table in BY_TABLE else []
     return {column for column in columns if f"{table}.{column}" not in JSON_OR_EMPTY}
 
 

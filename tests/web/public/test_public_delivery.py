@@ -25,7 +25,7 @@ from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.ledger.states import ProjectState, StatementKind
 from workflows.budget.ledger.years import activities_of, amend_project, load_project_row
-from workflows.budget.monitoring.releases.commands import release_year, withdraw_year
+from workflows.budget.monitoring.releases.commands import publish_year_progress, unpublish_year_progress
 from workflows.budget.monitoring.releases.models import DeliveryRelease
 from workflows.budget.monitoring.reports.recording import NewReport, record_reports
 from workflows.budget.monitoring.visits.models import Photo
@@ -67,7 +67,7 @@ def amounts(row):
 def test_a_registered_sheet_is_counted_once_by_district(office):
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         register_sheet(uow, "TH-55", 2569, SHEET)
-        release_year(uow, 1)
+        publish_year_progress(uow, 1)
     data = office.get(f"{YEAR}.json").json
     assert {one["district"]: amounts(one) for one in data["districts"]} == {
         "5502": [2_000_000, 400_000.25, 1_499_999.75, 100_000, 0],
@@ -118,7 +118,7 @@ def test_only_the_previewed_snapshot_is_public_until_it_is_withdrawn(office):
     planner.post(STAFF, previewed(planner))
     assert [one["status"] for one in office.get(f"{YEAR}.json").json["projects"][:2]] == ["finished", "cancelled"]
 
-    for command in (release_year, withdraw_year):
+    for command in (publish_year_progress, unpublish_year_progress):
         with pytest.raises(NotAuthorized), office.engine.unit_of_work(office.actor("agency")) as uow:
             command(uow, 1)
     planner.post(f"{STAFF}/withdraw", {})
@@ -131,7 +131,7 @@ def test_unmatched_spending_counts_in_the_total_and_in_no_district(office):
         funded_year(uow, "TH-55", 2569)
         lines = [NewLine("รายการอื่น", 3 * MILLION, paid=2 * MILLION, committed=MILLION)]
         record_statement(uow, 1, NewStatement(StatementKind.SPENDING, day_of(uow.now), lines))
-        release_year(uow, 1)
+        publish_year_progress(uow, 1)
     data = office.get(f"{YEAR}.json").json
     assert amounts(data["total"]) == [12_000_000, 2_000_000, 1_000_000, 0, 9_000_000]
     assert [one["paid_baht"] for one in data["districts"]] == [None, 2_000_000]
@@ -147,7 +147,7 @@ def test_a_photograph_is_public_while_it_is_approved_and_its_project_is_released
             visit(uow, office.store, 1, year.projects[uid], approved=approved)
     assert public_photos() == []
     with office.engine.unit_of_work() as uow:
-        release_year(uow, 1)
+        publish_year_progress(uow, 1)
     assert public_photos() == [1]
     (image,) = find(office.get(f"{YEAR}/projects/1"), "//figure//@src")
     assert office.get(image).mimetype == "image/jpeg"
@@ -160,7 +160,7 @@ def test_the_preview_shows_captions_as_the_public_reads_them(office):
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         visit(uow, office.store, 1, funded_year(uow, "TH-55", 2569).projects["road"], approved=True)
         uow.session.get_one(Photo, 1).caption = "สมมติ ทดลองดี กับ พ.ต.ท.สมชาย ใจดี 080-000-0123"
-        release_year(uow, 1)
+        publish_year_progress(uow, 1)
     preview = office.browser("planner").get(STAFF)
     (shown,) = find(preview, "//*[@data-caption]/text()")
     (public,) = find(office.get(f"{YEAR}/projects/1"), "//figure//@alt")
@@ -206,7 +206,7 @@ def test_a_receipt_leads_through_the_plan_and_the_budget_to_the_finished_work(da
             record_reports(uow, 1, [NewReport(1, day_of(uow.now), percent=100)])
         assert find(get(f"/p/receipt/{CODE}"), "//*[@data-promises]") == []
         with product.engine.unit_of_work() as uow:
-            release_year(uow, 1)
+            publish_year_progress(uow, 1)
         (link,) = find(get(f"/p/receipt/{CODE}"), "//*[@data-promises]//@href")
         assert "เสร็จ" in find(get(link), "string(//*[@data-progress])")
         assert all(one in get(link).text for one in (WEIR, "10,800,000", "อ.เถิน"))
@@ -216,7 +216,7 @@ def test_imported_projects_have_a_status_and_a_short_heading(office):
     name = "ก่อสร้างถนน" + " บ้านนาหนุน ตำบลแสนทอง" * 12
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         register_sheet(uow, "TH-55", 2569, [SHEET[0], SHEET[2], [name, None, None, 500_000, 450_000, 450_000, 100]])
-        release_year(uow, 1)
+        publish_year_progress(uow, 1)
     rows = csv.DictReader(office.get(f"{YEAR}/projects.csv").text.splitlines())
     assert [one["status"] for one in rows] == ["half", "finished"]
     pages = [office.get(f"{YEAR}/projects/{number}") for number in (1, 2)]
@@ -229,7 +229,7 @@ def test_totals_say_how_much_of_the_uncommitted_money_is_left_over(office):
     rows = [["ฝาย อำเภอปัว", 500_000, 450_000, 450_000, 100], ["ถนน อำเภอปัว", 900_000, 700_000, 300_000, 40]]
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         register_sheet(uow, "TH-55", 2569, [["โครงการ", "งบประมาณ", "วงเงินสัญญา", "เบิกจ่าย", "ความคืบหน้า"], *rows])
-        release_year(uow, 1)
+        publish_year_progress(uow, 1)
     expected = ["1,400,000", "750,000", "400,000", "250,000"]
     for url in (YEAR, f"{YEAR}?district=5505"):
         assert find(office.get(url), "//*[@data-amount]/text()") == expected
@@ -241,6 +241,6 @@ def test_totals_say_how_much_of_the_uncommitted_money_is_left_over(office):
     assert office.get(f"{YEAR}.json").json["total"]["uncommitted_baht"] == 250_000
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         release_leftover(uow, 1, {1: 50_000_00}, "งานเสร็จแล้ว")
-        release_year(uow, 1)
+        publish_year_progress(uow, 1)
     assert find(office.get(YEAR), "//*[@data-amount]/text()") == expected
     assert " 50,000 " in find(office.get(YEAR), "string(//*[@data-unused])")

@@ -40,7 +40,7 @@ from workflows.plans.commands import attach_file
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Answer, Money, Place
-from workflows.plans.content.storage.working_copy import uid_of as made_uid
+from workflows.plans.content.storage.working_copy import derive_uid as made_uid
 from workflows.plans.models import Opinion, SkippedPlanStep
 from workflows.plans.states import FileRole, OpinionState
 
@@ -254,9 +254,11 @@ def test_approved_projects_are_summed_by_district(unstaffed):
 
     office = ContentOffice(unstaffed.engine)
     office.announce(
-        office.plan([*project(1, WEIR, 10, "520501"), *project(2, ROAD, 2.5, "5205", "5208"), *project(3, "อบรม", 0.5)])
+        office.create_plan(
+            [*project(1, WEIR, 10, "520501"), *project(2, ROAD, 2.5, "5205", "5208"), *project(3, "อบรม", 0.5)]
+        )
     )
-    office.plan()
+    office.create_plan()
 
     assert YEAR in read(unstaffed, HOME, "//a/@href")
     assert read(unstaffed, YEAR, "//h1") == ["ประกาศใช้แผนแล้ว"]

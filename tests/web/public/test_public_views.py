@@ -11,10 +11,10 @@ from tests.support.plans.paper_records import LoneOffice, ago
 from web.api.application import create_api
 from web.api.common.authentication import _PUBLIC
 from web.core.composition import EXTENSION
-from web.core.permissions.route_guards import AccessLevel, access_of
+from web.core.permissions.route_guards import AccessLevel, declared_access
 from web.plans.documents import verification
 from web.simulation.demo.views import blueprint as demo_blueprint
-from workflows.core.personal_data.masking import NO_NAME, NO_NUMBER, PUBLIC_OUTPUT
+from workflows.core.personal_data.masking import NAME_PLACEHOLDER, NUMBER_PLACEHOLDER, PUBLIC_OUTPUT
 from workflows.plans.content import commands
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.documents.render_job import FormRenderer
@@ -68,7 +68,7 @@ def office(sqlite_url, tmp_path):
 
 
 def is_public(app, endpoint):
-    return access_of(app, endpoint).kind is AccessLevel.PUBLIC or hasattr(app.view_functions[endpoint], _PUBLIC)
+    return declared_access(app, endpoint).kind is AccessLevel.PUBLIC or hasattr(app.view_functions[endpoint], _PUBLIC)
 
 
 def is_gated(app, rule):
@@ -108,7 +108,7 @@ def test_the_check_page_masks_a_typed_reference_and_keeps_its_hashes(office, mon
     monkeypatch.setattr(verification, "find_editions_by_code", with_hashes_like_phone_numbers)
     page = html.fromstring(office.app.test_client().get(f"/check/{office.rows(Edition)[0].hash}").text)
 
-    assert f"นน 0017.2/900 {NO_NAME} โทร {NO_NUMBER}" in page.xpath("string(//*[@data-provenance])")
+    assert f"นน 0017.2/900 {NAME_PLACEHOLDER} โทร {NUMBER_PLACEHOLDER}" in page.xpath("string(//*[@data-provenance])")
     assert page.xpath("//code/text()") == [content_hash[:20], file_hash, content_hash]
 
 
@@ -123,4 +123,4 @@ def test_a_letter_number_is_not_masked(number):
 
 @pytest.mark.parametrize("text", ["โทร 08123/45678", "ติดต่อ 0812.3/45678", "มท 081-234-5678", "ผอ. 081/2345678"])
 def test_a_phone_number_does_not_pass_as_a_letter_number(text):
-    assert PUBLIC_OUTPUT.mask(text).endswith(NO_NUMBER)
+    assert PUBLIC_OUTPUT.mask(text).endswith(NUMBER_PLACEHOLDER)

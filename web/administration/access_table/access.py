@@ -11,10 +11,10 @@ from web.core.permissions.access_terms import (
     AUDITORS,
     Route,
     page_lines,
-    under,
+    under_heading,
 )
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "administration",
     Route("GET", "rights.index", _l("This page"), page_lines(ADMINISTRATORS | AUDITORS)),
 )

@@ -28,7 +28,7 @@ from workflows.organization.roles import ROLES
 
 # the most categories that "group except …" may list
 MAX_EXCEPTIONS: Final = 2
-ANSWERS: Final[dict[ExpectedResponse, LazyString]] = {
+RESPONSE_LABELS: Final[dict[ExpectedResponse, LazyString]] = {
     ExpectedResponse.YES: _l("allowed"),
     ExpectedResponse.CHECKED: _l("allowed, but the input is rejected"),
     ExpectedResponse.CONFLICT: _l("conflict: already finished or changed"),
@@ -36,7 +36,7 @@ ANSWERS: Final[dict[ExpectedResponse, LazyString]] = {
     ExpectedResponse.UNKNOWN: _l("not found"),
     ExpectedResponse.SIGN_IN: _l("asked to sign in"),
 }
-THINGS: Final[dict[AccessTarget, LazyString]] = {
+TARGET_LABELS: Final[dict[AccessTarget, LazyString]] = {
     AccessTarget.NOTHING: _l("the page"),
     AccessTarget.OWN_TASK: _l("a task assigned to you"),
     AccessTarget.OPEN_TASK: _l("an unclaimed task of your office"),

@@ -14,16 +14,16 @@ from flask_babel import LazyString
 from flask_login import current_user
 
 from web.administration.access_table.labels import (
-    ANSWERS,
     HEADINGS,
-    THINGS,
+    RESPONSE_LABELS,
+    TARGET_LABELS,
     describe_user_categories,
     user_category_labels,
 )
 from web.core.pagination import offset_page
 from web.core.permissions.access_expectations import expected_routes
 from web.core.permissions.access_terms import ANONYMOUS, EVERYBODY, AccessLine, ExpectedResponse, Route
-from web.core.permissions.route_guards import oversees
+from web.core.permissions.route_guards import requires_admin_or_auditor
 from workflows.organization.authority import may_perform
 
 METHODS = ("GET", "POST", "PUT", "PATCH", "DELETE")
@@ -45,8 +45,8 @@ class ResponseView:
 class AccessRuleView:
     """The responses that a route gives for one kind of object."""
 
-    thing: LazyString
-    answers: Sequence[ResponseView]
+    target_label: LazyString
+    responses: Sequence[ResponseView]
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,8 +54,8 @@ class RouteView:
     """One URL and HTTP method in the access table, with its rules."""
 
     method: str
-    address: str
-    does: LazyString
+    url_pattern: str
+    description: LazyString
     # what the application records about the request, if anything
     trace: LazyString | None
     lines: Sequence[AccessRuleView]
@@ -67,7 +67,7 @@ class RouteSection:
 
     code: str
     name: LazyString
-    pages: Sequence[RouteView]
+    routes: Sequence[RouteView]
 
 
 def url_patterns() -> dict[tuple[str, str], str]:
@@ -105,29 +105,29 @@ def _route_view(route: Route, urls: Mapping[tuple[str, str], str], role: str) ->
     return RouteView(
         route.method,
         urls.get((route.method, route.endpoint), ""),
-        route.does,
+        route.description,
         route.trace,
-        [AccessRuleView(THINGS[rule.thing], _response_views(rule, role)) for rule in route.lines],
+        [AccessRuleView(TARGET_LABELS[rule.target], _response_views(rule, role)) for rule in route.lines],
     )
 
 
 def _response_views(rule: AccessLine, role: str) -> list[ResponseView]:
     if role:
         answer = rule.answer(role)
-        return [ResponseView(answer, ANSWERS[answer], "")]
+        return [ResponseView(answer, RESPONSE_LABELS[answer], "")]
     categories_by_answer: dict[ExpectedResponse, set[str]] = {}
     for category in EVERYBODY:
         categories_by_answer.setdefault(rule.answer(category), set()).add(category)
     # Responses that only anonymous users get are omitted, because a note above the table covers them.
     return [
-        ResponseView(answer, ANSWERS[answer], describe_user_categories(categories_by_answer[answer]))
+        ResponseView(answer, RESPONSE_LABELS[answer], describe_user_categories(categories_by_answer[answer]))
         for answer in ExpectedResponse
         if answer in categories_by_answer and categories_by_answer[answer] != {ANONYMOUS}
     ]
 
 
 @blueprint.get("/rights")
-@oversees
+@requires_admin_or_auditor
 def index() -> str:
     """Show one page of the table, for all roles or for the one that the query names."""
     categories = user_category_labels()

@@ -12,10 +12,10 @@ from web.core.permissions.access_terms import (
     Route,
     audited_lines,
     page_lines,
-    under,
+    under_heading,
 )
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "administration",
     Route("GET", "audit.index", _l("Search all histories"), page_lines(AUDITORS)),
     Route("GET", "audit.files", _l("File access log"), page_lines(AUDITORS)),

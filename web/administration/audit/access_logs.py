@@ -21,7 +21,7 @@ from engine import SYSTEM
 from web.administration.audit.forms import AuditCriteria
 from web.administration.audit.search_results import AuditSearchResult, SearchableLog, parse_cursor
 from web.core.composition import Reading, composition, directory
-from web.core.display.change_authors import by_command
+from web.core.display.change_authors import describe_command_line_author
 from web.core.text.formatting import date_time
 from web.core.users.former_names import HistoricalNames
 from web.organization.accounts.account_log import SLIP_USE_ACTIONS, AccountActionKind
@@ -59,9 +59,11 @@ ACCOUNT_ACTION_LABELS: Final[Mapping[str, LazyString]] = {
 
 def _find_file_reads(read: Reading, criteria: AuditCriteria, before: str, limit: int) -> list[AuditSearchResult]:
     query = select(FileRead, Document.plan_key).join(Document, Document.id == FileRead.document_id)
-    query = query.where(*criteria.days(FileRead.at))
-    if criteria.names_plans:
-        query = query.where(FileRead.document_id.in_(criteria.plans().with_only_columns(Document.id).correlate(None)))
+    query = query.where(*criteria.date_conditions(FileRead.at))
+    if criteria.filters_by_plan:
+        query = query.where(
+            FileRead.document_id.in_(criteria.plans_query().with_only_columns(Document.id).correlate(None))
+        )
     if criteria.person:
         query = query.where(FileRead.person_id == criteria.person)
     if criteria.action:
@@ -100,7 +102,7 @@ def _find_file_reads(read: Reading, criteria: AuditCriteria, before: str, limit:
 
 
 def _find_account_actions(read: Reading, criteria: AuditCriteria, before: str, limit: int) -> list[AuditSearchResult]:
-    query = select(AccountAction).where(*criteria.days(AccountAction.at))
+    query = select(AccountAction).where(*criteria.date_conditions(AccountAction.at))
     if criteria.person:
         person_columns = (AccountAction.person_id, AccountAction.actor, AccountAction.approved_by)
         query = query.where(or_(*(column == criteria.person for column in person_columns)))
@@ -148,7 +150,7 @@ def _used_at(session: Session, slip: AccountAction) -> dt.datetime | None:
 
 def _describe_actor(action: AccountAction, names: HistoricalNames) -> str:
     actor_label = (
-        by_command(action.operator)
+        describe_command_line_author(action.operator)
         if action.actor == SYSTEM.id
         else names.both(action.actor, action.approved_by, action.at)
     )
@@ -167,17 +169,17 @@ def describe_responsible_person(kind: str, actor_label: str) -> str:
     )
 
 
-READINGS: Final = SearchableLog(
+FILE_ACCESS_LOG: Final = SearchableLog(
     endpoint="audit.files",
     title=_l("File access log"),
-    of_plans=True,
+    has_plan_filter=True,
     list_actions=lambda: [(str(access_kind), str(label)) for access_kind, label in _ACCESS_LABELS.items()],
     find=_find_file_reads,
 )
-ACCOUNTS: Final = SearchableLog(
+ACCOUNT_ACTIVITY_LOG: Final = SearchableLog(
     endpoint="audit.accounts",
     title=_l("Account activity"),
-    of_plans=False,
+    has_plan_filter=False,
     list_actions=lambda: [(str(kind), str(label)) for kind, label in ACCOUNT_ACTION_LABELS.items()],
     find=_find_account_actions,
 )

@@ -23,12 +23,18 @@ from sqlalchemy.orm import QueryableAttribute
 
 from engine import SYSTEM
 from web.administration.audit.forms import AuditCriteria
-from web.administration.audit.position_terms import capacity_of, causes_of, operators_of
-from web.administration.audit.search_results import AuditSearchResult, SearchableLog, moment_at, parse_cursor, ticks_of
+from web.administration.audit.position_terms import causing_appointments, operators_of_records, term_capacity
+from web.administration.audit.search_results import (
+    AuditSearchResult,
+    SearchableLog,
+    decode_cursor_time,
+    encode_cursor_time,
+    parse_cursor,
+)
 from web.administration.service_accounts.labels import FIELDS, scope_label, unit_label
 from web.core.composition import Reading, directory
 from web.core.display.acting_orders import acting_order_description
-from web.core.display.change_authors import by_command, with_approver
+from web.core.display.change_authors import describe_command_line_author, with_approver
 from web.core.forms.change_commands import ACTION_LABELS
 from web.core.text.areas import area_name
 from web.core.text.formatting import period
@@ -37,16 +43,16 @@ from web.organization.staffing.terms import describe_corrections
 from workflows.administration.service_accounts.models import ServiceAccount
 from workflows.administration.service_accounts.queries import OPERATOR_PREFIX
 from workflows.organization.approvals.authors import (
-    authors_of,
     authors_of_changes,
     authors_of_endings,
+    authors_of_terms,
     capacities_of_changers,
     comes_from_request,
 )
 from workflows.organization.approvals.models import ChangeRequest, RequestState
 from workflows.organization.delegation.absences import orders_for_absences
 from workflows.organization.models import Absence, ActingOrder, PositionAppointment, RegisterCorrection, ScopeChange
-from workflows.organization.positions.acting_orders import signing_kind
+from workflows.organization.positions.acting_orders import displayed_acting_kind
 from workflows.organization.positions.term_history import (
     AnyTerm,
     TermChange,
@@ -65,8 +71,15 @@ _SERVICE_ACCOUNT_EVENTS: Final[Sequence[tuple[LazyString, _Column, _Column, _Col
     (_l("Revoke a service account"), ServiceAccount.revoked_at, ServiceAccount.revoked_by, None),
 )
 
-Row = TypeVar(
-    "Row", PositionAppointment, ActingOrder, ChangeRequest, Absence, RegisterCorrection, ScopeChange, KeyChange
+AuthorityRecord = TypeVar(
+    "AuthorityRecord",
+    PositionAppointment,
+    ActingOrder,
+    ChangeRequest,
+    Absence,
+    RegisterCorrection,
+    ScopeChange,
+    KeyChange,
 )
 # The actions that are listed from their approved requests. `lower_rule` relaxes the two-person rule.
 _OTHER_ACTIONS: Final = ("dismiss", "substitutes", "lower_rule", "seal_certificate")
@@ -110,13 +123,13 @@ def account_entries(
     for rank, (label, time_column, author_column, approver_column) in enumerate(_SERVICE_ACCOUNT_EVENTS, first_rank):
         person_columns = [author_column] if approver_column is None else [author_column, approver_column]
         query = select(ServiceAccount, time_column, *person_columns).where(
-            time_column.is_not(None), *criteria.days(time_column)
+            time_column.is_not(None), *criteria.date_conditions(time_column)
         )
         query = query.outerjoin(ChangeRequest, ChangeRequest.id == ServiceAccount.request_id)
         if criteria.person:
             query = query.where(or_(*(column == criteria.person for column in person_columns)))
         if cursor:
-            moment = moment_at(cursor[0])
+            moment = decode_cursor_time(cursor[0])
             query = query.where(time_column < moment if rank > cursor[1] else time_column <= moment)
             if rank == cursor[1]:
                 query = query.where(or_(time_column < moment, ServiceAccount.id < cursor[2]))
@@ -124,11 +137,11 @@ def account_entries(
         names = directory().names_then(read.session, {person for row in rows for person in row[2:] if person})
         for account, at, author, *approvers in rows:
             if author.startswith(OPERATOR_PREFIX):
-                actor_label = by_command(author.removeprefix(OPERATOR_PREFIX))
+                actor_label = describe_command_line_author(author.removeprefix(OPERATOR_PREFIX))
             else:
                 actor_label = names.both(author, approvers[0], at) if any(approvers) else names.shown(author, at)
             yield AuditSearchResult(
-                place=f"{ticks_of(at)}-{rank}-{account.id}",
+                place=f"{encode_cursor_time(at)}-{rank}-{account.id}",
                 at=at,
                 action=str(label),
                 actor_name=actor_label,
@@ -146,10 +159,12 @@ def _find_authority_changes(read: Reading, criteria: AuditCriteria, before: str,
     """Merge the matching records of all tables into one page of results, newest first."""
     cursor = parse_cursor(before, 3)
 
-    def load_page(table: type[Row], at: QueryableAttribute[Any], *conditions: ColumnElement[bool]) -> Sequence[Row]:
-        query = select(table).where(*conditions, *criteria.days(at))
+    def load_page(
+        table: type[AuthorityRecord], at: QueryableAttribute[Any], *conditions: ColumnElement[bool]
+    ) -> Sequence[AuthorityRecord]:
+        query = select(table).where(*conditions, *criteria.date_conditions(at))
         if cursor:
-            moment = moment_at(cursor[0])
+            moment = decode_cursor_time(cursor[0])
             rank = _TABLES.index(table)
             query = query.where(at < moment if rank > cursor[1] else at <= moment)
             if rank == cursor[1]:
@@ -206,7 +221,7 @@ def _scope_change(row: ScopeChange) -> AuditSearchResult:
         place=_cursor_of(row, row.at),
         at=row.at,
         action=str(_KINDS["scope"]),
-        actor_name=by_command(row.capacity),
+        actor_name=describe_command_line_author(row.capacity),
         about=about,
     )
 
@@ -218,7 +233,7 @@ def _key_change(row: KeyChange) -> AuditSearchResult:
         place=_cursor_of(row, row.at),
         at=row.at,
         action=action,
-        actor_name=by_command(row.capacity),
+        actor_name=describe_command_line_author(row.capacity),
         about=format_fingerprint(row.fingerprint),
     )
 
@@ -253,22 +268,22 @@ def _cursor_of(
     row: PositionAppointment | ActingOrder | ChangeRequest | Absence | RegisterCorrection | ScopeChange | KeyChange,
     at: dt.datetime,
 ) -> str:
-    return f"{ticks_of(at)}-{_TABLES.index(type(row))}-{row.id}"
+    return f"{encode_cursor_time(at)}-{_TABLES.index(type(row))}-{row.id}"
 
 
 def _term_results(
     read: Reading, terms: Sequence[PositionAppointment | ActingOrder], history: TermHistory
 ) -> Iterator[AuditSearchResult]:
-    authors = authors_of(read.session, terms)
+    authors = authors_of_terms(read.session, terms)
     ending_author_pairs = authors_of_endings(read.session, terms)
     people = {term.person_id for term in terms}.union(*authors, *ending_author_pairs)
     names = directory().names_then(read.session, people)
     titles = directory().group_titles(read.session, {term.position for term in terms})
-    operators = operators_of(read.session, terms)
+    operators = operators_of_records(read.session, terms)
     for term, author, ending_authors in zip(terms, authors, ending_author_pairs, strict=True):
         at = term.recorded_at
         is_order = isinstance(term, ActingOrder)
-        facts = [*_order_facts(term), *_date_facts(term, history.entered(term))]
+        facts = [*_order_facts(term), *_date_facts(term, history.original_dates(term))]
         yield AuditSearchResult(
             place=_cursor_of(term, at),
             at=at,
@@ -277,7 +292,7 @@ def _term_results(
             about=_person_name(names, term.person_id, at),
             url=url_for("staffing.person", person_id=term.person_id),
             facts=[*facts, *_end_facts(names, ending_authors, term.ended_at, term.end_reason)],
-            proof=capacity_of(term),
+            proof=term_capacity(term),
         )
 
 
@@ -312,9 +327,9 @@ def _end_facts(
 def _change_results(read: Reading, changes: Sequence[TermChange]) -> Iterator[AuditSearchResult]:
     records = [change.record for change in changes]
     writers = authors_of_changes(read.session, records)
-    operators = operators_of(read.session, records)
+    operators = operators_of_records(read.session, records)
     capacities = capacities_of_changers(read.session, changes)
-    causes = causes_of(read.session, changes)
+    causes = causing_appointments(read.session, changes)
     capacity_titles = {capacity: directory().capacity_title(read.session, capacity) for capacity in set(capacities)}
     other_people = {days.substitute for change in changes for days in (change.before, change.after) if days}
     other_people |= {appointment.person_id for appointment in causes.values()}
@@ -335,7 +350,7 @@ def _change_results(read: Reading, changes: Sequence[TermChange]) -> Iterator[Au
         proof = ""
         if isinstance(term, PositionAppointment | ActingOrder):
             term_label = titles[term.position]
-            proof = capacity_of(term)
+            proof = term_capacity(term)
         facts = [*_order_facts(term), _before_and_after(change, names)]
         if title := capacity_titles[capacity]:
             facts.append(_("Done or asked for as: %(position)s", position=title))
@@ -345,7 +360,7 @@ def _change_results(read: Reading, changes: Sequence[TermChange]) -> Iterator[Au
         yield AuditSearchResult(
             place=_cursor_of(change.record, at),
             at=at,
-            action=": ".join(filter(None, (str(_CHANGE_LABELS[change.how]), term_label))),
+            action=": ".join(filter(None, (str(_CHANGE_LABELS[change.kind]), term_label))),
             actor_name=_describe_author(names, writer, at, operators),
             about=_person_name(names, person, at),
             url=url_for("staffing.person", person_id=person),
@@ -363,13 +378,13 @@ def _before_and_after(change: TermChange, names: HistoricalNames) -> str:
         (correction,) = describe_corrections([record])
         label = _("From") if correction.field_name == "valid_from" else _("Up to and including")
         return f"{label}: {correction.before} → {correction.after}"
-    if change.how is TermChangeKind.SUBSTITUTE:
+    if change.kind is TermChangeKind.SUBSTITUTE:
         return " → ".join(names.shown(days.substitute, record.recorded_at) for days in (before, after))
     return f"{_describe_days(before)} → {_describe_days(after)}"
 
 
 def _absence_results(read: Reading, absences: Sequence[Absence], history: TermHistory) -> Iterator[AuditSearchResult]:
-    original_days = [history.entered(absence) for absence in absences]
+    original_days = [history.original_dates(absence) for absence in absences]
     people = {
         person_id or ""
         for absence in absences
@@ -379,7 +394,7 @@ def _absence_results(read: Reading, absences: Sequence[Absence], history: TermHi
     orders = orders_for_absences(read.session, [absence.id for absence in absences]) if absences else []
     # The substitute of a head, such as a governor, signs under another kind of order, which is shown too.
     orders_for_heads = {
-        order.absence_id: order for order in orders if signing_kind(order.kind, order.position) != order.kind
+        order.absence_id: order for order in orders if displayed_acting_kind(order.kind, order.position) != order.kind
     }
     for absence, entered in zip(absences, original_days, strict=True):
         at = absence.recorded_at
@@ -430,7 +445,7 @@ def _describe_author(
 ) -> str:
     author, approver = writer
     if author == SYSTEM.id and at in operators:
-        return by_command(operators[at])
+        return describe_command_line_author(operators[at])
     return names.both(author, approver, at) if approver else _person_name(names, author, at)
 
 
@@ -438,10 +453,10 @@ def _person_name(names: HistoricalNames, person: str, at: dt.datetime | None) ->
     return str(_("the system")) if person == SYSTEM.id else names.at(person, at) or person
 
 
-AUTHORITY: Final = SearchableLog(
+AUTHORITY_LOG: Final = SearchableLog(
     endpoint="audit.authority",
     title=_l("Appointments and orders"),
-    of_plans=False,
+    has_plan_filter=False,
     list_actions=lambda: [(kind, str(label)) for kind, label in _KINDS.items()],
     find=_find_authority_changes,
 )

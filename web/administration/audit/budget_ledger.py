@@ -19,7 +19,7 @@ from workflows.budget.ledger.models import BudgetYear, YearEvent
 
 
 def _find_ledger_events(read: Reading, criteria: AuditCriteria, before: str, limit: int) -> list[AuditSearchResult]:
-    query = select(YearEvent, BudgetYear).join(BudgetYear).where(*criteria.days(YearEvent.recorded_at))
+    query = select(YearEvent, BudgetYear).join(BudgetYear).where(*criteria.date_conditions(YearEvent.recorded_at))
     if criteria.person:
         query = query.where(YearEvent.recorded_by == criteria.person)
     if criteria.action:
@@ -50,10 +50,10 @@ def _find_ledger_events(read: Reading, criteria: AuditCriteria, before: str, lim
     ]
 
 
-LEDGER: Final = SearchableLog(
+BUDGET_LEDGER_LOG: Final = SearchableLog(
     endpoint="audit.budget",
     title=_l("Budget"),
-    of_plans=False,
+    has_plan_filter=False,
     list_actions=lambda: [(str(action), str(label)) for action, label in labels.ACTIONS.items()],
     find=_find_ledger_events,
 )

@@ -14,9 +14,15 @@ from sqlalchemy import ColumnElement, select
 
 from engine import SYSTEM
 from web.administration.audit.forms import AuditCriteria
-from web.administration.audit.search_results import AuditSearchResult, SearchableLog, moment_at, parse_cursor, ticks_of
+from web.administration.audit.search_results import (
+    AuditSearchResult,
+    SearchableLog,
+    decode_cursor_time,
+    encode_cursor_time,
+    parse_cursor,
+)
 from web.core.composition import Reading, directory
-from web.core.display.change_authors import by_command
+from web.core.display.change_authors import describe_command_line_author
 from web.data.editing.measure_form import change_text
 from web.data.labels import CHANNELS, area_label
 from workflows.data.models import Batch, Measure, MeasureChange, Series, SeriesValue
@@ -30,11 +36,11 @@ _ACTION_LABELS: Final = {**CHANNELS, _EDIT: _l("Changes to measures")}
 
 def _find_data_changes(read: Reading, criteria: AuditCriteria, before: str, limit: int) -> list[AuditSearchResult]:
     def load_page(table: type[Row], *conditions: ColumnElement[bool]) -> list[Row]:
-        query = select(table).where(*conditions, *criteria.days(table.recorded_at))
+        query = select(table).where(*conditions, *criteria.date_conditions(table.recorded_at))
         if criteria.person:
             query = query.where(table.recorded_by == criteria.person)
         if cursor := parse_cursor(before, 3):
-            moment = moment_at(cursor[0])
+            moment = decode_cursor_time(cursor[0])
             rank = _TABLES.index(table)
             query = query.where(table.recorded_at < moment if rank > cursor[1] else table.recorded_at <= moment)
             if rank == cursor[1]:
@@ -51,7 +57,7 @@ def _find_data_changes(read: Reading, criteria: AuditCriteria, before: str, limi
     def describe_author(row: Batch | MeasureChange) -> str:
         if row.recorded_by == SYSTEM.id:
             # For a command, `capacity` holds the operator's login instead of a position.
-            return by_command(row.capacity)
+            return describe_command_line_author(row.capacity)
         name = names.at(row.recorded_by, row.recorded_at) or row.recorded_by
         return " · ".join(filter(None, (name, directory().capacity_title(read.session, row.capacity))))
 
@@ -59,7 +65,7 @@ def _find_data_changes(read: Reading, criteria: AuditCriteria, before: str, limi
 
 
 def _sort_key(row: Batch | MeasureChange) -> tuple[int, int, int]:
-    return ticks_of(row.recorded_at), _TABLES.index(type(row)), row.id
+    return encode_cursor_time(row.recorded_at), _TABLES.index(type(row)), row.id
 
 
 def _search_result(read: Reading, row: Batch | MeasureChange, author: str) -> AuditSearchResult:
@@ -97,7 +103,7 @@ def _first_measure_id(read: Reading, batch: Batch) -> int | None:
 DATA_CHANGES: Final = SearchableLog(
     endpoint="audit.data",
     title=_l("Data catalogue"),
-    of_plans=False,
+    has_plan_filter=False,
     list_actions=lambda: [(str(action), str(label)) for action, label in _ACTION_LABELS.items()],
     find=_find_data_changes,
 )

@@ -18,7 +18,7 @@ _ACTION_LABELS: Final = {"released": _l("Data released"), "withdrawn": _l("Data 
 
 
 def _find_releases(read: Reading, criteria: AuditCriteria, before: str, limit: int) -> list[AuditSearchResult]:
-    query = select(Release).where(*criteria.days(Release.recorded_at))
+    query = select(Release).where(*criteria.date_conditions(Release.recorded_at))
     if criteria.person:
         query = query.filter_by(recorded_by=criteria.person)
     if criteria.action:
@@ -56,10 +56,10 @@ def _find_releases(read: Reading, criteria: AuditCriteria, before: str, limit: i
     ]
 
 
-RELEASES: Final = SearchableLog(
+OPEN_DATA_LOG: Final = SearchableLog(
     endpoint="audit.open_data",
     title=_l("Open data"),
-    of_plans=False,
+    has_plan_filter=False,
     list_actions=lambda: [(action, str(label)) for action, label in _ACTION_LABELS.items()],
     find=_find_releases,
 )

@@ -16,10 +16,10 @@ from web.core.forms.page_forms import (
     choice_field,
     choices,
     date_field,
+    limit_years_from_today,
     page_form,
     person_field,
     schema,
-    years_away,
 )
 from web.core.forms.people_picker import whole_register
 from web.core.task_forms import BoundForm
@@ -44,11 +44,11 @@ class AuditCriteria:
     until: dt.datetime | None
 
     @property
-    def names_plans(self) -> bool:
+    def filters_by_plan(self) -> bool:
         """Whether the search is limited to the plans of a unit or cycle."""
         return bool(self.unit or self.cycle)
 
-    def plans(self) -> Select[int, str, str]:
+    def plans_query(self) -> Select[int, str, str]:
         """Return a query for the ID, key and cycle code of the matching plans."""
         query = select(Document.id, Document.plan_key, Cycle.code).join(Cycle, Cycle.id == Document.cycle_id)
         if self.unit:
@@ -57,7 +57,7 @@ class AuditCriteria:
             query = query.where(Cycle.code == self.cycle)
         return query
 
-    def days(self, at: QueryableAttribute[dt.datetime]) -> list[ColumnElement[bool]]:
+    def date_conditions(self, at: QueryableAttribute[dt.datetime]) -> list[ColumnElement[bool]]:
         """Return the SQL conditions that limit a time column to the chosen dates."""
         conditions: list[ColumnElement[bool]] = []
         if self.since:
@@ -68,13 +68,13 @@ class AuditCriteria:
 
 
 def search_form(
-    read: Reading, form_data: Mapping[str, Sequence[str]], actions: Sequence[tuple[str, str]], *, of_plans: bool
+    read: Reading, form_data: Mapping[str, Sequence[str]], actions: Sequence[tuple[str, str]], *, has_plan_filter: bool
 ) -> tuple[BoundForm, AuditCriteria]:
     """Return the submitted form and its search criteria. The criteria apply only if the form has no errors."""
     # The last day may be in the future, such as the end of this fiscal year.
-    last_day_range = {"earliest": ["=first", years_away(-60)], "latest": years_away(1)}
+    last_day_range = {"earliest": ["=first", limit_years_from_today(-60)], "latest": limit_years_from_today(1)}
     fields = [
-        *(_plan_fields(read) if of_plans else ()),
+        *(_plan_fields(read) if has_plan_filter else ()),
         person_field("person", _("Person"), required=False),
         choice_field("act", _("Action type"), required=False, values=choices(actions)),
         date_field("first", _("From date"), required=False, within=UNTIL_TODAY),

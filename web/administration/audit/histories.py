@@ -19,10 +19,16 @@ from sqlalchemy import select
 
 from engine import HistoryEntry, HistoryFilter
 from web.administration.audit.forms import AuditCriteria
-from web.administration.audit.search_results import AuditSearchResult, SearchableLog, moment_at, parse_cursor, ticks_of
-from web.administration.audit.signatures import access_warning, alarms_of, recent_access_events
+from web.administration.audit.search_results import (
+    AuditSearchResult,
+    SearchableLog,
+    decode_cursor_time,
+    encode_cursor_time,
+    parse_cursor,
+)
+from web.administration.audit.signatures import access_warning, authority_warnings, recent_access_events
 from web.core.composition import Reading, composition
-from web.core.display.instance_labels import KINDS, MAIN_HISTORY_KINDS, element_names
+from web.core.display.instance_labels import AUDIT_ENTRY_LABELS, MAIN_HISTORY_KINDS, element_names
 from web.core.text import labels
 from web.plans.registration.page import trail_facts
 from web.processes.instances.history import HistoryRow, describe_history
@@ -35,18 +41,28 @@ from workflows.plans.rules.registry_numbers import LETTER_NUMBERED
 from workflows.plans.signing.authority_evidence import read_authority_evidence
 from workflows.plans.signing.document_evidence import (
     AUTHORITY,
-    DECIDED,
+    EDITION_DECIDED,
+    EDITION_SENT,
     LETTER_STORED,
     PLAN_FILES_CHANGED,
     PRINTED,
-    SENT,
     SUPERSEDED_BY,
 )
 
-_DOCUMENT_KINDS: Final = (SENT, DECIDED, PLAN_FILES_CHANGED, LETTER_STORED, LETTER_NUMBERED, REGISTERED, SUPERSEDED)
+_DOCUMENT_KINDS: Final = (
+    EDITION_SENT,
+    EDITION_DECIDED,
+    PLAN_FILES_CHANGED,
+    LETTER_STORED,
+    LETTER_NUMBERED,
+    REGISTERED,
+    SUPERSEDED,
+)
 _KINDS_WITH_HASHES: Final = (*_DOCUMENT_KINDS, RECORDED_FROM_PAPER)
 _SEARCHABLE_KINDS: Final = [
-    kind for kind in dict.fromkeys((*_DOCUMENT_KINDS, *MAIN_HISTORY_KINDS, *KINDS)) if kind not in HistoryFilter.ROUTINE
+    kind
+    for kind in dict.fromkeys((*_DOCUMENT_KINDS, *MAIN_HISTORY_KINDS, *AUDIT_ENTRY_LABELS))
+    if kind not in HistoryFilter.ROUTINE
 ]
 DEFAULT_KINDS: Final = [kind for kind in _SEARCHABLE_KINDS if kind in {*MAIN_HISTORY_KINDS, *_KINDS_WITH_HASHES}]
 """The kinds shown when no action is chosen, which are all except the engine's internal bookkeeping."""
@@ -62,8 +78,8 @@ def _find_entries(read: Reading, criteria: AuditCriteria, before: str, limit: in
         with_asked=True,
         since=criteria.since,
         until=criteria.until,
-        business_keys=_business_key_filter(read, criteria) if criteria.names_plans else None,
-        before=(moment_at(cursor[0]), cursor[1], min(cursor[2], _MAX_SEQUENCE)) if cursor else None,
+        business_keys=_business_key_filter(read, criteria) if criteria.filters_by_plan else None,
+        before=(decode_cursor_time(cursor[0]), cursor[1], min(cursor[2], _MAX_SEQUENCE)) if cursor else None,
     )
     return describe_entries(read, read.history.search(history_filter, limit=limit))
 
@@ -75,7 +91,7 @@ def _business_key_filter(read: Reading, criteria: AuditCriteria) -> Mapping[str,
     that mention the unit's plan.
     """
     keys: dict[str, str] = {}
-    for _id, plan_key, cycle in read.session.execute(criteria.plans()):
+    for _id, plan_key, cycle in read.session.execute(criteria.plans_query()):
         keys |= {plan_key: "", cycle: json.dumps(plan_key, ensure_ascii=False) if criteria.unit else ""}
     return keys
 
@@ -120,7 +136,7 @@ def describe_entries(read: Reading, entries: Sequence[HistoryEntry]) -> list[Aud
         location = _("Chain %(chain)s, entry %(line)s", chain=entry.instance_id, line=entry.seq)
         results.append(
             AuditSearchResult(
-                place=f"{ticks_of(entry.at)}-{entry.instance_id}-{entry.seq}",
+                place=f"{encode_cursor_time(entry.at)}-{entry.instance_id}-{entry.seq}",
                 at=entry.at,
                 action=description.text,
                 actor_name=description.actor_name,
@@ -128,7 +144,7 @@ def describe_entries(read: Reading, entries: Sequence[HistoryEntry]) -> list[Aud
                 url=(subject.url if subject else "") or url_for("processes.instance", instance_id=entry.instance_id),
                 outcome=description.outcome,
                 comment=description.comment,
-                more=description.more,
+                more=description.details,
                 facts=_facts(read, entry),
                 hashes=list(_hashes(entry.details, levels.get(key, ""))) if entry.kind in _KINDS_WITH_HASHES else (),
                 proof=f"{location} · SHA-256 {entry.hash}",
@@ -140,7 +156,7 @@ def describe_entries(read: Reading, entries: Sequence[HistoryEntry]) -> list[Aud
 def _facts(read: Reading, entry: HistoryEntry) -> list[str]:
     if entry.kind in {REGISTERED, SUPERSEDED}:
         return list(trail_facts(read, entry.details))
-    return list(_document_facts(entry)) if entry.kind in {SENT, DECIDED, PLAN_FILES_CHANGED} else []
+    return list(_document_facts(entry)) if entry.kind in {EDITION_SENT, EDITION_DECIDED, PLAN_FILES_CHANGED} else []
 
 
 def _document_facts(entry: HistoryEntry) -> Iterator[str]:
@@ -157,7 +173,7 @@ def _document_facts(entry: HistoryEntry) -> Iterator[str]:
         yield labels.label(labels.BODIES, body)
     yield _edition_label(details)
     evidence = read_authority_evidence(mapping(details.get(AUTHORITY)))
-    yield from alarms_of(evidence)
+    yield from authority_warnings(evidence)
     yield from dict.fromkeys(map(access_warning, recent_access_events(evidence, entry.at)))
 
 
@@ -182,10 +198,10 @@ def _hashes(details: Mapping[str, object], level: str) -> Iterator[str]:
             yield " · ".join([*filter(None, (*parts, superseded_note)), f"SHA-256 {text(file, 'sha256')}"])
 
 
-HISTORIES: Final = SearchableLog(
+PROCESS_HISTORY_LOG: Final = SearchableLog(
     endpoint="audit.index",
     title=_l("All histories"),
-    of_plans=True,
-    list_actions=lambda: [(kind, str(KINDS[kind])) for kind in _SEARCHABLE_KINDS],
+    has_plan_filter=True,
+    list_actions=lambda: [(kind, str(AUDIT_ENTRY_LABELS[kind])) for kind in _SEARCHABLE_KINDS],
     find=_find_entries,
 )

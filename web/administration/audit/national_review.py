@@ -21,12 +21,12 @@ from web.administration.audit.history_entries import load_entries
 from web.core.composition import Reading
 from workflows.core.form_values import mapping
 from workflows.organization.bodies import SIGNERS, DecisionBody, DecisionOutcome
-from workflows.plans.editions.required_files import SIGNING, SIGNINGS
+from workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP, SIGNING_STEP_IDS
 from workflows.plans.models import Document, PlanStep
 from workflows.plans.queries import LeftOutView, PlanPage
 from workflows.plans.queries.registers import DecisionView, latest_valid_decision
 from workflows.plans.queries.review.circulars import Circular, circulars_to
-from workflows.plans.states import NATIONAL, StepState
+from workflows.plans.states import NATIONAL_BODIES, StepState
 
 _SUBMITTING_OUTCOMES: Final = (DecisionOutcome.SIGN, DecisionOutcome.SKIPPED)
 
@@ -52,12 +52,12 @@ class MissedIntake:
 class Acceptance:
     """A national body's approval of an edition, with the signature on that edition.
 
-    `since` is the latest national decision after the approval, if there is one. It is never an approval.
+    `later_decision` is the latest national decision after the approval, if there is one. It is never an approval.
     """
 
     decision: DecisionView
     signature: DecisionView | None
-    since: DecisionView | None
+    later_decision: DecisionView | None
 
 
 def unsigned_submissions(read: Reading, page: PlanPage) -> list[UnsignedSubmission]:
@@ -67,8 +67,8 @@ def unsigned_submissions(read: Reading, page: PlanPage) -> list[UnsignedSubmissi
         for decision in page.decisions
         if decision.body in SIGNERS and decision.left_out
     }
-    # `SIGNINGS` are the steps that sign the plan (`SIGNING`) or the notice that it is unchanged.
-    skips = [skip for skip in page.left_out if skip.element_id in SIGNINGS]
+    # `SIGNING_STEP_IDS` are the steps that sign the plan (`SIGN_SUBMISSION_STEP`) or the notice that it is unchanged.
+    skips = [skip for skip in page.left_out if skip.element_id in SIGNING_STEP_IDS]
     received_messages = _messages(read, page, "message_received") if skips else []
 
     def missing_files(skip: LeftOutView) -> list[str]:
@@ -84,7 +84,7 @@ def unsigned_submissions(read: Reading, page: PlanPage) -> list[UnsignedSubmissi
     return [
         UnsignedSubmission(skip, edition_by_skip_time.get(skip.at), missing_files(skip))
         for skip in skips
-        if skip.at in edition_by_skip_time or skip.element_id != SIGNING
+        if skip.at in edition_by_skip_time or skip.element_id != SIGN_SUBMISSION_STEP
     ]
 
 
@@ -130,7 +130,9 @@ def signature_before(page: PlanPage, decision: DecisionView) -> DecisionView | N
 def last_acceptance(page: PlanPage) -> Acceptance | None:
     """Return the latest approval of an edition by a national body, or None if there is none."""
     decisions = [
-        decision for decision in page.decisions if decision.body in NATIONAL and decision.stands and decision.edition
+        decision
+        for decision in page.decisions
+        if decision.body in NATIONAL_BODIES and decision.stands and decision.edition
     ]
     decisions = [
         decision for decision in decisions if decision.outcome != DecisionOutcome.SKIPPED and not decision.is_receipt
@@ -164,7 +166,9 @@ def missed_intake(read: Reading, document: Document, page: PlanPage) -> MissedIn
         None,
     )
     # National decisions that were recorded from paper did not pass through an intake here.
-    if submitted_at is None or any(decision.paper_id for decision in page.decisions if decision.body in NATIONAL):
+    if submitted_at is None or any(
+        decision.paper_id for decision in page.decisions if decision.body in NATIONAL_BODIES
+    ):
         return None
     screenings = (
         decision for decision in page.decisions if decision.body == DecisionBody.CENTRAL_TEAM and decision.stands

@@ -13,14 +13,14 @@ from sqlalchemy import select
 
 from web.administration.audit.history_entries import load_entries
 from web.core.composition import Reading, composition
-from web.core.display.provenance import staff_provenance
+from web.core.display.provenance import describe_provenance_for_staff
 from web.core.text.translated_names import translated
-from workflows.core.files.integrity import damage_of
+from workflows.core.files.integrity import find_damage
 from workflows.core.form_values import mapping, text
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.plans.models import Document, PaperRecord
 from workflows.plans.queries import PlanPage
-from workflows.plans.queries.provenance import Provenance, provenance_in
+from workflows.plans.queries.provenance import Provenance, provenance_for_plans
 from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER
 
 
@@ -28,7 +28,7 @@ from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER
 class PaperRecordCheck:
     """The result of the comparison."""
 
-    by_task: dict[str, int]  # the ids of the records that the audit trail proves
+    proved_record_by_task: dict[str, int]  # the ids of the records that the audit trail proves
     differences: list[str]
 
 
@@ -37,23 +37,25 @@ def check_paper_records(read: Reading, document: Document, page: PlanPage) -> Pa
     entries = load_entries(read, (RECORDED_FROM_PAPER,), {document.plan_key: ""})
     cited = {text(entry.details, "task"): mapping(entry.details.get("paper")) for entry in entries}
     steps = [step for step in page.steps if step.paper_id or step.task_id in cited]
-    papers = provenance_in(read.session, [document.id]) if steps else {}
+    papers = provenance_for_plans(read.session, [document.id]) if steps else {}
     checked = PaperRecordCheck({}, [])
     for step in steps:
         paper = papers.get(step.paper_id or 0)
         if paper is not None and _reported_fields(paper).items() <= cited.get(step.task_id, {}).items():
-            checked.by_task[step.task_id] = paper.id
+            checked.proved_record_by_task[step.task_id] = paper.id
         else:
             checked.differences.append(
                 _("The paper record of “%(step)s” differs from the history.", step=translated(step.name))
             )
     for paper in papers.values():
-        if paper.scan_sha256 and damage_of(composition().files, paper.scan_sha256):
-            checked.differences.append(f"{staff_provenance(read, paper.id)}: {_('The scan is altered or missing.')}")
+        if paper.scan_sha256 and find_damage(composition().files, paper.scan_sha256):
+            checked.differences.append(
+                f"{describe_provenance_for_staff(read, paper.id)}: {_('The scan is altered or missing.')}"
+            )
     return checked
 
 
-def confirmations_of(read: Reading, document: Document) -> dict[int, tuple[str, str, dt.datetime]]:
+def paper_record_confirmations(read: Reading, document: Document) -> dict[int, tuple[str, str, dt.datetime]]:
     """Return, by record ID, who confirmed the record, in which position (capacity) and when."""
     confirmed = select(PaperRecord, ApprovalRequest.answered_capacity).join(ApprovalRequest)
     rows = read.session.execute(confirmed.where(PaperRecord.document_id == document.id))

@@ -28,15 +28,15 @@ from web.administration.audit.national_review import (
     still_unsigned,
     unsigned_submissions,
 )
-from web.administration.audit.paper_records import confirmations_of
-from web.administration.audit.report_comparison import compare
+from web.administration.audit.paper_records import paper_record_confirmations
+from web.administration.audit.report_comparison import compare_report_with_history
 from web.administration.audit.signatures import (
     decided_before,
-    people_in,
-    rights_of,
+    files_at_signature,
+    find_committee_bypass,
+    load_signing_rights,
+    people_named_in_rights,
     rights_to_skip,
-    shortcut_to,
-    signed_at,
 )
 from web.administration.audit.verification_status import load_verification_status
 from web.administration.audit.views import blueprint
@@ -53,7 +53,7 @@ from web.plans.plan_page.rejections import read_step_answers
 from workflows.organization.authority import AUDITOR
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.access.read_log import editions_containing_files
-from workflows.plans.editions.required_files import INVITING
+from workflows.plans.editions.required_files import SIGN_INVITATION_STEP
 from workflows.plans.models import FileRead, PlanFile
 from workflows.plans.queries import ObservationView, PlanPage
 from workflows.plans.queries.registers import DecisionView
@@ -70,7 +70,7 @@ class DecisionSection:
 
     decision: DecisionView
     remarks: Sequence[tuple[str, ObservationView | None]]  # each with its entry in the register, where it has one
-    followed: Sequence[PlanEvent]
+    following_events: Sequence[PlanEvent]
 
 
 def decision_sections(read: Reading, page: PlanPage) -> list[DecisionSection]:
@@ -115,17 +115,19 @@ def report(cycle: str, unit: str) -> str:
                 "registration/report.html",
                 view=view,
                 matches=matches_trail(read, document.plan_key),
-                differences=compare(read, document, view.page).differences,
+                differences=compare_report_with_history(read, document, view.page).differences,
                 proof=load_verification_status(read),
             )
         rescheduled_by = {change.actor for due in view.dates for change in due.reissues}
         sections = decision_sections(read, view.page)
-        event_actors = {event.actor for section in sections for event in section.followed if event.actor}
+        event_actors = {event.actor for section in sections for event in section.following_events if event.actor}
         unsigned = unsigned_submissions(read, view.page)
-        comparison = compare(read, document, view.page)
+        comparison = compare_report_with_history(read, document, view.page)
         edition_without_resolution = edition_sent_without_resolution(view.page)
         invitations = [
-            step for step in view.page.steps if step.element_id == INVITING and step.outcome == DecisionOutcome.SIGN
+            step
+            for step in view.page.steps
+            if step.element_id == SIGN_INVITATION_STEP and step.outcome == DecisionOutcome.SIGN
         ]
         decisions = [
             decision
@@ -136,11 +138,11 @@ def report(cycle: str, unit: str) -> str:
         actions = [(decision.actor, decision.capacity, decision.at) for decision in decisions]
         actions += [(letter.actor, letter.capacity, letter.at) for letter in comparison.letters]
         actions += [(step.actor or "", step.capacity or "", step.done_at) for step in invitations if step.done_at]
-        confirmations = confirmations_of(read, document)
-        rights = rights_of(read, [*actions, *confirmations.values()], comparison.decided)
+        confirmations = paper_record_confirmations(read, document)
+        rights = load_signing_rights(read, [*actions, *confirmations.values()], comparison.decision_entries)
         skip_rights = rights_to_skip(read, view.page.left_out)
         person_ids = {current_user.person_id, *(reader.person_id for reader in readers), *rescheduled_by, *event_actors}
-        person_ids |= people_in([*rights.values(), *skip_rights.values()]) | {
+        person_ids |= people_named_in_rights([*rights.values(), *skip_rights.values()]) | {
             person_id for person_id, _at in skip_rights
         }
         person_ids |= {person_id for person_id, _capacity, _at in confirmations.values()}
@@ -157,7 +159,7 @@ def report(cycle: str, unit: str) -> str:
             decided_before=partial(decided_before, view.page),
             missed_intake=missed_intake(read, document, view.page),
             edition_without_resolution=edition_without_resolution,
-            committee_bypass=shortcut_to(view.page, edition_without_resolution, comparison.done),
+            committee_bypass=find_committee_bypass(view.page, edition_without_resolution, comparison.task_completions),
             invitations=invitations,
             compared=comparison,
             rights=rights,
@@ -167,7 +169,7 @@ def report(cycle: str, unit: str) -> str:
             said_of=[],
             committee_skipped=committee_skipped(view.page.decisions, edition_without_resolution),
             last_resolution=last_unskipped_resolution(view.page.decisions),
-            signed_at=partial(signed_at, view.page),
+            signed_at=partial(files_at_signature, view.page),
             document=document,
             editions=editions_containing_files(read.session, [document.id]),
             readers=readers[:MAX_READERS],

@@ -15,15 +15,15 @@ from sqlalchemy.orm import Session
 from engine import SYSTEM
 from web.organization.accounts.models import AccountAction
 from workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection
-from workflows.organization.positions.term_history import TermChange, operators_at
+from workflows.organization.positions.term_history import TermChange, import_operators_at
 
 
-def capacity_of(term: PositionAppointment | ActingOrder) -> str:
+def term_capacity(term: PositionAppointment | ActingOrder) -> str:
     """Return the capacity under which the audit log records a term of office."""
     return f"{term.position}#{term.id}" if isinstance(term, ActingOrder) else term.position
 
 
-def causes_of(session: Session, changes: Iterable[TermChange]) -> dict[int | None, PositionAppointment]:
+def causing_appointments(session: Session, changes: Iterable[TermChange]) -> dict[int | None, PositionAppointment]:
     """Return the appointments that automatically caused any of these changes, by ID."""
     cause_ids = {change.cause for change in changes} - {None}
     if not cause_ids:
@@ -32,18 +32,18 @@ def causes_of(session: Session, changes: Iterable[TermChange]) -> dict[int | Non
     return {appointment.id: appointment for appointment in appointments}
 
 
-def operators_of(
+def operators_of_records(
     session: Session, rows: Iterable[PositionAppointment | ActingOrder | RegisterCorrection]
 ) -> dict[dt.datetime, str]:
     """Return the operators whose commands wrote these rows as the system, by time of recording."""
-    return operators_then(session, {row.recorded_at for row in rows if row.recorded_by == SYSTEM.id})
+    return operators_by_time(session, {row.recorded_at for row in rows if row.recorded_by == SYSTEM.id})
 
 
-def operators_then(session: Session, moments: Collection[dt.datetime]) -> dict[dt.datetime, str]:
+def operators_by_time(session: Session, moments: Collection[dt.datetime]) -> dict[dt.datetime, str]:
     """Return the operators who ran an account command or imported a staff list at these times, by time."""
     if not moments:
         return {}
     query = select(AccountAction.at, AccountAction.operator).where(
         AccountAction.at.in_(moments), AccountAction.operator != ""
     )
-    return {row.at: row.operator for row in session.execute(query.distinct())} | operators_at(session, moments)
+    return {row.at: row.operator for row in session.execute(query.distinct())} | import_operators_at(session, moments)

@@ -26,23 +26,23 @@ from web.administration.audit.histories import describe_entries
 from web.administration.audit.history_entries import load_entries
 from web.administration.audit.paper_records import check_paper_records
 from web.administration.audit.search_results import AuditSearchResult
-from web.administration.audit.signatures import signed_at
+from web.administration.audit.signatures import files_at_signature
 from web.core.composition import Reading, composition
 from web.core.display.signers import decision_skipped_by
-from web.core.display.skipped_tasks import repair_authors, skipped_outcome
+from web.core.display.skipped_tasks import repair_authors, skipped_outcome_label
 from web.core.text import labels
 from web.core.text.formatting import date_time
-from workflows.core.files.integrity import Damage, damage_of
+from workflows.core.files.integrity import Damage, find_damage
 from workflows.core.form_values import day, mapping, rows, text
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.plans.content.storage.images import damage_with_images
-from workflows.plans.editions.required_files import INVITING, SIGNINGS
+from workflows.plans.content.storage.images import find_content_or_image_damage
+from workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGNING_STEP_IDS
 from workflows.plans.models import Document, PlanStep, SkippedPlanStep
 from workflows.plans.queries import LeftOutView, PlanPage
 from workflows.plans.queries.registers import DecisionView
 from workflows.plans.rules.registry_numbers import LETTER_NUMBERED, with_numbers
-from workflows.plans.signing.document_evidence import DECIDED, SENT, SUPERSEDED_BY
-from workflows.plans.states import WRITTEN, DecisionSubject, DocumentState, EditionState, StepState
+from workflows.plans.signing.document_evidence import EDITION_DECIDED, EDITION_SENT, SUPERSEDED_BY
+from workflows.plans.states import GENERATED_FILE_ROLES, DecisionSubject, DocumentState, EditionState, StepState
 
 _SIGN_UNCHANGED_STEP: Final = "sign_unchanged"
 _MOVING_REPAIRS: Final = frozenset({RepairAct.SKIP, RepairAct.MOVE, RepairAct.REPEAT})
@@ -71,7 +71,7 @@ def unfounded_decisions(
         for step in rows(entry.details.get("steps"))
         if step.get("act") in _MOVING_REPAIRS
     }
-    unmatched = [entry for entry in completions if entry.element_id not in (INVITING, _SIGN_UNCHANGED_STEP)]
+    unmatched = [entry for entry in completions if entry.element_id not in (SIGN_INVITATION_STEP, _SIGN_UNCHANGED_STEP)]
     for decision in page.decisions:
         if not _needs_a_task(decision) or decision.paper_id is not None:
             continue
@@ -175,7 +175,7 @@ class ReportComparison:
     """The facts that the audit log adds to the report, and the differences between the two."""
 
     differences: Sequence[str]  # a description of every difference
-    wrong_decisions: Collection[int]
+    differing_decision_ids: Collection[int]
     unproved_decisions: Collection[int]  # decisions without an audit entry, being too old or about no edition
     unfounded: Sequence[str]  # descriptions of decisions and letters with no logged action of their body
     unfounded_decisions: Collection[int]
@@ -184,15 +184,15 @@ class ReportComparison:
     damaged: Mapping[str, str]  # a description of the damage, by file hash
     repairs: Sequence[AuditSearchResult]
     letters: Sequence[SubmissionLetter]
-    decided: Sequence[HistoryEntry]  # the audit entries of decisions on the plan
-    done: Sequence[HistoryEntry]  # the audit entries of the plan's completed tasks
+    decision_entries: Sequence[HistoryEntry]  # the audit entries of decisions on the plan
+    task_completions: Sequence[HistoryEntry]  # the audit entries of the plan's completed tasks
 
 
-def compare(read: Reading, document: Document, page: PlanPage) -> ReportComparison:
+def compare_report_with_history(read: Reading, document: Document, page: PlanPage) -> ReportComparison:
     """Compare the decisions, skips and files of a plan with its history and with the stored bytes."""
     key = document.plan_key
     cycle = page.summary.cycle
-    candidates = load_entries(read, (DECIDED,), {key: "", cycle: json.dumps(key, ensure_ascii=False)})
+    candidates = load_entries(read, (EDITION_DECIDED,), {key: "", cycle: json.dumps(key, ensure_ascii=False)})
     decision_entries = [entry for entry in candidates if entry.details.get("plan") == key]
     by_id = {
         decision_id: entry
@@ -210,15 +210,17 @@ def compare(read: Reading, document: Document, page: PlanPage) -> ReportComparis
         read, page.left_out, list(zip(manual_changes, repairs, strict=True)), plan_changes
     )
     files = [*(file for edition in page.editions for file in edition.files), *page.files]
-    # `WRITTEN` holds the roles of files whose content was written in the application instead of uploaded.
-    damaged = dict(_find_damaged_files(read, page, {file.sha256 for file in files if file.role not in WRITTEN}))
+    # `GENERATED_FILE_ROLES` holds the roles of files whose content was written in the application instead of uploaded.
+    damaged = dict(
+        _find_damaged_files(read, page, {file.sha256 for file in files if file.role not in GENERATED_FILE_ROLES})
+    )
     damaged_files = dict.fromkeys(f"{file.name}: {damaged[file.sha256]}" for file in files if file.sha256 in damaged)
     completions = with_numbers(load_entries(read, ("task_completed", LETTER_NUMBERED), {key: ""}))
     all_completions = [*completions, *load_entries(read, ("task_completed",), {cycle: ""})]
     papers = check_paper_records(read, document, page)
     unfounded = [
         *unfounded_decisions(read.session, document, page, all_completions, manual_changes),
-        *find_unreported_paper_decisions(page, completions, papers.by_task),
+        *find_unreported_paper_decisions(page, completions, papers.proved_record_by_task),
     ]
     return ReportComparison(
         differences=[
@@ -229,7 +231,7 @@ def compare(read: Reading, document: Document, page: PlanPage) -> ReportComparis
             *damaged_files,
             *papers.differences,
         ],
-        wrong_decisions=wrong_decisions.keys(),
+        differing_decision_ids=wrong_decisions.keys(),
         unproved_decisions={decision.id for decision in page.decisions} - by_id.keys() - wrong_decisions.keys(),
         unfounded=[
             *(
@@ -243,9 +245,9 @@ def compare(read: Reading, document: Document, page: PlanPage) -> ReportComparis
         skips_differ=bool(skip_differences),
         damaged=damaged,
         repairs=repairs,
-        letters=list(_submission_letters(completions, papers.by_task)),
-        decided=decision_entries,
-        done=completions,
+        letters=list(_submission_letters(completions, papers.proved_record_by_task)),
+        decision_entries=decision_entries,
+        task_completions=completions,
     )
 
 
@@ -262,7 +264,9 @@ def _cycle_manual_changes(read: Reading, document: Document, cycle: str) -> list
 
 def _is_too_old(read: Reading, at: dt.datetime) -> bool:
     """Return whether a time precedes this installation's first audit entry about a submitted or decided edition."""
-    return not read.history.search(HistoryFilter(kinds=(SENT, DECIDED), until=at + dt.timedelta(seconds=1)), limit=1)
+    return not read.history.search(
+        HistoryFilter(kinds=(EDITION_SENT, EDITION_DECIDED), until=at + dt.timedelta(seconds=1)), limit=1
+    )
 
 
 def _decision_differences(
@@ -318,7 +322,7 @@ def _describe_decision(body: str, outcome: str, chosen_label: str, edition: obje
 def _describe_logged_decision(read: Reading, entry: HistoryEntry) -> str:
     body, outcome, word = (text(entry.details, name) for name in ("body", "outcome", "word"))
     description = _describe_decision(
-        body, outcome, skipped_outcome(read, entry) or word, entry.details.get("edition"), entry.at
+        body, outcome, skipped_outcome_label(read, entry) or word, entry.details.get("edition"), entry.at
     )
     return f"{description} ({_('Chain %(chain)s, entry %(line)s', chain=entry.instance_id, line=entry.seq)})"
 
@@ -397,7 +401,7 @@ def _signature_differences(page: PlanPage, decision_entries: Sequence[HistoryEnt
     for entry in decision_entries:
         if entry.details.get("outcome") != DecisionOutcome.SIGN:
             continue
-        signed = signed_at(page, None, entry.at)
+        signed = files_at_signature(page, None, entry.at)
         # "kept" lists the files that belong to the plan as a whole instead of to an edition.
         logged_files = rows(entry.details.get("kept"))
         reported_hashes = sorted(file.sha256 for file in (*signed.files, *signed.superseded))
@@ -415,11 +419,11 @@ def _find_damaged_files(read: Reading, page: PlanPage, uploaded: Collection[str]
         Damage.GONE: _("The stored file is missing, or cannot be read."),
     }
     sealed = (file for edition in page.editions if edition.state != EditionState.DRAFT for file in edition.files)
-    damage_by_hash = {sha256: damage_of(composition().files, sha256) for sha256 in uploaded}
+    damage_by_hash = {sha256: find_damage(composition().files, sha256) for sha256 in uploaded}
     damage_by_hash |= {
-        file.sha256: damage_with_images(read.session, composition().files, file.sha256)
+        file.sha256: find_content_or_image_damage(read.session, composition().files, file.sha256)
         for file in sealed
-        if file.role in WRITTEN
+        if file.role in GENERATED_FILE_ROLES
     }
     yield from ((sha256, messages[damage]) for sha256, damage in damage_by_hash.items() if damage)
 
@@ -427,7 +431,7 @@ def _find_damaged_files(read: Reading, page: PlanPage, uploaded: Collection[str]
 def _submission_letters(completions: Sequence[HistoryEntry], papers: Mapping[str, int]) -> Iterator[SubmissionLetter]:
     for entry in completions:
         variables = mapping(entry.details.get("variables"))
-        if entry.element_id in SIGNINGS and DecisionOutcome.RETURN not in (
+        if entry.element_id in SIGNING_STEP_IDS and DecisionOutcome.RETURN not in (
             entry.details.get("outcome"),
             variables.get("outcome"),
         ):

@@ -43,12 +43,12 @@ class SearchableLog:
     """A log that auditors can search.
 
     `find` receives the criteria, the cursor of the previous page's last result and the maximum number of results.
-    `list_actions` returns the actions to filter by, and `of_plans` says whether the log can be filtered by plan.
+    `list_actions` returns the actions to filter by, and `has_plan_filter` says whether the log can be filtered by plan.
     """
 
     endpoint: str
     title: LazyString
-    of_plans: bool
+    has_plan_filter: bool
     list_actions: Callable[[], Sequence[tuple[str, str]]]
     find: Callable[[Reading, AuditCriteria, str, int], Sequence[AuditSearchResult]]
 
@@ -62,11 +62,11 @@ def parse_cursor(cursor: str, count: int) -> list[int] | None:
     return [int(part) for part in parts] if is_valid else None
 
 
-def ticks_of(moment: dt.datetime) -> int:
+def encode_cursor_time(moment: dt.datetime) -> int:
     """Encode a time for a cursor, as microseconds since the Unix epoch."""
     return (moment - _EPOCH) // _TICK
 
 
-def moment_at(ticks: int) -> dt.datetime:
-    """Decode a time that `ticks_of` encoded."""
+def decode_cursor_time(ticks: int) -> dt.datetime:
+    """Decode a time that `encode_cursor_time` encoded."""
     return _EPOCH + ticks * _TICK

@@ -16,9 +16,9 @@ from flask_babel import gettext as _
 
 from engine import SYSTEM, Actor, HistoryEntry
 from web.administration.audit.access_logs import ACCOUNT_ACTION_LABELS, describe_responsible_person
-from web.administration.audit.position_terms import operators_then
+from web.administration.audit.position_terms import operators_by_time
 from web.core.composition import Reading
-from web.core.display.change_authors import by_command
+from web.core.display.change_authors import describe_command_line_author
 from web.core.text.formatting import date_time
 from web.core.users.former_names import HistoricalNames
 from web.organization.accounts.account_log import FIRST_ACCESS_ACTIONS
@@ -27,12 +27,12 @@ from workflows.core.form_values import mapping
 from workflows.organization.approvals.authors import staffing_requests_at
 from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.roles import ADMIN
-from workflows.organization.safeguards.account_status import RECENT
-from workflows.plans.editions.required_files import SIGNING
+from workflows.organization.safeguards.account_status import RECENT_ACCESS_PERIOD
+from workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP
 from workflows.plans.queries import PlanPage
 from workflows.plans.queries.registers import DecisionView, FileView, SendingView
 from workflows.plans.queries.skipped_decisions import LeftOutView
-from workflows.plans.rules.steps import CORRECTING
+from workflows.plans.rules.steps import CORRECT_PLAN_STEP
 from workflows.plans.signing.account_access import AccountAccessEvent
 from workflows.plans.signing.authority_evidence import (
     AuthorityEvidence,
@@ -53,7 +53,7 @@ class SigningRight:
     If `is_attested`, the evidence comes from the action's audit entry. Otherwise it comes from today's staff register.
     """
 
-    warrant: AuthorityEvidence
+    evidence: AuthorityEvidence
     is_attested: bool
     at: dt.datetime  # the time of the action
     # the server operators who ran the commands that the evidence names, by time
@@ -61,14 +61,14 @@ class SigningRight:
     approval_was_optional: bool  # whether the position or order could be granted without two-person approval
 
     @property
-    def is_opened(self) -> bool:
+    def account_was_exposed(self) -> bool:
         """Whether somebody else could have accessed the established account shortly before the action."""
-        return any(event.kind not in FIRST_ACCESS_ACTIONS for event in recent_access_events(self.warrant, self.at))
+        return any(event.kind not in FIRST_ACCESS_ACTIONS for event in recent_access_events(self.evidence, self.at))
 
-    def is_fresh_from(self, people: Collection[str]) -> bool:
+    def was_recently_granted_by(self, people: Collection[str]) -> bool:
         """Return whether one of these people granted the position alone, shortly before the action."""
-        evidence = self.warrant
-        is_recent = evidence.entered is not None and self.at - evidence.entered <= RECENT
+        evidence = self.evidence
+        is_recent = evidence.granted_at is not None and self.at - evidence.granted_at <= RECENT_ACCESS_PERIOD
         return is_recent and evidence.grant_method is GrantOrigin.BY_ONE and evidence.asked_by in people
 
     def account_access_warnings(self, names: HistoricalNames) -> list[tuple[str, str]]:
@@ -76,9 +76,9 @@ class SigningRight:
 
         Without recent events, describe the latest event with no warning, unless it was the account's first access.
         """
-        recent = recent_access_events(self.warrant, self.at)
+        recent = recent_access_events(self.evidence, self.at)
         events = recent or [
-            event for event in self.warrant.account_access_events[:1] if event.kind not in FIRST_ACCESS_ACTIONS
+            event for event in self.evidence.account_access_events[:1] if event.kind not in FIRST_ACCESS_ACTIONS
         ]
         return [
             (
@@ -103,28 +103,30 @@ class SigningRight:
         if requester != SYSTEM.id:
             return names.both(requester, approver or requester, at)
         if at in self.operators:
-            return f"{by_command(self.operators[at])} · {_('Done alone, without a second person')}"
+            return f"{describe_command_line_author(self.operators[at])} · {_('Done alone, without a second person')}"
         return str(_("The system or a command of the operator, without a second person"))
 
     @property
     def alarms(self) -> list[str]:
         """The warnings that the report must highlight."""
-        return list(alarms_of(self.warrant))
+        return list(authority_warnings(self.evidence))
 
     def describe_grant(self, names: HistoricalNames) -> str:
         """Describe who granted the position or order and when, or return "" if two other people granted it."""
-        evidence = self.warrant
-        if evidence.entered is None:
+        evidence = self.evidence
+        if evidence.granted_at is None:
             return str(_("The register shows no position or order for this act."))
         if evidence.grant_method is GrantOrigin.BY_TWO:
             return ""
-        requester_name = names.shown(evidence.asked_by, evidence.entered)
+        requester_name = names.shown(evidence.asked_by, evidence.granted_at)
         authors = (
             requester_name
             if self.approval_was_optional
-            else self._describe_authors(evidence.asked_by, evidence.approved_by, evidence.entered, names)
+            else self._describe_authors(evidence.asked_by, evidence.approved_by, evidence.granted_at, names)
         )
-        return str(_("Position or order entered on %(when)s: %(who)s", when=date_time(evidence.entered), who=authors))
+        return str(
+            _("Position or order entered on %(when)s: %(who)s", when=date_time(evidence.granted_at), who=authors)
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -137,14 +139,14 @@ class SignedFiles:
 
 
 @dataclass(frozen=True, slots=True)
-class Shortcut:
+class CommitteeBypass:
     """A committee resolution and the later corrections, which the unit declared not to change the substance."""
 
     resolution: DecisionView
-    declared: Sequence[SendingView]
+    corrections: Sequence[SendingView]
 
 
-def alarms_of(evidence: AuthorityEvidence) -> Iterator[str]:
+def authority_warnings(evidence: AuthorityEvidence) -> Iterator[str]:
     """Yield a warning if the person was an administrator, or took part in granting their own position."""
     if evidence.administrator:
         yield _("was an administrator at that moment")
@@ -156,7 +158,7 @@ def alarms_of(evidence: AuthorityEvidence) -> Iterator[str]:
 
 def recent_access_events(evidence: AuthorityEvidence, at: dt.datetime) -> list[AccountAccessEvent]:
     """Return the events shortly before an action that could have given others access to the account."""
-    return [event for event in evidence.account_access_events if at - event.at <= RECENT]
+    return [event for event in evidence.account_access_events if at - event.at <= RECENT_ACCESS_PERIOD]
 
 
 def access_warning(event: AccountAccessEvent) -> str:
@@ -166,7 +168,7 @@ def access_warning(event: AccountAccessEvent) -> str:
     return str(_("another person could get into this account shortly before"))
 
 
-def rights_of(
+def load_signing_rights(
     read: Reading, actions: Iterable[PersonAction], entries: Sequence[HistoryEntry]
 ) -> dict[PersonAction, SigningRight]:
     """Return the evidence of authority for each action. `entries` are the audit entries of the decisions."""
@@ -179,9 +181,9 @@ def rights_of(
         elif person not in {"", SYSTEM.id}:
             evidence_by_action[action] = authority_evidence_of(read.session, Actor(person, capacity), at), False
     moments = {
-        evidence.entered
+        evidence.granted_at
         for evidence, _attested in evidence_by_action.values()
-        if evidence.entered and evidence.grant_method is GrantOrigin.BY_SYSTEM
+        if evidence.granted_at and evidence.grant_method is GrantOrigin.BY_SYSTEM
     }
     moments |= {
         event.at
@@ -189,9 +191,9 @@ def rights_of(
         for event in evidence.account_access_events
         if event.asked_by == SYSTEM.id
     }
-    operators = operators_then(read.session, moments)
+    operators = operators_by_time(read.session, moments)
     granted_by_one = {
-        action: (evidence.asked_by, evidence.entered)
+        action: (evidence.asked_by, evidence.granted_at)
         for action, (evidence, _attested) in evidence_by_action.items()
         if evidence.grant_method is GrantOrigin.BY_ONE
     }
@@ -209,23 +211,23 @@ def rights_to_skip(read: Reading, skips: Iterable[LeftOutView]) -> dict[tuple[st
 
     Being an administrator causes no warning here.
     """
-    rights = rights_of(read, [(person_id, ADMIN, skip.at) for skip in skips for person_id in skip.people], ())
+    rights = load_signing_rights(read, [(person_id, ADMIN, skip.at) for skip in skips for person_id in skip.people], ())
     return {
         (person_id, at): replace(
-            right, warrant=replace(right.warrant, administrator=False), approval_was_optional=False
+            right, evidence=replace(right.evidence, administrator=False), approval_was_optional=False
         )
         for (person_id, _capacity, at), right in rights.items()
     }
 
 
-def people_in(rights: Collection[SigningRight]) -> set[str]:
+def people_named_in_rights(rights: Collection[SigningRight]) -> set[str]:
     """Return the IDs of all requesters and approvers that the evidence mentions."""
-    records: list[AuthorityEvidence | AccountAccessEvent] = [right.warrant for right in rights]
-    records += [event for right in rights for event in right.warrant.account_access_events]
+    records: list[AuthorityEvidence | AccountAccessEvent] = [right.evidence for right in rights]
+    records += [event for right in rights for event in right.evidence.account_access_events]
     return {person_id for record in records for person_id in (record.asked_by, record.approved_by) if person_id}
 
 
-def signed_at(page: PlanPage, edition: int | None, at: dt.datetime) -> SignedFiles:
+def files_at_signature(page: PlanPage, edition: int | None, at: dt.datetime) -> SignedFiles:
     """Return the files that a signature at a given time covered, and the plan's superseded and later files."""
     edition_files = [file for candidate in page.editions if candidate.number == edition for file in candidate.files]
     existing = [file for file in page.files if not file.came_after(at)]
@@ -246,7 +248,9 @@ def decided_before(page: PlanPage, file: FileView) -> DecisionView | None:
     return max(earlier, key=lambda decision: (decision.at, decision.id), default=None)
 
 
-def shortcut_to(page: PlanPage, edition: int | None, completions: Sequence[HistoryEntry]) -> Shortcut | None:
+def find_committee_bypass(
+    page: PlanPage, edition: int | None, completions: Sequence[HistoryEntry]
+) -> CommitteeBypass | None:
     """Return the corrections through which the process let an edition bypass the committee.
 
     Return None if the edition bypassed the committee for any other reason.
@@ -259,16 +263,20 @@ def shortcut_to(page: PlanPage, edition: int | None, completions: Sequence[Histo
         for submission in page.sendings
         if submission.at >= resolution.at and submission.edition != resolution.edition
     ]
-    corrections = [submission for submission in later_submissions if submission.element_id != SIGNING]
+    corrections = [submission for submission in later_submissions if submission.element_id != SIGN_SUBMISSION_STEP]
     answers = (
-        (entry, mapping(entry.details.get("variables"))) for entry in completions if entry.element_id == CORRECTING
+        (entry, mapping(entry.details.get("variables")))
+        for entry in completions
+        if entry.element_id == CORRECT_PLAN_STEP
     )
     declarations = {
-        (entry.at, entry.actor, CORRECTING) for entry, values in answers if values.get("substance_changed") is False
+        (entry.at, entry.actor, CORRECT_PLAN_STEP)
+        for entry, values in answers
+        if values.get("substance_changed") is False
     }
     is_declared = all(
         (correction.at, correction.actor, correction.element_id) in declarations for correction in corrections
     )
     if corrections and corrections[-1].edition == edition and is_declared:
-        return Shortcut(resolution, corrections)
+        return CommitteeBypass(resolution, corrections)
     return None

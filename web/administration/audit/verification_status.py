@@ -28,7 +28,7 @@ class VerificationStatus:
     export: AuditRun | None
     names: HistoricalNames
     titles: Mapping[str, str]  # for each instance with findings; empty if it is deleted or has no business key
-    anchored_since: dt.datetime | None  # the latest anchor's time, if the verification did not include it
+    unverified_anchor_at: dt.datetime | None  # the latest anchor's time, if the verification did not include it
     next_anchor: dt.datetime | None  # when the next anchor is due; None before the first anchor
     now: dt.datetime
 
@@ -53,7 +53,7 @@ def load_verification_status(read: Reading) -> VerificationStatus:
             read.session, [audit_run.person_id for audit_run in (check, export) if audit_run is not None]
         ),
         titles={instance_id: subjects[key].title if key in subjects else key for instance_id, key in keys.items()},
-        anchored_since=latest
+        unverified_anchor_at=latest
         if latest is not None and verified_until is not None and latest > verified_until
         else None,
         next_anchor=latest + composition().settings.audit_interval if latest is not None else None,

@@ -12,13 +12,13 @@ from flask import Blueprint, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
-from web.administration.audit.access_logs import ACCOUNTS, READINGS
-from web.administration.audit.authority_changes import AUTHORITY
-from web.administration.audit.budget_ledger import LEDGER
+from web.administration.audit.access_logs import ACCOUNT_ACTIVITY_LOG, FILE_ACCESS_LOG
+from web.administration.audit.authority_changes import AUTHORITY_LOG
+from web.administration.audit.budget_ledger import BUDGET_LEDGER_LOG
 from web.administration.audit.data_changes import DATA_CHANGES
-from web.administration.audit.data_releases import RELEASES
+from web.administration.audit.data_releases import OPEN_DATA_LOG
 from web.administration.audit.forms import AuditCriteria, search_form
-from web.administration.audit.histories import HISTORIES
+from web.administration.audit.histories import PROCESS_HISTORY_LOG
 from web.administration.audit.search_results import AuditSearchResult, SearchableLog
 from web.administration.audit.verification_status import load_verification_status
 from web.core.composition import Reading, reading
@@ -36,7 +36,15 @@ _BATCH_SIZE: Final = 500
 # The form builder prefixes the name of every input with "v:".
 _PERSON_FIELD: Final = "v:person"
 _DATE_FIELDS: Final = ("v:first", "v:last")
-REGISTERS: Final = (HISTORIES, READINGS, AUTHORITY, ACCOUNTS, DATA_CHANGES, RELEASES, LEDGER)
+SEARCHABLE_LOGS: Final = (
+    PROCESS_HISTORY_LOG,
+    FILE_ACCESS_LOG,
+    AUTHORITY_LOG,
+    ACCOUNT_ACTIVITY_LOG,
+    DATA_CHANGES,
+    OPEN_DATA_LOG,
+    BUDGET_LEDGER_LOG,
+)
 blueprint = Blueprint("audit", __name__, url_prefix="/audit")
 
 
@@ -44,28 +52,28 @@ blueprint = Blueprint("audit", __name__, url_prefix="/audit")
 @requires_role(AUDITOR)
 def index() -> ResponseReturnValue:
     """Search the histories of all process instances."""
-    return _search(HISTORIES)
+    return _search(PROCESS_HISTORY_LOG)
 
 
 @blueprint.get("/files")
 @requires_role(AUDITOR)
 def files() -> ResponseReturnValue:
     """Search who read which file."""
-    return _search(READINGS)
+    return _search(FILE_ACCESS_LOG)
 
 
 @blueprint.get("/accounts")
 @requires_role(AUDITOR)
 def accounts() -> ResponseReturnValue:
     """Search what was done with accounts."""
-    return _search(ACCOUNTS)
+    return _search(ACCOUNT_ACTIVITY_LOG)
 
 
 @blueprint.get("/budget")
 @requires_role(AUDITOR)
 def budget() -> ResponseReturnValue:
     """Search who changed the budget ledgers."""
-    return _search(LEDGER)
+    return _search(BUDGET_LEDGER_LOG)
 
 
 @blueprint.get("/data")
@@ -79,29 +87,29 @@ def data() -> ResponseReturnValue:
 @requires_role(AUDITOR)
 def open_data() -> ResponseReturnValue:
     """Search who released or withdrew open data."""
-    return _search(RELEASES)
+    return _search(OPEN_DATA_LOG)
 
 
 @blueprint.get("/authority")
 @requires_role(AUDITOR)
 def authority() -> ResponseReturnValue:
     """Search who changed appointments, acting orders and other authority."""
-    return _search(AUTHORITY)
+    return _search(AUTHORITY_LOG)
 
 
 @blueprint.post("/search")
 @requires_role(AUDITOR)
 def search() -> ResponseReturnValue:
     """Receive the search form and redirect to the results. It uses POST to keep typed names out of URLs."""
-    matching = (log for log in REGISTERS if log.endpoint == request.form.get("register"))
-    return _search(next(matching, HISTORIES))
+    matching = (log for log in SEARCHABLE_LOGS if log.endpoint == request.form.get("register"))
+    return _search(next(matching, PROCESS_HISTORY_LOG))
 
 
 def _search(log: SearchableLog) -> ResponseReturnValue:
     form_data = {name: values for name, values in request.values.to_dict(flat=False).items() if name.startswith("v:")}
     before = request.args.get("before", "")
     with reading() as read:
-        form, criteria = search_form(read, form_data, log.list_actions(), of_plans=log.of_plans)
+        form, criteria = search_form(read, form_data, log.list_actions(), has_plan_filter=log.has_plan_filter)
         search_url = f"{url_for(log.endpoint)}?{_query_string(form_data, criteria)}"
         if request.method == "POST" and not form.errors:
             return redirect(f"{search_url}#lists", code=303)
@@ -115,7 +123,7 @@ def _search(log: SearchableLog) -> ResponseReturnValue:
         page_results, pagination = cursor_page("before", results, PAGE_SIZE, lambda row: row.place)
         page = render_template(
             "audit/index.html",
-            registers=REGISTERS,
+            registers=SEARCHABLE_LOGS,
             register=log,
             proof=load_verification_status(read),
             form=form,
@@ -147,13 +155,13 @@ def _links_to_other_logs(
     query = _query_string(
         {name: values for name, values in form_data.items() if name.startswith(_DATE_FIELDS)}, person_criteria
     )
-    others = (log for log in REGISTERS if log is not current and log.find(read, person_criteria, "", 1))
+    others = (log for log in SEARCHABLE_LOGS if log is not current and log.find(read, person_criteria, "", 1))
     return [(str(log.title), f"{url_for(log.endpoint)}?{query}#lists") for log in others]
 
 
 def _plans_with_reports(read: Reading, criteria: AuditCriteria) -> list[tuple[str, str]]:
     """Return the cycle and unit of each plan of the chosen unit, for links to their audit reports."""
-    rows = read.session.execute(criteria.plans().limit(PAGE_SIZE)) if criteria.unit else ()
+    rows = read.session.execute(criteria.plans_query().limit(PAGE_SIZE)) if criteria.unit else ()
     return [(cycle, criteria.unit) for _id, _key, cycle in rows]
 
 

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import IO, Final
 
 from web.administration.backups.errors import BackupRefused, NoBackup
-from web.administration.backups.manifest import FILES, NAME, Manifest, Member
+from web.administration.backups.manifest import MANIFEST_NAME, UPLOADS_PREFIX, Manifest, Member
 
 ProgressCallback = Callable[[str, int, int], None]
 """A callback that receives the current activity, the amount done and the total.
@@ -65,7 +65,7 @@ class BackupWriter:
 
     def close_with(self, manifest: Manifest) -> None:
         """Write the manifest. This must be the last thing written to the archive."""
-        self._file.writestr(zipfile.ZipInfo(NAME), manifest.encode(), zipfile.ZIP_DEFLATED)
+        self._file.writestr(zipfile.ZipInfo(MANIFEST_NAME), manifest.encode(), zipfile.ZIP_DEFLATED)
 
 
 @contextmanager
@@ -107,7 +107,7 @@ class BackupReader:
     @property
     def files(self) -> list[Member]:
         """The members that are uploaded files."""
-        return [member for member in self.manifest.members if member.name.startswith(FILES)]
+        return [member for member in self.manifest.members if member.name.startswith(UPLOADS_PREFIX)]
 
     def check(self, tell: ProgressCallback) -> None:
         """Read every member once.
@@ -164,13 +164,13 @@ def open_archive(path: Path) -> Iterator[BackupReader]:
 
 def _read_manifest(file: zipfile.ZipFile, path: Path) -> Manifest:
     entries = [entry.filename for entry in file.infolist()]
-    if NAME not in entries or file.getinfo(NAME).file_size > _MAX_MANIFEST_BYTES:
+    if MANIFEST_NAME not in entries or file.getinfo(MANIFEST_NAME).file_size > _MAX_MANIFEST_BYTES:
         raise NoBackup(f"Expected a backup of Saanphaen, but {path} has no manifest.")
     with _refuse_if_corrupt(f"Expected the manifest of {path} as it was written, but it was damaged."):
-        content = file.read(NAME)
+        content = file.read(MANIFEST_NAME)
     manifest = Manifest.decode(content)
     names = [member.name for member in manifest.members]
-    if sorted([*names, NAME]) != sorted(entries):
+    if sorted([*names, MANIFEST_NAME]) != sorted(entries):
         raise NoBackup(f"Expected in {path} what its manifest lists, but it holds something else.")
     if manifest.store not in DUMPS or DUMPS[manifest.store] not in names:
         raise NoBackup(f"Expected a dump of a database in {path}, but there is none.")

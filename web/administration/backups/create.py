@@ -16,7 +16,7 @@ from web.administration.backups.archive import DUMPS, BackupWriter, ProgressCall
 from web.administration.backups.database_kinds import store_at
 from web.administration.backups.disk_space import refuse_if_disk_full
 from web.administration.backups.errors import BackupRefused
-from web.administration.backups.manifest import FILES, Manifest
+from web.administration.backups.manifest import UPLOADS_PREFIX, Manifest
 from web.administration.backups.stores import Dump, sha256_of
 from web.core.config.databases import describe_database, ensure_installed
 
@@ -98,7 +98,7 @@ def _write_members(
         raise BackupRefused("Expected the dump as it was written, but the disk gave back something else.")
     for file in uploaded:
         writer.add(
-            f"{FILES}{file.parent.parent.name}/{file.parent.name}/{file.name}",
+            f"{UPLOADS_PREFIX}{file.parent.parent.name}/{file.parent.name}/{file.name}",
             file,
             compress=False,
             report_progress=count_bytes,

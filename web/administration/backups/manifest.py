@@ -10,8 +10,8 @@ from typing import Any, Final
 from web.administration.backups.errors import NoBackup
 
 FORMAT: Final = "saanphaen-backup/1"
-NAME: Final = "manifest.json"
-FILES: Final = "files/"  # the archive's folder for uploaded files
+MANIFEST_NAME: Final = "manifest.json"
+UPLOADS_PREFIX: Final = "files/"  # the archive's folder for uploaded files
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,7 +54,7 @@ class Manifest:
     @property
     def altered(self) -> tuple[str, ...]:
         """The names of the uploaded files whose SHA-256 no longer equals their name."""
-        uploaded = (member for member in self.members if member.name.startswith(FILES))
+        uploaded = (member for member in self.members if member.name.startswith(UPLOADS_PREFIX))
         return tuple(name for member in uploaded if (name := member.name.rpartition("/")[2]) != member.sha256)
 
     @property

@@ -44,7 +44,7 @@ def list_backups(folder: Path) -> list[StoredBackup]:
     return sorted(backups, key=lambda backup: backup.created_at, reverse=True)
 
 
-def last_good(folder: Path | None) -> dt.datetime | None:
+def last_intact_backup_at(folder: Path | None) -> dt.datetime | None:
     """Return the time of the latest intact backup, or None if this machine can see none."""
     if folder is None:
         return None
@@ -54,7 +54,7 @@ def last_good(folder: Path | None) -> dt.datetime | None:
         return None
 
 
-def drop_old(folder: Path, *, keep: int) -> list[Path]:
+def delete_old_backups(folder: Path, *, keep: int) -> list[Path]:
     """Keep the latest `keep` intact backups, delete all older backups, and return the deleted paths."""
     backups = list_backups(folder)
     good = [backup for backup in backups if backup.is_sound][:keep]

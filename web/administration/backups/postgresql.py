@@ -20,7 +20,13 @@ from web.administration.backups.archive import DUMPS, ProgressCallback
 from web.administration.backups.dump_audit_trail import as_sqlite
 from web.administration.backups.errors import BackupRefused, NoBackup, ProgramMissing, TargetInUse
 from web.administration.backups.manifest import AuditState
-from web.administration.backups.stores import Dump, counts_of, named_files, revision_of, verify_audit_log
+from web.administration.backups.stores import (
+    Dump,
+    count_rows_by_table,
+    read_schema_revision,
+    referenced_upload_hashes,
+    verify_audit_log,
+)
 
 _PROGRAMS: Final = ("pg_dump", "pg_restore", "psql")
 _COPYING: Final = "Copying the database"
@@ -57,13 +63,13 @@ class PostgresqlStore:
         try:
             with database.connect() as connection, connection.begin():
                 connection.execute(text("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY"))
-                revision = revision_of(connection)
+                revision = read_schema_revision(connection)
                 if revision is None:
                     raise BackupRefused("Expected a database of Saanphaen, but the url names another one.")
                 snapshot = connection.execute(text("SELECT pg_export_snapshot()")).scalar_one()
                 self._run_dump(programs["pg_dump"], path, snapshot, report_progress)
-                counts = counts_of(connection)
-                files = named_files(connection)
+                counts = count_rows_by_table(connection)
+                files = referenced_upload_hashes(connection)
                 version = str(connection.execute(text("SHOW server_version")).scalar_one())
         finally:
             database.dispose()
@@ -94,7 +100,7 @@ class PostgresqlStore:
             with database.connect() as connection:
                 tables = inspect(connection).get_table_names()
                 functions = list(connection.execute(_TRIGGER_FUNCTIONS).scalars())
-                is_ours = revision_of(connection) is not None
+                is_ours = read_schema_revision(connection) is not None
         finally:
             database.dispose()  # this connection must not count as somebody else's
         target = PostgresqlTarget(
@@ -129,10 +135,12 @@ class PostgresqlStore:
 class PostgresqlTarget:
     """The database whose tables are to be replaced."""
 
-    def __init__(self, url: URL, programs: Mapping[str, str], drop: str, *, is_empty: bool, is_ours: bool) -> None:
+    def __init__(
+        self, url: URL, programs: Mapping[str, str], drop_script: str, *, is_empty: bool, is_ours: bool
+    ) -> None:
         self._url = url
         self._programs = programs
-        self._drop = drop
+        self._drop_sql = drop_script
         self.is_empty = is_empty
         self.is_ours = is_ours
 
@@ -165,7 +173,7 @@ class PostgresqlTarget:
             self._write_script(dump, script)
             before = Path(name) / "before.sql"
             after = Path(name) / "after.sql"
-            before.write_text(self._drop, "utf-8")
+            before.write_text(self._drop_sql, "utf-8")
             after.write_text(_verification_script(counts, audit), "utf-8")
             files = [part for file in (before, script, after) for part in ("--file", str(file))]
             result = subprocess.run(  # noqa: S603 - a program of PostgreSQL, found on the path

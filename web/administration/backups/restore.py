@@ -15,8 +15,8 @@ from web.administration.backups.database_kinds import store_at
 from web.administration.backups.disk_space import refuse_if_disk_full
 from web.administration.backups.errors import BackupRefused, NewerBackup, NoBackup, TargetNotEmpty
 from web.administration.backups.file_ownership import copy_ownership
-from web.administration.backups.manifest import FILES, Manifest
-from web.administration.backups.stores import Store, counts_of, verify_audit_log
+from web.administration.backups.manifest import UPLOADS_PREFIX, Manifest
+from web.administration.backups.stores import Store, count_rows_by_table, verify_audit_log
 from web.core.config.databases import describe_database
 
 _DISK_FULL_MESSAGE: Final = (
@@ -118,7 +118,7 @@ def _verify_restored_database(manifest: Manifest, database_url: str, report_prog
     try:
         with database.connect() as connection, connection.begin():
             audit, _findings = verify_audit_log(connection, report_progress)
-            counts = counts_of(connection)
+            counts = count_rows_by_table(connection)
     finally:
         database.dispose()
     if audit != manifest.audit or counts != dict(manifest.counts):
@@ -133,7 +133,7 @@ def _restore_files(backup: BackupReader, folder: Path, report_progress: Progress
     added = 0
     for number, member in enumerate(backup.files, start=1):
         report_progress("Bringing the files", number, len(backup.files))
-        target = folder / member.name.removeprefix(FILES)
+        target = folder / member.name.removeprefix(UPLOADS_PREFIX)
         if target.is_file() and target.stat().st_size == member.size:
             continue
         target.parent.mkdir(parents=True, exist_ok=True)

@@ -18,7 +18,13 @@ from web.administration.backups.archive import DUMPS, ProgressCallback
 from web.administration.backups.errors import BackupRefused, NoBackup, TargetInUse
 from web.administration.backups.file_ownership import copy_ownership
 from web.administration.backups.manifest import AuditState
-from web.administration.backups.stores import Dump, counts_of, named_files, revision_of, verify_audit_log
+from web.administration.backups.stores import (
+    Dump,
+    count_rows_by_table,
+    read_schema_revision,
+    referenced_upload_hashes,
+    verify_audit_log,
+)
 
 _PAGES_AT_ONCE = 2_000
 _COPYING = "Copying the database"
@@ -45,7 +51,7 @@ class SqliteStore:
         self._copy(path, report_progress)
         with _connect_to_file(path) as connection:
             _check_integrity(connection)
-            revision = revision_of(connection)
+            revision = read_schema_revision(connection)
             if revision is None:
                 raise BackupRefused(f"Expected a database of Saanphaen, but {self._path} is none.")
             audit, findings = verify_audit_log(connection, report_progress)
@@ -54,10 +60,10 @@ class SqliteStore:
                 store=self.name,
                 store_version=sqlite3.sqlite_version,
                 revision=revision,
-                counts=counts_of(connection),
+                counts=count_rows_by_table(connection),
                 audit=audit,
                 findings=findings,
-                files=named_files(connection),
+                files=referenced_upload_hashes(connection),
             )
 
     def prove(self, dump: Path, folder: Path, report_progress: ProgressCallback) -> AuditState:
@@ -108,7 +114,7 @@ class SqliteTarget:
         if path.exists() and path.stat().st_size:
             try:
                 with _connect_to_file(path, timeout=_LOCK_TIMEOUT) as connection:
-                    self.is_ours = revision_of(connection) is not None
+                    self.is_ours = read_schema_revision(connection) is not None
                     self.is_empty = not connection.execute(text("SELECT count(*) FROM sqlite_master")).scalar_one()
             except OperationalError:
                 raise
@@ -144,7 +150,7 @@ class SqliteTarget:
         """Verify the dump and rename it to the database's path. The old database is kept under another name."""
         with _connect_to_file(dump) as connection:
             if (
-                counts_of(connection) != dict(counts)
+                count_rows_by_table(connection) != dict(counts)
                 or verify_audit_log(connection, report_progress)[0].heads != audit.heads
             ):
                 raise NoBackup("Expected the rows that the manifest counts, but the dump holds others.")

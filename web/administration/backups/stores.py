@@ -86,7 +86,7 @@ class RestoreTarget(Protocol):
         ...
 
 
-def counts_of(connection: Connection) -> dict[str, int]:
+def count_rows_by_table(connection: Connection) -> dict[str, int]:
     """Count the rows of every table."""
     quoted = connection.dialect.identifier_preparer.quote
     tables = sorted(inspect(connection).get_table_names())
@@ -96,7 +96,7 @@ def counts_of(connection: Connection) -> dict[str, int]:
     }
 
 
-def revision_of(connection: Connection) -> str | None:
+def read_schema_revision(connection: Connection) -> str | None:
     """Return the schema revision of a Saanphaen database, or None for any other database."""
     tables = set(inspect(connection).get_table_names())
     if not {"alembic_version", "bpm_history", "bpm_process_instance"} <= tables:
@@ -124,7 +124,7 @@ def verify_audit_log(
     return state, tuple(findings)
 
 
-def named_files(connection: Connection) -> frozenset[str]:
+def referenced_upload_hashes(connection: Connection) -> frozenset[str]:
     """Return the hashes of all uploaded files that the database names."""
     tables = inspect(connection).get_table_names()
     queries = {

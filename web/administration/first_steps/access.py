@@ -10,10 +10,10 @@ from web.core.permissions.access_terms import (
     ADMINISTRATORS,
     Route,
     page_lines,
-    under,
+    under_heading,
 )
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "administration",
     Route("GET", "first_steps.index", _l("Initial set-up"), page_lines(ADMINISTRATORS)),
     Route("POST", "first_steps.colleague", _l("Invite the first colleague"), page_lines(ADMINISTRATORS)),

@@ -21,9 +21,9 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, composition, directory, reading
-from web.core.forms.change_commands import presents, submit_change
-from web.core.outbound.host_resolution import opens_here_only
-from web.core.permissions.installation_scope import own_unit, served_choices
+from web.core.forms.change_commands import register_change_command, submit_change
+from web.core.outbound.host_resolution import is_local_only_url
+from web.core.permissions.installation_scope import own_unit, served_area_choices
 from web.core.permissions.route_guards import requires_role
 from web.core.record_forms import (
     Form,
@@ -33,7 +33,7 @@ from web.core.text.areas import area_name
 from web.organization.accounts.account_log import AccountActionKind, log_account_action
 from web.organization.accounts.address_changes import account_settings
 from web.organization.accounts.commands import own_account
-from web.organization.accounts.invites.invitations import Admission, invite
+from web.organization.accounts.invites.invitations import IssuedLink, invite
 from web.organization.accounts.invites.invitees import count_invitees, find_invitees
 from web.organization.accounts.invites.link_emails import has_mail
 from web.organization.accounts.invites.views import slips_page
@@ -43,7 +43,7 @@ from web.organization.accounts.security_log import log_security_event
 from web.organization.staffing.forms import staffing_field_error
 from workflows.core.errors import DomainError
 from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
-from workflows.organization.geography import NATION, lead_of, provinces
+from workflows.organization.geography import NATION, lead_province_of, provinces
 from workflows.organization.models import Person, Unit
 from workflows.organization.positions.appointments import appoint, register_person
 from workflows.organization.positions.start_times import earliest_start_today
@@ -79,7 +79,7 @@ def colleague_form(read: Reading) -> ColleagueForm | None:
 
 
 @dataclass(frozen=True, slots=True)
-class AddFirstColleague(StaffingCommand[list[Admission]]):
+class AddFirstColleague(StaffingCommand[list[IssuedLink]]):
     """Appoint and invite a unit's planner. Auditors see the same records as for any appointment and invitation."""
 
     kind: ClassVar[str] = "add_first_colleague"
@@ -95,7 +95,7 @@ class AddFirstColleague(StaffingCommand[list[Admission]]):
         return [*register_differences(uow, self.apply), slip]
 
     @override
-    def apply(self, uow: UnitOfWork, /) -> list[Admission]:
+    def apply(self, uow: UnitOfWork, /) -> list[IssuedLink]:
         session = uow.session
         now = uow.now
         position = planner_of(self.unit)
@@ -120,7 +120,7 @@ def add_colleague(name: str) -> str:
     return _slip_page(command, submit_change(command))
 
 
-def _slip_page(_command: AddFirstColleague, admitted: list[Admission]) -> str:
+def _slip_page(_command: AddFirstColleague, admitted: list[IssuedLink]) -> str:
     for admission in admitted:
         log_security_event("invited", account=admission.account_id, by=current_user.account_id, way="paper")
     return slips_page(admitted, template="first_steps/slip.html")
@@ -132,7 +132,7 @@ def _title(read: Reading, command: AddFirstColleague) -> str:
 
 
 # Register how the command is shown. It requires the user to have confirmed their identity recently.
-presents(AddFirstColleague, title=_title, done=_slip_page, needs_proof=True)
+register_change_command(AddFirstColleague, title=_title, done=_slip_page, needs_proof=True)
 
 
 @dataclass(frozen=True, slots=True)
@@ -143,11 +143,11 @@ class SetupProgress:
     accounts: int
     uninvited: int
     offices: int  # the number of offices that must supply data for plans
-    offices_at: str  # the province of those offices if there is only one, or else the nation
+    offices_area: str  # the province of those offices if there is only one, or else the nation
     has_cycle: bool
 
     @property
-    def next(self) -> str:
+    def next_step(self) -> str:
         """The next set-up step, or an empty string when all are done."""
         if self.people <= 1:  # the administrator, who came with the installation
             return "people"
@@ -189,9 +189,9 @@ def _unit_page(rejected_form: ColleagueForm | None = None) -> str:
             "first_steps/unit.html",
             unit=unit,
             name=area_name(unit),
-            province=unit if unit in provinces() else lead_of(unit),
+            province=unit if unit in provinces() else lead_province_of(unit),
             form=rejected_form or form,
-            local_only_url=site if opens_here_only(site) else "",
+            local_only_url=site if is_local_only_url(site) else "",
             standing=_setup_progress(read.session, count_invitees(read.session, now=read.now)),
             has_plan=read.session.scalar(select(in_force.exists())),
         )
@@ -203,7 +203,7 @@ def _national_page() -> str:
     return render_template(
         "first_steps/index.html",
         standing=progress,
-        provinces=[(code, name) for code, name in served_choices() if code in provinces()],
+        provinces=[(code, name) for code, name in served_area_choices() if code in provinces()],
         passwords=not composition().settings.emergency_account,
         sends_mail=has_mail(composition().settings),
     )
@@ -218,6 +218,6 @@ def _setup_progress(session: Session, uninvited: int) -> SetupProgress:
         uninvited=uninvited,
         offices=session.scalar(select(func.count()).select_from(Unit).where(Unit.owes_data, Unit.closed_at.is_(None)))
         or 0,
-        offices_at=province_codes[0] if len(province_codes) == 1 else NATION,
+        offices_area=province_codes[0] if len(province_codes) == 1 else NATION,
         has_cycle=any_cycle(session),
     )

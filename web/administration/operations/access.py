@@ -13,11 +13,11 @@ from web.core.permissions.access_terms import (
     Route,
     managed_lines,
     page_lines,
-    under,
+    under_heading,
 )
 
 ROUTES: Final = (
-    *under(
+    *under_heading(
         "everybody",
         Route("GET", "health.healthz", _l("System health check"), page_lines(EVERYBODY)),
         Route(
@@ -27,7 +27,7 @@ ROUTES: Final = (
             page_lines(EVERYBODY),
         ),
     ),
-    *under(
+    *under_heading(
         "administration",
         Route("GET", "operations.health", _l("Workers and their queues"), page_lines(ADMINISTRATORS)),
         Route("GET", "operations.watch", _l("Worker status"), page_lines(ADMINISTRATORS)),

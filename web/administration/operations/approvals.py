@@ -24,21 +24,21 @@ from werkzeug.wrappers import Response
 from engine import ConcurrentUpdate, DatabaseUnavailable, EngineError
 from web.administration.operations.views import blueprint
 from web.core.composition import Reading, directory, reading, transact, trying
-from web.core.error_pages.field_errors import refusal_of
+from web.core.error_pages.field_errors import describe_form_refusal
 from web.core.forms.change_commands import (
     RequestOverview,
     RequestSection,
     TranslatedDifference,
-    action_of,
-    overview_of,
+    command_overview,
+    command_title,
     presentation_of,
-    title_of,
+    request_action_label,
     translate_rows,
 )
 from web.core.forms.repair_fields import reason_problem
 from web.core.pagination import Page, cursor_page, int_cursor, offset_page
 from web.core.permissions.approvals import may_approve_repair, waiting_proposals, waiting_repairs
-from web.core.permissions.route_guards import opens, oversees, requires_role
+from web.core.permissions.route_guards import opens, requires_admin_or_auditor, requires_role
 from workflows.core.errors import DomainError
 from workflows.core.thai import tidy
 from workflows.organization.approvals import changes
@@ -77,7 +77,7 @@ class SectionTable(NamedTuple):
     is_open: bool
 
 
-def tables_of(read: Reading, overview: RequestOverview) -> tuple[list[SectionTable], Page]:
+def difference_tables(read: Reading, overview: RequestOverview) -> tuple[list[SectionTable], Page]:
     """Return the tables of the requested page. Long routine sections start collapsed on the first page."""
     section_rows = [(section, row) for section, rows in overview.sections.items() for row in rows]
     page = offset_page("page", len(section_rows), size=ROWS_PER_PAGE)
@@ -103,7 +103,7 @@ class ChangeRequestReview:
 
     command: ChangeCommand[Any] | None  # None for a form from an earlier release that is closed or no longer valid
     rows: Sequence[ApprovalDifference]
-    outdated: str = ""  # why it cannot be approved
+    outdated_reason: str = ""  # why it cannot be approved
     is_unchecked: bool = False  # the request is pending, but too large to check on a page view
 
 
@@ -119,7 +119,7 @@ def review(change_request: ChangeRequest) -> ChangeRequestReview:
                 result.command, result.rows = changes.review(dry_run, change_request)
                 changes.rehearse(dry_run, result.command, change_request)
         except (DomainError, EngineError) as error:
-            result.outdated = why_outdated(result.command, error)
+            result.outdated_reason = why_outdated(result.command, error)
     return result
 
 
@@ -134,25 +134,25 @@ def why_outdated(command: ChangeCommand[Any] | None, error: DomainError | Engine
         if custom_refusal is not None and isinstance(error, DomainError) and not is_general
         else ""
     )
-    return str(message or refusal_of(error, HTTPStatus.CONFLICT).words)
+    return str(message or describe_form_refusal(error, HTTPStatus.CONFLICT).message)
 
 
 @blueprint.get("/approvals")
-@oversees
+@requires_admin_or_auditor
 def asked_acts() -> str:
     """List the change requests, newest first."""
     return _render_list(request.args, "")
 
 
 @blueprint.post("/approvals")
-@oversees
+@requires_admin_or_auditor
 def found_acts() -> str:
     """Search the change requests by text. This uses POST to keep people's names out of URLs."""
     return _render_list(request.form, tidy(request.form.get("text", ""))[:MAX_QUERY_LENGTH])
 
 
 @blueprint.get("/approvals/<int:number>")
-@oversees
+@requires_admin_or_auditor
 def asked_act(number: int) -> str:
     """Show one change request."""
     return _render_request(number)
@@ -168,7 +168,7 @@ def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
         change_request = get_change(read.session, number)
         may_approve = may_approve_repair(read, change_request.asked_by)
     outdated_reason = (
-        review(change_request).outdated if state is RequestState.REFUSED and request.form.get("outdated") else ""
+        review(change_request).outdated_reason if state is RequestState.REFUSED and request.form.get("outdated") else ""
     )
     if (
         state is RequestState.REFUSED
@@ -218,7 +218,7 @@ def _render_list(parameters: MultiDict[str, str], text: str) -> str:
                 read.session,
                 {person_id or "" for change in change_requests for person_id in (change.asked_by, change.answered_by)},
             ),
-            action_of=action_of,
+            action_of=request_action_label,
         )
 
 
@@ -264,18 +264,18 @@ def _render_request(number: int, *, note: str = "", problem: str = "") -> str:
     with reading() as read:
         change_request = get_change(read.session, number)
     result = review(change_request)
-    overview = overview_of(result.command, result.rows)
+    overview = command_overview(result.command, result.rows)
     with reading() as read:
-        tables, page = tables_of(read, overview)
+        tables, page = difference_tables(read, overview)
         return render_template(
             "operations/asked_act.html",
             page=page,
             may_answer=opens("operations.answer_act"),
-            outdated_reason=result.outdated,
+            outdated_reason=result.outdated_reason,
             change_request=change_request,
-            title=action_of(change_request),
+            title=request_action_label(change_request),
             # Without a command, the first line of the stored description (`says`) is the heading.
-            heading=title_of(read, result.command, result.rows)
+            heading=command_title(read, result.command, result.rows)
             if result.command
             else change_request.says.partition("\n")[0],
             overview=overview,

@@ -5,13 +5,13 @@ from __future__ import annotations
 from flask import render_template
 from flask_login import current_user
 
-from web.administration.backups.nightly_folder import last_good
+from web.administration.backups.nightly_folder import last_intact_backup_at
 from web.administration.operations.restart_advice import how_to_start_a_worker
 from web.administration.operations.views import blueprint
 from web.administration.operations.worker_status import read_system_health, silent_since
 from web.core.composition import composition, reading
 from web.core.config.nightly_timer import next_backup
-from web.core.permissions.route_guards import background, concerns_role, requires_role
+from web.core.permissions.route_guards import background, requires_role, requires_role_in_any_position
 from workflows.organization.authority import administers
 from workflows.organization.roles import ADMINISTRATOR
 
@@ -28,12 +28,12 @@ def health() -> str:
     # `settings.settings` is the path of the settings file, if there is one.
     next_backup_at = next_backup(folder, now, own_file=settings.own_file) if settings.settings else None
     return render_template(
-        "operations/health.html", signs=status, backup=last_good(folder), following=next_backup_at, now=now
+        "operations/health.html", signs=status, backup=last_intact_backup_at(folder), following=next_backup_at, now=now
     )
 
 
 @blueprint.get("/operations/watch")
-@concerns_role(ADMINISTRATOR)
+@requires_role_in_any_position(ADMINISTRATOR)
 @background
 def watch() -> str:
     """Render the banner that warns that no worker is running, or nothing if one is. Pages poll this URL."""

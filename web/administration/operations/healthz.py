@@ -40,7 +40,7 @@ def healthz() -> Response:
     except DBAPIError:  # for example, a missing table
         return _json_response({"status": "unavailable", "reason": "database_unreachable"})
     age = round(workers[0].silence.total_seconds()) if workers else None
-    alive = any(worker.lives for worker in workers)
+    alive = any(worker.is_alive for worker in workers)
     body: dict[str, object] = {
         "status": "ok",
         "database": "read_only" if read_only else "ok",

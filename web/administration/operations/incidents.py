@@ -14,7 +14,7 @@ from typing import Final
 from flask_babel import gettext as _
 
 from engine import Incident, Instance, Job, JobState
-from web.administration.operations.stranded_plans import Stranded, read_stranded
+from web.administration.operations.stranded_plans import StrandedWork, read_stranded
 from web.administration.operations.worker_monitor import monitored_workers
 from web.core.composition import Reading, composition
 from web.core.display.instance_labels import describe_incident, element_names, instance_title
@@ -61,7 +61,7 @@ class RetriedJobRow:
 class WorkerSummary:
     """The state of the workers and their job queue."""
 
-    last_sign: dt.datetime | None
+    last_heartbeat_at: dt.datetime | None
     workers: int  # the number of workers with a recent heartbeat
     due: int  # jobs that should have run by now
     next_due: dt.datetime | None
@@ -79,7 +79,7 @@ class IncidentsPage:
     retried: Sequence[RetriedJobRow]
     engine: WorkerSummary
     # work that has no incident, but that nobody can advance
-    stranded: Stranded
+    stranded: StrandedWork
 
 
 def load_incidents_page(read: Reading, *, after: int | None) -> IncidentsPage:
@@ -130,7 +130,7 @@ def _describe_problem(read: Reading, instance: Instance | None, incident: Incide
     empty_variables = _EMPTY_VARIABLE.findall(incident.message)
     if instance is None or not empty_variables:
         return describe_incident(incident)
-    values = InstanceValues.of(read, instance)
+    values = InstanceValues.load(read, instance)
     names = ", ".join(f"“{values.label(name)}”" for name in dict.fromkeys(empty_variables))
     return " ".join((describe_incident(incident), _("Missing: %(names)s. Fill this in to continue.", names=names)))
 
@@ -151,8 +151,10 @@ def _worker_summary(read: Reading) -> WorkerSummary:
     workers = monitored_workers(read.session, read.now)
     last = workers[0].seen_at if workers else None
     due = read.jobs.count_due()
-    alive = sum(worker.lives for worker in workers)
-    return WorkerSummary(last_sign=last, workers=alive, due=due, next_due=read.jobs.earliest_due(), is_silent=not alive)
+    alive = sum(worker.is_alive for worker in workers)
+    return WorkerSummary(
+        last_heartbeat_at=last, workers=alive, due=due, next_due=read.jobs.earliest_due(), is_silent=not alive
+    )
 
 
 def _subjects(read: Reading, instances: Sequence[Instance]) -> dict[str, TaskSubject]:

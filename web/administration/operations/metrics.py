@@ -53,7 +53,7 @@ def registry_of(status: SystemHealth) -> CollectorRegistry:
         due.labels(kind).set(backlog.count)
         oldest.labels(kind).set(backlog.age(status.now))
     dead = Gauge("saanphaen_given_up", "What waits for an administrator.", ["kind"], registry=registry)
-    dead.labels("incidents").set(status.stuck)
+    dead.labels("incidents").set(status.open_incidents)
     dead.labels("deliveries").set(status.dead_deliveries)
     return registry
 

@@ -17,29 +17,29 @@ from web.core.permissions.route_guards import requires_role
 from web.core.task_forms.record_search import Lookup, look_up
 from web.organization.accounts.unattended_tasks import UnattendedTask, unattended_in
 from web.processes.repairs.page import instance_title
-from workflows.organization.assignees import UNIT
+from workflows.organization.assignees import UNIT_VARIABLE
 from workflows.organization.geography import NATION, cluster_of
 from workflows.organization.positions.capacities import capacities_of
-from workflows.organization.roles import ADMINISTRATOR, WITHOUT_TASKS, split_group
-from workflows.plans.signing.decision_steps import BodiesDecide
-from workflows.processes.deploy_rules.required_steps import lawful_steps
+from workflows.organization.roles import ADMINISTRATOR, READ_ONLY_ROLES, split_group
+from workflows.plans.signing.decision_steps import ReservedDecisionSteps
+from workflows.processes.deploy_rules.required_steps import legally_protected_steps
 
 
 @dataclass(frozen=True, slots=True)
 class ReassignmentPage:
     """The task to reassign and the administrator's choices."""
 
-    run: Instance
+    instance: Instance
     title: str
     task: UnattendedTask | None
     # empty if the step's positions do not exist in the organisation
-    own: str
+    step_position_titles: str
     is_reserved: bool  # a body's decision or a legally required step, which administrators cannot reassign
     # The search fields for the new position and person.
     position: Lookup
     person: Lookup
     reason: str
-    wrong_reason: str = ""
+    reason_error: str = ""
 
     @property
     def searched(self) -> bool:
@@ -62,7 +62,7 @@ def give(instance_id: str) -> tuple[str, int] | Response:
     with reading() as read:
         page = _load_page(read, instance_id)
         position = ""
-        if page.task is not None and not page.own:
+        if page.task is not None and not page.step_position_titles:
             page, position = _validate(read, page)
             if not position:
                 return render_template("operations/give.html", page=page), 422
@@ -85,19 +85,21 @@ def _load_page(read: Reading, instance_id: str) -> ReassignmentPage:
         (
             candidate
             for candidate in tasks
-            if candidate.task_id == task_id and (candidate.persons or not candidate.exists)
+            if candidate.task_id == task_id and (candidate.persons or not candidate.position_exists)
         ),
         None,
     )
-    position_titles = directory().group_titles(read.session, task.groups).values() if task and task.exists else ()
-    reserved = BodiesDecide(lawful_steps).tasks(read.deployments.process(instance.definition_id))
-    unit = str(instance.variables.get(UNIT) or NATION)
+    position_titles = (
+        directory().group_titles(read.session, task.groups).values() if task and task.position_exists else ()
+    )
+    reserved = ReservedDecisionSteps(legally_protected_steps).tasks(read.deployments.process(instance.definition_id))
+    unit = str(instance.variables.get(UNIT_VARIABLE) or NATION)
     nearby_units = tuple(dict.fromkeys((unit, cluster_of(unit) or unit, NATION)))
     return ReassignmentPage(
-        run=instance,
+        instance=instance,
         title=instance_title(read, instance),
         task=task,
-        own=", ".join(position_titles),
+        step_position_titles=", ".join(position_titles),
         is_reserved=task is not None and read.tasks.get(task.task_id).element_id in reserved,
         position=look_up(Positions(read, homes=nearby_units), "position", form_data, label=_("Position")),
         person=look_up(anybody(read, near=nearby_units), "person", form_data, label=_("Person")),
@@ -109,23 +111,23 @@ def _validate(read: Reading, page: ReassignmentPage) -> tuple[ReassignmentPage, 
     """Return the page with its error messages, and the position to assign, which is empty if there are errors."""
     if page.searched or page.is_reserved:
         return page, ""
-    page = replace(page, wrong_reason=reason_problem(page.reason))
+    page = replace(page, reason_error=reason_problem(page.reason))
     position = page.position.chosen.code if page.position.chosen else ""
     if page.person.chosen is not None:
         held_positions = [
             capacity.position for capacity in capacities_of(read.session, page.person.chosen.code, read.now)
         ]
         # By default, prefer one of the person's positions that can have tasks.
-        position = position or min(held_positions, key=lambda code: split_group(code)[0] in WITHOUT_TASKS, default="")
+        position = position or min(held_positions, key=lambda code: split_group(code)[0] in READ_ONLY_ROLES, default="")
         if position not in held_positions:
             message = _("This person is in no position, or not in the chosen one. Choose another.")
             page = replace(page, person=replace(page.person, wrong=message))
     elif not (position or page.position.wrong or page.person.wrong):
         page = replace(page, position=replace(page.position, wrong=_("Choose a position or a person.")))
-    if split_group(position)[0] in WITHOUT_TASKS:
+    if split_group(position)[0] in READ_ONLY_ROLES:
         message = _("This position is read-only and cannot have tasks. Choose another.")
         page = replace(page, position=replace(page.position, wrong=message))
-    return page, "" if page.wrong_reason or page.position.wrong or page.person.wrong else position
+    return page, "" if page.reason_error or page.position.wrong or page.person.wrong else position
 
 
 def _reassign(uow: UnitOfWork, task_id: str, position: str, page: ReassignmentPage) -> None:

@@ -44,8 +44,8 @@ class StrandedPlanRow:
     reason: str
     remedy: str
     remedy_url: str
-    posts: bool  # whether the remedy is an immediate action (POST) instead of a link
-    give_url: str = ""  # the page for reassigning the task, as an alternative to the remedy
+    remedy_is_post: bool  # whether the remedy is an immediate action (POST) instead of a link
+    reassign_url: str = ""  # the page for reassigning the task, as an alternative to the remedy
     order_url: str = ""  # the page for recording an acting order for a vacant position
 
 
@@ -58,12 +58,12 @@ class UnattendedTaskRow:
     reason: str
     remedy: str
     remedy_url: str
-    give_url: str = ""
+    reassign_url: str = ""
     order_url: str = ""
 
 
 @dataclass(frozen=True, slots=True)
-class Stranded:
+class StrandedWork:
     """The numbers of stranded plans and unattended tasks, and the rows shown for each."""
 
     total: int
@@ -72,13 +72,13 @@ class Stranded:
     unattended: Sequence[UnattendedTaskRow]
 
 
-def read_stranded(read: Reading) -> Stranded:
+def read_stranded(read: Reading) -> StrandedWork:
     """Return the stranded plans and the unattended tasks. Plans without a task come before those with a vacancy."""
     unreported = (step for step in find_pending_steps(read, filter_filled_positions) if step.is_unreported)
-    pending_steps = sorted(unreported, key=lambda step: step.by is WaitKind.VACANT)
+    pending_steps = sorted(unreported, key=lambda step: step.wait_kind is WaitKind.VACANT)
     unsignable_tasks = find_unsignable_tasks(read)
     listed_ids = {*(step.task_id for step in pending_steps), *(task.id for task in unsignable_tasks)}
-    all_tasks = find_unattended_tasks(read, demo=composition().settings.demo, besides=listed_ids)
+    all_tasks = find_unattended_tasks(read, demo=composition().settings.demo, excluded_task_ids=listed_ids)
     # A task for named people, or for no position at all, blocks its instance.
     blocking_tasks = [task for task in all_tasks if task.persons or not task.groups]
     tasks = [task for task in all_tasks if task.groups and not task.persons]
@@ -99,7 +99,7 @@ def read_stranded(read: Reading) -> Stranded:
         UnattendedTaskRow(task, ", ".join(titles[group] for group in task.groups), *_reason_and_remedy(task))
         for task in tasks[:MAX_SHOWN]
     ]
-    return Stranded(
+    return StrandedWork(
         total=len(pending_steps) + len(blocking_tasks) + len(unsignable_tasks),
         lines=plan_rows,
         unattended_total=len(tasks),
@@ -128,7 +128,7 @@ def _unsignable_task_row(read: Reading, task: Task) -> StrandedPlanRow:
     remedy_url = url_for("staffing.show", position=position, order=1)
     remedy = _("Record an acting order")
     return StrandedPlanRow(
-        instance_title(read, instance), page_url, task.created_at, reason, remedy, remedy_url, posts=False
+        instance_title(read, instance), page_url, task.created_at, reason, remedy, remedy_url, remedy_is_post=False
     )
 
 
@@ -144,14 +144,14 @@ def _unavailable_assignee_row(read: Reading, task: UnattendedTask) -> StrandedPl
     remedy_url = _reassign_url(task.instance_id, task.task_id)
     page_url = url_for("processes.instance", instance_id=instance.id)
     return StrandedPlanRow(
-        instance_title(read, instance), page_url, task.since, reason, _("Assign"), remedy_url, posts=False
+        instance_title(read, instance), page_url, task.since, reason, _("Assign"), remedy_url, remedy_is_post=False
     )
 
 
 def _reason_and_remedy(task: UnattendedTask) -> tuple[str, ...]:
     """Return the reason, the remedy and its URLs, in the order of the fields of `UnattendedTaskRow`."""
     unit = split_group(task.groups[0])[1]
-    if not task.exists:
+    if not task.position_exists:
         remedy_url = url_for("processes.repair", instance_id=task.instance_id)
         return *_no_such_position(), remedy_url, _reassign_url(task.instance_id, task.task_id)
     if task.is_vacant:
@@ -171,7 +171,7 @@ def _no_position_row(read: Reading, task_id: str) -> StrandedPlanRow:
         read.deployments.process(task.definition_id).elements[task.element_id], task.variables
     )
     if empty_variables:
-        name = InstanceValues.of(read, instance).label(empty_variables[0])
+        name = InstanceValues.load(read, instance).label(empty_variables[0])
         reason = _(
             "“%(step)s” has no assignee: “%(name)s” determines the assignee and is empty.", step=task.name, name=name
         )
@@ -188,8 +188,8 @@ def _no_position_row(read: Reading, task_id: str) -> StrandedPlanRow:
         reason=reason,
         remedy=remedy,
         remedy_url=remedy_url,
-        posts=False,
-        give_url=_reassign_url(instance.id, task.id),
+        remedy_is_post=False,
+        reassign_url=_reassign_url(instance.id, task.id),
     )
 
 
@@ -201,10 +201,12 @@ def _no_such_position() -> tuple[str, str]:
 def _stranded_plan_row(
     read: Reading, pending_step: PendingStep, titles: Sequence[str], existing_positions: Collection[str]
 ) -> StrandedPlanRow:
-    if pending_step.by is WaitKind.VACANT and not pending_step.groups:
+    if pending_step.wait_kind is WaitKind.VACANT and not pending_step.groups:
         return _no_position_row(read, pending_step.task_id)
     page_url = url_for("plans.plan", cycle=pending_step.cycle, unit=pending_step.unit)
-    if pending_step.by is WaitKind.VACANT and not any(group in existing_positions for group in pending_step.groups):
+    if pending_step.wait_kind is WaitKind.VACANT and not any(
+        group in existing_positions for group in pending_step.groups
+    ):
         reason, remedy = _no_such_position()
         full_reason = f"“{pending_step.step}” · {', '.join(titles)}: {reason}"
         instance_id = read.tasks.get(pending_step.task_id).instance_id
@@ -217,10 +219,10 @@ def _stranded_plan_row(
             reason=full_reason,
             remedy=remedy,
             remedy_url=remedy_url,
-            posts=False,
-            give_url=reassign_url,
+            remedy_is_post=False,
+            reassign_url=reassign_url,
         )
-    if pending_step.by is WaitKind.VACANT:
+    if pending_step.wait_kind is WaitKind.VACANT:
         vacant = next(group for group in pending_step.groups if group in existing_positions)
         reason = _(
             "“%(step)s” is waiting for %(position)s, and nobody holds this position.",
@@ -234,17 +236,29 @@ def _stranded_plan_row(
             reason=reason,
             remedy=str(_("Appoint somebody")),
             remedy_url=_appoint_url(vacant),
-            posts=False,
+            remedy_is_post=False,
             order_url=_order_url(vacant),
         )
-    if pending_step.by is WaitKind.STOPPED:
+    if pending_step.wait_kind is WaitKind.STOPPED:
         reason = _("The case cannot continue by itself.")
         return StrandedPlanRow(
-            pending_step.title, page_url, pending_step.since, reason, _("View and repair"), page_url, posts=False
+            pending_step.title,
+            page_url,
+            pending_step.since,
+            reason,
+            _("View and repair"),
+            page_url,
+            remedy_is_post=False,
         )
     reason = _("The plan was handed in, and no committee is reviewing it.")
     # The intake collects submitted plans for the national review.
     remedy_url = url_for("cycles.open_intake", code=pending_step.cycle)
     return StrandedPlanRow(
-        pending_step.title, page_url, pending_step.since, reason, str(_("Open the intake now")), remedy_url, posts=True
+        pending_step.title,
+        page_url,
+        pending_step.since,
+        reason,
+        str(_("Open the intake now")),
+        remedy_url,
+        remedy_is_post=True,
     )

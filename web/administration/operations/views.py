@@ -95,7 +95,7 @@ def resolve(incident_id: int) -> Response:
     try:
         transact(lambda uow: uow.incidents.resolve(incident_id))
     except StateConflict:
-        _require_duplicate_submission(incident_id, by_trying=False)
+        _require_duplicate_submission(incident_id, by_retry=False)
     flash(_("The incident is closed. The step was not retried."), "done")
     return redirect(url_for("operations.index"), code=303)
 
@@ -105,10 +105,12 @@ def resolve(incident_id: int) -> Response:
 def repair(incident_id: int) -> str | tuple[str, int] | Response:
     """Set a variable of the plan, with a reason, and try again if that was asked for."""
     form = TypedRepair()
-    form.take(request.form)
+    form.load_from_form(request.form)
     with reading() as read:
         instance_id = read.incidents.get(incident_id).instance_id
-        instance_values = InstanceValues.of(read, read.instances.get(instance_id)) if instance_id is not None else None
+        instance_values = (
+            InstanceValues.load(read, read.instances.get(instance_id)) if instance_id is not None else None
+        )
         if instance_values is None:
             form.check_entry()
         else:
@@ -138,7 +140,7 @@ def _retry(incident_id: int) -> Response:
     try:
         incident = transact(lambda uow: uow.incidents.retry(incident_id))
     except StateConflict:
-        incident = _require_duplicate_submission(incident_id, by_trying=True)
+        incident = _require_duplicate_submission(incident_id, by_retry=True)
     with reading() as read:
         open_incidents = read.incidents.find(instance_id=incident.instance_id, limit=1) if incident.instance_id else []
         if open_incidents:
@@ -201,7 +203,7 @@ def _idempotency_key(incident_id: int, form: TypedRepair) -> str:
     return f"repair:{incident_id}:{current_user.person_id}:{fingerprint}"
 
 
-def _require_duplicate_submission(incident_id: int, *, by_trying: bool) -> Incident:
+def _require_duplicate_submission(incident_id: int, *, by_retry: bool) -> Incident:
     """Return a closed incident if this user closed it in the same way, which means the form was sent twice.
 
     Raises:
@@ -209,7 +211,7 @@ def _require_duplicate_submission(incident_id: int, *, by_trying: bool) -> Incid
     """
     with reading() as read:
         incident = read.incidents.get(incident_id)
-        if incident.resolved_by != current_user.person_id or _was_tried_again(read, incident) != by_trying:
+        if incident.resolved_by != current_user.person_id or _was_tried_again(read, incident) != by_retry:
             raise StateConflict("Expected an open case, but it is closed.", incident_id=incident_id)
     return incident
 
@@ -249,10 +251,10 @@ def _render(read: Reading, incident_id: int, form: TypedRepair, *, seen: str | N
     variables = (
         describe_variables(masked_variables(row.instance.process_id, row.instance.variables)) if row.instance else []
     )
-    instance_values = InstanceValues.of(read, row.instance) if row.instance else None
+    instance_values = InstanceValues.load(read, row.instance) if row.instance else None
     if instance_values is not None:
         instance_values.pick(read, form)
-    form.fill_in(variables)
+    form.prefill_value(variables)
     return render_template(
         "operations/case.html",
         data=instance_data(row.instance) if row.instance else None,

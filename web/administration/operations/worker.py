@@ -29,7 +29,7 @@ _MAX_NAME_LENGTH: Final = 200
 
 
 class HeartbeatWriter:
-    """Writes a worker's heartbeat. The worker calls it after every poll, and `keep` covers long jobs."""
+    """Writes a worker's heartbeat. The worker calls it after every poll, and `write_until_stopped` covers long jobs."""
 
     def __init__(self, engine: ProcessEngine) -> None:
         self._engine = engine
@@ -44,7 +44,7 @@ class HeartbeatWriter:
         if self._is_due(now, HEARTBEAT_INTERVAL * 0.9):
             self._write_heartbeat(now)
 
-    def keep(self, ended: threading.Event) -> None:
+    def write_until_stopped(self, ended: threading.Event) -> None:
         """Write heartbeats from a separate thread until `ended` is set, unless the worker has stopped polling."""
         while not ended.wait(HEARTBEAT_INTERVAL.total_seconds()):
             with suppress(EngineError):  # If the database is unavailable, the next round tries again.

@@ -38,7 +38,7 @@ class MonitoredWorker:
     silence: dt.timedelta
 
     @property
-    def lives(self) -> bool:
+    def is_alive(self) -> bool:
         """Whether the worker has a recent heartbeat."""
         return self.silence <= LATE_AFTER
 
@@ -46,11 +46,11 @@ class MonitoredWorker:
 class WorkerMonitor:
     """Remembers, within one process, each worker's last heartbeat and when it was first observed."""
 
-    def __init__(self, steady: Callable[[], float] = time.monotonic) -> None:
-        self._monotonic = steady
+    def __init__(self, monotonic_clock: Callable[[], float] = time.monotonic) -> None:
+        self._monotonic = monotonic_clock
         self._heartbeats: dict[str, tuple[dt.datetime, float]] = {}
 
-    def look(self, session: Session, now: dt.datetime) -> list[MonitoredWorker]:
+    def read_workers(self, session: Session, now: dt.datetime) -> list[MonitoredWorker]:
         """Return the workers that have written a heartbeat, the most recent first."""
         monotonic_now = self._monotonic()
         previous_heartbeats = self._heartbeats
@@ -68,4 +68,4 @@ class WorkerMonitor:
 def monitored_workers(session: Session, now: dt.datetime) -> Sequence[MonitoredWorker]:
     """Return the workers as the current application's monitor sees them, the most recent heartbeat first."""
     monitor: WorkerMonitor = current_app.extensions.setdefault(_EXTENSION, WorkerMonitor())
-    return monitor.look(session, now)
+    return monitor.read_workers(session, now)

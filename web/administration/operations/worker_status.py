@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from web.administration.operations.worker_monitor import MonitoredWorker, monitored_workers
 from web.core.composition import Reading
 from workflows.deadlines.due_dates.models import HAS_NEXT_ESCALATION, TaskDeadline
-from workflows.notifications.delivery.log import count_dead, count_overdue_deliveries
+from workflows.notifications.delivery.log import count_abandoned_deliveries, count_overdue_deliveries
 
 _DEADLINE_COLUMNS: Final = TaskDeadline.__table__.c
 
@@ -39,14 +39,14 @@ class SystemHealth:
     jobs: Backlog
     reminders: Backlog
     deliveries: Backlog
-    stuck: int
+    open_incidents: int
     # notifications whose sending was abandoned
     dead_deliveries: int
 
     @property
     def alive(self) -> int:
         """The number of workers with a recent heartbeat."""
-        return sum(worker.lives for worker in self.workers)
+        return sum(worker.is_alive for worker in self.workers)
 
     @property
     def silence(self) -> dt.timedelta | None:
@@ -64,9 +64,9 @@ class SystemHealth:
         return sum(backlog.count for backlog in self.backlogs.values())
 
     @property
-    def dead(self) -> int:
+    def abandoned_count(self) -> int:
         """The number of incidents and abandoned deliveries, which only an administrator can retry."""
-        return self.stuck + self.dead_deliveries
+        return self.open_incidents + self.dead_deliveries
 
 
 def read_system_health(read: Reading) -> SystemHealth:
@@ -85,15 +85,15 @@ def read_system_health(read: Reading) -> SystemHealth:
             ),
         ),
         deliveries=Backlog(*count_overdue_deliveries(session, now)),
-        stuck=read.incidents.count(),
-        dead_deliveries=count_dead(session),
+        open_incidents=read.incidents.count(),
+        dead_deliveries=count_abandoned_deliveries(session),
     )
 
 
 def silent_since(session: Session, now: dt.datetime) -> tuple[bool, dt.datetime | None]:
     """Return whether no worker is alive, and the time of the last heartbeat. Pages poll this single query."""
     workers = monitored_workers(session, now)
-    return not any(worker.lives for worker in workers), workers[0].seen_at if workers else None
+    return not any(worker.is_alive for worker in workers), workers[0].seen_at if workers else None
 
 
 def _query_backlog(session: Session, query: object) -> Backlog:

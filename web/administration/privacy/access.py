@@ -13,16 +13,16 @@ from web.core.permissions.access_terms import (
     Route,
     managed_lines,
     page_lines,
-    under,
+    under_heading,
 )
 
 ROUTES: Final = (
-    *under(
+    *under_heading(
         "account",
         Route("GET", "privacy.mine", _l("View your personal data"), page_lines(SIGNED_IN)),
         Route("POST", "privacy.my_file", _l("Export your personal data"), page_lines(SIGNED_IN)),
     ),
-    *under(
+    *under_heading(
         "administration",
         Route("GET", "privacy.index", _l("People whose data is stored"), page_lines(ADMINISTRATORS)),
         Route("POST", "privacy.find", _l("Find a person by name"), page_lines(ADMINISTRATORS)),

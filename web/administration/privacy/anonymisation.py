@@ -20,7 +20,7 @@ from web.administration.privacy.models import PrivacyAction
 from web.administration.privacy.person import DataSubject, PersonUnknown
 from web.administration.privacy.table_descriptions import ColumnKind, TableDescription, Treatment
 from workflows.core.errors import DomainError
-from workflows.core.search.indexing import remove_name
+from workflows.core.search.indexing import remove_name_from_index
 from workflows.organization.name_order import name_order
 from workflows.organization.positions.capacities import capacities_of
 from workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
@@ -79,19 +79,19 @@ class AnonymisationPreview:
     """The changes that an anonymisation would make, and the positions and tasks that prevent it."""
 
     subject: DataSubject
-    shares: tuple[AffectedRows, ...]
+    affected_rows: tuple[AffectedRows, ...]
     positions: tuple[str, ...]  # the positions that the person holds or acts in today
     tasks: int  # the number of the person's open tasks
 
     @property
     def rows_to_anonymise(self) -> list[AffectedRows]:
         """The rows that would be erased, deleted or have the name replaced."""
-        return [affected for affected in self.shares if affected.treatment is not Treatment.BY_LAW]
+        return [affected for affected in self.affected_rows if affected.treatment is not Treatment.BY_LAW]
 
     @property
-    def stays(self) -> list[AffectedRows]:
+    def rows_kept_by_law(self) -> list[AffectedRows]:
         """The rows that the law requires to be kept. Their person ID does not reveal who the person was."""
-        return [affected for affected in self.shares if affected.treatment is Treatment.BY_LAW]
+        return [affected for affected in self.affected_rows if affected.treatment is Treatment.BY_LAW]
 
     @property
     def is_possible(self) -> bool:
@@ -161,7 +161,7 @@ def anonymise(
     reference = f"{ANONYMISED_NAME_PREFIX}{secrets.token_hex(4).upper()}]"
     for name in subject.names:
         uow.erasure.erase(name, reference, reason=reason.strip(), progress=progress)
-        remove_name(uow.session, name)
+        remove_name_from_index(uow.session, name)
     _erase_account(uow.session, subject, uow)
     # The engine has already handled its own tables (bpm_*) above.
     for description in PERSONAL:
@@ -219,7 +219,7 @@ def _count_affected_rows(session: Session, description: TableDescription, subjec
 
 def _replace_names(session: Session, description: TableDescription, subject: DataSubject, reference: str) -> None:
     table = rows.table_of(description)
-    for column in description.of(*rows.FREE_TEXT_KINDS):
+    for column in description.columns_of_kind(*rows.FREE_TEXT_KINDS):
         if table.name == "org_person":
             continue
         for name in subject.names:

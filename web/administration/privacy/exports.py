@@ -26,7 +26,12 @@ Progress = Callable[[int, int], None]
 
 
 def export(
-    session: Session, subject: DataSubject, now: dt.datetime, *, texts: bool, progress: Progress | None = None
+    session: Session,
+    subject: DataSubject,
+    now: dt.datetime,
+    *,
+    include_mentions: bool,
+    progress: Progress | None = None,
 ) -> Iterator[str]:
     """Yield the JSON export of a person's data in chunks.
 
@@ -34,7 +39,7 @@ def export(
         session: The database session.
         subject: The person whose data is exported.
         now: The time to record in the export.
-        texts: Also include other people's rows that mention the person. This must be off for a person's own export,
+        include_mentions: Also include other people's rows that mention the person. This must be off for a person's own export,
             which would otherwise show what others wrote in plans that the person may not see.
         progress: Receives the number of tables exported and their total.
     """
@@ -43,7 +48,7 @@ def export(
     yield json.dumps(header, ensure_ascii=False, indent=1)[:-2] + ',\n "tables": {'
     has_output = False
     for done, description in enumerate(PERSONAL, 1):
-        for chunk in _export_table(session, description, subject, texts=texts):
+        for chunk in _export_table(session, description, subject, include_mentions=include_mentions):
             # Each table begins with a comma, which the first table must not have.
             yield chunk if has_output or chunk[0] != "," else chunk[1:]
             has_output = True
@@ -61,17 +66,21 @@ def counts(session: Session, subject: DataSubject) -> dict[str, int]:
 
 
 def _export_table(
-    session: Session, description: TableDescription, subject: DataSubject, *, texts: bool
+    session: Session, description: TableDescription, subject: DataSubject, *, include_mentions: bool
 ) -> Iterator[str]:
     conditions = [
         person_rows.belongs_to(description, subject),
-        person_rows.mentions(session, description, subject) if texts else None,
+        person_rows.mentions(session, description, subject) if include_mentions else None,
     ]
     applicable = [condition for condition in conditions if condition is not None]
     if not applicable:
         return
-    metadata = {"why": description.why, "basis": description.basis, "kept": description.until}
-    hidden = () if texts or description.table in _TABLES_WITH_OWN_DATA else description.of(ColumnKind.DATA)
+    metadata = {"why": description.purpose, "basis": description.basis, "kept": description.retention}
+    hidden = (
+        ()
+        if include_mentions or description.table in _TABLES_WITH_OWN_DATA
+        else description.columns_of_kind(ColumnKind.DATA)
+    )
     opening = json.dumps(metadata, ensure_ascii=False)[:-1]
     for name, in_section in sections(description.table).items():
         separator = ""

@@ -16,15 +16,15 @@ def as_markdown() -> str:
         personal_columns = "; ".join(
             f"{kind}: {', '.join(f'`{name}`' for name in names)}"
             for kind in ColumnKind
-            if kind is not ColumnKind.PLAIN and (names := entry.of(kind))
+            if kind is not ColumnKind.PLAIN and (names := entry.columns_of_kind(kind))
         )
         cells = (
             f"`{entry.table}`",
             personal_columns,
-            entry.why,
+            entry.purpose,
             entry.basis,
             entry.seen_by,
-            entry.until,
+            entry.retention,
             str(entry.treatment),
         )
         lines.append(f"| {' | '.join(cells)} |")

@@ -49,7 +49,7 @@ class DataSubject:
         return ERASED_ID.fullmatch(self.name) is not None
 
 
-def find_subject(session: Session, person_id: str, *, also: Sequence[str] = ()) -> DataSubject:
+def find_subject(session: Session, person_id: str, *, other_names: Sequence[str] = ()) -> DataSubject:
     """Return a person with their registered name, that name without a title, former names and `other_names`.
 
     Raises:
@@ -59,12 +59,12 @@ def find_subject(session: Session, person_id: str, *, also: Sequence[str] = ()) 
     if person is None:
         raise PersonUnknown(f"Expected a person of the organisation, but {person_id!r} is none.", person=person_id)
     earlier = [row.before for row in corrections_of(session, person) if row.what == "name"]
-    return DataSubject(person.id, person.name, _name_variants(person.name, [*also, *earlier]))
+    return DataSubject(person.id, person.name, _name_variants(person.name, [*other_names, *earlier]))
 
 
-def named_subject(name: str, *, also: Sequence[str] = ()) -> DataSubject:
+def named_subject(name: str, *, other_names: Sequence[str] = ()) -> DataSubject:
     """Return a subject who is not in the staff register, such as a speaker or guest at a consultation."""
-    return DataSubject("", name.strip(), _name_variants(name.strip(), also))
+    return DataSubject("", name.strip(), _name_variants(name.strip(), other_names))
 
 
 def _name_variants(name: str, other_names: Sequence[str]) -> tuple[str, ...]:

@@ -29,10 +29,12 @@ def belongs_to(description: TableDescription, subject: DataSubject) -> ColumnEle
     if not subject.id:
         return None
     sql_table = table_of(description)
-    conditions = [sql_table.c[name] == subject.id for name in description.of(ColumnKind.PERSON)]
+    conditions = [sql_table.c[name] == subject.id for name in description.columns_of_kind(ColumnKind.PERSON)]
     candidate_keys = [f"u:{subject.id}", f"h:{subject.id}"]  # "u:" may claim a task, and "h:" has handed it on.
     conditions += [
-        sql_table.c[name].in_(candidate_keys) for name in description.of(ColumnKind.PERSON) if name == "candidate"
+        sql_table.c[name].in_(candidate_keys)
+        for name in description.columns_of_kind(ColumnKind.PERSON)
+        if name == "candidate"
     ]
     if "account_id" in sql_table.c:
         accounts = table("web_account")
@@ -46,7 +48,7 @@ def mentions(session: Session, description: TableDescription, subject: DataSubje
     sql_table = table_of(description)
     conditions = [
         contains_text(session, sql_table.c[column], as_stored(description, column, name))
-        for column in description.of(*FREE_TEXT_KINDS)
+        for column in description.columns_of_kind(*FREE_TEXT_KINDS)
         for name in subject.names
     ]
     return or_(*conditions) if conditions else None
@@ -84,7 +86,7 @@ def iter_rows(
 ) -> Iterator[Mapping[str, object]]:
     """Yield the matching rows as JSON data, without the secret and the `hidden` columns."""
     sql_table = table_of(description)
-    hidden = {*hidden, *description.of(ColumnKind.SECRET)}
+    hidden = {*hidden, *description.columns_of_kind(ColumnKind.SECRET)}
     columns = [column for column in sql_table.c if column.name not in hidden and column.name != "hash"]
     statement = select(*columns).where(condition).order_by(*sql_table.primary_key.columns)
     yield from _as_json(session.execute(statement, execution_options={"yield_per": _BATCH_SIZE}))

@@ -45,7 +45,7 @@ class RetentionRule:
 
     table: str
     before: dt.datetime
-    over: ColumnElement[bool]
+    expired_condition: ColumnElement[bool]
     section: str = ""  # its name in reports, if that is not the table's
 
 
@@ -133,7 +133,8 @@ def _rule(name: str, column: str, before: dt.datetime) -> RetentionRule:
 def _imports(before: dt.datetime) -> list[RetentionRule]:
     rule = _rule("import_file", "changed_at", before)
     return [
-        RetentionRule(rule.table, before, rule.over & within, name) for name, within in sections(rule.table).items()
+        RetentionRule(rule.table, before, rule.expired_condition & within, name)
+        for name, within in sections(rule.table).items()
     ]
 
 
@@ -156,19 +157,21 @@ def _books_of_drafts(before: dt.datetime) -> RetentionRule:
 
 
 def _count(session: Session, rule: RetentionRule) -> int:
-    return session.scalar(select(func.count()).select_from(table(rule.table)).where(rule.over)) or 0
+    return session.scalar(select(func.count()).select_from(table(rule.table)).where(rule.expired_condition)) or 0
 
 
 def _delete_batch(engine: ProcessEngine, rule: RetentionRule) -> int:
     sql_table = table(rule.table)
     key = sql_table.primary_key.columns
     with engine.unit_of_work(SYSTEM) as uow:
-        keys = uow.session.execute(select(*key).where(rule.over).limit(_ROWS_PER_BATCH)).all()
+        keys = uow.session.execute(select(*key).where(rule.expired_condition).limit(_ROWS_PER_BATCH)).all()
         if keys and rule.table == "plan_file_read":
             _log_read_purge(uow.session, rule, len(keys), uow.now)
         if keys:
             in_batch = tuple_(*key).in_(keys) if len(key) > 1 else key[0].in_([row[0] for row in keys])
-            uow.session.execute(delete(sql_table).where(in_batch, rule.over))  # a row may be in use again by now
+            uow.session.execute(
+                delete(sql_table).where(in_batch, rule.expired_condition)
+            )  # a row may be in use again by now
         return len(keys)
 
 
@@ -198,7 +201,7 @@ def _unused_file_batches(engine: ProcessEngine, store: DirectoryStore) -> Iterat
             yield _unreferenced(engine, batch)
             batch = []
     yield _unreferenced(engine, batch)
-    yield [path for path in store.unfinished() if path.stat().st_mtime < _file_cutoff()]
+    yield [path for path in store.unfinished_uploads() if path.stat().st_mtime < _file_cutoff()]
 
 
 def _unreferenced(engine: ProcessEngine, paths: Sequence[Path]) -> list[Path]:

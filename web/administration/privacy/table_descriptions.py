@@ -35,13 +35,13 @@ class TableDescription:
     """A table's inventory entry: its purpose, legal basis, readers, retention period and treatment."""
 
     table: str
-    why: str
+    purpose: str
     basis: str
     seen_by: str
-    until: str
+    retention: str
     treatment: Treatment
     columns: dict[str, ColumnKind]
 
-    def of(self, *kinds: ColumnKind) -> list[str]:
+    def columns_of_kind(self, *kinds: ColumnKind) -> list[str]:
         """Return the names of the columns of these kinds."""
         return [name for name, kind in self.columns.items() if kind in kinds]

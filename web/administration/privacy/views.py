@@ -80,7 +80,7 @@ def my_file() -> Response:
     def record_and_export(uow: Reading) -> str:
         subject = find_subject(uow.session, current_user.person_id)
         record_privacy_action(uow, "export", subject, reason="own", counts=counts(uow.session, subject))
-        return "".join(export(uow.session, subject, uow.now, texts=False))
+        return "".join(export(uow.session, subject, uow.now, include_mentions=False))
 
     return _as_file(transact(record_and_export))
 
@@ -142,12 +142,12 @@ def file(person_id: str) -> Response | tuple[str, int]:
     _check_reason(form)
     if form.errors:
         with reading() as read:
-            return _person_page(read, person_id, form, about="export"), 422
+            return _person_page(read, person_id, form, active_form="export"), 422
 
     def record_and_export(uow: Reading) -> str:
         subject = find_subject(uow.session, person_id)
         record_privacy_action(uow, "export", subject, reason=form.reason, counts=counts(uow.session, subject))
-        return "".join(export(uow.session, subject, uow.now, texts=True))
+        return "".join(export(uow.session, subject, uow.now, include_mentions=True))
 
     return _as_file(transact(record_and_export))
 
@@ -165,14 +165,16 @@ def take_out(person_id: str) -> AnyResponse | tuple[str, int]:
     proceeds = not form.errors and GO_BACK not in request.form
     if proceeds and not form.sure:
         with reading() as read:
-            subject = find_subject(read.session, person_id, also=form.names)
+            subject = find_subject(read.session, person_id, other_names=form.names)
             context = {"subject": subject, "found": preview(read, subject), "words": TABLE_LABELS, "wish": form}
             # The confirmation page sends the same form again, with `sure` added.
             return render_template("privacy/confirm.html", sent=sent_again({"sure": "1"}), **context), 422
     if proceeds:
         try:
             result = transact(
-                lambda uow: anonymise(uow, find_subject(uow.session, person_id, also=form.names), reason=form.reason)
+                lambda uow: anonymise(
+                    uow, find_subject(uow.session, person_id, other_names=form.names), reason=form.reason
+                )
             )
         except (StillActing, NothingToErase):
             form.errors["reason"] = _("In the meantime something has changed: look again at what is shown above.")
@@ -185,8 +187,8 @@ def take_out(person_id: str) -> AnyResponse | tuple[str, int]:
         return _person_page(read, person_id, form), 422
 
 
-def _person_page(read: Reading, person_id: str, form: PrivacyForm, *, about: str = "anonymise") -> str:
-    subject = find_subject(read.session, person_id, also=form.names)
+def _person_page(read: Reading, person_id: str, form: PrivacyForm, *, active_form: str = "anonymise") -> str:
+    subject = find_subject(read.session, person_id, other_names=form.names)
     impact = preview(read, subject)
     return render_template(
         "privacy/person.html",
@@ -197,7 +199,7 @@ def _person_page(read: Reading, person_id: str, form: PrivacyForm, *, about: str
         words=TABLE_LABELS,
         retention_labels=RETENTION_LABELS,
         wish=form,
-        active_form=about,
+        active_form=active_form,
     )
 
 

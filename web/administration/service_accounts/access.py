@@ -6,9 +6,9 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import ADMINISTRATORS, OVERSEERS, Route, managed_lines, page_lines, under
+from web.core.permissions.access_terms import ADMINISTRATORS, OVERSEERS, Route, managed_lines, page_lines, under_heading
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "administration",
     Route("GET", "service_accounts.index", _l("Service accounts"), page_lines(OVERSEERS)),
     Route("GET", "service_accounts.new", _l("Form for a new service account"), page_lines(ADMINISTRATORS)),

@@ -18,10 +18,10 @@ from engine import StateConflict
 from web.administration.service_accounts import labels
 from web.administration.service_accounts.labels import FIELDS, SCOPES, scope_label
 from web.core.composition import Reading, composition, reading, transact
-from web.core.forms.change_commands import presents, value_kind
-from web.core.forms.page_forms import OFFICES, years_away
+from web.core.forms.change_commands import register_change_command, register_value_kind
+from web.core.forms.page_forms import OFFICES, limit_years_from_today
 from web.core.pagination import cursor_page, int_cursor
-from web.core.permissions.route_guards import oversees, requires_role
+from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
 from web.core.record_forms import (
     Checklist,
     Choice,
@@ -50,10 +50,10 @@ PAGE_SIZE: Final = 25
 blueprint = Blueprint("service_accounts", __name__, url_prefix="/service-accounts")
 
 # Register how the approval page shows a request for an account and its values.
-presents(commands.AddServiceAccount, subject=lambda _read, command: command.name)
-value_kind("service_field", lambda _read, field: labels.FIELDS[field])
-value_kind("service_scope", lambda _read, scope: labels.scope_label(scope))
-value_kind("service_unit", labels.unit_label)
+register_change_command(commands.AddServiceAccount, subject=lambda _read, command: command.name)
+register_value_kind("service_field", lambda _read, field: labels.FIELDS[field])
+register_value_kind("service_scope", lambda _read, scope: labels.scope_label(scope))
+register_value_kind("service_unit", labels.unit_label)
 
 
 class AccountForm(Form):
@@ -68,7 +68,8 @@ class AccountForm(Form):
     office = Search(_l("Use one office as the unit instead"), OFFICES, required=False)
     scopes = Checklist[str](FIELDS["scopes"])
     last_day = Day(
-        FIELDS["last_day"], within={"earliest": years_away(0), "latest": {**years_away(0), "days": MAX_DAYS}}
+        FIELDS["last_day"],
+        within={"earliest": limit_years_from_today(0), "latest": {**limit_years_from_today(0), "days": MAX_DAYS}},
     )
 
     def __init__(self, read: Reading) -> None:
@@ -107,7 +108,7 @@ class AccountForm(Form):
 
 
 @blueprint.get("")
-@oversees
+@requires_admin_or_auditor
 def index() -> str:
     """List the accounts, newest first."""
     settings = composition().settings
@@ -118,8 +119,8 @@ def index() -> str:
             (
                 account,
                 labels.unit_label(read, account.unit),
-                queries.state_of(account, read.now),
-                queries.last_day_of(account),
+                queries.service_account_state(account, read.now),
+                queries.last_valid_day(account),
             )
             for account in accounts
         ]

@@ -14,7 +14,12 @@ from engine import NotAuthorized, UnitOfWork
 from web.api.common.limits import count_request
 from web.api.common.problems import ApiProblem
 from web.core.composition import composition, reading, transact
-from workflows.administration.service_accounts.authentication import TOKEN_PREFIX, Caller, find_caller, hash_of
+from workflows.administration.service_accounts.authentication import (
+    TOKEN_PREFIX,
+    Caller,
+    find_caller,
+    hash_service_token,
+)
 
 MAX_FAILURES: Final = 600  # per address and minute; a valid token from that address still works
 _SCOPES: Final = "saanphaen_scopes"
@@ -50,7 +55,7 @@ def caller() -> Caller:
     return account
 
 
-def command(action: Callable[[UnitOfWork], Result], *, idempotency_key: str | None = None) -> Result:
+def transact_as_caller(action: Callable[[UnitOfWork], Result], *, idempotency_key: str | None = None) -> Result:
     """Run one transaction as the service account."""
     return transact(action, actor=caller().actor, idempotency_key=idempotency_key)
 
@@ -99,7 +104,7 @@ def _presented_hash() -> str:
         return ""
     token = (credentials.password if credentials.type == "basic" else credentials.token) or ""
     if token.startswith(TOKEN_PREFIX):
-        return hash_of(token)
+        return hash_service_token(token)
     try:
         token_hash, expires = _signer().loads(token)
     except BadData:

@@ -10,7 +10,7 @@ from flask import Blueprint, Response, request
 from web.api.common.authentication import access_token, authenticate, public
 from web.api.common.problems import ApiProblem
 from web.core.composition import composition
-from workflows.administration.service_accounts.authentication import hash_of
+from workflows.administration.service_accounts.authentication import hash_service_token
 
 LIFETIME: Final = dt.timedelta(hours=1)
 blueprint = Blueprint("oauth", __name__)
@@ -26,7 +26,7 @@ def token() -> dict[str, object]:
         raise ApiProblem(400, code, "Send a form with grant_type=client_credentials, client_id and client_secret.")
     basic = request.authorization if request.headers.get("Authorization", "").isascii() else None
     basic_password = basic.password if basic else ""
-    account = authenticate(hash_of(request.form.get("client_secret") or basic_password or ""))
+    account = authenticate(hash_service_token(request.form.get("client_secret") or basic_password or ""))
     now = composition().engine.clock.now()
     lifetime = min(LIFETIME, account.expires_at - now)
     return {

@@ -15,7 +15,7 @@ from werkzeug.exceptions import HTTPException
 
 from engine import DatabaseUnavailable, DeploymentRejected, EngineError
 from web.core.composition import has_saved
-from web.core.error_pages.error_handlers import RETRY_AFTER, status_of
+from web.core.error_pages.error_handlers import RETRY_AFTER, http_status_for_error
 from workflows.core.errors import DomainError
 
 log = structlog.get_logger("web")
@@ -78,7 +78,7 @@ def _problem_of(error: Exception) -> ApiProblem:
         lines = (f"{problem.summary} {problem.remedy}" for problem in errors)
         return ApiProblem(400, error.code, "\n".join([f"Nothing was deployed because of {error.counted}.", *lines]))
     if isinstance(error, EngineError | DomainError):
-        status = status_of(error)
+        status = http_status_for_error(error)
         return ApiProblem(status if status in {403, 404, 409, 413} else 400, error.code, error.message)
     if isinstance(error, IntegrityError):
         return ApiProblem(409, "concurrent_update", "Another request changed the same record. Try again.")

@@ -14,17 +14,17 @@ from sqlalchemy import select
 
 from web.api.common.authentication import caller
 from web.api.v1.fields import (
-    Extended,
     Id,
     Json,
     Paging,
     Schema,
+    WithExtraFields,
     choice,
     field,
     nullable,
     optional_text,
     page_by_id,
-    page_of,
+    page_schema,
     text,
 )
 from web.api.v1.routing import operation
@@ -32,15 +32,15 @@ from web.core.composition import reading
 from workflows.administration.exchange.queries import budget_access
 from workflows.budget.ledger import models
 from workflows.budget.ledger.balances import BudgetPosition, load_year_position, sum_positions
-from workflows.budget.ledger.breakdown import breakdown_of, project_breakdown
+from workflows.budget.ledger.breakdown import budget_breakdown, project_breakdown
 from workflows.budget.ledger.permissions import readable_year
 from workflows.budget.ledger.states import ProjectState
 from workflows.budget.monitoring.national.figures import latest_report
-from workflows.budget.monitoring.overview import control_money, own_money
-from workflows.budget.monitoring.project_status import ProjectStatus, status_of
+from workflows.budget.monitoring.overview import money_from_ledger, money_from_national_report
+from workflows.budget.monitoring.project_status import ProjectStatus, determine_project_status
 from workflows.budget.monitoring.reports.queries import spending_dates
 from workflows.budget.monitoring.reports.states import Milestone
-from workflows.budget.monitoring.reports.status import is_followed, reported_statuses
+from workflows.budget.monitoring.reports.status import is_progress_monitored, reported_statuses
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import to_buddhist_year, to_common_year
 
@@ -154,7 +154,7 @@ class _Filter(Paging):
     fiscal_year = field(Integer, "In the Common Era.", required=False, validate=validate.Range(1900, 2199))
 
 
-@operation("GET /budget-years", page_of(BudgetYear), query=_Filter)
+@operation("GET /budget-years", page_schema(BudgetYear), query=_Filter)
 def list_budget_years(query: Json) -> Json:
     """List budget years. An office gets those in which it owns a project."""
     statement = select(models.BudgetYear).where(budget_access(caller()).years())
@@ -173,43 +173,47 @@ def get_budget_year(_query: Json, year_id: int) -> object:
     access = budget_access(caller())
     with reading() as read:
         session = read.session
-        year = readable_year(session, year_id, access, whole=False)
+        year = readable_year(session, year_id, access, require_full_access=False)
         balances = load_year_position(session, year_id)
         comptroller_money = None
-        money = breakdown_of(balances)
+        money = budget_breakdown(balances)
         if is_whole := access.may_read(year.unit):
-            comptroller_money = control_money(latest_report(session, year.unit, year.fiscal_year), year.unit)
+            comptroller_money = money_from_national_report(
+                latest_report(session, year.unit, year.fiscal_year), year.unit
+            )
         else:
             owned_ids = set(session.scalars(select(models.YearProject.id).where(access.projects(year))))
             total = sum_positions(
                 amounts for project_id, amounts in balances.projects.items() if project_id in owned_ids
             )
-            money = breakdown_of(balances, total)
+            money = budget_breakdown(balances, total)
             days = {
                 day for project_id, day in spending_dates(session, year_id, balances).items() if project_id in owned_ids
             }
             balances = replace(balances, total=total, spending_days=sorted(days))
-        ledger_money = own_money(balances)
+        ledger_money = money_from_ledger(balances)
         sources = filter(None, (comptroller_money, ledger_money))
         leading = max(sources, key=lambda source: (source.paid is not None, source.as_of), default=None)
-        return Extended(
+        return WithExtraFields(
             _with_both_eras(year),
             whole_unit=is_whole,
-            satang=Extended(balances.total, uncommitted=money.uncommitted),
+            satang=WithExtraFields(balances.total, uncommitted=money.uncommitted),
             breakdown=money,
             spending_as_of=min(balances.spending_days, default=None),
-            comptroller_general=Extended(comptroller_money, satang=comptroller_money) if comptroller_money else None,
+            comptroller_general=WithExtraFields(comptroller_money, satang=comptroller_money)
+            if comptroller_money
+            else None,
             leading_source="ledger" if leading is ledger_money else "comptroller_general",
         )
 
 
-@operation("GET /budget-years/<id:year_id>/projects", page_of(BudgetProject), query=Paging)
+@operation("GET /budget-years/<id:year_id>/projects", page_schema(BudgetProject), query=Paging)
 def list_budget_projects(query: Json, year_id: int) -> Json:
     """List a year's projects with their money and progress. An office gets its own."""
     access = budget_access(caller())
     with reading() as read:
         session = read.session
-        year = readable_year(session, year_id, access, whole=False)
+        year = readable_year(session, year_id, access, require_full_access=False)
         page = page_by_id(
             session, select(models.YearProject).where(access.projects(year)), models.YearProject.id, query
         )
@@ -217,13 +221,13 @@ def list_budget_projects(query: Json, year_id: int) -> Json:
         statuses = reported_statuses(session, [year_id], day_of(read.now))
         paid_on = spending_dates(session, year_id, balances)
         items = [
-            Extended(
+            WithExtraFields(
                 project,
                 satang=balances.projects.get(project.id, BudgetPosition()),
                 breakdown=project_breakdown(balances, project.id),
-                status=status_of(project, balances, statuses.get(project.id)),
+                status=determine_project_status(project, balances, statuses.get(project.id)),
                 spending_as_of=paid_on.get(project.id),
-                accepts_progress=is_followed(project, balances.projects.get(project.id)),
+                accepts_progress=is_progress_monitored(project, balances.projects.get(project.id)),
                 progress=statuses.get(project.id),
             )
             for project in page["items"]
@@ -231,5 +235,5 @@ def list_budget_projects(query: Json, year_id: int) -> Json:
     return page | {"items": items}
 
 
-def _with_both_eras(year: models.BudgetYear) -> Extended:
-    return Extended(year, fiscal_year=to_common_year(year.fiscal_year), fiscal_year_be=year.fiscal_year)
+def _with_both_eras(year: models.BudgetYear) -> WithExtraFields:
+    return WithExtraFields(year, fiscal_year=to_common_year(year.fiscal_year), fiscal_year_be=year.fiscal_year)

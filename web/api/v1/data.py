@@ -7,13 +7,13 @@ from sqlalchemy import select
 
 from web.api.common.authentication import caller
 from web.api.v1.fields import (
-    Extended,
     Id,
     Json,
     Moment,
     Number,
     Paging,
     Schema,
+    WithExtraFields,
     choice,
     field,
     nullable,
@@ -21,12 +21,12 @@ from web.api.v1.fields import (
     optional_text,
     page_by_id,
     page_by_position,
-    page_of,
+    page_schema,
     text,
 )
 from web.api.v1.routing import operation
 from web.core.composition import reading
-from workflows.administration.exchange.queries import measure_of, measures_of
+from workflows.administration.exchange.queries import get_readable_measure, readable_measures_condition
 from workflows.data import models
 from workflows.data.periods import PeriodKind
 from workflows.data.states import AreaLevel, Direction, Status
@@ -82,27 +82,27 @@ class _Values(Paging):
     series_id = field(Id, required=False)
 
 
-@operation("GET /measures", page_of(Measure), query=_Measures)
+@operation("GET /measures", page_schema(Measure), query=_Measures)
 def list_measures(query: Json) -> Json:
     """List the measures that are not archived."""
-    statement = select(models.Measure).where(measures_of(caller()))
+    statement = select(models.Measure).where(readable_measures_condition(caller()))
     if "unit" in query:
         statement = statement.filter_by(catalogue=query["unit"])
     with reading() as read:
         return page_by_id(read.session, statement, models.Measure.id, query)
 
 
-@operation("GET /measures/<id:measure_id>/series", page_of(Series), query=Paging)
+@operation("GET /measures/<id:measure_id>/series", page_schema(Series), query=Paging)
 def list_series(query: Json, measure_id: int) -> Json:
     """List a measure's series."""
     statement = select(models.Series).filter_by(measure_id=measure_id).where(models.is_in_use())
     with reading() as read:
         # Raises an error unless the account may read the measure.
-        measure_of(read.session, caller(), measure_id)
+        get_readable_measure(read.session, caller(), measure_id)
         return page_by_id(read.session, statement, models.Series.id, query)
 
 
-@operation("GET /measures/<id:measure_id>/values", page_of(Value), query=_Values)
+@operation("GET /measures/<id:measure_id>/values", page_schema(Value), query=_Values)
 def list_values(query: Json, measure_id: int) -> Json:
     """List a measure's current values by series and period."""
     series = select(models.Series.id).filter_by(measure_id=measure_id)
@@ -116,6 +116,6 @@ def list_values(query: Json, measure_id: int) -> Json:
     )
     with reading() as read:
         # Raises an error unless the account may read the measure.
-        measure_of(read.session, caller(), measure_id)
+        get_readable_measure(read.session, caller(), measure_id)
         rows = read.session.execute(statement.offset(offset(query)).limit(query["limit"] + 1))
-        return page_by_position([Extended(value, source=source or file) for value, source, file in rows], query)
+        return page_by_position([WithExtraFields(value, source=source or file) for value, source, file in rows], query)

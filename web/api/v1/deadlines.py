@@ -16,13 +16,13 @@ from web.api.v1.fields import (
     offset,
     optional_text,
     page_by_position,
-    page_of,
+    page_schema,
     text,
 )
 from web.api.v1.routing import operation
 from web.core.composition import reading
 from web.deadlines.overview.filters import unit_holidays_lookup
-from workflows.administration.exchange.queries import deadlines_of, masked_deadline
+from workflows.administration.exchange.queries import masked_deadline, readable_deadline_units
 from workflows.deadlines.overview.board import Lateness
 from workflows.deadlines.overview.worklist import WorklistFilter, worklist
 
@@ -47,12 +47,12 @@ class _Filter(Paging):
     late = field(Boolean, "True lists only overdue tasks.", required=False, truthy={"true"}, falsy={"false"})
 
 
-@operation("GET /deadlines", page_of(Deadline), query=_Filter)
+@operation("GET /deadlines", page_schema(Deadline), query=_Filter)
 def list_deadlines(query: Json) -> Json:
     """List the deadlines of open tasks, earliest first."""
     criteria = WorklistFilter(lateness=Lateness.LATE if query.get("late") else None)
     with reading() as read:
-        extent = deadlines_of(read.session, caller(), read.now, query.get("unit", ""))
+        extent = readable_deadline_units(read.session, caller(), read.now, query.get("unit", ""))
         days_off = unit_holidays_lookup(read.session)
         size = query["limit"] + 1
         page = worklist(

@@ -11,41 +11,41 @@ from typing import Final
 from flask import request
 from marshmallow.fields import Boolean, Integer, String
 
-from web.api.common.authentication import caller, command
+from web.api.common.authentication import caller, transact_as_caller
 from web.api.common.problems import ApiProblem
 from web.api.v1.fields import (
-    Extended,
     Id,
     Json,
     Moment,
     Number,
     Paging,
     Schema,
+    WithExtraFields,
     choice,
     field,
     nullable,
     offset,
     optional_text,
     page_by_position,
-    page_of,
+    page_schema,
     text,
 )
 from web.api.v1.routing import operation
 from web.core.composition import reading
 from web.plans.attachments.integrity_alerts import report_broken_seal
-from workflows.administration.exchange.queries import editions_of, plan_of, searchable_editions
+from workflows.administration.exchange.queries import get_readable_plan, readable_sealed_editions, searchable_editions
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.plans import models
 from workflows.plans.access.read_log import FileAccessMethod, record_file_read
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects import kinds
-from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Baseline as StoredBaseline
 from workflows.plans.content.objects.values import Part, YearValue
-from workflows.plans.content.projects.budget_totals import unread_in_file
+from workflows.plans.content.projects.budget_totals import omitted_amounts_in_file
 from workflows.plans.content.projects.project_search import ProjectFilter, ProjectSearch
-from workflows.plans.content.storage.sealing import bytes_of
+from workflows.plans.content.storage.sealing import read_content_bytes
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.states import EditionState
 
@@ -161,10 +161,10 @@ class _Filter(Paging):
     cycle = optional_text("Without it, each unit's newest development plan is searched.")
 
 
-@operation("GET /plans/<id:plan_id>/editions", page_of(Edition), query=Paging)
+@operation("GET /plans/<id:plan_id>/editions", page_schema(Edition), query=Paging)
 def list_editions(query: Json, plan_id: int) -> Json:
     """List the sealed editions that the account may read."""
-    editions = [Extended(edition, has_content=file is not None) for edition, file in _editions(plan_id).values()]
+    editions = [WithExtraFields(edition, has_content=file is not None) for edition, file in _editions(plan_id).values()]
     return page_by_position(editions[offset(query) :], query)
 
 
@@ -172,21 +172,21 @@ def list_editions(query: Json, plan_id: int) -> Json:
 def get_edition(_query: Json, plan_id: int, number: int) -> object:
     """Get one sealed edition."""
     edition, file = _edition(plan_id, number)
-    return Extended(edition, has_content=file is not None)
+    return WithExtraFields(edition, has_content=file is not None)
 
 
-@operation(f"{_EDITION}/projects", page_of(Project), query=Paging)
+@operation(f"{_EDITION}/projects", page_schema(Project), query=Paging)
 def list_edition_projects(query: Json, plan_id: int, number: int) -> Json:
     """List an edition's projects. The plan's read log records the request."""
     content_bytes = _read_content(plan_id, number, query)
-    content = from_file(content_bytes)
-    unreadable_amount_counts = unread_in_file(content_bytes)
+    content = content_from_file(content_bytes)
+    unreadable_amount_counts = omitted_amounts_in_file(content_bytes)
     page = page_by_position(content.every(kinds.Project)[offset(query) :], query)
     items = []
     for project in page["items"]:
         activities = [_with_money(content, activity) for activity in content.parts(project.uid, kinds.Activity)]
         items.append(
-            Extended(
+            WithExtraFields(
                 _with_money(content, project),
                 activities=activities,
                 unread_amounts=unreadable_amount_counts[project.uid],
@@ -195,23 +195,25 @@ def list_edition_projects(query: Json, plan_id: int, number: int) -> Json:
     return page | {"items": items}
 
 
-@operation(f"{_EDITION}/indicators", page_of(Indicator), query=Paging)
+@operation(f"{_EDITION}/indicators", page_schema(Indicator), query=Paging)
 def list_edition_indicators(query: Json, plan_id: int, number: int) -> Json:
     """List an edition's indicators. The plan's read log records the request."""
     indicators = [
-        Extended(
+        WithExtraFields(
             indicator.body,
             uid=indicator.uid,
             measure_id=indicator.body.measure.id if indicator.body.measure else None,
             baseline=_in_both_eras(indicator.body.baseline) if indicator.body.baseline else None,
             years=[_in_both_eras(value) for value in indicator.body.values],
         )
-        for indicator in from_file(_read_content(plan_id, number, query)).every(kinds.Indicator)[offset(query) :]
+        for indicator in content_from_file(_read_content(plan_id, number, query)).every(kinds.Indicator)[
+            offset(query) :
+        ]
     ]
     return page_by_position(indicators, query)
 
 
-@operation("GET /projects", page_of(FoundProject), query=_Filter)
+@operation("GET /projects", page_schema(FoundProject), query=_Filter)
 def search_projects(query: Json) -> Json:
     """Search the newest readable edition of each unit. The largest request comes first."""
     with reading() as read:
@@ -221,13 +223,16 @@ def search_projects(query: Json) -> Json:
             read.session, sources, ProjectFilter(text=query.get("q", ""), area=query.get("area", ""))
         )
         rows = search.page(skip=offset(query), limit=query["limit"] + 1)
-        projects = [Extended(row, source=sources[row.sha256], unread_amounts=search.unread(row)) for row in rows]
+        projects = [
+            WithExtraFields(row, source=sources[row.sha256], unread_amounts=search.count_unreadable(row))
+            for row in rows
+        ]
     return page_by_position(projects, query)
 
 
 def _editions(plan_id: int) -> dict[int, tuple[models.Edition, models.PlanFile | None]]:
     with reading() as read:
-        return editions_of(read.session, caller(), plan_of(read.session, caller(), plan_id))
+        return readable_sealed_editions(read.session, caller(), get_readable_plan(read.session, caller(), plan_id))
 
 
 def _edition(plan_id: int, number: int) -> tuple[models.Edition, models.PlanFile | None]:
@@ -242,17 +247,17 @@ def _read_content(plan_id: int, number: int, query: Json) -> bytes:
         raise PlanNotFound(f"Edition {number} has only uploaded files, which the API does not serve.")
     try:
         with reading() as read:
-            content_bytes = bytes_of(read.session, file)
+            content_bytes = read_content_bytes(read.session, file)
     except SealBroken as error:
         report_broken_seal(file, caller().actor)
         raise ApiProblem(409, error.code, "This edition is damaged. Ask the operator to restore a backup.") from error
     if request.method != "HEAD":
         is_later_page = "after" in query
-        command(
+        transact_as_caller(
             lambda uow: record_file_read(
                 uow.session,
                 file,
-                way=FileAccessMethod.SHOWN,
+                access_method=FileAccessMethod.SHOWN,
                 is_continuation=is_later_page,
                 actor=uow.actor,
                 now=uow.now,
@@ -261,11 +266,13 @@ def _read_content(plan_id: int, number: int, query: Json) -> bytes:
     return content_bytes
 
 
-def _with_money(content: Content, content_object: Item[kinds.Body]) -> Extended:
+def _with_money(content: Content, content_object: Item[kinds.Body]) -> WithExtraFields:
     money = content.money(content_object.uid)
     years = [{"year": year, "year_be": to_buddhist_year(year), "satang": money[year]} for year in sorted(money)]
-    return Extended(content_object.body, uid=content_object.uid, requested_satang=sum(money.values()), years=years)
+    return WithExtraFields(
+        content_object.body, uid=content_object.uid, requested_satang=sum(money.values()), years=years
+    )
 
 
-def _in_both_eras(value: StoredBaseline | YearValue) -> Extended:
-    return Extended(value, year_be=value.year and to_buddhist_year(value.year))
+def _in_both_eras(value: StoredBaseline | YearValue) -> WithExtraFields:
+    return WithExtraFields(value, year_be=value.year and to_buddhist_year(value.year))

@@ -95,10 +95,10 @@ def text(about: str = "", **options: Any) -> Any:
     return field(fields.String, about, **options)
 
 
-def optional_text(about: str, longest: int = 200, **options: Any) -> Any:
+def optional_text(about: str, max_length: int = 200, **options: Any) -> Any:
     """Declare a string that a client may send."""
     without_nul = validate.Regexp(r"^[^\x00]*$", error="Remove the NUL character.")
-    return text(about, required=False, validate=[validate.Length(max=longest), without_nul], **options)
+    return text(about, required=False, validate=[validate.Length(max=max_length), without_nul], **options)
 
 
 def choice(codes: Iterable[str], about: str = "", **options: Any) -> Any:
@@ -113,7 +113,7 @@ class Paging(Schema):
     after = field(Id, "The `next` of the previous page.", required=False)
 
 
-def page_of(item: type[Schema]) -> type[marshmallow.Schema]:
+def page_schema(item: type[Schema]) -> type[marshmallow.Schema]:
     """Return the schema of a list."""
     declared = {"items": field(item, many=True), "next": nullable(Id, "Null on the last page.")}
     return Schema.from_dict(declared, name=f"{item.__name__}Page")
@@ -132,13 +132,13 @@ def offset(query: Json) -> int:
     return int(min(query.get("after", 0), 2**30))
 
 
-def page_by_position(rest: Sequence[object], query: Json) -> Json:
+def page_by_position(remaining_items: Sequence[object], query: Json) -> Json:
     """Return a page of the items that follow `offset`."""
     limit = query["limit"]
-    return {"items": rest[:limit], "next": offset(query) + limit if len(rest) > limit else None}
+    return {"items": remaining_items[:limit], "next": offset(query) + limit if len(remaining_items) > limit else None}
 
 
-class Extended:
+class WithExtraFields:
     """An object with further attributes, for a schema to read."""
 
     def __init__(self, base: object, **more: object) -> None:

@@ -12,23 +12,23 @@ from sqlalchemy.orm import Session
 
 from web.api.common.authentication import caller
 from web.api.v1.fields import (
-    Extended,
     Id,
     Json,
     Moment,
     Paging,
     Schema,
+    WithExtraFields,
     choice,
     field,
     nullable,
     optional_text,
     page_by_id,
-    page_of,
+    page_schema,
     text,
 )
 from web.api.v1.routing import operation
 from web.core.composition import directory, reading
-from workflows.administration.exchange.queries import plan_of, plans_of
+from workflows.administration.exchange.queries import get_readable_plan, readable_plans_query
 from workflows.core.fiscal_years import to_common_year
 from workflows.plans.models import Cycle, Document
 from workflows.plans.queries.path import StageState
@@ -80,11 +80,13 @@ class _Filter(Paging):
     state = choice(DocumentState, required=False)
 
 
-@operation("GET /plans", page_of(Plan), query=_Filter)
+@operation("GET /plans", page_schema(Plan), query=_Filter)
 def list_plans(query: Json) -> Json:
     """List development plans and annual action plans, oldest first."""
     columns = {"unit": Document.unit, "cycle": Cycle.code, "state": Document.state}
-    statement = plans_of(caller()).where(*(column == query[name] for name, column in columns.items() if name in query))
+    statement = readable_plans_query(caller()).where(
+        *(column == query[name] for name, column in columns.items() if name in query)
+    )
     with reading() as read:
         page = page_by_id(read.session, statement, Document.id, query)
         return page | {"items": _with_cycle_and_state(read.session, page["items"])}
@@ -94,22 +96,22 @@ def list_plans(query: Json) -> Json:
 def get_plan(_query: Json, plan_id: int) -> object:
     """Get one plan."""
     with reading() as read:
-        return _with_cycle_and_state(read.session, [plan_of(read.session, caller(), plan_id)])[0]
+        return _with_cycle_and_state(read.session, [get_readable_plan(read.session, caller(), plan_id)])[0]
 
 
 @operation("GET /plans/<id:plan_id>/progress", PlanProgress)
 def get_plan_progress(_query: Json, plan_id: int) -> object:
     """Get a plan's stages with their planned and actual dates."""
     with reading() as read:
-        key = plan_of(read.session, caller(), plan_id).plan_key
+        key = get_readable_plan(read.session, caller(), plan_id).plan_key
         return plan_page(read.session, key, now=read.now, working_days=directory().working_days)
 
 
-def _with_cycle_and_state(session: Session, documents: Sequence[Document]) -> list[Extended]:
+def _with_cycle_and_state(session: Session, documents: Sequence[Document]) -> list[WithExtraFields]:
     states = plan_statuses(session, documents)
     cycles = [session.get_one(Cycle, document.cycle_id) for document in documents]
     return [
-        Extended(
+        WithExtraFields(
             document, cycle=cycle, fiscal_year=to_common_year(cycle.fiscal_year), detailed_state=states[document.id]
         )
         for document, cycle in zip(documents, cycles, strict=True)

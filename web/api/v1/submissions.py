@@ -13,7 +13,7 @@ from marshmallow import ValidationError, pre_load, validate
 from marshmallow.fields import Date, Integer
 from sqlalchemy import select
 
-from web.api.common.authentication import caller, command
+from web.api.common.authentication import caller, transact_as_caller
 from web.api.common.problems import ApiProblem
 from web.api.v1.fields import (
     Id,
@@ -27,14 +27,14 @@ from web.api.v1.fields import (
     nullable,
     optional_text,
     page_by_id,
-    page_of,
+    page_schema,
     text,
 )
 from web.api.v1.routing import operation
 from web.core.composition import reading
 from workflows.administration.exchange.data_values import SubmitValues, ValueEntry
 from workflows.administration.exchange.progress_reports import ProgressEntry, SubmitProgress
-from workflows.administration.exchange.submissions import MAX_ENTRIES, submission_of, submit
+from workflows.administration.exchange.submissions import MAX_ENTRIES, get_own_submission, submit
 from workflows.budget.monitoring.reports.form_input import MAX_LENGTH
 from workflows.budget.monitoring.reports.states import Milestone
 from workflows.data.states import Status
@@ -131,7 +131,7 @@ class _Filter(Paging):
 def submit_values(_query: Json, body: Json) -> object:
     """Submit values for existing measures. Nothing changes until a planner confirms them."""
     draft = SubmitValues(_idempotency_key(), body["source"], tuple(ValueEntry(**entry) for entry in body["entries"]))
-    return command(lambda uow: submit(uow, draft))
+    return transact_as_caller(lambda uow: submit(uow, draft))
 
 
 @operation(
@@ -146,10 +146,10 @@ def submit_progress(_query: Json, body: Json) -> object:
     """Submit progress reports. Nothing changes until a planner confirms them."""
     entries = tuple(ProgressEntry(**entry) for entry in body["entries"])
     draft = SubmitProgress(_idempotency_key(), body["year_id"], body["as_of"], entries)
-    return command(lambda uow: submit(uow, draft))
+    return transact_as_caller(lambda uow: submit(uow, draft))
 
 
-@operation("GET /submissions", page_of(Submission), query=_Filter, scope="submit")
+@operation("GET /submissions", page_schema(Submission), query=_Filter, scope="submit")
 def list_submissions(query: Json) -> Json:
     """List the account's own submissions, oldest first."""
     statement = select(ApprovalRequest).filter_by(asked_by=caller().actor.id)
@@ -163,13 +163,15 @@ def list_submissions(query: Json) -> Json:
 def get_submission(_query: Json, submission_id: int) -> object:
     """Get a submission's state."""
     with reading() as read:
-        return submission_of(read.session, caller(), submission_id)
+        return get_own_submission(read.session, caller(), submission_id)
 
 
 @operation("POST /submissions/<id:submission_id>/withdrawal", Submission, scope="submit")
 def withdraw_submission(_query: Json, submission_id: int) -> object:
     """Withdraw a submission that is still waiting."""
-    return command(lambda uow: requests.withdraw(uow, submission_of(uow.session, caller(), submission_id).id))
+    return transact_as_caller(
+        lambda uow: requests.withdraw(uow, get_own_submission(uow.session, caller(), submission_id).id)
+    )
 
 
 def _idempotency_key() -> str:

@@ -41,20 +41,24 @@ class JsonBody:
     def __contains__(self, name: str) -> bool:
         return name in self.fields
 
-    def text(self, name: str, longest: int | None = None) -> str | None:
+    def text(self, name: str, max_length: int | None = None) -> str | None:
         """Return a string, or None if it is absent."""
         value = self.fields.get(name)
         if value is not None and not isinstance(value, str):
             raise self._field_error(name, "must be a string")
-        if value and longest is not None and max(len(value), len(value.encode()) / _BYTES_PER_CHARACTER) > longest:
+        if (
+            value
+            and max_length is not None
+            and max(len(value), len(value.encode()) / _BYTES_PER_CHARACTER) > max_length
+        ):
             raise self._field_error(
-                name, f"must have at most {longest} characters and {longest * _BYTES_PER_CHARACTER} bytes"
+                name, f"must have at most {max_length} characters and {max_length * _BYTES_PER_CHARACTER} bytes"
             )
         return value
 
-    def required_text(self, name: str, longest: int | None = MAX_NAME) -> str:
+    def required_text(self, name: str, max_length: int | None = MAX_NAME) -> str:
         """Return a string that is not blank."""
-        value = self.text(name, longest)
+        value = self.text(name, max_length)
         if not value or value.isspace():
             raise self._field_error(name, "is required")
         return value

@@ -6,10 +6,10 @@ from flask import Response
 
 from engine import DecisionDefinition, TableRecord
 from web.api.common.authentication import requires
-from web.api.v2.aliases import alias_of, original_of
+from web.api.v2.aliases import from_api_id, to_api_id
 from web.api.v2.blueprint import blueprint
 from web.api.v2.bodies import read_body
-from web.api.v2.keys import KeyKind, derived_key, id_of, key_of, random_key
+from web.api.v2.keys import KeyKind, decode_key, derived_key, encode_key, random_key
 from web.api.v2.responses import json_response, json_text
 from web.api.v2.visibility import checked_tenant
 from web.core.composition import reading
@@ -23,7 +23,9 @@ def evaluate_decision() -> Response:
     id_field = body.one_of("decisionDefinitionId", "decisionDefinitionKey")
     is_key = id_field == "decisionDefinitionKey"
     id_or_key = (
-        id_of(KeyKind.DECISION, body.fields[id_field]) if is_key else original_of(body.required_text(id_field, None))
+        decode_key(KeyKind.DECISION, body.fields[id_field])
+        if is_key
+        else from_api_id(body.required_text(id_field, None))
     )
     with reading() as read:
         tenant = checked_tenant(read, body.text("tenantId"))
@@ -47,7 +49,7 @@ def evaluate_decision() -> Response:
             "decisionInstanceKey": key,
             "output": json_text(None if failures else result.outcome.value),
             "evaluatedDecisions": tables,
-            "failedDecisionDefinitionId": alias_of(decision.key) if failures else None,
+            "failedDecisionDefinitionId": to_api_id(decision.key) if failures else None,
             "failureMessage": f"{failures[0].element_id}: {failures[0].message}" if failures else None,
         }
     )
@@ -63,8 +65,8 @@ def requirements_fields(decision: DecisionDefinition) -> dict[str, object]:
 
 def _identity(decision: DecisionDefinition, tenant: str) -> dict[str, object]:
     return {
-        "decisionDefinitionId": alias_of(decision.key),
-        "decisionDefinitionKey": key_of(KeyKind.DECISION, decision.id),
+        "decisionDefinitionId": to_api_id(decision.key),
+        "decisionDefinitionKey": encode_key(KeyKind.DECISION, decision.id),
         "decisionDefinitionName": decision.name,
         "decisionDefinitionVersion": decision.version,
         "tenantId": tenant,

@@ -12,18 +12,18 @@ from flask import Response
 from engine import Condition, Hit, ProcessDefinition, Query, UnitOfWork, in_utf_8
 from web.api.common.authentication import caller, requires
 from web.api.v2 import filters
-from web.api.v2.aliases import alias_of, original_of
+from web.api.v2.aliases import from_api_id, to_api_id
 from web.api.v2.blueprint import blueprint
-from web.api.v2.keys import KeyKind, id_of, key_of, missing
+from web.api.v2.keys import KeyKind, decode_key, encode_key, key_not_found
 from web.api.v2.responses import json_response
 from web.api.v2.search import search_response
 from web.core.composition import reading
 from web.core.http.downloads import download
-from workflows.administration.service_accounts.authentication import units_of
+from workflows.administration.service_accounts.authentication import units_visible_to_caller
 
 _FIELDS: Final = {
     "processDefinitionKey": filters.key("id", KeyKind.DEFINITION),
-    "processDefinitionId": filters.text("process_id", original_of),
+    "processDefinitionId": filters.text("process_id", from_api_id),
     "name": filters.text("name"),
     "resourceName": filters.text("file"),
     "version": filters.number("version"),
@@ -39,7 +39,7 @@ _FIELDS: Final = {
 def search_definitions() -> Response:
     """Search the deployed process versions."""
     with reading() as read:
-        units = units_of(read.session, caller())
+        units = units_visible_to_caller(read.session, caller())
         tenant = filters.constant(
             filters.PROCESS_FIELDS["tenantId"], lambda unit: unit is not None and (units is None or unit in units)
         )
@@ -72,18 +72,18 @@ def _allowed_process_conditions(_uow: UnitOfWork) -> list[Condition]:
 
 def _find(uow: UnitOfWork, key: str) -> Hit[ProcessDefinition]:
     hits = uow.queries.definitions(
-        Query([Condition("id", [id_of(KeyKind.DEFINITION, key)]), *_allowed_process_conditions(uow)])
+        Query([Condition("id", [decode_key(KeyKind.DEFINITION, key)]), *_allowed_process_conditions(uow)])
     ).hits
     if not hits:
-        raise missing(KeyKind.DEFINITION)
+        raise key_not_found(KeyKind.DEFINITION)
     return hits[0]
 
 
 def _describe(hit: Hit[ProcessDefinition]) -> dict[str, object]:
     definition = hit.record
     return {
-        "processDefinitionKey": key_of(KeyKind.DEFINITION, definition.id),
-        "processDefinitionId": alias_of(definition.key),
+        "processDefinitionKey": encode_key(KeyKind.DEFINITION, definition.id),
+        "processDefinitionId": to_api_id(definition.key),
         "name": definition.name,
         "resourceName": definition.file,
         "version": definition.version,

@@ -9,12 +9,12 @@ from typing import Final
 from flask import Response, request
 
 from engine import DecisionDefinition, Deployment, ProcessDefinition, UnitOfWork
-from web.api.common.authentication import command, requires
-from web.api.v2.aliases import alias_of
+from web.api.common.authentication import requires, transact_as_caller
+from web.api.v2.aliases import to_api_id
 from web.api.v2.blueprint import blueprint
 from web.api.v2.bodies import MAX_NAME, JsonBody, invalid
 from web.api.v2.decisions import requirements_fields
-from web.api.v2.keys import KeyKind, derived_key, key_of
+from web.api.v2.keys import KeyKind, derived_key, encode_key
 from web.api.v2.responses import json_response
 from web.api.v2.search import definition_fields
 from web.api.v2.visibility import checked_tenant
@@ -42,7 +42,7 @@ def deploy() -> Response:
         if unused := [name for name in files if not entries or (name.endswith(".form") and name not in stored)]:
             raise invalid(_UNUSED.format(", ".join(unused)))
         return {
-            "deploymentKey": key_of(KeyKind.DEPLOYMENT, deployment.id),
+            "deploymentKey": encode_key(KeyKind.DEPLOYMENT, deployment.id),
             "tenantId": tenant,
             "deployments": [
                 {**dict.fromkeys(_SLOTS), slot: {**fields, "tenantId": tenant}} for slot, fields in entries
@@ -50,7 +50,7 @@ def deploy() -> Response:
             "warnings": list(_warnings(deployment)),
         }
 
-    return json_response(command(deploy_files))
+    return json_response(transact_as_caller(deploy_files))
 
 
 def _uploaded_files() -> dict[str, bytes]:
@@ -80,8 +80,8 @@ def _decisions(deployment: Deployment) -> Iterator[tuple[str, dict[str, object]]
     for decision in deployment.decisions:
         shared = {**requirements_fields(decision), "version": decision.version}
         identity = {
-            "decisionDefinitionId": alias_of(decision.key),
-            "decisionDefinitionKey": key_of(KeyKind.DECISION, decision.id),
+            "decisionDefinitionId": to_api_id(decision.key),
+            "decisionDefinitionKey": encode_key(KeyKind.DECISION, decision.id),
         }
         yield "decisionDefinition", {**shared, **identity, "name": decision.name}
         files.setdefault(
@@ -97,7 +97,7 @@ def _warnings(deployment: Deployment) -> Iterator[dict[str, object]]:
         yield {"code": problem.rule, "resourceName": problem.file, "elementId": problem.element_id, "detail": detail}
     deployed: list[ProcessDefinition | DecisionDefinition] = [*deployment.definitions, *deployment.decisions]
     for definition in deployed:
-        if (alias := alias_of(definition.key)) != definition.key:
+        if (alias := to_api_id(definition.key)) != definition.key:
             detail = (
                 f"The SDKs reject the ID {definition.key}, so the API calls it {alias}. Use an ASCII ID to avoid this."
             )

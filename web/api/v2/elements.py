@@ -10,10 +10,10 @@ from engine import ElementInstance, ElementKind, Hit
 from web.api.common.authentication import requires
 from web.api.v2 import filters
 from web.api.v2.blueprint import blueprint
-from web.api.v2.keys import KeyKind, id_of, key_of
+from web.api.v2.keys import KeyKind, decode_key, encode_key
 from web.api.v2.responses import json_response
 from web.api.v2.search import definition_fields, instance_fields, search_response
-from web.api.v2.visibility import find
+from web.api.v2.visibility import get_visible_record
 from web.core.composition import reading
 
 _STATES: Final = {"active": "ACTIVE", "completed": "COMPLETED", "cancelled": "TERMINATED"}
@@ -53,7 +53,9 @@ def search_elements() -> Response:
 def get_element(key: str) -> Response:
     """Return one element instance."""
     with reading() as read:
-        hit = find(read, read.queries.element_instances, KeyKind.ELEMENT, id_of(KeyKind.ELEMENT, key))
+        hit = get_visible_record(
+            read, read.queries.element_instances, KeyKind.ELEMENT, decode_key(KeyKind.ELEMENT, key)
+        )
     return json_response(_describe(hit))
 
 
@@ -62,7 +64,7 @@ def _describe(hit: Hit[ElementInstance]) -> dict[str, object]:
     return {
         **definition_fields(hit.definition),
         **instance_fields(hit, element.instance_id),
-        "elementInstanceKey": key_of(KeyKind.ELEMENT, element.id),
+        "elementInstanceKey": encode_key(KeyKind.ELEMENT, element.id),
         "elementId": element.element_id,
         "elementName": element.name,
         "type": _TYPES[element.kind],
@@ -70,5 +72,5 @@ def _describe(hit: Hit[ElementInstance]) -> dict[str, object]:
         "startDate": element.started_at,
         "endDate": element.ended_at,
         "hasIncident": element.incident_id is not None,
-        "incidentKey": element.incident_id and key_of(KeyKind.INCIDENT, element.incident_id),
+        "incidentKey": element.incident_id and encode_key(KeyKind.INCIDENT, element.incident_id),
     }

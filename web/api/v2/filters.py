@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from typing import Final, TypeVar
 
 from engine import Condition
-from web.api.v2.aliases import original_of
+from web.api.v2.aliases import from_api_id
 from web.api.v2.bodies import JsonBody, invalid
 from web.api.v2.keys import KeyKind, find_id
 from web.api.v2.visibility import unit_code
@@ -36,10 +36,10 @@ class SearchableField:
 
     name: str
     # Returns the engine's values for a client's value, or raises `ValueError`.
-    stored: Callable[[object], Sequence[object]]
+    to_stored_values: Callable[[object], Sequence[object]]
     operators: tuple[str, ...] = _MEMBERSHIP
     sortable: bool = True
-    labelled: Sequence[str] = ()  #: If set, `UNKNOWN` stands for all stored values but these.
+    known_values: Sequence[str] = ()  #: If set, `UNKNOWN` stands for all stored values but these.
     matches: Callable[[object], bool] | None = None  #: Set for a field that is not stored. See `constant`.
 
 
@@ -50,7 +50,7 @@ def text(name: str, convert: Callable[[str], str] = str) -> SearchableField:
 
 def member(name: str) -> SearchableField:
     """Describe a list of strings, which matches if it contains the value."""
-    return SearchableField(name, text(name).stored, EQUALITY, sortable=False)
+    return SearchableField(name, text(name).to_stored_values, EQUALITY, sortable=False)
 
 
 def number(name: str) -> SearchableField:
@@ -103,7 +103,7 @@ ELEMENT_KEY: Final = key("element_instance_id", KeyKind.ELEMENT)
 PROCESS_FIELDS: Final = {
     "processInstanceKey": key("instance_id", KeyKind.INSTANCE),
     "processDefinitionKey": key("definition_id", KeyKind.DEFINITION),
-    "processDefinitionId": text("process_id", original_of),
+    "processDefinitionId": text("process_id", from_api_id),
     "businessId": text("business_key"),
     "tenantId": text("tenant", unit_code),
 }
@@ -122,12 +122,12 @@ def read_filter(body: JsonBody, fields: Mapping[str, SearchableField]) -> Iterat
                 continue
             values = comparisons.array(operator, _MAX_VALUES) if operator in ("$in", "$notIn") else [operand]
             try:
-                stored = [stored_value for value in values for stored_value in field.stored(value)]
+                stored = [stored_value for value in values for stored_value in field.to_stored_values(value)]
             except ValueError as error:
                 raise invalid(f"`filter.{name}` must be {error}.") from error
             engine_operator = _OPERATORS[operator]
-            if field.labelled and "UNKNOWN" in values:
-                stored = [stored_value for stored_value in field.labelled if stored_value not in stored]
+            if field.known_values and "UNKNOWN" in values:
+                stored = [stored_value for stored_value in field.known_values if stored_value not in stored]
                 engine_operator = "not in" if engine_operator == "in" else "in"
             yield _condition(field, stored, engine_operator)
 

@@ -11,11 +11,11 @@ from typing import Final
 from engine import StateConflict, Task, UnitOfWork
 from web.api.common.problems import ApiProblem
 from web.core.composition import evaluate
-from web.core.forms.form_dates import days_of_task
+from web.core.forms.form_dates import task_reference_dates
 from web.core.task_forms import Field, FieldType, FormSchemaError, TaskForm, parse_form
 from web.core.task_forms.checks import SURE
 from web.core.task_forms.field_tree import MAX_ROWS, FieldNode, Tree
-from web.core.task_forms.values import MAX_DIGITS, show_value
+from web.core.task_forms.values import MAX_DIGITS, value_to_inputs
 from web.core.text.formatting import bangkok_date
 
 Inputs = dict[str, list[str]]
@@ -29,7 +29,7 @@ def complete_with_form(uow: UnitOfWork, task: Task, variables: Mapping[str, obje
         schema = parse_form(uow.deployments.form(task.definition_id, task.form_id or ""))
     except FormSchemaError as error:
         raise StateConflict(f"The task's form cannot be checked. Deploy a corrected form. {error}") from error
-    form = TaskForm(schema, evaluate=evaluate, today=bangkok_date(uow.now), days=days_of_task(uow, task))
+    form = TaskForm(schema, evaluate=evaluate, today=bangkok_date(uow.now), days=task_reference_dates(uow, task))
     task_variables = form.without_decision(task.variables)
     tree = Tree(form.schema, evaluate=evaluate, variables=task_variables, typed=None)
     inputs = tree.initial_inputs()
@@ -60,7 +60,7 @@ def _field_inputs(field: Field, value: object) -> Inputs:
     if isinstance(value, Decimal) and abs(value.adjusted()) > MAX_DIGITS:
         raise _form_error(f"`{field.key}` has more than {MAX_DIGITS} digits.")
     with suppress(TypeError, OverflowError):
-        if filled := show_value(field, value):
+        if filled := value_to_inputs(field, value):
             return cleared | filled
     raise _form_error(f"`{field.key}` is not a valid value for a {field.type} field.")
 

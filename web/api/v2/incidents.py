@@ -8,14 +8,14 @@ from typing import Final
 from flask import Response
 
 from engine import Hit, Incident, IncidentState, UnitOfWork
-from web.api.common.authentication import command, requires
+from web.api.common.authentication import requires, transact_as_caller
 from web.api.v2 import filters
 from web.api.v2.blueprint import blueprint
 from web.api.v2.bodies import read_body
-from web.api.v2.keys import KeyKind, element_key, id_of, key_of
+from web.api.v2.keys import KeyKind, decode_key, element_key, encode_key
 from web.api.v2.responses import no_content
 from web.api.v2.search import definition_fields, instance_fields, search_response
-from web.api.v2.visibility import find, hides_data
+from web.api.v2.visibility import get_visible_record, hides_data
 from web.core.composition import reading
 
 _STATES: Final[dict[str, str]] = {IncidentState.OPEN: "ACTIVE", IncidentState.RESOLVED: "RESOLVED"}
@@ -52,7 +52,7 @@ _FIELDS: Final = {
     "elementId": filters.text("element_id"),
     "elementInstanceKey": filters.ELEMENT_KEY,
     "state": filters.choice("state", _STATES, ("MIGRATED", "PENDING", "UNKNOWN")),
-    "errorType": replace(filters.choice("code", _TYPES, _OTHER_TYPES), labelled=tuple(_TYPES)),
+    "errorType": replace(filters.choice("code", _TYPES, _OTHER_TYPES), known_values=tuple(_TYPES)),
     "creationTime": filters.time("created_at"),
 }
 
@@ -72,10 +72,12 @@ def resolve_incident(key: str) -> Response:
     read_body()
 
     def resolve(uow: UnitOfWork) -> Incident:
-        incident = find(uow, uow.queries.incidents, KeyKind.INCIDENT, id_of(KeyKind.INCIDENT, key)).record
+        incident = get_visible_record(
+            uow, uow.queries.incidents, KeyKind.INCIDENT, decode_key(KeyKind.INCIDENT, key)
+        ).record
         return uow.incidents.retry(incident.id)
 
-    command(resolve)
+    transact_as_caller(resolve)
     return no_content()
 
 
@@ -88,10 +90,10 @@ def _describe(hit: Hit[Incident]) -> dict[str, object]:
     return {
         **definition_fields(hit.definition),
         **instance_fields(hit, instance_id),
-        "incidentKey": key_of(KeyKind.INCIDENT, incident.id),
+        "incidentKey": encode_key(KeyKind.INCIDENT, incident.id),
         "elementId": incident.element_id or hit.definition.key,
         "elementInstanceKey": element_key(instance_id, hit.token),
-        "jobKey": job_id and key_of(KeyKind.JOB, job_id),
+        "jobKey": job_id and encode_key(KeyKind.JOB, job_id),
         "state": _STATES[incident.state],
         "creationTime": incident.created_at,
         "errorType": error_type,

@@ -11,20 +11,20 @@ from typing import Final
 from flask import Response
 
 from engine import DatabaseUnavailable, Hit, Instance, InstanceState, StateConflict, UnitOfWork
-from web.api.common.authentication import caller, command, reauthenticate, requires
+from web.api.common.authentication import caller, reauthenticate, requires, transact_as_caller
 from web.api.common.problems import ApiProblem
 from web.api.v2 import filters
-from web.api.v2.aliases import alias_of, original_of
+from web.api.v2.aliases import from_api_id, to_api_id
 from web.api.v2.blueprint import blueprint
 from web.api.v2.bodies import MAX_MILLISECONDS, MAX_NAME, JsonBody, invalid, read_body
-from web.api.v2.keys import KeyKind, element_key, id_of, key_of
+from web.api.v2.keys import KeyKind, decode_key, element_key, encode_key
 from web.api.v2.responses import json_response, no_content
 from web.api.v2.search import definition_fields, instance_fields, search_response
-from web.api.v2.visibility import checked_tenant, find
+from web.api.v2.visibility import checked_tenant, get_visible_record
 from web.api.v2.waiting import deadline_after, reserve_result_waiter
 from web.core.composition import reading
 
-_LATEST: Final = -1
+_LATEST_VERSION: Final = -1
 _STATES: Final[dict[str, str]] = {
     InstanceState.ACTIVE: "ACTIVE",
     InstanceState.SUSPENDED: "SUSPENDED",
@@ -61,13 +61,13 @@ def start_instance() -> Response:
         instance = _run_to_end(body, timeout)
         variables = {name: value for name, value in instance.variables.items() if not names or name in names}
     else:
-        instance = command(partial(_start, body, body.prepared_variables()))
+        instance = transact_as_caller(partial(_start, body, body.prepared_variables()))
     return json_response(
         {
-            "processDefinitionId": alias_of(instance.process_id),
-            "processDefinitionKey": key_of(KeyKind.DEFINITION, instance.definition_id),
+            "processDefinitionId": to_api_id(instance.process_id),
+            "processDefinitionKey": encode_key(KeyKind.DEFINITION, instance.definition_id),
             "processDefinitionVersion": instance.version,
-            "processInstanceKey": key_of(KeyKind.INSTANCE, instance.id),
+            "processInstanceKey": encode_key(KeyKind.INSTANCE, instance.id),
             "businessId": instance.business_key,
             "tenantId": instance.tenant,
             "variables": variables,
@@ -97,33 +97,33 @@ def get_instance(key: str) -> Response:
 def cancel_instance(key: str) -> Response:
     """Cancel an instance and the instances that it called."""
     reason = read_body("reason").text("reason", MAX_NAME) or f"API: {caller().name}"
-    command(lambda uow: uow.instances.cancel(_find(uow, key).record.id, reason=reason))
+    transact_as_caller(lambda uow: uow.instances.cancel(_find(uow, key).record.id, reason=reason))
     return no_content()
 
 
 def _find(uow: UnitOfWork, key: str) -> Hit[Instance]:
-    return find(uow, uow.queries.instances, KeyKind.INSTANCE, id_of(KeyKind.INSTANCE, key))
+    return get_visible_record(uow, uow.queries.instances, KeyKind.INSTANCE, decode_key(KeyKind.INSTANCE, key))
 
 
 def _start(body: JsonBody, variables: Mapping[str, object], uow: UnitOfWork) -> Instance:
     tenant = checked_tenant(uow, body.text("tenantId"))
-    version = body.integer("processDefinitionVersion", _LATEST, _LATEST)
+    version = body.integer("processDefinitionVersion", _LATEST_VERSION, _LATEST_VERSION)
     tag = body.text("processDefinitionVersionTag") or None
     if body.one_of("processDefinitionId", "processDefinitionKey") == "processDefinitionId":
-        process_id = original_of(body.required_text("processDefinitionId", None))
+        process_id = from_api_id(body.required_text("processDefinitionId", None))
     else:
-        definition = uow.deployments.get(id_of(KeyKind.DEFINITION, body.fields["processDefinitionKey"]))
-        if version not in (_LATEST, definition.version):
+        definition = uow.deployments.get(decode_key(KeyKind.DEFINITION, body.fields["processDefinitionKey"]))
+        if version not in (_LATEST_VERSION, definition.version):
             raise invalid("`processDefinitionKey` identifies another version. Leave out `processDefinitionVersion`.")
         process_id = definition.key
         version = definition.version
-    if tag and version != _LATEST:
+    if tag and version != _LATEST_VERSION:
         raise invalid("Choose the version by its key, its number or its tag, not by several of them.")
     return uow.instances.start(
         process_id,
         variables,
         body.text("businessId", MAX_NAME) or None,
-        version=None if version == _LATEST else version,
+        version=None if version == _LATEST_VERSION else version,
         version_tag=tag,
         tenant=tenant,
         with_variables=False,
@@ -132,7 +132,7 @@ def _start(body: JsonBody, variables: Mapping[str, object], uow: UnitOfWork) -> 
 
 def _run_to_end(body: JsonBody, timeout: int) -> Instance:
     with reserve_result_waiter() as waiter:
-        instance = command(partial(_start, body, body.prepared_variables()))
+        instance = transact_as_caller(partial(_start, body, body.prepared_variables()))
         # Clients repeat a request after status 503, which would start a second instance.
         with suppress(DatabaseUnavailable):
             instance = _read_again(instance)
@@ -140,7 +140,7 @@ def _run_to_end(body: JsonBody, timeout: int) -> Instance:
             if instance.ended_at is None:
                 waiter.wait(instance.id, deadline)
                 instance = _read_again(instance)
-    key = key_of(KeyKind.INSTANCE, instance.id)
+    key = encode_key(KeyKind.INSTANCE, instance.id)
     if instance.ended_at is None:
         detail = f"Process instance {key} has started and continues. Read its state later; do not start it again."
         raise ApiProblem(HTTPStatus.GATEWAY_TIMEOUT, "instance_still_running", detail, title="DEADLINE_EXCEEDED")
@@ -165,7 +165,7 @@ def _describe(hit: Hit[Instance]) -> dict[str, object]:
         **instance_fields(hit, instance.id),
         "processDefinitionName": hit.definition.name,
         "processDefinitionVersionTag": hit.definition.version_tag,
-        "parentProcessInstanceKey": parent and key_of(KeyKind.INSTANCE, parent),
+        "parentProcessInstanceKey": parent and encode_key(KeyKind.INSTANCE, parent),
         "parentElementInstanceKey": parent and element_key(parent, hit.token),
         "businessId": instance.business_key or None,
         "state": _STATES[instance.state],

@@ -26,16 +26,16 @@ from engine import (
     NotAuthorized,
     UnitOfWork,
 )
-from web.api.common.authentication import caller, command, requires
-from web.api.v2.aliases import alias_of
+from web.api.common.authentication import caller, requires, transact_as_caller
+from web.api.v2.aliases import to_api_id
 from web.api.v2.blueprint import blueprint
 from web.api.v2.bodies import MAX_MILLISECONDS, MAX_NAME, JsonBody, invalid, read_body
-from web.api.v2.keys import KeyKind, element_key, id_of, key_of, missing
+from web.api.v2.keys import KeyKind, decode_key, element_key, encode_key, key_not_found
 from web.api.v2.responses import json_response, milliseconds, no_content
 from web.api.v2.visibility import DEFAULT_TENANT
 from web.api.v2.waiting import JobPollFilter, abandonment_check, deadline_after, poll
 from web.core.composition import composition, reading
-from workflows.administration.service_accounts.authentication import can_see_unit, units_of
+from workflows.administration.service_accounts.authentication import can_see_unit, units_visible_to_caller
 from workflows.administration.service_accounts.policy import is_statutory
 
 MAX_JOBS: Final = 100
@@ -64,7 +64,7 @@ def activate_jobs() -> Response:
     deadline = deadline_after(wait)
     jobs = activation.attempt()
     if not jobs and wait >= 0:
-        jobs = poll(activation.wanted, deadline, activation.attempt)
+        jobs = poll(activation.job_filter, deadline, activation.attempt)
     return json_response({"jobs": jobs})
 
 
@@ -134,23 +134,23 @@ class _Activation:
 
     def __init__(self, body: JsonBody) -> None:
         limit = min(body.integer("maxJobsToActivate", minimum=1), MAX_JOBS)
-        self.wanted = JobPollFilter(body.required_text("type"), limit, _tenants(body), caller().processes or None)
+        self.job_filter = JobPollFilter(body.required_text("type"), limit, _tenants(body), caller().processes or None)
         self._lease = dt.timedelta(milliseconds=body.integer("timeout", minimum=1, maximum=MAX_MILLISECONDS))
         self._worker = body.text("worker", MAX_NAME) or ""
-        self._names = frozenset(body.texts("fetchVariable"))
+        self._variable_names = frozenset(body.texts("fetchVariable"))
         self._token = secrets.token_hex(16) if body.flag("withLease") else None
         self._is_abandoned = abandonment_check()  # a client can also give up while its request is queued
 
     def attempt(self) -> list[dict[str, object]]:
         """Lease what is available. An idle worker only reads."""
-        criteria = self.wanted
+        criteria = self.job_filter
         with composition().engine.reading(caller().actor) as read:
             available = read.jobs.is_available(
                 criteria.type, tenants=criteria.tenants, process_ids=criteria.process_ids
             )
         if not available or self._is_abandoned():
             return []
-        job_ids, deadline = command(self._lease_jobs)
+        job_ids, deadline = transact_as_caller(self._lease_jobs)
         if not job_ids:
             return []
         for _attempt in range(composition().engine.config.attempts - 1):
@@ -159,7 +159,7 @@ class _Activation:
         return self._read(job_ids, deadline)
 
     def _lease_jobs(self, uow: UnitOfWork) -> tuple[list[int], dt.datetime]:
-        criteria = self.wanted
+        criteria = self.job_filter
         job_ids = uow.jobs.lease(
             criteria.type,
             worker=_owner(self._token),
@@ -188,21 +188,25 @@ class _Activation:
         if is_restricted and not uow.deployments.process(instance.definition_id).elements[str(job.element_id)].inputs:
             variables = {}  # Without input mappings, the job would expose every variable of the plan.
         return {
-            "jobKey": key_of(KeyKind.JOB, job.id),
+            "jobKey": encode_key(KeyKind.JOB, job.id),
             _TOKEN: self._token,
             "type": job.type,
             "worker": self._worker,
             "retries": job.retries,
             "deadline": milliseconds(deadline),
-            "variables": {name: value for name, value in variables.items() if not self._names or name in self._names},
+            "variables": {
+                name: value
+                for name, value in variables.items()
+                if not self._variable_names or name in self._variable_names
+            },
             "customHeaders": job.headers,
             "elementId": job.element_id,
             "elementInstanceKey": element_key(instance.id, job.token),
-            "processInstanceKey": key_of(KeyKind.INSTANCE, instance.id),
-            "rootProcessInstanceKey": key_of(KeyKind.INSTANCE, instance.root_id),
+            "processInstanceKey": encode_key(KeyKind.INSTANCE, instance.id),
+            "rootProcessInstanceKey": encode_key(KeyKind.INSTANCE, instance.root_id),
             "businessId": instance.business_key or None,
-            "processDefinitionId": alias_of(instance.process_id),
-            "processDefinitionKey": key_of(KeyKind.DEFINITION, instance.definition_id),
+            "processDefinitionId": to_api_id(instance.process_id),
+            "processDefinitionKey": encode_key(KeyKind.DEFINITION, instance.definition_id),
             "processDefinitionVersion": instance.version,
             "tenantId": instance.tenant or DEFAULT_TENANT,
             "physicalTenantId": "default",
@@ -221,7 +225,7 @@ def _tenants(body: JsonBody) -> Collection[str] | None:
     if tenant_filter not in (None, "PROVIDED", "ASSIGNED"):
         raise invalid("`tenantFilter` must be PROVIDED or ASSIGNED.")
     with reading() as read:
-        visible = units_of(read.session, caller())
+        visible = units_visible_to_caller(read.session, caller())
     if visible is not None and not requested - {DEFAULT_TENANT} <= visible:
         raise NotAuthorized("`tenantIds` may name only the account's unit and the units below it.")
     return visible if tenant_filter == "ASSIGNED" or not requested or DEFAULT_TENANT in requested else requested
@@ -235,20 +239,20 @@ def _owner(lease_token: str | None) -> str:
 
 def _change_job(key: str, change: Callable[[UnitOfWork, Job], object]) -> Response:
     """Change a job in one transaction. A finished job, an internal one and another unit's job are all not found."""
-    job_id = id_of(KeyKind.JOB, key)
+    job_id = decode_key(KeyKind.JOB, key)
 
     def change_job(uow: UnitOfWork) -> None:
         job = uow.jobs.get(job_id, with_variables=False)
         if job.kind is not JobKind.EXTERNAL or job.instance_id is None:
-            raise missing(KeyKind.JOB)
+            raise key_not_found(KeyKind.JOB)
         if not can_see_unit(uow.session, caller(), uow.instances.get_many([job.instance_id])[job.instance_id].tenant):
-            raise missing(KeyKind.JOB)
+            raise key_not_found(KeyKind.JOB)
         change(uow, job)
 
     try:
-        command(change_job)
+        transact_as_caller(change_job)
     except (JobNotFound, JobNotLocked) as error:
         if isinstance(error, JobNotFound) or error.facts["state"] in (JobState.DONE, JobState.CANCELLED):
-            raise missing(KeyKind.JOB) from error
+            raise key_not_found(KeyKind.JOB) from error
         raise
     return no_content()

@@ -39,7 +39,7 @@ class KeyKind(IntEnum):
     SIGNAL = 14
 
 
-def key_of(kind: KeyKind, row_id: int | str) -> str:
+def encode_key(kind: KeyKind, row_id: int | str) -> str:
     """Return the key of a stored record."""
     return str(int(row_id) << _KIND_BITS | kind)
 
@@ -52,15 +52,15 @@ def find_id(kind: KeyKind, key: object) -> int | None:
     return row_id if key_kind == kind and 0 < row_id < 1 << _ID_BITS else None
 
 
-def id_of(kind: KeyKind, key: object) -> int:
+def decode_key(kind: KeyKind, key: object) -> int:
     """Return the ID in a key, or raise `NotFound` if the key is of another kind."""
     row_id = find_id(kind, key)
     if row_id is None:
-        raise missing(kind)
+        raise key_not_found(kind)
     return row_id
 
 
-def missing(kind: KeyKind) -> NotFound:
+def key_not_found(kind: KeyKind) -> NotFound:
     """Return the error for a key that does not exist or belongs to another unit."""
     return NotFound(f"No {kind.name.lower()} has this key. Check the key and the unit of the service account.")
 
@@ -68,21 +68,21 @@ def missing(kind: KeyKind) -> NotFound:
 def derived_key(kind: KeyKind, owner_id: int | str, name: str) -> str:
     """Return a stable key for something that has no row of its own, such as a variable of an instance."""
     digest = int.from_bytes(hashlib.sha256(name.encode()).digest()) % (1 << _NAME_BITS)
-    return key_of(kind, int(owner_id) << _NAME_BITS | _HASHED | digest)
+    return encode_key(kind, int(owner_id) << _NAME_BITS | _HASHED | digest)
 
 
 def element_key(instance_id: int | str, token_id: str | None) -> str:
     """Return the element instance key of a token. Without a token, the element is the process instance."""
     if not token_id:
-        return key_of(KeyKind.INSTANCE, instance_id)
-    return key_of(KeyKind.ELEMENT, element_instance_id(instance_id, token_id))
+        return encode_key(KeyKind.INSTANCE, instance_id)
+    return encode_key(KeyKind.ELEMENT, element_instance_id(instance_id, token_id))
 
 
 def instance_of_element(key: object) -> int:
     """Return the ID of the instance that an element instance key belongs to."""
-    return find_id(KeyKind.INSTANCE, key) or id_of(KeyKind.ELEMENT, key) >> _NAME_BITS
+    return find_id(KeyKind.INSTANCE, key) or decode_key(KeyKind.ELEMENT, key) >> _NAME_BITS
 
 
 def random_key(kind: KeyKind) -> str:
     """Return a key for an event that is not stored."""
-    return key_of(kind, secrets.randbits(_ID_BITS))
+    return encode_key(kind, secrets.randbits(_ID_BITS))

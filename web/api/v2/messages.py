@@ -15,11 +15,11 @@ from typing import Final
 from flask import Response
 
 from engine import DatabaseUnavailable, Message, NotFound, UnitOfWork
-from web.api.common.authentication import command, requires
+from web.api.common.authentication import requires, transact_as_caller
 from web.api.common.problems import ApiProblem
 from web.api.v2.blueprint import blueprint
 from web.api.v2.bodies import MAX_MILLISECONDS, MAX_NAME, JsonBody, read_body
-from web.api.v2.keys import KeyKind, key_of, random_key
+from web.api.v2.keys import KeyKind, encode_key, random_key
 from web.api.v2.responses import json_response
 from web.api.v2.visibility import checked_tenant
 from web.core.composition import reading
@@ -32,8 +32,8 @@ _FIELDS: Final = ("name", "correlationKey", "variables", "tenantId")
 def publish_message() -> Response:
     """Deliver a message to one receiver, or buffer it for `timeToLive`."""
     body = read_body(*_FIELDS, "timeToLive", "messageId")
-    message, tenant = command(partial(_publish, body, body.prepared_variables()))
-    return json_response({"messageKey": key_of(KeyKind.MESSAGE, message.id), "tenantId": tenant})
+    message, tenant = transact_as_caller(partial(_publish, body, body.prepared_variables()))
+    return json_response({"messageKey": encode_key(KeyKind.MESSAGE, message.id), "tenantId": tenant})
 
 
 @blueprint.post("/messages/correlation")
@@ -41,7 +41,7 @@ def publish_message() -> Response:
 def correlate_message() -> Response:
     """Deliver a message now, and return the instance that received it or was started by it."""
     body = read_body(*_FIELDS)
-    message, tenant = command(partial(_correlate, body, body.prepared_variables()))
+    message, tenant = transact_as_caller(partial(_correlate, body, body.prepared_variables()))
     receiver = message.instance_id
     if receiver is None:
         # The instance starts after the commit. Status 503 would make the client send the message again.
@@ -50,7 +50,10 @@ def correlate_message() -> Response:
     if receiver is None:
         detail = "The message was accepted, but has not started an instance. Search the instances before resending it."
         raise ApiProblem(HTTPStatus.CONFLICT, "instance_not_started", detail)
-    keys = {"messageKey": key_of(KeyKind.MESSAGE, message.id), "processInstanceKey": key_of(KeyKind.INSTANCE, receiver)}
+    keys = {
+        "messageKey": encode_key(KeyKind.MESSAGE, message.id),
+        "processInstanceKey": encode_key(KeyKind.INSTANCE, receiver),
+    }
     return json_response({**keys, "tenantId": tenant})
 
 
@@ -66,7 +69,7 @@ def broadcast_signal() -> Response:
         uow.messages.broadcast(body.required_text("signalName"), variables, tenant=tenant)
         return tenant
 
-    return json_response({"tenantId": command(broadcast), "signalKey": random_key(KeyKind.SIGNAL)})
+    return json_response({"tenantId": transact_as_caller(broadcast), "signalKey": random_key(KeyKind.SIGNAL)})
 
 
 def _publish(body: JsonBody, variables: Mapping[str, object], uow: UnitOfWork) -> tuple[Message, str]:

@@ -12,12 +12,12 @@ import orjson
 from flask import Response
 
 from engine import Condition, Hit, ProcessDefinition, Query, QueryResult, UnitOfWork
-from web.api.v2.aliases import alias_of
+from web.api.v2.aliases import to_api_id
 from web.api.v2.bodies import JsonBody, invalid, read_body
 from web.api.v2.filters import SearchableField, read_filter
-from web.api.v2.keys import KeyKind, key_of
+from web.api.v2.keys import KeyKind, encode_key
 from web.api.v2.responses import json_response
-from web.api.v2.visibility import DEFAULT_TENANT, visible
+from web.api.v2.visibility import DEFAULT_TENANT, visibility_conditions
 from web.core.composition import composition
 
 T = TypeVar("T")
@@ -45,7 +45,7 @@ def search_response(
     search: Callable[[Query], QueryResult[T]],
     fields: Mapping[str, SearchableField],
     describe: Callable[[Hit[T]], object],
-    limits: Callable[[UnitOfWork], list[Condition]] = visible,
+    limits: Callable[[UnitOfWork], list[Condition]] = visibility_conditions,
 ) -> Response:
     """Answer a search request with the records that the account can see."""
     query = read_query(fields)
@@ -76,8 +76,8 @@ def page_response(
 def definition_fields(definition: ProcessDefinition) -> dict[str, object]:
     """Return the fields that identify a process version."""
     return {
-        "processDefinitionId": alias_of(definition.key),
-        "processDefinitionKey": key_of(KeyKind.DEFINITION, definition.id),
+        "processDefinitionId": to_api_id(definition.key),
+        "processDefinitionKey": encode_key(KeyKind.DEFINITION, definition.id),
         "processDefinitionVersion": definition.version,
     }
 
@@ -85,8 +85,8 @@ def definition_fields(definition: ProcessDefinition) -> dict[str, object]:
 def instance_fields(hit: Hit[Any], instance_id: str) -> dict[str, object]:
     """Return the fields that identify a record's instance."""
     return {
-        "processInstanceKey": key_of(KeyKind.INSTANCE, instance_id),
-        "rootProcessInstanceKey": key_of(KeyKind.INSTANCE, hit.root_id),
+        "processInstanceKey": encode_key(KeyKind.INSTANCE, instance_id),
+        "rootProcessInstanceKey": encode_key(KeyKind.INSTANCE, hit.root_id),
         "tenantId": hit.tenant or DEFAULT_TENANT,
     }
 

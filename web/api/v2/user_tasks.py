@@ -8,15 +8,15 @@ from typing import Final
 from flask import Response
 
 from engine import Hit, Task, TaskAlreadyClaimed, TaskState, UnitOfWork
-from web.api.common.authentication import caller, command, requires
+from web.api.common.authentication import caller, requires, transact_as_caller
 from web.api.v2 import filters
 from web.api.v2.blueprint import blueprint
 from web.api.v2.bodies import MAX_NAME, read_body
 from web.api.v2.form_answers import complete_with_form
-from web.api.v2.keys import KeyKind, derived_key, element_key, id_of, key_of
+from web.api.v2.keys import KeyKind, decode_key, derived_key, element_key, encode_key
 from web.api.v2.responses import json_response, no_content
 from web.api.v2.search import definition_fields, instance_fields, search_response
-from web.api.v2.visibility import find
+from web.api.v2.visibility import get_visible_record
 from web.core.composition import reading
 
 _STATES: Final[dict[str, str]] = {
@@ -89,7 +89,7 @@ def assign_task(key: str) -> Response:
             raise TaskAlreadyClaimed("The task already has an assignee. Send `allowOverride` to replace them.")
         uow.tasks.assign(task.id, assignee, reason=body.text("action", MAX_NAME) or "")
 
-    command(assign)
+    transact_as_caller(assign)
     return no_content()
 
 
@@ -108,12 +108,12 @@ def complete_task(key: str) -> Response:
         else:
             uow.tasks.complete(task.id, variables, comment=action)
 
-    command(complete)
+    transact_as_caller(complete)
     return no_content()
 
 
 def _find(uow: UnitOfWork, key: str) -> Hit[Task]:
-    return find(uow, uow.queries.tasks, KeyKind.TASK, id_of(KeyKind.TASK, key))
+    return get_visible_record(uow, uow.queries.tasks, KeyKind.TASK, decode_key(KeyKind.TASK, key))
 
 
 def _form_key(task: Task) -> str | None:
@@ -127,7 +127,7 @@ def _describe(read: UnitOfWork, hit: Hit[Task]) -> dict[str, object]:
     return {
         **definition_fields(hit.definition),
         **instance_fields(hit, task.instance_id),
-        "userTaskKey": key_of(KeyKind.TASK, task.id),
+        "userTaskKey": encode_key(KeyKind.TASK, task.id),
         "elementId": task.element_id,
         "elementInstanceKey": element_key(task.instance_id, hit.token),
         "name": task.name,

@@ -8,14 +8,14 @@ from typing import Any, Final
 from flask import Response, request
 
 from engine import Condition, NotAuthorized, Query, UnitOfWork
-from web.api.common.authentication import caller, command, requires
+from web.api.common.authentication import caller, requires, transact_as_caller
 from web.api.v2 import filters
 from web.api.v2.blueprint import blueprint
 from web.api.v2.bodies import invalid, read_body
-from web.api.v2.keys import KeyKind, derived_key, element_key, find_id, instance_of_element, key_of, missing
+from web.api.v2.keys import KeyKind, derived_key, element_key, encode_key, find_id, instance_of_element, key_not_found
 from web.api.v2.responses import json_text, no_content
 from web.api.v2.search import instance_fields, page_response, read_query
-from web.api.v2.visibility import find, hides_data, visible
+from web.api.v2.visibility import get_visible_record, hides_data, visibility_conditions
 from web.core.composition import reading
 
 _TRUNCATED_LENGTH: Final = 8_191
@@ -77,12 +77,12 @@ def set_variables(key: str) -> Response:
         raise invalid("`local` is not supported for an element. Set the variables of its process instance.")
 
     def update(uow: UnitOfWork) -> None:
-        instance = find(uow, uow.queries.instances, KeyKind.ELEMENT, instance_of_element(key)).record
+        instance = get_visible_record(uow, uow.queries.instances, KeyKind.ELEMENT, instance_of_element(key)).record
         if is_element and all(key != element_key(instance.id, token.id) for token in uow.instances.tokens(instance.id)):
-            raise missing(KeyKind.ELEMENT)
+            raise key_not_found(KeyKind.ELEMENT)
         uow.instances.set_variables(instance.id, variables, reason=f"API: {caller().name}")
 
-    command(update)
+    transact_as_caller(update)
     return no_content()
 
 
@@ -109,7 +109,7 @@ def _load_variables(conditions: list[Condition]) -> list[dict[str, Any]]:
     if any(condition.field == "id" and 0 in condition.values for condition in conditions):
         raise invalid("`filter.scopeKey` must be a process instance key. Local variables cannot be searched.")
     with reading() as read:
-        hits = read.queries.instances(Query([*conditions, *visible(read)])).hits
+        hits = read.queries.instances(Query([*conditions, *visibility_conditions(read)])).hits
         if not hits:
             return []
         (hit,) = hits
@@ -119,7 +119,7 @@ def _load_variables(conditions: list[Condition]) -> list[dict[str, Any]]:
     return [
         {
             **instance_fields(hit, hit.record.id),
-            "scopeKey": key_of(KeyKind.INSTANCE, hit.record.id),
+            "scopeKey": encode_key(KeyKind.INSTANCE, hit.record.id),
             "variableKey": derived_key(KeyKind.VARIABLE, hit.record.id, name),
             "name": name,
             "value": json_text(value),

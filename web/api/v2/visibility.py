@@ -11,8 +11,8 @@ from typing import Any, Final, TypeVar
 
 from engine import Condition, Hit, NotAuthorized, Query, QueryResult, UnitOfWork
 from web.api.common.authentication import caller
-from web.api.v2.keys import KeyKind, missing
-from workflows.administration.service_accounts.authentication import can_see_unit, units_of
+from web.api.v2.keys import KeyKind, key_not_found
+from workflows.administration.service_accounts.authentication import can_see_unit, units_visible_to_caller
 from workflows.administration.service_accounts.policy import is_statutory
 from workflows.organization.models import Unit
 
@@ -33,17 +33,19 @@ def checked_tenant(uow: UnitOfWork, tenant_id: str | None) -> str:
     return unit
 
 
-def visible(uow: UnitOfWork) -> list[Condition]:
+def visibility_conditions(uow: UnitOfWork) -> list[Condition]:
     """Return the conditions that every search of the account includes."""
-    limits = {"tenant": units_of(uow.session, caller()), "process_id": caller().processes or None}
+    limits = {"tenant": units_visible_to_caller(uow.session, caller()), "process_id": caller().processes or None}
     return [Condition(field, sorted(values)) for field, values in limits.items() if values is not None]
 
 
-def find(uow: UnitOfWork, search: Callable[[Query], QueryResult[T]], kind: KeyKind, row_id: int) -> Hit[T]:
+def get_visible_record(
+    uow: UnitOfWork, search: Callable[[Query], QueryResult[T]], kind: KeyKind, row_id: int
+) -> Hit[T]:
     """Return one record. A record that the account cannot see gives the same error as a missing one."""
-    hits = search(Query([Condition("id", [row_id]), *visible(uow)])).hits
+    hits = search(Query([Condition("id", [row_id]), *visibility_conditions(uow)])).hits
     if not hits:
-        raise missing(kind)
+        raise key_not_found(kind)
     return hits[0]
 
 

@@ -23,7 +23,7 @@ class Client:
 
 
 @dataclass(slots=True)
-class Side:
+class MeasuredApplication:
     """One application under measurement.
 
     Each function in `steps` returns the clients with their tasks for one process step. It is called only after the
@@ -33,30 +33,30 @@ class Side:
     server: RunningServer
     steps: Sequence[Callable[[], list[Client]]]
     seconds: float = 0
-    answers: list[float] = field(default_factory=list)  # response times in ms
+    response_times: list[float] = field(default_factory=list)  # response times in ms
     cpu: float = 0  # the server's CPU time in ms
 
     @property
     def rate(self) -> float:
         """The number of completions per second."""
-        return len(self.answers) / self.seconds
+        return len(self.response_times) / self.seconds
 
     @property
     def p95(self) -> float:
         """The 95th percentile of the response times, in milliseconds."""
-        return percentile(self.answers, 0.95)
+        return percentile(self.response_times, 0.95)
 
     @property
-    def cpu_each(self) -> float:
+    def cpu_per_completion(self) -> float:
         """Milliseconds of the server's processor time for a completion."""
-        return self.cpu / len(self.answers)
+        return self.cpu / len(self.response_times)
 
     @property
     def mean(self) -> float:
         """The mean response time in milliseconds."""
-        return fmean(self.answers)
+        return fmean(self.response_times)
 
-    def work(self, clients: Sequence[Client], count: int, *, counts: bool = True) -> None:
+    def work(self, clients: Sequence[Client], count: int, *, is_measured: bool = True) -> None:
         """Have all clients concurrently complete `count` tasks each. Without `is_measured`, this is a warm-up."""
         with ThreadPoolExecutor(len(clients)) as pool:
             started = time.perf_counter()
@@ -65,21 +65,21 @@ class Side:
             durations = [duration for future in futures for duration in future.result()]
             seconds = time.perf_counter() - started
             cpu = self.server.cpu() - cpu_before
-        if counts:
+        if is_measured:
             self.seconds += seconds
             self.cpu += cpu / 1e6
-            self.answers += durations
+            self.response_times += durations
 
 
-def take_turns(sides: Sequence[Side], *, slice_of: int, warm_up: int) -> None:
+def take_turns(sides: Sequence[MeasuredApplication], *, tasks_per_turn: int, warm_up: int) -> None:
     """Complete all steps of all applications, alternating after every `tasks_per_turn` tasks per client."""
     for step in range(len(sides[0].steps)):
         working = [(side, side.steps[step]()) for side in sides]
         for side, clients in working:
-            side.work(clients, warm_up, counts=False)
+            side.work(clients, warm_up, is_measured=False)
         while any(client.tasks for _side, clients in working for client in clients):
             for side, clients in working:
-                side.work(clients, slice_of)
+                side.work(clients, tasks_per_turn)
 
 
 def _complete(client: Client, count: int) -> list[float]:

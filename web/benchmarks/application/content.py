@@ -55,8 +55,8 @@ class _Timings:
     def take(self, name: str, product: TimedAction, baseline: TimedAction) -> None:
         """Time the product's action and then the baseline's."""
         with self._run.profiled():
-            self.product[name].take(product)
-        self.baseline[name].take(baseline)
+            self.product[name].time_call(product)
+        self.baseline[name].time_call(baseline)
 
     def rows(self) -> Iterator[Measurement]:
         """Yield the result rows. For pages, also yield the ratio of the medians for the large and the small plan."""
@@ -79,23 +79,23 @@ class _Timings:
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Fill a database, serve it, and time each action alternately with its baseline."""
     # Each size is a number of projects.
-    typical_size, small_size, large_size, largest_size, national_size = run.size(
+    typical_size, small_size, large_size, largest_size, national_size = run.full_or_quick(
         (150, 100, 1_000, 2_000, 30_000), (3, 2, 5, 5, 20)
     )
-    content = partial(content_plans.objects, chapters=run.size(60, 1))
+    content = partial(content_plans.objects, chapters=run.full_or_quick(60, 1))
     with run.database() as url, ExitStack() as stack:
         engine = stack.enter_context(closing(open_engine(url)))
         office = ContentOffice(engine)
-        last_year = office.plan(content(typical_size))
+        last_year = office.create_plan(content(typical_size))
         office.announce(last_year)
         office.add_national_projects(
-            [code for code in provinces() if code != content_plans.UNIT][: run.size(None, 2)], national_size
+            [code for code in provinces() if code != content_plans.UNIT][: run.full_or_quick(None, 2)], national_size
         )
-        plans_by_size = {_FEW: office.plan(content(small_size)), _MANY: office.plan(content(large_size))}
+        plans_by_size = {_FEW: office.create_plan(content(small_size)), _MANY: office.create_plan(content(large_size))}
         edited_plan, largest = (
             plans_by_size.values()
             if run.quick
-            else (office.plan(content(size)) for size in (typical_size, largest_size))
+            else (office.create_plan(content(size)) for size in (typical_size, largest_size))
         )
         run_maintenance(url)
         baseline = stack.enter_context(closing(ContentBaseline(url)))
@@ -105,30 +105,30 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
         planner = ContentEditor(browsers["planner"])
         _measure_opening(run, timings, baseline, planner, plans_by_size)
         _measure_saving(run, timings, baseline, planner, edited_plan)
-        _measure_saving_table(run, timings, baseline, planner, office.plan(content(typical_size)))
+        _measure_saving_table(run, timings, baseline, planner, office.create_plan(content(typical_size)))
         _measure_similar_names(run, timings, baseline, planner, largest)
         _measure_similar_names(run, timings, baseline, ContentEditor(browsers["ministry"]), None)
         baseline.seal(last_year)
         # Sealing runs in this process, so it does not use the server's CPU clock.
         timings.product["seal"] = Timings()
-        for _ in range(run.size(20, 1)):
-            uncached_plan = office.plan(content(typical_size))
-            plan = office.plan(later=5)
+        for _ in range(run.full_or_quick(20, 1)):
+            uncached_plan = office.create_plan(content(typical_size))
+            plan = office.create_plan(year_offset=5)
             timings.take("carry-over", partial(planner.begin, plan), partial(baseline.copy, last_year, plan))
             office.revise(plan, typical_size)
             timings.take("seal", partial(office.seal, plan), partial(baseline.seal, plan))
             office.announce(uncached_plan)  # the same content, in a file that the server has not cached
-            page = f"/plans/{plan}/files/{office.file_of(plan)}/content"
+            page = f"/plans/{plan}/files/{office.content_file_id(plan)}/content"
             baseline_action = partial(baseline.compare, last_year, plan)
             timings.take("summary", partial(planner.open, f"{page}/summary", REVISED), baseline_action)
             office.revise(plan, typical_size, first=1)
             office.seal(plan)
-            page = f"/plans/{plan}/files/{office.file_of(plan)}/content"
+            page = f"/plans/{plan}/files/{office.content_file_id(plan)}/content"
             timings.take("compare", partial(planner.open, f"{page}/compare", REVISED, since="1"), baseline_action)
             chapter = content_plans.uid(Kind.SECTION, 0)
             office.rewrite(plan, chapter)
             office.seal(plan)
-            page = f"/plans/{plan}/files/{office.file_of(plan)}/content/compare"
+            page = f"/plans/{plan}/files/{office.content_file_id(plan)}/content/compare"
             timings.take(
                 "section-redline", partial(planner.open, page, "<ins>", since="2", about=chapter), baseline_action
             )
@@ -152,7 +152,7 @@ def _measure_opening(
     plans_by_size: dict[str, str],
 ) -> None:
     """Open each page directly after a project was changed, and once more."""
-    for iteration in range(run.size(16, 1)):
+    for iteration in range(run.full_or_quick(16, 1)):
         for name, kind in _PAGE_KINDS.items():
             for size, plan in plans_by_size.items():
                 open_page = partial(planner.open, _page_path(plan, name), "</html>")
@@ -175,11 +175,11 @@ def _measure_saving(
         partial(baseline.save, plan, path.rpartition("/")[2]) for path in (chapter, project)
     )
     if not run.quick:
-        planner.write_late(chapter, 1)()  # Warm up: the first comparison loads the word list.
-    for _ in range(run.size(40, 1)):
+        planner.write_conflicting(chapter, 1)()  # Warm up: the first comparison loads the word list.
+    for _ in range(run.full_or_quick(40, 1)):
         timings.take("save", planner.write(chapter), chapter_baseline)
         timings.take("save-project", planner.rename(project), project_baseline)
-        timings.take("redline", planner.write_late(chapter, 5), chapter_baseline)
+        timings.take("redline", planner.write_conflicting(chapter, 5), chapter_baseline)
 
 
 def _measure_saving_table(
@@ -188,8 +188,8 @@ def _measure_saving_table(
     """Change one cell of a table with 200 rows and 10 columns, alone and after another window has changed one."""
     chapter = _page_path(plan, "chapter")
     baseline_action = partial(baseline.save, plan, chapter.rpartition("/")[2])
-    planner.add_table(chapter, run.size(200, 2), 10)
-    for _ in range(run.size(40, 1)):
+    planner.add_table(chapter, run.full_or_quick(200, 2), 10)
+    for _ in range(run.full_or_quick(40, 1)):
         first, second = planner.write_cells(chapter)
         timings.take("save-table", first, baseline_action)
         timings.take("merge-table", second, baseline_action)
@@ -201,11 +201,13 @@ def _measure_bulk_fix(
     """Give a location to every project of a plan in which none has one."""
     content_objects = [
         replace(node, body=replace(node.body, places=())) if isinstance(node.body, Project) else node
-        for node in content_plans.objects(*run.size((150, 60), (3, 1)))
+        for node in content_plans.objects(*run.full_or_quick((150, 60), (3, 1)))
     ]
-    for _ in range(run.size(20, 1)):
-        plan = office.plan(content_objects)
-        timings.take("bulk-fix", planner.fix_all(plan, "no_place", "place", "5206"), partial(baseline.fix, plan))
+    for _ in range(run.full_or_quick(20, 1)):
+        plan = office.create_plan(content_objects)
+        timings.take(
+            "bulk-fix", planner.fix_all(plan, "no_place", "place", "5206"), partial(baseline.rewrite_projects, plan)
+        )
 
 
 def _measure_similar_names(
@@ -221,12 +223,14 @@ def _measure_similar_names(
     else:
         name = "similar-nation"
         path = "/projects/similar"
-    for iteration in range(run.size(61, 2)):
+    for iteration in range(run.full_or_quick(61, 2)):
         project_name = content_plans.random_project_name(person.rng)[: None if iteration % 2 else 30]
         if plan and iteration % 10 == 9:  # noqa: PLR2004
             person.rename(_page_path(plan, "project"))()
-        search = partial(person.open, path, run.size("data-similar", ""), name=project_name)
-        timings.take(name if iteration else f"{name}/first", search, partial(baseline.like, plan, project_name))
+        search = partial(person.open, path, run.full_or_quick("data-similar", ""), name=project_name)
+        timings.take(
+            name if iteration else f"{name}/first", search, partial(baseline.search_projects, plan, project_name)
+        )
 
 
 def _page_path(plan: str, page: str) -> str:

@@ -23,7 +23,7 @@ from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.timing import TimedAction, Timings
 from web.benchmarks.workloads.content_plans import FRAME, objects
-from workflows.plans.content.checks.findings import findings_of
+from workflows.plans.content.checks.findings import list_open_findings
 from workflows.plans.content.objects.kinds import Body, Project
 from workflows.plans.content.objects.rows import file_of_items
 from workflows.plans.content.objects.tree import Content, Item
@@ -63,11 +63,11 @@ _BASELINE_BOOK_TEMPLATE: Final = """#let forms = json(bytes(sys.inputs.forms))
 
 def measure_jobs(run: BenchmarkRun) -> Iterator[Measurement]:
     """Measure each computation alternately with its baseline."""
-    small_size, large_size, printed_size = run.size((2_000, 10_000, 500), (20, 40, 2))
+    small_size, large_size, printed_size = run.full_or_quick((2_000, 10_000, 500), (20, 40, 2))
     items = list(objects(small_size, chapters=0))
     file = _file(items)
     yield from _measure_rows(
-        run, "findings", lambda: findings_of(Content(FRAME, items)), partial(orjson.loads, file), 5
+        run, "findings", lambda: list_open_findings(Content(FRAME, items)), partial(orjson.loads, file), 5
     )
     for name, sample, rounds in (("pairs-2000", items, 3), ("pairs-10000", list(objects(large_size, chapters=0)), 1)):
         yield from _measure_rows(
@@ -83,7 +83,7 @@ def measure_jobs(run: BenchmarkRun) -> Iterator[Measurement]:
     )
     if not run.quick:
         yield from _measure_rows(run, "pdf-with-briefs", partial(_pdf, file, DocumentStyle(), briefs=True), None, 1)
-    file = _file(list(objects(*run.size((150, 60), (1, 1)))))
+    file = _file(list(objects(*run.full_or_quick((150, 60), (1, 1)))))
     yield from _measure_rows(
         run, "book", partial(render_book, file, _IMPRINT, DocumentStyle()), partial(_baseline_book, file), 1
     )
@@ -91,7 +91,7 @@ def measure_jobs(run: BenchmarkRun) -> Iterator[Measurement]:
 
 def measure_duplicate_search(run: BenchmarkRun, engine: ProcessEngine, plan_key: str) -> Iterator[Measurement]:
     """Measure the duplicate search from request to stored result. A quarter of the projects are the province's."""
-    items = list(objects(run.size(2_000, 20), chapters=0))
+    items = list(objects(run.full_or_quick(2_000, 20), chapters=0))
     projects = [
         LocatedProject.of(FRAME.unit, summary) for summary in summarise_projects(orjson.loads(_file(items))["objects"])
     ]
@@ -103,7 +103,7 @@ def measure_duplicate_search(run: BenchmarkRun, engine: ProcessEngine, plan_key:
         others.rotate(next(rotations))  # An identical request would reuse the stored result.
         with engine.unit_of_work() as uow:
             request_search(uow, DuplicateQuery.of(get_document(uow.session, plan_key).id, projects[:own_count], others))
-        return DuplicateSearchRunner(engine).seek_due()
+        return DuplicateSearchRunner(engine).run_due_searches()
 
     yield from _measure_rows(run, "duplicates", job, partial(_count_distinct_projects, items), 3)
 
@@ -113,11 +113,11 @@ def _measure_rows(
 ) -> Iterator[Measurement]:
     product_times = Timings(clock=_cpu_time_with_children)
     baseline_times = Timings(clock=_cpu_time_with_children)
-    for _ in range(run.size(rounds, 1)):
+    for _ in range(run.full_or_quick(rounds, 1)):
         with run.profiled():
-            product_times.take(product)
+            product_times.time_call(product)
         if baseline is not None:
-            baseline_times.take(baseline)
+            baseline_times.time_call(baseline)
     yield run.row(f"content/{name}", product_times.median, baseline and baseline_times.median)
     yield run.row(f"content/{name}/cpu", product_times.median_cpu, baseline and baseline_times.median_cpu)
 

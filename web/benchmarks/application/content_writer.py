@@ -14,8 +14,8 @@ from web.benchmarks.served import Browser, HttpResponse, NotServed
 from web.benchmarks.timing import TimedAction
 from web.benchmarks.workloads import content_plans
 from workflows.core.richtext.blocks import Block, BlockKind
-from workflows.core.richtext.grid import table_of
-from workflows.plans.content.objects.codec import dumps, plain
+from workflows.core.richtext.grid import build_table
+from workflows.plans.content.objects.codec import dumps, to_plain
 
 
 class ContentEditor:
@@ -71,7 +71,7 @@ class ContentEditor:
         base = self.form(path)
         return partial(self._save, path, base, self._rewritten(base, 1), '"clashes":""')
 
-    def write_late(self, path: str, paragraphs: int) -> TimedAction:
+    def write_conflicting(self, path: str, paragraphs: int) -> TimedAction:
         """Edit `paragraphs` paragraphs that another window has changed in the meantime, and one more."""
         base = self.form(path)
         self._save(path, base, self._rewritten(base, paragraphs), '"clashes":""')
@@ -87,7 +87,7 @@ class ContentEditor:
             ]
             for _ in range(rows)
         ]
-        table = plain(Block(id="table", kind=BlockKind.TABLE, table=table_of(cells)))
+        table = to_plain(Block(id="table", kind=BlockKind.TABLE, table=build_table(cells)))
         self._save(path, base, {"blocks": dumps([*orjson.loads(base["blocks"]), table])}, '"clashes":""')
 
     def write_cells(self, path: str) -> list[TimedAction]:

@@ -35,7 +35,7 @@ from workflows.organization.assignees import DATA_UPDATE
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Let measures expire, and answer the task that the worker opens for them."""
-    rows, months = run.size((60, 25), (2, 6))
+    rows, months = run.full_or_quick((60, 25), (2, 6))
     with run.database() as url:
         person, task = _open_task(url, rows, months)
         run_maintenance(url)
@@ -56,10 +56,10 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
             saving = Timings()
             opening = Timings()
             sending = Timings()
-            for _ in range(run.size(40, 1)):
-                saving.take(lambda: text_of(browser.post(f"{path}/draft", fields())))
-                opening.take(lambda: text_of(browser.get(path)))
-            sending.take(lambda: text_of(browser.post(f"{path}/complete", fields()), HTTPStatus.SEE_OTHER))
+            for _ in range(run.full_or_quick(40, 1)):
+                saving.time_call(lambda: text_of(browser.post(f"{path}/draft", fields())))
+                opening.time_call(lambda: text_of(browser.get(path)))
+            sending.time_call(lambda: text_of(browser.post(f"{path}/complete", fields()), HTTPStatus.SEE_OTHER))
     yield run.row("data-grid", opening.p95)
     yield run.row("data-grid/save", saving.p95)
     yield run.row("data-grid/send", sending.p95)

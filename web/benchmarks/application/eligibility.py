@@ -18,14 +18,14 @@ from workflows.budget.action_plans.rules.versions import RuleTables
 from workflows.plans.content.objects.annual_values import Request
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.rule_facts import FLAGS, Facts, Works
-from workflows.plans.content.objects.tree import Content, Frame, Item
+from workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from workflows.plans.content.objects.values import Money
 from workflows.processes import definitions
 from workflows.processes.decision_tables.contracts import ACTION_PLAN
 from workflows.processes.decision_tables.evaluation import CompiledDecisionTable
 
 _YEAR: Final = 2028
-_FRAME: Final = Frame(
+_FRAME: Final = PlanFrame(
     plan="FY2571-ACT/TH-55", unit="TH-55", level="province", first_year=_YEAR, last_year=_YEAR, fiscal_year=_YEAR
 )
 
@@ -34,11 +34,12 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Compile the tables again for each pass, which bypasses the cache. No database is used."""
     if run.store.name != "sqlite":
         return
-    content = Content(_FRAME, _projects(run.size(2_000, 20)))
+    content = Content(_FRAME, _projects(run.full_or_quick(2_000, 20)))
     files = definitions.bundle(ACTION_PLAN)
     keys = definitions.TABLES[ACTION_PLAN]
     versions = [
-        RuleTables(1, *(CompiledDecisionTable(key, files[f"{key}.dmn"]) for key in keys)) for _ in range(run.size(8, 2))
+        RuleTables(1, *(CompiledDecisionTable(key, files[f"{key}.dmn"]) for key in keys))
+        for _ in range(run.full_or_quick(8, 2))
     ]
     passes = (partial(check_projects, tables, content) for tables in versions)
     times = alternate({"product": passes}, slice_size=1, warm_up=1, around={"product": run.profiled})

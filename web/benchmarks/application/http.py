@@ -17,7 +17,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Final
 
 from engine import Actor, SystemClock
-from web.benchmarks.application.clients import Client, Side, complete, take_turns
+from web.benchmarks.application.clients import Client, MeasuredApplication, complete, take_turns
 from web.benchmarks.baselines.approvals import ApprovalBaseline
 from web.benchmarks.baselines.flask_app import TABLES
 from web.benchmarks.rows import Measurement
@@ -42,15 +42,21 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     if run.profile is not None:
         yield from _in_this_process(run)
         return
-    application, baseline = _measure(run, clients=CLIENTS, instance_count=run.size(300, 24), slice_of=run.size(15, 3))
+    application, baseline = _measure(
+        run, clients=CLIENTS, instance_count=run.full_or_quick(300, 24), tasks_per_turn=run.full_or_quick(15, 3)
+    )
     yield run.row("http", application.rate, baseline.rate, "1/s")
     yield run.row("http/p95", application.p95, baseline.p95)
-    yield run.row("http/cpu", application.cpu_each, baseline.cpu_each)
-    application, baseline = _measure(run, clients=1, instance_count=run.size(100, 8), slice_of=run.size(20, 4))
+    yield run.row("http/cpu", application.cpu_per_completion, baseline.cpu_per_completion)
+    application, baseline = _measure(
+        run, clients=1, instance_count=run.full_or_quick(100, 8), tasks_per_turn=run.full_or_quick(20, 4)
+    )
     yield run.row("http/one-client", application.rate, baseline.rate, "1/s")
 
 
-def _measure(run: BenchmarkRun, *, clients: int, instance_count: int, slice_of: int) -> tuple[Side, Side]:
+def _measure(
+    run: BenchmarkRun, *, clients: int, instance_count: int, tasks_per_turn: int
+) -> tuple[MeasuredApplication, MeasuredApplication]:
     provinces = installation.province_codes()[:clients]
     with (
         run.database() as url,
@@ -58,7 +64,7 @@ def _measure(run: BenchmarkRun, *, clients: int, instance_count: int, slice_of: 
         product_side(url, provinces, instance_count) as application,
         baseline_side(baseline_url, provinces, instance_count) as baseline,
     ):
-        take_turns((application, baseline), slice_of=slice_of, warm_up=run.size(5, 1))
+        take_turns((application, baseline), tasks_per_turn=tasks_per_turn, warm_up=run.full_or_quick(5, 1))
         return application, baseline
 
 
@@ -70,14 +76,14 @@ def _in_this_process(run: BenchmarkRun) -> Iterator[Measurement]:
         installation.installed(url, "bench-approval") as engine,
         in_this_process(url) as client,
     ):
-        prepare(engine, [province], run.size(200, 40))
+        prepare(engine, [province], run.full_or_quick(200, 40))
         person = installation.planner(province)
         browser = InProcessBrowser(0, client=client)
         browser.sign_in(person.id.lower(), _PASSWORD)
         times = Timings()
         for task in _open_tasks(engine, person.capacity, 1_000):
             with run.profiled():
-                times.take(partial(complete, browser, task))
+                times.time_call(partial(complete, browser, task))
         yield run.row("http/in-this-process", times.median)
         yield run.row("http/in-this-process/cpu", times.median_cpu)
 
@@ -85,7 +91,7 @@ def _in_this_process(run: BenchmarkRun) -> Iterator[Measurement]:
 @contextmanager
 def product_side(
     url: str, provinces: Sequence[str], instance_count: int, *, processes: int = PROCESSES
-) -> Iterator[Side]:
+) -> Iterator[MeasuredApplication]:
     """Serve the product with waiting instances in these provinces. Their steps are drafting and then signing."""
     with installation.installed(url, "bench-approval") as engine:
         prepare(engine, provinces, instance_count)
@@ -104,13 +110,13 @@ def product_side(
                 partial(clients, installation.PLANNERS, installation.planner),
                 partial(clients, installation.GOVERNOR, installation.governor),
             ]
-            yield Side(server, steps)
+            yield MeasuredApplication(server, steps)
 
 
 @contextmanager
 def baseline_side(
     url: str, provinces: Sequence[str], instance_count: int, *, processes: int = PROCESSES
-) -> Iterator[Side]:
+) -> Iterator[MeasuredApplication]:
     """Serve the baseline application with the same workload as `product_side`."""
     with closing(ApprovalBaseline(url)) as approvals:
         approvals.connection.script(TABLES)
@@ -145,7 +151,7 @@ def baseline_side(
                     for province in provinces
                 ]
 
-            yield Side(server, [partial(clients, "planner"), partial(clients, "governor")])
+            yield MeasuredApplication(server, [partial(clients, "planner"), partial(clients, "governor")])
 
 
 def prepare(engine: ProcessEngine, provinces: Sequence[str], instance_count: int) -> None:

@@ -40,7 +40,7 @@ _SECOND_PAGE: Final = "second-page"
 
 EXTRA_STATISTICS: Final[dict[str, Callable[[Timings], float]]] = {
     # the 10th percentile, which approximates the time on an idle machine
-    "/quiet": lambda times: times.quiet,
+    "/quiet": lambda times: times.p10,
     "/cpu": lambda times: times.median_cpu,
 }
 """Further statistics by row suffix. For each, the maximum over all rows is reported."""
@@ -55,18 +55,22 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     ):
         times: dict[str, dict[str, Timings]] = {}
         pages = list(_pages(browsers))
-        order = pages * run.size(25, 1)  # Four users give a hundred responses for each row.
+        order = pages * run.full_or_quick(25, 1)  # Four users give a hundred responses for each row.
         random.Random(2572).shuffle(order)  # noqa: S311 - no secret
         # Warm up: the first request compiles statements and templates.
-        for request in run.size(pages, pages[:1]):
-            fetch_inbox_page(browsers[request.role], request.which, request.query)
+        for request in run.full_or_quick(pages, pages[:1]):
+            fetch_inbox_page(browsers[request.role], request.task_list, request.query)
         for request in order:
             # "floor" is the baseline.
             sides = times.setdefault(request.row, {"product": Timings(clock=clock), "floor": Timings()})
             with run.profiled():
-                sides["product"].take(partial(fetch_inbox_page, browsers[request.role], request.which, request.query))
+                sides["product"].time_call(
+                    partial(fetch_inbox_page, browsers[request.role], request.task_list, request.query)
+                )
             person = country.person(request.role)
-            sides["floor"].take(partial(baseline.page, request.which, person, ROLES[request.role], request.query))
+            sides["floor"].time_call(
+                partial(baseline.page, request.task_list, person, ROLES[request.role], request.query)
+            )
     rows = [run.row(name, times[name]["product"].p95, times[name]["floor"].p95) for name in sorted(times)]
     slowest = max(rows, key=lambda row: row.value)
     yield run.row("inbox", slowest.value, slowest.floor)
@@ -107,7 +111,7 @@ class _PageRequest:
 
     row: str
     role: str
-    which: TaskList
+    task_list: TaskList
     query: dict[str, str]
 
 

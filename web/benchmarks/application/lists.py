@@ -29,7 +29,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Read each kind of list in both sizes, alternating with the baseline. No database is involved."""
     if run.store.name != "sqlite":
         return
-    few, many = run.size((_FEW, _MANY), (20, 200))
+    few, many = run.full_or_quick((_FEW, _MANY), (20, 200))
     for name, read, rows in (
         ("lists", read_staff, _staff),
         ("lists/projects", read_projects, _projects),
@@ -45,7 +45,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
 
 def _time_reading(run: BenchmarkRun, read: Callable[..., object], content: bytes) -> tuple[float, float]:
     """Return the median CPU time of the product and of the baseline, in milliseconds."""
-    count = run.size(7, 2)
+    count = run.full_or_quick(7, 2)
     sides: dict[str, Work] = {
         "product": iter([partial(read, content, province="TH-52")] * count),
         "floor": iter([partial(_count_cells, content)] * count),

@@ -25,7 +25,7 @@ from sqlalchemy import Engine, func, select
 
 from engine import open_database
 from web.administration.operations.models import WorkerSign
-from web.benchmarks.application.clients import Side, take_turns
+from web.benchmarks.application.clients import MeasuredApplication, take_turns
 from web.benchmarks.application.http import baseline_side, product_side
 from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
@@ -39,7 +39,7 @@ _STARTUP_TIMEOUT: Final = 60.0
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Measure the processes one after another."""
-    instance_count = run.size(1_000, 24)
+    instance_count = run.full_or_quick(1_000, 24)
     province_codes = installation.province_codes()[:1]
     with (
         run.database() as url,
@@ -47,8 +47,8 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
         product_side(url, province_codes, instance_count, processes=1) as product,
         baseline_side(baseline_url, province_codes, instance_count, processes=1) as baseline,
     ):
-        initial_megabytes = _memory_after_completions(product, baseline, run.size(100, 4))
-        take_turns((product, baseline), slice_of=run.size(100, 4), warm_up=0)
+        initial_megabytes = _memory_after_completions(product, baseline, run.full_or_quick(100, 4))
+        take_turns((product, baseline), tasks_per_turn=run.full_or_quick(100, 4), warm_up=0)
         web = _resident_megabytes(product)
         web_baseline = _resident_megabytes(baseline)
         worker = measure_worker_memory(url)
@@ -61,14 +61,16 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     yield run.row("memory/engine", samples[-1], unit="MB")
 
 
-def _memory_after_completions(product: Side, baseline: Side, count: int) -> tuple[float, float]:
+def _memory_after_completions(
+    product: MeasuredApplication, baseline: MeasuredApplication, count: int
+) -> tuple[float, float]:
     """Complete `count` tasks on each server, and return the megabytes that each then uses."""
     for side in (product, baseline):
         side.work(side.steps[0](), count)
     return _resident_megabytes(product), _resident_megabytes(baseline)
 
 
-def _resident_megabytes(side: Side) -> float:
+def _resident_megabytes(side: MeasuredApplication) -> float:
     return max(psutil.Process(pid).memory_info().rss for pid in side.server.pids) / _MB
 
 
@@ -118,7 +120,7 @@ def _running_worker(url: str) -> Iterator[subprocess.Popen[bytes]]:
 
 def _sample_engine_memory(run: BenchmarkRun) -> list[float]:
     """Complete tasks in a subprocess, and return its memory samples in megabytes, starting after the warm-up."""
-    warm_up, count = run.size((6_000, 20_000), (20, 80))
+    warm_up, count = run.full_or_quick((6_000, 20_000), (20, 80))
     with run.database() as url:
         command = (sys.executable, "-m", "web.benchmarks.engine.completing", "--database", url)
         sizes = ("--warm-up", str(warm_up), "--count", str(count))

@@ -19,7 +19,7 @@ from typing import Final
 
 from engine import SystemClock
 from web.benchmarks.application.inbox import signed_in
-from web.benchmarks.application.opinions_day import CAMPAIGNS, Drafter, generate_opinions
+from web.benchmarks.application.opinions_day import CAMPAIGNS, SimulatedPlanner, generate_opinions
 from web.benchmarks.application.opinions_sorting import (
     add_held_spam,
     generate_campaign_opinions,
@@ -30,7 +30,7 @@ from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.timing import TimedAction, Timings
 from web.benchmarks.workloads import content_plans
 from web.benchmarks.workloads.bulk import run_maintenance
-from web.benchmarks.workloads.opinions_round import Hearings
+from web.benchmarks.workloads.opinions_round import ConsultationSimulator
 from web.participation.opinions.report_files import load_report_content
 from workflows.core.calendar import day_of
 from workflows.core.spreadsheets import ExportSheet, as_workbook
@@ -57,9 +57,9 @@ _FILTERS: Final = (
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Open consultations on three plans, and measure the work in their opinion registers."""
-    large_count, day_count, projects, concurrent_count = run.size((5_000, 300, 150, 50), (90, 30, 2, 4))
+    large_count, day_count, projects, concurrent_count = run.full_or_quick((5_000, 300, 150, 50), (90, 30, 2, 4))
     now = SystemClock().now()
-    with run.database() as url, closing(Hearings(url, now, projects)) as hearings:
+    with run.database() as url, closing(ConsultationSimulator(url, now, projects)) as hearings:
         day_plan = hearings.hold_consultation(generate_opinions(day_count, min(projects, 25), now))
         large_plan = hearings.hold_consultation(generate_opinions(large_count, projects, now))
         sizes = [(hearings.state_size(large_plan), hearings.state_size(day_plan))]
@@ -70,15 +70,20 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
         run_maintenance(url)
         with signed_in(run, url, {"planner": hearings.drafter.id}) as (browsers, _clock):
             yield from _measure_pages(
-                run, Drafter(browsers["planner"], large_plan), large_plan, hearings.task(large_plan, "answer").id
+                run,
+                SimulatedPlanner(browsers["planner"], large_plan),
+                large_plan,
+                hearings.task(large_plan, "answer").id,
             )
-            yield from _measure_moderation(run, Drafter(browsers["planner"], campaign_plan))
-            drafter = Drafter(browsers["planner"], day_plan)
+            yield from _measure_moderation(run, SimulatedPlanner(browsers["planner"], campaign_plan))
+            drafter = SimulatedPlanner(browsers["planner"], day_plan)
             drafter.answer_all()
         hearings.do(day_plan, "answer")  # fails if the planner left an opinion unanswered
         yield run.row("opinions/day", drafter.action_count, unit="acts")
         yield run.row("opinions/day/answers", drafter.answers, unit="answers")
-        yield from _measure_import(run, hearings, large_plan, generate_opinions(run.size(2_000, 20), projects, now))
+        yield from _measure_import(
+            run, hearings, large_plan, generate_opinions(run.full_or_quick(2_000, 20), projects, now)
+        )
         unanswered, miscounted = _race_with_completion(
             hearings, large_plan, generate_opinions(concurrent_count, projects, now)
         )
@@ -89,12 +94,12 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     yield run.row("opinions/state", *max(sizes, key=lambda pair: pair[0] / pair[1]), unit="bytes")
 
 
-def _measure_pages(run: BenchmarkRun, drafter: Drafter, plan: str, task: str) -> Iterator[Measurement]:
+def _measure_pages(run: BenchmarkRun, drafter: SimulatedPlanner, plan: str, task: str) -> Iterator[Measurement]:
     drafter.sort_in_bulk()
     campaign = drafter.find_all("//*[@data-opinion]//@href")[0]
-    register = f"{drafter.desk}/register"
+    register = f"{drafter.round_url}/register"
     pages: dict[str, list[TimedAction]] = {
-        "desk": [partial(drafter.open, drafter.desk)],
+        "desk": [partial(drafter.open, drafter.round_url)],
         "register": [partial(drafter.open, register, page=page) for page in ("1", "100")],
         "filters": [partial(drafter.open, register, **criteria) for criteria in _FILTERS],
         "words": [partial(drafter.open, register, q=query) for query in (CAMPAIGNS[0], "น้ำ 12", "PM2.5")],
@@ -109,22 +114,24 @@ def _measure_pages(run: BenchmarkRun, drafter: Drafter, plan: str, task: str) ->
     yield run.row("opinions/answer", _measure_p95(run, [partial(drafter.answer, stay="1")]))
 
 
-def _measure_moderation(run: BenchmarkRun, drafter: Drafter) -> Iterator[Measurement]:
+def _measure_moderation(run: BenchmarkRun, drafter: SimulatedPlanner) -> Iterator[Measurement]:
     """Measure the sorting and moderation pages, and then the withholding of a flood of spam."""
     for page in ("sort", "copies", "release", "held"):
-        yield run.row(f"opinions/page/{page}", _measure_p95(run, [partial(drafter.open, f"{drafter.desk}/{page}")]))
+        yield run.row(
+            f"opinions/page/{page}", _measure_p95(run, [partial(drafter.open, f"{drafter.round_url}/{page}")])
+        )
     # The moderation page shows all posts of one script as a single row, whose key selects them all.
     (burst_key,) = drafter.find_all("//*[@name='line']/@value")
     fields = {"line": burst_key, "act": "withhold", "ground": "spam", "reason": "โฆษณา"}
     times = Timings()
-    times.take(partial(drafter.send, ".//*[@id='judge']", (), **fields))
-    drafter.open(f"{drafter.desk}/held")
+    times.time_call(partial(drafter.send, ".//*[@id='judge']", (), **fields))
+    drafter.open(f"{drafter.round_url}/held")
     assert not drafter.find_all("//@data-opinion")
     yield run.row("opinions/withhold", times.p95)
 
 
 def _measure_import(
-    run: BenchmarkRun, hearings: Hearings, key: str, opinions: Sequence[NewOpinion]
+    run: BenchmarkRun, hearings: ConsultationSimulator, key: str, opinions: Sequence[NewOpinion]
 ) -> Iterator[Measurement]:
     """Import a workbook of opinions with a column of names twice, timing it from the bytes to the commit."""
     rows = [
@@ -141,11 +148,11 @@ def _measure_import(
 
     for name, expected_outcome in (("opinions/import", RowOutcome.NEW), ("opinions/import/again", RowOutcome.KNOWN)):
         times = Timings()
-        times.take(partial(import_workbook, expected_outcome))
+        times.time_call(partial(import_workbook, expected_outcome))
         yield run.row(name, times.p95)
 
 
-def _measure_report(run: BenchmarkRun, hearings: Hearings, url: str, key: str) -> Iterator[Measurement]:
+def _measure_report(run: BenchmarkRun, hearings: ConsultationSimulator, url: str, key: str) -> Iterator[Measurement]:
     """Publish a round, then measure the first and last page of its report, one answer, and the PDF."""
     hearings.do(key, "publish_answers", "publish")
     cycle, unit = key.split("/")
@@ -153,7 +160,7 @@ def _measure_report(run: BenchmarkRun, hearings: Hearings, url: str, key: str) -
         report_content = load_report_content(uow, round_)
         first_answer = answer_row_index(uow.session, round_)[0][0]
     with signed_in(run, url, {"planner": hearings.drafter.id}) as (browsers, _clock):
-        open_page = Drafter(browsers["planner"], key).open
+        open_page = SimulatedPlanner(browsers["planner"], key).open
         report_url = f"/p/{unit}/{cycle}/1/report"
         actions: list[TimedAction] = [
             partial(open_page, report_url),
@@ -162,7 +169,7 @@ def _measure_report(run: BenchmarkRun, hearings: Hearings, url: str, key: str) -
         ]
         yield run.row("opinions/report", _measure_p95(run, actions))
     times = Timings()
-    times.take(partial(as_pdf, report_content, DocumentStyle(), b"{}"))
+    times.time_call(partial(as_pdf, report_content, DocumentStyle(), b"{}"))
     yield run.row("opinions/report/pdf", times.p95)
 
 
@@ -172,12 +179,12 @@ def _measure_p95(run: BenchmarkRun, actions: Sequence[TimedAction]) -> float:
             action()
     times = Timings()
     with run.profiled():
-        for turn in range(run.size(40, 1)):
-            times.take(actions[turn % len(actions)])
+        for turn in range(run.full_or_quick(40, 1)):
+            times.time_call(actions[turn % len(actions)])
     return times.p95
 
 
-def _race_with_completion(hearings: Hearings, key: str, opinions: Sequence[NewOpinion]) -> tuple[int, int]:
+def _race_with_completion(hearings: ConsultationSimulator, key: str, opinions: Sequence[NewOpinion]) -> tuple[int, int]:
     """Send opinions while the answering task is being completed, halving their number until it completes.
 
     Returns the number of opinions left unanswered, and the difference between the number in the register and the number

@@ -56,15 +56,15 @@ def generate_opinions(count: int, projects: int, at: dt.datetime) -> list[NewOpi
     return opinions
 
 
-class Drafter:
+class SimulatedPlanner:
     """A simulated planner who opens the pages of a consultation round and submits their forms."""
 
     def __init__(self, browser: Browser, plan: str) -> None:
         self._browser = browser
-        self.desk = f"/plans/{plan}/opinions/1"
+        self.round_url = f"/plans/{plan}/opinions/1"
         self.action_count = 0
         self.answers = 0
-        self.open(self.desk)
+        self.open(self.round_url)
 
     def open(self, url: str, **query: str) -> None:
         """Follow a link, or search.
@@ -107,9 +107,9 @@ class Drafter:
 
     def sort_in_bulk(self) -> None:
         """Group the opinions by the project they refer to, and collect each campaign with a search."""
-        self.open(f"{self.desk}/sort")
+        self.open(f"{self.round_url}/sort")
         self.send("contains(@action, '/by-object')")
-        register = f"{self.desk}/register"
+        register = f"{self.round_url}/register"
         self.open(register)
         for campaign in CAMPAIGNS:
             self.open(register, q=campaign)
@@ -120,7 +120,7 @@ class Drafter:
         """Sort and answer everything."""
         self.sort_in_bulk()
         # The group "-" lists the opinions that have no topic yet.
-        self.open(f"{self.desk}/register", group="-")
+        self.open(f"{self.round_url}/register", group="-")
         while theme := next(filter(self._opinion_ids_containing, _THEMES), None):
             self.send(".//*[@id='put']", self._opinion_ids_containing(theme), topic=theme)
         self.open(self.find_all("//*[@data-opinion]//@href")[0])

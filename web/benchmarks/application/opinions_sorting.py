@@ -19,7 +19,7 @@ from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.timing import Timings
 from web.benchmarks.workloads import content_plans
-from web.benchmarks.workloads.opinions_round import Hearings
+from web.benchmarks.workloads.opinions_round import ConsultationSimulator
 from workflows.participation.opinions.answers import groups
 from workflows.participation.opinions.classification.comparison_job import Comparer
 from workflows.participation.opinions.classification.topic_suggestions import build_topic_model
@@ -27,7 +27,7 @@ from workflows.participation.opinions.register import NewOpinion, add_opinions
 from workflows.plans.models import Opinion
 from workflows.plans.states import OpinionChannel, OpinionState
 
-_DEMANDS: Final = (
+_CAMPAIGN_TEXTS: Final = (
     "ขอห้องปลอดฝุ่นให้ศูนย์เด็กเล็ก เด็กป่วยทุกปีช่วงเดือนมีนาคม",
     "ไฟถนนดับมาหลายเดือน กลางคืนมืดมากและเกิดอุบัติเหตุบ่อย",
     "น้ำประปาไม่ไหลในหน้าแล้ง ขอถังเก็บน้ำและเจาะบ่อบาดาล",
@@ -39,7 +39,7 @@ _DEMANDS: Final = (
     "ตลิ่งพังทุกฤดูฝน ขอให้สร้างเขื่อนป้องกันและขุดลอกลำห้วย",
     "ช้างป่าลงมากินพืชไร่ ขอรั้วกั้นและเงินชดเชยที่เป็นธรรม",
 )
-_PATTERN_LENGTH: Final = 5 * len(_DEMANDS)
+_PATTERN_LENGTH: Final = 5 * len(_CAMPAIGN_TEXTS)
 
 
 def generate_campaign_opinions(count: int, at: dt.datetime) -> list[NewOpinion]:
@@ -50,8 +50,8 @@ def generate_campaign_opinions(count: int, at: dt.datetime) -> list[NewOpinion]:
     rng = random.Random(2578)  # noqa: S311 - no secret
     opinions: list[NewOpinion] = []
     for number in range(count):
-        demand = _DEMANDS[number % len(_DEMANDS)]
-        if number % _PATTERN_LENGTH < len(_DEMANDS):
+        demand = _CAMPAIGN_TEXTS[number % len(_CAMPAIGN_TEXTS)]
+        if number % _PATTERN_LENGTH < len(_CAMPAIGN_TEXTS):
             fragments = list(f"{demand} หมู่ {rng.randrange(1, 20)}")
             for position in rng.sample(range(len(demand)), 3):
                 fragments[position] = rng.choice(("", "ก", "า", fragments[position] * 2))
@@ -66,25 +66,29 @@ def generate_campaign_opinions(count: int, at: dt.datetime) -> list[NewOpinion]:
     return opinions
 
 
-def measure_classification(run: BenchmarkRun, hearings: Hearings, key: str) -> Iterator[Measurement]:
+def measure_classification(run: BenchmarkRun, hearings: ConsultationSimulator, key: str) -> Iterator[Measurement]:
     """Detect the near copies in a round, sort its first 2% into topics, and suggest topics for the rest."""
     with hearings.round_transaction(key) as (_uow, round_):
         round_id = round_.id
     times = Timings()
-    times.take(lambda: Comparer(hearings.engine).compare(round_id))
+    times.time_call(lambda: Comparer(hearings.engine).compare(round_id))
     yield run.row("opinions/copies", times.p95)
     with hearings.round_transaction(key) as (uow, round_):
         # Near copies share the same label in `alike`.
         query = select(Opinion.id, Opinion.text, Opinion.alike).filter_by(consultation_id=round_id, channel="list")
         ids, texts, labels = zip(*uow.session.execute(query.order_by(Opinion.id)), strict=True)
-        sorted_count = max(len(ids) // 50, len(_DEMANDS))
-        topic_count = len(_DEMANDS)
-        topics = [groups.make_group(uow, round_, f"เรื่องที่ {topic_index}").id for topic_index in range(topic_count)]
+        sorted_count = max(len(ids) // 50, len(_CAMPAIGN_TEXTS))
+        topic_count = len(_CAMPAIGN_TEXTS)
+        topics = [
+            groups.get_or_create_group(uow, round_, f"เรื่องที่ {topic_index}").id for topic_index in range(topic_count)
+        ]
         for topic_index, topic in enumerate(topics):
-            groups.sort_into(uow, round_, topic, Opinion.id.in_(ids[topic_index:sorted_count:topic_count]))
+            groups.move_to_group(uow, round_, topic, Opinion.id.in_(ids[topic_index:sorted_count:topic_count]))
         proposed: list[list[int]] = []
         times = Timings()
-        times.take(lambda: proposed.extend(map(build_topic_model(uow.session, round_).likeliest, texts[sorted_count:])))
+        times.time_call(
+            lambda: proposed.extend(map(build_topic_model(uow.session, round_).closest_topics, texts[sorted_count:]))
+        )
     yield from _duplicate_accuracy_rows(run, labels)
     yield run.row("opinions/topics", times.p95)
     correct_count = sum(
@@ -93,7 +97,7 @@ def measure_classification(run: BenchmarkRun, hearings: Hearings, key: str) -> I
     yield run.row("opinions/topics/recall", 100 * correct_count / len(proposed), unit="%")
 
 
-def add_held_spam(hearings: Hearings, key: str, count: int) -> None:
+def add_held_spam(hearings: ConsultationSimulator, key: str, count: int) -> None:
     """Add `count` spam posts from one script, all held for moderation."""
     with hearings.round_transaction(key) as (uow, round_):
         posts = [
@@ -114,7 +118,7 @@ def add_held_spam(hearings: Hearings, key: str, count: int) -> None:
 
 def _duplicate_accuracy_rows(run: BenchmarkRun, labels: Sequence[str]) -> Iterator[Measurement]:
     """Yield the share of copies that are in their campaign's largest set, and the false matches in those sets."""
-    campaigns = [labels[offset::_PATTERN_LENGTH] for offset in range(len(_DEMANDS))]
+    campaigns = [labels[offset::_PATTERN_LENGTH] for offset in range(len(_CAMPAIGN_TEXTS))]
     largest = dict(Counter(campaign_labels).most_common(1)[0] for campaign_labels in campaigns)
     detected_count = sum(largest.values())
     yield run.row("opinions/copies/recall", 100 * detected_count / sum(map(len, campaigns)), unit="%")

@@ -52,7 +52,7 @@ _SCAN: Final = "SELECT id, name FROM org_person WHERE name LIKE ? ORDER BY name 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Send each kind of query in random order, alternating with the baseline's scan."""
     with run.database() as url:
-        login = _fill_register(url, run.size(50_000, 1_000))
+        login = _fill_register(url, run.full_or_quick(50_000, 1_000))
         run_maintenance(url)
         with (
             serve_product(url, processes=1) as server,
@@ -66,11 +66,11 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
             times = {kind: {"product": Timings(clock=server.cpu), "floor": Timings()} for kind in _QUERIES}
             for kind in _QUERIES:  # the first request compiles the SQL statements
                 _search(browser, scope_match[1], kind)
-            order = [*_QUERIES] * run.size(60, 1)
+            order = [*_QUERIES] * run.full_or_quick(60, 1)
             random.Random(2574).shuffle(order)  # noqa: S311 - no secret
             for kind in order:
-                times[kind]["product"].take(partial(_search, browser, scope_match[1], kind))
-                times[kind]["floor"].take(partial(_scan, baseline, _QUERIES[kind]))
+                times[kind]["product"].time_call(partial(_search, browser, scope_match[1], kind))
+                times[kind]["floor"].time_call(partial(_scan, baseline, _QUERIES[kind]))
     rows = [run.row(f"people/{kind}", sides["product"].p95, sides["floor"].p95) for kind, sides in times.items()]
     slowest = max(rows, key=lambda row: row.value)
     yield run.row("people", slowest.value, slowest.floor)

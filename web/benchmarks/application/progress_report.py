@@ -34,19 +34,19 @@ from workflows.organization.assignees import PROGRESS_REPORT
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Open the task and the tab repeatedly, then send the report once."""
     with run.database() as url:
-        person, task, year_id, projects = _open_task(url, run.size(100, 2))
+        person, task, year_id, projects = _open_task(url, run.full_or_quick(100, 2))
         run_maintenance(url)
         with signed_in(run, url, {"planner": person}) as (browsers, _clock), run.profiled():
             browser = browsers["planner"]
             opening = Timings()
             listing = Timings()
             sending = Timings()
-            for _ in range(run.size(40, 1)):
-                opening.take(lambda: text_of(browser.get(f"/tasks/{task}")))
-                listing.take(lambda: text_of(browser.get(f"/budget/{year_id}/progress")))
+            for _ in range(run.full_or_quick(40, 1)):
+                opening.time_call(lambda: text_of(browser.get(f"/tasks/{task}")))
+                listing.time_call(lambda: text_of(browser.get(f"/budget/{year_id}/progress")))
             # Report every project as unchanged. The inputs of task forms have the prefix `v:`.
             fields = {f"v:progress:{key}:answer": "same" for key in projects}
-            sending.take(lambda: text_of(browser.post(f"/tasks/{task}/complete", fields), HTTPStatus.SEE_OTHER))
+            sending.time_call(lambda: text_of(browser.post(f"/tasks/{task}/complete", fields), HTTPStatus.SEE_OTHER))
     yield run.row("progress-report", opening.p95)
     yield run.row("progress-report/list", listing.p95)
     yield run.row("progress-report/send", sending.p95)

@@ -32,7 +32,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     with run.database() as url:
         with closing(open_engine(url)) as engine:
             office = ContentOffice(engine)
-            plan = f"/plans/{office.plan(content_plans.objects(run.size(500, 3), chapters=run.size(60, 1)))}"
+            plan = f"/plans/{office.create_plan(content_plans.objects(run.full_or_quick(500, 3), chapters=run.full_or_quick(60, 1)))}"
         run_maintenance(url)
         with signed_in(run, url, {"planner": office.people[ROLES["planner"]][0]}) as (browsers, _clock), run.profiled():
             browser = browsers["planner"]
@@ -41,13 +41,13 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
                 name: str, path: str, form: dict[str, str] | None, status: int = HTTPStatus.SEE_OTHER
             ) -> str:
                 responses: list[HttpResponse] = []
-                times[name].take(lambda: responses.append(browser.post(path, form) if form else browser.get(path)))
+                times[name].time_call(lambda: responses.append(browser.post(path, form) if form else browser.get(path)))
                 if responses[0].status != status:
                     raise NotServed(f"Expected the status {status} of {path}, but it was {responses[0].status}.")
                 return responses[0].text
 
             browser.get(f"{plan}/projects")  # compiles the templates
-            for turn in range(run.size(20, 1)):
+            for turn in range(run.full_or_quick(20, 1)):
                 cells = _form_fields(
                     timed_request("", f"{plan}/projects?sort=-total", None, HTTPStatus.OK), "//*[@data-project-grid]"
                 )

@@ -50,7 +50,7 @@ class PageLoad(NamedTuple):
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Request each kind of page from a new server, and report the largest and the slowest."""
     with run.database() as url, closing(open_engine(url)) as engine:
-        pages = publish_sample_plans(engine, run.size(1_000, 30), run.size(60, 2))
+        pages = publish_sample_plans(engine, run.full_or_quick(1_000, 30), run.full_or_quick(60, 2))
         with serve_product(url, processes=1) as server:
             fetch = partial(_fetch, server.port)
             first_loads = [first_view(fetch, page) for page in pages]
@@ -68,7 +68,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
 def publish_sample_plans(engine: ProcessEngine, projects: int, chapters: int) -> list[str]:
     """Create an announced plan and a draft in consultation. Return the URL of one page of each kind."""
     office = ContentOffice(engine)
-    announced_plan, draft_plan = (office.plan(content_plans.objects(projects, chapters)) for _plan in range(2))
+    announced_plan, draft_plan = (office.create_plan(content_plans.objects(projects, chapters)) for _plan in range(2))
     office.announce(announced_plan)
     # Freeze the draft as edition 1, which the consultation publishes.
     office.seal(draft_plan)

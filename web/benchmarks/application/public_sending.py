@@ -52,7 +52,7 @@ class Site:
     port: int
     page: str
 
-    def tickets(self, count: int) -> list[dict[str, str]]:
+    def solved_hidden_fields(self, count: int) -> list[dict[str, str]]:
         """Return the hidden fields of `count` forms, each with its proof of work solved."""
         with self.engine.reading() as read:
             tickets = TicketIssuer(SECRET, read.session.scalars(select(Consultation.id)).one())
@@ -79,8 +79,8 @@ def measure_sending(run: BenchmarkRun, engine: ProcessEngine, url: str, page: st
     """Measure steady traffic and then a flood, both against two web processes."""
     with serve_product(url, processes=2, proxies=1) as server:
         site = Site(engine, server.port, page)
-        yield from measure_steady_traffic(run, site, seconds=run.size(600, 6))
-        yield from measure_flood(run, site, posts=run.size(10_000, 400))
+        yield from measure_steady_traffic(run, site, seconds=run.full_or_quick(600, 6))
+        yield from measure_flood(run, site, posts=run.full_or_quick(10_000, 400))
 
 
 def measure_steady_traffic(run: BenchmarkRun, site: Site, *, seconds: int) -> Iterator[Measurement]:
@@ -90,7 +90,7 @@ def measure_steady_traffic(run: BenchmarkRun, site: Site, *, seconds: int) -> It
     """
     forms = [
         {**ticket, "text": f"{_OPINION_TEXT} {index}"}
-        for index, ticket in enumerate(site.tickets(_POSTS_PER_SECOND * (seconds + 1)))
+        for index, ticket in enumerate(site.solved_hidden_fields(_POSTS_PER_SECOND * (seconds + 1)))
     ]
 
     def send(index: int, due: float) -> tuple[str, float]:
@@ -98,11 +98,11 @@ def measure_steady_traffic(run: BenchmarkRun, site: Site, *, seconds: int) -> It
         code = site.send(forms[index], {"X-Forwarded-For": f"2001:db8:{index:x}::1"})
         return code, 1000 * (time.perf_counter() - due)
 
-    def send_all(first: int, began: float) -> list[tuple[str, float]]:
+    def send_all(sender_index: int, began: float) -> list[tuple[str, float]]:
         """Send one form each second as one sender. The first second's forms were used for the warm-up."""
         return [
             send(index, began + index / _POSTS_PER_SECOND - 1)
-            for index in range(first + _POSTS_PER_SECOND, len(forms), _POSTS_PER_SECOND)
+            for index in range(sender_index + _POSTS_PER_SECOND, len(forms), _POSTS_PER_SECOND)
         ]
 
     with closing(_sign_in_planner(site)) as official, ThreadPoolExecutor(_POSTS_PER_SECOND) as people:
@@ -126,7 +126,7 @@ def measure_flood(run: BenchmarkRun, site: Site, *, posts: int) -> Iterator[Meas
 
     The spam has four equal parts: no form token, no proof of work, a reused proof and a new proof.
     """
-    solved = site.tickets(posts // 4)
+    solved = site.solved_hidden_fields(posts // 4)
     until = time.monotonic() + _FLOOD_TIMEOUT
     forms = [form for ticket in solved for form in ({}, {"form_token": ticket["form_token"]}, solved[0], ticket)]
 

@@ -63,15 +63,17 @@ def _time_searches(
 ) -> dict[str, dict[str, Timings]]:
     times = {kind: {"product": Timings(clock=clock), "floor": Timings()} for kind in _QUERIES}
     searches = [(kind, role, task_list) for kind in _QUERIES for role in browsers for task_list in TaskList]
-    for kind, role, task_list in run.size(searches, searches[:1]):
+    for kind, role, task_list in run.full_or_quick(searches, searches[:1]):
         fetch_inbox_page(browsers[role], task_list, {"q": _QUERIES[kind]})
-    order = searches * run.size(5, 1)
+    order = searches * run.full_or_quick(5, 1)
     random.Random(2573).shuffle(order)  # noqa: S311 - no secret
     for number, (kind, role, task_list) in enumerate(order):
         with run.profiled():
-            times[kind]["product"].take(partial(fetch_inbox_page, browsers[role], task_list, {"q": _QUERIES[kind]}))
+            times[kind]["product"].time_call(
+                partial(fetch_inbox_page, browsers[role], task_list, {"q": _QUERIES[kind]})
+            )
         if number % 4 == 0 or not times[kind]["floor"].wall:  # scans are slow and vary little
-            times[kind]["floor"].take(partial(_scan, baseline, _QUERIES[kind]))
+            times[kind]["floor"].time_call(partial(_scan, baseline, _QUERIES[kind]))
     return times
 
 

@@ -24,7 +24,7 @@ from web.benchmarks.served import Browser, InProcessBrowser, RunningServer, in_t
 from web.benchmarks.timing import Timings
 from web.benchmarks.workloads import installation
 from web.organization.accounts import service
-from web.organization.accounts.credentials.password_hashing import hash_password, is_password
+from web.organization.accounts.credentials.password_hashing import hash_password, matches_password_hash
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
@@ -47,19 +47,19 @@ class SignInTimings:
     """The timings of several rounds of simultaneous sign-ins, with one entry per round."""
 
     medians: list[float] = field(default_factory=list)  # ms
-    lasts: list[float] = field(default_factory=list)  # ms
+    slowest_times: list[float] = field(default_factory=list)  # ms
     cpu: list[float] = field(default_factory=list)  # ms per sign-in
 
     def record_round(self, finish_times: Sequence[float], cpu_ns: int) -> None:
         """Record when each sign-in finished, and the nanoseconds of CPU time that all of them used."""
         self.medians.append(median(finish_times))
-        self.lasts.append(max(finish_times))
+        self.slowest_times.append(max(finish_times))
         self.cpu.append(cpu_ns / 1e6 / len(finish_times))
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Alternate between simultaneous sign-ins and hashing the same number of passwords."""
-    people = run.size(60, 8)
+    people = run.full_or_quick(60, 8)
     if run.profile is not None:
         yield from _profile_sign_ins(run, people)
         return
@@ -68,17 +68,17 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     password_hash = hash_password(_PASSWORD)
     with run.database() as url, serve_office(url, people) as served_office:
         sign_in_at_once(served_office)  # warms up
-        for _ in range(run.size(5, 1)):
+        for _ in range(run.full_or_quick(5, 1)):
             cpu_before = served_office.server.cpu()
             finish_times = sign_in_at_once(served_office)
             product_timings.record_round(finish_times, served_office.server.cpu() - cpu_before)
             cpu_before = time.process_time_ns()
             finish_times = _run_concurrently(
-                [partial(is_password, password_hash, _PASSWORD)] * people, threads=PROCESSES
+                [partial(matches_password_hash, password_hash, _PASSWORD)] * people, threads=PROCESSES
             )
             baseline_timings.record_round(finish_times, time.process_time_ns() - cpu_before)
     yield run.row("sign-ins", median(product_timings.medians), median(baseline_timings.medians))
-    yield run.row("sign-ins/last", median(product_timings.lasts), median(baseline_timings.lasts))
+    yield run.row("sign-ins/last", median(product_timings.slowest_times), median(baseline_timings.slowest_times))
     yield run.row("sign-ins/cpu", median(product_timings.cpu), median(baseline_timings.cpu))
 
 
@@ -137,7 +137,7 @@ def _profile_sign_ins(run: BenchmarkRun, people: int) -> Iterator[Measurement]:
             browser = InProcessBrowser(0, client=client)
             browser.read_token("/sign-in")
             with run.profiled():
-                times.take(partial(browser.submit_credentials, login, _PASSWORD))
+                times.time_call(partial(browser.submit_credentials, login, _PASSWORD))
     yield run.row("sign-ins/in-this-process", times.median)
     yield run.row("sign-ins/in-this-process/cpu", times.median_cpu)
 

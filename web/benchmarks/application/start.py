@@ -51,7 +51,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
 
 
 def _measure_processes(run: BenchmarkRun, url: str, baseline_url: str) -> Iterator[Measurement]:
-    count = run.size(7, 1)
+    count = run.full_or_quick(7, 1)
     for name, product_arguments, baseline_arguments in (
         ("help", ("-m", "web.cli", "--help"), ("-c", "")),
         ("engine", ("-c", _OPEN, url), ("-c", _CONNECT, baseline_url)),
@@ -61,7 +61,7 @@ def _measure_processes(run: BenchmarkRun, url: str, baseline_url: str) -> Iterat
             "product": _interpreter_starts(product_arguments, count),
             "floor": _interpreter_starts(baseline_arguments, count),
         }
-        times = alternate(sides, slice_size=1, warm_up=run.size(1, 0))
+        times = alternate(sides, slice_size=1, warm_up=run.full_or_quick(1, 0))
         yield run.row(f"start/{name}", times["product"].median, times["floor"].median)
     served = {
         "product": _server_starts(url, count, bare=False),
@@ -99,15 +99,15 @@ def _measure_diagram_loading(run: BenchmarkRun, url: str, task_id: str) -> Measu
     first = Timings()
     second = Timings()
     baseline = Timings()
-    for _ in range(run.size(15, 3)):
+    for _ in range(run.full_or_quick(15, 3)):
         engine = open_engine(url)
         try:
             query_tasks = partial(engine.tasks, process_id=_LARGEST_PROCESS)
             engine.tasks(process_id="bench-approval")  # compiles the SQL without loading a diagram
             with run.profiled():
-                first.take(query_tasks)
-            second.take(query_tasks)
-            baseline.take(partial(etree.fromstring, content))
+                first.time_call(query_tasks)
+            second.time_call(query_tasks)
+            baseline.time_call(partial(etree.fromstring, content))
         finally:
             engine.close()
     return run.row("start/diagram", max(first.median - second.median, 0), baseline.median)

@@ -77,10 +77,10 @@ class ApprovalBaseline:
     With `deadlines`, creating a task and completing a task each write two more rows.
     """
 
-    def __init__(self, url: str, *, deadlines: bool = False, prepare: bool = True) -> None:
+    def __init__(self, url: str, *, deadlines: bool = False, create_tables: bool = True) -> None:
         self.connection = BaselineConnection(url)
         self._has_deadlines = deadlines
-        if prepare:
+        if create_tables:
             self.connection.script(_TABLES)
 
     def close(self) -> None:

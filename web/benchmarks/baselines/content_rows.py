@@ -34,7 +34,7 @@ class ContentBaseline(BaselineConnection):
             f"SELECT o.body {_FROM_PLAN_OBJECTS} AND o.kind = ? ORDER BY o.position LIMIT 50", (plan, kind)
         ).fetchall()
 
-    def like(self, plan: str | None, search_text: str) -> None:
+    def search_projects(self, plan: str | None, search_text: str) -> None:
         """Scan a plan's projects for an exact substring, or all sealed projects if `plan` is None."""
         if plan is None:
             self.execute("SELECT count(*) FROM content_project WHERE name LIKE ?", (f"%{search_text}%",)).fetchall()
@@ -50,7 +50,7 @@ class ContentBaseline(BaselineConnection):
             self.execute(upsert, ("", uid, body, body))
             self.execute("INSERT INTO floor_change (plan, uid, body) VALUES (?, ?, ?)", (plan, uid, body))
 
-    def fix(self, plan: str) -> None:
+    def rewrite_projects(self, plan: str) -> None:
         """Rewrite every project of a plan with one statement, and log each with another."""
         with self.transaction():
             for table in ("floor_object", "floor_change"):

@@ -53,7 +53,7 @@ def create_app(url: str) -> Flask:
         try:
             store = idle_stores.pop()
         except IndexError:
-            store = ApprovalBaseline(url, prepare=False)
+            store = ApprovalBaseline(url, create_tables=False)
         g.rows = store
         return store
 

@@ -58,7 +58,7 @@ class _Audit(_Base):
     details: Mapped[str] = mapped_column(Text)
 
 
-class NaivePeer:
+class PersistentSpiffWorkflow:
     """Runs the approval process, with each instance stored as JSON in one row."""
 
     def __init__(self, url: str) -> None:
@@ -117,7 +117,7 @@ class NaivePeer:
                 session.add(_Task(instance_id=instance.id, spiff_id=str(task.id), name=name, state="open"))
 
 
-class PlainLibrary:
+class InMemorySpiffWorkflow:
     """Runs a process in memory with plain SpiffWorkflow. The files are parsed only once."""
 
     def __init__(self, files: Mapping[str, bytes], process: str) -> None:

@@ -46,7 +46,10 @@ def _measure_rounds(run: BenchmarkRun, process: str, *, deadlines: bool) -> list
         installation.installed(url, process) as engine,
         closing(ApprovalBaseline(baseline_url, deadlines=deadlines)) as baseline,
     ):
-        return [_measure_round(run, engine, baseline, process, round_number) for round_number in range(run.size(3, 1))]
+        return [
+            _measure_round(run, engine, baseline, process, round_number)
+            for round_number in range(run.full_or_quick(3, 1))
+        ]
 
 
 def summarise_rounds(
@@ -54,8 +57,8 @@ def summarise_rounds(
 ) -> Iterator[Measurement]:
     """Yield the results of one side against the baseline ("floor"). Each figure is the median of the rounds."""
 
-    def median_of_rounds(of: str, figure: Callable[[Timings], float]) -> float:
-        return median(figure(round_times[of]) for round_times in rounds)
+    def median_of_rounds(side_name: str, figure: Callable[[Timings], float]) -> float:
+        return median(figure(round_times[side_name]) for round_times in rounds)
 
     for suffix, unit, figure in _FIGURES:
         yield run.row(name + suffix, median_of_rounds(side, figure), median_of_rounds("floor", figure), unit)
@@ -64,7 +67,7 @@ def summarise_rounds(
 _FIGURES: Final[tuple[tuple[str, str, Callable[[Timings], float]], ...]] = (
     ("", "ms", lambda times: times.median),
     ("/p95", "ms", lambda times: times.p95),
-    ("/quiet", "ms", lambda times: times.quiet),
+    ("/quiet", "ms", lambda times: times.p10),
     ("/cpu", "ms", lambda times: times.median_cpu),
     ("/throughput", "1/s", lambda times: 1_000 * len(times.wall) / sum(times.wall)),
 )
@@ -91,10 +94,10 @@ def baseline_work(baseline: ApprovalBaseline, instance_count: int, round_number:
 def _measure_round(
     run: BenchmarkRun, engine: ProcessEngine, baseline: ApprovalBaseline, process: str, round_number: int
 ) -> dict[str, Timings]:
-    instance_count = run.size(200, 30)
+    instance_count = run.full_or_quick(200, 30)
     sides = {
         "product": _product_work(engine, process, instance_count, round_number),
-        "floor": baseline_work(baseline, run.size(500, 30), round_number),
+        "floor": baseline_work(baseline, run.full_or_quick(500, 30), round_number),
     }
     return alternate(sides, slice_size=_SLICE, warm_up=_SLICE, around={"product": run.profiled})
 

@@ -67,8 +67,8 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     yield measure_call_rate(run, "decision", product, baseline, _CALLS_PER_SAMPLE)
     # "floor" is the key of the baseline.
     sides: dict[str, Work] = {
-        "product": iter([partial(read_decisions, {"bench.dmn": content}, Limits())] * run.size(30, 2)),
-        "floor": iter([partial(etree.fromstring, content, _PARSER)] * run.size(30, 2)),
+        "product": iter([partial(read_decisions, {"bench.dmn": content}, Limits())] * run.full_or_quick(30, 2)),
+        "floor": iter([partial(etree.fromstring, content, _PARSER)] * run.full_or_quick(30, 2)),
     }
     times = alternate(sides, slice_size=2, warm_up=1, around={"product": run.profiled})
     yield run.row("decision/compile", times["product"].median, times["floor"].median)

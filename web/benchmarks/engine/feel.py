@@ -65,7 +65,7 @@ def measure_call_rate(
     run: BenchmarkRun, name: str, product: Callable[[], Any], baseline: Callable[[], Any], calls_per_sample: int
 ) -> Measurement:
     """Measure the calls per second of the product and the baseline ("floor")."""
-    count = run.size(60, 3)
+    count = run.full_or_quick(60, 3)
     sides: dict[str, Work] = {
         "product": iter([partial(_repeat, product, calls_per_sample)] * count),
         "floor": iter([partial(_repeat, baseline, calls_per_sample)] * count),

@@ -30,7 +30,7 @@ _SLICE: Final = 8
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Advance instances to each age, then measure them alternately with their baselines ("floor")."""
-    ages = run.size(_AGES, _QUICK_AGES)
+    ages = run.full_or_quick(_AGES, _QUICK_AGES)
     with (
         run.database() as url,
         run.database(empty=True) as baseline_url,
@@ -51,7 +51,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
 
 _FIGURES: Final[dict[str, Callable[[Timings], float]]] = {
     "": lambda times: times.median,
-    "/quiet": lambda times: times.quiet,
+    "/quiet": lambda times: times.p10,
     "/cpu": lambda times: times.median_cpu,
 }
 
@@ -59,7 +59,7 @@ _FIGURES: Final[dict[str, Callable[[Timings], float]]] = {
 def _time_completions(
     run: BenchmarkRun, engine: ProcessEngine, baseline: ApprovalBaseline, ages: tuple[int, ...]
 ) -> dict[tuple[str, int], Timings]:
-    count = run.size(160, 24)
+    count = run.full_or_quick(160, 24)
     sides: dict[tuple[str, int], Work] = {}
     for age in ages:
         sides["product", age] = _product_work(engine, age, count)

@@ -16,7 +16,7 @@ from functools import partial
 
 from engine import InstanceState, ProcessEngine, SystemClock
 from web.benchmarks.baselines.connections import BaselineConnection
-from web.benchmarks.baselines.plain_spiffworkflow import PlainLibrary
+from web.benchmarks.baselines.plain_spiffworkflow import InMemorySpiffWorkflow
 from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.timing import TimedAction, Timings, Work, alternate
@@ -60,7 +60,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
                 run,
                 shape,
                 _DeployedProcess(engine, shape).run_instance,
-                PlainLibrary(shape.files(SPIFFWORKFLOW_DIALECT), shape.process).run_instance,
+                InMemorySpiffWorkflow(shape.files(SPIFFWORKFLOW_DIALECT), shape.process).run_instance,
             )
             yield Measurement(f"{row.name}/memory", "memory", row.value, row.unit, row.floor, row.ratio)
 
@@ -68,9 +68,9 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
 def _measure_shape(
     run: BenchmarkRun, shape: DiagramStructure, product: TimedAction, baseline: TimedAction
 ) -> Measurement:
-    count = run.size(15 if shape.many else 150, 3 if shape.many else 10)
+    count = run.full_or_quick(15 if shape.parallel_count else 150, 3 if shape.parallel_count else 10)
     sides: dict[str, Work] = {"product": iter([product] * count), "floor": iter([baseline] * count)}
-    times = alternate(sides, slice_size=run.size(10, 5), warm_up=2, around={"product": run.profiled})
+    times = alternate(sides, slice_size=run.full_or_quick(10, 5), warm_up=2, around={"product": run.profiled})
     return run.row(
         f"instances/{shape.name}", _rate_per_second(times["product"]), _rate_per_second(times["floor"]), "1/s"
     )

@@ -36,7 +36,7 @@ _ID_STRIDE: Final = 1_000
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Create the open deadlines, then escalate an equal share of the due ones at each reminder time."""
-    waiting, due = run.size((100_000, 5_000), (1_000, 100))
+    waiting, due = run.full_or_quick((100_000, 5_000), (1_000, 100))
     with (
         run.database() as url,
         run.database(empty=True) as baseline_url,

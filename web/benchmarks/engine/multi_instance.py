@@ -38,7 +38,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
         installation.installed(url, "bench-provinces") as engine,
         closing(ApprovalBaseline(baseline_url)) as baseline,
     ):
-        rounds = [_measure_round(run, engine, baseline, number) for number in range(run.size(3, 1))]
+        rounds = [_measure_round(run, engine, baseline, number) for number in range(run.full_or_quick(3, 1))]
     for suffix, figure in _FIGURES.items():
         medians = {
             (side, task_count): median(figure(times[side, task_count]) for times in rounds)
@@ -54,7 +54,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
 _ROWS: Final = (("multi-instance", FEW), (f"multi-instance/{FEW}", FEW), (f"multi-instance/{MANY}", MANY))
 _FIGURES: Final[dict[str, Callable[[Timings], float]]] = {
     "": lambda times: times.median,
-    "/quiet": lambda times: times.quiet,
+    "/quiet": lambda times: times.p10,
     "/cpu": lambda times: times.median_cpu,
 }
 
@@ -62,8 +62,8 @@ _FIGURES: Final[dict[str, Callable[[Timings], float]]] = {
 def _measure_round(
     run: BenchmarkRun, engine: ProcessEngine, baseline: ApprovalBaseline, number: int
 ) -> dict[tuple[str, int], Timings]:
-    instance_counts = run.size({FEW: 4, MANY: 1}, {FEW: 1, MANY: 1})
-    max_completions = run.size(MANY, 2 * FEW)  # a quick run completes only some of the 760
+    instance_counts = run.full_or_quick({FEW: 4, MANY: 1}, {FEW: 1, MANY: 1})
+    max_completions = run.full_or_quick(MANY, 2 * FEW)  # a quick run completes only some of the 760
     sides = {
         (side, task_count): _chain_instances(
             work, task_count, range(number * 10, number * 10 + instance_counts[task_count]), max_completions

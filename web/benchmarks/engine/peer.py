@@ -7,7 +7,7 @@ from contextlib import closing
 from functools import partial
 
 from web.benchmarks.baselines.approvals import ApprovalBaseline
-from web.benchmarks.baselines.plain_spiffworkflow import NaivePeer
+from web.benchmarks.baselines.plain_spiffworkflow import PersistentSpiffWorkflow
 from web.benchmarks.engine.completion import SUBMITTED, baseline_work, completion_order, summarise_rounds
 from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
@@ -19,24 +19,24 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     with (
         run.database(empty=True) as url,
         run.database(empty=True) as baseline_url,
-        closing(NaivePeer(url)) as peer,
+        closing(PersistentSpiffWorkflow(url)) as peer,
         closing(ApprovalBaseline(baseline_url)) as baseline,
     ):
-        rounds = [_measure_round(run, peer, baseline, round_number) for round_number in range(run.size(3, 1))]
+        rounds = [_measure_round(run, peer, baseline, round_number) for round_number in range(run.full_or_quick(3, 1))]
     yield from summarise_rounds(run, "peer", rounds, side="peer")
 
 
 def _measure_round(
-    run: BenchmarkRun, peer: NaivePeer, baseline: ApprovalBaseline, round_number: int
+    run: BenchmarkRun, peer: PersistentSpiffWorkflow, baseline: ApprovalBaseline, round_number: int
 ) -> dict[str, Timings]:
     sides = {
-        "peer": _peer_work(peer, run.size(200, 30), round_number),
-        "floor": baseline_work(baseline, run.size(500, 30), round_number),
+        "peer": _peer_work(peer, run.full_or_quick(200, 30), round_number),
+        "floor": baseline_work(baseline, run.full_or_quick(500, 30), round_number),
     }
     return alternate(sides, slice_size=15, warm_up=15, around={"peer": run.profiled})
 
 
-def _peer_work(peer: NaivePeer, instance_count: int, round_number: int) -> Work:
+def _peer_work(peer: PersistentSpiffWorkflow, instance_count: int, round_number: int) -> Work:
     instance_ids = [peer.start({"unit": f"TH-{index}"}) for index in range(instance_count)]
     for index in completion_order(instance_count, round_number):
         task = peer.open_task(instance_ids[index])

@@ -40,7 +40,7 @@ _CLONED_ID_COLUMNS: Final = {
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Create the open deadlines, then announce a holiday that moves all of them."""
-    waiting = run.size(10_000, 1_000)
+    waiting = run.full_or_quick(10_000, 1_000)
     with (
         run.database() as url,
         run.database(empty=True) as baseline_url,
@@ -51,9 +51,9 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
         baseline.fill(deadline_count)
         # "floor" is the key of the baseline.
         times = {"product": Timings(), "floor": Timings()}
-        times["floor"].take(baseline.move)
+        times["floor"].time_call(baseline.move)
         with run.profiled():
-            times["product"].take(lambda: _add_holiday_and_recalculate(engine))
+            times["product"].time_call(lambda: _add_holiday_and_recalculate(engine))
         with engine.reading() as read:
             moved = read.session.scalar(select(func.sum(Base.metadata.tables["recount_run"].c.moved)))
         if moved != deadline_count:

@@ -65,7 +65,7 @@ def _measure_growth(
     run: BenchmarkRun, url: str, work: Callable[[int], None], *, batches: int = 4
 ) -> Mapping[str, float]:
     """Return the growth of each table in bytes per instance."""
-    count = run.size(250, 20)
+    count = run.full_or_quick(250, 20)
     work(count)
     run_maintenance(url)
     before = _table_sizes(url)

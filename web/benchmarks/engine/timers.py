@@ -36,8 +36,8 @@ _PROVINCE: Final = "TH-52"
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Measure idle polls, fire the due timers, then measure idle polls again with many more timers."""
-    waiting, due = run.size((10_000, 500), (500, 100))
-    large_count = run.size(1_000_000, 5_000)
+    waiting, due = run.full_or_quick((10_000, 500), (500, 100))
+    large_count = run.full_or_quick(1_000_000, 5_000)
     with (
         run.database() as url,
         run.database(empty=True) as baseline_url,
@@ -59,11 +59,11 @@ def _measure_idle_polls(
     run: BenchmarkRun, engine: ProcessEngine, baseline: TimerBaseline, now: dt.datetime, waiting: int
 ) -> Iterator[Measurement]:
     def product_polls() -> Work:
-        for _ in range(run.size(300, 20)):
+        for _ in range(run.full_or_quick(300, 20)):
             yield partial(_poll, engine, now)
 
     def baseline_polls() -> Work:
-        for _ in range(run.size(300, 20)):
+        for _ in range(run.full_or_quick(300, 20)):
             yield partial(baseline.poll, now)
 
     engine.run_due(now)  # clears pending work, such as a new installation's welcome messages
@@ -94,7 +94,7 @@ def _measure_firing(
     )
     with engine.reading() as read:  # the count from `run_due` includes other scheduled jobs
         fired_count = read.tasks.count(TaskFilter(element_id="draft"))
-    if fired_count != run.size(500, 100):
+    if fired_count != run.full_or_quick(500, 100):
         raise AssertionError(f"Expected every due timer to fire once, but {fired_count} did.")
     yield run.row("timers", sum(times["product"].wall) / 1_000, sum(times["floor"].wall) / 1_000, "s")
     yield run.row("timers/cpu", sum(times["product"].cpu) / 1_000, sum(times["floor"].cpu) / 1_000, "s")

@@ -33,7 +33,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     medians: dict[int, tuple[float, float]] = {}
     for size in _SIZES:
         content = build_chain_diagram(size)
-        count = run.size(5_000 // size + 9, 2)
+        count = run.full_or_quick(5_000 // size + 9, 2)
         copies = [content + b"\n" * number for number in range(count)]  # distinct bytes avoid the parse cache
         # "floor" is the key of the baseline.
         sides: dict[str, Work] = {

@@ -48,12 +48,12 @@ def _register(office: LoneOffice, period: tuple[int, int], count: int) -> None:
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the median time of each command."""
     times: dict[str, Timings] = defaultdict(Timings)
-    for _ in range(run.size(ROUNDS, 1)):
+    for _ in range(run.full_or_quick(ROUNDS, 1)):
         with database_and_folder(run) as (database, folder), closing(LoneOffice(database, folder)) as office:
-            times["register-100"].take(partial(_register, office, (2561, 2565), 100))
-            times["register-1000"].take(partial(_register, office, (2566, 2570), 1_000))
-            times["earlier-work"].take(partial(office.confirm, office.submit(office.earlier_work("submission"))))
+            times["register-100"].time_call(partial(_register, office, (2561, 2565), 100))
+            times["register-1000"].time_call(partial(_register, office, (2566, 2570), 1_000))
+            times["earlier-work"].time_call(partial(office.confirm, office.submit(office.earlier_work("submission"))))
             letter = office.decisions(decided("policy_committee", "agree"), decided("cabinet", "approve"))
-            times["letter"].take(partial(office.confirm, office.submit(letter)))
+            times["letter"].time_call(partial(office.confirm, office.submit(letter)))
     for name, timings in times.items():
         yield run.row(f"adoption/{name}", timings.median)

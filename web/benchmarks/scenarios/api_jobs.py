@@ -61,7 +61,7 @@ def _jobs_per_second(api: Api, port: int) -> float:
 
 def _time_pages(run: BenchmarkRun, api: Api, server: RunningServer, open_polls: int) -> Iterator[Measurement]:
     planner = installation.planner(UNIT)
-    count = WARM_UP + run.size(PAGES, 5)
+    count = WARM_UP + run.full_or_quick(PAGES, 5)
     for _ in range(count):
         api.engine.start("bench-approval", installation.offices(UNIT))
     tasks = api.engine.tasks(candidate_groups=[planner.capacity], limit=count)
@@ -82,7 +82,7 @@ def _time_pages(run: BenchmarkRun, api: Api, server: RunningServer, open_polls: 
         for name, request in requests.items():
             times = Timings()
             for task in tasks:
-                times.take(partial(request, task.id))
+                times.time_call(partial(request, task.id))
             yield from latency_rows(run, f"api-jobs/{name}/{open_polls}-polls", times.wall[WARM_UP:])
         assert not select.select([poll.sock for poll in polls], [], [], 0)[0], "a poll ended early"
 

@@ -41,4 +41,6 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
             for name, path in lists.items():
                 url = f"/api/v1/{path}?limit={PAGE_SIZE}"
                 assert len(client.get(url).json["items"]) == PAGE_SIZE
-                yield from latency_rows(run, f"api-planning/{name}", time_page(client, url, "uid", run.size(40, 3)))
+                yield from latency_rows(
+                    run, f"api-planning/{name}", time_page(client, url, "uid", run.full_or_quick(40, 3))
+                )

@@ -21,7 +21,7 @@ from web.benchmarks.scenarios.measuring import (
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the time of a check-in, then that of the letters."""
     with database_and_folder(run) as (database, folder), closing(Product(database, folder)) as product:
-        to_the_invitations(product, run.size(300, 10))
+        to_the_invitations(product, run.full_or_quick(300, 10))
         desk = planner(product)
         # The `door` page is the reception desk, which scans the link in each invitation.
         desk.get(f"{MEETING}/door")

@@ -34,7 +34,9 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
             sitting.do(add_free_item, f"เรื่องที่ {number}")
         url = f"/meetings/{sitting.id}"
         for name, page in {"meeting": url, "item": f"{url}/items/{sitting.item('ร่าง').id}"}.items():
-            yield from latency_rows(run, f"committees/{name}", time_page(browser, page, "data-quorum", run.size(40, 3)))
+            yield from latency_rows(
+                run, f"committees/{name}", time_page(browser, page, "data-quorum", run.full_or_quick(40, 3))
+            )
         began = time.perf_counter()
         make_packs(office)
         assert browser.get(f"{url}/pack").status_code == HTTPStatus.OK

@@ -86,7 +86,7 @@ def _time_pages(run: BenchmarkRun, product: Product, measure_ids: Sequence[int])
         ("profile", "/data/profile", measure_ids, "data-wider"),
         ("catalogue", "/data", measure_ids, "data-measure"),
     ):
-        urls = (page.format(measures[turn % len(measures)]) for turn in range(run.size(REQUESTS, 3) + 1))
+        urls = (page.format(measures[turn % len(measures)]) for turn in range(run.full_or_quick(REQUESTS, 3) + 1))
         first, *times = (time_request(browser, url, expected) for url in urls)
         yield from latency_rows(run, f"data-pages/{name}", times, first=first)
 
@@ -105,7 +105,7 @@ def _time_import(run: BenchmarkRun, engine: ProcessEngine, rows: int) -> Iterato
     preview = seconds_since(run, "data-pages/import/preview", began)
     began = time.perf_counter()
     with engine.unit_of_work() as uow:
-        start_import(uow, uow.session.get_one(StoredImport, import_id), seen="", confirmed=False)
+        start_import(uow, uow.session.get_one(StoredImport, import_id), preview_fingerprint="", confirmed=False)
     ImportRunner(engine).run_due()
     job = seconds_since(run, "data-pages/import/job", began)
     with engine.reading() as read:
@@ -131,10 +131,10 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
         load_demo(database, folder)
         with closing(Product(database, folder, morning=NOW.isoformat(), prepared=True)) as product:
             create_demo_accounts(product.engine)
-            measure_ids = _record_measures(product.engine, run.size(MEASURES, 2))
+            measure_ids = _record_measures(product.engine, run.full_or_quick(MEASURES, 2))
             with product.engine.reading() as read:
                 values = read.session.scalar(select(func.count(SeriesValue.version)))
             yield run.row("data-pages/values", values, unit="values")
             with as_in_production(run, database):
                 yield from _time_pages(run, product, measure_ids)
-            yield from _time_import(run, product.engine, run.size(5_000, 100))
+            yield from _time_import(run, product.engine, run.full_or_quick(5_000, 100))

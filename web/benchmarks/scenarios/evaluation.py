@@ -68,7 +68,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
                 if name == "concluded":
                     with office.engine.unit_of_work() as uow:
                         conclude_evaluation(uow, PLAN)
-                times = time_page(browser, page, "data-indicator", run.size(40, 3))
+                times = time_page(browser, page, "data-indicator", run.full_or_quick(40, 3))
                 yield from latency_rows(run, f"evaluation/{name}", times)
             for suffix in ("pdf", "docx"):
                 began = time.perf_counter()

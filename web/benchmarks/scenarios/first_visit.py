@@ -35,7 +35,7 @@ def _time_pages(base_url: str, language: str, times: Mapping[str, Timings]) -> N
         pages = {"task": inbox.xpath("//*[@data-row-link]/@href")[0], "help": "/help", "help-search": "/help?q=Excel"}
         for name, path in pages.items():
             for _ in range(REQUESTS):
-                times[f"{name}-{language}"].take(partial(_fetch, visitor, base_url + path))
+                times[f"{name}-{language}"].time_call(partial(_fetch, visitor, base_url + path))
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
@@ -43,7 +43,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     if run.store.name != "sqlite":
         return
     times: dict[str, Timings] = defaultdict(Timings)
-    for _ in range(run.size(STARTS, 1)):
+    for _ in range(run.full_or_quick(STARTS, 1)):
         began = time.perf_counter()
         with running_demo() as base_url:
             times["start"].wall.append((time.perf_counter() - began) * 1000)

@@ -12,11 +12,11 @@ from web.benchmarks.run import BenchmarkRun
 from web.benchmarks.scenarios.measuring import as_in_production, database_and_folder, latency_rows, time_page
 from web.benchmarks.scenarios.monitoring_data import ALL_UNITS
 from web.benchmarks.scenarios.search_data import build
-from workflows.simulation.replay.people import agency_of
+from workflows.simulation.replay.people import agency_position
 
 POSITIONS = {
     "planner": "province_strategy@TH-52",
-    "agency": agency_of("TH-52"),
+    "agency": agency_position("TH-52"),
     "national": "nesdc@TH",
     "administrator": "system_admin@TH",
 }
@@ -39,7 +39,7 @@ RARE_QUERIES = ("หมู่ที่ 4321", "นราธิวาส กา�
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield each role's times for common, rare, short and unknown words."""
     with database_and_folder(run) as (database, folder), closing(Product(database, folder)) as product:
-        build(product, run.size(ALL_UNITS, ("TH-52", "TH-96")))
+        build(product, run.full_or_quick(ALL_UNITS, ("TH-52", "TH-96")))
         slowest = 0.0
         with as_in_production(run, database):
             for name, position in POSITIONS.items():
@@ -47,7 +47,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
                 times = []
                 for query in (*COMMON_QUERIES, *RARE_QUERIES):
                     expected = "data-result" if query in COMMON_QUERIES else "data-summary"
-                    times += time_page(browser, f"/search?{urlencode({'q': query})}", expected, run.size(4, 1))
+                    times += time_page(browser, f"/search?{urlencode({'q': query})}", expected, run.full_or_quick(4, 1))
                 p95, median = latency_rows(run, f"global-search/{name}", times)
                 slowest = max(slowest, p95.value)
                 yield from (p95, median)

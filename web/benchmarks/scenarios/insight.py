@@ -86,7 +86,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
             ("heatmap-cycle", "/analytics?process=planning-cycle", 'data-step="consolidate"'),
             ("deadline-impact", f"/processes/drafts/{draft.id}", 'data-basis="p90"'),
         )
-        requests = range(run.size(REQUESTS, 2))
+        requests = range(run.full_or_quick(REQUESTS, 2))
         with closing(Product(database, folder, morning=NOW.isoformat(), prepared=True)) as product:
             browser = product.browser(ADMINISTRATOR)
             for name, page, expected in pages:

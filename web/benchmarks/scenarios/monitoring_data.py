@@ -28,7 +28,7 @@ from workflows.organization.geography import clusters, provinces
 
 ALL_UNITS = (*provinces(), *clusters())
 PROJECTS = 25
-STANDBY = 2
+RESERVE_PROJECTS = 2
 YEARS = 5
 
 
@@ -79,7 +79,7 @@ def _create_budget_year(
     year_id = open_year(uow, unit, year, rows).id
     activities = list(activities_of(uow.session, year_id).values())
     start = fiscal_month_end(year, 0)
-    speeds = {activity: rng.uniform(0.3, 1.4) for activity in activities[:-STANDBY]}
+    speeds = {activity: rng.uniform(0.3, 1.4) for activity in activities[:-RESERVE_PROJECTS]}
     requested = {activity: activity.requested or 0 for activity in activities}
     # Screening result Y1 means funded, and Y2 means kept in reserve.
     results = {

@@ -18,7 +18,7 @@ from web.benchmarks.scenarios.measuring import (
 )
 from web.benchmarks.scenarios.monitoring_data import ALL_UNITS, build
 from workflows.budget.ledger.models import YearProject
-from workflows.budget.monitoring.releases.commands import release_year
+from workflows.budget.monitoring.releases.commands import publish_year_progress
 from workflows.budget.monitoring.signals.recompute import recompute_signals
 
 MORNING = "2026-09-15T09:00:00+07:00"  # late in a fiscal year, when it has the most rows
@@ -28,13 +28,13 @@ REQUESTS = 100
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the times of the governor's, the national and the public page, the year's table and a project."""
     with database_and_folder(run) as (database, folder), closing(Product(database, folder, morning=MORNING)) as product:
-        years = build(product.engine, run.size(ALL_UNITS, ("TH-52", "TH-96")))
+        years = build(product.engine, run.full_or_quick(ALL_UNITS, ("TH-52", "TH-96")))
         fiscal_years = sorted({year for _unit, year in years})
         with product.engine.unit_of_work() as uow:
             recompute_signals(uow, [years["TH-52", year] for year in fiscal_years])
             for year in fiscal_years:
                 # Publish the year's figures on the public site.
-                release_year(uow, years["TH-52", year])
+                publish_year_progress(uow, years["TH-52", year])
             year_id = years["TH-52", fiscal_years[-1]]
             project_id = uow.session.scalar(select(YearProject.id).filter_by(year_id=year_id).order_by(YearProject.id))
         with as_in_production(run, database):
@@ -48,7 +48,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
                 browser = product.browser(product.holder(position).actor.id) if position else product.app.test_client()
                 urls = (
                     path.format(year=fiscal_years[turn % len(fiscal_years)])
-                    for turn in range(run.size(REQUESTS, 3) + 1)
+                    for turn in range(run.full_or_quick(REQUESTS, 3) + 1)
                 )
                 first, *times = (time_request(browser, url, expected) for url in urls)
                 yield from latency_rows(run, f"monitoring-pages/{name}", times, first=first)

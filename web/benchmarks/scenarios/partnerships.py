@@ -25,10 +25,12 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
         database_and_folder(run) as (database, folder),
         closing(ChangeOffice(database, folder, fiscal_year=2570)) as office,
     ):
-        for number in range(run.size(200, 3)):
+        for number in range(run.full_or_quick(200, 3)):
             with office.engine.unit_of_work() as uow:
                 recorded(uow, office.unit, *(pledge(uow, days=number + row, about="water") for row in range(5)))
         run_maintenance(database)
         browser = office.browser("planner")
         for name, page in PAGES.items():
-            yield from latency_rows(run, f"partnerships/{name}", time_page(browser, page, "ส่งมอบแล้ว", run.size(40, 3)))
+            yield from latency_rows(
+                run, f"partnerships/{name}", time_page(browser, page, "ส่งมอบแล้ว", run.full_or_quick(40, 3))
+            )

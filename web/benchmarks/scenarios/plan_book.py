@@ -32,7 +32,7 @@ from web.core.composition import EXTENSION
 from workflows.core.files.reencoding import reencode
 from workflows.core.richtext.blocks import Block, BlockKind
 from workflows.core.richtext.blocks import Run as TextRun
-from workflows.core.richtext.grid import table_of
+from workflows.core.richtext.grid import build_table
 from workflows.plans.content import commands, queries
 from workflows.plans.content.objects.kinds import Section
 from workflows.plans.content.storage.images import add_image
@@ -64,7 +64,7 @@ def _blocks(rng: random.Random, images: Sequence[Any]) -> Iterator[Block]:
         yield Block(runs=(TextRun(text=text(20)), TextRun(footnote=text(10))))
         yield from (numbered(text(10), level=index % 3) for index in range(6))
         rows = [[text(4), *(f"{rng.randrange(10**8):,}" for _ in range(years))] for _ in range(25)]
-        table = table_of([["รายการ", *map(str, range(2563, 2563 + years))], *rows], header_rows=1)
+        table = build_table([["รายการ", *map(str, range(2563, 2563 + years))], *rows], header_rows=1)
         yield Block(kind=BlockKind.TABLE, table=table, caption=text(5), source=text(3))
     yield from (Block(kind=BlockKind.IMAGE, image=replace(image, width=80), caption=text(5)) for image in images)
 
@@ -89,7 +89,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the job's time and the book's size. The job hardly uses the database, so it runs on SQLite alone."""
     if run.store.name != "sqlite":
         return
-    chapters = run.size(CHAPTERS, 1)
+    chapters = run.full_or_quick(CHAPTERS, 1)
     with database_and_folder(run) as (database, folder), closing(Product(database, folder)) as product:
         _write_chapters(product, chapters)
         seal = seal_of(product)

@@ -29,7 +29,7 @@ from web.benchmarks.workloads.bulk import run_maintenance
 from web.core.composition import EXTENSION
 from workflows.plans.commands import attach_file
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.documents import print_data
 from workflows.plans.documents.render_job import FormRenderer
 from workflows.simulation.replay.player import sample_pdf
@@ -46,7 +46,7 @@ class TimedTasks:
         self.product = product
         self.times: dict[tuple[str, str], list[float]] = defaultdict(list)
         self.printing_seconds = 0.0
-        self._clerks = FormUsers(product, with_details=False)
+        self._form_users = FormUsers(product, with_details=False)
         self._requests: list[tuple[str, float]] = []
         self._serve = product.app.wsgi_app
         product.app.wsgi_app = self._timed
@@ -60,8 +60,8 @@ class TimedTasks:
     def do(self, key: str, element: str, outcome: str = "", **answers: object) -> None:
         """Open a task and complete it. A submission that returns a confirmation page is timed as "check"."""
         self._print()
-        url = f"/tasks/{self._clerks.find(key, element).id}"
-        self._clerks.do(key, element, outcome, **answers)
+        url = f"/tasks/{self._form_users.find(key, element).id}"
+        self._form_users.do(key, element, outcome, **answers)
         *checks, completion = self._times_of(f"{url}/complete")
         self.times[element, "open"].append(self._times_of(url)[0])  # the previous task may have led here
         for check in checks:
@@ -70,12 +70,12 @@ class TimedTasks:
 
     def edit_draft(self, key: str) -> None:
         """Open the draft task, rename a project and return to the task."""
-        url = f"/tasks/{self._clerks.find(key, 'draft').id}"
-        self._clerks.take(key, "draft")
-        with self.product.engine.unit_of_work() as uow, writing(uow, key) as copy:
+        url = f"/tasks/{self._form_users.find(key, 'draft').id}"
+        self._form_users.take(key, "draft")
+        with self.product.engine.unit_of_work() as uow, edit_working_copy(uow, key) as copy:
             project = copy.content().every(Project)[0]
             copy.change(project.uid, replace(project.body, name=f"{project.body.name} ระยะที่ 2"))
-        self._clerks.take(key, "draft")
+        self._form_users.take(key, "draft")
         self.times["draft", "open-after-edit"].append(self._times_of(url)[-1])
 
     def _print(self) -> None:
@@ -100,7 +100,7 @@ def drafted_plan(product: Product, year: int, projects: int) -> str:
     product.act(key, "analysis", {"summary": "วิเคราะห์"})
     product.act(key, "survey", {"respondents": 10, "summary": "สำรวจ"})
     with product.engine.unit_of_work() as uow:
-        with writing(uow, key) as copy:
+        with edit_working_copy(uow, key) as copy:
             for content_object in content_plans.objects(projects, seed=year):
                 copy.add(content_object)
         for role in FILES_WITHOUT_FORMS:
@@ -126,8 +126,8 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     with database_and_folder(run) as (database, folder), closing(Product(database, folder)) as product:
         tasks = TimedTasks(product)
         with as_in_production(run, database):
-            for year in range(2571, 2572 + run.size(PLANS, 1)):
-                key = drafted_plan(product, year, run.size(PROJECTS, 5))
+            for year in range(2571, 2572 + run.full_or_quick(PLANS, 1)):
+                key = drafted_plan(product, year, run.full_or_quick(PROJECTS, 5))
                 run_maintenance(database)
                 _submit(tasks, key)
     yield run.row("plan-tasks/print", tasks.printing_seconds, unit="s")

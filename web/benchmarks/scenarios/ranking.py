@@ -45,7 +45,7 @@ def _time_moves(browser: Any, url: str, count: int) -> Iterator[float]:
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the times of the ranking page, a move in it, and the national list."""
-    requests = run.size(REQUESTS, 3)
+    requests = run.full_or_quick(REQUESTS, 3)
     with database_and_folder(run) as (database, folder), closing(ActionOffice(database, folder, serves="TH")) as office:
         amounts = {f"p{number}": MILLION // 2 + number for number in range(PROJECTS)}
         add_projects(office, amounts, activities=2, brief=BRIEF)
@@ -57,7 +57,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
         with as_in_production(run, database):
             browser = office.browser("planner")
             url = f"/action-plans/{office.document_id}/ranking"
-            times = [time_request(browser, url, "data-move") for _ in range(run.size(20, 3))]
+            times = [time_request(browser, url, "data-move") for _ in range(run.full_or_quick(20, 3))]
             yield from latency_rows(run, "ranking/page", times, first=times[0])
             times = list(_time_moves(browser, url, requests))
             yield from latency_rows(run, "ranking/move", times, first=times[0])

@@ -19,7 +19,7 @@ from engine import Base, UnitOfWork
 from tests.support.product import Product
 from web.benchmarks.scenarios import monitoring_data
 from web.core.help import guide
-from workflows.core.search.indexing import insert_entries, row_of
+from workflows.core.search.indexing import build_index_row, insert_entries
 from workflows.core.search.models import SearchChange
 from workflows.core.search.sources import IndexableEntry
 from workflows.install import search_indexer
@@ -54,8 +54,8 @@ def build(product: Product, units: Sequence[str]) -> None:
         for plan in uow.session.scalars(select(Document).order_by(Document.id)).all():
             _add_records(uow, plan, texts)
             content = list(_content_entries(plan, _submit(uow, plan), texts))
-            rows = [row_of("edition", entry) for entry in content]
-            rows += [row_of("letter", entry) for entry in _letter_entries(plan)]
+            rows = [build_index_row("edition", entry) for entry in content]
+            rows += [build_index_row("letter", entry) for entry in _letter_entries(plan)]
             insert_entries(uow.session, rows)
             if plan.unit == "TH-52":
                 _insert(uow, "content_object", map(_working_copy_row, content), document_id=plan.id)

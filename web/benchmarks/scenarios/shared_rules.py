@@ -35,18 +35,18 @@ def _request_and_approve(engine: ProcessEngine, build: Callable[[UnitOfWork], An
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the median times of two approvals, and of masking a short and a long text."""
     approvals: dict[str, Timings] = defaultdict(Timings)
-    for _ in range(run.size(ROUNDS, 1)):
+    for _ in range(run.full_or_quick(ROUNDS, 1)):
         clock = ManualClock("2026-03-02T02:00:00+00:00")
         with run.database() as database, closing(install.open_engine(database, clock=clock)) as engine:
             with engine.unit_of_work() as uow:
-                people.seed(uow.session, uow.now)
+                people.seed_invented_people(uow.session, uow.now)
             for action in ("appoint", "reminders"):
-                approvals[action].take(partial(_request_and_approve, engine, dict(CASES)[action]))
+                approvals[action].time_call(partial(_request_and_approve, engine, dict(CASES)[action]))
     for name, timings in approvals.items():
         yield run.row(f"shared-rules/approval/{name}", timings.median)
     for length in (10_000, 100_000):
         text = (OPINION * (length // len(OPINION) + 1))[:length]
         masking = Timings()
         for _ in range(ROUNDS):
-            masking.take(partial(PUBLIC.mask, text))
+            masking.time_call(partial(PUBLIC.mask, text))
         yield run.row(f"shared-rules/masking/{length}", masking.median)

@@ -42,7 +42,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the slowest of three runs, their processor time, the number of warnings, and the cost of an idle poll."""
     clock = ManualClock("2026-07-06T09:00:00+07:00")
     with run.database() as database, closing(install.open_engine(database, clock=clock)) as engine:
-        years = len(build(engine, run.size(ALL_UNITS, ALL_UNITS[:2])))
+        years = len(build(engine, run.full_or_quick(ALL_UNITS, ALL_UNITS[:2])))
         with as_in_production(run, database):
             began = time.process_time()
             yield run.row("signals", max(_recompute_all(engine, years) for _ in range(RUNS)), unit="s")

@@ -26,7 +26,7 @@ from workflows.participation.stakeholders.queries import list_stakeholders
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the time of the import, then that of the page."""
-    count = run.size(MAX_ROWS, 10)
+    count = run.full_or_quick(MAX_ROWS, 10)
     rows = [[number, f"กลุ่มสตรีสมมติ {number}", "ปัว", None, f"081000{number:04}"] for number in range(1, count + 1)]
     with database_and_folder(run) as (database, folder), closing(LoneOffice(database, folder)) as office:
         browser = office.browser("planner")
@@ -38,5 +38,5 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
         with office.engine.reading() as read:
             assert len(list_stakeholders(read.session, office.unit, read.now)) == count + 1
         with as_in_production(run, database):
-            times = time_page(browser, url, "data-register", run.size(20, 3))
+            times = time_page(browser, url, "data-register", run.full_or_quick(20, 3))
         yield from latency_rows(run, "stakeholders/register", times)

@@ -9,7 +9,7 @@ from itertools import islice
 from tests.support.engine.stuck_paths import injected, search_time, strict_engine
 from web.benchmarks.rows import Measurement
 from web.benchmarks.run import BenchmarkRun
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.processes.definitions import bundle
 
 
@@ -20,11 +20,11 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     injected_counts: Counter[str] = Counter()
     rejected_counts: Counter[str] = Counter()
     with strict_engine() as engine:
-        for process_id in ORDER:
+        for process_id in PLANNING_CYCLE_PROCESSES:
             engine.deploy(bundle(process_id))
-        for process_id in ORDER:
+        for process_id in PLANNING_CYCLE_PROCESSES:
             yield run.row(f"stuck-paths/{process_id}/cpu", search_time(engine, process_id))
-            for kind, element_id, files in islice(injected(process_id), run.size(None, 1)):
+            for kind, element_id, files in islice(injected(process_id), run.full_or_quick(None, 1)):
                 with engine.reading() as read:
                     problems = read.deployments.check_proposed(files, goes_back=True)
                 errors = [(problem.rule, problem.element_id) for problem in problems if problem.severity == "error"]

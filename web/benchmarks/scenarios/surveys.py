@@ -23,14 +23,16 @@ from workflows.simulation.replay.participation.surveys import add_survey
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     """Yield the times of the two result pages, then that of the import."""
-    replies = run.size(20_000, 200)
+    replies = run.full_or_quick(20_000, 200)
     with database_and_folder(run) as (database, folder), closing(LoneOffice(database, folder)) as office:
         url = f"/surveys/{add_survey(office.engine, office.unit, replies)}"
         browser = office.browser("planner")
         pages = (("results", url, "data-question"), ("groups", f"{url}/results/1", "data-groups"))
         with as_in_production(run, database):
             for name, page, expected in pages:
-                yield from latency_rows(run, f"surveys/{name}", time_page(browser, page, expected, run.size(20, 3)))
+                yield from latency_rows(
+                    run, f"surveys/{name}", time_page(browser, page, expected, run.full_or_quick(20, 3))
+                )
             file = (io.BytesIO(csv_file(form_rows(replies - 1))), "form.csv")
             began = time.perf_counter()
             submit(browser, browser.post(f"/participation/{office.unit}/surveys/import", {"file": file}).location)

@@ -21,17 +21,17 @@ class Dialect:
     """The XML templates for a script and for a multi-instance marker in one engine's syntax."""
 
     script: str
-    many: str
+    multi_instance_marker: str
 
 
 ENGINE_DIALECT: Final = Dialect(
     script='<bpmn:extensionElements><zeebe:script expression="= {value}" resultVariable="x"/></bpmn:extensionElements>',
-    many="<bpmn:multiInstanceLoopCharacteristics><bpmn:loopCardinality>= {count}</bpmn:loopCardinality>"
+    multi_instance_marker="<bpmn:multiInstanceLoopCharacteristics><bpmn:loopCardinality>= {count}</bpmn:loopCardinality>"
     "</bpmn:multiInstanceLoopCharacteristics>",
 )
 SPIFFWORKFLOW_DIALECT: Final = Dialect(
     script="<bpmn:script>x = {value}</bpmn:script>",
-    many="<bpmn:multiInstanceLoopCharacteristics><bpmn:loopCardinality>{count}</bpmn:loopCardinality>"
+    multi_instance_marker="<bpmn:multiInstanceLoopCharacteristics><bpmn:loopCardinality>{count}</bpmn:loopCardinality>"
     "</bpmn:multiInstanceLoopCharacteristics>",
 )
 
@@ -47,7 +47,7 @@ class DiagramStructure:
     name: str
     steps: int = 1
     branches: int = 0
-    many: int = 0
+    parallel_count: int = 0
     calls: int = 0
 
     @property
@@ -74,8 +74,8 @@ class DiagramStructure:
     def _body(self, dialect: Dialect) -> str:
         if self.branches:
             return _fork([_script(dialect, number) for number in range(1, self.branches + 1)])
-        if self.many:
-            return _chain([_script(dialect, 1, inside=dialect.many.format(count=self.many))])
+        if self.parallel_count:
+            return _chain([_script(dialect, 1, inside=dialect.multi_instance_marker.format(count=self.parallel_count))])
         return _chain([_script(dialect, number) for number in range(1, self.steps + 1)])
 
     @staticmethod
@@ -89,7 +89,7 @@ SHAPES: Final = (
     DiagramStructure("sequence-5", steps=5),
     DiagramStructure("sequence-15", steps=15),
     DiagramStructure("fork", branches=5),
-    DiagramStructure("many-300", many=300),
+    DiagramStructure("many-300", parallel_count=300),
     DiagramStructure("calls-5", calls=5),
 )
 

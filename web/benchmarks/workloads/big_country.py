@@ -23,7 +23,7 @@ from web.benchmarks.workloads.country_people import PARTNERS, populate
 from web.benchmarks.workloads.country_scale import FULL, RecordCounts
 from web.benchmarks.workloads.country_sql import BulkSql
 from web.core.display.diagrams import steps_of
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.organization.geography import clusters, provinces, regions
 from workflows.plans.models import Cycle, CycleDue, CycleUnit, Document
 from workflows.plans.states import CycleKind, CycleState, DocumentState, PlanLevel, ReviewStage
@@ -68,7 +68,7 @@ def fill(engine: ProcessEngine, scale: RecordCounts = FULL, *, progress: Progres
             people = populate(connection, uow.now)
             describe_subjects(uow.session, _write_plans(connection, scale, now))
             elements: list[_Element] = []
-            for process in ORDER:
+            for process in PLANNING_CYCLE_PROCESSES:
                 deployed = uow.deployments.latest(process)
                 elements += _elements(process, deployed.id, uow.deployments.xml(deployed.id))
             _create_helper_tables(connection, people, elements, scale)

@@ -25,7 +25,7 @@ from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind, Run
 from workflows.plans.content.queries import content_file
 from workflows.plans.content.storage import sealing
-from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.editions import lifecycle
 from workflows.plans.editions.generated_files import generated_file_errors
 from workflows.plans.models import Document
@@ -47,11 +47,11 @@ class ContentOffice:
         with engine.unit_of_work() as uow:
             self.people: Mapping[str, list[str]] = populate(uow.session.connection(), uow.now)
 
-    def plan(self, objects: Iterable[Item[Body]] = (), *, later: int = 0) -> str:
+    def create_plan(self, objects: Iterable[Item[Body]] = (), *, year_offset: int = 0) -> str:
         """Create a plan with the given content and return its key. `year_offset` shifts its period."""
         with self._engine.unit_of_work() as uow:
-            (document,) = self._open(uow, [content_plans.UNIT], later)
-            with writing(uow, document.plan_key) as working_copy:
+            (document,) = self._open_cycle(uow, [content_plans.UNIT], year_offset)
+            with edit_working_copy(uow, document.plan_key) as working_copy:
                 for content_object in objects:
                     working_copy.add(content_object)
             return document.plan_key
@@ -64,16 +64,18 @@ class ContentOffice:
 
     def revise(self, key: str, projects: int, *, first: int = 0) -> None:
         """Remove an activity from every tenth project, and prefix that project's name with `REVISED`."""
-        with self._engine.unit_of_work() as uow, writing(uow, key) as working_copy:
+        with self._engine.unit_of_work() as uow, edit_working_copy(uow, key) as working_copy:
             for index in range(first, projects, 10):
-                project, activity, *_others = working_copy.part(content_plans.uid(Kind.PROJECT, index)).items.values()
+                project, activity, *_others = working_copy.subtree_content(
+                    content_plans.uid(Kind.PROJECT, index)
+                ).items.values()
                 working_copy.change(project.uid, replace(project.body, name=f"{REVISED}{project.body.name}"))
                 working_copy.remove(activity.uid)
 
     def rewrite(self, key: str, uid: str) -> None:
         """Add `REVISED` to the start and end of every fifth paragraph of a chapter."""
-        with self._engine.unit_of_work() as uow, writing(uow, key) as working_copy:
-            (chapter,) = working_copy.part(uid).every(Section)
+        with self._engine.unit_of_work() as uow, edit_working_copy(uow, key) as working_copy:
+            (chapter,) = working_copy.subtree_content(uid).every(Section)
             word = Run(text=REVISED)
             blocks = enumerate(chapter.body.blocks)
             revised_blocks = tuple(
@@ -90,9 +92,9 @@ class ContentOffice:
             files = lifecycle.files_of(session, edition)
             for objection in generated_file_errors(session, files, SUBMISSION_STEPS[0]):
                 raise objection
-            lifecycle.seal(session, edition, state, now=uow.now)
+            lifecycle.seal_edition(session, edition, state, now=uow.now)
 
-    def file_of(self, key: str) -> int:
+    def content_file_id(self, key: str) -> int:
         """Return the ID of a plan's content file."""
         with self._engine.reading() as read:
             return content_file(read, key)[1].id
@@ -101,7 +103,7 @@ class ContentOffice:
         """Spread submitted projects over the given provinces, writing only the rows that searches read."""
         rng = random.Random(2575)  # noqa: S311 - no secret
         with self._engine.unit_of_work() as uow:
-            for document in self._open(uow, units, 0):
+            for document in self._open_cycle(uow, units, 0):
                 edition = lifecycle.add_edition(uow.session, document, actor=SYSTEM, now=uow.now)
                 file = document.unit
                 sealing.update_draft_content_file(uow.session, edition, file.encode(), actor=SYSTEM, now=uow.now)
@@ -124,7 +126,7 @@ class ContentOffice:
                 ]
                 uow.session.connection().execute(insert(SealedProject), rows)
 
-    def _open(self, uow: UnitOfWork, units: Sequence[str], year_offset: int) -> list[Document]:
+    def _open_cycle(self, uow: UnitOfWork, units: Sequence[str], year_offset: int) -> list[Document]:
         new_cycle = cycles.NewCycle(
             fiscal_year=next(self._years),
             kind=CycleKind.NEW_PLAN,

@@ -8,7 +8,7 @@ from decimal import Decimal
 from functools import cache
 from typing import Final
 
-from workflows.imports.readers.values.areas import Areas, names_within
+from workflows.imports.readers.values.areas import AreaLookup, names_within
 from workflows.plans.content.objects.kinds import (
     Activity,
     Body,
@@ -20,13 +20,13 @@ from workflows.plans.content.objects.kinds import (
     ProjectSet,
     Section,
 )
-from workflows.plans.content.objects.tree import Frame, Item
+from workflows.plans.content.objects.tree import Item, PlanFrame
 from workflows.plans.content.objects.values import Baseline, Block, Kind, Link, Money, Party, Place, Run, YearValue
-from workflows.plans.content.storage.working_copy import uid_of
+from workflows.plans.content.storage.working_copy import derive_uid
 
 UNIT: Final = "TH-52"
 # The plan's identity and years. Its key uses the Buddhist Era, in which 2571 is 2028.
-FRAME: Final = Frame(
+FRAME: Final = PlanFrame(
     plan=f"FY2571-NEW/{UNIT}", unit=UNIT, level="province", first_year=2028, last_year=2032, fiscal_year=2028
 )
 _ISSUES = 5
@@ -96,7 +96,7 @@ def objects(projects: int, chapters: int = 60, *, seed: int = 2571) -> Iterator[
 
 def uid(kind: Kind, index: int) -> str:
     """Return the UID of the object with this kind and zero-based index."""
-    return uid_of("bench", str(kind), index)
+    return derive_uid("bench", str(kind), index)
 
 
 def random_project_name(rng: random.Random) -> str:
@@ -149,5 +149,5 @@ def _link(kind: Kind, index: int) -> Link:
 
 @cache
 def _places() -> list[Place]:
-    areas = Areas(UNIT)
+    areas = AreaLookup(UNIT)
     return [Place(text=area_name, area=areas.in_text(area_name).area) for area_name in names_within([UNIT])]

@@ -37,7 +37,7 @@ class CountryDatabase:
 
     def logins(self, run: BenchmarkRun) -> dict[str, str]:
         """Return the login to use for each role. A quick run has fewer roles."""
-        return {role: self.person(role) for role in run.size(tuple(ROLES), QUICK_ROLES)}
+        return {role: self.person(role) for role in run.full_or_quick(tuple(ROLES), QUICK_ROLES)}
 
 
 def get_country_database(run: BenchmarkRun) -> CountryDatabase:
@@ -47,7 +47,7 @@ def get_country_database(run: BenchmarkRun) -> CountryDatabase:
         url = run.store.database()
         engine = open_engine(url, deploy=True)
         try:
-            database = CountryDatabase(url, fill(engine, run.size(FULL, QUICK)))
+            database = CountryDatabase(url, fill(engine, run.full_or_quick(FULL, QUICK)))
         finally:
             engine.close()
         run_maintenance(url)

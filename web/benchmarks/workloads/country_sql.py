@@ -54,7 +54,7 @@ class BulkSql:
         return f"strftime('%Y-%m-%dT%H:%M:%S+00:00', {column})"
 
     @property
-    def never(self) -> str:
+    def far_future(self) -> str:
         """The far-future timestamp that represents a missing date."""
         return "timestamptz '9999-12-31 00:00:00+00'" if self.is_postgresql else "'9999-12-31 00:00:00.000000'"
 
@@ -64,7 +64,7 @@ class BulkSql:
         return f"'\\x{'00' * 32}'::bytea" if self.is_postgresql else "zeroblob(32)"
 
     @property
-    def no(self) -> str:
+    def false_literal(self) -> str:
         """The SQL literal for false."""
         return "false" if self.is_postgresql else "0"
 

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from web.benchmarks.workloads.country_sql import BulkSql
 
 _DAY: Final = 86_400
-_PER_PLAN: Final = 10
+_INSTANCES_PER_PLAN: Final = 10
 """The instances per plan: the plan itself (0), consultations (1 to 7), national review (8) and the cycle (9)."""
 
 
@@ -30,17 +30,17 @@ def insert_instances(sql: BulkSql, scale: RecordCounts) -> str:
           parent_id, root_id, incidents, lock_version, history_count, history_head, variables)
         {sql.numbers(scale.instances)}
         SELECT i + 1, d.id, p.plan_key, CASE p.is_open WHEN 1 THEN 'active' ELSE 'completed' END,
-          {sql.moment(f"p.opened + i % {_PER_PLAN} * {_DAY}")},
+          {sql.moment(f"p.opened + i % {_INSTANCES_PER_PLAN} * {_DAY}")},
           CASE p.is_open WHEN 0 THEN {sql.moment(f"p.opened + 170 * {_DAY}")} END, 'p0000',
-          CASE WHEN i % {_PER_PLAN} BETWEEN 1 AND 7 THEN i - i % {_PER_PLAN} + 1 END, i - i % {_PER_PLAN} + 1,
+          CASE WHEN i % {_INSTANCES_PER_PLAN} BETWEEN 1 AND 7 THEN i - i % {_INSTANCES_PER_PLAN} + 1 END, i - i % {_INSTANCES_PER_PLAN} + 1,
           0, 1, {40 if scale.history else 0}, {sql.no_hash}, '{{}}'
-        FROM numbers JOIN bench_plan p ON p.n = i / {_PER_PLAN}
+        FROM numbers JOIN bench_plan p ON p.n = i / {_INSTANCES_PER_PLAN}
         JOIN bpm_process_definition d ON d.key = {kind}"""  # noqa: S608
 
 
 def link_plans_to_instances() -> str:
     """Return SQL that links each plan to its own instance."""
-    return f"UPDATE plan_document SET process_instance_id = (id - 1) * {_PER_PLAN} + 1"  # noqa: S608
+    return f"UPDATE plan_document SET process_instance_id = (id - 1) * {_INSTANCES_PER_PLAN} + 1"  # noqa: S608
 
 
 def generate_completed_tasks(sql: BulkSql, scale: RecordCounts, now: int) -> str:
@@ -54,7 +54,7 @@ def generate_completed_tasks(sql: BulkSql, scale: RecordCounts, now: int) -> str
           SELECT i + 1 AS id, run + 1 AS run_id, p.n AS plan, r.definition_id, p.level, p.unit, p.home, p.region,
             CASE WHEN {created} < {now} - 2 * {_DAY} THEN {created} ELSE {now} - 2 * {_DAY} END AS created,
             1 AS done
-          FROM placed JOIN bench_plan p ON p.n = run / {_PER_PLAN} JOIN bpm_process_instance r ON r.id = run + 1)
+          FROM placed JOIN bench_plan p ON p.n = run / {_INSTANCES_PER_PLAN} JOIN bpm_process_instance r ON r.id = run + 1)
         {_assign_steps(sql, "created + " + str(20 * _DAY))}"""  # noqa: S608
 
 
@@ -63,7 +63,7 @@ def generate_open_tasks(sql: BulkSql, scale: RecordCounts, now: int) -> str:
 
     A fifth of them are overdue, and a tenth have no due date.
     """
-    first = (scale.plans - scale.open_plans) * _PER_PLAN
+    first = (scale.plans - scale.open_plans) * _INSTANCES_PER_PLAN
     # 34200 seconds after midnight UTC is 16:30 in Thailand.
     due = (
         f"CASE WHEN {sql.random(2, 'id', 10)} = 0 THEN NULL"
@@ -72,12 +72,12 @@ def generate_open_tasks(sql: BulkSql, scale: RecordCounts, now: int) -> str:
     return f"""
         INSERT INTO bench_task
         {sql.numbers(scale.open_tasks)},
-        placed AS (SELECT i, {first} + i % {scale.open_plans * _PER_PLAN} AS run FROM numbers),
+        placed AS (SELECT i, {first} + i % {scale.open_plans * _INSTANCES_PER_PLAN} AS run FROM numbers),
         drawn AS (
           SELECT {scale.done_tasks} + i + 1 AS id, run + 1 AS run_id, p.n AS plan, r.definition_id, p.level, p.unit,
             p.home, p.region, {now} - (1 + {sql.random(0, "i", 60)}) * {_DAY} + {sql.random(1, "i", 28_800)} AS created,
             0 AS done
-          FROM placed JOIN bench_plan p ON p.n = run / {_PER_PLAN} JOIN bpm_process_instance r ON r.id = run + 1)
+          FROM placed JOIN bench_plan p ON p.n = run / {_INSTANCES_PER_PLAN} JOIN bpm_process_instance r ON r.id = run + 1)
         {_assign_steps(sql, due)}"""  # noqa: S608
 
 
@@ -116,7 +116,7 @@ def insert_candidates(sql: BulkSql) -> str:
     """Return SQL that inserts the candidates of open tasks, which task lists query."""
     return f"""
         INSERT INTO bpm_task_candidate (candidate, assignee, due_at, task_id, definition_id, element_id, business_key)
-        SELECT 'g:' || position, coalesce(person, ''), coalesce({sql.moment("due")}, {sql.never}), t.id,
+        SELECT 'g:' || position, coalesce(person, ''), coalesce({sql.moment("due")}, {sql.far_future}), t.id,
           t.definition_id, t.element_id, p.plan_key
         FROM bench_task t JOIN bench_plan p ON p.n = t.plan WHERE done = 0 ORDER BY 1, 2, 3, 4"""  # noqa: S608
 
@@ -156,7 +156,7 @@ def insert_history(sql: BulkSql) -> str:
           CASE WHEN i = 0 THEN 'instance_started' WHEN i % 4 = 1 THEN 'element_entered' WHEN i % 4 = 2
             THEN 'task_created' WHEN i % 4 = 3 THEN 'task_claimed' ELSE 'task_completed' END,
           CASE WHEN i > 0 THEN e.element_id END, '{{"task":"' || (r.id * 10 + (i - 1) / 4) || '"}}', {sql.no_hash}
-        FROM bpm_process_instance r JOIN bench_plan p ON p.n = (r.id - 1) / {_PER_PLAN}
+        FROM bpm_process_instance r JOIN bench_plan p ON p.n = (r.id - 1) / {_INSTANCES_PER_PLAN}
         JOIN bench_kind k ON k.definition_id = r.definition_id AND k.level = p.level
         CROSS JOIN numbers
         JOIN bench_element e ON e.definition_id = r.definition_id AND e.level = p.level

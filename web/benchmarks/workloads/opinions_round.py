@@ -20,7 +20,7 @@ from workflows.participation.opinions.answers import groups
 from workflows.participation.opinions.register import NewOpinion, add_opinions
 from workflows.participation.opinions.rounds import Round, get_round
 from workflows.plans.commands import open_cycle
-from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.documents.render_job import FormRenderer
 from workflows.plans.models import Opinion
 from workflows.plans.rules.steps import usual_calendar
@@ -38,7 +38,7 @@ _NOTICE: Final = dt.timedelta(days=15)
 _SELECT_STATE_SIZE: Final = text("SELECT sum(length(data)) FROM bpm_state_part WHERE instance_id = :run")
 
 
-class Hearings:
+class ConsultationSimulator:
     """Completes the tasks of every role in consultation rounds.
 
     The simulated clock starts early enough for the meetings to be over by the present time.
@@ -80,8 +80,8 @@ class Hearings:
     def answer_rest(self, key: str) -> None:
         """Give the same answer to every unanswered opinion."""
         with self.round_transaction(key) as (uow, round_):
-            group = groups.make_group(uow, round_, "เรื่องอื่น").id
-            groups.sort_into(uow, round_, group, Opinion.disposition.is_(None))
+            group = groups.get_or_create_group(uow, round_, "เรื่องอื่น").id
+            groups.move_to_group(uow, round_, group, Opinion.disposition.is_(None))
             groups.answer_group(uow, round_, group, DECLINING_ANSWER)
 
     def state_size(self, key: str) -> int:
@@ -120,7 +120,7 @@ class Hearings:
         self.do(key, "close_collection", comment="ปิดรับตามกำหนด")
         self.do(key, "analysis", summary="วิเคราะห์")
         self.do(key, "survey", respondents=10, summary="สำรวจ")
-        with self.engine.unit_of_work(self.drafter) as uow, writing(uow, key) as working_copy:
+        with self.engine.unit_of_work(self.drafter) as uow, edit_working_copy(uow, key) as working_copy:
             for content_object in content_plans.objects(self._projects, 1):
                 working_copy.add(content_object)
         self.do(key, "draft", edition=1)

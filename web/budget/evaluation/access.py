@@ -21,7 +21,7 @@ from web.core.permissions.access_terms import (
     AccessTarget,
     ExpectedResponse,
     Route,
-    under,
+    under_heading,
 )
 
 
@@ -34,7 +34,7 @@ def _plan_lines(answers: dict[ExpectedResponse, frozenset[str]]) -> tuple[Access
 
 
 _OTHERS: Final = {ExpectedResponse.FORBIDDEN: PROVINCE - PLANNERS}
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "budget",
     Route("GET", "evaluation.year", _l("Evaluation"), READ_LINES),
     Route("GET", "evaluation.show", _l("Evaluation"), READ_LINES),

@@ -21,8 +21,8 @@ from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.plans.content.new_plan.copying import can_carry_over, carry_projects, previous_content, projects_to_carry
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.storage.cache import content_of
-from workflows.plans.content.storage.working_copy import writable
+from workflows.plans.content.storage.cache import get_working_content
+from workflows.plans.content.storage.working_copy import get_writable_plan
 from workflows.plans.models import Document
 
 
@@ -56,7 +56,7 @@ class CarryForm(Form):
     def __init__(self, read: Reading, document: Document) -> None:
         super().__init__()
         session = read.session
-        draft = content_of(session, document)
+        draft = get_working_content(session, document)
         self.offers: list[CarryCandidate] = []
         # Whether the draft is still empty.
         self.begins_plan = False
@@ -103,7 +103,7 @@ class CarryForm(Form):
 def choose_projects(plan_key: str) -> ResponseReturnValue:
     """Show the choice to a writer of the plan, or copy the chosen projects."""
     with reading() as read:
-        document = writable(read, plan_key, actor=current_user.actor)
+        document = get_writable_plan(read, plan_key, actor=current_user.actor)
         form = CarryForm(read, document)
     if form.submit(lambda uow: carry_projects(uow, plan_key, form.uid)):
         count = sum(offer.uid in form.uid for offer in form.offers)

@@ -25,7 +25,7 @@ from workflows.core.calendar import day_of
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.new_plan.previous_results import refresh_results
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.storage.sealing import contents_of
+from workflows.plans.content.storage.sealing import editions_with_content
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.models import Document
 from workflows.plans.states import FINAL_STATES
@@ -45,8 +45,8 @@ def show(cycle: str, unit: str) -> str:
         return render_template(
             "evaluation/previous.html",
             document=document,
-            view=load_evaluation(read, scope, latest=True) if scope else None,
-            has_content=bool(contents_of(read.session, document)),
+            view=load_evaluation(read, scope, ignore_interim=True) if scope else None,
+            has_content=bool(editions_with_content(read.session, document)),
             lessons=lessons,
             opened=int_cursor("lesson") or next((entry.lesson.id for entry in lessons if entry.is_open), None),
             may_write=current_access(BudgetAccess).may_write(unit) and document.state not in FINAL_STATES,
@@ -72,7 +72,12 @@ def answer(cycle: str, unit: str) -> Response:
     with unit_of_work() as uow:
         key = _own_development_plan(uow, cycle, unit).plan_key
         answer_lesson(
-            uow, key, lesson_id, used=form.get("answer") == "use", reason=form.get("reason", ""), seen=seen_revision
+            uow,
+            key,
+            lesson_id,
+            used=form.get("answer") == "use",
+            reason=form.get("reason", ""),
+            seen_version=seen_revision,
         )
     flash(_("The answer to the lesson is saved."), "done")
     return redirect(url_for(".show", cycle=cycle, unit=unit, _anchor=f"lesson-{lesson_id}"), 303)

@@ -64,9 +64,9 @@ class NoteForm(EditForm[EvaluationNote | None]):
             note = self.lock(uow)
             revision = note.revision if note else 0
         if self.is_lesson:
-            commands.save_lesson(uow, self.scope, self.key, self.about, self.text, seen=revision)
+            commands.save_lesson(uow, self.scope, self.key, self.about, self.text, seen_revision=revision)
         else:
-            commands.save_judgement(uow, self.scope, self.key, self.text, seen=revision)
+            commands.save_judgement(uow, self.scope, self.key, self.text, seen_revision=revision)
 
 
 def _subjects(view: EvaluationView, note: EvaluationNote | None) -> dict[str, str]:

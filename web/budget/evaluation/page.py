@@ -18,7 +18,7 @@ from flask_babel import gettext as _
 from web.budget.evaluation import labels
 from web.core.composition import Reading, current_access
 from web.core.text.formatting import long_date
-from workflows.budget.evaluation.figures import OVERALL, EvaluationFigures, Money, breakdown_from, sum_money
+from workflows.budget.evaluation.figures import OVERALL, EvaluationFigures, Money, amounts_to_breakdown, sum_money
 from workflows.budget.evaluation.models import Evaluation, EvaluationNote
 from workflows.budget.evaluation.queries import (
     evaluation_figures,
@@ -42,13 +42,13 @@ class EvaluationView:
     evaluation: Evaluation | None
     figures: EvaluationFigures
     notes: list[EvaluationNote]
-    latest: bool  # Whether current figures replace the frozen figures of an interim evaluation.
+    ignores_interim: bool  # Whether current figures replace the frozen figures of an interim evaluation.
 
     @property
     def concluded(self) -> bool:
         """Whether these figures are frozen."""
         day = self.evaluation.concluded_on if self.evaluation else None
-        return day is not None and (self.scope.is_over(day) or not self.latest)
+        return day is not None and (self.scope.is_over(day) or not self.ignores_interim)
 
     @property
     def status(self) -> str:
@@ -80,7 +80,7 @@ class EvaluationView:
 
     def breakdown(self, money: Money) -> BudgetBreakdown:
         """Return a row's amounts in the form that the money bar takes."""
-        return breakdown_from(money)
+        return amounts_to_breakdown(money)
 
     def judgement(self, key: str) -> EvaluationNote | None:
         """Return this evaluation's own judgement of an issue."""
@@ -92,7 +92,7 @@ class EvaluationView:
 
     def url(self, endpoint: str = "show", **query: Any) -> str:
         """Return the URL of one of the evaluation's routes."""
-        return scope_url(self.scope, endpoint, latest=1 if self.latest else None, **query)
+        return scope_url(self.scope, endpoint, latest=1 if self.ignores_interim else None, **query)
 
     def gaps(self) -> Iterator[tuple[str, str]]:
         """Yield a description of each gap in the evaluation, with a URL for its rows or an empty string."""
@@ -121,7 +121,7 @@ class EvaluationView:
                 self.url("projects", show="checks"),
             )
         # The next plan also accepts the judgements of single years.
-        find_judgement = self.judgements if self.latest else self.judgement
+        find_judgement = self.judgements if self.ignores_interim else self.judgement
         if count := sum(not find_judgement(key) for key in (OVERALL, *(issue.key for issue in figures.issues))):
             yield _("Judgements not written: %(count)s", count=count), ""
 
@@ -140,8 +140,8 @@ def readable_scope(read: Reading, key: str) -> EvaluationScope:
     return abort(404)
 
 
-def load_evaluation(read: Reading, scope: EvaluationScope, *, latest: bool = False) -> EvaluationView:
+def load_evaluation(read: Reading, scope: EvaluationScope, *, ignore_interim: bool = False) -> EvaluationView:
     """Load an evaluation. `ignore_interim` replaces figures that were frozen early with the current ones."""
-    figures = evaluation_figures(read.session, scope, day_of(read.now), latest=latest)
+    figures = evaluation_figures(read.session, scope, day_of(read.now), ignore_interim=ignore_interim)
     notes = [note for note in evaluation_notes(read.session, scope) if note.text]
-    return EvaluationView(scope, find_evaluation(read.session, scope), figures, notes, latest)
+    return EvaluationView(scope, find_evaluation(read.session, scope), figures, notes, ignore_interim)

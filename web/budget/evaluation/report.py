@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 from web.budget.evaluation import labels
 from web.budget.evaluation.page import EvaluationView
 from web.data.labels import area_label
-from workflows.budget.evaluation.figures import OVERALL, IssueResult, Money, breakdown_from
+from workflows.budget.evaluation.figures import OVERALL, IssueResult, Money, amounts_to_breakdown
 from workflows.budget.ledger.breakdown import PARTS
 from workflows.core.money import to_fixed_baht
 from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable, Value
@@ -71,7 +71,7 @@ def _money_table(view: EvaluationView, heading: str, rows: Sequence[tuple[str, M
 
 
 def _amounts(money: Money, names: Sequence[str]) -> list[Value]:
-    breakdown = breakdown_from(money)
+    breakdown = amounts_to_breakdown(money)
     parts = {name: getattr(breakdown, name) for name in PARTS} if "budget" in money else {}
     return [to_fixed_baht((parts | money).get(name)) for name in names]
 

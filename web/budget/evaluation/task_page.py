@@ -11,7 +11,7 @@ from web.budget.evaluation.page import load_evaluation
 from web.core.composition import Reading, current_access
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
-from workflows.budget.evaluation.next_plan import open_lessons
+from workflows.budget.evaluation.next_plan import count_open_lessons
 from workflows.budget.evaluation.scopes import EvaluationScope, previous_scope
 from workflows.budget.ledger.follow_up import EVALUATE, YEAR
 from workflows.budget.ledger.permissions import BudgetAccess
@@ -30,10 +30,10 @@ def _year_slots(read: Reading, task: Task) -> Contribution | None:
     """Show what the evaluation still lacks on the task that evaluates a budget year."""
     if task.ended_at or YEAR.action_of(read, task) != EVALUATE:
         return None
-    year = YEAR.of_task(read.session, task)
+    year = YEAR.record_of_task(read.session, task)
     if year is None or not current_access(BudgetAccess).may_read(year.unit):
         return None
-    view = load_evaluation(read, EvaluationScope(year.unit, year.fiscal_year, year.fiscal_year), latest=True)
+    view = load_evaluation(read, EvaluationScope(year.unit, year.fiscal_year, year.fiscal_year), ignore_interim=True)
     context = {"url": url_for("evaluation.year", year_id=year.id), "gaps": [text for text, _url in view.gaps()]}
     return Contribution("evaluation/slots/year.html", context)
 
@@ -46,7 +46,7 @@ def _plan_slots(read: Reading, task: Task) -> Contribution | None:
         return None
     if (scope := previous_scope(read.session, document)) is None:
         return None
-    figures = load_evaluation(read, scope, latest=True).figures
+    figures = load_evaluation(read, scope, ignore_interim=True).figures
     gaps = sum(indicator.is_gap for indicator in figures.indicators) + sum(
         project.result.is_gap for project in figures.projects
     )
@@ -55,6 +55,6 @@ def _plan_slots(read: Reading, task: Task) -> Contribution | None:
         "counts": {"indicators": len(figures.indicators), "projects": len(figures.projects), "gaps": gaps},
         "has_plan": figures.has_plan,
         "years": ", ".join(str(year.fiscal_year) for year in figures.years if year.year_id),
-        "open": open_lessons(read.session, document.plan_key),
+        "open": count_open_lessons(read.session, document.plan_key),
     }
     return Contribution("evaluation/slots/previous.html", context)

@@ -17,7 +17,7 @@ from web.budget.evaluation import labels
 from web.budget.evaluation.note_form import NoteForm
 from web.budget.evaluation.page import load_evaluation, readable_scope, scope_url
 from web.budget.evaluation.report import evaluation_report
-from web.budget.layout import YearFrame, year_frame
+from web.budget.layout import YearFrame, load_readable_year
 from web.core.composition import Reading, current_access, directory, reading, unit_of_work
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
@@ -38,7 +38,7 @@ blueprint.context_processor(lambda: {"evaluation_words": labels, "scope_url": sc
 def year(year_id: int) -> str:
     """Show the evaluation of a budget year."""
     with reading() as read:
-        budget_year = year_frame(read, year_id).year
+        budget_year = load_readable_year(read, year_id).year
         return _render_evaluation(
             read, EvaluationScope(budget_year.unit, budget_year.fiscal_year, budget_year.fiscal_year)
         )
@@ -57,7 +57,7 @@ def show(scope: str) -> str:
 def projects(scope: str) -> str:
     """List the projects with their results."""
     with reading() as read:
-        view = load_evaluation(read, readable_scope(read, scope), latest="latest" in request.args)
+        view = load_evaluation(read, readable_scope(read, scope), ignore_interim="latest" in request.args)
         issues = (issue for issue in view.figures.issues if request.args.get("issue", "") in {"", issue.key})
         rows = [
             project for issue in issues for project in issue.projects if _matches(project, request.args.get("show", ""))

@@ -24,7 +24,7 @@ from web.core.permissions.access_terms import (
     ExpectedResponse,
     Route,
     page_lines,
-    under,
+    under_heading,
 )
 from workflows.organization.permissions import OWNER_ROLES
 
@@ -50,7 +50,7 @@ def write_lines(
     )
 
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "budget",
     Route("GET", "budget.index", _l("Budget"), page_lines(READER_ROLES)),
     Route("GET", "budget.overview", _l("Overview"), READ_LINES),

@@ -8,7 +8,7 @@ from flask import Response, render_template
 from sqlalchemy import Select, select
 from sqlalchemy.orm import undefer
 
-from web.budget.layout import YearFrame, year_frame
+from web.budget.layout import YearFrame, load_readable_year
 from web.core.composition import reading
 from web.core.http.downloads import download
 from web.core.permissions.route_guards import signed_in
@@ -23,7 +23,7 @@ from workflows.core.files.kinds import XLSX
 def copy_fields(year_id: int, project_id: int) -> str:
     """Show a project's fields, each with a copy button."""
     with reading() as read:
-        frame = year_frame(read, year_id, whole=False)
+        frame = load_readable_year(read, year_id, require_full_access=False)
         project = readable_project(read.session, frame.year, project_id, frame.access)
         (entry,) = build_copy_entries(read.session, frame.year, [project])
         ids = read.session.scalars(_active_projects_query(frame).with_only_columns(YearProject.id)).all()
@@ -37,7 +37,7 @@ def copy_fields(year_id: int, project_id: int) -> str:
 def copy_sheet(year_id: int) -> Response:
     """Download the same fields for all active projects that the user may read."""
     with reading() as read:
-        frame = year_frame(read, year_id, whole=False)
+        frame = load_readable_year(read, year_id, require_full_access=False)
         projects = read.session.scalars(_active_projects_query(frame).options(undefer(YearProject.brief))).all()
         entries = build_copy_entries(read.session, frame.year, projects)
         name = f"e-Budgeting-eMENSCR-{frame.year.fiscal_year}-{frame.year.unit}.xlsx"

@@ -13,14 +13,14 @@ from flask import request
 from flask_babel import gettext as _
 
 from web.core.composition import Reading
-from web.core.forms.confirm_questions import amount_question, require_answers
+from web.core.forms.confirm_questions import amount_question, require_confirmation
 from web.core.forms.page_forms import add_control_error, add_error, date_field, page_form, schema, text_field
 from web.core.task_forms.bound_form import FormError
 from web.core.text.formatting import long_date
 from workflows.budget.ledger.command_support import MAX_TEXT
 from workflows.budget.ledger.errors import BudgetChanged
 from workflows.budget.ledger.follow_up import DOCUMENTS
-from workflows.budget.ledger.funds import last_transfer
+from workflows.budget.ledger.funds import last_transfer_id
 from workflows.budget.ledger.manual_entry import (
     EntryRow,
     ensure_counted_once,
@@ -36,7 +36,7 @@ from workflows.core.calendar import day_of
 from workflows.core.form_values import as_day, rows, text
 from workflows.core.letter_numbers import letter_number_key
 from workflows.core.money import MAX_SATANG, format_baht
-from workflows.imports.readers.values.amounts import is_blank_cell, typed_money
+from workflows.imports.readers.values.amounts import is_blank_cell, parse_typed_money
 
 MAX_ROWS: Final = 600
 
@@ -63,12 +63,12 @@ class EntryForm:
         self.problems: dict[str, str] = {}
         self._year_id = year.id
         self._included_movement_id = self.previous.last_movement if self.previous else 0
-        self._last_transfer_id = last_transfer(read.session, year.id) if self.kind == StatementKind.ALLOTMENT else 0
-        self._was_ticked = bool(self.corrected and self._included_movement_id == self._last_transfer_id)
+        self._last_transfer_id = last_transfer_id(read.session, year.id) if self.kind == StatementKind.ALLOTMENT else 0
+        self._included_all_transfers = bool(self.corrected and self._included_movement_id == self._last_transfer_id)
         self._form = page_form(read, schema("statement", *self._fields()))
         corrected = self.corrected
         values = {"as_of": corrected.as_of.isoformat(), "reference": corrected.reference} if corrected else {}
-        self.form = self._form.open({**values, "includes_transfers": self._was_ticked})
+        self.form = self._form.open({**values, "includes_transfers": self._included_all_transfers})
 
     def submit(self) -> NewStatement | None:
         """Return the submitted statement, or None after marking what is wrong.
@@ -124,11 +124,11 @@ class EntryForm:
             if self.is_letter
             else statement
         )
-        require_answers(form, self._questions(statement))
+        require_confirmation(form, self._questions(statement))
         return totals
 
     def _questions(self, statement: NewStatement) -> list[str]:
-        large = large_amounts(self._read.session, self._year_id, self.rows, statement.lines, adds=self.is_letter)
+        large = large_amounts(self._read.session, self._year_id, self.rows, statement.lines, is_additive=self.is_letter)
         questions = [amount_question(amount.line or _("Total"), amount.satang, amount.reference) for amount in large]
         is_new_date = self.corrected is None or self.corrected.as_of != statement.as_of
         if is_new_date and is_far_from_year(statement.as_of, self._fiscal_year):
@@ -141,8 +141,8 @@ class EntryForm:
     def _last_movement(self, as_of: dt.date) -> int:
         """Return the id of the last movement that the statement's amounts already include."""
         if self.form.values.get("includes_transfers"):
-            return max(self._included_movement_id, last_transfer(self._read.session, self._year_id, as_of))
-        return 0 if self._was_ticked else self._included_movement_id
+            return max(self._included_movement_id, last_transfer_id(self._read.session, self._year_id, as_of))
+        return 0 if self._included_all_transfers else self._included_movement_id
 
     def _amount(self, row: EntryRow) -> int | None:
         amount_text = self.typed[row.name]
@@ -185,5 +185,5 @@ def transfers_field() -> dict[str, object]:
 
 
 def _parse_satang(amount_text: str) -> int | None:
-    amount = typed_money(amount_text)
+    amount = parse_typed_money(amount_text)
     return None if amount is None or abs(amount) > MAX_SATANG else amount

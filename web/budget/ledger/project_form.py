@@ -12,10 +12,10 @@ from web.core.composition import Reading
 from web.core.record_forms import Choice, EditForm, LegacyRevision, Text
 from web.core.text.plan_content import SCHEMES
 from workflows.budget.ledger.command_support import writable_year
-from workflows.budget.ledger.corrections import ProjectDetails, issues_in, possible_districts
+from workflows.budget.ledger.corrections import ProjectDetails, issue_uids_by_name, possible_districts
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.data.measures import possible_owners
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 
 
 class ProjectForm(EditForm[YearProject]):
@@ -35,8 +35,8 @@ class ProjectForm(EditForm[YearProject]):
         owners = {office.code: office.name_th for office in possible_owners(read.session, year.unit)}
         options = {
             "owner": {project.owner: project.owner_name} | owners,
-            "district": {project.district: full_name(project.district)} | possible_districts(year.unit),
-            "issue": {name: name for name in issues_in(read.session, year.id)},
+            "district": {project.district: thai_area_name(project.district)} | possible_districts(year.unit),
+            "issue": {name: name for name in issue_uids_by_name(read.session, year.id)},
         }
         for key, names in options.items():
             if choices := {code: name or code for code, name in names.items() if code}:

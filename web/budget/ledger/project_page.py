@@ -13,31 +13,31 @@ from flask_babel import gettext as _
 from sqlalchemy import Row, select
 from werkzeug.wrappers import Response
 
-from web.budget.layout import YearFrame, project_sections, writable_frame, year_frame
+from web.budget.layout import YearFrame, load_readable_year, load_writable_year, project_sections
 from web.budget.ledger.project_form import ProjectForm
-from web.budget.ledger.project_timeline import timeline_of
+from web.budget.ledger.project_timeline import build_project_timeline
 from web.core.composition import Reading, reading
 from web.core.permissions.route_guards import signed_in
 from web.core.text.plan_content import SCHEMES
 from workflows.budget.ledger.balances import YearPosition
-from workflows.budget.ledger.breakdown import breakdown_of
+from workflows.budget.ledger.breakdown import budget_breakdown
 from workflows.budget.ledger.corrections import correct_project
 from workflows.budget.ledger.models import BudgetYear, LedgerStatement, StatementLine, YearActivity, YearProject
-from workflows.budget.ledger.origins import ProjectOrigin, origin_of
+from workflows.budget.ledger.origins import ProjectOrigin, find_project_origin
 from workflows.budget.ledger.permissions import readable_project
-from workflows.budget.ledger.projects_from_plan import brief_of
+from workflows.budget.ledger.projects_from_plan import load_project_brief
 from workflows.budget.monitoring.project_rows import ProjectSummary
 from workflows.budget.monitoring.public_commitments import promises_of_year
 from workflows.budget.monitoring.reports.recording import may_report
 from workflows.budget.monitoring.reports.status import accepts_reports
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 
 
 @signed_in
 def project(year_id: int, project_id: int) -> str:
     """Show a project."""
     with reading() as read:
-        frame = year_frame(read, year_id, whole=False)
+        frame = load_readable_year(read, year_id, require_full_access=False)
         year_project = readable_project(read.session, frame.year, project_id, frame.access)
         return _render_project(
             read, frame, year_project, ProjectForm(read, frame.year, year_project) if frame.may_write else None
@@ -48,13 +48,13 @@ def project(year_id: int, project_id: int) -> str:
 def correct(year_id: int, project_id: int) -> Response | tuple[str, int]:
     """Save a project's owner, issue, district and external codes."""
     with reading() as read:
-        frame = writable_frame(read, year_id)
+        frame = load_writable_year(read, year_id)
         form = ProjectForm(read, frame.year, readable_project(read.session, frame.year, project_id, frame.access))
     if form.submit(lambda uow: correct_project(uow, year_id, project_id, form.details(), revision=form.revision)):
         flash(_("The project's details were saved."), "done")
         return redirect(url_for(".project", year_id=year_id, project_id=project_id), 303)
     with reading() as read:
-        frame = writable_frame(read, year_id)
+        frame = load_writable_year(read, year_id)
         year_project = readable_project(read.session, frame.year, project_id, frame.access)
         return _render_project(read, frame, year_project, form), form.status
 
@@ -62,7 +62,7 @@ def correct(year_id: int, project_id: int) -> Response | tuple[str, int]:
 def _render_project(read: Reading, frame: YearFrame, year_project: YearProject, form: ProjectForm | None) -> str:
     ledger = frame.ledger(read)
     row = ProjectSummary.of(year_project, ledger, frame.progress(read).get(year_project.id))
-    brief = brief_of(year_project)
+    brief = load_project_brief(year_project)
     activities = read.session.scalars(
         select(YearActivity).filter_by(project_id=year_project.id).order_by("position")
     ).all()
@@ -77,17 +77,19 @@ def _render_project(read: Reading, frame: YearFrame, year_project: YearProject, 
         project=year_project,
         row=row,
         brief=brief.items[year_project.uid].body if brief and year_project.uid in brief.items else None,
-        district=full_name(year_project.district),
+        district=thai_area_name(year_project.district),
         schemes=SCHEMES,
         position=ledger,
         spent_on=ledger.spending_date(activity_ids),
-        activities=[(activity, breakdown_of(ledger, ledger.of(activity.id))) for activity in activities],
+        activities=[
+            (activity, budget_breakdown(ledger, ledger.activity_or_pool(activity.id))) for activity in activities
+        ],
         lines=_budget_lines(ledger, activity_ids),
         origin=origin,
         may_report=accepts_reports(year_project, row.position) and may_report(frame.access, frame.year, year_project),
         promises=promises,
         other_years=_other_years(read, frame, year_project),
-        timeline=timeline_of(read, row, ledger, origin, promises),
+        timeline=build_project_timeline(read, row, ledger, origin, promises),
         sections=project_sections(read, frame, year_project),
         form=form,
     )
@@ -95,7 +97,7 @@ def _render_project(read: Reading, frame: YearFrame, year_project: YearProject, 
 
 def _readable_origin(read: Reading, frame: YearFrame, year_project: YearProject) -> ProjectOrigin:
     """Return the plans that contain a project. Only the planners get a link to a plan that is not yet announced."""
-    entries = origin_of(read.session, year_project)
+    entries = find_project_origin(read.session, year_project)
     return ProjectOrigin(*(entry if entry and (entry.announced_on or frame.may_write) else None for entry in entries))
 
 

@@ -31,7 +31,7 @@ class TimelineEntry(NamedTuple):
     satang: int | None = None
 
 
-def timeline_of(
+def build_project_timeline(
     read: Reading, row: ProjectSummary, ledger: YearPosition, origin: ProjectOrigin, promises: Sequence[Promise]
 ) -> list[TimelineEntry]:
     """Return a project's history, the earliest entry first."""

@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from web.budget.labels import PARTS, STATUSES
-from web.budget.layout import YearFrame, year_frame
+from web.budget.layout import YearFrame, load_readable_year
 from web.budget.ledger.copy_sheet import copy_fields, copy_sheet
 from web.budget.ledger.labels import AMOUNTS
 from web.budget.ledger.project_page import correct, project
@@ -20,12 +20,12 @@ from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.text.plan_content import SCHEMES
 from workflows.budget.ledger.balances import BudgetPosition, YearPosition
-from workflows.budget.ledger.breakdown import breakdown_of, sum_breakdowns
+from workflows.budget.ledger.breakdown import budget_breakdown, sum_breakdowns
 from workflows.budget.monitoring.project_rows import ProjectSummary, project_rows
 from workflows.core.money import to_baht
 from workflows.core.short_names import short_names
 from workflows.core.spreadsheets import ExportSheet, Value
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 
 _NAME_LENGTH: Final = 56
 _QUERY_LENGTH: Final = 100
@@ -67,19 +67,21 @@ class ProjectTable:
 def projects(year_id: int) -> str:
     """Show each project's status and money, with the projects in trouble first."""
     with reading() as read:
-        frame = year_frame(read, year_id, whole=False)
+        frame = load_readable_year(read, year_id, require_full_access=False)
         table = ProjectTable(read, frame)
         ledger = table.ledger
         page = offset_page("page", len(table.rows))
-        others = [(name, breakdown_of(ledger, position)) for name, position in table.outside_projects]
-        overall_total = breakdown_of(ledger) if frame.reads_all else sum_breakdowns(row.money for row in table.readable)
+        others = [(name, budget_breakdown(ledger, position)) for name, position in table.outside_projects]
+        overall_total = (
+            budget_breakdown(ledger) if frame.reads_all else sum_breakdowns(row.money for row in table.readable)
+        )
         return render_template(
             "budget/projects.html",
             frame=frame,
             table=table,
             rows=page.slice(sorted(table.rows, key=lambda row: row.urgency)),
             names=short_names((row.project.name for row in table.readable), _NAME_LENGTH),
-            others=[(name, money) for name, money in others if money.shares],
+            others=[(name, money) for name, money in others if money.bar_percentages],
             disputed=ledger.disputed_projects,
             whole=overall_total,
             total=overall_total if table.is_whole_year else sum_breakdowns(row.money for row in table.rows),
@@ -91,7 +93,7 @@ def projects(year_id: int) -> str:
 def export(year_id: int, kind: str) -> Response:
     """Download the same table in order of rank, with all amounts in baht."""
     with reading() as read:
-        frame = year_frame(read, year_id, whole=False)
+        frame = load_readable_year(read, year_id, require_full_access=False)
         table = ProjectTable(read, frame)
         headings = [_("Project"), _("Rank"), _("Code"), _("Responsible office"), _("Development issue"), _("District")]
         headings += [_("Status"), *SCHEMES.values()]
@@ -109,12 +111,12 @@ def _details(row: ProjectSummary) -> list[Value]:
         row.project.code,
         row.project.owner_name,
         row.project.issue_name,
-        full_name(row.project.district),
+        thai_area_name(row.project.district),
         str(STATUSES[row.status]),
         *map(row.project.codes.get, SCHEMES),
     ]
 
 
 def _amounts(ledger: YearPosition, position: BudgetPosition) -> list[Value]:
-    money = breakdown_of(ledger, position)
+    money = budget_breakdown(ledger, position)
     return [to_baht(getattr(money if name in PARTS else position, name)) for name in AMOUNTS]

@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 from werkzeug.wrappers import Response
 
-from web.budget.layout import writable_frame, year_frame
+from web.budget.layout import load_readable_year, load_writable_year
 from web.budget.ledger.entry_form import EntryForm
 from web.core.composition import directory, reading, unit_of_work
 from web.core.pagination import offset_page
@@ -19,9 +19,9 @@ from web.core.permissions.route_guards import signed_in
 from workflows.budget.ledger.command_support import lock_year
 from workflows.budget.ledger.errors import BudgetChanged
 from workflows.budget.ledger.follow_up import DOCUMENTS, lock_year_process
-from workflows.budget.ledger.lines import current_statements, lines_of
+from workflows.budget.ledger.lines import current_statements, load_statement_lines
 from workflows.budget.ledger.models import Withdrawal
-from workflows.budget.ledger.statements import record_statement, statement_of, withdraw_statement
+from workflows.budget.ledger.statements import get_ledger_statement, record_statement, withdraw_statement
 from workflows.budget.ledger.years import activities_of
 
 
@@ -38,7 +38,7 @@ def add_routes(blueprint: Blueprint) -> None:
 def statements(year_id: int) -> Response:
     """Redirect to the tab that lists the statements."""
     with reading() as read:
-        year_frame(read, year_id)
+        load_readable_year(read, year_id)
     return redirect(url_for(".overview", year_id=year_id, page=request.args.get("page"), _anchor="statements"), 303)
 
 
@@ -47,9 +47,9 @@ def statement(year_id: int, statement_id: int) -> str:
     """Show a statement's lines with their shares and remainders."""
     with reading() as read:
         session = read.session
-        frame = year_frame(read, year_id)
-        stored_statement = statement_of(session, year_id, statement_id)
-        lines = lines_of(session, stored_statement)
+        frame = load_readable_year(read, year_id)
+        stored_statement = get_ledger_statement(session, year_id, statement_id)
+        lines = load_statement_lines(session, stored_statement)
         page = offset_page("page", len(lines), size=100)
         return render_template(
             "budget/statement.html",
@@ -70,7 +70,7 @@ def statement(year_id: int, statement_id: int) -> str:
 def entry(year_id: int) -> str:
     """Show the form for typing or correcting a statement."""
     with reading() as read:
-        frame = writable_frame(read, year_id)
+        frame = load_writable_year(read, year_id)
         return render_template("budget/entry.html", frame=frame, entry=EntryForm(read, frame.year))
 
 
@@ -78,7 +78,7 @@ def entry(year_id: int) -> str:
 def record(year_id: int) -> Response | tuple[str, int]:
     """Record a manually entered statement, unless the statement that it builds on has changed."""
     with reading() as read:
-        frame = writable_frame(read, year_id)
+        frame = load_writable_year(read, year_id)
         form = EntryForm(read, frame.year)
         new_statement = form.submit()
         previous_id = form.previous_id
@@ -100,7 +100,7 @@ def record(year_id: int) -> Response | tuple[str, int]:
 def withdraw(year_id: int, statement_id: int) -> Response:
     """Withdraw a statement that was recorded in error."""
     with unit_of_work() as uow:
-        writable_frame(uow, year_id)
+        load_writable_year(uow, year_id)
         withdraw_statement(uow, year_id, statement_id, request.form.get("reason", ""))
     flash(_("The statement was withdrawn."), "done")
     return redirect(url_for(".overview", year_id=year_id), 303)

@@ -9,7 +9,7 @@ from werkzeug.wrappers import Response
 
 from engine import Task
 from web.budget import labels as money_labels
-from web.budget.layout import year_frame
+from web.budget.layout import load_readable_year
 from web.budget.ledger import labels, projects, statements
 from web.budget.ledger.access import READER_ROLES
 from web.core.composition import Reading, current_access, directory, reading
@@ -71,7 +71,7 @@ def index() -> Response | str:
 def overview(year_id: int) -> str:
     """Show a year's money from the request to the allotments, and all its statements."""
     with reading() as read:
-        frame = year_frame(read, year_id)
+        frame = load_readable_year(read, year_id)
         position = load_year_position(read.session, year_id)
         plan_url = ""
         if frame.year.document_id:
@@ -101,7 +101,7 @@ def overview(year_id: int) -> str:
 def history(year_id: int) -> str:
     """List who changed a year's records, newest first."""
     with reading() as read:
-        frame = year_frame(read, year_id)
+        frame = load_readable_year(read, year_id)
         query = select(YearEvent).where(YearEvent.year_id == year_id).order_by(YearEvent.id.desc())
         if before := int_cursor("before"):
             query = query.where(YearEvent.id < before)
@@ -118,7 +118,7 @@ def install_panels(panels: Panels) -> None:
 
 def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
     """Link a task that an office added to the diagram to its budget year."""
-    year = YEAR.of_task(read.session, task)
+    year = YEAR.record_of_task(read.session, task)
     if year is None or YEAR.action_of(read, task) or not current_access(BudgetAccess).may_read(year.unit):
         return None
     label = _("Budget for fiscal year %(year)s", year=year.fiscal_year)
@@ -130,7 +130,7 @@ def _document_slots(read: Reading, task: Task) -> Contribution | None:
     action = None if task.ended_at else YEAR.action_of(read, task)
     if action is None or (kind := RECORD_DOCUMENT.get(action)) is None:
         return None
-    year = YEAR.of_task(read.session, task)
+    year = YEAR.record_of_task(read.session, task)
     if year is None or not current_access(BudgetAccess).may_write(year.unit):
         return None
     return Contribution("budget/slots/document.html", {"year_id": year.id, "kind": kind})

@@ -28,21 +28,21 @@ from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.ledger.states import ProjectState
 from workflows.budget.ledger.years import activities_of
 from workflows.budget.project_changes.compensation import lapsed_contracts
-from workflows.budget.project_changes.projects import BRIEF_TEXT_FIELDS, snapshot_of
+from workflows.budget.project_changes.projects import BRIEF_TEXT_FIELDS, take_project_snapshot
 from workflows.budget.project_changes.proposals import (
     MAX_BRIEF_TEXT,
     ChangeRequest,
     ProjectEdit,
     continuation_edit,
     district_codes,
-    offices_of,
+    possible_owner_offices,
 )
 from workflows.budget.project_changes.queries import standby_projects
 from workflows.budget.project_changes.values import Brief, ProjectChangeProposal, ProjectSnapshot, digest
 from workflows.core.errors import DomainError
 from workflows.core.form_values import text
 from workflows.core.money import format_baht
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 
 KeyedField = tuple[str, FormField[Any]]
 NEW_PROJECT = "new"
@@ -66,9 +66,9 @@ class ChangeForm(Form):
         self.year = year
         self.activities = activities_of(session, year.id)
         self.position = load_year_position(session, year.id)
-        self.project = snapshot_of(session, project, self.position) if project else None
+        self.project = take_project_snapshot(session, project, self.position) if project else None
         self.seen = digest(self.project) if self.project else ""
-        self.offices = offices_of(session, year.unit)
+        self.offices = possible_owner_offices(session, year.unit)
         query = select(YearProject).where(access.projects(year), YearProject.state == ProjectState.ACTIVE)
         self.others = {
             other_project.id: other_project for other_project in session.scalars(query) if other_project is not project
@@ -87,10 +87,10 @@ class ChangeForm(Form):
         for key, field in self._fields():
             self.add(key, field)
 
-    def request(self, seen: str) -> ChangeRequest:
+    def request(self, seen_digest: str) -> ChangeRequest:
         """Return the request of a valid form. `seen_digest` identifies the project as the form showed it."""
         values = self.values
-        edits = [replace(_edit_of(self.project, values), seen=seen)] if self.project else []
+        edits = [replace(_edit_of(self.project, values), seen=seen_digest)] if self.project else []
         edits += self._receiving_edits(values)
         contract = self.lapsed.get(text(values, "target"))
         reasons = text(values, "reason"), text(values, "skip_reason")
@@ -160,7 +160,7 @@ class ChangeForm(Form):
     def _budget_fields(self, project: ProjectSnapshot, group: Group) -> Iterator[KeyedField]:
         for index, activity in enumerate(project.activities):
             activity_id = self.activities[activity.uid].id
-            money = self.position.of(activity_id)
+            money = self.position.activity_or_pool(activity_id)
             day = self.position.spending_date([activity_id])
             free = max(0, money.available or 0)
             hint = _(
@@ -183,7 +183,7 @@ class ChangeForm(Form):
         offices = self.offices | (
             {brief.owner: brief.owner_name or brief.owner} if brief.owner not in {"", *self.offices} else {}
         )
-        districts = {code: full_name(code) for code in (*district_codes(self.year.unit), brief.district) if code}
+        districts = {code: thai_area_name(code) for code in (*district_codes(self.year.unit), brief.district) if code}
         options = {"owner": offices, "district": districts}
         for name, label in (FIELDS | {"owner_name": _("Name of the office, if it is not in the list")}).items():
             if name in options:
@@ -235,7 +235,10 @@ class ChangeForm(Form):
             return [ProjectEdit(texts=texts, added=[(texts["name"], amount or 0)])]
         standby = self.standby.get(target)
         gains = standby.split(amount) if standby else {target.partition(":")[2]: amount or 0}
-        budgets = {uid: (self.position.of(self.activities[uid].id).budget or 0) + gain for uid, gain in gains.items()}
+        budgets = {
+            uid: (self.position.activity_or_pool(self.activities[uid].id).budget or 0) + gain
+            for uid, gain in gains.items()
+        }
         return [ProjectEdit(self.others[self.activities[next(iter(gains))].project_id].uid, budgets=budgets)]
 
     def _linked_values(self) -> dict[str, object]:

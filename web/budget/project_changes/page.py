@@ -19,20 +19,20 @@ from web.core.task_panels.slots import Contribution
 from web.core.text.translated_names import translated
 from web.processes.tasks.waiting_block import WaitingBlock, waiting_block
 from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.permissions import BudgetAccess, access_of
-from workflows.budget.project_changes.approval_routes import position_for
-from workflows.budget.project_changes.commands import may_manage
+from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
+from workflows.budget.project_changes.approval_routes import position_for_change_step
+from workflows.budget.project_changes.commands import may_manage_change
 from workflows.budget.project_changes.contract import REVISE
-from workflows.budget.project_changes.decisions import CHANGE, step_of
+from workflows.budget.project_changes.decisions import CHANGE, change_step_of_task
 from workflows.budget.project_changes.fund_sources import readable_sources
 from workflows.budget.project_changes.models import ProjectChange
 from workflows.budget.project_changes.notifications import SUBJECT
 from workflows.budget.project_changes.projects import find_project
-from workflows.budget.project_changes.queries import decisions_of, readable_projects
+from workflows.budget.project_changes.queries import change_decisions_by_step, readable_projects
 from workflows.budget.project_changes.values import BODIES, ChangeState, ProjectChangeStep
 from workflows.organization.approvals.queries import may_read, waiting_request_about
 from workflows.organization.custom_cases import parse_case_key
-from workflows.plans.paper_records.recording import subject_of
+from workflows.plans.paper_records.recording import task_request_subject
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,14 +54,14 @@ class ChangePage:
         self.projects = readable_projects(change, year, access)
         # The projects whose leftover money the change uses, each with its amount.
         self.sources = readable_sources(change.proposal, year, access)
-        self.decisions = decisions_of(read.session, change.id)
-        self.may_manage = may_manage(change, year, access)
+        self.decisions = change_decisions_by_step(read.session, change.id)
+        self.may_manage = may_manage_change(change, year, access)
         self.reads_scans = may_read(access.groups, year.unit)
         people = {change.recorded_by, *(decision.recorded_by for decision in self.decisions.values())}
         self.names = directory().names_of(read.session, people)
 
     @property
-    def again_url(self) -> str:
+    def resubmit_url(self) -> str:
         """The form that corrects an unsuccessful request, if the person may use it."""
         if not self.may_manage or self.change.state in {ChangeState.PENDING, ChangeState.APPLIED}:
             return ""
@@ -72,14 +72,14 @@ class ChangePage:
 
     def paper_route(self, task: Task) -> PaperRoute | None:
         """Return the paper route of an open task, or None if the person needs none to complete it."""
-        step = step_of(self._read, task)
-        if step is None or step not in BODIES or position_for(step, self.year.unit) in self.access.groups:
+        step = change_step_of_task(self._read, task)
+        if step is None or step not in BODIES or position_for_change_step(step, self.year.unit) in self.access.groups:
             return None
         is_offered = task.is_offered_to(current_user.person_id, self.access.groups)
         if not self.access.may_write(self.year.unit) or not (is_offered or step == ProjectChangeStep.COMMITTEE):
             return PaperRoute("", awaits_confirmation=False)
         url = url_for("project_changes.record", change_id=self.change.id, task=task.id)
-        return PaperRoute(url, waiting_request_about(self._read.session, subject_of(task.id)) is not None)
+        return PaperRoute(url, waiting_request_about(self._read.session, task_request_subject(task.id)) is not None)
 
     def waiting(self) -> WaitingBlock:
         """Return the block that shows what the change is waiting for."""
@@ -102,10 +102,10 @@ def _subjects(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mappin
 
 
 def _change_panel(read: Reading, task: Task) -> Contribution | None:
-    if not (change := CHANGE.of_task(read.session, task)):
+    if not (change := CHANGE.record_of_task(read.session, task)):
         return None
     year = read.session.get_one(BudgetYear, change.year_id)
-    page = ChangePage(read, change, year, access_of(read, current_user.actor))
+    page = ChangePage(read, change, year, budget_access_of(read, current_user.actor))
     is_open = task.ended_at is None
     context = {
         "page": page,

@@ -17,7 +17,7 @@ from workflows.budget.project_changes.paper_resolution import RecordChangeDecisi
 from workflows.core.money import format_baht
 
 
-def form_of(read: Reading, task: Task) -> task_letter_form.TaskLetterForm:
+def paper_resolution_form(read: Reading, task: Task) -> task_letter_form.TaskLetterForm:
     """Return the form for the task in which a committee decides on a project change."""
     return task_letter_form.TaskLetterForm(read, task, RecordChangeDecision)
 
@@ -25,7 +25,7 @@ def form_of(read: Reading, task: Task) -> task_letter_form.TaskLetterForm:
 def _describe(read: Reading, command: RecordChangeDecision) -> CommandDescription:
     """Describe the recorded resolution, with the form's labelled answers, to the person who must confirm it."""
     task = read.tasks.get(command.task_id)
-    change = CHANGE.of_task(read.session, task)
+    change = CHANGE.record_of_task(read.session, task)
     assert change is not None
     answered = task_letter_form.task_form(read, task, RecordChangeDecision).answered(command.variables)
     projects = "\n".join(difference.after.brief.name for difference in change.proposal.projects)

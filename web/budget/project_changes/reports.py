@@ -12,7 +12,7 @@ from typing import Final
 from flask import Response, abort, request
 from flask_babel import force_locale
 
-from web.budget.layout import YearFrame, year_frame
+from web.budget.layout import YearFrame, load_readable_year
 from web.budget.project_changes.labels import CASES, FIELDS, OUTCOMES, STATES, STEPS
 from web.budget.project_changes.page import ChangePage
 from web.core.composition import Reading, current_access, reading
@@ -23,7 +23,7 @@ from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.project_changes import queries
 from workflows.budget.project_changes.fund_sources import readable_sources
 from workflows.budget.project_changes.models import ChangeDecision, ProjectChange
-from workflows.budget.project_changes.projects import level_of
+from workflows.budget.project_changes.projects import unit_level
 from workflows.budget.project_changes.values import (
     ChangeState,
     ProjectChangeProposal,
@@ -34,7 +34,7 @@ from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import fiscal_quarter, fiscal_year_end, fiscal_year_start, to_buddhist_year
 from workflows.core.money import format_fixed_baht, to_fixed_baht
 from workflows.core.thai import MONTHS
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 from workflows.organization.models import Unit
 from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable, Value
 
@@ -76,7 +76,7 @@ def request_report(read: Reading, change_id: int, access: BudgetAccess) -> Print
 def print_changes(year_id: int) -> Response:
     """Download the changes of a year, or of the quarter that the query names."""
     with reading() as read:
-        frame = year_frame(read, year_id)
+        frame = load_readable_year(read, year_id)
         year = frame.year
         if (quarter := _QUARTERS.get(request.args.get("quarter", ""))) is None:
             abort(404)
@@ -226,7 +226,7 @@ def _text_change_rows(projects: Sequence[ProjectDifference]) -> Iterator[list[Va
             yield [name, "สถานะ", "อยู่ในแผน", "ยกเลิกโครงการ"]
         for field, pair in difference.texts.items():
             if field != "owner":
-                yield [name, str(FIELDS[field]), *(map(full_name, pair) if field == "district" else pair)]
+                yield [name, str(FIELDS[field]), *(map(thai_area_name, pair) if field == "district" else pair)]
         for old, new in difference.activities:
             if old.name not in {"", new.name}:
                 yield [name, "ชื่อกิจกรรม", old.name, new.name]
@@ -234,7 +234,7 @@ def _text_change_rows(projects: Sequence[ProjectDifference]) -> Iterator[list[Va
 
 def _step_names(unit: str) -> dict[ProjectChangeStep, str]:
     """Return the names of the approval steps, with the abbreviation of the cluster's or province's committee."""
-    committee = "มติ ก.บ.ก." if level_of(unit) == "cluster" else "มติ ก.บ.จ."
+    committee = "มติ ก.บ.ก." if unit_level(unit) == "cluster" else "มติ ก.บ.จ."
     return {step: committee if step == ProjectChangeStep.COMMITTEE else str(name) for step, name in STEPS.items()}
 
 

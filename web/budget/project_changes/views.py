@@ -12,7 +12,7 @@ from flask_babel import gettext as _
 from flask_login import current_user
 
 from engine import TaskFilter
-from web.budget.layout import YearFrame, add_project_section, year_frame
+from web.budget.layout import YearFrame, add_project_section, load_readable_year
 from web.budget.project_changes import labels, paper_form
 from web.budget.project_changes.form import ChangeForm
 from web.budget.project_changes.page import ChangePage
@@ -25,23 +25,23 @@ from web.core.permissions.route_guards import signed_in
 from web.organization.approvals.forms import send_for_confirmation
 from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.permissions import access_of, readable_project
+from workflows.budget.ledger.permissions import budget_access_of, readable_project
 from workflows.budget.project_changes import commands, queries
-from workflows.budget.project_changes.decisions import step_of
+from workflows.budget.project_changes.decisions import change_step_of_task
 from workflows.budget.project_changes.errors import ChangeClosed, FormOutdated
 from workflows.budget.project_changes.fund_sources import readable_sources
 from workflows.budget.project_changes.models import ProjectChange
-from workflows.budget.project_changes.proposals import propose, requester_of
+from workflows.budget.project_changes.proposals import build_change_proposal, requesting_position
 from workflows.budget.project_changes.values import BODIES, ChangeState, digest
 from workflows.core.errors import DomainError
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 from workflows.organization.approvals.queries import waiting_request_about
-from workflows.plans.paper_records.recording import subject_of
+from workflows.plans.paper_records.recording import task_request_subject
 
 blueprint = Blueprint("project_changes", __name__)
 blueprint.add_app_template_global(lambda: labels, "project_change_words")
 blueprint.add_app_template_global(queries.readable_projects, "changed_projects")
-blueprint.add_app_template_global(full_name, "area_full_name")
+blueprint.add_app_template_global(thai_area_name, "area_full_name")
 blueprint.get("/project-changes/<int:change_id>/report")(print_request)
 blueprint.get("/budget/<int:year_id>/changes/report")(print_changes)
 
@@ -51,7 +51,7 @@ blueprint.get("/budget/<int:year_id>/changes/report")(print_changes)
 def index(year_id: int) -> str:
     """List the changes of a year."""
     with reading() as read:
-        frame = year_frame(read, year_id, whole=False)
+        frame = load_readable_year(read, year_id, require_full_access=False)
         query = queries.readable_changes(frame.year, frame.access).limit(PAGE_SIZE + 1)
         if request.args.get("state") == ChangeState.PENDING:
             query = query.where(ProjectChange.state == ChangeState.PENDING)
@@ -65,7 +65,7 @@ def index(year_id: int) -> str:
             changes=changes,
             page=page,
             free=load_year_position(read.session, year_id).pool.available,
-            may_request=bool(requester_of(frame.year, frame.access)),
+            may_request=bool(requesting_position(frame.year, frame.access)),
         )
 
 
@@ -75,8 +75,8 @@ def index(year_id: int) -> str:
 def new(year_id: int) -> ResponseReturnValue:
     """Show the form, then a preview of the route and funds, and submit the request once it is confirmed."""
     with reading() as read:
-        frame = year_frame(read, year_id, whole=False)
-        if not requester_of(frame.year, frame.access):
+        frame = load_readable_year(read, year_id, require_full_access=False)
+        if not requesting_position(frame.year, frame.access):
             abort(403)
         project_id = int_cursor("project")
         # "again" names an unsuccessful request that this one corrects.
@@ -94,13 +94,15 @@ def new(year_id: int) -> ResponseReturnValue:
             if previewed_digest:
                 change_id = transact(
                     lambda uow: (
-                        commands.send_change(uow, change_request, shown=previewed_digest, replaces=earlier_id).id
+                        commands.send_change(
+                            uow, change_request, preview_digest=previewed_digest, replaces=earlier_id
+                        ).id
                     )
                 )
                 flash(_("The change request is sent."), "done")
                 return redirect(url_for(".show", change_id=change_id), code=303)
             with reading() as read:
-                proposal = propose(read.session, frame.access, change_request)
+                proposal = build_change_proposal(read.session, frame.access, change_request)
             # The preview page posts the same inputs again, together with the digest of what it showed.
             hidden_fields = sent_again({"shown": digest(proposal)})
             sources = readable_sources(proposal, frame.year, frame.access)
@@ -142,21 +144,22 @@ def record(change_id: int) -> ResponseReturnValue:
         task_ids = [
             candidate.id
             for candidate in tasks
-            if step_of(read, candidate) in BODIES and request.values.get("task", candidate.id) == candidate.id
+            if change_step_of_task(read, candidate) in BODIES
+            and request.values.get("task", candidate.id) == candidate.id
         ]
         if not task_ids:
             raise ChangeClosed
         task = read.tasks.get(task_ids[0])
-        if request.method != "POST" and (waiting := waiting_request_about(read.session, subject_of(task.id))):
+        if request.method != "POST" and (waiting := waiting_request_about(read.session, task_request_subject(task.id))):
             return redirect(url_for("confirmations.show", number=waiting.id), code=303)
-        form = paper_form.form_of(read, task)
+        form = paper_form.paper_resolution_form(read, task)
     if response := send_for_confirmation(form, form.command):
         return response
     return form.render("project_changes/record.html", page=page, task=task)
 
 
 def _load_change_page(read: Reading, change_id: int) -> ChangePage:
-    access = access_of(read, current_user.actor)
+    access = budget_access_of(read, current_user.actor)
     return ChangePage(read, *queries.readable_change(read.session, change_id, access), access)
 
 
@@ -165,7 +168,7 @@ def _load_project_section(read: Reading, frame: YearFrame, project: YearProject)
         queries.readable_changes(frame.year, frame.access, project.uid).limit(PAGE_SIZE)
     ).all()
     is_pending = any(change.state == ChangeState.PENDING for change in changes)
-    may_request = requester_of(frame.year, frame.access) and not is_pending
+    may_request = requesting_position(frame.year, frame.access) and not is_pending
     url = url_for("project_changes.new", year_id=project.year_id, project=project.id) if may_request else ""
     return {"changes": changes, "url": url} if changes or url else None
 

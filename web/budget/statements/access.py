@@ -10,9 +10,9 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.budget.ledger.access import READ_LINES, write_lines
-from web.core.permissions.access_terms import ExpectedResponse, Route, under
+from web.core.permissions.access_terms import ExpectedResponse, Route, under_heading
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "budget",
     Route("GET", "budget_statements.upload", _l("Import a budget file"), write_lines()),
     Route("POST", "budget_statements.read_file", _l("Preview file"), write_lines(ExpectedResponse.CHECKED)),

@@ -27,8 +27,8 @@ class StatementComparison:
     def __init__(self, before: Sequence[AnyLine], after: Sequence[AnyLine], *, is_instalment: bool) -> None:
         rows = compare_statements(before, after)
         self.before, self.after = (sum(line.amount for line in lines) for lines in (before, after))
-        self.pairs = len(before) + len(after) - len(rows)
-        self.largest = max((max(row.before or 0, row.after or 0) for row in rows), default=0)
+        self.paired_line_count = len(before) + len(after) - len(rows)
+        self.largest_amount = max((max(row.before or 0, row.after or 0) for row in rows), default=0)
         self.differences = {change: [row.difference for row in rows if row.change is change] for change in LineChange}
         self.labels = {change: (str(label), style) for change, (label, style) in CHANGES.items()}
         if is_instalment:

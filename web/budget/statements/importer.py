@@ -16,7 +16,7 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.budget.layout import writable_frame
+from web.budget.layout import load_writable_year
 from web.budget.ledger.entry_form import transfers_field
 from web.budget.statements import labels
 from web.budget.statements.comparison import StatementComparison, statement_label
@@ -31,8 +31,8 @@ from web.imports.importer import ImportPage, TableImporter
 from web.imports.pages import reasons_workbook
 from workflows.budget.ledger import imports
 from workflows.budget.ledger.command_support import writable_year
-from workflows.budget.ledger.funds import last_transfer
-from workflows.budget.ledger.lines import current_statements, lines_of
+from workflows.budget.ledger.funds import last_transfer_id
+from workflows.budget.ledger.lines import current_statements, load_statement_lines
 from workflows.budget.ledger.states import StatementKind
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.readers.findings import Code
@@ -48,7 +48,7 @@ class BudgetImporter(TableImporter):
     title = _l("Import a budget file")
 
     def __init__(self, read: Reading, year_id: int) -> None:
-        frame = writable_frame(read, year_id)
+        frame = load_writable_year(read, year_id)
         self.year_id = year_id
         self.scope = str(year_id)
         self.province = frame.year.unit
@@ -89,11 +89,11 @@ class BudgetImporter(TableImporter):
         )
         replaces = base is not None and base.kind == stage
         compared = StatementComparison(
-            [assigned.line for assigned in lines_of(read.session, base)] if base else [],
+            [assigned.line for assigned in load_statement_lines(read.session, base)] if base else [],
             imports.paired_lines(read.session, stored, related),
             is_instalment=stage is StatementKind.ALLOTMENT and not replaces,
         )
-        has_transfers = stage is StatementKind.ALLOTMENT and bool(last_transfer(read.session, self.year_id))
+        has_transfers = stage is StatementKind.ALLOTMENT and bool(last_transfer_id(read.session, self.year_id))
         values = {"as_of": bangkok_date(read.now), "includes_transfers": True}
         context = {
             "compared": compared,
@@ -105,7 +105,7 @@ class BudgetImporter(TableImporter):
 
     def accepts_details(self, read: Reading) -> bool:
         """Validate the preview's fields, which `apply` or the next `preview` then uses."""
-        has_transfers = bool(last_transfer(read.session, self.year_id))
+        has_transfers = bool(last_transfer_id(read.session, self.year_id))
         self._details = _details_form(read, has_transfers=has_transfers).submit({}, request.form.to_dict(flat=False))
         return not self._details.errors
 

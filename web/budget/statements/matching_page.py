@@ -12,14 +12,14 @@ from typing import Final
 
 from flask import render_template, request
 
-from web.budget.layout import year_frame
+from web.budget.layout import load_readable_year
 from web.budget.statements import labels
 from web.budget.statements.importer import BudgetImporter
 from web.core.composition import reading
 from web.core.pagination import int_cursor, offset_page
 from workflows.budget.ledger.imports import STAGES
-from workflows.budget.ledger.lines import current_statements, lines_of
-from workflows.budget.ledger.matching.groups import alternatives, group_lines
+from workflows.budget.ledger.lines import current_statements, load_statement_lines
+from workflows.budget.ledger.matching.groups import alternative_targets, group_lines
 from workflows.budget.ledger.matching.suggestions import load_match_targets
 from workflows.budget.ledger.states import ProjectState, StatementKind
 
@@ -46,12 +46,12 @@ def sent_versions() -> dict[int, int]:
 def matching_page(year_id: int) -> str:
     """Render the matching page. After a rejected save, the planner's selection is kept."""
     with reading() as read:
-        frame = year_frame(read, year_id)
+        frame = load_readable_year(read, year_id)
         current = current_statements(read.session, [year_id])[year_id]
         kinds = [kind for kind in MATCHED_KINDS if kind in current]
         preferred_kinds = (request.values.get("kind", ""), StatementKind.ACT, StatementKind.ALLOTMENT, *kinds)
         statement = next((current[kind] for kind in preferred_kinds if kind in kinds), None)
-        lines = lines_of(read.session, statement) if statement else []
+        lines = load_statement_lines(read.session, statement) if statement else []
         targets = load_match_targets(read.session, year_id, lines)
         offered = [target for target in targets if frame.may_write and target.activity.state == ProjectState.ACTIVE]
         groups = group_lines(lines, offered, int_cursor("edit"))
@@ -64,12 +64,15 @@ def matching_page(year_id: int) -> str:
             words=labels,
             kinds=kinds,
             statement=statement,
-            groups=[(group, alternatives(group, offered) if group.is_open else []) for group in page.slice(groups)],
+            groups=[
+                (group, alternative_targets(group, offered) if group.needs_matching else [])
+                for group in page.slice(groups)
+            ],
             page=page,
             ticked=set(request.form.getlist("match")) if request.method == "POST" else None,
             targets={target.activity.id: target for target in targets},
             remainders=[member.remainder for member in lines if member.remainder],
-            unfunded=[target for target in targets if target.is_planned and not target.assigned],
+            unfunded=[target for target in targets if target.is_planned and not target.assigned_satang],
             next_stage=next(iter(STAGES[latest + 1 :]), None),
-            endings=BudgetImporter.endings,
+            endings=BudgetImporter.file_extensions,
         )

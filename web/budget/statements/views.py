@@ -13,7 +13,7 @@ from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
-from web.budget.layout import writable_frame, year_frame
+from web.budget.layout import load_readable_year, load_writable_year
 from web.budget.statements import labels
 from web.budget.statements.comparison import StatementComparison, statement_label
 from web.budget.statements.importer import BudgetImporter
@@ -26,14 +26,14 @@ from web.imports import flow, pages
 from workflows.budget.ledger.command_support import MAX_TEXT
 from workflows.budget.ledger.errors import BudgetChanged
 from workflows.budget.ledger.imports import stage_of, stage_statements
-from workflows.budget.ledger.lines import AssignedLine, Portion, current_statements, lines_of
-from workflows.budget.ledger.matching.commands import add_project_for, confirm_matches, statement_containing_line
+from workflows.budget.ledger.lines import AssignedLine, Portion, current_statements, load_statement_lines
+from workflows.budget.ledger.matching.commands import add_project_for_line, confirm_matches, statement_containing_line
 from workflows.budget.ledger.matching.groups import proposed_shares
 from workflows.budget.ledger.matching.suggestions import ActivityMatcher, MatchTarget, load_match_targets
 from workflows.budget.ledger.shares import confirm_shares
 from workflows.budget.ledger.states import StatementKind
 from workflows.core.money import format_baht
-from workflows.imports.readers.values.amounts import is_blank_cell, typed_money
+from workflows.imports.readers.values.amounts import is_blank_cell, parse_typed_money
 from workflows.imports.readers.vocabulary.budget_names import folded
 
 _MAX_OTHER_ACTIVITIES: Final = 30
@@ -63,12 +63,12 @@ class SplitForm:
             form_data = {
                 f"share-{key}": format_baht(satang) for key, satang in proposed_shares(assigned, lines, targets).items()
             }
-        self.typed = {
+        self.share_texts = {
             key: text for key in self._targets if not is_blank_cell(text := form_data.get(f"share-{key}", ""))
         }
         self.query = form_data.get("q", "")[:100]
         self.version = form_data.get("version", str(assigned.version))
-        amounts = {key: _parse_share(text, assigned.line.amount) for key, text in self.typed.items()}
+        amounts = {key: _parse_share(text, assigned.line.amount) for key, text in self.share_texts.items()}
         # The form does not show what an activity has committed and paid, so saving keeps those figures.
         self.shares = {
             key: assigned.portions.get(key, Portion(0))._replace(amount=satang)
@@ -89,7 +89,7 @@ class SplitForm:
 
         The filled and suggested activities come first, followed by others that match the search.
         """
-        leading_ids = dict.fromkeys([*self.typed, *self.assigned.shares, *self.reasons])
+        leading_ids = dict.fromkeys([*self.share_texts, *self.assigned.shares, *self.reasons])
         search_terms = [folded(word) for word in self.query.split()]
         others = [
             target
@@ -112,7 +112,7 @@ def _parse_share(text: str, line_amount: int) -> int | None:
 
     The shares of a reversal are always negative, even if typed without a minus sign. Other shares cannot be.
     """
-    satang = typed_money(text)
+    satang = parse_typed_money(text)
     if satang is None or satang < 0 <= line_amount:
         return None
     return -abs(satang) if line_amount < 0 else satang
@@ -148,7 +148,7 @@ def apply(year_id: int, import_id: int) -> Response | tuple[str, int]:
         statement = current_statements(read.session, [year_id])[year_id].get(stage_of(stored))
         if stored.is_preview or statement is None or statement.file_sha256 != stored.sha256:
             return result
-        if not any(line.remainder for line in lines_of(read.session, statement)):
+        if not any(line.remainder for line in load_statement_lines(read.session, statement)):
             return result
         flash(_("The file has been imported. Confirm which activities its lines pay for."), "done")
         return _redirect_to_matching(year_id, statement.kind)
@@ -159,7 +159,7 @@ def apply(year_id: int, import_id: int) -> Response | tuple[str, int]:
 def comparison(year_id: int) -> str:
     """Compare two statements, by default the last two."""
     with reading() as read:
-        frame = year_frame(read, year_id)
+        frame = load_readable_year(read, year_id)
         compared = None
         statements = stage_statements(read.session, year_id)
         pair = [
@@ -167,7 +167,9 @@ def comparison(year_id: int) -> str:
             for name, default in zip(("before", "after"), statements[-2:], strict=False)
         ]
         if pair[1:]:
-            before, after = ([assigned.line for assigned in lines_of(read.session, statement)] for statement in pair)
+            before, after = (
+                [assigned.line for assigned in load_statement_lines(read.session, statement)] for statement in pair
+            )
             compared = StatementComparison(
                 before, after, is_instalment=pair[0].kind != pair[1].kind == StatementKind.ALLOTMENT
             )
@@ -194,7 +196,7 @@ def matching(year_id: int) -> str:
 def confirm(year_id: int) -> Response | tuple[str, int]:
     """Confirm the selected suggestions."""
     with reading() as read:
-        writable_frame(read, year_id)
+        load_writable_year(read, year_id)
     matches = sent_matches()
     try:
         transact(lambda uow: confirm_matches(uow, year_id, matches, sent_versions()))
@@ -238,7 +240,7 @@ def add_project(year_id: int, line_id: int) -> Response:
     """Create a project for a budget line that the action plan does not have."""
     with reading() as read:
         kind = _split_form(read, year_id, line_id, {})[1]
-    transact(lambda uow: add_project_for(uow, year_id, line_id, request.form.get("name", "")))
+    transact(lambda uow: add_project_for_line(uow, year_id, line_id, request.form.get("name", "")))
     flash(_("The project has been added. Enter its responsible office on its page."), "done")
     return _redirect_to_matching(year_id, kind)
 
@@ -247,7 +249,7 @@ def _split_form(
     read: Reading, year_id: int, line_id: int, form_data: Mapping[str, str] | None
 ) -> tuple[SplitForm, str]:
     """Return the form of a line, and the kind of its statement."""
-    writable_frame(read, year_id)
+    load_writable_year(read, year_id)
     statement, by_id = statement_containing_line(read.session, year_id, line_id)
     lines = list(by_id.values())
     return SplitForm(by_id[line_id], lines, load_match_targets(read.session, year_id, lines), form_data), statement.kind
@@ -258,7 +260,7 @@ def _split_page(year_id: int, line_id: int, form_data: Mapping[str, str] | None)
         form, kind = _split_form(read, year_id, line_id, form_data)
         return render_template(
             "budget/statements/split.html",
-            frame=year_frame(read, year_id),
+            frame=load_readable_year(read, year_id),
             tab="budget_statements.matching",
             words=labels,
             form=form,

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import click
 
-from web.cli.output import print_as_json, print_line, stages
+from web.cli.output import print_as_json, print_line, stage_progress
 
 
 @click.command("backup", short_help="Back up the database and uploads to one file.")
@@ -27,8 +27,8 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool) -> None:
     """
     from engine import SystemClock
     from web.administration.backups.create import make_backup
-    from web.administration.backups.nightly_folder import drop_old, new_backup_path
-    from web.cli.context import become_service, read_settings, report_database
+    from web.administration.backups.nightly_folder import delete_old_backups, new_backup_path
+    from web.cli.context import read_settings, report_database, switch_to_service_account
     from web.core.config.databases import url_without_pooler
 
     settings = read_settings()
@@ -37,10 +37,10 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool) -> None:
         folder = settings.backup_dir
         if folder is None:
             raise click.UsageError("Expected a FILE, or the folder of the nightly backups in SAANPHAEN_BACKUP_DIR.")
-        become_service(settings)
+        switch_to_service_account(settings)
         file = new_backup_path(folder, SystemClock().now())
     url = url_without_pooler(settings.database_url, settings.database_server)
-    with stages() as report_progress:
+    with stage_progress() as report_progress:
         backup = make_backup(
             file.absolute(), database_url=url, data_dir=settings.data_dir, report_progress=report_progress
         )
@@ -61,7 +61,7 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool) -> None:
     for name in backup.manifest.altered:
         _print_problem(f"uploaded file {name}: its bytes are not those that were uploaded.")
     if folder is not None and backup.manifest.is_sound:
-        for path in drop_old(folder, keep=settings.backups_kept):
+        for path in delete_old_backups(folder, keep=settings.backups_kept):
             click.echo(f"Removed, since {settings.backups_kept} later ones are good: {path}", err=True)
     ctx.exit(0 if backup.manifest.is_sound else 1)
 

@@ -26,10 +26,10 @@ def upgrade(revision: str) -> None:
     from engine import current_revision, has_only_engine_tables, head_revision
     from engine import upgrade as upgrade_schema
     from web.cli.context import read_settings
-    from web.core.config.databases import make_folder
+    from web.core.config.databases import create_sqlite_folder
 
     url = _database_url()
-    make_folder(url)
+    create_sqlite_folder(url)
     with _connect(url) as database:
         embedded = has_only_engine_tables(database)
         before = None if embedded else current_revision(database)
@@ -74,9 +74,9 @@ def downgrade(revision: str) -> None:
 def current(ctx: click.Context) -> None:
     """Show the database's schema revision and the one this version needs. Exit with status 1 if they differ."""
     from engine import head_revision
-    from web.core.config.databases import revision_at
+    from web.core.config.databases import read_schema_revision
 
-    installed = revision_at(_database_url())
+    installed = read_schema_revision(_database_url())
     required = head_revision()
     print_line(f"database {installed or 'empty'}")
     print_line(f"product  {required}")

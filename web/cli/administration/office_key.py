@@ -108,11 +108,11 @@ def certificate_facts(certificate: SealCertificate, now: dt.datetime) -> dict[st
 @contextmanager
 def _seal_to_change(*, replace: bool) -> Iterator[OfficeSeal]:
     """Yield the office seal as the service account. Fail if a key exists and `replace` is not set."""
-    from web.cli.context import become_service, open_installation, read_settings
+    from web.cli.context import open_installation, read_settings, switch_to_service_account
     from web.plans.seals.office_seal import office_seal
 
     settings = read_settings()
-    become_service(settings)
+    switch_to_service_account(settings)
     with open_installation() as engine:
         if settings.office_key_file.exists() and not replace:
             raise click.ClickException(

@@ -59,7 +59,9 @@ def export(*, person: str, named: bool, also: tuple[str, ...], out: Path, reason
         with engine.reading() as read:
             descriptor = os.open(out, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
             with os.fdopen(descriptor, "w", encoding="utf-8") as file:
-                for chunk in export_chunks(read.session, subject, read.now, texts=True, progress=report_progress):
+                for chunk in export_chunks(
+                    read.session, subject, read.now, include_mentions=True, progress=report_progress
+                ):
                     file.write(chunk)
     total_rows = sum(row_counts.values())
     print_line(f"{out}: {total_rows} rows of the person in {len(row_counts)} tables, and the texts that name them.")
@@ -142,15 +144,15 @@ def _subject_finder(person: str, also: tuple[str, ...], *, named: bool) -> Calla
     from web.administration.privacy.person import find_subject, named_subject
 
     if named:
-        return lambda _session: named_subject(person, also=also)
-    return lambda session: find_subject(session, person, also=also)
+        return lambda _session: named_subject(person, other_names=also)
+    return lambda session: find_subject(session, person, other_names=also)
 
 
 def _print_preview(impact: Any) -> None:
     """Print what anonymisation would do to the person's rows in each table (`shares`)."""
     rows = [
-        (share.table, share.rows, "stays by law" if share in impact.stays else share.treatment)
-        for share in impact.shares
+        (share.table, share.rows, "stays by law" if share in impact.rows_kept_by_law else share.treatment)
+        for share in impact.affected_rows
     ]
     print_table("", ("table", "rows", "what becomes of them"), rows, right=("rows",))
     if impact.subject.names:

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import click
 
-from web.cli.output import print_line, stages
+from web.cli.output import print_line, stage_progress
 
 
 @click.command("restore", short_help="Restore a backup.")
@@ -39,7 +39,7 @@ def command(*, file: Path, force: bool, despite_audit: bool) -> None:
             " lost machine there, with anchors.pem, or begin anew by `saanphaen init` and restore with --force."
         )
     url = url_without_pooler(settings.database_url, settings.database_server)
-    with stages() as report_progress:
+    with stage_progress() as report_progress:
         restored = restore_backup(
             file.absolute(),
             database_url=url,

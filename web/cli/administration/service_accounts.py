@@ -111,11 +111,11 @@ def revoke(*, name: str, as_json: bool) -> None:
 
 def _describe_account(account: ServiceAccount, now: dt.datetime) -> dict[str, Any]:
     from workflows.administration.service_accounts.commands import LIST_FIELDS
-    from workflows.administration.service_accounts.queries import last_day_of, state_of
+    from workflows.administration.service_accounts.queries import last_valid_day, service_account_state
 
     return {
         **{name: getattr(account, name) for name in ("id", "name", "unit", "responsible", "created_by", "revoked_by")},
         **{name: getattr(account, name).splitlines() for name in ("scopes", *LIST_FIELDS)},
-        "last_day": last_day_of(account).isoformat(),
-        "state": state_of(account, now),
+        "last_day": last_valid_day(account).isoformat(),
+        "state": service_account_state(account, now),
     }

@@ -227,7 +227,7 @@ def list_sessions(login: str) -> None:
                 f"{row.last_seen_at:%Y-%m-%d %H:%M}Z",
                 row.address,
                 row.browser or "?",
-                sessions.reason_of(row, read.now, settings) or "open",
+                sessions.end_reason_of(row, read.now, settings) or "open",
             )
             for row in (*active_sessions, *ended_sessions)
         ]
@@ -286,7 +286,7 @@ def list_waiting() -> None:
                 row.key.partition(":")[0],
                 login or ("" if row.address else "(no such account)"),
                 row.address,
-                lockout.minutes_of(row.free_at - read.now),
+                lockout.wait_in_minutes(row.free_at - read.now),
             )
             for row, login in lockout.blocked_buckets(read.session, read.now)
         ]

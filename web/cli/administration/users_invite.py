@@ -1,6 +1,6 @@
 """`saanphaen users invite` and `send-link`: email or print the links with which people set a password.
 
-An `Admission` is one person's newly issued link. A slip is a link that is printed instead of emailed. The parameter
+An `IssuedLink` is one person's newly issued link. A slip is a link that is printed instead of emailed. The parameter
 `form` is the format in which links are printed, or None to email them.
 """
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
     from engine import ProcessEngine, UnitOfWork
     from web.core.config.settings import Settings
-    from web.organization.accounts.invites.invitations import Admission
+    from web.organization.accounts.invites.invitations import IssuedLink
     from web.organization.accounts.invites.invitees import Invitee
 
 _BATCH_SIZE: Final = 100
@@ -58,13 +58,15 @@ def invite(
 
     if bool(people) == (area is not None):
         raise click.UsageError("Expected people or --area, one of them.")
-    settings = read_settings(signs=form is None and not dry_run)
+    settings = read_settings(needs_secret_key=form is None and not dry_run)
     if not dry_run:
         _check_delivery_settings(settings, form)
     with open_installation() as engine:
         with engine.reading() as read:
             invitees = _select_invitees(read, people, area, again=again)
-        reachable = [invitee for invitee in invitees if form is not None or invitee.can_be_emailed(shared=shared)]
+        reachable = [
+            invitee for invitee in invitees if form is not None or invitee.can_be_emailed(allow_shared_address=shared)
+        ]
         admitted = [] if dry_run else _invite(engine, reachable, settings, by_mail=form is None)
         _print_links(engine, admitted, settings, form)
     skipped = [invitee for invitee in invitees if invitee not in reachable]
@@ -96,7 +98,7 @@ def send_link(*, login: str, form: str | None) -> None:
     from web.organization.accounts.sign_in_names import find_account
     from workflows.notifications.kinds import AccountChangeKind
 
-    settings = read_settings(signs=form is None)
+    settings = read_settings(needs_secret_key=form is None)
     _check_delivery_settings(settings, form)
     with open_installation() as engine:
         with engine.unit_of_work() as uow:
@@ -119,12 +121,12 @@ def send_link(*, login: str, form: str | None) -> None:
 
 def _check_delivery_settings(settings: Settings, link_format: str | None) -> None:
     """Check that links have a site URL, and that email is configured unless they are printed."""
-    from web.core.outbound.host_resolution import opens_here_only
+    from web.core.outbound.host_resolution import is_local_only_url
     from web.organization.accounts.invites.link_emails import has_mail
 
     if not settings.site_url:
         raise click.ClickException("Expected SAANPHAEN_SITE_URL, to which links lead, but it is not set.")
-    if opens_here_only(settings.site_url):
+    if is_local_only_url(settings.site_url):
         click.echo(
             f"Nobody else can open {settings.site_url}, where these links lead: set SAANPHAEN_SITE_URL.", err=True
         )
@@ -174,14 +176,14 @@ def _find_person_id(session: Session, identifier: str) -> str:
     return person_ids[0]
 
 
-def _invite(engine: ProcessEngine, people: Sequence[Invitee], settings: Settings, *, by_mail: bool) -> list[Admission]:
+def _invite(engine: ProcessEngine, people: Sequence[Invitee], settings: Settings, *, by_mail: bool) -> list[IssuedLink]:
     """Invite people in batches of one transaction each, so that an interrupted command can be run again."""
     from web.organization.accounts.account_log import AccountActionKind, log_account_action
     from web.organization.accounts.credentials.one_time_links import Purpose
     from web.organization.accounts.invites.invitations import invite as invite_people
     from web.organization.accounts.invites.link_emails import queue_link_emails
 
-    admitted: list[Admission] = []
+    admitted: list[IssuedLink] = []
     with progress("Inviting") as report_progress:
         for start in range(0, len(people), _BATCH_SIZE):
             with engine.unit_of_work() as uow:
@@ -196,7 +198,7 @@ def _invite(engine: ProcessEngine, people: Sequence[Invitee], settings: Settings
 
 
 def _print_links(
-    engine: ProcessEngine, admitted: Sequence[Admission], settings: Settings, link_format: str | None
+    engine: ProcessEngine, admitted: Sequence[IssuedLink], settings: Settings, link_format: str | None
 ) -> None:
     """Print each person's link and account name. The links cannot be retrieved later."""
     if link_format is None or not admitted:
@@ -211,7 +213,7 @@ def _print_links(
         print_line(f"{name}\n  {position}\n  {url}\n  signs in as {account}; once, until {until}\n")
 
 
-def _link_rows(engine: ProcessEngine, admitted: Sequence[Admission], settings: Settings) -> Iterable[tuple[str, ...]]:
+def _link_rows(engine: ProcessEngine, admitted: Sequence[IssuedLink], settings: Settings) -> Iterable[tuple[str, ...]]:
     from web.organization.accounts.credentials.one_time_links import one_time_link_url
     from web.organization.accounts.invites.invitees import positions_of
     from workflows.core.calendar import day_of

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from web.cli.doctor.findings import DoctorFinding, good, warning
 from workflows.core.calendar import day_of
-from workflows.core.calendar.gaps import known_until, new_shipped_holidays
+from workflows.core.calendar.gaps import holidays_known_until, new_shipped_holidays
 
 _NOTICE: Final = dt.timedelta(days=60)
 
@@ -19,7 +19,7 @@ _NOTICE: Final = dt.timedelta(days=60)
 def holiday_calendar(session: Session, now: dt.datetime) -> Iterator[DoctorFinding]:
     """Warn when the known holidays are about to run out, or when an upgrade has holidays not yet imported."""
     today = day_of(now)
-    last_day = known_until(session, today)
+    last_day = holidays_known_until(session, today)
     date = last_day.isoformat()
     if last_day - today < _NOTICE:
         message = _l(

@@ -31,7 +31,7 @@ from web.cli.doctor.permissions import certificates
 from web.core.config.service_files import installation_command
 from web.core.config.settings import Settings
 from web.core.config.settings_file import SettingsFile
-from web.core.config.system_user import own_account, unreadable_program
+from web.core.config.system_user import effective_user_name, unreadable_program
 
 _COMMAND: Final = re.compile(r"(?<=`)saanphaen(?= )")
 _MACHINE_CHECKS: Final[tuple[Callable[[Settings], DoctorFinding], ...]] = (
@@ -50,7 +50,7 @@ _MACHINE_CHECKS: Final[tuple[Callable[[Settings], DoctorFinding], ...]] = (
 )
 
 
-def examine(settings: Settings, file: SettingsFile | None = None) -> Iterator[DoctorFinding]:
+def check_installation(settings: Settings, file: SettingsFile | None = None) -> Iterator[DoctorFinding]:
     """Check an installation with the permissions of the current system account."""
     # `own_file` is the installation's settings file, unless that is the machine's default one.
     own_file = settings.own_file
@@ -70,7 +70,7 @@ def _add_settings_option(message: LazyString | str, own_file: Path) -> str:
 def _run_checks(settings: Settings, file: SettingsFile | None) -> Iterator[DoctorFinding]:
     unreadable_path = unreadable_program()
     if unreadable_path is not None:  # no other check can run
-        placeholders = {"account": own_account(), "file": str(unreadable_path)}
+        placeholders = {"account": effective_user_name(), "file": str(unreadable_path)}
         yield failing(
             "program", _l("The account %(account)s may not read %(file)s, a part of the program.", **placeholders)
         )

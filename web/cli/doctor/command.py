@@ -51,9 +51,9 @@ def command(
     Exit status: 0 if all checks pass, 3 if there are only warnings, 1 if a check fails.
     """
     from web.cli.context import read_settings, report_database, settings_file
-    from web.cli.doctor.checks import examine
-    from web.cli.doctor.findings import worst
-    from web.core.config.system_user import acting_as, own_account, owner_of_first
+    from web.cli.doctor.checks import check_installation
+    from web.cli.doctor.findings import worst_status
+    from web.core.config.system_user import acting_as, effective_user_name, owner_of_first
 
     settings = read_settings()
     file = settings_file()
@@ -62,12 +62,12 @@ def command(
         report_database(settings.database_url)
     with acting_as(_resolve_account(account) if account else service):
         if not quiet:
-            click.echo(f"Account: {own_account()}", err=True)
-        findings = list(examine(settings, file))
+            click.echo(f"Account: {effective_user_name()}", err=True)
+        findings = list(check_installation(settings, file))
         if by_mail or always:
             with use_language(language):
                 _email_findings(settings, findings, always=always)
-    status = worst(findings)
+    status = worst_status(findings)
     with use_language(language):
         results = [
             {
@@ -126,11 +126,11 @@ def _email_findings(settings: Settings, findings: Sequence[DoctorFinding], *, al
 
 def _resolve_account(name: str) -> struct_passwd:
     """Return the system account named by `--as`. Only root may choose another account than its own."""
-    from web.core.config.system_user import account_named, own_account
+    from web.core.config.system_user import account_named, effective_user_name
 
     account = account_named(name)
     if account is None:
         raise click.BadParameter(f"Expected an account of this machine, but {name!r} is none.", param_hint="--as")
-    if os.geteuid() != 0 and name != own_account():
+    if os.geteuid() != 0 and name != effective_user_name():
         raise click.BadParameter("Expected root: only root may look with the rights of others.", param_hint="--as")
     return account

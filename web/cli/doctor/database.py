@@ -29,8 +29,8 @@ from engine import (
     open_database,
     words_are_indexed,
 )
-from web.administration.audit.anchors.delivery import channels_of
-from web.administration.audit.anchors.latest import is_anything_new, latest_anchor_at, undelivered
+from web.administration.audit.anchors.delivery import anchor_delivery_channels
+from web.administration.audit.anchors.latest import count_undelivered_anchors, has_unanchored_entries, latest_anchor_at
 from web.administration.operations.models import WorkerSign
 from web.administration.operations.restart_advice import NO_ADMINISTRATOR_EMAIL, how_to_start_a_worker
 from web.administration.operations.worker import LATE_AFTER
@@ -42,11 +42,11 @@ from web.cli.doctor.office_key import office_key
 from web.cli.doctor.providers import emergency_account, single_sign_on
 from web.cli.doctor.report_email import addresses_of_administrators
 from web.core.composition import file_store
-from web.core.config.databases import is_read_only, revision_at
+from web.core.config.databases import is_read_only, read_schema_revision
 from web.core.config.settings import Settings
 from web.core.text.notifications import describe_delivery_failure
 from web.organization.accounts.unattended_tasks import find_unattended_tasks
-from workflows.notifications.delivery.log import count_dead, count_refused_deliveries, waiting_since
+from workflows.notifications.delivery.log import count_abandoned_deliveries, count_refused_deliveries, waiting_since
 from workflows.notifications.new_tasks.unsignable import find_unsignable_tasks
 from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.safeguards.last_administrator import administrators
@@ -68,7 +68,7 @@ def check_database(settings: Settings) -> Iterator[DoctorFinding]:
     """Run the database checks. If the database cannot be used, report why and skip the remaining checks."""
     timeout = settings.database_patience.total_seconds()
     try:
-        if revision_at(settings.database_url, timeout=timeout) is None:
+        if read_schema_revision(settings.database_url, timeout=timeout) is None:
             yield failing("database", _l("There is no installation in this database: `saanphaen init` creates one."))
             return
         database = open_database(settings.database_url, patience=timeout)
@@ -240,7 +240,7 @@ def _check_stuck_work(read: UnitOfWork, settings: Settings) -> DoctorFinding:
         if pending_step.is_unreported
     ]
     blocked_task_ids += [task.id for task in find_unsignable_tasks(read)]
-    unattended_count = len(find_unattended_tasks(read, demo=settings.demo, besides=blocked_task_ids))
+    unattended_count = len(find_unattended_tasks(read, demo=settings.demo, excluded_task_ids=blocked_task_ids))
     facts = {"incidents": incidents, "plans": len(blocked_task_ids), "unattended": unattended_count}
     if count := incidents + len(blocked_task_ids):
         return warning("stuck", _l("Steps that are stuck: %(count)s. See the page “Incidents”.", count=count), **facts)
@@ -281,7 +281,7 @@ def _check_report_recipients(session: Session, now: dt.datetime) -> DoctorFindin
 
 def _check_deliveries(session: Session, now: dt.datetime) -> DoctorFinding:
     """Check for notifications that are rejected, abandoned or delayed."""
-    abandoned_count = count_dead(session)
+    abandoned_count = count_abandoned_deliveries(session)
     since = waiting_since(session, now)
     delay = now - since if since is not None else dt.timedelta()
     facts = {"dead_letters": abandoned_count, "oldest_waiting_seconds": round(delay.total_seconds())}
@@ -306,9 +306,9 @@ def _check_deliveries(session: Session, now: dt.datetime) -> DoctorFinding:
 def _check_anchors(session: Session, now: dt.datetime, settings: Settings) -> DoctorFinding:
     """Check that anchors (signed checkpoints of the audit log) are made and sent out on time."""
     latest = latest_anchor_at(session)
-    has_new_entries = is_anything_new(session)
+    has_new_entries = has_unanchored_entries(session)
     age = now - latest if latest is not None else None
-    waiting = undelivered(session, channels_of(settings))
+    waiting = count_undelivered_anchors(session, anchor_delivery_channels(settings))
     facts = {"undelivered": waiting, "age_seconds": None if age is None else round(age.total_seconds())}
     if has_new_entries and age is not None and age > 2 * settings.audit_interval:
         message = _l(

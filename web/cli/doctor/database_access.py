@@ -12,7 +12,7 @@ from engine import DatabaseUnavailable
 from web.cli.doctor.findings import DoctorFinding, failing
 from web.core.config.databases import sqlite_file
 from web.core.config.settings import Settings
-from web.core.config.system_user import own_account
+from web.core.config.system_user import effective_user_name
 
 _TIMEOUT_MARKERS: Final = ("timeout", "Expected an answer")  # from the driver or server, and from the engine
 _SERVER_ERROR_PREFIX: Final = "FATAL:"
@@ -29,7 +29,7 @@ def diagnose_access_error(settings: Settings, error: Exception) -> DoctorFinding
     if not isinstance(error, DatabaseUnavailable) or error.facts.get("reason") != "not_allowed":
         message = _l("The database is not responding: see its file, which SAANPHAEN_DATABASE_URL names, and the disk.")
         return failing("database", message, kind=type(error).__name__)
-    placeholders = {"file": str(path.absolute()), "account": own_account()}
+    placeholders = {"file": str(path.absolute()), "account": effective_user_name()}
     quoted_folder = shlex.quote(str(path.absolute().parent))
     quoted_file = shlex.quote(placeholders["file"])
     placeholders["command"] = f"chown {placeholders['account']}: {quoted_folder} {quoted_file}*"

@@ -42,7 +42,7 @@ def failing(check: str, message: LazyString | str, **facts: object) -> DoctorFin
     return DoctorFinding(check, Status.FAILING, message, facts)
 
 
-def worst(findings: Sequence[DoctorFinding]) -> Status:
+def worst_status(findings: Sequence[DoctorFinding]) -> Status:
     """Return the most severe status among the findings."""
     statuses = {finding.status for finding in findings}
     return next((status for status in (Status.FAILING, Status.WARNING) if status in statuses), Status.GOOD)

@@ -19,11 +19,11 @@ from web.administration.backups.nightly_folder import list_backups
 from web.cli.doctor.findings import DoctorFinding, Status, failing, good, warning
 from web.cli.doctor.permissions import check_access
 from web.core.config.databases import sqlite_file
-from web.core.config.service_files import is_for_workers_alone
-from web.core.config.setting_parsers import MIN_SECRET
+from web.core.config.service_files import runs_only_workers
+from web.core.config.setting_parsers import MIN_SECRET_LENGTH
 from web.core.config.settings import Settings
 from web.core.config.settings_file import SettingsFile
-from web.core.config.system_user import can_access, own_account, permission_fix_command
+from web.core.config.system_user import can_access, effective_user_name, permission_fix_command
 from web.core.http.assets import AssetsMissing, manifest
 from web.notifications.delivery.web_push import PushNotInstalled, PushNotReady, signer
 
@@ -38,7 +38,7 @@ _WEEK_MISSED: Final = dt.timedelta(days=7)
 
 def secret_key(settings: Settings) -> DoctorFinding:
     """Check that the secret key is set, because `serve` does not start without it."""
-    if len(settings.secret_key) < MIN_SECRET:
+    if len(settings.secret_key) < MIN_SECRET_LENGTH:
         return failing(
             "secret_key", _l("There is no secret key: the web server cannot start. `saanphaen secret` makes one.")
         )
@@ -67,7 +67,7 @@ def data_dir(settings: Settings) -> DoctorFinding:
         elif not can_access(_nearest_existing(folder), os.W_OK | os.X_OK):
             raise PermissionError(errno.EACCES, os.strerror(errno.EACCES))
     except OSError as error:
-        placeholders |= {"account": own_account(), "why": str(error.strerror)}
+        placeholders |= {"account": effective_user_name(), "why": str(error.strerror)}
         message = _l("The account %(account)s cannot store uploaded files in %(folder)s: %(why)s.", **placeholders)
         if command := permission_fix_command(folder, as_owner=True) or permission_fix_command(
             settings.data_dir, as_owner=True
@@ -84,7 +84,7 @@ def data_dir(settings: Settings) -> DoctorFinding:
 def settings_file(file: SettingsFile) -> DoctorFinding:
     """Check that the settings file, which contains keys and passwords, is readable but not world-readable."""
     placeholders = {"file": str(file.path)}
-    if finding := check_access("settings_file", file.path, own=True):
+    if finding := check_access("settings_file", file.path, must_own=True):
         return finding
     if file.path.stat().st_mode & stat.S_IRWXO:
         return failing(
@@ -96,12 +96,12 @@ def settings_file(file: SettingsFile) -> DoctorFinding:
 def backups(settings: Settings) -> DoctorFinding:
     """Check the age of the last good backup in the backup folder, and of its off-site copy."""
     folder = settings.backup_dir
-    if is_for_workers_alone(settings.own_file):
+    if runs_only_workers(settings.own_file):
         return good("backups", _l("This machine only runs workers. Another one makes the backups."))
     if folder is None:
         message = _l("No backup folder is set, so backups cannot be checked: see SAANPHAEN_BACKUP_DIR.")
         return warning("backups", message)
-    finding = check_access("backups", folder, own=True) or _last_backup(folder)
+    finding = check_access("backups", folder, must_own=True) or _last_backup(folder)
     if finding.status is not Status.GOOD:
         return finding
     return _check_offsite_copy(settings, folder) or finding
@@ -182,7 +182,7 @@ def push(settings: Settings) -> DoctorFinding:
     """Check that web push messages can be signed, if a key is configured."""
     if settings.push_key is None:
         return good("push", _l("Web push is not set up."), configured=False)
-    if finding := check_access("push", settings.push_key, own=True):
+    if finding := check_access("push", settings.push_key, must_own=True):
         return finding
     try:
         signer(settings.push_key)
@@ -217,14 +217,16 @@ def anchors_key(settings: Settings) -> DoctorFinding:
             "anchors_key",
             _l("No key for the anchors of the audit trail is set: rewriting the whole history would go undetected."),
         )
-    if finding := check_access("anchors_key", settings.audit_key, own=True):
+    if finding := check_access("anchors_key", settings.audit_key, must_own=True):
         return finding
     placeholders = {"file": str(settings.audit_key)}
     try:
         key = SigningKey.read(settings.audit_key)
     except (OSError, InvalidArgument):
         message = _l(
-            "The account %(account)s cannot read the anchors' key %(file)s.", account=own_account(), **placeholders
+            "The account %(account)s cannot read the anchors' key %(file)s.",
+            account=effective_user_name(),
+            **placeholders,
         )
         return failing("anchors_key", message)
     if settings.audit_key.stat().st_mode & (stat.S_IRWXG | stat.S_IRWXO):

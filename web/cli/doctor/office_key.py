@@ -14,7 +14,7 @@ from web.cli.doctor.permissions import check_secret_mode
 from web.core.config.settings import Settings
 from workflows.plans.seals.certificates import certificate_row
 from workflows.plans.seals.errors import KeyRefused
-from workflows.plans.seals.models import OWN, KeyState, SealCertificate
+from workflows.plans.seals.models import OWN_INSTALLATION, KeyState, SealCertificate
 from workflows.plans.seals.office_key import OfficeKey
 
 _CHECK: Final = "office_key"
@@ -34,7 +34,9 @@ def office_key(session: Session, now: dt.datetime, settings: Settings) -> Doctor
         return warning(_CHECK, message, state="unreadable")
     if finding := check_secret_mode(_CHECK, path, mode=0o600):
         return finding
-    certificate = session.get(SealCertificate, (key.fingerprint, OWN)) or certificate_row(key.certificate, now)
+    certificate = session.get(SealCertificate, (key.fingerprint, OWN_INSTALLATION)) or certificate_row(
+        key.certificate, now
+    )
     state = certificate.state(now)
     if state not in {KeyState.ACTIVE, KeyState.REPLACED}:
         message = _l(

@@ -11,21 +11,21 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.cli.doctor.findings import DoctorFinding, failing, good
-from web.core.config.system_user import own_account, permission_fix_command
+from web.core.config.system_user import effective_user_name, permission_fix_command
 
 _CERTIFICATE_VARIABLES: Final = ("REQUESTS_CA_BUNDLE", "SSL_CERT_FILE", "PGSSLROOTCERT", "PGSSLCERT", "PGSSLKEY")
 """The environment variables that point libraries to certificate and key files."""
 
 
-def check_access(check: str, path: Path, *, own: bool = False) -> DoctorFinding | None:
+def check_access(check: str, path: Path, *, must_own: bool = False) -> DoctorFinding | None:
     """Return a finding if the current account may not use an existing path, and otherwise None.
 
     Set `must_own` for paths that the account should own: private keys, and folders to which it writes.
     """
-    command = permission_fix_command(path, as_owner=own)
+    command = permission_fix_command(path, as_owner=must_own)
     if not command:
         return None
-    placeholders = {"account": own_account(), "file": str(path), "command": command}
+    placeholders = {"account": effective_user_name(), "file": str(path), "command": command}
     return failing(
         check,
         _l("The account %(account)s may not use %(file)s. As root: `%(command)s`", **placeholders),

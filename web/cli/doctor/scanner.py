@@ -8,7 +8,7 @@ from web.cli.doctor.findings import DoctorFinding, failing, good, warning
 from web.core.config.settings import Settings
 from workflows.core.files.errors import ScannerUnavailable
 from workflows.core.files.virus_scan import ClamAv
-from workflows.core.files.virus_scan_check import ScannerVerdict, try_depth, try_size
+from workflows.core.files.virus_scan_check import ScannerVerdict, probe_depth_limit, probe_size_limit
 
 _MEGABYTE = 1024 * 1024
 _SMALL_FILE_BYTES = 1024  # a scanner that misses the test signature at this size lacks virus definitions
@@ -32,15 +32,15 @@ def virus_scanner(settings: Settings) -> DoctorFinding:
 def _check_detection(scanner: ClamAv, settings: Settings) -> DoctorFinding:
     """Check the scanner with test files that it should detect. `PASSED` means that it let one through."""
     limit = settings.largest_file
-    if try_size(scanner, _SMALL_FILE_BYTES) is ScannerVerdict.PASSED:
+    if probe_size_limit(scanner, _SMALL_FILE_BYTES) is ScannerVerdict.PASSED:
         message = _l(
             "The virus scanner does not detect the standard test file: its virus definitions are missing or old. Run "
             "`freshclam`, then `systemctl restart clamav-daemon`."
         )
         return failing("virus_scanner", message, configured=True, limit=limit)
-    below = try_size(scanner, limit)
-    above = try_size(scanner, limit + 1)
-    deep = try_depth(scanner)
+    below = probe_size_limit(scanner, limit)
+    above = probe_size_limit(scanner, limit + 1)
+    deep = probe_depth_limit(scanner)
     facts = {"configured": True, "limit": limit, "below": str(below), "above": str(above), "deep": str(deep)}
     placeholders = {"size": f"{limit / _MEGABYTE:,.1f}".removesuffix(".0")}
     if below is not ScannerVerdict.FOUND:

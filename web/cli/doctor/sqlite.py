@@ -9,7 +9,7 @@ from flask_babel import lazy_gettext as _l
 from engine import sqlite3
 from web.cli.doctor.findings import DoctorFinding, failing, good, warning
 from web.core.config.databases import sqlite_file
-from web.core.config.disks import is_shared, kind_of_disk
+from web.core.config.disks import is_on_shared_disk, kind_of_disk
 from web.core.config.settings import Settings
 
 # the fix and its backports: sqlite.org/wal.html#walresetbug
@@ -24,7 +24,7 @@ def file_of_sqlite(settings: Settings) -> DoctorFinding:
     kind = kind_of_disk(file.absolute())
     facts = {"version": sqlite3.sqlite_version, "disk": kind, "wal_reset_fault": has_wal_reset_fault()}
     placeholders = {"file": str(file.absolute()), "kind": kind, "version": sqlite3.sqlite_version}
-    if is_shared(file.absolute()):
+    if is_on_shared_disk(file.absolute()):
         message = _l(
             "The database %(file)s is on a shared disk (%(kind)s), where it can be damaged: move it.", **placeholders
         )

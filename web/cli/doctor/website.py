@@ -12,9 +12,9 @@ from flask_babel import lazy_gettext as _l
 
 from web.administration.operations.restart_advice import how_to_start_web_server
 from web.cli.doctor.findings import DoctorFinding, failing, good, warning
-from web.core.config.service_files import is_for_workers_alone
+from web.core.config.service_files import runs_only_workers
 from web.core.config.settings import Settings
-from web.core.outbound.host_resolution import opens_here_only
+from web.core.outbound.host_resolution import is_local_only_url
 from web.core.outbound.http_client import HttpResponse, NoAnswer, request
 
 _CONNECT_TIMEOUT: Final = 5  # seconds
@@ -35,7 +35,7 @@ def website(settings: Settings) -> DoctorFinding:
         connection.request("GET", "/healthz")
         body = connection.getresponse().read(_MAX_RESPONSE_BYTES)
     except (OSError, HTTPException) as error:
-        if is_for_workers_alone(settings.own_file):
+        if runs_only_workers(settings.own_file):
             return good("website", _l("This machine only runs workers. The web server runs elsewhere."), **placeholders)
         message = _l(
             "The web server is not responding at %(address)s. %(how)s",
@@ -66,12 +66,12 @@ def site_url(settings: Settings) -> DoctorFinding:
     placeholders = {"address": settings.site_url}
     if not settings.site_url:
         return good("site_url", _l("No site URL is set, so messages contain no links."))
-    if opens_here_only(settings.site_url):
+    if is_local_only_url(settings.site_url):
         message = _l(
             "Links lead to %(address)s, which works only on this machine: see SAANPHAEN_SITE_URL.", **placeholders
         )
         return warning("site_url", message)
-    if is_for_workers_alone(settings.own_file):
+    if runs_only_workers(settings.own_file):
         return good("site_url", _l("Links lead to %(address)s.", **placeholders))
     try:
         response = _request_health(settings.site_url, _response_timeout(settings))

@@ -30,9 +30,9 @@ class _Year(click.IntRange):
     @override
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
         """Convert a year to the Buddhist Era. For example, 69 and 2026 both become 2569."""
-        from workflows.core.thai import whole_year
+        from workflows.core.thai import expand_short_year
 
-        year = whole_year(click.INT.convert(value, param, ctx))
+        year = expand_short_year(click.INT.convert(value, param, ctx))
         return super().convert(to_buddhist_year(year) if to_buddhist_year(year) in _YEARS else year, param, ctx)
 
 
@@ -244,7 +244,7 @@ def _apply_change(
                 impact = preview(read.session, change, areas_of=areas_of, now=read.now)
             for deadline in impact.moved:
                 print_line(f"{deadline.unit} {deadline.name}: {day_of(deadline.old_due)} -> {day_of(deadline.due)}")
-            print_line(f"{len(impact.moved)} of {impact.looked_at} open due dates would move; nothing was changed.")
+            print_line(f"{len(impact.moved)} of {impact.checked_count} open due dates would move; nothing was changed.")
             return
         with engine.unit_of_work() as uow:
             recalculation = announce(uow, change, note=note)
@@ -274,24 +274,25 @@ def _recalculate(engine: ProcessEngine, revision: int, total: int) -> int:
 
 def _existing_holidays() -> set[tuple[dt.date, str, str]]:
     from web.cli.context import open_installation
-    from workflows.core.calendar.queries import holidays_of
+    from workflows.core.calendar.queries import holidays_between
     from workflows.deadlines.recalculation.commands import FIRST_DAY, LAST_DAY
 
     with open_installation() as engine, engine.reading() as read:
         return {
-            (holiday.date, holiday.area, holiday.name) for holiday in holidays_of(read.session, FIRST_DAY, LAST_DAY)
+            (holiday.date, holiday.area, holiday.name)
+            for holiday in holidays_between(read.session, FIRST_DAY, LAST_DAY)
         }
 
 
 def _read_year(year: int, area: str, *, fiscal: bool) -> list[StoredHoliday]:
     from web.cli.context import open_installation
-    from workflows.core.calendar import year_of
-    from workflows.core.calendar.queries import holidays_of
+    from workflows.core.calendar import year_date_range
+    from workflows.core.calendar.queries import holidays_between
     from workflows.organization.geography import areas_of_place
 
-    first, last = year_of(year, fiscal=fiscal)
+    first, last = year_date_range(year, fiscal=fiscal)
     with open_installation() as engine, engine.reading() as read:
-        return holidays_of(read.session, first, last, areas_of_place(area) if area else ())
+        return holidays_between(read.session, first, last, areas_of_place(area) if area else ())
 
 
 def _as_json(holiday: StoredHoliday) -> dict[str, object]:

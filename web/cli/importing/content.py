@@ -110,10 +110,10 @@ def import_(
         proposal: ListImportProposal | TextProposal
         if kind == "text" or (kind is None and is_document(content, file.name)):
             proposal = _import_text(content, file, plan, dry_run=dry_run)
-            print_text_import(plan, proposal, done=not dry_run, as_json=as_json)
+            print_text_import(plan, proposal, is_applied=not dry_run, as_json=as_json)
         else:
             proposal = _import_list(content, file, plan, kind, confirm=confirm, choices=choices, dry_run=dry_run)
-            print_list_import(proposal, done=not dry_run, as_json=as_json)
+            print_list_import(proposal, is_applied=not dry_run, as_json=as_json)
     click.get_current_context().exit(0 if proposal.is_whole else 1)
 
 
@@ -184,7 +184,7 @@ def export(*, plan: str, file: Path, form: str, edition: int | None) -> None:
     """
     from web.plans.projects.importing.exports import as_sheets
     from workflows.core.spreadsheets import as_workbook
-    from workflows.plans.content.imports.workbook import tables_of
+    from workflows.plans.content.imports.workbook import build_export_sheets
 
     if form.startswith("book-"):
         file.write_bytes(_export_book(plan, edition, form))
@@ -196,7 +196,7 @@ def export(*, plan: str, file: Path, form: str, edition: int | None) -> None:
     if form == "json":
         file.write_bytes(loaded_edition.file)
     else:
-        file.write_bytes(as_workbook(as_sheets(tables_of(loaded_edition.content))))
+        file.write_bytes(as_workbook(as_sheets(build_export_sheets(loaded_edition.content))))
 
 
 @command.command("carry-over")
@@ -299,7 +299,7 @@ def _import_text(content: bytes, file: Path, plan: str, *, dry_run: bool) -> Tex
     from workflows.plans.content.document_reader.reader import read_text
     from workflows.plans.content.imports import chapters
     from workflows.plans.content.imports.applying import preview_text
-    from workflows.plans.content.storage.working_copy import writable
+    from workflows.plans.content.storage.working_copy import get_writable_plan
 
     try:
         text = read_text(content)
@@ -308,7 +308,7 @@ def _import_text(content: bytes, file: Path, plan: str, *, dry_run: bool) -> Tex
     with open_installation() as engine, engine.reading() if dry_run else engine.unit_of_work() as uow:
         if dry_run:
             return preview_text(uow, plan, text, chapters.TextImportChoices())
-        stored = begin_import(uow, ImportKind.TEXT, str(writable(uow, plan).id), file, ParsedFile())
+        stored = begin_import(uow, ImportKind.TEXT, str(get_writable_plan(uow, plan).id), file, ParsedFile())
         if text.images:
             text = store_images(uow, file_store(read_settings()), plan, text)
         proposal = apply_text(uow, stored, plan, text, chapters.TextImportChoices())
@@ -333,7 +333,7 @@ def _import_list(
     from workflows.imports.models import ImportKind
     from workflows.imports.readers.formats.format_detection import open_file
     from workflows.plans.content.imports.applying import frame_for_list, preview_list_import
-    from workflows.plans.content.storage.working_copy import writable
+    from workflows.plans.content.storage.working_copy import get_writable_plan
 
     with open_installation() as engine:
         with engine.reading() as read:
@@ -348,7 +348,7 @@ def _import_list(
             parsed_list = replace(parsed_list, confirmed=confirm)
             if dry_run:
                 return preview_list_import(uow, plan, parsed_list)
-            stored = begin_import(uow, ImportKind.CONTENT, str(writable(uow, plan).id), file, parsed)
+            stored = begin_import(uow, ImportKind.CONTENT, str(get_writable_plan(uow, plan).id), file, parsed)
             proposal = apply_list(uow, stored, plan, parsed_list)
             if proposal.items or proposal.removed:
                 uow.session.add(stored)

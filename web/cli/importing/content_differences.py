@@ -31,7 +31,7 @@ _MARKS: Final = {Edit.KEPT: "{}", Edit.REMOVED: "[-{}-]", Edit.ADDED: "{{+{}+}}"
 
 def print_differences(old: EditionContent, new: EditionContent, settings: Settings, *, as_json: bool) -> None:
     """Print a summary, an assessment of whether the plan's substance changed, and each changed object."""
-    compared = compare_content_files(old.file, new.file, known=new.content)
+    compared = compare_content_files(old.file, new.file, new_content=new.content)
     assessment = assess_substance(compared, settings)
     if as_json:
         before, after = compared.years
@@ -42,7 +42,7 @@ def print_differences(old: EditionContent, new: EditionContent, settings: Settin
                 "new": _edition_as_json(new),
                 "sentences": summarize_changes(compared),
                 "substance": {"changed": assessment.has_changed, "reasons": assessment.reasons},
-                "satang": {**_amounts_as_json(compared.before, compared.after), "years": years},
+                "satang": {**_amounts_as_json(compared.old_total, compared.new_total), "years": years},
                 "changes": [_change_as_json(compared, change) for change in compared.changes],
             }
         )

@@ -36,11 +36,11 @@ from web.plans.projects.importing.word_preview import (
     summarise_text_import,
 )
 from workflows.core.money import format_baht
-from workflows.plans.content.checks.findings import ContentFinding, by_weight, findings_of
+from workflows.plans.content.checks.findings import ContentFinding, by_budget_impact, list_open_findings
 from workflows.plans.content.imports.chapters import TextProposal
 from workflows.plans.content.imports.lines import Doubt, Guess, ImportOutcomeState, ListKind
-from workflows.plans.content.imports.preview import ListImportProposal, ProposedLine
-from workflows.plans.content.objects.codec import plain
+from workflows.plans.content.imports.preview import ListImportProposal, ProposedRow
+from workflows.plans.content.objects.codec import to_plain
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.projects.budget_totals import unread_amounts
@@ -49,7 +49,7 @@ from workflows.plans.registration.queries import RegisteredPlan
 from workflows.plans.states import DocumentState
 
 
-def print_list_import(proposal: ListImportProposal, *, done: bool, as_json: bool) -> None:
+def print_list_import(proposal: ListImportProposal, *, is_applied: bool, as_json: bool) -> None:
     """Print what an imported list changes in each row and cell, and what then needs fixing in the plan."""
     counts = Counter(line.state for line in proposal.lines)
     counts[ImportOutcomeState.DOUBTFUL] = sum(
@@ -59,17 +59,17 @@ def print_list_import(proposal: ListImportProposal, *, done: bool, as_json: bool
         print_as_json(
             {
                 "plan": proposal.after.frame.plan,
-                "done": done,
+                "done": is_applied,
                 "counts": {str(state): counts[state] for state in ImportOutcomeState},
-                "lines": [_row_as_json(line, done=done) for line in proposal.lines],
+                "lines": [_row_as_json(line, is_applied=is_applied) for line in proposal.lines],
                 "guesses": [_guess_as_json(guess, lines, proposal) for guess, lines in proposal.guesses()],
                 "not_in_plan": list(proposal.missing_kinds),
                 "list_findings": findings_as_json(proposal.findings),
-                "findings": list(map(_finding_as_json, findings_of(proposal.after))),
+                "findings": list(map(_finding_as_json, list_open_findings(proposal.after))),
             }
         )
         return
-    doubts: defaultdict[str, list[ProposedLine]] = defaultdict(list)
+    doubts: defaultdict[str, list[ProposedRow]] = defaultdict(list)
     for line in proposal.lines:
         if line.state is not ImportOutcomeState.UNCHANGED:
             print_line(
@@ -93,14 +93,14 @@ def print_list_import(proposal: ListImportProposal, *, done: bool, as_json: bool
     if proposal.missing_kinds:
         print_line(describe_missing_kinds(proposal.missing_kinds))
     show_findings(len(proposal.lines), proposal.findings)
-    _print_plan_findings(proposal.after, findings_of(proposal.after))
+    _print_plan_findings(proposal.after, list_open_findings(proposal.after))
     summary = ", ".join(f"{label} {counts[state]}" for state, label in STATES.items() if counts[state])
-    has_saved = done and (proposal.items or proposal.removed)
+    has_saved = is_applied and (proposal.items or proposal.removed)
     note = "" if has_saved else _("Nothing has been changed.")
     print_line(" · ".join(filter(None, (summary, note))))
 
 
-def _row_name(line: ProposedLine, unit: str) -> str:
+def _row_name(line: ProposedRow, unit: str) -> str:
     """Return a row's name. An indicator for another area also shows the area, because names can repeat."""
     name = " ".join(line.name.split())
     place = next((cell.new for cell in line.cells if cell.field == "place"), None)
@@ -111,14 +111,14 @@ def _row_name(line: ProposedLine, unit: str) -> str:
     )
 
 
-def print_text_import(plan: str, proposal: TextProposal, *, done: bool, as_json: bool) -> None:
+def print_text_import(plan: str, proposal: TextProposal, *, is_applied: bool, as_json: bool) -> None:
     """Print which heading becomes which chapter, what happens to that chapter's text, and what is skipped."""
     report = summarise_text_import(proposal)
     if as_json:
         counts = Counter(chapter.state for chapter in proposal.chapters)
-        metadata = {"plan": plan, "done": done, "counts": {str(state): counts[state] for state in CHAPTER_STATES}}
+        metadata = {"plan": plan, "done": is_applied, "counts": {str(state): counts[state] for state in CHAPTER_STATES}}
         chapters = [
-            chapter | {"uid": None} if chapter["state"] is ImportOutcomeState.NEW and not done else chapter
+            chapter | {"uid": None} if chapter["state"] is ImportOutcomeState.NEW and not is_applied else chapter
             for chapter in report["chapters"]
         ]
         notes = list(map(note_as_json, proposal.text.notes))
@@ -133,7 +133,7 @@ def print_text_import(plan: str, proposal: TextProposal, *, done: bool, as_json:
         )
     for notice in (*describe_skipped_opening(report["opening"]), *report["notices"]):
         print_line(notice)
-    if not done or not proposal.changes:
+    if not is_applied or not proposal.changes:
         print_line(_("Nothing has been changed."))
 
 
@@ -201,7 +201,7 @@ def _show_guesses(proposal: ListImportProposal) -> None:
     )
 
 
-def _guess_as_json(guess: Guess, lines: Sequence[ProposedLine], proposal: ListImportProposal) -> Mapping[str, object]:
+def _guess_as_json(guess: Guess, lines: Sequence[ProposedRow], proposal: ListImportProposal) -> Mapping[str, object]:
     _title, typed, proposed = describe_guess(guess, lines[0].kind)
     fields = {"code": guess.key, "field": guess.field, "typed": typed, "proposed": proposed, "lines": len(lines)}
     return {**fields, "confirmed": guess.key in proposal.confirmed}
@@ -210,26 +210,26 @@ def _guess_as_json(guess: Guess, lines: Sequence[ProposedLine], proposal: ListIm
 def _print_plan_findings(content: Content, findings: Sequence[ContentFinding]) -> None:
     if findings:
         print_line(_("To fix in the plan:"))
-    reported = sorted((finding for finding in findings if finding.is_reported), key=by_weight)
+    reported = sorted((finding for finding in findings if finding.is_reported), key=by_budget_impact)
     for group in by_cause(reported, lambda finding: finding):
         if group.are_many:
             print_line(f"    {group.words} ({len(group.lines)}) {group.remedy}")
             continue
         for finding in group.lines:
             body = content.items[finding.uid].body
-            print_line(f"    {' '.join(body.called.split()) or KINDS[body.kind]}: {describe_gap(finding)}")
+            print_line(f"    {' '.join(body.display_name.split()) or KINDS[body.kind]}: {describe_gap(finding)}")
 
 
-def _row_as_json(line: ProposedLine, *, done: bool) -> Mapping[str, object]:
+def _row_as_json(line: ProposedRow, *, is_applied: bool) -> Mapping[str, object]:
     cells = {
-        cell.field: {"state": cell.state, "old": plain(cell.old), "new": plain(cell.new)}
+        cell.field: {"state": cell.state, "old": to_plain(cell.old), "new": to_plain(cell.new)}
         | ({"doubt": cell.doubt, "what": describe_import_cell(cell, line.kind)} if cell.doubt else {})
         for cell in line.cells
     }
-    uid = line.uid if done or line.state is not ImportOutcomeState.NEW else None
+    uid = line.uid if is_applied or line.state is not ImportOutcomeState.NEW else None
     location = {"sheet": line.at.sheet, "row": line.at.row}
     return {"at": location, "kind": line.kind, "uid": uid, "name": line.name, "state": line.state, "cells": cells}
 
 
 def _finding_as_json(finding: ContentFinding) -> Mapping[str, object]:
-    return {**plain(finding), "what": describe_gap(finding)}
+    return {**to_plain(finding), "what": describe_gap(finding)}

@@ -160,5 +160,5 @@ def export(*, area: str, with_districts: bool, province: str, as_json: bool) -> 
     from workflows.data.imports.exporting import exported_rows
 
     with open_installation() as engine, engine.reading() as read:
-        rows = exported_rows(read.session, area=area, catalogue=province, with_parts=with_districts)
+        rows = exported_rows(read.session, area=area, catalogue=province, include_subareas=with_districts)
         print_export(area, rows, as_json=as_json)

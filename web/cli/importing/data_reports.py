@@ -26,7 +26,7 @@ from workflows.data.imports.applying import ImportComparison
 from workflows.data.imports.exporting import ExportedRow
 from workflows.data.models import number_text
 from workflows.data.observations import ObservationChange
-from workflows.data.periods import is_fiscal, kind_of
+from workflows.data.periods import is_fiscal, period_kind_of
 from workflows.imports.errors import QuestionsOpen
 from workflows.imports.readers.errors import FileUnreadable
 
@@ -118,7 +118,7 @@ def _to_json_number(number: Decimal) -> int | float:
 
 def _change_row(change: ObservationChange, file: str) -> dict[str, object]:
     observation = change.observation
-    kind = kind_of(observation.period, fiscal=observation.fiscal)
+    kind = period_kind_of(observation.period, fiscal=observation.fiscal)
     return {
         "measure": observation.label,
         "area": observation.area or None,

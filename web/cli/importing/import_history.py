@@ -101,7 +101,7 @@ def _undo(engine: ProcessEngine, import_id: int, *, dry_run: bool) -> int:
     from workflows.organization.approvals.undo import undo_command
     from workflows.organization.staffing.accounts import connect_accounts
 
-    connect_accounts(engine, StoredAccounts(read_settings(signs=has_mail(read_settings()))))
+    connect_accounts(engine, StoredAccounts(read_settings(needs_secret_key=has_mail(read_settings()))))
     with engine.trying() as trial_run:
         stored = trial_run.session.get(StoredImport, import_id)
         if stored is None:

@@ -11,7 +11,7 @@ import click
 
 from web.cli.importing.choice_options import choice_options
 from web.cli.language import language_option, use_language
-from web.cli.output import print_as_json, print_line, print_table, stages
+from web.cli.output import print_as_json, print_line, print_table, stage_progress
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -53,13 +53,13 @@ def rounds(*, as_json: bool, language: str | None) -> None:
     from flask_babel import gettext as _
 
     from web.cli.context import open_installation
-    from workflows.participation.opinions.listing import progress
+    from workflows.participation.opinions.listing import answer_progress
     from workflows.participation.opinions.rounds import all_rounds
 
     with open_installation() as engine, engine.reading() as read:
         consultation_rounds = all_rounds(read.session)
-        counts = progress(read.session, [round_.id for round_ in consultation_rounds], [])
-        # `progress` gives (answered, total), and the rows show the total first.
+        counts = answer_progress(read.session, [round_.id for round_ in consultation_rounds], [])
+        # `answer_progress` gives (answered, total), and the rows show the total first.
         rows = [
             (round_.key, round_.document.title, round_.takes_opinions, *counts[round_.id][::-1])
             for round_ in consultation_rounds
@@ -109,7 +109,7 @@ def import_(
     from workflows.participation.opinions.intake.importing import preview
 
     with use_language(language):
-        with open_installation() as engine, stages() as report_progress, report_unreadable(file):
+        with open_installation() as engine, stage_progress() as report_progress, report_unreadable(file):
             report_progress(_("Reading …"), 0, 0)
             with engine.reading() as read:
                 cells = open_file(load_file(file))
@@ -182,7 +182,12 @@ def export(*, file: Path | None, key: str, form: str | None, as_json: bool, lang
         form = extension or "csv"
     if form not in _EXPORT_FORMATS:
         raise click.UsageError(f"Expected a FILE that ends in .csv, .xlsx or .json, but got .{form}; or say --format.")
-    with use_language(language), open_installation() as engine, engine.reading() as read, stages() as report_progress:
+    with (
+        use_language(language),
+        open_installation() as engine,
+        engine.reading() as read,
+        stage_progress() as report_progress,
+    ):
         round_ = _require_round(read.session, key)
         report_progress(_("Reading …"), 0, 0)
         content = _serialise_opinions(round_.key, list(export_opinions(read.session, round_)), form)
@@ -225,7 +230,7 @@ def _require_round(session: Session, key: str) -> Round:
 
 def _print_review(review: OpinionImportReview) -> None:
     from web.core.text.imports.spreadsheets import describe_row_location
-    from web.participation.opinions.import_review import COUNTS
+    from web.participation.opinions.import_review import COUNT_LABELS
 
     for notice in review.notices():
         print_line(notice)
@@ -233,4 +238,4 @@ def _print_review(review: OpinionImportReview) -> None:
         if remarks := review.remarks(row):
             print_line(f"{describe_row_location(row.line.at)}: {' '.join(remarks)}")
     for kind, count in review.counts.items():
-        print_line(f"{COUNTS[kind]}: {count}")
+        print_line(f"{COUNT_LABELS[kind]}: {count}")

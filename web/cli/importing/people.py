@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
     from sqlalchemy.orm import Session
 
-    from web.cli.importing.people_choices import Flags
+    from web.cli.importing.people_choices import StaffImportFlags
     from workflows.imports.readers.interpretation.choices import Choices
     from workflows.imports.store import ParsedFile
     from workflows.organization.staff_import.applying import StaffImportResult
@@ -74,22 +74,22 @@ def import_(
     for each office that would have none, and the committee's secretary. NAME is a full name or an email address from
     the list.
     """
-    from web.cli.importing.people_choices import Flags, at_terminal
+    from web.cli.importing.people_choices import StaffImportFlags, at_terminal
 
-    flags = Flags(planner, leave_out, secretary, prompts=at_terminal() and not (dry_run or as_json))
+    flags = StaffImportFlags(planner, leave_out, secretary, prompts=at_terminal() and not (dry_run or as_json))
     with use_language(language):
         proposal, applied, province_code = _import_staff(file, province, flags, choices, dry_run=dry_run)
         if returned is not None and proposal.whys:
             _write_rejected_rows(returned, proposal)
         if as_json:
-            print_as_json(_as_json(proposal, province_code, done=applied is not None))
+            print_as_json(_as_json(proposal, province_code, is_applied=applied is not None))
         else:
             _print_proposal(proposal, applied)
     ctx.exit(1 if proposal.whys else 0)
 
 
 def _import_staff(
-    file: Path, province: str | None, flags: Flags, choices: Choices, *, dry_run: bool
+    file: Path, province: str | None, flags: StaffImportFlags, choices: Choices, *, dry_run: bool
 ) -> tuple[StaffImportProposal, StaffImportResult | None, str]:
     """Import a staff list. Return the proposal, the applied changes (None in a dry run) and the province."""
     from web.cli.context import open_installation, read_settings
@@ -98,7 +98,11 @@ def _import_staff(
     from web.organization.accounts.account_log import operator_name
     from web.organization.accounts.address_changes import StoredAccounts, resend_links_to_new_addresses
     from web.organization.accounts.invites.link_emails import has_mail
-    from web.organization.accounts.owner_notifications import log_and_notify_owners, owners_among, report_email_changes
+    from web.organization.accounts.owner_notifications import (
+        log_and_notify_owners,
+        people_using_accounts,
+        report_email_changes,
+    )
     from web.organization.staffing.staff_import.store import earlier_choice, finish_import, load_staff
     from workflows.imports.models import ImportKind
     from workflows.notifications.kinds import AccountChangeKind
@@ -120,7 +124,7 @@ def _import_staff(
             with engine.reading() as reading:
                 # `may=bool` is a permission check that allows everything, because the operator has full rights.
                 return preview_staff_import(
-                    reading.session, staff_list, province_code, choice, may=bool, now=reading.now
+                    reading.session, staff_list, province_code, choice, may_staff=bool, now=reading.now
                 )
 
         with engine.reading() as reading:
@@ -139,7 +143,7 @@ def _import_staff(
                     staff_list,
                     province_code,
                     choice,
-                    may=bool,
+                    may_staff=bool,
                     reason=file.name,
                     actor=uow.actor,
                     now=uow.now,
@@ -150,12 +154,14 @@ def _import_staff(
                 uow.session.add(stored)
                 record_import_operator(uow.session, province_code, operator_name(), actor=uow.actor, now=uow.now)
             log_and_notify_owners(
-                uow, owners_among(uow.session, applied.renamed), AccountChangeKind.NAME, by=uow.actor.id
+                uow, people_using_accounts(uow.session, applied.renamed), AccountChangeKind.NAME, by=uow.actor.id
             )
-            if applied.readdressed:
-                settings = read_settings(signs=has_mail(read_settings()))
-                resend_links_to_new_addresses(uow.session, applied.readdressed, now=uow.now, settings=settings)
-                report_email_changes(uow, applied.readdressed, by=uow.actor.id)
+            if applied.people_with_new_email:
+                settings = read_settings(needs_secret_key=has_mail(read_settings()))
+                resend_links_to_new_addresses(
+                    uow.session, applied.people_with_new_email, now=uow.now, settings=settings
+                )
+                report_email_changes(uow, applied.people_with_new_email, by=uow.actor.id)
     return applied.proposal, applied, province_code
 
 
@@ -198,7 +204,7 @@ def _print_proposal(proposal: StaffImportProposal, applied: StaffImportResult | 
 
     from web.core.text.imports.spreadsheets import describe_row_location
     from web.organization.staffing.staff_import.labels import (
-        STATES,
+        LINE_STATE_LABELS,
         describe_question,
         describe_rejected_line,
         proposed_position_title,
@@ -215,7 +221,7 @@ def _print_proposal(proposal: StaffImportProposal, applied: StaffImportResult | 
             else roles.get(number, line.position or "–")
         )
         print_line(
-            f"{describe_row_location(line.at)}: {STATES[proposal.states[number]]}: {written_name(line)}: {detail}"
+            f"{describe_row_location(line.at)}: {LINE_STATE_LABELS[proposal.states[number]]}: {written_name(line)}: {detail}"
         )
     for office in proposal.offices:
         print_line(f"+ {office.name}")
@@ -223,17 +229,19 @@ def _print_proposal(proposal: StaffImportProposal, applied: StaffImportResult | 
         print_line(f"+ {proposed_position_title(term.position, proposal)}: {term.who.name}")
     for question in proposal.vacancies:
         print_line(f"? {describe_question(question, proposal)} (--{question.asked} NAME)")
-    counts = ", ".join(f"{label} {proposal.counts[state]}" for state, label in STATES.items() if proposal.counts[state])
+    counts = ", ".join(
+        f"{label} {proposal.counts[state]}" for state, label in LINE_STATE_LABELS.items() if proposal.counts[state]
+    )
     print_line(counts if applied else " · ".join((counts, _("Nothing has been changed."))))
 
 
-def _as_json(proposal: StaffImportProposal, province: str, *, done: bool) -> Mapping[str, object]:
+def _as_json(proposal: StaffImportProposal, province: str, *, is_applied: bool) -> Mapping[str, object]:
     from workflows.organization.roles import split_group
 
     positions = {number: split_group(term.position) for term in proposal.terms for number in term.lines}
     return {
         "province": province,
-        "done": done,
+        "done": is_applied,
         "lines": [
             {
                 "at": {"sheet": line.at.sheet, "row": line.at.row},

@@ -22,7 +22,7 @@ def at_terminal() -> bool:
 
 
 @dataclass(frozen=True, slots=True)
-class Flags:
+class StaffImportFlags:
     """The people whom the flags name, each by name or email address, and whether the command may prompt."""
 
     planners: Sequence[str]

@@ -72,7 +72,7 @@ def register(
     The command prints the plan's key, which you can pass to `saanphaen content show`. Counts, totals and notes about
     the imported lists go to standard error. The audit log records your system account.
     """
-    from web.cli.context import become_service, open_installation, read_settings
+    from web.cli.context import open_installation, read_settings, switch_to_service_account
     from web.cli.output import print_as_json, print_line
     from web.organization.accounts.account_log import operator_name
     from web.plans.registration.labels import list_facts, total_facts
@@ -84,7 +84,7 @@ def register(
     from workflows.plans.registration.commands import RegisterPlan
     from workflows.plans.registration.lists import read_lists
     from workflows.plans.registration.period import FiscalYearRange
-    from workflows.plans.registration.queries import check_unit, registered_for
+    from workflows.plans.registration.queries import check_unit, current_registrations
 
     unit = unit.strip().upper()
     day = _parse_approval_date(approved_on)
@@ -100,7 +100,7 @@ def register(
     }
     book_file = _read_file(book, settings.largest_file) if book else None
     if book_file:
-        become_service(settings)  # the service must be able to read the stored file
+        switch_to_service_account(settings)  # the service must be able to read the stored file
     with use_language(None), open_installation() as engine:
         try:
             years = FiscalYearRange.parse(period)
@@ -118,7 +118,7 @@ def register(
             )
             with engine.unit_of_work() as uow:
                 run_as_operator(uow, registration, operator=operator)
-                key = registered_for(uow.session, [unit])[0].document.plan_key
+                key = current_registrations(uow.session, [unit])[0].document.plan_key
         except DomainError as error:
             raise _to_cli_error(error) from error
         for label, text in (*total_facts(registration), *list_facts(registration)):

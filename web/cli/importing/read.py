@@ -72,11 +72,11 @@ def staff(*, file: Path, province: str, **options: Any) -> None:
 @_list_command
 def projects(*, file: Path, province: str, **options: Any) -> None:
     """Preview a project list with its yearly budgets."""
-    from workflows.organization.geography import provinces_around
+    from workflows.organization.geography import provinces_overlapping
     from workflows.plans.content.project_reader import read_projects
 
     def read(content: bytes, choices: Choices) -> ProjectList:
-        return read_projects(content, province=province, members=provinces_around(province), choices=choices)
+        return read_projects(content, province=province, members=provinces_overlapping(province), choices=choices)
 
     _preview_list("projects", file, province, read=read, fields=_project_as_json, show=show_projects, **options)
 
@@ -116,14 +116,14 @@ def indicators(*, file: Path, province: str, **options: Any) -> None:
     """Preview indicator values by area and year."""
     from web.core.text.imports.data_imports import example_sentence
     from workflows.data.imports.reader import read_indicators
-    from workflows.data.imports.reader.examples import examples_of
-    from workflows.organization.geography import provinces_around
+    from workflows.data.imports.reader.examples import pick_table_examples
+    from workflows.organization.geography import provinces_overlapping
 
     def read(content: bytes, choices: Choices) -> IndicatorList:
-        return read_indicators(content, province=province, members=provinces_around(province), choices=choices)
+        return read_indicators(content, province=province, members=provinces_overlapping(province), choices=choices)
 
     def examples(parsed: IndicatorList) -> list[Mapping[str, object]]:
-        tables = examples_of(parsed.lines, parsed.tables, provinces_around(province))
+        tables = pick_table_examples(parsed.lines, parsed.tables, provinces_overlapping(province))
         cells = ((example.cell, example_sentence(example)) for table in tables for example in table.examples)
         return [{"sheet": cell.sheet, "cell": cell.address, "what": sentence} for cell, sentence in cells]
 
@@ -259,7 +259,7 @@ def _preview_list(
             _print_unreadable(error, describe_unreadable_spreadsheet(error, file.name), metadata, as_json=as_json)
             click.get_current_context().exit(1)
         if as_json:
-            rows = [{"at": _place_as_json(line.at), **fields(line)} for line in parsed.lines]
+            rows = [{"at": _row_location_as_json(line.at), **fields(line)} for line in parsed.lines]
             example_fields = {"examples": examples(parsed)} if examples else {}
             print_as_json(
                 {
@@ -372,8 +372,8 @@ def _project_as_json(line: ProjectLine) -> Mapping[str, object]:
 def _indicator_as_json(line: IndicatorLine) -> Mapping[str, object]:
     return {
         **_normalise_texts({"measure": line.measure, "unit": line.unit, "area": line.area, "place": line.place}),
-        "values": {figure.period.text: _to_json_number(figure.value) for figure in line.in_order()},
-        "status": {figure.period.text: "provisional" for figure in line.in_order() if figure.is_provisional},
+        "values": {figure.period.text: _to_json_number(figure.value) for figure in line.figures_by_date()},
+        "status": {figure.period.text: "provisional" for figure in line.figures_by_date() if figure.is_provisional},
         **_normalise_texts({"name": line.name, "source": line.source}),
         "dimensions": _normalise_texts(line.dimensions),
         "level": line.location.level,
@@ -407,9 +407,11 @@ def _normalise_texts(texts: Mapping[str, str | None]) -> Mapping[str, str | None
 def findings_as_json(findings: Iterable[ReaderFinding]) -> list[Mapping[str, object]]:
     """Return the findings for JSON output, with one entry for each cause."""
     from web.core.text.imports.causes import cause_as_json, describe_cause
-    from workflows.imports.readers.causes import by_cause
+    from workflows.imports.readers.causes import group_by_cause
 
-    return [cause_as_json(list(map(finding_as_json, cause)), describe_cause(cause)) for cause in by_cause(findings)]
+    return [
+        cause_as_json(list(map(finding_as_json, cause)), describe_cause(cause)) for cause in group_by_cause(findings)
+    ]
 
 
 def finding_as_json(finding: ReaderFinding) -> Mapping[str, object]:
@@ -417,8 +419,8 @@ def finding_as_json(finding: ReaderFinding) -> Mapping[str, object]:
     from web.core.text.imports.spreadsheets import describe_import_finding
 
     details = {
-        "at": _place_as_json(finding.at),
-        "other": _place_as_json(finding.other),
+        "at": _row_location_as_json(finding.at),
+        "other": _row_location_as_json(finding.other),
         "sheet": finding.sheet,
         "column": finding.column,
         "field": finding.field,
@@ -433,7 +435,7 @@ def finding_as_json(finding: ReaderFinding) -> Mapping[str, object]:
     }
 
 
-def _place_as_json(place: RowLocation | None) -> Mapping[str, object] | None:
+def _row_location_as_json(place: RowLocation | None) -> Mapping[str, object] | None:
     return {"sheet": place.sheet, "row": place.row} if place is not None else None
 
 

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 from web.cli.output import print_line
 from web.core.text.imports.causes import cause_as_json
-from web.core.text.imports.word_documents import describe_note, describe_note_group, notes_by_cause, notices_of
+from web.core.text.imports.word_documents import describe_note, describe_note_group, document_notices, notes_by_cause
 from workflows.core.richtext.walk import texts
 from workflows.core.thai import canonical
 from workflows.imports.readers.formats.docx.grid import flatten_cell_text
@@ -24,7 +24,7 @@ def show_text(text: Text) -> None:
             print_line(f"  ^ {footnote}")
         for link in _texts_with_role(passage, "link"):
             print_line(f"  → {link}")
-    for notice in notices_of(text):
+    for notice in document_notices(text):
         print_line(f"! {notice}")
 
 

@@ -12,7 +12,7 @@ from web.cli.init.errors import InstallationRefused
 from web.core.config.settings import Settings
 from web.organization.accounts import service
 from web.organization.accounts.credentials.one_time_links import Purpose
-from web.organization.accounts.invites.invitations import Admission, issue_links
+from web.organization.accounts.invites.invitations import IssuedLink, issue_links
 from web.organization.accounts.models import Account, are_open
 from workflows.organization.models import Person, PositionAppointment, covers
 from workflows.organization.positions.appointments import appoint, register_person
@@ -57,7 +57,7 @@ def make_administrator(engine: ProcessEngine, administrator: FirstAdministrator)
         )
 
 
-def invite_administrator(engine: ProcessEngine, settings: Settings) -> Admission | None:
+def invite_administrator(engine: ProcessEngine, settings: Settings) -> IssuedLink | None:
     """Create an invitation link for the administrator. Return None if there is none or one has signed in."""
     with engine.unit_of_work() as uow:
         account = _find_administrator_account(uow)
@@ -66,7 +66,7 @@ def invite_administrator(engine: ProcessEngine, settings: Settings) -> Admission
         return issue_links(uow.session, [account], Purpose.INVITATION, now=uow.now, settings=settings)[0]
 
 
-def logins_of(engine: ProcessEngine, admission: Admission) -> str:
+def describe_logins(engine: ProcessEngine, admission: IssuedLink) -> str:
     """Describe the names with which a person signs in: the account name, and the email address if it is not shared."""
     with engine.reading() as read:
         account = read.session.get_one(Account, admission.account_id)

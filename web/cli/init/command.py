@@ -73,7 +73,7 @@ def command(
     from web.cli.context import named_file, read_settings
     from web.cli.init.folders import default_account
     from web.cli.init.interview import Interview
-    from web.cli.init.services import FILES
+    from web.cli.init.services import CONFIG_FILE_GENERATORS
     from web.cli.init.steps import set_up_installation
     from web.core.config.settings_file import new_settings_path
     from web.core.config.system_user import owner_of_first
@@ -84,11 +84,11 @@ def command(
         owner = owner_of_first([settings.data_dir, path])
         if not account:
             account = default_account(path) if owner is None else owner.pw_name
-        print_line(FILES[shown](path, settings, account).rstrip())
+        print_line(CONFIG_FILE_GENERATORS[shown](path, settings, account).rstrip())
         return
     with use_language(language):
         try:
-            set_up_installation(path, Interview(flag_values, asks=not yes), account=account, units=units)
+            set_up_installation(path, Interview(flag_values, may_prompt=not yes), account=account, units=units)
         except click.Abort as abort:
             if sys.stdin.isatty():
                 raise

@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 from web.cli.init.errors import InstallationRefused
-from web.core.config.databases import describe_database, is_persistent, revision_at, tables_at
+from web.core.config.databases import describe_database, is_persistent, read_schema_revision, read_table_names
 from workflows.install import open_engine
 from workflows.simulation.demo.build import is_demo
 
@@ -25,10 +25,10 @@ def check_database_usable(url: str) -> None:
     """
     if not is_persistent(url):
         raise InstallationRefused("Expected a database that is kept, but this one would live in memory only.")
-    if revision_at(url) is not None:
+    if read_schema_revision(url) is not None:
         with open_or_initialise(url):
             return
-    tables = tables_at(url) - {"alembic_version"}
+    tables = read_table_names(url) - {"alembic_version"}
     if tables:
         raise InstallationRefused(
             f"Expected an empty database, but {describe_database(url)} holds other tables: make another."

@@ -18,7 +18,7 @@ from typing import Final
 from engine import SigningKey
 from web.cli.init.errors import InstallationRefused
 from web.core.config.settings_file import MACHINE
-from web.core.config.system_user import account_named, acting_as, can_access, own_account, owner_of
+from web.core.config.system_user import account_named, acting_as, can_access, effective_user_name, owner_of
 
 _DEFAULT_ACCOUNT: Final = "saanphaen"
 _PRIVATE_FOLDER_MODE: Final = 0o700
@@ -87,7 +87,7 @@ def ensure_usable(path: Path, account: struct_passwd) -> None:
     )
 
 
-def take_over(path: Path, account: struct_passwd) -> bool:
+def transfer_ownership(path: Path, account: struct_passwd) -> bool:
     """Make the service the owner of a file or folder copied from another machine. Return whether that was done.
 
     This applies only to paths owned by root or by an unknown user ID, and only to folders that contain nothing but an
@@ -127,7 +127,7 @@ def ensure_creatable(path: Path) -> None:
     if not folder.is_dir() or not can_access(folder, os.W_OK | os.X_OK):
         remedy = ": run the command as root, or name a file of your own by `saanphaen --settings FILE init`"
         raise InstallationRefused(
-            f"Expected to write {path}, but {own_account()} may not write to {folder}{remedy if os.geteuid() else ''}."
+            f"Expected to write {path}, but {effective_user_name()} may not write to {folder}{remedy if os.geteuid() else ''}."
         )
 
 

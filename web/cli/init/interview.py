@@ -13,9 +13,9 @@ Value = TypeVar("Value")
 class Interview:
     """The source of the operator's answers. Prompts go to standard error, so that they do not mix with results."""
 
-    def __init__(self, flag_values: Mapping[str, str | None], *, asks: bool) -> None:
+    def __init__(self, flag_values: Mapping[str, str | None], *, may_prompt: bool) -> None:
         self._flag_values = flag_values
-        self.asks = asks
+        self.may_prompt = may_prompt
 
     def flag_value(self, flag: str) -> str | None:
         """Return the value of a flag, or None if it was not given."""
@@ -37,7 +37,7 @@ class Interview:
             BadParameter: The flag's value is invalid.
         """
         flag_text = self.flag_value(flag)
-        if flag_text is not None or not self.asks:
+        if flag_text is not None or not self.may_prompt:
             try:
                 return read(default if flag_text is None else flag_text)
             except ValueError as error:

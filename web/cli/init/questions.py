@@ -136,7 +136,7 @@ def ask_database_password(interview: Interview, url: str) -> str:
 
 def _with_password(interview: Interview, server: str) -> str:
     parts = urlsplit(server)
-    if not parts.username or parts.password or not interview.asks:
+    if not parts.username or parts.password or not interview.may_prompt:
         return server
     prompt = _("Password of %(user)s on %(host)s", user=parts.username, host=parts.hostname)
     password = quote(interview.secret(prompt), safe="")

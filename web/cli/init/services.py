@@ -89,7 +89,7 @@ def _standalone_installation(settings: Settings, account: str) -> cron.Standalon
     return cron.StandaloneInstallation(account, group_of(account), settings.data_dir.absolute())
 
 
-FILES: Final[dict[str, Callable[[Path, Settings, str], str]]] = {
+CONFIG_FILE_GENERATORS: Final[dict[str, Callable[[Path, Settings, str], str]]] = {
     "units": _units_text,
     "cron": lambda path, settings, account: cron.cron_file(
         path, standalone=_standalone_installation(settings, account)

@@ -20,9 +20,9 @@ from web.cli.doctor.report_email import addresses_of_administrators
 from web.cli.init import folders
 from web.cli.init.administrator import (
     FirstAdministrator,
+    describe_logins,
     find_administrator,
     invite_administrator,
-    logins_of,
     make_administrator,
 )
 from web.cli.init.choices import InstallationChoices, settings_from_environment, settings_text
@@ -32,11 +32,11 @@ from web.cli.init.ignored_options import report_ignored_options
 from web.cli.init.interview import Interview
 from web.cli.init.questions import ask_administrator, ask_database_password, ask_installation_choices, ask_scope
 from web.cli.init.services import write_services
-from web.core.config.databases import describe_database, revision_at
+from web.core.config.databases import describe_database, read_schema_revision
 from web.core.config.settings import Settings
-from web.core.config.settings_file import MACHINE, add_file, read_file
+from web.core.config.settings_file import MACHINE, read_file, with_file_settings
 from web.core.config.system_user import acting_as, owner_of_first, unreadable_program
-from web.core.outbound.host_resolution import opens_here_only
+from web.core.outbound.host_resolution import is_local_only_url
 from web.core.text.formatting import long_date
 from web.organization.accounts.account_log import operator_name
 from web.organization.accounts.credentials.one_time_links import one_time_link_url
@@ -88,7 +88,7 @@ def set_up_installation(path: Path, interview: Interview, *, account: str | None
         existing_administrator = _administrator_in(choices.database_url)
     new_administrator = ask_administrator(interview) if existing_administrator is None else None
     has_scope_flag = interview.flag_value("serves") is not None
-    asks_scope = (is_new and existing_administrator is None and interview.asks) or has_scope_flag
+    asks_scope = (is_new and existing_administrator is None and interview.may_prompt) or has_scope_flag
     served_unit = ask_scope(interview) if asks_scope else None
 
     # Writing starts here. Each step is atomic.
@@ -103,7 +103,9 @@ def set_up_installation(path: Path, interview: Interview, *, account: str | None
         is_new_key = folders.make_audit_key(settings.audit_key, service)
         _report_file(_("Audit trail key"), settings.audit_key, is_new=is_new_key)
     start_command = write_services(path, settings, account=service.pw_name, units=units, report_file=_report_file)
-    _initialise_and_invite(path, settings, service, new_administrator, start=start_command, serves=served_unit)
+    _initialise_and_invite(
+        path, settings, service, new_administrator, start_command=start_command, served_unit=served_unit
+    )
 
 
 def _initialise_and_invite(
@@ -112,22 +114,22 @@ def _initialise_and_invite(
     service: pwd.struct_passwd,
     new_administrator: FirstAdministrator | None,
     *,
-    start: str,
-    serves: str | None,
+    start_command: str,
+    served_unit: str | None,
 ) -> None:
     """Initialise the database, invite the administrator if they have never signed in, and print the next steps."""
     with acting_as(service), _private_umask():
-        is_new = revision_at(settings.database_url) is None
+        is_new = read_schema_revision(settings.database_url) is None
         with open_or_initialise(settings.database_url) as engine:
             _report_file(_("Database"), describe_database(settings.database_url), is_new=is_new)
-            click.echo(describe_scope(apply_scope(engine, serves)))
+            click.echo(describe_scope(apply_scope(engine, served_unit)))
             _make_office_key(office_seal(engine, settings))
             deployed = deploy_missing(engine)
             if new_administrator is not None:
                 make_administrator(engine, new_administrator)
             invitation = invite_administrator(engine, settings)
             name = find_administrator(engine)
-            login = "" if invitation is None else logins_of(engine, invitation)
+            login = "" if invitation is None else describe_logins(engine, invitation)
             with engine.reading() as read:
                 has_report_recipient = not settings.smtp_url or bool(
                     addresses_of_administrators(read.session, read.now)
@@ -143,10 +145,10 @@ def _initialise_and_invite(
         )
     if deployed:
         click.echo(_("Built-in processes: %(count)s deployed", count=deployed))
-    if start:
-        click.echo(_("The services are started by: %(command)s", command=start))
+    if start_command:
+        click.echo(_("The services are started by: %(command)s", command=start_command))
     site = settings.site_url or f"http://{settings.host}:{settings.port}"
-    if opens_here_only(site):
+    if is_local_only_url(site):
         click.echo(
             _(
                 "Colleagues cannot open %(address)s because it works only on this machine. Before you invite anyone, "
@@ -213,17 +215,17 @@ def _add_database_password(
     for attempts_left in reversed(range(_PASSWORD_ATTEMPTS)):
         try:
             with acting_as(service):
-                revision_at(choices.database_url)
+                read_schema_revision(choices.database_url)
         except OperationalError as error:
             if "password" not in str(error.orig) or not attempts_left:
                 raise
-            if not interview.asks and "no password supplied" not in str(error.orig):
+            if not interview.may_prompt and "no password supplied" not in str(error.orig):
                 raise InstallationRefused(
                     "Expected the server to accept the name and password for"
                     f" {describe_database(choices.database_url)}, but it has"
                     " rejected them: correct them in SAANPHAEN_DATABASE_URL, or leave --yes out to be asked."
                 ) from error
-            if not interview.asks:
+            if not interview.may_prompt:
                 raise InstallationRefused(
                     f"Expected the password of {describe_database(choices.database_url)}:"
                     " leave --yes out to be asked for it, or"
@@ -236,7 +238,7 @@ def _add_database_password(
 
 
 def _administrator_in(url: str) -> str | None:
-    if revision_at(url) is None:
+    if read_schema_revision(url) is None:
         return None
     with open_or_initialise(url) as engine:
         return find_administrator(engine)
@@ -245,7 +247,7 @@ def _administrator_in(url: str) -> str | None:
 def _settings_in(path: Path) -> Settings:
     file = read_file(path)
     locations = {name: file.place_of(name) for name in file.settings if name not in os.environ}
-    return Settings.from_env(add_file(os.environ, file), places=locations)
+    return Settings.from_env(with_file_settings(os.environ, file), places=locations)
 
 
 def _choices_from_settings(settings: Settings) -> InstallationChoices:
@@ -260,7 +262,7 @@ def _choices_from_settings(settings: Settings) -> InstallationChoices:
 def _take_over(paths: Sequence[Path | None], service: pwd.struct_passwd) -> None:
     """Make the service the owner of the paths that root restored from another machine or created for it."""
     for path in paths:
-        if path is not None and folders.take_over(path, service):
+        if path is not None and folders.transfer_ownership(path, service):
             click.echo(_("Owner changed to %(account)s: %(file)s", account=service.pw_name, file=path))
 
 

@@ -84,9 +84,9 @@ def explain(*, start: dt.date, number: int, unit: str, area: str, as_json: bool)
 def installed_calendar() -> Iterator[Session | None]:
     """Yield a session for the installation's calendar, or None for the shipped one if there is no database."""
     from web.cli.context import open_installation, read_settings
-    from web.core.config.databases import revision_at
+    from web.core.config.databases import read_schema_revision
 
-    if revision_at(read_settings().database_url) is None:
+    if read_schema_revision(read_settings().database_url) is None:
         yield None
         return
     with open_installation() as engine, engine.reading() as read:

@@ -50,7 +50,7 @@ def command(*, process: str, subject: str, unit: str, office: str, variables: di
 
 def _validate_case(uow: UnitOfWork, case: NewCase) -> None:
     """Reject a process, unit or office that the web interface would not offer to an administrator."""
-    from workflows.organization.assignees import UNIT, unit_kinds_of
+    from workflows.organization.assignees import UNIT_VARIABLE, unit_kinds_of
     from workflows.organization.custom_cases import areas_for, offices_for
     from workflows.organization.roles import ADMIN
 
@@ -61,7 +61,7 @@ def _validate_case(uow: UnitOfWork, case: NewCase) -> None:
             f"Expected a process that people start, but {process.id} begins by an event, or works on plans."
         )
     if case.unit not in areas:
-        kind = unit_kinds_of(process)[UNIT]
+        kind = unit_kinds_of(process)[UNIT_VARIABLE]
         raise click.BadParameter(
             f"Expected a {kind} such as {areas[0]}, but got {case.unit!r}: the roles of {process.id} are at a {kind}."
             if kind

@@ -27,12 +27,12 @@ def command(*, workers: int | None, threads: int | None, with_parent: bool, sock
 
     gc.set_threshold(1_000_000)  # starting leaves almost no garbage; each web process then sets its own threshold
     load_lean_log()
-    from web.cli.context import begin_service, read_settings
+    from web.cli.context import prepare_service, read_settings
     from web.cli.serve.application import serve
     from web.cli.worker import end_with_parent
 
-    settings = read_settings(signs=True)
-    begin_service(settings)
+    settings = read_settings(needs_secret_key=True)
+    prepare_service(settings)
     if with_parent:
         threading.Thread(target=end_with_parent, daemon=True).start()
     serve(settings, workers=workers or settings.workers, threads=threads or settings.threads, socket_fd=socket)

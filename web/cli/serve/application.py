@@ -15,7 +15,7 @@ from web import create_app
 from web.cli.context import clock_of
 from web.cli.serve.processes import open_listener, run_processes
 from web.cli.serve.warm_up import warm_up
-from web.core.config.databases import describe_database, revision_at
+from web.core.config.databases import describe_database, read_schema_revision
 from web.core.config.settings import Settings
 from web.core.display.people_directory import OrganizationDirectory
 from web.core.http.assets import manifest
@@ -71,7 +71,7 @@ def _ensure_same_schema(settings: Settings) -> None:
         DatabaseUnavailable: The database does not respond or has another schema revision.
     """
     timeout = settings.database_patience
-    revision = revision_at(settings.database_url, timeout=timeout.total_seconds() if timeout else None)
+    revision = read_schema_revision(settings.database_url, timeout=timeout.total_seconds() if timeout else None)
     if revision != head_revision():
         log.error("schema_changed", found=revision, expected=head_revision())
         raise DatabaseUnavailable(

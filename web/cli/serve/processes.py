@@ -80,7 +80,7 @@ def run_processes(
                 # SQLite requests run one at a time. With a database server, one can compute while another waits.
                 is_sqlite = sqlite_file(database_url) is not None
                 _serve_until_stopped(
-                    ConnectionLimitingServer(app, listener, workers=workers, threads=threads, in_turn=is_sqlite),
+                    ConnectionLimitingServer(app, listener, workers=workers, threads=threads, one_at_a_time=is_sqlite),
                     signals,
                     supervisor_pid,
                 )

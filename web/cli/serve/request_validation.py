@@ -19,13 +19,13 @@ from web.core.config.settings import MAX_DISCARDED_BYTES
 from web.core.error_pages.server_errors import server_error
 from web.core.http.oversized_forms import KEPT_BYTES, BodyEnds
 from web.core.http.request_limits import API_PATHS, MAX_ORDINARY_BYTES, MAX_REQUEST_LINE
-from web.core.http.security_headers import SERVER_ERROR_PAGE, headers_of
+from web.core.http.security_headers import SERVER_ERROR_PAGE, security_headers_for
 from web.core.runtime.logs import log
 
 MAX_HEADER_BYTES: Final = 64 * 1024
 _FIRST_LINE: Final = re.compile(rb"[A-Z-]+ (?:/|\*|https?://)[^\x00-\x20\x7f]* HTTP/1\.[01]\r\n")
-_FOLDED: Final = re.compile(rb"\r\n[ \t]")
-_CODING: Final = re.compile(rb"\r\ntransfer-encoding:[ \t]*([^\r]*)")
+_FOLDED_HEADER: Final = re.compile(rb"\r\n[ \t]")
+_TRANSFER_ENCODING: Final = re.compile(rb"\r\ntransfer-encoding:[ \t]*([^\r]*)")
 
 
 class StrictRequestParser(HTTPRequestParser):  # type: ignore[misc]  # waitress has no types
@@ -65,12 +65,12 @@ class StrictRequestParser(HTTPRequestParser):  # type: ignore[misc]  # waitress 
     @override
     def parse_header(self, header_plus: bytes) -> None:
         super().parse_header(header_plus)
-        codings = [coding.strip() for coding in _CODING.findall(header_plus.lower())]
+        codings = [coding.strip() for coding in _TRANSFER_ENCODING.findall(header_plus.lower())]
         if len(self.first_line) > MAX_REQUEST_LINE:
             self._refuse(HTTPStatus.REQUEST_URI_TOO_LONG, "LongRequestLine")
         elif not _FIRST_LINE.match(header_plus):
             self._refuse(HTTPStatus.BAD_REQUEST, "InvalidRequestLine")
-        elif _FOLDED.search(header_plus) or "," in self.headers.get("HOST", ""):
+        elif _FOLDED_HEADER.search(header_plus) or "," in self.headers.get("HOST", ""):
             self._refuse(HTTPStatus.BAD_REQUEST, "InvalidHeader")
         elif codings and (codings != [b"chunked"] or not self.chunked or "CONTENT_LENGTH" in self.headers):
             self._refuse(HTTPStatus.BAD_REQUEST, "TwoLengths")
@@ -119,7 +119,7 @@ class ErrorResponseTask(ErrorTask):  # type: ignore[misc]  # waitress has no typ
             detail = "The server could not read the request. Send valid HTTP with a body of at most 4 MB."
             body = ApiProblem(error.code, error_page.code, detail).body(api[0])
             content_type = "application/problem+json"
-        self.response_headers += [("Content-Type", content_type), *headers_of(SERVER_ERROR_PAGE)]
+        self.response_headers += [("Content-Type", content_type), *security_headers_for(SERVER_ERROR_PAGE)]
         self.content_length = len(body)
         self.set_close_on_finish()
         self.write(body)

@@ -47,7 +47,7 @@ _MAX_DELAY_FACTOR: Final = 5  # more connections than this add no further delay
 class ConnectionLimitingServer:
     """Accepts connections and, at the limit, closes the one that has been idle longest."""
 
-    def __init__(self, app: Flask, listener: socket.socket, *, workers: int, threads: int, in_turn: bool) -> None:
+    def __init__(self, app: Flask, listener: socket.socket, *, workers: int, threads: int, one_at_a_time: bool) -> None:
         self.app = app
         self.closed_at = math.inf  # when the listening socket was closed
         self._listener = listener
@@ -55,7 +55,9 @@ class ConnectionLimitingServer:
         self._timeouts_checked_at = 0.0
         self._max_connections = _raise_connection_limit()
         self._socket_map: dict[int, Any] = {}
-        self.thread_limiter = ThreadLimiter(app, self._set_threads, workers=workers, threads=threads, in_turn=in_turn)
+        self.thread_limiter = ThreadLimiter(
+            app, self._set_threads, workers=workers, threads=threads, one_at_a_time=one_at_a_time
+        )
         self._waitress = create_server(
             self.thread_limiter,
             map=self._socket_map,

@@ -34,20 +34,20 @@ class ThreadLimiter:
         *,
         workers: int,
         threads: int,
-        in_turn: bool,
+        one_at_a_time: bool,
         slow_after: float = _SLOW_REQUEST_SECONDS,
     ) -> None:
         self._app = app
         self._set_threads = set_threads
         self._max_threads = threads
-        self._slow_after = slow_after if in_turn else 0
+        self._slow_after = slow_after if one_at_a_time else 0
         cores = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
         self._cores = max(1, cores // workers)  # this process's share
         self._lock = threading.Lock()
         self._started_at: dict[int, float] = {}  # the start time of each active request, by thread ID
         self._computing: list[threading.Event] = []  # in arrival order; an event is set once it has a core
         self._waiting: set[int] = set()  # the threads of long polls, whose number the API limits
-        self.threads = 1 if in_turn else threads
+        self.threads = 1 if one_at_a_time else threads
 
     def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
         """Add the scheduling hooks to the WSGI environment, and call the application."""

@@ -11,12 +11,12 @@ from typing import Final
 from sqlalchemy import Connection, inspect, make_url, text
 
 from engine import DatabaseUnavailable, current_revision, open_database, sqlite3
-from web.core.config.system_user import can_access, own_account
+from web.core.config.system_user import can_access, effective_user_name
 
 _SECRETS: Final = ("password", "sslpassword")  # libpq also accepts these as query parameters
 
 
-def make_folder(database_url: str) -> None:
+def create_sqlite_folder(database_url: str) -> None:
     """Create the folder for a SQLite file, because SQLite creates only the file."""
     path = sqlite_file(database_url)
     if path is not None:
@@ -56,7 +56,7 @@ def describe_database(database_url: str) -> str:
     return make_url(database_url).difference_update_query(_SECRETS).render_as_string(hide_password=True)
 
 
-def revision_at(database_url: str, *, timeout: float | None = None) -> str | None:
+def read_schema_revision(database_url: str, *, timeout: float | None = None) -> str | None:
     """Return the schema revision, or None for a missing or empty database. Nothing is created or changed.
 
     `timeout` limits the number of seconds that a server may take for each response.
@@ -87,7 +87,7 @@ def is_read_only(connection: Connection) -> bool:
     return bool(connection.scalar(text("SELECT current_setting('transaction_read_only') = 'on'")))
 
 
-def tables_at(database_url: str) -> set[str]:
+def read_table_names(database_url: str) -> set[str]:
     """Return the names of all tables, including those of other programs. Nothing is created or changed.
 
     Raises:
@@ -133,7 +133,7 @@ def ensure_installed(database_url: str) -> None:
     Raises:
         DatabaseUnavailable: The database has no installation, or this account may not use its file.
     """
-    if revision_at(database_url) is None:
+    if read_schema_revision(database_url) is None:
         raise DatabaseUnavailable(
             f"Expected the database of an installation, but {describe_database(database_url)} holds none:"
             " `saanphaen init` makes one; where there is one, name it by --settings FILE or SAANPHAEN_DATABASE_URL.",
@@ -144,9 +144,9 @@ def ensure_installed(database_url: str) -> None:
 def _permission_error(path: Path) -> DatabaseUnavailable:
     remedy = "run the command as root, or as the account of the service (`sudo -u saanphaen saanphaen …`)"
     if os.getuid() == 0:  # root is already using the service account's permissions
-        remedy = f"chown -R {own_account()}: {path.absolute().parent}"
+        remedy = f"chown -R {effective_user_name()}: {path.absolute().parent}"
     return DatabaseUnavailable(
-        f"Expected to read and write the database {path} and its folder, but the account {own_account()} may not:"
+        f"Expected to read and write the database {path} and its folder, but the account {effective_user_name()} may not:"
         f" {remedy}.",
         reason="not_allowed",
     )

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Final
 
 MOUNTS: Final = Path("/proc/self/mountinfo")
-_SHARED: Final = re.compile(
+_NETWORK_FILE_SYSTEMS: Final = re.compile(
     r"nfs\d?|cifs|smb.*|9p|afs|ceph|lustre|gfs2|ocfs2|beegfs|fuse\.(glusterfs|sshfs|ceph.*|s3fs|rclone)"
 )
 _OCTAL: Final = re.compile(r"\\([0-7]{3})")
@@ -33,6 +33,6 @@ def kind_of_disk(path: Path) -> str:
     return file_system
 
 
-def is_shared(path: Path) -> bool:
+def is_on_shared_disk(path: Path) -> bool:
     """Return whether a path is on a disk that other machines also use."""
-    return _SHARED.fullmatch(kind_of_disk(path)) is not None
+    return _NETWORK_FILE_SYSTEMS.fullmatch(kind_of_disk(path)) is not None

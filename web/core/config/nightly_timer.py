@@ -14,8 +14,8 @@ from pathlib import Path
 from typing import Final
 
 from web.core.config import service_files
-from web.core.config.disks import is_shared
-from web.core.config.system_user import own_account
+from web.core.config.disks import is_on_shared_disk
+from web.core.config.system_user import effective_user_name
 
 BACKUP: Final = "backup"
 # The `saanphaen doctor` command checks the health of an installation.
@@ -56,11 +56,11 @@ def find_job_schedule(job: str, now: dt.datetime, *, own_file: Path | None) -> J
 
 def next_backup(folder: Path | None, now: dt.datetime, *, own_file: Path | None) -> JobSchedule | None:
     """Return the backup's schedule, or None if another machine makes backups or no folder is set."""
-    if folder is None or service_files.is_for_workers_alone(own_file):
+    if folder is None or service_files.runs_only_workers(own_file):
         return None
     schedule = find_job_schedule(BACKUP, now, own_file=own_file)
     # On a shared disk, another machine may make the backups. Their age shows whether it does.
-    return None if schedule.state is ScheduleState.MISSING and is_shared(folder) else schedule
+    return None if schedule.state is ScheduleState.MISSING and is_on_shared_disk(folder) else schedule
 
 
 def _systemd_schedule(job: str) -> JobSchedule:
@@ -100,7 +100,7 @@ def _run_program(name: str, *arguments: str) -> str:
 def _cron_schedule(job: str, now: dt.datetime, own_file: Path | None) -> JobSchedule:
     lines = service_files.cron_lines(own_file)
     if own_file is not None:
-        lines += service_files.active_cron_lines(own_file, _run_program("crontab", "-u", own_account(), "-l"))
+        lines += service_files.active_cron_lines(own_file, _run_program("crontab", "-u", effective_user_name(), "-l"))
     line = re.search(_CRON_LINE.format(job=job), "\n".join(lines), re.MULTILINE)
     if line is None:
         return JobSchedule(ScheduleState.MISSING, fix_command=_cron_setup_command(job, own_file))

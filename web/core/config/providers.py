@@ -10,11 +10,11 @@ from pathlib import Path
 from typing import Any, Final
 from urllib.parse import urlsplit
 
-from web.core.config.system_user import own_account, permission_fix_command
+from web.core.config.system_user import effective_user_name, permission_fix_command
 
 # The values of `second_factor`: either this application or the provider asks for the second factor.
-HERE: Final = "here"
-BY_PROVIDER: Final = "provider"
+SECOND_FACTOR_LOCAL: Final = "here"
+SECOND_FACTOR_BY_PROVIDER: Final = "provider"
 _KEY: Final = re.compile(r"[a-z0-9][a-z0-9-]{0,39}")
 _REQUIRED_KEYS: Final = ("name", "issuer", "client_id", "client_secret")
 _CLIENT_CREDENTIAL: Final = re.compile(r"[!-~]([ -~]*[!-~])?")  # a client ID or secret (RFC 6749, A.1 and A.2)
@@ -38,7 +38,7 @@ class Provider:
     scope: str = "openid profile email"
     match_email: bool = False  # whether a verified email address identifies a person in the staff register
     # Who checks the second factor, or the sign-in methods (such as "mfa") that a token must report.
-    second_factor: str | tuple[str, ...] = HERE
+    second_factor: str | tuple[str, ...] = SECOND_FACTOR_LOCAL
     # Whether re-authentication needs the token's `auth_time` claim. None means yes, except for a provider that was
     # configured before an upgrade introduced the requirement.
     require_auth_time: bool | None = None
@@ -62,7 +62,9 @@ def read_providers(file: str) -> tuple[Provider, ...]:
         tables = tomllib.loads(Path(file).read_text("utf-8"))
     except OSError as error:
         remedy = f"; as root: {permission_fix_command(Path(file))}" if isinstance(error, PermissionError) else ""
-        raise ValueError(f"a file that the account {own_account()} may read ({error.strerror}{remedy})") from error
+        raise ValueError(
+            f"a file that the account {effective_user_name()} may read ({error.strerror}{remedy})"
+        ) from error
     except ValueError as error:  # includes invalid UTF-8
         raise ValueError(f"a file in TOML ({error})") from error
     problems = [f"[{key}] {problem}" for key, table in tables.items() for problem in _problems(key, table)]
@@ -87,7 +89,7 @@ def describe_missing_setting(providers: tuple[Provider, ...], site_url: str, eme
 
 
 def _provider(key: str, table: dict[str, Any], file: Path) -> Provider:
-    second_factor = table.get("second_factor", HERE)
+    second_factor = table.get("second_factor", SECOND_FACTOR_LOCAL)
     return Provider(
         key=key,
         file=file,
@@ -117,14 +119,14 @@ def _problems(key: str, table: Any) -> Iterator[str]:
         yield "needs an issuer that begins with https://"
     if "openid" not in table.get("scope", "openid").split():
         yield "needs openid in its scope"
-    second_factor = table.get("second_factor", HERE)
+    second_factor = table.get("second_factor", SECOND_FACTOR_LOCAL)
     is_method_list = (
         isinstance(second_factor, list)
         and second_factor
         and all(isinstance(method, str) and method for method in second_factor)
     )
-    if not is_method_list and second_factor not in (HERE, BY_PROVIDER):
-        yield f'needs "{HERE}", "{BY_PROVIDER}" or a list such as ["mfa"] as second_factor'
+    if not is_method_list and second_factor not in (SECOND_FACTOR_LOCAL, SECOND_FACTOR_BY_PROVIDER):
+        yield f'needs "{SECOND_FACTOR_LOCAL}", "{SECOND_FACTOR_BY_PROVIDER}" or a list such as ["mfa"] as second_factor'
 
 
 def _is_issuer(text: str) -> bool:

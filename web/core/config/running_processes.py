@@ -32,7 +32,7 @@ class RunningProcess:
     is_current: bool  # whether it uses the settings that it was compared with
 
 
-def note_running(settings: Settings) -> None:
+def register_running_process(settings: Settings) -> None:
     """Register this process until it ends. Do nothing if the data folder cannot be written to."""
     folder = settings.data_dir / _FOLDER
     with suppress(OSError):
@@ -50,7 +50,7 @@ def note_running(settings: Settings) -> None:
         Path(file.name).rename(path)
 
 
-def forget_running() -> None:
+def unregister_running_process() -> None:
     """Unregister this process."""
     while _LOCKED_FILES:
         _LOCKED_FILES.pop().close()

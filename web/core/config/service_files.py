@@ -18,10 +18,10 @@ UNITS: Final = Path("/etc/systemd/system")
 CRON: Final = Path("/etc/cron.d/saanphaen")
 CRON_INIT_SCRIPT: Final = Path("/etc/init.d/cron")  # /etc/cron.d exists even if cron is not installed
 CRON_PROCESSES: Final = frozenset({"cron", "crond"})  # the names on Debian and on other systems
-BY_CRON: Final = "service cron start"
+START_CRON_COMMAND: Final = "service cron start"
 # The prefix of a cron command that runs only on a machine without systemd.
 UNLESS_SYSTEMD: Final = "test -e /run/systemd/system || "
-_NAMES_SETTINGS: Final = re.compile(r"--settings|SAANPHAEN_SETTINGS=")
+_SETTINGS_OPTION: Final = re.compile(r"--settings|SAANPHAEN_SETTINGS=")
 _READ_BY_CRON: Final = re.compile(r"[\w-]+", re.ASCII)  # cron(8) ignores file names with a dot
 _SERVICE_COMMAND: Final = re.compile(r"^[^#].* (serve|worker)\b", re.MULTILINE)
 
@@ -35,7 +35,7 @@ def installation_command(settings: Path) -> list[str]:
 
 def belongs_to_installation(own_file: Path | None, text: str) -> bool:
     """Return whether a cron line or a systemd unit belongs to the installation with this settings file."""
-    if own_file is None and not _NAMES_SETTINGS.search(text):
+    if own_file is None and not _SETTINGS_OPTION.search(text):
         return True
     # Undo the escaping of "%", which is written `\%` for cron and `%%` for systemd.
     plain = re.sub(r"[\\%]%", "%", text)
@@ -69,7 +69,7 @@ def cron_file_of(own_file: Path) -> Path:
     return CRON.with_name(f"{CRON.name}-{zlib.crc32(bytes(own_file)):08x}")
 
 
-def is_for_workers_alone(own_file: Path | None) -> bool:
+def runs_only_workers(own_file: Path | None) -> bool:
     """Return whether this machine runs only workers. Other machines then serve pages and make backups."""
     if SYSTEMD_RUNTIME_DIR.is_dir() and is_unit_of(own_file, "saanphaen-worker@.service"):
         enabled = {path.stem.partition("@")[0] for path in UNITS.glob("*.wants/saanphaen-*")}
@@ -79,7 +79,11 @@ def is_for_workers_alone(own_file: Path | None) -> bool:
 
 def cron_start_command() -> str:
     """Return the command that starts cron, and first installs it if necessary."""
-    return BY_CRON if CRON_INIT_SCRIPT.exists() else f"apt-get install --yes cron logrotate && {BY_CRON}"
+    return (
+        START_CRON_COMMAND
+        if CRON_INIT_SCRIPT.exists()
+        else f"apt-get install --yes cron logrotate && {START_CRON_COMMAND}"
+    )
 
 
 def _text_of(file: Path) -> str:

@@ -11,10 +11,10 @@ from urllib.parse import urlsplit
 from web.core.config.providers import read_providers
 from web.core.outbound.host_resolution import is_this_machine
 from workflows.core.files.kinds import KIND_NAMES
-from workflows.core.files.virus_scan import read_address
+from workflows.core.files.virus_scan import parse_scanner_address
 from workflows.organization.roles import find_role
 
-MIN_SECRET = 32
+MIN_SECRET_LENGTH = 32
 _MAX_PORT = 65535
 
 
@@ -63,8 +63,8 @@ def _roles(text: str) -> frozenset[str]:
 
 
 def _secret(text: str) -> str:
-    if text and len(text) < MIN_SECRET:
-        raise ValueError(f"at least {MIN_SECRET} characters")
+    if text and len(text) < MIN_SECRET_LENGTH:
+        raise ValueError(f"at least {MIN_SECRET_LENGTH} characters")
     return text
 
 
@@ -110,7 +110,7 @@ def _object_kinds(text: str) -> tuple[str, ...]:
 
 def _scanner(text: str) -> str:
     if text:
-        read_address(text)
+        parse_scanner_address(text)
     return text
 
 
@@ -145,20 +145,20 @@ def _site(text: str) -> str:
 def _token_url(text: str) -> str:
     if not text:
         return text
-    from web.core.outbound.http_client import ANY_PUBLIC, AddressForbidden, check
+    from web.core.outbound.http_client import ANY_PUBLIC, AddressForbidden, check_url
 
     try:
         host = urlsplit(text).hostname or ""
-        return check(text, {host if is_this_machine(host) else ANY_PUBLIC})
+        return check_url(text, {host if is_this_machine(host) else ANY_PUBLIC})
     except (ValueError, AddressForbidden) as error:
         raise ValueError("the https:// URL of the provider's token endpoint") from error
 
 
 def _timestamp_url(text: str) -> str:
-    from web.core.outbound.http_client import AddressForbidden, check
+    from web.core.outbound.http_client import AddressForbidden, check_url
 
     try:
-        return text and check(text, {urlsplit(text).hostname or ""})
+        return text and check_url(text, {urlsplit(text).hostname or ""})
     except (AddressForbidden, ValueError) as error:
         raise ValueError("an http:// or https:// URL without a user name") from error
 
@@ -201,7 +201,7 @@ def _log_format(text: str) -> str:
 
 
 # The parser for each field of `Settings`, where the settings are explained. Other fields are plain text.
-READERS: dict[str, Callable[[str], object]] = {
+SETTING_PARSERS: dict[str, Callable[[str], object]] = {
     "database_patience": _seconds,
     "data_dir": Path,
     "demo": _flag,

@@ -13,9 +13,9 @@ from typing import TYPE_CHECKING
 from urllib.parse import quote, urlsplit
 
 from web.core.config.providers import Provider, describe_missing_setting
-from web.core.config.setting_parsers import MIN_SECRET, READERS
+from web.core.config.setting_parsers import MIN_SECRET_LENGTH, SETTING_PARSERS
 from web.core.config.settings_file import MACHINE
-from web.core.config.settings_file import VARIABLE as FILE_VARIABLE
+from web.core.config.settings_file import SETTINGS_FILE_VARIABLE as FILE_VARIABLE
 from web.core.outbound.host_resolution import is_public_name, is_this_machine
 from workflows.core.files.kinds import DEFAULT_KINDS
 
@@ -249,7 +249,7 @@ class Settings:
 
     @classmethod
     def from_env(
-        cls, environment: Mapping[str, str], *, signs: bool = True, places: Mapping[str, str] | None = None
+        cls, environment: Mapping[str, str], *, signs_cookies: bool = True, places: Mapping[str, str] | None = None
     ) -> Settings:
         """Read and check all variables. A command that passes `signs_cookies=False` needs no secret key.
 
@@ -262,9 +262,9 @@ class Settings:
         settings = cls(**values)  # type: ignore[arg-type]  # each value comes from its field's reader
         if settings.demo and "database_url" not in values:
             settings = replace(settings, database_url=settings.demo_database_url)
-        return settings.checked(signs=signs)
+        return settings.checked(signs_cookies=signs_cookies)
 
-    def checked(self, *, signs: bool = True) -> Settings:
+    def checked(self, *, signs_cookies: bool = True) -> Settings:
         """Validate the settings and return them. In demo mode, a missing secret key is filled in.
 
         Raises:
@@ -289,9 +289,9 @@ class Settings:
             )
         if self.demo and not self.secret_key:
             return self.with_secret(_read_or_create_secret(self.data_dir / "demo-secret-key"))
-        if signs and len(self.secret_key) < MIN_SECRET:
+        if signs_cookies and len(self.secret_key) < MIN_SECRET_LENGTH:
             raise SettingsError(
-                f"SAANPHAEN_SECRET_KEY: expected at least {MIN_SECRET} characters; `saanphaen secret` makes one"
+                f"SAANPHAEN_SECRET_KEY: expected at least {MIN_SECRET_LENGTH} characters; `saanphaen secret` makes one"
             )
         return self
 
@@ -386,7 +386,7 @@ def read_setting(name: str, text: str) -> object:
     Raises:
         ValueError: The text is invalid. The message says what was expected.
     """
-    return READERS.get(name, str)(text)
+    return SETTING_PARSERS.get(name, str)(text)
 
 
 def read_variables(environment: Mapping[str, str], places: Mapping[str, str] | None = None) -> dict[str, object]:
@@ -407,7 +407,7 @@ def read_variables(environment: Mapping[str, str], places: Mapping[str, str] | N
             problems.append(f"{variable}{place}: expected one of {', '.join(sorted(field_names))}")
             continue
         try:
-            values[name] = READERS.get(name, str)(text)
+            values[name] = SETTING_PARSERS.get(name, str)(text)
         except ValueError as error:
             problems.append(f"{variable}{place}: expected {error}, but found {_masked_value(name, text)}")
     if environment.get("DATABASE_URL"):

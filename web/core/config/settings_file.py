@@ -8,11 +8,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from web.core.config.system_user import own_account
+from web.core.config.system_user import effective_user_name
 
 MACHINE: Final = Path("/etc/saanphaen/environment")  # the system-wide file, which is the default
-VARIABLE: Final = "SAANPHAEN_SETTINGS"  # names another file; if it is empty, no file is read
-_DATABASE: Final = ("SAANPHAEN_DATABASE_URL", "DATABASE_URL")
+SETTINGS_FILE_VARIABLE: Final = "SAANPHAEN_SETTINGS"  # names another file; if it is empty, no file is read
+_DATABASE_VARIABLES: Final = ("SAANPHAEN_DATABASE_URL", "DATABASE_URL")
 _SPACE: Final = re.compile(r"[ \t\r]*")
 _COMMENT: Final = re.compile(r"[#;][^\n]*")
 _NAME: Final = re.compile(r"([A-Za-z_][A-Za-z0-9_]*)[ \t\r]*=[ \t\r]*")
@@ -50,7 +50,7 @@ class SettingsFile:
         return f"{self.path}, line {self.settings[name].line}"
 
 
-def installed_file(environment: Mapping[str, str], named: Path | None = None) -> SettingsFile | None:
+def load_settings_file(environment: Mapping[str, str], named: Path | None = None) -> SettingsFile | None:
     """Read the settings file, or return None if there is none.
 
     The file is `named` if given, then the one that the environment names, and otherwise the system-wide file.
@@ -58,7 +58,7 @@ def installed_file(environment: Mapping[str, str], named: Path | None = None) ->
     Raises:
         SettingsFileError: The file is unreadable or has an invalid line, or an explicitly named file is missing.
     """
-    configured_path = environment.get(VARIABLE)
+    configured_path = environment.get(SETTINGS_FILE_VARIABLE)
     if named is not None or configured_path:
         return read_file((named or Path(str(configured_path))).absolute())
     if configured_path is not None:
@@ -69,7 +69,7 @@ def installed_file(environment: Mapping[str, str], named: Path | None = None) ->
         if isinstance(error.__cause__, FileNotFoundError):
             return None
         # A service is given the settings by systemd, which may be the only one to read the file.
-        if isinstance(error.__cause__, PermissionError) and any(environment.get(name) for name in _DATABASE):
+        if isinstance(error.__cause__, PermissionError) and any(environment.get(name) for name in _DATABASE_VARIABLES):
             return None
         raise
 
@@ -80,9 +80,11 @@ def new_settings_path(environment: Mapping[str, str], named: Path | None = None)
     Raises:
         SettingsFileError: The environment says that there is no file.
     """
-    configured_path = environment.get(VARIABLE, str(MACHINE))
+    configured_path = environment.get(SETTINGS_FILE_VARIABLE, str(MACHINE))
     if named is None and not configured_path:
-        raise SettingsFileError(f"Expected a place for the settings, but {VARIABLE} is empty: name one by --settings.")
+        raise SettingsFileError(
+            f"Expected a place for the settings, but {SETTINGS_FILE_VARIABLE} is empty: name one by --settings."
+        )
     return (named or Path(configured_path)).absolute()
 
 
@@ -100,7 +102,7 @@ def read_file(path: Path) -> SettingsFile:
         ) from error
     except PermissionError as error:
         raise SettingsFileError(
-            f"Expected to read the settings file {path}, but the account {own_account()} may not: run the command as"
+            f"Expected to read the settings file {path}, but the account {effective_user_name()} may not: run the command as"
             " root, or as the account of the service (`sudo -u saanphaen saanphaen …`)."
         ) from error
     except OSError as error:
@@ -114,11 +116,11 @@ def read_file(path: Path) -> SettingsFile:
         raise SettingsFileError(f"{path}, line {broken.line}: {broken.problem}") from broken
 
 
-def add_file(environment: Mapping[str, str], file: SettingsFile) -> dict[str, str]:
+def with_file_settings(environment: Mapping[str, str], file: SettingsFile) -> dict[str, str]:
     """Return the environment with the file's settings added. The environment takes priority."""
     file_values = {name: setting.value for name, setting in file.settings.items()}
-    if any(environment.get(name) for name in _DATABASE):  # both names mean one setting
-        file_values = {name: value for name, value in file_values.items() if name not in _DATABASE}
+    if any(environment.get(name) for name in _DATABASE_VARIABLES):  # both names mean one setting
+        file_values = {name: value for name, value in file_values.items() if name not in _DATABASE_VARIABLES}
     return file_values | dict(environment)
 
 
@@ -129,7 +131,7 @@ def without_installation(environment: Mapping[str, str]) -> dict[str, str]:
         for name, value in environment.items()
         if not name.startswith("SAANPHAEN_") and name != "DATABASE_URL"
     }
-    return others | {VARIABLE: ""}
+    return others | {SETTINGS_FILE_VARIABLE: ""}
 
 
 def parse(text: str) -> Iterator[Setting]:

@@ -20,7 +20,7 @@ def account_named(name: str) -> pwd.struct_passwd | None:
         return None
 
 
-def own_account() -> str:
+def effective_user_name() -> str:
     """Return the name of this process's effective user."""
     return _user_name(os.geteuid())
 
@@ -116,7 +116,7 @@ def permission_fix_command(path: Path, *, as_owner: bool = False) -> str:
         return ""
     if as_owner:
         flag, rights = ("-R ", "u+rwx") if is_folder else ("", "u+rw")
-        return f"chown {flag}{own_account()}: {quoted} && chmod {rights} {quoted}"
+        return f"chown {flag}{effective_user_name()}: {quoted} && chmod {rights} {quoted}"
     return f"chgrp {_own_group()} {quoted} && chmod {750 if is_folder else 640} {quoted}"
 
 

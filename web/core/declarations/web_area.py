@@ -56,7 +56,7 @@ def declared_routes(areas: Iterable[WebArea]) -> list[Route]:
     return [route for routes in features for route in routes]
 
 
-def declared_places(areas: Iterable[WebArea]) -> list[NavigationPage]:
+def declared_navigation_pages(areas: Iterable[WebArea]) -> list[NavigationPage]:
     """Return the navigation entries of these areas in their order."""
     return sorted((page for area in areas for page in area.navigation), key=lambda page: page.order)
 

@@ -17,10 +17,10 @@ from web.core.composition import Reading
 from web.core.text.formatting import long_date, period
 from web.core.text.template_texts import language
 from web.core.users.former_names import HistoricalNames
-from workflows.organization.approvals.authors import authors_of
+from workflows.organization.approvals.authors import authors_of_terms
 from workflows.organization.models import Absence, ActingOrder
-from workflows.organization.positions.acting_orders import signing_kind
-from workflows.organization.positions.capacities import Holder, names_of
+from workflows.organization.positions.acting_orders import displayed_acting_kind
+from workflows.organization.positions.capacities import Holder, names_of_people
 from workflows.organization.positions.corrections import name_histories
 from workflows.organization.positions.titles import acting_title, describe_acting_order
 from workflows.plans.queries.substitute_steps import absent_colleagues_by_task
@@ -28,7 +28,7 @@ from workflows.plans.queries.substitute_steps import absent_colleagues_by_task
 
 def acting_order_description(order: ActingOrder | Holder) -> str:
     """Describe an acting order by its kind, and by its number and date if they were entered."""
-    kind = signing_kind(order.kind or "", order.position)
+    kind = displayed_acting_kind(order.kind or "", order.position)
     dated = long_date(order.dated) if order.dated else ""
     return describe_acting_order(kind, order.number, dated, language=language())
 
@@ -36,7 +36,7 @@ def acting_order_description(order: ActingOrder | Holder) -> str:
 def order_with_authors(session: Session, order: ActingOrder) -> str:
     """Describe an acting order, including who entered it and who approved it."""
     description = acting_order_description(order)
-    ((author, approver),) = authors_of(session, [order])
+    ((author, approver),) = authors_of_terms(session, [order])
     names = HistoricalNames(name_histories(session, [author, approver]))
     at = order.recorded_at
     issuer = names.at(author, at)
@@ -60,15 +60,15 @@ def describe_acting_assignee(read: Reading, task: Task, eligible_holders: Sequen
     absence = read.session.get(Absence, order.absence_id) if order.absence_id is not None else None
     if absence is None:
         return f"{acting_order_description(order)} · {validity}"
-    absent_name = names_of(read.session, [absence.person_id]).get(absence.person_id, "–")
-    title = acting_title(signing_kind(order.kind, order.position), absent_name, language=language())
+    absent_name = names_of_people(read.session, [absence.person_id]).get(absence.person_id, "–")
+    title = acting_title(displayed_acting_kind(order.kind, order.position), absent_name, language=language())
     return f"{title} ({absence.reason}) · {validity}"
 
 
-def substitutions(read: Reading, task_ids: Collection[str]) -> dict[str, str]:
+def substitution_notes(read: Reading, task_ids: Collection[str]) -> dict[str, str]:
     """Return a note by task ID for tasks that were done for an absent colleague in the same position."""
     away = absent_colleagues_by_task(read.session, task_ids) if task_ids else {}
-    names = names_of(read.session, set[str]().union(*away.values())) if away else {}
+    names = names_of_people(read.session, set[str]().union(*away.values())) if away else {}
     return {
         task: _("substituting for %(who)s, who was away", who=", ".join(names[person_id] for person_id in people))
         for task, people in away.items()

@@ -12,7 +12,7 @@ from engine import SYSTEM
 from web.core.composition import directory
 from web.core.users.former_names import HistoricalNames
 from workflows.organization.approvals.authors import RecordOrigin, authors_of_records
-from workflows.organization.positions.term_history import operators_at
+from workflows.organization.positions.term_history import import_operators_at
 
 
 def with_approver(names: HistoricalNames, author: str, approver: str, at: dt.datetime | None) -> str:
@@ -21,7 +21,7 @@ def with_approver(names: HistoricalNames, author: str, approver: str, at: dt.dat
     return name if approver in {"", author} else f"{name} · {_('Approved by')}: {names.shown(approver, at)}"
 
 
-def by_command(operator: str) -> str:
+def describe_command_line_author(operator: str) -> str:
     """Describe an operator who made a change on the command line."""
     return str(_("The operator, by command, as “%(name)s”", name=operator))
 
@@ -40,9 +40,9 @@ def describe_authors(
     for record, (author, approver) in zip(record_list, writers, strict=True):
         descriptions[record] = with_approver(names, author, approver, record[1])
     system_times = [at for actor, at, _request in record_list if actor == SYSTEM.id and at is not None]
-    operators = operators_at(session, system_times)
+    operators = import_operators_at(session, system_times)
     for record in record_list:
         actor, at, _request = record
         if actor == SYSTEM.id and at in operators:
-            descriptions[record] = by_command(operators[at])
+            descriptions[record] = describe_command_line_author(operators[at])
     return descriptions

@@ -15,13 +15,22 @@ from lxml import etree
 
 from engine import DeploymentRejected, DiagramSteps, HistoryEntry, RepairAct
 from web.core.composition import Reading
-from web.core.display.skipped_tasks import skipped_in_repair
-from workflows.processes.stages import stages_of
+from web.core.display.skipped_tasks import repair_skip_label
+from workflows.processes.stages import divide_into_stages
 
 BPMN = "{http://www.omg.org/spec/BPMN/20100524/MODEL}"
-OWN = "{https://saanphaen.org/schema/1.0}"
-STEPS = ("userTask", "manualTask", "serviceTask", "scriptTask", "sendTask", "receiveTask", "callActivity", "subProcess")
-WAITS = ("intermediateCatchEvent", "eventBasedGateway")
+SAANPHAEN_NAMESPACE = "{https://saanphaen.org/schema/1.0}"
+STEP_TAGS = (
+    "userTask",
+    "manualTask",
+    "serviceTask",
+    "scriptTask",
+    "sendTask",
+    "receiveTask",
+    "callActivity",
+    "subProcess",
+)
+WAIT_TAGS = ("intermediateCatchEvent", "eventBasedGateway")
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,7 +97,7 @@ def _find_skipped_steps(read: Reading, instance_id: str) -> dict[str, str]:
         entry.element_id for entry in finished if entry.seq > skipped.get(entry.element_id or "", entry).seq
     }
     return {
-        element: skipped_in_repair(read, entry) for element, entry in skipped.items() if element not in completed_since
+        element: repair_skip_label(read, entry) for element, entry in skipped.items() if element not in completed_since
     }
 
 
@@ -110,13 +119,13 @@ def steps_of(xml: bytes, process_id: str) -> tuple[Step, ...]:
     return tuple(sorted(steps, key=lambda step: places.get(step.element_id, len(places))))
 
 
-def step_of(xml: bytes, process_id: str, element_id: str) -> Step | None:
+def find_diagram_step(xml: bytes, process_id: str, element_id: str) -> Step | None:
     """Return one step, None when the diagram has none with this id."""
     return next((step for step in steps_of(xml, process_id) if step.element_id == element_id), None)
 
 
 def _elements(process: etree._Element) -> Iterator[etree._Element]:
-    steps, waits = ({f"{BPMN}{name}" for name in names} for names in (STEPS, WAITS))
+    steps, waits = ({f"{BPMN}{name}" for name in names} for names in (STEP_TAGS, WAIT_TAGS))
     for element in process.iter():
         if element.get("id") and (element.tag in steps or (element.tag in waits and element.get("name"))):
             yield element
@@ -131,7 +140,7 @@ def _step(element: etree._Element, lanes: dict[str, str]) -> Step:
         kind=etree.QName(element).localname,
         lane=lanes.get(identifier, ""),
         documentation=documentation.strip(),
-        legal_basis=element.get(f"{OWN}legalBasis", ""),
+        legal_basis=element.get(f"{SAANPHAEN_NAMESPACE}legalBasis", ""),
     )
 
 
@@ -140,5 +149,5 @@ def _reading_order(xml: bytes, process_id: str) -> list[str]:
         processes = DiagramSteps(xml).parsed().processes
     except DeploymentRejected:  # deployed under higher limits, so the order of the file applies
         return []
-    stages = (stage for process in processes if process.id == process_id for stage in stages_of(process))
+    stages = (stage for process in processes if process.id == process_id for stage in divide_into_stages(process))
     return [key for stage in stages for key in stage.elements]

@@ -20,7 +20,7 @@ from web.core.text import labels
 from web.core.text.step_names import DiagramStep, step_display_names
 from web.core.text.translated_names import translated
 
-KINDS: Final[dict[str, LazyString]] = {
+AUDIT_ENTRY_LABELS: Final[dict[str, LazyString]] = {
     **labels.HISTORY_KINDS,
     "element_entered": _l("Step started"),
     "element_cancelled": _l("Step cancelled"),
@@ -85,7 +85,7 @@ JOB_STATES: Final[dict[str, LazyString]] = {
     "failed": _l("no retries left"),
     "cancelled": _l("no longer needed"),
 }
-ELEMENTS: Final[dict[str, LazyString]] = {
+ELEMENT_KIND_LABELS: Final[dict[str, LazyString]] = {
     "startEvent": _l("Start point"),
     "endEvent": _l("End"),
     "intermediateCatchEvent": _l("Waiting point"),
@@ -132,7 +132,7 @@ def element_names(process: Process) -> dict[str, str]:
     return step_display_names(_elements_with_neighbours(process))
 
 
-def picked_names(process: Process) -> dict[str, str]:
+def distinct_element_names(process: Process) -> dict[str, str]:
     """Return element names for a selection list. Duplicate names are qualified by the neighbouring steps."""
     elements = _elements_with_neighbours(process)
     name_counts = Counter((element.kind, element.name) for element in elements.values() if element.name)
@@ -151,7 +151,7 @@ def _elements_with_neighbours(process: Process) -> dict[str, DiagramStep]:
     return {
         element.id: DiagramStep(
             name=translated(element.name),
-            kind=str(ELEMENTS.get(element.kind, _STEP)),
+            kind=str(ELEMENT_KIND_LABELS.get(element.kind, _STEP)),
             host=element.attached_to or "",
             scope=element.scope,
             before=[process.flows[flow].source for flow in element.incoming],

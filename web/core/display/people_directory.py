@@ -30,7 +30,7 @@ from workflows.organization.geography import NATION, areas_or_nation, province_o
 from workflows.organization.models import ActingOrder
 from workflows.organization.people_search import Among, SelectablePerson
 from workflows.organization.positions import capacities
-from workflows.organization.positions.acting_orders import signing_kind
+from workflows.organization.positions.acting_orders import displayed_acting_kind
 from workflows.organization.positions.capacities import Holder
 from workflows.organization.positions.corrections import NameHistory, name_histories
 from workflows.organization.positions.titles import acting_title, position_title, position_titles, unit_name
@@ -42,7 +42,7 @@ class OrganizationDirectory(Directory):
     """Implements `Directory` with the organisation's tables and the calendar."""
 
     def __init__(self) -> None:
-        self._between = WorkingDaysBetween(lambda _session, unit: areas_or_nation(unit))
+        self._working_days_between = WorkingDaysBetween(lambda _session, unit: areas_or_nation(unit))
 
     @override
     def capacities_of(self, session: Session, person_id: str, at: dt.datetime) -> Sequence[Capacity]:
@@ -52,7 +52,7 @@ class OrganizationDirectory(Directory):
 
     @override
     def names_of(self, session: Session, person_ids: Collection[str]) -> dict[str, str]:
-        return dict(capacities.names_of(session, person_ids)) | account_names(session, person_ids)
+        return dict(capacities.names_of_people(session, person_ids)) | account_names(session, person_ids)
 
     @override
     def names_then(self, session: Session, person_ids: Collection[str]) -> HistoricalNames:
@@ -62,11 +62,11 @@ class OrganizationDirectory(Directory):
     @override
     def find_people(self, session: Session, text: str, among: Among, at: dt.datetime) -> PeopleSearchResults:
         matches = people_search.find_people(session, text, among, at)
-        return PeopleSearchResults(tuple(_describe_colleagues(session, matches.people)), matches.more)
+        return PeopleSearchResults(tuple(_describe_colleagues(session, matches.people)), matches.has_more)
 
     @override
     def find_choosable(self, session: Session, person_id: str, among: Among, at: dt.datetime) -> Colleague | None:
-        candidate = people_search.find_choosable(session, person_id, among, at)
+        candidate = people_search.find_selectable_person(session, person_id, among, at)
         return next(_describe_colleagues(session, [candidate])) if candidate else None
 
     @override
@@ -103,7 +103,7 @@ class OrganizationDirectory(Directory):
 
     @override
     def working_days(self, session: Session, start: dt.datetime, end: dt.datetime, unit: str) -> int:
-        return self._between(session, start, end, unit)
+        return self._working_days_between(session, start, end, unit)
 
     @override
     def demo_people(self, session: Session, at: dt.datetime) -> Sequence[DemoUnit]:
@@ -160,7 +160,7 @@ def _capacity(holder: Holder, title: str) -> Capacity:
     acting = in_place = ""
     if holder.kind is not None:
         acting = acting_order_description(holder)
-        in_place = acting_title(signing_kind(holder.kind, holder.position), title, language=language())
+        in_place = acting_title(displayed_acting_kind(holder.kind, holder.position), title, language=language())
     groups = frozenset({holder.position})
     return Capacity(
         id=holder.capacity,

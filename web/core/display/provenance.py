@@ -22,7 +22,7 @@ from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.approvals.queries import may_read
 from workflows.organization.bodies import DecisionBody
 from workflows.plans.models import PaperRecordKind
-from workflows.plans.queries.provenance import Provenance, paper_record_ids_by_task, provenance_around
+from workflows.plans.queries.provenance import Provenance, paper_record_ids_by_task, provenance_for_same_plan
 from workflows.plans.states import PlanLevel
 
 # The keys of caches in `Session.info`.
@@ -65,7 +65,7 @@ def public_provenance(paper: Provenance) -> str:
     )
 
 
-def staff_provenance(read: Reading, paper_id: int | None) -> str:
+def describe_provenance_for_staff(read: Reading, paper_id: int | None) -> str:
     """Describe a paper record for signed-in readers. The result is empty for work that was done online."""
     if (loaded := _load(read, paper_id)) is None:
         return ""
@@ -113,11 +113,11 @@ def paper_record(paper_id: int | None) -> Provenance | None:
 
 
 def paper_words(paper_id: int | None) -> str:
-    """Return `staff_provenance` for a template."""
+    """Return `describe_provenance_for_staff` for a template."""
     if paper_id is None:
         return ""
     with current_or_new_reading() as read:
-        return staff_provenance(read, paper_id)
+        return describe_provenance_for_staff(read, paper_id)
 
 
 def paper_url(paper: Provenance) -> str:
@@ -149,7 +149,7 @@ def _load(read: Reading, paper_id: int | None) -> tuple[Provenance, HistoricalNa
         return None
     cached: dict[int, tuple[Provenance, HistoricalNames]] = read.session.info.setdefault(_CACHE, {})
     if paper_id not in cached:
-        papers = provenance_around(read.session, paper_id).values()
+        papers = provenance_for_same_plan(read.session, paper_id).values()
         people = {person for paper in papers for person in (paper.recorded_by, paper.confirmed_by) if person}
         names = directory().names_then(read.session, people)
         cached.update({paper.id: (paper, names) for paper in papers})

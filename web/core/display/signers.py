@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 from web.core.composition import current_or_new_reading, directory
 from web.core.display import provenance
 from web.core.display.acting_orders import order_with_authors
-from web.core.display.skipped_tasks import skipped_by_label, skipped_decision
+from web.core.display.skipped_tasks import skipped_by_label, skipped_decision_label
 from web.core.text.template_texts import language
 from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.models import ActingOrder
@@ -49,10 +49,10 @@ def decision_skipped_by(decision: DecisionView) -> str:
     if decision.left_out is not None:
         return skipped_by(decision.left_out)
     with current_or_new_reading() as read:
-        return skipped_decision(read, decision.id)
+        return skipped_decision_label(read, decision.id)
 
 
-def signature_of(session: Session, person: str, capacity: str, at: dt.datetime) -> SignatureBlock:
+def build_signature_block(session: Session, person: str, capacity: str, at: dt.datetime) -> SignatureBlock:
     """Return the signature block of a person in a given capacity at a given time."""
     name = directory().names_then(session, [person]).at(person, at) or person
     order_id = split_capacity(capacity)[1]
@@ -66,7 +66,7 @@ def deputy_of(decision: DecisionView) -> SignatureBlock | None:
     if decision.outcome == DecisionOutcome.SKIPPED or decision.paper_id or split_capacity(decision.capacity)[1] is None:
         return None
     with current_or_new_reading() as read:
-        return signature_of(read.session, decision.actor, decision.capacity, decision.at)
+        return build_signature_block(read.session, decision.actor, decision.capacity, decision.at)
 
 
 def register(app: Flask) -> None:

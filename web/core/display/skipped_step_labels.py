@@ -11,7 +11,7 @@ from web.core.text.translated_names import translated
 from workflows.plans.queries.omissions import outstanding_skips
 
 
-def skip_marks(read: Reading, plan_keys: Collection[str]) -> dict[str, str]:
+def skipped_step_labels_by_plan(read: Reading, plan_keys: Collection[str]) -> dict[str, str]:
     """Return a label by plan key that lists the skipped steps and who skipped them, as named at the time."""
     skips = outstanding_skips(read.session, plan_keys)
     if not skips:

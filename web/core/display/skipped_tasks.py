@@ -29,23 +29,23 @@ def skipped_by_label(read: Reading, people: Sequence[str], at: dt.datetime) -> s
     return str(_("Skipped by %(names)s", names=", ".join(names.at(person, at) or person for person in people)))
 
 
-def skipped_decision(read: Reading, decision_id: int | None) -> str:
+def skipped_decision_label(read: Reading, decision_id: int | None) -> str:
     """Return the "Skipped by …" label for a decision, or an empty string if it was not skipped."""
     skip = skip_by_decision_id(read.session, decision_id) if decision_id is not None else None
     return skipped_by_label(read, skip.people, skip.at) if skip is not None else ""
 
 
-def skipped_outcome(read: Reading, entry: HistoryEntry) -> str:
+def skipped_outcome_label(read: Reading, entry: HistoryEntry) -> str:
     """Return the "Skipped by …" label for an audit entry that records a decision or reports it to a plan."""
     if entry.details.get("outcome") == DecisionOutcome.SKIPPED:
-        return skipped_decision(read, number(entry.details, "decision"))
+        return skipped_decision_label(read, number(entry.details, "decision"))
     review = mapping(mapping(entry.details.get("variables")).get("review"))
     if entry.kind != "message_received" or review.get("outcome") != DecisionOutcome.SKIPPED:
         return ""
     return _skipped_review(read, entry.instance_id, review, entry.at)
 
 
-def skipped_value(read: Reading, instance: Instance, name: str) -> str:
+def skipped_variable_label(read: Reading, instance: Instance, name: str) -> str:
     """Return the "Skipped by …" label for an instance variable whose outcome is "skipped"."""
     # A variable that names a body, such as a committee, holds the result of that body's review.
     if "body" in (review := mapping(instance.variables.get(name))):
@@ -65,7 +65,7 @@ def skipped_value(read: Reading, instance: Instance, name: str) -> str:
     return skipped_by_label(read, last_skip.people, last_skip.at) if last_skip is not None else ""
 
 
-def skipped_in_repair(read: Reading, repair: HistoryEntry) -> str:
+def repair_skip_label(read: Reading, repair: HistoryEntry) -> str:
     """Return the label for the steps that a repair skipped. The system skips steps when an agenda is empty."""
     return (
         skipped_by_label(read, repair_authors(repair), repair.at) if repair.actor != SYSTEM.id else str(_("Not needed"))
@@ -118,7 +118,7 @@ def _skipped_review(read: Reading, instance_id: str, review: Mapping[str, object
     newest_first = body_decisions.where(Decision.outcome == DecisionOutcome.SKIPPED, Decision.at <= until).order_by(
         Decision.id.desc()
     )
-    return skipped_decision(read, read.session.scalar(newest_first.limit(1)))
+    return skipped_decision_label(read, read.session.scalar(newest_first.limit(1)))
 
 
 def _skipped_by_repairs(

@@ -16,7 +16,7 @@ from flask_babel import lazy_gettext as _l
 from engine import Element, Process
 from web.core.text.escalation import lane_words, role_display_name
 from web.core.text.translated_names import translated
-from workflows.processes.stages import DiagramStage, stages_of
+from workflows.processes.stages import DiagramStage, divide_into_stages
 
 STAGE_LABELS: Final[Mapping[str, LazyString]] = {
     "work_plan": _l("Prepare"),
@@ -92,7 +92,7 @@ def labelled_stages(process: Process) -> list[LabelledStage]:
     """Return the stages of a process, with those of the main path first."""
     stages = []
     alongside: set[str] = set()
-    for stage in stages_of(process):
+    for stage in divide_into_stages(process):
         if stage.is_parallel or (stage.follows and alongside.issuperset(stage.follows)):
             alongside.add(stage.code)
         label = translated(stage.name) or str(STAGE_LABELS.get(stage.code, stage.code))

@@ -29,10 +29,10 @@ from engine import (
     StateUnreadable,
 )
 from web.core.composition import has_saved
-from web.core.http.csrf_tokens import is_stale
+from web.core.http.csrf_tokens import has_stale_csrf_token
 from web.core.http.oversized_forms import RecoveredForm, recover_oversized_form
 from web.core.http.public_site import is_public_site_request
-from web.core.http.submitted_forms import find_sent_form, is_unread, leave_unread, page_of_forms
+from web.core.http.submitted_forms import find_sent_form, is_oversized_form, page_of_forms, record_oversized_form
 from web.core.text.formatting import file_size
 from web.core.text.typed_text import TooMuchText
 from workflows.core.errors import DomainError
@@ -58,7 +58,7 @@ class ErrorText:
 
 
 _NOTHING_CHANGED = _l("Nothing was changed.")
-TEXTS: dict[int, ErrorText] = {
+ERROR_TEXTS_BY_STATUS: dict[int, ErrorText] = {
     400: ErrorText(
         _l("This request could not be carried out."),
         _NOTHING_CHANGED,
@@ -124,12 +124,12 @@ UNREADABLE_TEXT = ErrorText(
 DATABASE_TEXTS: dict[str, ErrorText] = {
     "disk_full": ErrorText(
         _l("The server's disk is full."),
-        TEXTS[503].safe,
+        ERROR_TEXTS_BY_STATUS[503].safe,
         _l("Tell the administrator, then try again. Reading is still possible."),
     ),
     "read_only": ErrorText(
         _l("The system is currently read-only."),
-        TEXTS[503].safe,
+        ERROR_TEXTS_BY_STATUS[503].safe,
         _l("Tell the administrator, then try again."),
     ),
 }
@@ -203,7 +203,7 @@ DOMAIN_STATUS = {
 }
 
 
-def status_of(error: Exception) -> int:
+def http_status_for_error(error: Exception) -> int:
     """Return the HTTP status of an error of the engine or the domain."""
     for kind, status in _STATUS:
         if isinstance(error, kind):
@@ -229,7 +229,7 @@ def install_errors(app: Flask) -> None:
 
 
 def _on_rejection(error: Exception) -> Response:
-    status = status_of(error)
+    status = http_status_for_error(error)
     reason = str(error.facts.get("reason", "")) if isinstance(error, DatabaseUnavailable) else ""
     log_fields = {"code": getattr(error, "code", ""), "status": status, "kind": type(error).__name__}
     if reason:
@@ -242,7 +242,7 @@ def _on_rejection(error: Exception) -> Response:
     if text is None and (page := _redisplay_form(error, status)):
         return page
     if isinstance(error, PartHandedIn):
-        text = replace(TEXTS[status], happened=_PART_SUBMITTED, todo=_PART_SUBMITTED_REMEDY)
+        text = replace(ERROR_TEXTS_BY_STATUS[status], happened=_PART_SUBMITTED, todo=_PART_SUBMITTED_REMEDY)
     return error_page(status, text, may_be_saved=isinstance(error, EngineError) and "may_be_saved" in error.facts)
 
 
@@ -293,7 +293,7 @@ def _number_too_large_page() -> Response:
 
 def _on_csrf(error: CSRFError) -> Response:
     log.info("csrf_rejected", reason=error.description)
-    form_page = _redisplay_form(error, 400) if is_stale() else None
+    form_page = _redisplay_form(error, 400) if has_stale_csrf_token() else None
     response = form_page or error_page(400, CSRF_TEXT)
     response.headers[PROBLEM_HEADER] = "session"
     return response
@@ -310,7 +310,7 @@ def _on_http(error: HTTPException) -> Response:
         response.headers[PROBLEM_HEADER] = "session"
         return response
     if error.code == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
-        leave_unread(recover_oversized_form() if _is_over_the_limit() else RecoveredForm())
+        record_oversized_form(recover_oversized_form() if _is_over_the_limit() else RecoveredForm())
         return _redisplay_form(error, error.code) or error_page(error.code, request_too_large_text())
     if (
         error.code in _REFUSED | _DENIED
@@ -323,7 +323,7 @@ def _on_http(error: HTTPException) -> Response:
 
 def request_too_large_text() -> ErrorText:
     """Return the error text for an oversized request, which refers to either its text or its files."""
-    error_text = TEXTS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE]
+    error_text = ERROR_TEXTS_BY_STATUS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE]
     limit = request.max_content_length
     if request.mimetype == "application/x-www-form-urlencoded":
         return ErrorText(TOO_MUCH_TEXT.happened, error_text.safe, TOO_MUCH_TEXT.todo)
@@ -333,7 +333,7 @@ def request_too_large_text() -> ErrorText:
 def files_too_large_text(limit: int) -> ErrorText:
     """Return the error text for files that together exceed `limit` bytes."""
     message = _l("What you sent is larger than allowed: at most %(size)s at once.", size=file_size(limit))
-    return replace(TEXTS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE], happened=message)
+    return replace(ERROR_TEXTS_BY_STATUS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE], happened=message)
 
 
 def _is_over_the_limit() -> bool:
@@ -355,7 +355,9 @@ def error_page(
     If a form failed for a reason other than its content, the page offers to submit it again. `may_be_saved` means that
     the database did not respond to the commit.
     """
-    error_text = text or TEXTS.get(status, TEXTS[400 if status < HTTPStatus.INTERNAL_SERVER_ERROR else 500])
+    error_text = text or ERROR_TEXTS_BY_STATUS.get(
+        status, ERROR_TEXTS_BY_STATUS[400 if status < HTTPStatus.INTERNAL_SERVER_ERROR else 500]
+    )
     is_server_error = status >= HTTPStatus.INTERNAL_SERVER_ERROR
     may_be_saved = is_server_error and (may_be_saved or has_saved())
     if may_be_saved:
@@ -387,9 +389,9 @@ def error_page(
             texts=submitted_form.texts if submitted_form else (),
             too_long=too_long,
             # The index of the form entry that holds the overlong text.
-            to_shorten=submitted_form.place_of(too_long.text) if submitted_form and too_long else None,
+            to_shorten=submitted_form.index_of_text(too_long.text) if submitted_form and too_long else None,
             may_be_saved=may_be_saved,
-            is_unread=is_unread(),
+            is_unread=is_oversized_form(),
         )
         response = make_response(page, status)
     if status == HTTPStatus.SERVICE_UNAVAILABLE:

@@ -13,7 +13,7 @@ from flask_wtf.csrf import CSRFError
 from werkzeug.exceptions import RequestEntityTooLarge
 
 from engine import EngineError, ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded
-from web.core.error_pages.error_handlers import CSRF_TEXT, TEXTS, request_too_large_text
+from web.core.error_pages.error_handlers import CSRF_TEXT, ERROR_TEXTS_BY_STATUS, request_too_large_text
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.forms.form_dates import notice_period_message
 from web.core.forms.page_forms import last_administrator_message
@@ -63,10 +63,10 @@ _OUTDATED_PAGE_CODES: Final = frozenset(
 class Refusal:
     """The message for a rejected form, and the fields at which it can be shown."""
 
-    words: str
+    message: str
     fields: tuple[str, ...] = ()
     is_outdated: bool = False  # the page's data has changed, and the user must see that before overwriting it
-    without_form: str = ""  # shown instead if the page no longer has the form
+    message_without_form: str = ""  # shown instead if the page no longer has the form
 
 
 def error_field_keys(error: DomainError) -> tuple[str, ...]:
@@ -110,13 +110,13 @@ def specific_error_message(error: DomainError | EngineError) -> str:
     return rule.replace("%(limit)s", long_date(limit)) if isinstance(limit, dt.date) else rule
 
 
-def refusal_of(error: Exception, status: int) -> Refusal:
+def describe_form_refusal(error: Exception, status: int) -> Refusal:
     """Return the message and fields to show for any error that rejected a form."""
     if isinstance(error, CSRFError):
         resubmit_hint = _("Check this page and submit it again.")
         missing_form_hint = _("The form is no longer on this page. Check the current status.")
         return Refusal(
-            f"{CSRF_TEXT.happened} {resubmit_hint}", without_form=f"{CSRF_TEXT.happened} {missing_form_hint}"
+            f"{CSRF_TEXT.happened} {resubmit_hint}", message_without_form=f"{CSRF_TEXT.happened} {missing_form_hint}"
         )
     if isinstance(error, RequestEntityTooLarge):
         error_text = request_too_large_text()
@@ -134,9 +134,11 @@ def _command_refusal(error: Exception, status: int) -> Refusal:
         return Refusal(message, fields, is_outdated)
     if is_outdated:
         remedy = _("Check the current status and decide again.")
-        return Refusal(f"{TEXTS[HTTPStatus.CONFLICT].happened} {remedy}", is_outdated=True)
+        return Refusal(f"{ERROR_TEXTS_BY_STATUS[HTTPStatus.CONFLICT].happened} {remedy}", is_outdated=True)
     if status == HTTPStatus.FORBIDDEN:
-        return Refusal(f"{TEXTS[status].happened} {_('Ask the head of your unit, or an administrator.')}")
+        return Refusal(
+            f"{ERROR_TEXTS_BY_STATUS[status].happened} {_('Ask the head of your unit, or an administrator.')}"
+        )
     if status == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
         return Refusal(_("The answers are too long in total. Shorten the longest and submit again."))
     return Refusal(_("This cannot be done with these entries. Check them, or tell the administrator."), fields)

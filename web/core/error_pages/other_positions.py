@@ -10,9 +10,9 @@ from collections.abc import Sequence
 from flask import current_app, request
 from flask_login import current_user
 
-from web.core.http.preferences import here, safe_page_url
-from web.core.http.submitted_forms import sent_from
-from web.core.permissions.route_guards import AccessLevel, access_of
+from web.core.http.preferences import current_return_url, safe_page_url
+from web.core.http.submitted_forms import form_source_url
+from web.core.permissions.route_guards import AccessLevel, declared_access
 from web.core.users.current_user import Capacity
 
 
@@ -21,7 +21,7 @@ def fitting_positions() -> Sequence[Capacity]:
 
     This runs no query, because the guard of every non-public page has already loaded the user.
     """
-    access = access_of(current_app, request.endpoint) if request.endpoint is not None else None
+    access = declared_access(current_app, request.endpoint) if request.endpoint is not None else None
     if access is None or access.kind is AccessLevel.PUBLIC or not current_user.is_authenticated:
         return ()
     if current_user.must_choose or current_user.must_enrol:
@@ -35,5 +35,5 @@ def fitting_positions() -> Sequence[Capacity]:
 def refused_page() -> str:
     """Return the URL of the denied page. For a submitted form, that is the page that contains the form."""
     if request.method == "GET":
-        return here()
-    return safe_page_url(sent_from(), "/")
+        return current_return_url()
+    return safe_page_url(form_source_url(), "/")

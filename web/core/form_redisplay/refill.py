@@ -18,9 +18,9 @@ from lxml import html
 from lxml.html import HtmlElement
 
 from web.core.error_pages.field_errors import Refusal
-from web.core.http.csrf_tokens import is_stale
-from web.core.http.submitted_forms import TRANSIENT_FIELDS, SentForm, is_unread, looks_typed, whole_dates
-from web.core.text.typed_text import with_plain_lines
+from web.core.http.csrf_tokens import has_stale_csrf_token
+from web.core.http.submitted_forms import TRANSIENT_FIELDS, SentForm, is_oversized_form, looks_typed, whole_dates
+from web.core.text.typed_text import normalize_line_endings
 from web.core.users.current_user import Capacity
 
 _MACRO_TEMPLATE: Final = "refused.html"
@@ -57,7 +57,7 @@ def refill_page(
     _resolve_relative_urls(root, page_url)
     entries: dict[str, list[str]] = defaultdict(list)
     for name, value in sent.entries:
-        entries[name].append(_UNWRITABLE.sub("", with_plain_lines(value)))
+        entries[name].append(_UNWRITABLE.sub("", normalize_line_endings(value)))
     forms = _find_forms_for_action(root, action)
     form = _pick_submitted_form(forms, entries)
     controls = _controls_by_name(form) if form is not None else {}
@@ -69,13 +69,13 @@ def refill_page(
     if entries and not (refusal.is_outdated or sent.text_was_lost):
         _uncheck_missing(controls, entries)
     field = _mark_error_field(controls, refusal)
-    files = [_UNWRITABLE.sub("", with_plain_lines(name)) for names in sent.files.values() for name in names]
-    message = refusal.words if forms else refusal.without_form or refusal.words
+    files = [_UNWRITABLE.sub("", normalize_line_endings(name)) for names in sent.files.values() for name in names]
+    message = refusal.message if forms else refusal.message_without_form or refusal.message
     unplaced_rows = list(_describe_unplaced_values(root, controls, entries, unplaced))
     summary = _render_macro("summary", message, field, unplaced_rows, files, position_switch, sent.text_was_lost)
-    if is_stale():  # drafts.js then saves the input that could not be saved
+    if has_stale_csrf_token():  # drafts.js then saves the input that could not be saved
         summary.set("data-stale", "")
-    if is_unread():  # unsent.js then restores the input that the browser has kept
+    if is_oversized_form():  # unsent.js then restores the input that the browser has kept
         summary.set("data-unread", "")
     has_editable_control = any(_is_editable(control) for group in controls.values() for control in group)
     if form is not None and has_editable_control and _reveal(form):
@@ -234,7 +234,7 @@ def _mark_error_field(controls: Controls, refusal: Refusal) -> str:
         ),
         control,
     )
-    wrapper_child.addprevious(_render_macro("at_field", refusal.words))
+    wrapper_child.addprevious(_render_macro("at_field", refusal.message))
     _reveal(control)
     return html_id
 

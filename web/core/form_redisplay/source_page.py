@@ -19,31 +19,37 @@ from werkzeug.exceptions import HTTPException
 
 from engine import NotAuthorized, NotFound
 from web.core.error_pages.error_handlers import (
+    ERROR_TEXTS_BY_STATUS,
     FORM_REDISPLAY_HOOK,
     PROBLEM_HEADER,
     SIGNED_OUT_TEXT_HOOK,
-    TEXTS,
     TOO_MUCH_TEXT,
     ErrorText,
     error_page,
     files_too_large_text,
 )
-from web.core.error_pages.field_errors import refusal_of
+from web.core.error_pages.field_errors import describe_form_refusal
 from web.core.error_pages.other_positions import fitting_positions, refused_page
 from web.core.form_redisplay.refill import PositionSwitch, refill_page
-from web.core.http.csrf_tokens import is_same_origin, is_stale
+from web.core.http.csrf_tokens import has_stale_csrf_token, is_same_origin
 from web.core.http.inner_requests import inner_request
 from web.core.http.request_limits import MAX_TASK_FORM_BYTES, ordinary_limit
-from web.core.http.submitted_forms import SentForm, find_sent_form, is_unread, remember_rejected_input, sent_from
+from web.core.http.submitted_forms import (
+    SentForm,
+    find_sent_form,
+    form_source_url,
+    is_oversized_form,
+    remember_rejected_input,
+)
 from web.core.permissions.access_expectations import expected_routes, routes_by_key
-from web.core.permissions.route_guards import AccessLevel, access_of
+from web.core.permissions.route_guards import AccessLevel, declared_access
 from web.core.runtime.dispatch import passes_guards, run_view
 from workflows.core.errors import DomainError
 
 log = structlog.get_logger("web")
 _SIGNED_OUT_WITH_UNREAD_FORM = ErrorText(
-    TEXTS[HTTPStatus.UNAUTHORIZED].happened,
-    TEXTS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE].safe,
+    ERROR_TEXTS_BY_STATUS[HTTPStatus.UNAUTHORIZED].happened,
+    ERROR_TEXTS_BY_STATUS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE].safe,
     _l("Sign in again in another window, then send it again from its page."),
 )
 
@@ -57,19 +63,19 @@ def register(app: Flask) -> None:
 
 def _redisplay_form(error: Exception, status: int) -> Response | None:
     """Return the page of a rejected form, or None if it came from elsewhere or htmx handles the response."""
-    came_from = sent_from()
-    if not came_from and is_unread() and is_same_origin():
+    came_from = form_source_url()
+    if not came_from and is_oversized_form() and is_same_origin():
         came_from = request.script_root + quote(request.path)
     if not came_from:
         return None
     try:
-        if (is_stale() or is_unread()) and _is_signed_out():
+        if (has_stale_csrf_token() or is_oversized_form()) and _is_signed_out():
             return _session_ended()
         if request.headers.get("HX-Request"):
             return None
-        refusal = refusal_of(error, status)
+        refusal = describe_form_refusal(error, status)
         sent = find_sent_form() or SentForm((), {})
-        if is_stale():
+        if has_stale_csrf_token():
             remember_rejected_input(sent)
         positions = fitting_positions() if status in {HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND} else ()
         position_switch = PositionSwitch(positions, refused_page()) if positions else None
@@ -96,14 +102,14 @@ def _redirect_to_nearest_page(_error: Exception) -> Response:
 
 def _is_signed_out() -> bool:
     """Return whether the form needs a session that the user lacks. That outranks any other error."""
-    is_public = request.endpoint is None or access_of(current_app, request.endpoint).kind is AccessLevel.PUBLIC
+    is_public = request.endpoint is None or declared_access(current_app, request.endpoint).kind is AccessLevel.PUBLIC
     return not is_public and not current_user.is_authenticated
 
 
 def _session_ended() -> Response:
     """Return an error page that holds the form until the user signs in, as its own page cannot be opened."""
     response = error_page(
-        401, _SIGNED_OUT_WITH_UNREAD_FORM if is_unread() else current_app.extensions[SIGNED_OUT_TEXT_HOOK]()
+        401, _SIGNED_OUT_WITH_UNREAD_FORM if is_oversized_form() else current_app.extensions[SIGNED_OUT_TEXT_HOOK]()
     )
     response.headers[PROBLEM_HEADER] = "session"
     return response

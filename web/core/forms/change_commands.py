@@ -96,7 +96,7 @@ class RequestOverview(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Presentation:
-    """How the approval pages treat one kind of command. `presents` explains the fields."""
+    """How the approval pages treat one kind of command. `register_change_command` explains the fields."""
 
     title: Callable[[Reading, Any], str] | None = None
     subject: Callable[[Reading, Any], str] | None = None
@@ -117,7 +117,7 @@ _VALUE_KINDS: Final[dict[str, Callable[[Reading, str], object]]] = {
 }
 
 
-def presents(
+def register_change_command(
     command: type[C],
     *,
     title: Callable[[Reading, C], str] | None = None,
@@ -157,7 +157,7 @@ def presentation_of(kind: str) -> Presentation:
     return _PRESENTATIONS.get(kind, Presentation())
 
 
-def value_kind(kind: str, translate: Callable[[Reading, str], object]) -> None:
+def register_value_kind(kind: str, translate: Callable[[Reading, str], object]) -> None:
     """Register the function that translates the codes of one kind of `CodedValue`."""
     _VALUE_KINDS[kind] = translate
 
@@ -184,12 +184,12 @@ def translate_rows(read: Reading, rows: Sequence[ApprovalDifference]) -> list[Tr
     ]
 
 
-def action_of(change_request: ChangeRequest) -> str:
+def request_action_label(change_request: ChangeRequest) -> str:
     """Return the kind of change that a request asks for."""
     return str(presentation_of(change_request.kind).action or ACTION_LABELS[change_request.act])
 
 
-def title_of(read: Reading, command: ChangeCommand[Any], rows: Sequence[ApprovalDifference]) -> str:
+def command_title(read: Reading, command: ChangeCommand[Any], rows: Sequence[ApprovalDifference]) -> str:
     """Return the heading of a command in the reader's language. The inbox and notifications also show it."""
     presentation = presentation_of(command.kind)
     if presentation.title is not None:
@@ -201,7 +201,7 @@ def title_of(read: Reading, command: ChangeCommand[Any], rows: Sequence[Approval
     return f"{action}: {translate_rows(read, rows[:1])[0].item}" if rows else action
 
 
-def overview_of(command: ChangeCommand[Any] | None, rows: Sequence[ApprovalDifference]) -> RequestOverview:
+def command_overview(command: ChangeCommand[Any] | None, rows: Sequence[ApprovalDifference]) -> RequestOverview:
     """Return the rows of a command in the sections that its page shows."""
     overview = presentation_of(command.kind).overview if command is not None else None
     return overview(command, rows) if overview is not None else RequestOverview({RequestSection(): rows})
@@ -231,18 +231,18 @@ def submit_change(
         trial_command = build(trial_run)
         if trial_command.needs_rehearsal and changes.needs_approval(trial_run, trial_command):
             changes.rehearse(trial_run, trial_command)
-    outcome = transact(lambda uow: submit_in(uow, build(uow)))
+    outcome = transact(lambda uow: submit_change_in(uow, build(uow)))
     if outcome.request is not None and outcome.waits:
         raise WaitsForAnother(outcome.request, back)
     return cast("Result", outcome.result)
 
 
-def submit_in(uow: UnitOfWork, command: ChangeCommand[Result]) -> changes.ChangeOutcome[Result]:
+def submit_change_in(uow: UnitOfWork, command: ChangeCommand[Result]) -> changes.ChangeOutcome[Result]:
     """Submit a command in an open transaction."""
     return changes.submit(uow, command, summarize=partial(_summary, uow, command))
 
 
-def will_wait(command: ChangeCommand[Any]) -> bool:
+def would_need_approval(command: ChangeCommand[Any]) -> bool:
     """Return whether a command of the signed-in user would wait for approval."""
     with trying() as trial_run:
         return changes.needs_approval(trial_run, command)
@@ -275,7 +275,7 @@ def _summary(read: Reading, command: ChangeCommand[Any], rows: Sequence[Approval
     lines = [f"{row.item}: {row.before} → {row.after}" for row in translate_rows(read, rows)]
     if reason := getattr(command, "reason", ""):
         lines.append(_("Reason: %(reason)s", reason=reason))
-    return "\n".join([title_of(read, command, rows), *lines])
+    return "\n".join([command_title(read, command, rows), *lines])
 
 
 def _redirect_to_pending_request(pending: WaitsForAnother) -> Response:

@@ -32,10 +32,10 @@ from workflows.plans.process.action_preview import (
     Effect,
     Effects,
     ExtraEffects,
-    Owed,
+    OutstandingStep,
     SideEffectKind,
     already_due_jobs,
-    effects_of,
+    collect_side_effects,
     run_follow_up_jobs,
 )
 
@@ -61,10 +61,10 @@ _OUTCOME_TEXTS: Final[Mapping[SideEffectKind, LazyString]] = {
     SideEffectKind.RESTS: _l("is paused"),
     SideEffectKind.AGAIN: _l("is open again"),
 }
-_PENDING_WORK_TEXTS: Final[Mapping[Owed, LazyString]] = {
-    Owed.SENDING: _l("%(what)s; it is not sent yet"),
-    Owed.CORRECTION: _l("%(what)s; it was returned to be corrected"),
-    Owed.SCREENING: _l("%(what)s; it is sent, and is waiting for the screening"),
+_PENDING_WORK_TEXTS: Final[Mapping[OutstandingStep, LazyString]] = {
+    OutstandingStep.SENDING: _l("%(what)s; it is not sent yet"),
+    OutstandingStep.CORRECTION: _l("%(what)s; it was returned to be corrected"),
+    OutstandingStep.SCREENING: _l("%(what)s; it is sent, and is waiting for the screening"),
 }
 _SUMMARY_TEXTS: Final[Mapping[SideEffectKind, Callable[[int], object]]] = {
     SideEffectKind.OVER: lambda _n: _(
@@ -193,7 +193,7 @@ def transact_shown(
         # Only the engine events that the action adds count towards its effects.
         since = len(uow.happened)
         result = act(uow)
-        effects = effects_of(uow, since=since, further=further)
+        effects = collect_side_effects(uow, first_event_index=since, extra_effects=further)
         if effects.found and effects.mark != confirmed:
             raise NotShown(effects, question)
         return result
@@ -226,9 +226,9 @@ def transact_with_what_follows(
         with trying() as uow:
             waiting = already_due_jobs(uow)
             act(uow)
-            direct = effects_of(uow, further=further)
-            run_follow_up_jobs(uow, besides=waiting)
-            effects = effects_of(uow, further=further)
+            direct = collect_side_effects(uow, extra_effects=further)
+            run_follow_up_jobs(uow, skipped_jobs=waiting)
+            effects = collect_side_effects(uow, extra_effects=further)
     except Exception:  # if only a later step fails, the worker retries it, so preview just the direct effects
         if direct is None:
             raise
@@ -239,7 +239,7 @@ def transact_with_what_follows(
 
     def run_if_unchanged(uow: UnitOfWork) -> Result:
         result = act(uow)
-        if effects_of(uow, further=further).mark != direct.mark:
+        if collect_side_effects(uow, extra_effects=further).mark != direct.mark:
             raise NotShown(effects, question)
         return result
 

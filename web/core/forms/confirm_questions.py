@@ -89,7 +89,7 @@ def read_answers(form: TaskForm, variables: Mapping[str, object], typed: RawInpu
     return bound, questions
 
 
-def require_answers(form: BoundForm, texts: Sequence[str], carried: Mapping[str, str] | None = None) -> None:
+def require_confirmation(form: BoundForm, texts: Sequence[str], carried: Mapping[str, str] | None = None) -> None:
     """Raise `OpenQuestions` unless the user has confirmed exactly these questions, which quote the doubtful values."""
     mark = hashlib.sha256("\n".join(texts).encode()).hexdigest()[:16]
     marks = read_confirmed_marks(request.form.to_dict(flat=False))

@@ -22,7 +22,7 @@ from web.core.text.translated_names import translated
 from workflows.core.calendar import read_calendar
 from workflows.organization.geography import NATION, areas_or_nation
 from workflows.organization.roles import unit_of
-from workflows.plans.schedule.reference_dates import PLAN_DAY, PlanDay, TaskDays
+from workflows.plans.schedule.reference_dates import PLAN_DAY, PlanDay, TaskMilestones
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 from workflows.processes.cycle_dates import CYCLE_DUE
 
@@ -40,7 +40,7 @@ _PLAN_DAYS: Final[dict[PlanDay, LazyString]] = {
 }
 
 
-def day_names() -> dict[str, str]:
+def reference_date_descriptions() -> dict[str, str]:
     """Return a description of each date that a date limit can refer to, by its name."""
     plan_dates = {f"{PLAN_DAY}{day}": str(description) for day, description in _PLAN_DAYS.items()}
     due = {
@@ -50,7 +50,7 @@ def day_names() -> dict[str, str]:
     return plan_dates | due
 
 
-def days_of_task(read: Reading, task: Task, *, plans: Collection[str] = ()) -> Days:
+def task_reference_dates(read: Reading, task: Task, *, plans: Collection[str] = ()) -> Days:
     """Return the reference dates for a task's form. They are loaded only when a limit needs them."""
     return Days(_TaskDateLookup(read, task, plans).known, holiday_name_lookup(read, unit_of(task.candidate_groups)))
 
@@ -63,7 +63,7 @@ class _TaskDateLookup:
         self._task = task
         self._plans = plans
         self._cache: dict[str, KnownDay | None] = {}
-        self._days: TaskDays | None = None
+        self._days: TaskMilestones | None = None
 
     def known(self, name: str) -> KnownDay | None:
         """Return the date that a limit refers to, or None if the name is unknown or the date is not set yet."""
@@ -72,11 +72,13 @@ class _TaskDateLookup:
         return self._cache[name]
 
     def _find(self, name: str) -> KnownDay | None:
-        description = day_names().get(name)
+        description = reference_date_descriptions().get(name)
         if description is None:
             return None
         if self._days is None:
-            self._days = TaskDays(self._read.session, self._task, today=bangkok_date(self._read.now), plans=self._plans)
+            self._days = TaskMilestones(
+                self._read.session, self._task, today=bangkok_date(self._read.now), plans=self._plans
+            )
         kind = name.partition(":")[2]
         day = self._days.due(kind) if name.startswith(CYCLE_DUE) else self._days.of(PlanDay(kind))
         if day is None:

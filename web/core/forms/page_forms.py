@@ -13,7 +13,7 @@ from web.core.forms.confirm_questions import PageForm
 from web.core.forms.form_dates import holiday_name_lookup
 from web.core.forms.people_picker import Offices, People, Positions, anybody
 from web.core.task_forms import BoundForm, Control, FormError, Records, TaskForm, parse_form
-from web.core.task_forms.date_limits import TODAY, YEAR, Days
+from web.core.task_forms.date_limits import DAYS_PER_YEAR, TODAY, Days
 from web.core.task_forms.schema import FormSchema
 from web.core.text.formatting import bangkok_date
 from workflows.organization.roles import IN_PROVINCES
@@ -25,20 +25,23 @@ DateRange = Mapping[str, object]
 """The earliest and latest value of a date field, in the format of form schemas."""
 
 
-def years_away(years: int, *, ask: bool = False) -> Mapping[str, object]:
+def limit_years_from_today(years: int, *, ask: bool = False) -> Mapping[str, object]:
     """Return a date limit `years` after today, or before it if negative. With `ask`, users may override it."""
-    return {"day": TODAY, "days": years * YEAR, "ask": ask}
+    return {"day": TODAY, "days": years * DAYS_PER_YEAR, "ask": ask}
 
 
-A_LIFETIME: Final[DateRange] = {"earliest": years_away(-60), "latest": years_away(60)}
+WIDE_DATE_LIMITS: Final[DateRange] = {"earliest": limit_years_from_today(-60), "latest": limit_years_from_today(60)}
 """The limits for a date that may be far in the past or future."""
-ISSUED_DATE_LIMITS: Final[DateRange] = {"earliest": [years_away(-60), years_away(-5, ask=True)], "latest": TODAY}
+ISSUED_DATE_LIMITS: Final[DateRange] = {
+    "earliest": [limit_years_from_today(-60), limit_years_from_today(-5, ask=True)],
+    "latest": TODAY,
+}
 """The limits for the date of an order or announcement that has already been issued."""
-UNTIL_TODAY: Final[DateRange] = {"earliest": years_away(-60), "latest": TODAY}
+UNTIL_TODAY: Final[DateRange] = {"earliest": limit_years_from_today(-60), "latest": TODAY}
 """The limits for a date in a search for past events."""
-A_DUE_DATE: Final[DateRange] = {
-    "earliest": [years_away(-5), years_away(-1, ask=True)],
-    "latest": [years_away(10), years_away(2, ask=True)],
+DUE_DATE_LIMITS: Final[DateRange] = {
+    "earliest": [limit_years_from_today(-5), limit_years_from_today(-1, ask=True)],
+    "latest": [limit_years_from_today(10), limit_years_from_today(2, ask=True)],
 }
 """The limits for a new due date, which may be set retroactively."""
 
@@ -114,7 +117,7 @@ def reason_field(label: str, *, hint: str = "") -> dict[str, object]:
 
 
 def date_field(
-    key: str, label: str, *, hint: str = "", required: bool = True, within: DateRange = A_LIFETIME
+    key: str, label: str, *, hint: str = "", required: bool = True, within: DateRange = WIDE_DATE_LIMITS
 ) -> dict[str, object]:
     """Return a date field with the limits in `within`."""
     validate = {"required": required}

@@ -145,7 +145,7 @@ class Positions:
         return Option(directory().group_title(self.read.session, code), code)
 
     def _find_positions(self, text: str) -> list[str]:
-        may_fill = _POLICY.staffing(self.read.session, current_user.actor, self.read.now)
+        may_fill = _POLICY.staffing_predicate(self.read.session, current_user.actor, self.read.now)
         return search_positions(self.read.session, text, self.homes, is_selectable=may_fill)
 
 
@@ -200,7 +200,7 @@ def _already_held_message(positions: str) -> str:
 
 def heads_country(read: Reading) -> bool:
     """Return whether the signed-in user manages the offices and people of the whole country."""
-    return _POLICY.heads(read.session, NATION, current_user.actor, read.now)
+    return _POLICY.heads_unit(read.session, NATION, current_user.actor, read.now)
 
 
 def anybody(read: Reading, *, near: Collection[str] = (), without: Collection[str] = (), left: bool = False) -> People:

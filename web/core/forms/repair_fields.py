@@ -10,7 +10,7 @@ from unicodedata import category
 from flask_babel import gettext as _
 from werkzeug.datastructures import MultiDict
 
-from web.core.composition import typed_feel
+from web.core.composition import evaluate_typed_feel
 from web.core.task_forms.process_variables import UnreadableValue, ValueKind, Variable, read_value
 
 MAX_REASON_LENGTH: Final = 1_000
@@ -40,13 +40,13 @@ class TypedRepair:
     value: str = ""
     reason: str = ""
     # `value` after parsing
-    read: object = None
+    parsed_value: object = None
     errors: list[EntryError] = field(default_factory=list)
 
     @property
     def changes(self) -> dict[str, object]:
         """The variable that is corrected, with its new value."""
-        return dict(self.picked) or ({self.name: self.read} if self.name else {})
+        return dict(self.picked) or ({self.name: self.parsed_value} if self.name else {})
 
     def error_of(self, html_id: str) -> str:
         """Return the error message of a field, or an empty string."""
@@ -56,7 +56,7 @@ class TypedRepair:
         """Record an error for a field."""
         self.errors.append(EntryError(html_id, message))
 
-    def take(self, form: MultiDict[str, str]) -> None:
+    def load_from_form(self, form: MultiDict[str, str]) -> None:
         """Copy the input from a submitted form."""
         self.entry = form.get("entry", "")
         self.answers = form.to_dict(flat=False)
@@ -73,7 +73,7 @@ class TypedRepair:
             self.refuse("kind", _("Choose what kind of value it is."))
             return
         try:
-            self.read = read_value(self.kind, self.value, typed_feel)
+            self.parsed_value = read_value(self.kind, self.value, evaluate_typed_feel)
         except UnreadableValue as error:
             self.refuse("value", str(error))
 
@@ -82,7 +82,7 @@ class TypedRepair:
         if problem := reason_problem(self.reason):
             self.refuse("reason", problem)
 
-    def fill_in(self, variables: list[Variable]) -> None:
+    def prefill_value(self, variables: list[Variable]) -> None:
         """Prefill the current value of the named variable if the user has not typed a value yet."""
         chosen = next((variable for variable in variables if variable.name == self.name), None)
         if chosen is not None and not self.errors and not self.value:

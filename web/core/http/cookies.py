@@ -19,9 +19,9 @@ from web.core.http.public_site import is_public_site_request
 from web.core.permissions.route_guards import is_background
 from web.core.runtime.context_locals import present_request
 
-NAME = "saanphaen"
+COOKIE_NAME = "saanphaen"
 # Browsers accept a `__Host-` cookie only if it is Secure, has the path / and has no Domain attribute.
-SECURE_NAME = f"__Host-{NAME}"
+SECURE_COOKIE_NAME = f"__Host-{COOKIE_NAME}"
 _FLASK_JSON_OPTIONS: Final = orjson.OPT_SORT_KEYS | orjson.OPT_PASSTHROUGH_DATETIME | orjson.OPT_PASSTHROUGH_SUBCLASS
 
 
@@ -76,7 +76,7 @@ class Cookie(SecureCookieSessionInterface):
 
     @override
     def get_cookie_name(self, app: Flask) -> str:
-        return SECURE_NAME if self.get_cookie_secure(app) else NAME
+        return SECURE_COOKIE_NAME if self.get_cookie_secure(app) else COOKIE_NAME
 
     @override
     def get_cookie_secure(self, app: Flask) -> bool:

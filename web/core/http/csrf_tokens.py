@@ -21,7 +21,7 @@ class FormTokens(CSRFProtect):  # type: ignore[misc]  # Flask-WTF has no types
             raise CSRFError("Expected a form of this site, but the browser names another, or none.")
 
 
-def is_stale() -> bool:
+def has_stale_csrf_token() -> bool:
     """Return whether a form from this site had an invalid token, as happens after its session has ended."""
     return bool(g.get("token_is_stale"))
 

@@ -14,7 +14,7 @@ def submission_key(*facts: object) -> str:
     return hashlib.sha256(repr(facts).encode()).hexdigest()
 
 
-def was_done(instance_id: str, kind: str, **details: object) -> bool:
+def was_just_done_by_user(instance_id: str, kind: str, **details: object) -> bool:
     """Return whether the current user did an instance's latest action of this kind, with these details.
 
     This reads the history, which is written in the action's own transaction. A form that is rejected because it has

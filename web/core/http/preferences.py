@@ -35,7 +35,7 @@ def set_session_language(language: str) -> None:
     session.pop(JUST_CHOSEN, None)
 
 
-def settle_language(uow: UnitOfWork, person: str) -> str:
+def resolve_sign_in_language(uow: UnitOfWork, person: str) -> str:
     """Return a user's language at sign-in. A language chosen just before is first saved to their account."""
     if JUST_CHOSEN in session:
         save_language(uow.session, person, select_locale(), now=uow.now)
@@ -57,7 +57,7 @@ def shortcuts_on() -> bool:
     return bool(session.get("shortcuts", "on") == "on")
 
 
-def here() -> str:
+def current_return_url() -> str:
     """Return the current URL as a return address, or "/" if this is not a GET request."""
     return request.full_path.rstrip("?") if request.method == "GET" else "/"
 
@@ -131,4 +131,4 @@ def shortcuts() -> Response:
 def install_preferences(app: Flask) -> None:
     """Register the preference routes and their template functions."""
     app.register_blueprint(blueprint)
-    app.jinja_env.globals.update(shortcuts_on=shortcuts_on, here=here)
+    app.jinja_env.globals.update(shortcuts_on=shortcuts_on, here=current_return_url)

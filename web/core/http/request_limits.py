@@ -16,7 +16,7 @@ from werkzeug.sansio import http as sansio
 from werkzeug.utils import cached_property
 
 from web.core.composition import present_user
-from web.core.http.cookies import NAME, SECURE_NAME, Cookie
+from web.core.http.cookies import COOKIE_NAME, SECURE_COOKIE_NAME, Cookie
 from web.core.http.form_encoding import FormReader
 from web.core.runtime.context_locals import present_app, present_request
 
@@ -60,7 +60,7 @@ def max_accepted_bytes(app: Flask, cookies: str) -> int:
     signing = interface.get_signing_serializer(app) if isinstance(interface, Cookie) else None
     for name, value in parse_cookie(cookies).items():
         with suppress(BadData):
-            if name in {NAME, SECURE_NAME} and signing is not None and "_user_id" in signing.loads(value):
+            if name in {COOKIE_NAME, SECURE_COOKIE_NAME} and signing is not None and "_user_id" in signing.loads(value):
                 return max(MAX_TASK_FORM_BYTES, int(app.config["MAX_CONTENT_LENGTH"]))
     return MAX_ORDINARY_BYTES
 

@@ -43,7 +43,7 @@ def install_security_headers(app: Flask) -> None:
     app.after_request(_add_headers)
 
 
-def headers_of(endpoint: str) -> tuple[tuple[str, str], ...]:
+def security_headers_for(endpoint: str) -> tuple[tuple[str, str], ...]:
     """Return the security headers of an endpoint. An empty name gives the defaults."""
     return ("Content-Security-Policy", _policy(endpoint)), *_DEFAULT_HEADERS
 
@@ -51,7 +51,7 @@ def headers_of(endpoint: str) -> tuple[tuple[str, str], ...]:
 def _add_headers(response: Response) -> Response:
     request = present_request()
     existing_names = {name.lower() for name, _value in response.headers}
-    for name, value in headers_of(request.endpoint or ""):
+    for name, value in security_headers_for(request.endpoint or ""):
         if name.lower() not in existing_names:
             response.headers.add(name, value)
     if request.is_secure:

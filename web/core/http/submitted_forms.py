@@ -12,7 +12,7 @@ from flask_wtf.csrf import validate_csrf
 from werkzeug.exceptions import HTTPException
 from wtforms import ValidationError
 
-from web.core.http.csrf_tokens import is_same_origin, is_stale
+from web.core.http.csrf_tokens import has_stale_csrf_token, is_same_origin
 from web.core.http.oversized_forms import RecoveredForm
 from web.core.http.preferences import safe_local_url
 from web.core.http.public_site import is_public_site_request
@@ -75,7 +75,7 @@ class SentForm:
                 texts.append(dates[name])
         return [text for text in texts if text]
 
-    def place_of(self, text: str) -> int | None:
+    def index_of_text(self, text: str) -> int | None:
         """Return the index of the entry that holds a text, judged by the closest length."""
         indexes = range(len(self.entries))
         length = len(tidy(text))
@@ -103,20 +103,20 @@ def looks_typed(name: str, value: str) -> bool:
     return " " in value.strip() or not value.isascii() or _ADDRESS_OR_NUMBER.fullmatch(value) is not None
 
 
-def sent_from() -> str:
+def form_source_url() -> str:
     """Return the local URL of the page that contained this request's form, or an empty string if unknown.
 
     The URL comes from a hidden field. The referrer is used if that field is missing or the form is too large to read.
     """
-    return _local_path((None if is_unread() else request.form.get(SENT_FROM)) or request.referrer)
+    return _local_path((None if is_oversized_form() else request.form.get(SENT_FROM)) or request.referrer)
 
 
-def is_unread() -> bool:
+def is_oversized_form() -> bool:
     """Return whether this request's form is too large to be read."""
     return g.get("unread_form") is not None
 
 
-def leave_unread(recovered: RecoveredForm) -> None:
+def record_oversized_form(recovered: RecoveredForm) -> None:
     """Record that this request's form was rejected for its size, unless it has already been parsed."""
     g.unread_form = None if "form" in request.__dict__ else recovered
 
@@ -141,7 +141,7 @@ def page_of_forms() -> str:
         return _local_path(request.headers.get("HX-Current-URL"))
     if request.method != "POST":
         return _local_path(request.script_root + quote(request.path) + _query()) or request.script_root + "/"
-    return sent_from() if "form" in request.__dict__ else ""  # do not parse a body that was rejected unread
+    return form_source_url() if "form" in request.__dict__ else ""  # do not parse a body that was rejected unread
 
 
 def _query() -> str:
@@ -162,10 +162,10 @@ def find_sent_form() -> SentForm | None:
     """
     if request.method != "POST" or request.headers.get("HX-Request") or request.blueprint in _CREDENTIAL_BLUEPRINTS:
         return None
-    if is_unread():
+    if is_oversized_form():
         return _from_recovered_form(g.unread_form)
     is_only_shown = is_public_site_request(request)  # the public site never resubmits, and has no session token
-    if not (is_only_shown or is_stale() or _has_token()) or not _PASSWORDS.isdisjoint(request.form):
+    if not (is_only_shown or has_stale_csrf_token() or _has_token()) or not _PASSWORDS.isdisjoint(request.form):
         return None
     files = {name: [file.filename for file in uploads if file.filename] for name, uploads in request.files.lists()}
     return SentForm(

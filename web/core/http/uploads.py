@@ -23,7 +23,7 @@ from workflows.core.files.errors import FileRefused, ScannerUnavailable, StoreFu
 from workflows.core.files.kinds import PHOTOGRAPHS, FileKind, chosen_kinds
 from workflows.core.files.store import FileStore, IncomingFile
 from workflows.plans.editions.submission_package import PLAN_LEVEL_ROLES
-from workflows.plans.states import NAMING_PEOPLE, UPLOADED, FileRole
+from workflows.plans.states import PERSONAL_DATA_FILE_ROLES, UPLOADED_FILE_ROLES, FileRole
 
 log = structlog.get_logger("web.plans")
 
@@ -87,21 +87,21 @@ class UploadOptions:
         role = request.form.get("role", "")
         replaces = request.form.get("replaces", "")[:18]
         return cls(
-            role=FileRole(role) if role in UPLOADED else None,
+            role=FileRole(role) if role in UPLOADED_FILE_ROLES else None,
             keep=request.form.get("keep", ""),
             replaces=int(replaces) if replaces.isdecimal() else None,
             step=request.form.get("step", ""),
             proposed=request.form.get("proposed", ""),
         )
 
-    def kind_instead_of(self, old: FileRole) -> FileRole:
+    def role_for_replacement(self, old: FileRole) -> FileRole:
         """Return the role of a file that replaces one with the role `old`.
 
         The role stays, unless the user deliberately chose one for files that name people, which are hidden from partner
         organisations.
         """
         is_deliberate = self.role != self.proposed or old is FileRole.ATTACHMENT
-        return self.role if self.role is not None and self.role in NAMING_PEOPLE and is_deliberate else old
+        return self.role if self.role is not None and self.role in PERSONAL_DATA_FILE_ROLES and is_deliberate else old
 
     @property
     def whole_plan(self) -> bool:
@@ -153,7 +153,7 @@ class ReceivedFiles:
         for _name, file in self.files:
             file.keep()
 
-    def stay(self) -> None:
+    def mark_committed(self) -> None:
         """Record that the transaction was committed, so that `end` leaves the files in the store."""
         self._is_committed = True
 

@@ -30,12 +30,12 @@ def is_this_machine(host: str) -> bool:
         return host == "localhost" or host.endswith(".localhost")
 
 
-def opens_here_only(site_url: str) -> bool:
+def is_local_only_url(site_url: str) -> bool:
     """Return whether the site's URL, which invitation links use, works only on this machine."""
     return is_this_machine(urlsplit(site_url).hostname or "")
 
 
-def addresses_of(host: str, port: int) -> list[tuple[str, int]]:
+def resolve_host(host: str, port: int) -> list[tuple[str, int]]:
     """Return every IP address of a host with its port, the preferred one first.
 
     Raises:

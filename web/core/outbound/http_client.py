@@ -21,7 +21,7 @@ from urllib.parse import SplitResult, urlsplit
 
 from typing_extensions import override
 
-from web.core.outbound.host_resolution import addresses_of
+from web.core.outbound.host_resolution import resolve_host
 from web.core.outbound.proxies import Proxy, authority, parse_proxy, proxy_url_for
 
 ANY_PUBLIC: Final = "*"
@@ -109,7 +109,7 @@ class _Route:
     tunnel: str = ""
 
 
-def check(url: str, allowed: Collection[str]) -> str:
+def check_url(url: str, allowed: Collection[str]) -> str:
     """Check that a URL is allowed, and return it. Its host is resolved and checked with each request.
 
     Args:
@@ -234,7 +234,7 @@ def _parse_allowed_url(url: str, allowed: Collection[str], max_length: int = MAX
 
 def _checked_addresses(host: str, port: int, allowed: Collection[str]) -> list[tuple[str, int]]:
     try:
-        addresses = addresses_of(host, port)
+        addresses = resolve_host(host, port)
     except (OSError, UnicodeError) as error:
         raise NotReached("unknown host") from error
     if host not in allowed and not all(_is_public(ip) for ip, _port in addresses):
@@ -252,7 +252,7 @@ def _proxy_for(url: str) -> Proxy | None:
 
 def _proxy_addresses(proxy: Proxy) -> list[tuple[str, int]]:
     try:
-        return addresses_of(proxy.host, proxy.port)
+        return resolve_host(proxy.host, proxy.port)
     except (OSError, UnicodeError) as error:
         raise ProxyFailed("unknown proxy host") from error
 

@@ -114,7 +114,7 @@ VISIBLE_TO: Final[Mapping[AccessTarget, frozenset[str]]] = {
 class AccessLine:
     """The expected responses for one object. Signed-in users who are not in `answers` get `otherwise`."""
 
-    thing: AccessTarget
+    target: AccessTarget
     answers: Mapping[ExpectedResponse, frozenset[str]]
     otherwise: ExpectedResponse
 
@@ -132,7 +132,7 @@ class Route:
 
     method: str
     endpoint: str
-    does: LazyString
+    description: LazyString
     lines: tuple[AccessLine, ...]
     trace: LazyString | None = None
     heading: str = ""
@@ -202,7 +202,7 @@ def task_lines(
     return (*lines, *(line(target, NOBODY, ExpectedResponse.UNKNOWN) for target in hidden))
 
 
-def seen_lines(*targets: AccessTarget) -> tuple[AccessLine, ...]:
+def viewer_lines(*targets: AccessTarget) -> tuple[AccessLine, ...]:
     """Return the lines for a page that is open to everybody who can see the plan or cycle."""
     return tuple(
         line(target, VISIBLE_TO.get(target, NOBODY), ExpectedResponse.UNKNOWN)
@@ -216,7 +216,7 @@ def audited_lines(*targets: AccessTarget) -> tuple[AccessLine, ...]:
     return (*(line(target, AUDITORS, ExpectedResponse.FORBIDDEN) for target in targets), unknown)
 
 
-def written_lines(
+def plan_action_lines(
     may: Mapping[AccessTarget, Collection[str]], *targets: AccessTarget, ends: ExpectedResponse = ExpectedResponse.YES
 ) -> tuple[AccessLine, ...]:
     """Return the lines for an action on a plan that only the roles in `may` can do.
@@ -238,7 +238,7 @@ def written_lines(
     return tuple(lines)
 
 
-def under(heading: str, *routes: Route) -> tuple[Route, ...]:
+def under_heading(heading: str, *routes: Route) -> tuple[Route, ...]:
     """Assign routes to a heading on the access table's page."""
     return tuple(replace(route, heading=heading) for route in routes)
 
@@ -260,7 +260,7 @@ PASSED_OVER_LINES: Final = tuple(
 """For routes that ignore other users' records and unknown ones, with the same response as for one's own."""
 CHECKED_LINES: Final = page_lines(SIGNED_IN, answer=ExpectedResponse.CHECKED)
 WORKING_COPY_LINES: Final = (
-    *written_lines(
+    *plan_action_lines(
         {AccessTarget.OWN_PLAN: PROVINCE, AccessTarget.FINISHED_PLAN: PROVINCE, AccessTarget.CLUSTERS_PLAN: CLUSTER},
         *PLANS,
     ),

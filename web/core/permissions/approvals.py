@@ -23,11 +23,11 @@ from workflows.processes.repairs import (
     approve_request,
     ask_for_repair,
     find_duplicate_request,
-    request_of,
-    requests,
+    get_repair_request,
+    list_repair_requests,
     with_current_state,
 )
-from workflows.simulation.test_runs.scenarios import set_aside
+from workflows.simulation.test_runs.scenarios import remove_changed_scenarios
 
 
 def may_approve(*authors: str | None) -> bool:
@@ -50,7 +50,7 @@ def approve_draft(
         DeploymentRejected: The proposal no longer passes the deployment checks.
     """
     if uow.proposals.goes_back_to(draft_id) is not None:
-        set_aside(uow, draft_id)
+        remove_changed_scenarios(uow, draft_id)
     single = composition().settings.single_administrator
     return uow.proposals.approve(draft_id, revision=revision, note=note, single=single, confirmed=confirmed)
 
@@ -69,7 +69,9 @@ def waiting_repairs(read: Reading) -> list[RepairRequested]:
     if not administers(current_user.all_groups):
         return []
     approvable = (
-        request for request in requests(read.session, waiting=True) if may_approve_repair(read, request.asked_by)
+        request
+        for request in list_repair_requests(read.session, waiting=True)
+        if may_approve_repair(read, request.asked_by)
     )
     return [request for request in approvable if with_current_state(read, request).is_waiting]
 
@@ -96,7 +98,7 @@ def request_repair_approval(plan: RepairPlan, reason: str) -> RepairRequested:
         request = ask_for_repair(uow, plan, reason=reason)
         if request.is_waiting and is_exempt_from_approval(uow.session, uow.actor.id):
             approve_request(uow, request.id, revision=plan.revision)
-            return request_of(uow.session, request.id)
+            return get_repair_request(uow.session, request.id)
         return request
 
     try:

@@ -20,7 +20,7 @@ def serves_one_province() -> bool:
     return own_unit() in provinces()
 
 
-def served_choices(*, clusters_too: bool = False) -> list[tuple[str, str]]:
+def served_area_choices(*, clusters_too: bool = False) -> list[tuple[str, str]]:
     """Return the areas that a picker offers.
 
     The nation stays, because administrators belong to it. Pickers without clusters keep the region for its days off.

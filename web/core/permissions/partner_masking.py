@@ -13,10 +13,10 @@ from flask_login import current_user
 
 from engine import Task
 from web.core.composition import Reading
-from workflows.plans.access.edition_access import SPEAKER_NAME_READERS, HasUnit, reader_of
+from workflows.plans.access.edition_access import SPEAKER_NAME_READERS, HasUnit, classify_reader
 from workflows.plans.access.partner_masking import PartnerMask, load_partner_mask
 from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.editions.required_files import OPINING
+from workflows.plans.editions.required_files import GIVE_OPINION_STEP
 from workflows.plans.models import Document
 
 _Content = TypeVar("_Content")
@@ -28,15 +28,15 @@ class _UnitReference(NamedTuple):
 
 def is_partner(document: HasUnit) -> bool:
     """Return whether the user reads a plan as a partner, who may not see who gave opinions."""
-    return reader_of(current_user.actor.capacity, document) not in SPEAKER_NAME_READERS
+    return classify_reader(current_user.actor.capacity, document) not in SPEAKER_NAME_READERS
 
 
-def is_partner_under(key: str, position: str = "") -> bool:
+def is_partner_by_key(key: str, position: str = "") -> bool:
     """Return whether `position`, by default the user's, reads the plan with this business key as a partner."""
     unit = key.partition("/")[2]
     return (
         bool(unit)
-        and reader_of(position or current_user.actor.capacity, _UnitReference(unit)) not in SPEAKER_NAME_READERS
+        and classify_reader(position or current_user.actor.capacity, _UnitReference(unit)) not in SPEAKER_NAME_READERS
     )
 
 
@@ -45,7 +45,7 @@ def partner_mask_for(read: Reading, key: str | None, position: str = "") -> Part
 
     The reader is `position`, or by default the user's current position.
     """
-    if not key or not is_partner_under(key, position):
+    if not key or not is_partner_by_key(key, position):
         return None
     document = find_document(read.session, key)
     return load_partner_mask(read.session, document.id) if document is not None else None
@@ -61,26 +61,26 @@ def mask_for_partner_by_key(read: Reading, key: str | None, content: _Content) -
     return mask.mask_view(content) if (mask := partner_mask_for(read, key)) else content
 
 
-def an_invited_office() -> str:
+def hidden_office_label() -> str:
     """Return the placeholder for an office whose name is hidden from other partners."""
     return str(_("an invited office"))
 
 
 def is_anothers_opinion(task: Task) -> bool:
     """Return whether a task asks an office other than the user's for its opinion."""
-    # `OPINING` is the process ID and element ID of the task that asks an office for its opinion.
-    is_opinion = (task.process_id, task.element_id) == OPINING
+    # `GIVE_OPINION_STEP` is the process ID and element ID of the task that asks an office for its opinion.
+    is_opinion = (task.process_id, task.element_id) == GIVE_OPINION_STEP
     return is_opinion and not task.is_offered_to(current_user.person_id, current_user.all_groups)
 
 
 def hides_opinion_author(task: Task) -> bool:
     """Return whether to hide a task's person and office, because a partner is viewing another's opinion."""
-    return is_anothers_opinion(task) and is_partner_under(task.business_key or "")
+    return is_anothers_opinion(task) and is_partner_by_key(task.business_key or "")
 
 
-def is_hidden(read: Reading, element_id: str | None, task_id: object) -> bool:
+def hides_entry_author(read: Reading, element_id: str | None, task_id: object) -> bool:
     """Apply `hides_opinion_author` to an audit entry's task. The task is loaded only if it asks for an opinion."""
-    if element_id != OPINING[1] or task_id is None:
+    if element_id != GIVE_OPINION_STEP[1] or task_id is None:
         return False
     tasks = read.tasks.named([str(task_id)])  # does not load the instance's state
     return all(hides_opinion_author(task) for task in tasks.values())

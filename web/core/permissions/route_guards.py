@@ -89,12 +89,12 @@ def requires_role(*roles: str) -> Callable[[View], View]:
     return lambda view: _declare(view, Access(AccessLevel.ROLE, frozenset(roles)))
 
 
-def concerns_role(*roles: str) -> Callable[[View], View]:
+def requires_role_in_any_position(*roles: str) -> Callable[[View], View]:
     """Declare a view for those who hold one of these roles, in whatever position they act at the moment."""
     return lambda view: _declare(view, Access(AccessLevel.ROLE, frozenset(roles), in_any_position=True))
 
 
-def oversees(view: View) -> View:
+def requires_admin_or_auditor(view: View) -> View:
     """Declare a view for administrators, and for auditors, who read the rules of the system and change none."""
     return requires_role(ADMINISTRATOR, AUDITOR)(view)
 
@@ -105,13 +105,13 @@ def background(view: View) -> View:
     return view
 
 
-def while_choosing(view: View) -> View:
+def open_during_password_setup(view: View) -> View:
     """Mark a view that stays open to those who must choose a password of their own before anything else."""
     setattr(view, WHILE_CHOOSING, True)
     return view
 
 
-def while_enrolling(view: View) -> View:
+def open_during_two_factor_setup(view: View) -> View:
     """Mark a view that stays open to those who must set up their second factor before anything else."""
     setattr(view, WHILE_ENROLLING, True)
     return view
@@ -124,7 +124,7 @@ def is_background(app: Flask, http_request: Request) -> bool:
     )
 
 
-def access_of(app: Flask, endpoint: str) -> Access:
+def declared_access(app: Flask, endpoint: str) -> Access:
     """Return an endpoint's access declaration. A view without one is closed to everybody."""
     if endpoint == "static":
         return Access(AccessLevel.PUBLIC)
@@ -134,7 +134,7 @@ def access_of(app: Flask, endpoint: str) -> Access:
 
 def may_open(app: Flask, endpoint: str, user: Any) -> bool:
     """Return whether the navigation may offer this endpoint to a user."""
-    return endpoint in app.view_functions and access_of(app, endpoint).allows(user)
+    return endpoint in app.view_functions and declared_access(app, endpoint).allows(user)
 
 
 def opens(endpoint: str) -> bool:
@@ -170,7 +170,7 @@ def _guard() -> Response | None:
     endpoint = present_request().endpoint
     if endpoint is None:
         return None  # the router responds with 404 to an unknown URL
-    access = access_of(app, endpoint)
+    access = declared_access(app, endpoint)
     if access.kind is AccessLevel.PUBLIC:
         return None
     user = present_user()

@@ -15,7 +15,7 @@ from sqlalchemy import select
 from engine import PART_LIMIT, HistoryFilter, InboxFilter, Task, TaskList, TaskNotFound, Withheld
 from web.core.composition import Reading
 from web.core.users.current_user import Capacity, SignedIn
-from workflows.notifications.new_tasks.unsignable import is_barred
+from workflows.notifications.new_tasks.unsignable import is_barred_from_signing
 from workflows.organization.geography import province_of
 from workflows.organization.roles import IN_PROVINCES, find_role
 from workflows.organization.safeguards.barred_signers import includes_signer
@@ -45,7 +45,7 @@ def visibility_of_capacity(capacity: Capacity | None) -> Sight:
     return Sight(capacity.unit)
 
 
-def withheld_from(user: SignedIn) -> Withheld | None:
+def hidden_business_keys(user: SignedIn) -> Withheld | None:
     """Return the business keys whose tasks are hidden from a user, even if the user once worked on them."""
     return withheld_keys(visibility_of_user(user))
 
@@ -53,7 +53,7 @@ def withheld_from(user: SignedIn) -> Withheld | None:
 def task_filter(user: SignedIn) -> InboxFilter:
     """Return the inbox filter for a user's current capacity. Without a capacity, the lists are empty."""
     if user.capacity is None:
-        return InboxFilter(person="", groups=user.actor.groups, withheld=withheld_from(user))
+        return InboxFilter(person="", groups=user.actor.groups, withheld=hidden_business_keys(user))
     return _capacity_filter(user.person_id, user.capacity)
 
 
@@ -70,7 +70,7 @@ def count_work(read: Reading, person_id: str, capacity: Capacity) -> int:
     tasks = (
         task for task_list in signing_lists for task in read.inbox.page(task_list, inbox_filter, limit=PART_LIMIT).items
     )
-    barred = sum(is_barred(read, task, person_id) for task in tasks)
+    barred = sum(is_barred_from_signing(read, task, person_id) for task in tasks)
     return max(counts[TaskList.TAKEABLE] + max(counts[TaskList.MINE] - by_name, 0) - barred, 0)
 
 
@@ -122,7 +122,7 @@ def _waited_for(read: Reading, user: SignedIn, task: Task) -> bool:
     followed it.
     """
     key = task.business_key
-    withheld = withheld_from(user)
+    withheld = hidden_business_keys(user)
     if task.ended_at is None or not key or user.capacity is None:
         return False
     if withheld is not None:
@@ -140,7 +140,7 @@ def _waited_for(read: Reading, user: SignedIn, task: Task) -> bool:
     return any(entry.details.get("task") == task.id for entry in assignments)
 
 
-def opens_task(read: Reading, user: SignedIn, task_id: str) -> bool:
+def may_open_task(read: Reading, user: SignedIn, task_id: str) -> bool:
     """Return whether a user may open a task's page. Many users can see its due date but not the task."""
     try:
         readable_task(read, user, task_id)

@@ -32,11 +32,11 @@ from web.core.record_forms.versions import (
     rows_version,
 )
 from web.core.task_forms import BoundForm, Control, FieldType, FormError
-from web.core.task_forms.values import show_value
+from web.core.task_forms.values import value_to_inputs
 from workflows.core.errors import DomainError
 
 Record = TypeVar("Record")
-_STATE: Final = "*"  # the key of the version of `state_of`
+_STATE_VERSION_KEY: Final = "*"  # the key of the version of `state_of`
 
 
 class EditConflict(Exception):
@@ -186,9 +186,9 @@ class EditForm(Form, Generic[Record]):
     def _start_merge(self, record: Record) -> Merge:
         merge = Merge(self.merges)
         state = digest(self.state_of(record))
-        if self._sent_versions.get(_STATE, state) != state:
-            merge.conflicts.append(Conflict(_STATE, None))
-            merge.versions[_STATE] = state
+        if self._sent_versions.get(_STATE_VERSION_KEY, state) != state:
+            merge.conflicts.append(Conflict(_STATE_VERSION_KEY, None))
+            merge.versions[_STATE_VERSION_KEY] = state
         return merge
 
     def _merge_field(self, merge: Merge, key: str, typed: Any, stored: Any) -> Any:
@@ -238,7 +238,7 @@ class EditForm(Form, Generic[Record]):
     @override
     def _decorate(self, bound: BoundForm) -> BoundForm:
         versions = {key: self._version(key, stored) for key, stored in self._stored.items() if key in self.fields}
-        versions[_STATE] = self._state
+        versions[_STATE_VERSION_KEY] = self._state
         if self.is_submitted:
             # A redisplayed form keeps the versions that it first showed. An older client's form gets no versions.
             versions = versions | self._sent_versions if self._sent_versions else {}
@@ -250,7 +250,7 @@ class EditForm(Form, Generic[Record]):
         self._sent_versions |= merge.versions
         self._decorate(self.bound)
         for conflict in merge.conflicts:
-            if conflict.key == _STATE:
+            if conflict.key == _STATE_VERSION_KEY:
                 self.problems.append(_("This record has changed since you opened it. Check it, and save again."))
             elif isinstance(conflict, Conflict) and conflict.is_untouched and self._is_plain(conflict.key):
                 self._show_stored(conflict)
@@ -266,12 +266,12 @@ class EditForm(Form, Generic[Record]):
         control = self.control(conflict.key)
         # `control.shown` holds the texts that the form's inputs display, by input name.
         others = {name: texts for name, texts in control.shown.items() if name not in control.field.names()}
-        control.shown = others | show_value(control.field, field.to_input(conflict.stored))
+        control.shown = others | value_to_inputs(control.field, field.to_input(conflict.stored))
         message = _(
             "Somebody else has changed this in the meantime to “%(value)s”. Check that your entries fit it.",
             value=field.in_words(conflict.stored) or "–",
         )
-        self._mark(control, control.field.label, message)
+        self._add_conflict_error(control, control.field.label, message)
 
     def _show_conflict(self, conflict: Conflict | RemovedRow) -> None:
         field = self.fields[conflict.key]
@@ -292,9 +292,9 @@ class EditForm(Form, Generic[Record]):
         label = control.field.label
         if isinstance(conflict, Conflict) and conflict.row is not None:
             label = f"{_('Row %(number)s', number=conflict.row + 1)} · {label}"
-        self._mark(control, label, message)
+        self._add_conflict_error(control, label, message)
 
-    def _mark(self, control: Control, label: str, message: str) -> None:
+    def _add_conflict_error(self, control: Control, label: str, message: str) -> None:
         control.error = f"{control.error} {message}".strip()
         summary_line = FormError(control.first_input_id, f"{label}: {message}")
         self.bound.errors = (*self.bound.errors, summary_line)
@@ -340,5 +340,5 @@ def _attach_versions(bound: BoundForm, versions: Mapping[str, str]) -> None:
         control for control in bound.walk() if control.field.key and not control.row and not control.field.scope
     ]
     for control in controls:
-        keys = [control.field.key, _STATE] if control is controls[0] else [control.field.key]
+        keys = [control.field.key, _STATE_VERSION_KEY] if control is controls[0] else [control.field.key]
         control.hidden_inputs = {f"{VERSION_PREFIX}{key}": versions[key] for key in keys if key in versions}

@@ -17,7 +17,7 @@ from flask_babel import gettext as _
 from typing_extensions import override
 
 from web.core.forms.confirm_questions import amount_question
-from web.core.forms.page_forms import A_LIFETIME, PEOPLE, DateRange
+from web.core.forms.page_forms import PEOPLE, WIDE_DATE_LIMITS, DateRange
 from web.core.record_forms.field_set import DisplayText, FieldOptions, FormField, Submission, Value
 from web.core.task_forms import Field, FieldType, Option
 from web.core.task_forms.date_limits import read_limits
@@ -26,7 +26,7 @@ from web.core.text.formatting import long_date, short_date
 from workflows.core.fiscal_years import from_either_era
 from workflows.core.money import MAX_SATANG, format_baht, is_implausible
 from workflows.core.thai import tidy
-from workflows.imports.readers.values.amounts import typed_money
+from workflows.imports.readers.values.amounts import parse_typed_money
 from workflows.imports.readers.values.dates import read_date
 
 Code = TypeVar("Code")
@@ -238,7 +238,7 @@ class Day(FormField[Value]):
         label: DisplayText,
         *,
         required: bool = True,
-        within: DateRange = A_LIFETIME,
+        within: DateRange = WIDE_DATE_LIMITS,
         **options: Unpack[FieldOptions],
     ) -> None:
         super().__init__(label, required=required, **options)
@@ -401,7 +401,7 @@ class Money(FormField[Value]):
         return replace(super().schema_field(numbers, name_prefix), max_length=60, parse=self._parse)
 
     def _parse(self, text: str) -> int:
-        satang = typed_money(text)
+        satang = parse_typed_money(text)
         if satang is None or abs(satang) > MAX_SATANG or (satang < 0 and not self.signed):
             raise Wrong(_("%(label)s must be an amount in baht, like 1,250,000.50.", label=self.label))
         return satang

@@ -17,10 +17,10 @@ from flask import render_template, request
 
 from engine import UnitOfWork
 from web.core.composition import Reading, current_or_new_reading, transact
-from web.core.error_pages.error_handlers import status_of
-from web.core.error_pages.field_errors import error_field_keys, refusal_of
+from web.core.error_pages.error_handlers import http_status_for_error
+from web.core.error_pages.field_errors import describe_form_refusal, error_field_keys
 from web.core.forms.change_commands import submit_change
-from web.core.forms.confirm_questions import require_answers
+from web.core.forms.confirm_questions import require_confirmation
 from web.core.forms.page_forms import add_control_error, page_form
 from web.core.forms.people_picker import People, Positions
 from web.core.record_forms.field_set import FieldSet, Submission
@@ -142,7 +142,7 @@ class Form(FieldSet):
         row = row if isinstance(row, int) else None
         file_keys = {file.key for file in self.files}
         key = next((key for key in error_field_keys(error) if key in file_keys or self._control_for(key, row)), "")
-        self.add_error(key, refusal_of(error, status_of(error)).words, row=row)
+        self.add_error(key, describe_form_refusal(error, http_status_for_error(error)).message, row=row)
 
     def submission(self) -> Submission:
         """Return the inputs of the request. An override can rename those that older clients send."""
@@ -238,7 +238,7 @@ class Form(FieldSet):
             self.check(read)
             questions = [] if self.errors else self.questions(read)
         # The tokens keep the uploaded files attached while the confirmation page is shown.
-        require_answers(self.bound, questions, {f"{file.key}:kept": file.token for file in self.files})
+        require_confirmation(self.bound, questions, {f"{file.key}:kept": file.token for file in self.files})
 
     def _run(self, uow: UnitOfWork, act: FormAction[Result]) -> Result:
         self.prepare(uow)
@@ -246,7 +246,7 @@ class Form(FieldSet):
 
     def _refuse(self, error: DomainError) -> None:
         """Show a conflict or validation error in the form, and raise any other error again."""
-        status = status_of(error)
+        status = http_status_for_error(error)
         if status not in _SHOWN_IN_THE_FORM:
             raise error
         self.refusal = error

@@ -64,7 +64,7 @@ class FileField:
         with receiving(composition().files, [upload], photographs=self.photographs, kinds=kinds) as received:
             self.error = " ".join(problem.message for problem in received.problems)
             received.keep()
-            received.stay()
+            received.mark_committed()
             for name, file in received.files:
                 self.value = Attachment(clean_name(name, KIND_OF_TYPE[file.stored.media_type]), file.stored)
 

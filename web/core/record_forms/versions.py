@@ -51,37 +51,37 @@ class Merge:
     preserved_keys: list[str] = field(default_factory=list)  # the keys of fields that keep a colleague's change
     versions: dict[str, str] = field(default_factory=dict)
 
-    def value(self, key: str, typed: Any, stored: Any, shown: str) -> Any:
+    def value(self, key: str, typed: Any, stored: Any, shown_digest: str) -> Any:
         """Return the value to save for a plain field."""
         if digest(typed) == digest(stored):
             return stored if isinstance(stored, str) and stored else typed  # Tidying an untouched text is no change.
-        if shown == digest(stored):
+        if shown_digest == digest(stored):
             return typed
-        if self.merges and shown == digest(typed):
+        if self.merges and shown_digest == digest(typed):
             self.preserved_keys.append(key)
             return stored
-        self.conflicts.append(Conflict(key, stored, is_untouched=shown == digest(typed)))
+        self.conflicts.append(Conflict(key, stored, is_untouched=shown_digest == digest(typed)))
         self.versions[key] = digest(stored)
         return typed
 
     def rows(
-        self, key: str, id_key: str, typed: Sequence[Cells], stored: Sequence[Cells], shown: RowVersions
+        self, key: str, id_key: str, typed: Sequence[Cells], stored: Sequence[Cells], shown_versions: RowVersions
     ) -> list[Cells]:
         """Return the rows to save. Rows that a colleague added come last."""
         remaining = {str(row[id_key]): row for row in stored}
-        updated_versions = {row_id: dict(cells) for row_id, cells in shown.items()}
+        updated_versions = {row_id: dict(cells) for row_id, cells in shown_versions.items()}
         merged: list[Cells] = []
         for position, row in enumerate(typed):
             row_id = str(row[id_key])
-            if row_id in shown and row_id in remaining:
+            if row_id in shown_versions and row_id in remaining:
                 stored_row = remaining.pop(row_id)
                 cells = self._merge_cells(key, position, row, stored_row, updated_versions[row_id])
                 merged.append({**cells, id_key: stored_row[id_key]})
-            elif not shown.get(row_id):
+            elif not shown_versions.get(row_id):
                 # The user added this row.
-                twin = _added_twin(row, id_key, remaining, shown)
+                twin = _added_twin(row, id_key, remaining, shown_versions)
                 merged.append({**row, id_key: remaining.pop(twin)[id_key] if twin else None})
-            elif self.merges and _is_as_shown(row, shown[row_id]):
+            elif self.merges and _is_as_shown(row, shown_versions[row_id]):
                 # A colleague removed a row that the user did not edit, so it stays removed.
                 self.preserved_keys.append(key)
             else:
@@ -91,14 +91,14 @@ class Merge:
         adds_rows = any(row[id_key] is None for row in merged)
         # The remaining stored rows were either added by a colleague or removed by the user.
         for row_id, row in remaining.items():
-            if row_id not in shown and self.merges:
+            if row_id not in shown_versions and self.merges:
                 # Both may have added the same thing in different words, so the user sees the other row first.
-                if adds_rows and f"{_ADDED}{row_id}" not in shown:
+                if adds_rows and f"{_ADDED}{row_id}" not in shown_versions:
                     self.conflicts.append(RemovedRow(key, row, stays=True))
                     updated_versions[f"{_ADDED}{row_id}"] = {}
                 self.preserved_keys.append(key)
                 merged.append(row)
-            elif row_id not in shown or not _is_as_shown(row, shown[row_id]):
+            elif row_id not in shown_versions or not _is_as_shown(row, shown_versions[row_id]):
                 self.conflicts.append(RemovedRow(key, row))
                 updated_versions[row_id] = _digests(row, id_key)
         self.versions[key] = json.dumps(updated_versions)

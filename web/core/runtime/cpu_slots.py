@@ -18,7 +18,7 @@ ABANDONED: Final = "saanphaen.abandoned"
 """The WSGI key of a function that returns whether the client has disconnected or the server is stopping."""
 
 
-def computing() -> AbstractContextManager[None]:
+def heavy_computation() -> AbstractContextManager[None]:
     """Return a context manager for a long computation. Only `saanphaen serve` queues such requests."""
     cpu_slot: Callable[[], AbstractContextManager[None]] = request.environ.get(COMPUTING, nullcontext)
     return cpu_slot()

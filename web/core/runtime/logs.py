@@ -105,7 +105,7 @@ def _escape_control_characters(
     return event
 
 
-def note_instances(ids: Iterable[int]) -> None:
+def add_instances_to_log(ids: Iterable[int]) -> None:
     """Remember which process instances this request has worked on, for its line in the log."""
     if has_request_context():
         g = present_globals()

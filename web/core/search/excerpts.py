@@ -24,7 +24,7 @@ class Highlighter:
         choices = "|".join(re.escape(word).translate(_EITHER_DIGIT) for word in words) or "(?!)"
         self._pattern = re.compile(f"((?:{choices}){_ATTACHED}*)", re.IGNORECASE)
 
-    def explains(self, text: str, title: str) -> bool:
+    def has_match_beyond_title(self, text: str, title: str) -> bool:
         """Return whether a text has a search word that its title lacks."""
         return any(match[0].lower() not in title.lower() for match in self._pattern.finditer(text))
 

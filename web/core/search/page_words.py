@@ -44,7 +44,7 @@ def read_searchable_text(
     """Read the words of a page. Callers cache the result."""
     # The headings are read from the template's source, in which they are translatable strings.
     markup = _markup(template) if template else ""
-    labels = (*names, page_routes()[endpoint].does)
+    labels = (*names, page_routes()[endpoint].description)
     titles: list[str] = []
     texts: list[str] = []
     for code in LANGUAGES:

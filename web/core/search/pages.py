@@ -10,7 +10,7 @@ from flask import url_for
 from markupsafe import Markup
 
 from web.core.help import guide
-from web.core.navigation import NavigationPage, places
+from web.core.navigation import NavigationPage, navigation_pages
 from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import opens
 from web.core.search.page_words import SearchablePageText, matching_help, read_searchable_text
@@ -21,15 +21,17 @@ from workflows.core.search.terms import Rank
 _strip_tags: Final = lru_cache(maxsize=512)(Markup.striptags)
 
 
-def is_listed(search: SearchRequest, endpoint: str) -> bool:
+def is_navigation_match(search: SearchRequest, endpoint: str) -> bool:
     """Return whether the search already offers an endpoint as a page of the navigation."""
-    return any(page.endpoint == endpoint and _searchable_words(page).rank(search) is not None for page in places())
+    return any(
+        page.endpoint == endpoint and _searchable_words(page).rank(search) is not None for page in navigation_pages()
+    )
 
 
-def _find_places(search: SearchRequest) -> list[tuple[Rank, NavigationPage]]:
+def _find_navigation_pages(search: SearchRequest) -> list[tuple[Rank, NavigationPage]]:
     """Return the matching pages of the navigation that the user may open."""
     ranked_pages = []
-    for page in places():
+    for page in navigation_pages():
         if page.national_only and own_unit():
             continue
         rank = _searchable_words(page).rank(search)
@@ -63,6 +65,6 @@ def _describe_help(_search: SearchRequest, help_pages: Sequence[guide.Page]) -> 
 
 
 SOURCES: Final = (
-    SearchSource("pages", _find_places, _describe_pages),
+    SearchSource("pages", _find_navigation_pages, _describe_pages),
     SearchSource("help", _find_help, _describe_help),
 )

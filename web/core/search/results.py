@@ -47,11 +47,13 @@ def install_search_translation(app: Flask, translate: Translate) -> None:
     app.extensions[_TRANSLATE] = translate
 
 
-def find_groups(read: Reading, query: str, *, only: str, limit: int) -> tuple[SearchRequest, list[SearchResultGroup]]:
+def find_groups(
+    read: Reading, query: str, *, only_group: str, limit: int
+) -> tuple[SearchRequest, list[SearchResultGroup]]:
     """Search for a text. If no page matches by its own words, offer the pages that the matching help explains."""
-    search, groups = _search_with_fallbacks(read, query, only=only, limit=limit)
+    search, groups = _search_with_fallbacks(read, query, only_group=only_group, limit=limit)
     keys = [group.key for group in groups]
-    if search.terms.is_searchable and only in ("", "pages") and "pages" not in keys:
+    if search.terms.is_searchable and only_group in ("", "pages") and "pages" not in keys:
         position = keys.index("help") if "help" in keys else len(keys)
         groups[position:position] = _collect_groups(replace(search, through_help=True), ["pages"], limit)
         groups.sort(key=lambda group: group.matches[0].rank)
@@ -59,11 +61,11 @@ def find_groups(read: Reading, query: str, *, only: str, limit: int) -> tuple[Se
 
 
 def _search_with_fallbacks(
-    read: Reading, query: str, *, only: str, limit: int
+    read: Reading, query: str, *, only_group: str, limit: int
 ) -> tuple[SearchRequest, list[SearchResultGroup]]:
     """Search for a text. If that finds nothing, or only help pages, try rewritten queries."""
     query = query[:MAX_LENGTH]
-    keys = [only] if only else list(GROUPS)
+    keys = [only_group] if only_group else list(GROUPS)
     search = SearchRequest(read, significant_terms(query), limit + 1, current_app.extensions.get(_TRANSLATE))
     groups = _collect_groups(search, keys, limit) if search.terms.is_searchable else []
     if _has_useful_match(groups):
@@ -85,7 +87,7 @@ def _has_useful_match(groups: Sequence[SearchResultGroup]) -> bool:
     return any(group.key != "help" or group.matches[0].rank <= Rank.TITLE for group in groups)
 
 
-def describe(search: SearchRequest, matches: Sequence[Match]) -> list[Result]:
+def describe_matches(search: SearchRequest, matches: Sequence[Match]) -> list[Result]:
     """Return the results for some matches, with one call to each source."""
     results = {
         source: iter(source.describe(search, [match.record for match in matches if match.source is source]))

@@ -17,7 +17,7 @@ from web.core.composition import present_user
 from web.core.permissions.access_terms import NO_POSITION, ExpectedResponse
 from web.core.permissions.route_guards import opens
 from web.core.search.page_words import SearchablePageText, page_routes, read_searchable_text
-from web.core.search.pages import is_listed
+from web.core.search.pages import is_navigation_match
 from web.core.search.sources import Result, SearchRequest, SearchSource
 from web.core.text.areas import area_name
 from workflows.core.search.terms import Rank
@@ -55,9 +55,9 @@ Locate = Callable[[SearchRequest], SubpageTarget | None]
 SubpageMatch = tuple[Subpage, SubpageTarget]
 
 
-def subpages(*pages: Subpage, of: Locate | None = None) -> SearchSource[SubpageMatch]:
+def subpages(*pages: Subpage, locate: Locate | None = None) -> SearchSource[SubpageMatch]:
     """Return the source for some pages. `locate` finds their record, and runs only if one of them matches."""
-    return SearchSource("pages", partial(_find, pages, of), _describe)
+    return SearchSource("pages", partial(_find, pages, locate), _describe)
 
 
 def position_unit() -> str:
@@ -79,7 +79,7 @@ def _find(
         rank = _searchable_words(page).rank(search)
         if rank is None or not _is_offered(page, has_record=locate is not None):
             continue
-        if is_listed(search, page.endpoint):
+        if is_navigation_match(search, page.endpoint):
             continue
         if target := search.shared(locate) if locate else SubpageTarget({}):
             yield rank, (page, target)
@@ -95,7 +95,7 @@ def _is_offered(page: Subpage, *, has_record: bool) -> bool:
 
 
 def _title(page: Subpage) -> str:
-    return str(page.title or page_routes()[page.endpoint].does)
+    return str(page.title or page_routes()[page.endpoint].description)
 
 
 @lru_cache(maxsize=512)

@@ -10,7 +10,7 @@ from web.core.composition import reading
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.search.excerpts import Highlighter
-from web.core.search.results import describe, find_groups
+from web.core.search.results import describe_matches, find_groups
 from web.core.search.rewriting import significant_terms
 from web.core.search.sources import GROUPS
 from workflows.core.search.queries import MAX_RESULTS, has_backlog
@@ -35,13 +35,13 @@ def index() -> str:
     original_terms = significant_terms(query)
     with reading() as read:
         search, groups = find_groups(
-            read, query, only=selected_group, limit=MAX_RESULTS if selected_group else _MAX_COUNTED_RESULTS
+            read, query, only_group=selected_group, limit=MAX_RESULTS if selected_group else _MAX_COUNTED_RESULTS
         )
         total = sum(len(group.matches) for group in groups)
         page = offset_page("page", total, size=_PAGE_SIZE) if selected_group else None
         results_per_group = max(_RESULTS_PER_GROUP, _OVERVIEW_RESULTS // (len(groups) or 1))
         sections = [
-            (group, describe(search, page.slice(group.matches) if page else group.matches[:results_per_group]))
+            (group, describe_matches(search, page.slice(group.matches) if page else group.matches[:results_per_group]))
             for group in groups
         ]
         return render_template(

@@ -12,8 +12,8 @@ from dataclasses import dataclass, replace
 
 from flask_babel import gettext as _
 
-from web.core.task_forms.checks import AnswerIssue, Evaluate, RenderText, find_first_issue, questions_about
-from web.core.task_forms.date_limits import TODAY, Days, KnownDay, beyond_limits, day_in, holiday_warning
+from web.core.task_forms.checks import AnswerIssue, Evaluate, RenderText, find_first_issue, warnings_for_field
+from web.core.task_forms.date_limits import TODAY, Days, KnownDay, as_local_date, holiday_warning, limit_violations
 from web.core.task_forms.field_tree import FieldNode
 from web.core.task_forms.schema import FormSchema
 from web.core.text.formatting import long_date
@@ -33,18 +33,18 @@ class AnswerChecker:
         """Return the first issue that rejects an answer, or else all its warnings combined into one."""
         form_field = node.field
         issues = []
-        day = day_in(value) if form_field.limits or form_field.tells_day_off else None
+        day = as_local_date(value) if form_field.limits or form_field.tells_day_off else None
         if day is not None:
             limits = {
                 replace(limit, say=self.render_message(limit.say, scope)): self._reference_day(limit.day, scope)
                 for limit in form_field.limits
             }
-            issues += list(beyond_limits(limits, node.id, day, label=form_field.label))[:1]
+            issues += list(limit_violations(limits, node.id, day, label=form_field.label))[:1]
         if condition_issue := find_first_issue(
             form_field.checks, node.id, value, scope, evaluate=self.evaluate, render_text=self.render_message
         ):
             issues.append(condition_issue)
-        issues += questions_about(form_field.key, node.id, scope)
+        issues += warnings_for_field(form_field.key, node.id, scope)
         if refusal := next((issue for issue in issues if issue.refuses), None):
             return refusal
         if day is not None and form_field.tells_day_off and (holiday_name := self.days.off(day)):
@@ -62,7 +62,7 @@ class AnswerChecker:
         # A name that begins with "=" is an expression, often the key of another date field.
         if not name.startswith("="):
             return self.days.known(name)
-        day = day_in(self.evaluate(name[1:], scope))
+        day = as_local_date(self.evaluate(name[1:], scope))
         if day is None:
             return None
         fields = (form_field for parent in self.schema.walk() for form_field in (parent, *parent.children))

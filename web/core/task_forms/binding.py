@@ -3,7 +3,7 @@
 `typed` is the raw input, as lists of texts by HTML input name. The form is expanded into a tree with a node for each
 field and each row of a list. The outcome is the choice, such as "approve", whose button submits the form.
 
-A field with `shown` is display-only, and a field with a `scope` is a cell of a row. A row's `base` is its initial data.
+A field with `inputs` is display-only, and a field with a `scope` is a cell of a row. A row's `base` is its initial data.
 """
 
 from __future__ import annotations
@@ -16,16 +16,16 @@ from functools import partial
 
 from web.core.task_forms.answer_checks import AnswerChecker
 from web.core.task_forms.bound_form import BoundForm, Control, FormError
-from web.core.task_forms.bulk_entry.fill_rows import answer_several
+from web.core.task_forms.bulk_entry.fill_rows import apply_common_answers
 from web.core.task_forms.bulk_entry.mark_all import mark_all
-from web.core.task_forms.bulk_entry.outcome_for_all import set_for_all
+from web.core.task_forms.bulk_entry.outcome_for_all import apply_outcome_to_all
 from web.core.task_forms.bulk_entry.pasting import Filled, apply_pastes
 from web.core.task_forms.checks import AnswerIssue, marks_to_confirm, read_confirmed_marks
 from web.core.task_forms.date_limits import Days
 from web.core.task_forms.decisions import has_pinned_remarks, is_required_by_decision, needed_for, needs_reason
 from web.core.task_forms.duplicate_rows import find_duplicate_texts
 from web.core.task_forms.field_tree import MAX_ROWS, Evaluate, FieldNode, Tree
-from web.core.task_forms.filled_texts import filled_text
+from web.core.task_forms.filled_texts import render_form_text
 from web.core.task_forms.messages import missing_message, too_many_rows
 from web.core.task_forms.personal_data_check import find_personal_data
 from web.core.task_forms.record_search import Lookup, Records, look_up
@@ -39,7 +39,7 @@ from workflows.organization.translations.sources import option_texts
 References = Callable[[str], Sequence[Option]]
 """Returns the options for a kind of record, such as the editions of the task's plan."""
 
-BLANK = "__row__"  # Placeholder for the row ID in the template row that the browser copies.
+TEMPLATE_ROW_ID = "__row__"  # Placeholder for the row ID in the template row that the browser copies.
 
 
 @dataclass(slots=True)
@@ -48,17 +48,17 @@ class _FormState:
 
     tree: Tree
     variables: Mapping[str, object]
-    shown: RawInputs
+    inputs: RawInputs
     values: dict[str, object] = dataclasses.field(default_factory=dict)
-    by_node: dict[str, object] = dataclasses.field(default_factory=dict)
+    values_by_node: dict[str, object] = dataclasses.field(default_factory=dict)
     errors: dict[str, str] = dataclasses.field(default_factory=dict)
     hidden: frozenset[str] = frozenset()
     lookups: dict[str, Lookup] = dataclasses.field(default_factory=dict)
-    filled: Mapping[str, Filled] = dataclasses.field(default_factory=dict)
+    bulk_entry_results: Mapping[str, Filled] = dataclasses.field(default_factory=dict)
     widgets: Mapping[str, WidgetState] = dataclasses.field(default_factory=dict)
     options: dict[int, tuple[Option, ...]] = dataclasses.field(default_factory=dict)
-    asked: frozenset[str] = frozenset()  # IDs of the nodes whose answers the user must confirm.
-    nearest: Mapping[str, dt.date | None] = dataclasses.field(default_factory=dict)
+    questioned_node_ids: frozenset[str] = frozenset()  # IDs of the nodes whose answers the user must confirm.
+    nearest_allowed_dates: Mapping[str, dt.date | None] = dataclasses.field(default_factory=dict)
 
 
 class TaskForm:
@@ -78,7 +78,7 @@ class TaskForm:
         self._widgets = Widgets(schema, widgets)
         self.schema = self._widgets.adapt(schema)
         self._evaluate = evaluate
-        self._render_text = partial(filled_text, evaluate)
+        self._render_text = partial(render_form_text, evaluate)
         self._answer_checker = AnswerChecker(schema, evaluate, self._render_text, today, days or Days())
         self._references = references or (lambda _kind: ())
         self._records = records or {}
@@ -128,9 +128,9 @@ class TaskForm:
         chosen = applicable_proposals | dict(chosen or {})
         fields = [form_field for form_field in self.schema.walk() if chosen and form_field.reference in chosen]
         if chosen and fields:
-            current_inputs = self._read(variables, typed).shown
+            current_inputs = self._parse_inputs(variables, typed).inputs
             typed = {**current_inputs, **{form_field.name: [chosen[form_field.reference]] for form_field in fields}}
-        form_state = self._read(variables, typed)
+        form_state = self._parse_inputs(variables, typed)
         return BoundForm(self.schema, self._build_controls(form_state, {}))
 
     def answered(self, variables: Mapping[str, object], typed: RawInputs | None = None) -> BoundForm:
@@ -138,32 +138,34 @@ class TaskForm:
 
         `variables` holds its answers, and `typed` any input that came too late.
         """
-        return BoundForm(self.schema, self._build_controls(self._read(variables, typed, answered=True), {}))
+        return BoundForm(self.schema, self._build_controls(self._parse_inputs(variables, typed, answered=True), {}))
 
     def values_so_far(self, variables: Mapping[str, object], typed: RawInputs | None) -> dict[str, object]:
         """Return the values that can be parsed from an unsubmitted form, without validating it."""
-        return self._visible_values(self._read(variables, typed))
+        return self._visible_values(self._parse_inputs(variables, typed))
 
     def submit(self, variables: Mapping[str, object], typed: RawInputs) -> BoundForm:
         """Validate the input and return a form with either errors or the values of all visible fields."""
         declared_inputs = self.keep_declared(typed)
-        form_state = self._read(variables, declared_inputs)
+        form_state = self._parse_inputs(variables, declared_inputs)
         inputs, bulk_results = apply_pastes(
             form_state.tree, declared_inputs, lambda form_field: self._options(form_field, form_state)
         )
-        inputs, outcome_results = set_for_all(
+        inputs, outcome_results = apply_outcome_to_all(
             form_state.tree, inputs, lambda form_field: self._options(form_field, form_state)
         )
-        inputs, common_answer_results = answer_several(form_state.tree, inputs)
+        inputs, common_answer_results = apply_common_answers(form_state.tree, inputs)
         inputs, mark_all_results = mark_all(form_state.tree, inputs)
         # After a bulk entry, the form is shown again for review instead of being submitted.
         if bulk_results := mark_all_results | bulk_results | outcome_results | common_answer_results:
-            form_state = self._read(variables, inputs)
-            form_state.filled = {node_id: result for node_id, result in bulk_results.items() if result.is_done}
+            form_state = self._parse_inputs(variables, inputs)
+            form_state.bulk_entry_results = {
+                node_id: result for node_id, result in bulk_results.items() if result.is_done
+            }
             return self._with_errors(form_state, {node_id: result.message for node_id, result in bulk_results.items()})
         for node_id, widget_state in form_state.widgets.items():
             widget_state.widget.submit(widget_state, typed)
-            form_state.shown = {**form_state.shown, **widget_state.inputs}
+            form_state.inputs = {**form_state.inputs, **widget_state.inputs}
             if widget_state.notice:
                 return self._with_errors(form_state, {node_id: widget_state.notice})
             if widget_state.value is not None and node_id not in form_state.hidden:
@@ -188,8 +190,8 @@ class TaskForm:
         issue_messages = {
             node_id: issue.message for node_id, issue in issues.items() if issue.refuses or confirmation_marks
         }
-        form_state.asked = frozenset(node_id for node_id in issue_messages if not issues[node_id].refuses)
-        form_state.nearest = {node_id: issue.nearest for node_id, issue in issues.items()}
+        form_state.questioned_node_ids = frozenset(node_id for node_id in issue_messages if not issues[node_id].refuses)
+        form_state.nearest_allowed_dates = {node_id: issue.nearest for node_id, issue in issues.items()}
         bound = self._with_errors(form_state, errors | issue_messages)
         bound.outcome = outcome
         bound.to_confirm = confirmation_marks
@@ -200,7 +202,7 @@ class TaskForm:
 
     def _with_errors(self, form_state: _FormState, errors: Mapping[str, str], *, searched: bool = False) -> BoundForm:
         """Build the bound form with these messages, by node ID, beside their controls and in the error summary."""
-        bound = BoundForm(self.schema, self._build_controls(form_state, errors), typed=form_state.shown)
+        bound = BoundForm(self.schema, self._build_controls(form_state, errors), typed=form_state.inputs)
         if not errors:
             return bound
         summary: list[FormError] = []
@@ -229,16 +231,20 @@ class TaskForm:
             for node_id, widget_state in form_state.widgets.items()
             if widget_state.doubt and node_id not in form_state.hidden
         )
-        yield from find_personal_data(form_state.tree, form_state.by_node, form_state.variables)
-        yield from find_duplicate_texts(form_state.tree, form_state.by_node, form_state.variables)
-        for node, scope in form_state.tree.in_scope(form_state.by_node, {**form_state.variables, **form_state.values}):
-            value = form_state.by_node.get(node.id)
+        yield from find_personal_data(form_state.tree, form_state.values_by_node, form_state.variables)
+        yield from find_duplicate_texts(form_state.tree, form_state.values_by_node, form_state.variables)
+        for node, scope in form_state.tree.in_scope(
+            form_state.values_by_node, {**form_state.variables, **form_state.values}
+        ):
+            value = form_state.values_by_node.get(node.id)
             if node.row or value is None or node.id in form_state.hidden:
                 continue
             if (issue := self._answer_checker.check_answer(node, value, scope)) is not None:
                 yield node.id, issue
 
-    def _read(self, variables: Mapping[str, object], typed: RawInputs | None, *, answered: bool = False) -> _FormState:
+    def _parse_inputs(
+        self, variables: Mapping[str, object], typed: RawInputs | None, *, answered: bool = False
+    ) -> _FormState:
         tree = Tree(self.schema, evaluate=self._evaluate, variables=variables, typed=typed, answered=answered)
         form_state = _FormState(tree, variables, tree.initial_inputs() if typed is None else typed)
         form_state.widgets = self._widgets.states(typed, variables if answered else None)
@@ -257,23 +263,25 @@ class TaskForm:
                     row[child.field.key] = node.base.get(child.field.key)
                 else:
                     self._read_node(child, form_state, row)
-            form_state.by_node[node.id] = row
+            form_state.values_by_node[node.id] = row
             return
         if form_field.type is FieldType.LIST:
             for child in node.children:
                 self._read_node(child, form_state, values)
             rows = [
-                form_state.by_node[child.id] for child in node.children if not self._is_empty_row(child, form_state)
+                form_state.values_by_node[child.id]
+                for child in node.children
+                if not self._is_empty_row(child, form_state)
             ]
-            values[form_field.key] = form_state.by_node[node.id] = rows
+            values[form_field.key] = form_state.values_by_node[node.id] = rows
             if not form_field.fixed_rows and len(node.children) > MAX_ROWS:
                 form_state.errors[node.id] = too_many_rows(
-                    form_field, len(form_state.shown.get(f"{form_field.name}:row", ()))
+                    form_field, len(form_state.inputs.get(f"{form_field.name}:row", ()))
                 )
             return
         if form_field.has_value:
             try:
-                values[form_field.key] = form_state.by_node[node.id] = self._parse_value(node, form_state)
+                values[form_field.key] = form_state.values_by_node[node.id] = self._parse_value(node, form_state)
             except Wrong as error:
                 form_state.errors[node.id] = str(error)
         for child in node.children:
@@ -283,17 +291,17 @@ class TaskForm:
         form_field = node.field
         if form_field.type is FieldType.SEARCH and form_field.search in self._records:
             lookup = form_state.lookups[node.id] = look_up(
-                self._records[form_field.search], form_field.name, form_state.shown, label=form_field.label
+                self._records[form_field.search], form_field.name, form_state.inputs, label=form_field.label
             )
             return lookup.value
-        return read_value(form_field, form_state.shown, self._options(form_field, form_state))
+        return read_value(form_field, form_state.inputs, self._options(form_field, form_state))
 
     def _is_empty_row(self, row: FieldNode, form_state: _FormState) -> bool:
         """Return whether the row is a new, optional row in which nothing was entered."""
         if row.base or row.field.fixed_rows:
             return False
         names = {name for child in row.children for name in child.field.names()}
-        return not any("".join(form_state.shown.get(name, ())).strip() for name in names)
+        return not any("".join(form_state.inputs.get(name, ())).strip() for name in names)
 
     def _in_empty_row(self, node: FieldNode, form_state: _FormState) -> bool:
         if not node.field.scope:
@@ -313,7 +321,7 @@ class TaskForm:
 
     def _drop_from_row(self, node: FieldNode, form_state: _FormState) -> None:
         parent = form_state.tree.row_of(node)
-        row = form_state.by_node[parent.id] if parent else None
+        row = form_state.values_by_node[parent.id] if parent else None
         if isinstance(row, dict):
             row.pop(node.field.key, None)
 
@@ -345,7 +353,7 @@ class TaskForm:
             is_hidden = parent_hidden or (bool(rule) and self._evaluate(rule, scope) is True)
             if is_hidden:
                 yield node.id
-            row = form_state.by_node.get(node.id) if node.row else None
+            row = form_state.values_by_node.get(node.id) if node.row else None
             child_scope = {**scope, **row} if isinstance(row, dict) else scope
             yield from self._iter_hidden_ids(node.children, child_scope, form_state, parent_hidden=is_hidden)
 
@@ -359,10 +367,10 @@ class TaskForm:
     def _is_missing(self, node: FieldNode, form_state: _FormState, outcome: Option | None) -> bool:
         """Return whether a field is empty although the form or the chosen outcome requires it."""
         form_field = node.field
-        value = form_state.by_node.get(node.id)
+        value = form_state.values_by_node.get(node.id)
         outcome_field = self.schema.outcome
         row = form_state.tree.row_of(node)
-        answers = form_state.by_node.get(row.id) if row else None
+        answers = form_state.values_by_node.get(row.id) if row else None
         is_required = form_field.required or form_field.outcome
         row_answers = answers if isinstance(answers, dict) else {}
         if not has_pinned_remarks(form_field, row_answers, form_state.variables):
@@ -417,7 +425,7 @@ class TaskForm:
         control = Control(
             form_field,
             options=self._options(form_field, form_state),
-            shown=initial_inputs if form_field.readonly or form_field.shown else form_state.shown,
+            shown=initial_inputs if form_field.readonly or form_field.shown else form_state.inputs,
             text=self._render_text(form_field.hint, form_state.variables) if form_field.type is FieldType.TEXT else "",
             hidden=node.id in form_state.hidden,
             error="" if node.row else errors.get(node.id, ""),
@@ -425,14 +433,14 @@ class TaskForm:
             base=node.base,
             needed_for=needed_for(form_field, choices, lambda choice: self._options(choice, form_state)),
             widget=form_state.widgets.get(node.id),
-            filled=form_state.filled.get(node.id),
-            asked=node.id in form_state.asked,
-            nearest=form_state.nearest.get(node.id),
+            filled=form_state.bulk_entry_results.get(node.id),
+            asked=node.id in form_state.questioned_node_ids,
+            nearest=form_state.nearest_allowed_dates.get(node.id),
             lookup=form_state.lookups.get(node.id) or self._empty_lookup(form_field),
             children=tuple(self._build_control(child, form_state, errors, initial_inputs) for child in node.children),
         )
         if form_field.shown and not form_field.scope:
-            control.text = control.describe(form_state.tree.first_value(form_field, form_state.variables))
+            control.text = control.describe(form_state.tree.initial_value(form_field, form_state.variables))
         if node.row:
             for child in control.children:
                 if child.field.shown:
@@ -442,8 +450,8 @@ class TaskForm:
         elif form_field.type is FieldType.LIST and not form_field.fixed_rows:
             blank = FieldNode(
                 form_field,
-                tuple(FieldNode(child.in_row(form_field, BLANK)) for child in form_field.children),
-                row=BLANK,
+                tuple(FieldNode(child.in_row(form_field, TEMPLATE_ROW_ID)) for child in form_field.children),
+                row=TEMPLATE_ROW_ID,
             )
             control.blank = self._build_control(blank, form_state, {}, initial_inputs)
         return control

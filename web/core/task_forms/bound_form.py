@@ -16,13 +16,13 @@ from flask_babel import gettext as _
 from web.core.task_forms.bulk_entry.fill_rows import TICKED, common_fields
 from web.core.task_forms.bulk_entry.paste_report import Remark, parse_remarks
 from web.core.task_forms.bulk_entry.pasting import Filled
-from web.core.task_forms.decisions import DECISION, LIST, OBSERVATIONS, is_decision, is_outcomes_list
+from web.core.task_forms.decisions import DECISION, OBSERVATIONS, OUTCOMES_LIST, is_decision, is_outcomes_list
 from web.core.task_forms.filled_texts import format_for_display
 from web.core.task_forms.record_search import Lookup
 from web.core.task_forms.schema import CHOSEN, Field, FieldType, FormSchema, Option
 from web.core.task_forms.widgets import WidgetState
 from web.core.text.translated_names import translated
-from workflows.plans.states import ASKS_FOR
+from workflows.plans.states import REQUIRED_FIELD_BY_OUTCOME
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,8 +108,10 @@ class Control:
             return None
         first = self.children[0]
         fields = {child.field.key: child for child in first.children}
-        # `ASKS_FOR` names the field that an outcome requires. An outcome that needs a comment is set row by row.
-        options = tuple(option for option in fields[DECISION].options if ASKS_FOR.get(option.code) != "comment")
+        # `REQUIRED_FIELD_BY_OUTCOME` names the field that an outcome requires. An outcome that needs a comment is set row by row.
+        options = tuple(
+            option for option in fields[DECISION].options if REQUIRED_FIELD_BY_OUTCOME.get(option.code) != "comment"
+        )
         usual = next((option.label for option in options if option.value == first.base.get("usual")), "")
         return ForAll(options, usual, OBSERVATIONS in fields)
 
@@ -154,7 +156,7 @@ class Control:
     @property
     def follows_decision(self) -> bool:
         """Whether this is an empty remark or reason for one of several plans. It appears with the decision."""
-        return self.field.scope.startswith(f"{LIST}:") and bool(self.needed_for) and not self.unfolds
+        return self.field.scope.startswith(f"{OUTCOMES_LIST}:") and bool(self.needed_for) and not self.unfolds
 
     @property
     def box_id(self) -> str:

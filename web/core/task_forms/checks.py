@@ -16,7 +16,7 @@ SURE: Final = "sure"
 CONFIRMED_BEFORE: Final = "sure_before"
 """The name of the input that preserves a confirmation when the form is shown again for another reason."""
 QUESTIONS: Final = "questions_of_the_records"
-"""The variable through which a package adds warnings from its records to any version of a form. See `question`."""
+"""The variable through which a package adds warnings from its records to any version of a form. See `field_warning`."""
 Evaluate = Callable[[str, Mapping[str, object]], object]
 RenderText = Callable[[str, Mapping[str, object]], str]
 """Fills in the expressions of a text."""
@@ -70,12 +70,12 @@ def find_first_issue(
     return None
 
 
-def question(key: str, message: str, **when: str) -> dict[str, object]:
+def field_warning(key: str, message: str, **when: str) -> dict[str, object]:
     """Return a warning for the field `key` that applies if the answers equal `when`, in Thai or Arabic digits."""
     return {"key": key, "say": message, "when": when}
 
 
-def questions_about(key: str, node_id: str, scope: Mapping[str, object]) -> Iterator[AnswerIssue]:
+def warnings_for_field(key: str, node_id: str, scope: Mapping[str, object]) -> Iterator[AnswerIssue]:
     """Yield the warnings in the `QUESTIONS` variable that apply to a field."""
     for warning in rows(scope.get(QUESTIONS)):
         when = mapping(warning.get("when"))

@@ -16,9 +16,9 @@ from web.core.text.formatting import bangkok_date, long_date, weekday_date
 EARLIEST: Final = "earliest"
 LATEST: Final = "latest"
 TODAY: Final = "today"
-YEAR: Final = 365
+DAYS_PER_YEAR: Final = 365
 _CENTURY: Final = 100
-MAX_OFFSET_DAYS: Final = _CENTURY * YEAR
+MAX_OFFSET_DAYS: Final = _CENTURY * DAYS_PER_YEAR
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,7 +72,7 @@ def read_limits(properties: Mapping[str, object]) -> tuple[Limit, ...]:
     return tuple(limits)
 
 
-def day_in(value: object) -> dt.date | None:
+def as_local_date(value: object) -> dt.date | None:
     """Return a value as a date in Thai time, or None if it is not a date."""
     if isinstance(value, str):
         try:
@@ -84,7 +84,7 @@ def day_in(value: object) -> dt.date | None:
     return bangkok_date(value) if isinstance(value, dt.date) else None
 
 
-def beyond_limits(
+def limit_violations(
     limits: Mapping[Limit, KnownDay | None], node_id: str, day: dt.date, *, label: str
 ) -> Iterator[AnswerIssue]:
     """Yield an issue for each limit that a day violates.
@@ -151,7 +151,7 @@ def _limit_phrase(limit: Limit, reference_label: str) -> str:
         return str(
             _("before %(what)s", what=reference_label) if is_earliest else _("after %(what)s", what=reference_label)
         )
-    years, rest = divmod(abs(limit.days), YEAR)
+    years, rest = divmod(abs(limit.days), DAYS_PER_YEAR)
     span = ngettext("%(num)d day", "%(num)d days", abs(limit.days)) if rest else _format_years(years)
     if is_earliest:
         if limit.days < 0:

@@ -1,6 +1,6 @@
 """Rules for the fields that record a decision: a form's outcome, or `decision` in each row of the `outcomes` list.
 
-`ASKS_FOR` maps a decision to the key of the field that it requires, such as a comment or remarks ("observations"). A
+`REQUIRED_FIELD_BY_OUTCOME` maps a decision to the key of the field that it requires, such as a comment or remarks ("observations"). A
 field in a row has a `scope` that begins with the key of its list.
 """
 
@@ -10,9 +10,9 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import Final
 
 from web.core.task_forms.schema import Field, FieldType, Option
-from workflows.plans.states import ASKS_FOR
+from workflows.plans.states import REQUIRED_FIELD_BY_OUTCOME
 
-LIST: Final = "outcomes"
+OUTCOMES_LIST: Final = "outcomes"
 DECISION: Final = "decision"
 OBSERVATIONS: Final = "observations"
 PINNED: Final = "plans_with_pinned_remarks"
@@ -21,20 +21,23 @@ PINNED: Final = "plans_with_pinned_remarks"
 
 def is_decision(form_field: Field) -> bool:
     """Return whether a field holds the decision for one row of the outcomes list."""
-    return form_field.key == DECISION and form_field.scope.startswith(f"{LIST}:")
+    return form_field.key == DECISION and form_field.scope.startswith(f"{OUTCOMES_LIST}:")
 
 
 def is_outcomes_list(form_field: Field) -> bool:
     """Return whether a field is the list that has an outcome in each row."""
-    is_list = form_field.type is FieldType.LIST and form_field.key == LIST and form_field.fixed_rows
+    is_list = form_field.type is FieldType.LIST and form_field.key == OUTCOMES_LIST and form_field.fixed_rows
     return is_list and any(child.key == DECISION and child.has_value for child in form_field.children)
 
 
 def is_required_by_decision(form_field: Field, row: Mapping[str, object], outcome: object) -> bool:
     """Return whether the decision of the field's row, or else the form's outcome, requires this field."""
     if form_field.scope:
-        return form_field.scope.startswith(f"{LIST}:") and ASKS_FOR.get(str(row.get(DECISION))) == form_field.key
-    return ASKS_FOR.get(str(outcome)) == form_field.key
+        return (
+            form_field.scope.startswith(f"{OUTCOMES_LIST}:")
+            and REQUIRED_FIELD_BY_OUTCOME.get(str(row.get(DECISION))) == form_field.key
+        )
+    return REQUIRED_FIELD_BY_OUTCOME.get(str(outcome)) == form_field.key
 
 
 def has_pinned_remarks(form_field: Field, row: Mapping[str, object], variables: Mapping[str, object]) -> bool:

@@ -15,7 +15,7 @@ from web.core.task_forms.schema import FieldType
 from web.core.text.formatting import long_date
 from workflows.core.fiscal_years import from_either_era, to_common_year
 
-_SHORTEST_YEAR = 10
+_MIN_TWO_DIGIT_YEAR = 10
 _TYPES_WITHOUT_ANSWER = frozenset({FieldType.GROUP, FieldType.TEXT, FieldType.LIST})
 
 
@@ -97,7 +97,9 @@ def _format_date_parts(parts: Sequence[str]) -> str:
     """Format a day, month and year, or return "" if they are not a valid date."""
     try:
         day, month, year = map(int, parts)
-        return long_date(dt.date(to_common_year(from_either_era(year) if year >= _SHORTEST_YEAR else year), month, day))
+        return long_date(
+            dt.date(to_common_year(from_either_era(year) if year >= _MIN_TWO_DIGIT_YEAR else year), month, day)
+        )
     except (ValueError, OverflowError):
         return ""
 

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 
 from web.core.task_forms.decisions import is_decision
 from web.core.task_forms.schema import WITHOUT_VALUE, Field, FieldType, FormSchema
-from web.core.task_forms.values import RawInputs, show_value
+from web.core.task_forms.values import RawInputs, value_to_inputs
 
 MAX_ROWS = 5_000
 """The row limit of an extensible list. A form with more rows is shown again instead of being accepted."""
@@ -101,7 +101,7 @@ class Tree:
         base = {f"s{row.get('row_place', index)}": row for index, row in enumerate(self._base_rows(parent))}
         ids = list(base)
         if self._typed is not None and (not parent.fixed_rows or self._answered):
-            ids = typed_rows(parent, self._typed)
+            ids = submitted_row_ids(parent, self._typed)
         if not ids and not parent.fixed_rows:
             ids = ["n0"]
         return tuple(self._row(parent, row, base.get(row, {})) for row in dict.fromkeys(ids))
@@ -131,7 +131,7 @@ class Tree:
             and form_field.type is not FieldType.LIST
             and self._begins_filled(form_field)
         ):
-            inputs |= show_value(form_field, self.first_value(form_field, scope))
+            inputs |= value_to_inputs(form_field, self.initial_value(form_field, scope))
         for child in node.children:
             inputs |= self._initial_node_inputs(child, node.base if node.row else scope)
         return inputs
@@ -142,7 +142,7 @@ class Tree:
             form_field.outcome or is_decision(form_field) or form_field.mark_all or form_field.is_declaration
         )
 
-    def first_value(self, form_field: Field, scope: Mapping[str, object]) -> object:
+    def initial_value(self, form_field: Field, scope: Mapping[str, object]) -> object:
         """Return the initial value of a field from its variable, its source expression or its default."""
         value = scope.get(form_field.key)
         if value is None and form_field.source:
@@ -150,7 +150,7 @@ class Tree:
         return form_field.default if value is None else value
 
 
-def typed_rows(parent: Field, typed: RawInputs) -> list[str]:
+def submitted_row_ids(parent: Field, typed: RawInputs) -> list[str]:
     """Return the submitted row IDs of a list."""
     return [row for row in typed.get(f"{parent.name}:row", ()) if _ROW.fullmatch(row)][:_MAX_PARSED_ROWS]
 

@@ -14,7 +14,7 @@ from workflows.core.numbers import without_exponent
 _PLACEHOLDER = re.compile(r"\{\{(.+?)\}\}")
 
 
-def filled_text(evaluate: Evaluate, text: str, variables: Mapping[str, object]) -> str:
+def render_form_text(evaluate: Evaluate, text: str, variables: Mapping[str, object]) -> str:
     """Render a text that is an expression or contains expressions in double braces."""
     if text.startswith("="):
         return format_for_display(evaluate(text[1:], variables))

@@ -15,11 +15,13 @@ from web.core.task_forms.field_tree import Tree
 from workflows.plans.access.partner_masking import PartnerMask
 
 FOR_PARTNERS: Final = "texts_for_partners"
-"""The variable through which a package enables this check in any version of a form. See `for_partners`."""
+"""The variable through which a package enables this check in any version of a form. See `personal_data_check_settings`."""
 _NAME_KEYS: Final = frozenset({"speaker", "name"})  # The fields in which the form itself records names.
 
 
-def for_partners(keys: Collection[str], names: Collection[str], office: str = "") -> dict[str, Collection[str]]:
+def personal_data_check_settings(
+    keys: Collection[str], names: Collection[str], office: str = ""
+) -> dict[str, Collection[str]]:
     """Return the check's settings: the fields that partners read, the recorded names and the author's office."""
     return {"keys": list(keys), "names": list(names), "office": office}
 

@@ -20,7 +20,7 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.task_forms.values import EARLIEST, LATEST
+from web.core.task_forms.values import MAX_BUDDHIST_YEAR, MIN_BUDDHIST_YEAR
 from web.core.text.formatting import date_time, long_date
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.numbers import format_plain, format_trimmed
@@ -205,7 +205,7 @@ def read_value(kind: str, text: str, evaluate: Callable[[str], object]) -> objec
     if kind == ValueKind.DATE:
         # A leading two-digit year is in the Buddhist Era, so 69-11-25 becomes 2569-11-25.
         day = read_date(_SHORT_YEAR_FIRST.sub("25", stripped))
-        if day is None or not EARLIEST <= to_buddhist_year(day.year) <= LATEST:
+        if day is None or not MIN_BUDDHIST_YEAR <= to_buddhist_year(day.year) <= MAX_BUDDHIST_YEAR:
             raise UnreadableValue(_("Write the date with day, month and year: 25/11/2569 or 25/11/2026."))
         return day
     return evaluate(stripped)

@@ -14,7 +14,7 @@ from flask_babel import gettext as _
 
 from web.core.task_forms.numbers import mismatched_unit, normalize_numbers, unit_from_label
 from web.core.task_forms.schema import Field, FieldType, Option
-from web.core.text.typed_text import with_closed_marks, with_plain_lines
+from web.core.text.typed_text import close_bidi_controls, normalize_line_endings
 from workflows.core.calendar import BANGKOK
 from workflows.core.fiscal_years import from_either_era, to_buddhist_year, to_common_year
 from workflows.core.numbers import format_number, format_plain
@@ -51,8 +51,8 @@ class Wrong(Exception):
 
 def clean_text(text: str) -> str:
     """Normalise text for storage: uniform line endings, no control characters, ำ as one character, trimmed."""
-    text = unicodedata.normalize("NFC", _CONTROL.sub("", with_plain_lines(text)))
-    return with_closed_marks(trimmed(text.replace("\u0e4d\u0e32", "\u0e33")))
+    text = unicodedata.normalize("NFC", _CONTROL.sub("", normalize_line_endings(text)))
+    return close_bidi_controls(trimmed(text.replace("\u0e4d\u0e32", "\u0e33")))
 
 
 def read_value(field: Field, raw: RawInputs, options: Sequence[Option]) -> object:
@@ -64,7 +64,7 @@ def read_value(field: Field, raw: RawInputs, options: Sequence[Option]) -> objec
     return _READERS[field.type](FieldInput(field, raw, options))
 
 
-def show_value(field: Field, value: object) -> dict[str, list[str]]:
+def value_to_inputs(field: Field, value: object) -> dict[str, list[str]]:
     """Return the inputs that display a stored value in a field."""
     if value is None:
         return {}
@@ -170,7 +170,7 @@ def _read_year(field: Field, text: str) -> Decimal:
 def _parse_buddhist_year(field: Field, text: str) -> int:
     """Read a year of either era, and return it in the Buddhist era."""
     buddhist_year = from_either_era(int(text)) if _YEAR.fullmatch(text) else 0
-    if not EARLIEST <= buddhist_year <= LATEST:
+    if not MIN_BUDDHIST_YEAR <= buddhist_year <= MAX_BUDDHIST_YEAR:
         raise Wrong(_("%(label)s needs a year of four digits, like 2569.", label=field.label))
     return buddhist_year
 
@@ -178,7 +178,7 @@ def _parse_buddhist_year(field: Field, text: str) -> int:
 def _asks_for_year(field: Field) -> bool:
     """Return whether a field's limits or label show that it must hold a Buddhist Era year."""
     limits = [limit for limit in (field.minimum, field.maximum) if limit is not None]
-    if not all(EARLIEST <= limit <= LATEST for limit in limits):
+    if not all(MIN_BUDDHIST_YEAR <= limit <= MAX_BUDDHIST_YEAR for limit in limits):
         return False
     caption = f"{field.untranslated.label} {field.untranslated.prefix}"
     # "พ.ศ." means Buddhist Era, and "ปี" in the patterns means year.
@@ -246,8 +246,8 @@ def _read_date(field: Field, raw: RawInputs) -> dt.date | None:
         raise Wrong(_("%(label)s: this day does not exist in that month.", label=field.label)) from error
 
 
-EARLIEST = 2400
-LATEST = 2700
+MIN_BUDDHIST_YEAR = 2400
+MAX_BUDDHIST_YEAR = 2700
 _YEAR = re.compile(r"\d\d|[12]\d{3}")
 _MAX_DATE_PART_DIGITS = 9  # A longer number could overflow the date constructor.
 

@@ -76,10 +76,10 @@ class Slots:
     actions: list[ActionLink] = field(default_factory=list)
     # The HTML summary of the document to be signed.
     subject: str = ""
-    left_to_others: set[str] = field(default_factory=set)
+    omitted_field_keys: set[str] = field(default_factory=set)
     # The HTML of the upload field.
     upload: str = ""
-    awaited: str = ""
+    blocking_reason: str = ""
     replaces_form: bool = False
     form_fold: str = ""  # the title of the collapsed section that holds the form
     is_form_open: bool = False
@@ -129,7 +129,7 @@ class Slots:
 
     def leave_to_others(self, *keys: str) -> str:
         """Do not ask for these fields of the form while they are optional and empty."""
-        self.left_to_others.update(keys)
+        self.omitted_field_keys.update(keys)
         return ""
 
     def attachments(self, *, caller: Body) -> str:
@@ -139,7 +139,7 @@ class Slots:
 
     def wait(self, *, caller: Body) -> str:
         """Disable every decision except returning the work, and show the reason above the form."""
-        self.awaited = caller()
+        self.blocking_reason = caller()
         return ""
 
     def detail(self, name: str, code: str, title: str = "", *, opened: bool = False, caller: Body) -> str:

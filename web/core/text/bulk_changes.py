@@ -21,7 +21,7 @@ CHANGES: Final = {
 }
 
 
-def step_title(label: Mapping[str, Any]) -> str:
+def bulk_change_title(label: Mapping[str, Any]) -> str:
     """Return the name of a bulk change in the undo list."""
     percent = f": {label['percent']}%" if label.get("percent") else ""
     year = f" ({year_words(label['year'])})" if label.get("year") else ""

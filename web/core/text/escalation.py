@@ -28,7 +28,7 @@ from workflows.deadlines.due_dates.escalation_policy import (
 )
 from workflows.notifications.kinds import Audience
 from workflows.organization.positions.lane_roles import current_lane_name, with_current_lane_names
-from workflows.organization.positions.role_names import SHIPPED, RoleNames, role_names
+from workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames, role_names
 from workflows.organization.translations.sources import translate_diagram
 
 AUDIENCES: Final[dict[str, LazyString]] = {
@@ -55,7 +55,7 @@ class LevelDescription:
 
     when: str
     recipients: str
-    more: tuple[str, ...]
+    details: tuple[str, ...]
 
 
 def describe_levels(levels: Sequence[EscalationLevel]) -> list[LevelDescription]:
@@ -95,7 +95,7 @@ def load_role_names(session: Session) -> None:
 
 def current_role_names() -> RoleNames:
     """Return the role names of this request, or the shipped names if nobody is signed in."""
-    names: RoleNames = g.get("role_names", SHIPPED) if has_app_context() else SHIPPED
+    names: RoleNames = g.get("role_names", SHIPPED_ROLE_NAMES) if has_app_context() else SHIPPED_ROLE_NAMES
     return names
 
 

@@ -59,7 +59,7 @@ def bangkok_date(moment: dt.datetime | dt.date) -> dt.date:
     return calendar.day_of(moment) if isinstance(moment, dt.datetime) else moment
 
 
-def year_of(day: dt.date) -> int:
+def display_year(day: dt.date) -> int:
     """Return the year in the Buddhist Era for Thai, and in the Common Era for English."""
     return buddhist_year(day) if language() == "th" else day.year
 
@@ -74,7 +74,7 @@ def short_date(value: dt.datetime | dt.date | None) -> str:
     if value is None:
         return "–"
     day = bangkok_date(value)
-    return f"{_format_date(day, 'd MMM', language())} {year_of(day) % 100:02}"
+    return f"{_format_date(day, 'd MMM', language())} {display_year(day) % 100:02}"
 
 
 def long_date(value: dt.datetime | dt.date | None) -> str:
@@ -82,7 +82,7 @@ def long_date(value: dt.datetime | dt.date | None) -> str:
     if value is None:
         return "–"
     day = bangkok_date(value)
-    return f"{_format_date(day, 'd MMMM', language())} {year_of(day)}"
+    return f"{_format_date(day, 'd MMMM', language())} {display_year(day)}"
 
 
 def weekday_date(value: dt.datetime | dt.date | None) -> str:
@@ -91,10 +91,10 @@ def weekday_date(value: dt.datetime | dt.date | None) -> str:
         return "–"
     day = bangkok_date(value)
     pattern = "EEEE'ที่' d MMMM" if language() == "th" else "EEEE d MMMM"
-    return f"{_format_date(day, pattern, language())} {year_of(day)}"
+    return f"{_format_date(day, pattern, language())} {display_year(day)}"
 
 
-def due_day(due: dt.datetime) -> str:
+def format_due_date(due: dt.datetime) -> str:
     """Format a due date, including the time if it is before the end of the day."""
     if due >= end_of(bangkok_date(due)):
         return weekday_date(due)
@@ -132,7 +132,7 @@ def number(value: Decimal | float | None, places: int | None = None) -> str:
     return format_number(value, places)
 
 
-def with_and(words: Sequence[str]) -> str:
+def join_with_and(words: Sequence[str]) -> str:
     """Return `a, b and c`."""
     *first, last = words or [""]
     return str(_("%(some)s and %(last)s", some=", ".join(first), last=last)) if first else last
@@ -251,11 +251,11 @@ def _due_chip(due: dt.datetime, days: int, working_days: int | None, _language: 
         if working_days is None
         else ngettext("in %(num)d working day", "in %(num)d working days", count)
     )
-    near = days <= DUE_SOON
+    near = days <= DUE_SOON_DAYS
     return DueChip(text, "due" if near else "plain", "clock" if near else "calendar-event", title)
 
 
-DUE_SOON = 3
+DUE_SOON_DAYS = 3
 
 
 def ago(value: dt.datetime | None, now: dt.datetime) -> str:
@@ -306,8 +306,8 @@ def month_names() -> list[str]:
 def month_name(value: dt.date, style: str = "long") -> str:
     """Return "ธันวาคม 2569", or "ธ.ค. 69" in the `short` style."""
     if style == "short":
-        return f"{babel_date(value, 'LLL', locale=language())} {year_of(value) % 100:02}"
-    return f"{babel_date(value, 'LLLL', locale=language())} {year_of(value)}"
+        return f"{babel_date(value, 'LLL', locale=language())} {display_year(value) % 100:02}"
+    return f"{babel_date(value, 'LLLL', locale=language())} {display_year(value)}"
 
 
 def weekday_name(value: dt.date, style: str = "wide") -> str:

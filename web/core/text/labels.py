@@ -20,8 +20,8 @@ from web.core.text.translated_names import translated
 from workflows.core.calendar import Unit
 from workflows.organization.translations.catalogue import has_thai
 from workflows.plans.queries.registers import DecisionView
-from workflows.plans.review.agendas import MERGE_REASON, UNITED
-from workflows.plans.states import UPLOADED, PlanLevel
+from workflows.plans.review.agendas import AGENDAS_MERGED_AUDIT_KIND, MERGE_REASON
+from workflows.plans.states import UPLOADED_FILE_ROLES, PlanLevel
 from workflows.plans.tracking.plan_status import Pending
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 from workflows.processes.cycle_dates import CycleDate
@@ -209,7 +209,7 @@ FILE_ROLES: dict[str, LazyString] = {
     "content": _l("Plan content"),
 }
 _CLUSTER_FILE_ROLES: dict[str, LazyString] = FILE_ROLES | {"forms": _l("Forms กจ.1 and กจ.1-1")}
-UPLOADED_ROLES: dict[str, LazyString] = {role: FILE_ROLES[role] for role in UPLOADED}
+UPLOADED_ROLES: dict[str, LazyString] = {role: FILE_ROLES[role] for role in UPLOADED_FILE_ROLES}
 BODIES: dict[str, LazyString] = {
     "province_committee": _l("Provincial committee (ก.บ.จ.)"),
     "cluster_committee": _l("Cluster committee (ก.บ.ก.)"),
@@ -370,7 +370,11 @@ def history_entry_label(
     their own labels.
     """
     if kind == "instance_repaired" and actor == SYSTEM.id:
-        return label(HISTORY_KINDS, UNITED) if reason == MERGE_REASON else str(_("A decision was withdrawn"))
+        return (
+            label(HISTORY_KINDS, AGENDAS_MERGED_AUDIT_KIND)
+            if reason == MERGE_REASON
+            else str(_("A decision was withdrawn"))
+        )
     return label(kinds, kind)
 
 

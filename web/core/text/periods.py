@@ -8,7 +8,7 @@ from functools import lru_cache
 from babel.dates import format_date
 from flask_babel import gettext as _
 
-from web.core.text.formatting import year_of
+from web.core.text.formatting import display_year
 from web.core.text.template_texts import language
 from workflows.data.periods import is_fiscal
 
@@ -23,7 +23,7 @@ def period_label(period: str | None, kind: str = "", *, short: bool = False) -> 
 
 @lru_cache(maxsize=8192)
 def _label(period: str, locale: str, *, fiscal: bool, short: bool) -> str:
-    year = year_of(dt.date(int(period[:4]), 1, 1))
+    year = display_year(dt.date(int(period[:4]), 1, 1))
     part = period[5:7]
     day = period[8:]
     if part.isdecimal():

@@ -14,12 +14,12 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.formatting import number, with_and
+from web.core.text.formatting import join_with_and, number
 from web.core.text.imports.spreadsheets import import_field_label
 from workflows.core.money import format_baht
 from workflows.core.numbers import format_trimmed
 from workflows.imports.readers.findings import Code
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 from workflows.plans.content.checks.finding_types import CITATION_GAPS
 from workflows.plans.content.checks.findings import ContentFinding, Gap
 from workflows.plans.content.imports.lines import REMOVE, TARGETS, Doubt, Guess, ImportOutcomeState, ListKind, Value
@@ -252,14 +252,14 @@ def describe_import_cell(cell: ProposedCell, kind: ListKind) -> str:
         return f"{field}: {old} → {new}"
     if (cell.field, cell.doubt) == (REMOVE, Doubt.CONFLICT):
         return str(_("The file removes it, but it was changed in the plan since the export."))
-    # `taken_for` is the suggested match, or the person who changed the value. `full_name` expands an area code.
-    other = full_name(cell.taken_for) or _("An administrator")
+    # `taken_for` is the suggested match, or the person who changed the value. `thai_area_name` expands an area code.
+    other = thai_area_name(cell.taken_for) or _("An administrator")
     return str(_DOUBTS[cell.doubt]) % {"field": field, "old": old, "new": new, "other": other}
 
 
 def describe_guess(guess: Guess, kind: ListKind) -> tuple[str, str, str]:
     """Return the column of a guess, what was typed, and what is proposed."""
-    return cell_title(guess.field, kind), format_cell_value(guess.typed), format_cell_value(full_name(guess.name))
+    return cell_title(guess.field, kind), format_cell_value(guess.typed), format_cell_value(thai_area_name(guess.name))
 
 
 def describe_missing_kinds(kinds: Sequence[Kind]) -> str:
@@ -267,7 +267,7 @@ def describe_missing_kinds(kinds: Sequence[Kind]) -> str:
     message = _(
         "The plan has none of these yet: %(kinds)s. "
         "Their names are kept as typed, and can be matched for all projects at once.",
-        kinds=with_and([str(KINDS[kind]) for kind in kinds]),
+        kinds=join_with_and([str(KINDS[kind]) for kind in kinds]),
     )
     return str(message)
 

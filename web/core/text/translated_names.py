@@ -8,7 +8,7 @@ from flask import g
 from sqlalchemy.orm import Session
 
 from web.core.text.template_texts import language
-from workflows.organization.translations.catalogue import SHIPPED, Catalogue
+from workflows.organization.translations.catalogue import SHIPPED_CATALOGUE, Catalogue
 from workflows.organization.translations.custom import current_catalogue
 
 
@@ -25,11 +25,11 @@ def translated(name: str | None) -> str:
     """
     if not name or language() == "th":
         return name or ""
-    catalogue: Catalogue = g.get("name_catalogue", SHIPPED)
+    catalogue: Catalogue = g.get("name_catalogue", SHIPPED_CATALOGUE)
     return catalogue.find(str(name)) or name
 
 
 @lru_cache(maxsize=4_096)
 def in_both_languages(name: str) -> tuple[str, str]:
     """Return a name and its shipped English translation, whatever the reader's language is."""
-    return name, SHIPPED.find(name) or name
+    return name, SHIPPED_CATALOGUE.find(name) or name

@@ -34,10 +34,10 @@ def validate_text_length(text: str, max_length: int) -> str:
     Raises:
         TooMuchText: The text is longer than `max_length`.
     """
-    text = with_plain_lines(text)
+    text = normalize_line_endings(text)
     if len(text) > max_length:
         raise TooMuchText(text, max_length)
-    return with_closed_marks(text)
+    return close_bidi_controls(text)
 
 
 def too_long_message(length: object, max_length: object) -> str:
@@ -51,12 +51,12 @@ def too_long_message(length: object, max_length: object) -> str:
     )
 
 
-def with_plain_lines(text: str) -> str:
+def normalize_line_endings(text: str) -> str:
     """Convert all line endings to line feeds."""
     return _LINE_END.sub("\n", text)
 
 
-def with_closed_marks(text: str) -> str:
+def close_bidi_controls(text: str) -> str:
     """Close any open bidirectional control characters, so that they cannot reverse the text that follows."""
     terminators: list[str] = []
     for mark in _DIRECTION.findall(text.rpartition("\n")[2]):  # Controls on earlier lines end with their line.
@@ -73,7 +73,7 @@ def with_closed_marks(text: str) -> str:
 
 def as_typed(text: object) -> Markup:
     """Render text as HTML, preserving line breaks and spaces. Tab-separated lines become a table."""
-    plain = with_plain_lines("" if text is None else str(text))
+    plain = normalize_line_endings("" if text is None else str(text))
     if not _NEEDS_FORMATTING.search(plain):
         return escape(plain)
     parts = []

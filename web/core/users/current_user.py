@@ -50,7 +50,7 @@ class SignedIn(UserMixin):  # type: ignore[misc]  # Flask-Login has no types
     name: str
     capacities: tuple[Capacity, ...]
     capacity: Capacity | None
-    coming: UpcomingPosition | None = None  # Set if the user has no position today, but has a future one.
+    upcoming_position: UpcomingPosition | None = None  # Set if the user has no position today, but has a future one.
     unread: int = 0  # The number of unread notifications.
     must_choose: bool = False  # Someone else set the password, so the user must change it first.
     must_enrol: bool = False  # The role requires two-factor authentication, which must be set up first.

@@ -19,7 +19,7 @@ from web.core.permissions.access_terms import (
     ExpectedResponse,
     Route,
     page_lines,
-    under,
+    under_heading,
 )
 from web.data.catalogues import PROVINCE_READERS
 
@@ -38,7 +38,7 @@ def _measure_access(answer: ExpectedResponse = ExpectedResponse.YES) -> tuple[Ac
     )
 
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "data",
     Route("GET", "data_editing.new", _l("Add a measure"), page_lines(MANAGERS)),
     Route("POST", "data_editing.add", _l("Add a measure"), page_lines(MANAGERS, answer=ExpectedResponse.CHECKED)),

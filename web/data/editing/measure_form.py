@@ -21,7 +21,7 @@ from web.core.composition import Reading, current_access, directory
 from web.core.record_forms import Checkbox, Choice, Day, EditForm, Form, LegacyRevision, LongText, Text, WholeNumber
 from web.core.text.formatting import long_date
 from web.core.text.translated_names import translated
-from web.data.labels import AGGREGATIONS, KINDS
+from web.data.labels import AGGREGATIONS, PERIOD_KINDS
 from workflows.data.expiry import DEFAULT_DELAY_DAYS
 from workflows.data.measures import (
     MAX_LENGTHS,
@@ -63,7 +63,7 @@ _DIRECTIONS: Final[Mapping[str, LazyString]] = {
 }
 
 
-class Count(WholeNumber[int | None]):
+class CountField(WholeNumber[int | None]):
     """A field for a number of periods or days, which stays collapsed even when it is filled in."""
 
     def __init__(self, key: str, hint: str | LazyString = "") -> None:
@@ -84,7 +84,7 @@ class MeasureFields(Form):
     meaning = LongText(_LABELS["meaning"], limit=MAX_LENGTHS["meaning"], required=False)
     direction = Choice(_LABELS["direction"], _DIRECTIONS)
     owner = Choice[str](_LABELS["owner"])
-    period_kind = Choice(_LABELS["period_kind"], KINDS)
+    period_kind = Choice(_LABELS["period_kind"], PERIOD_KINDS)
 
     def offer_owners(self, read: Reading, catalogue: str, owner: str) -> None:
         """Offer a choice of owner if the user manages the catalogue, and otherwise omit the field."""
@@ -128,9 +128,11 @@ class EditMeasureForm(MeasureFields, EditForm[Measure]):
         hint=_l("Values from before and after this day are not compared."),
         folded=True,
     )
-    every = Count("every", _l("Enter 2 for a survey in every second year. If empty, the gaps in the data decide."))
-    delay_days = Count("delay_days")
-    grace_days = Count("grace_days", _l("The latest value expires this many days after the next one was expected."))
+    every = CountField("every", _l("Enter 2 for a survey in every second year. If empty, the gaps in the data decide."))
+    delay_days = CountField("delay_days")
+    grace_days = CountField(
+        "grace_days", _l("The latest value expires this many days after the next one was expected.")
+    )
     revision = LegacyRevision()
 
     def __init__(self, read: Reading, measure: Measure) -> None:
@@ -182,7 +184,9 @@ def _format_logged_value(read: Reading, field: str, value: str) -> str:
     if field in {"archived", "discontinued", "reference_only"}:
         return str(_("Yes") if value == "True" else _("No"))
     return str(
-        {"direction": _DIRECTIONS, "period_kind": KINDS, "aggregation": AGGREGATIONS}.get(field, {}).get(value, value)
+        {"direction": _DIRECTIONS, "period_kind": PERIOD_KINDS, "aggregation": AGGREGATIONS}.get(field, {}).get(
+            value, value
+        )
     )
 
 

@@ -20,13 +20,13 @@ from web.core.forms.page_forms import (
 )
 from web.core.record_forms import Choice, Day, Form, Hidden, Text
 from web.core.task_forms.checks import read_confirmed_marks
-from web.core.text.formatting import year_of
+from web.core.text.formatting import display_year
 from web.data import labels
 from workflows.data.errors import InvalidPeriod
-from workflows.data.manual_entry import areas_without_series, current_value, offered_series, typed_period
+from workflows.data.manual_entry import areas_without_series, current_value, offered_series, parse_typed_period
 from workflows.data.models import Batch, Measure
 from workflows.data.observations import Observation, ObservationChange, ObservationOrigin
-from workflows.data.periods import is_fiscal, kind_of, period_containing, shift_period
+from workflows.data.periods import is_fiscal, period_containing, period_kind_of, shift_period
 from workflows.data.states import Channel, Missing, Status
 from workflows.imports.readers.values.amounts import is_blank_cell, read_number
 
@@ -41,7 +41,7 @@ class ValueForm(Form):
     target = Choice[str](_l("Area and group"))
     period = Text(_l("Period of the value"), hint=_l("For example 2567, Q1/2567 or 12/2567."), limit=60)
     number = Text(_l("Numeric value"), limit=70, required=False)
-    value_status = Choice[str](_l("Status"), {**labels.STATUSES, **labels.REASONS}, name="status")
+    value_status = Choice[str](_l("Status"), {**labels.STATUSES, **labels.MISSING_REASONS}, name="status")
     source = Text(_l("Data source"), limit=1000)
     url = Text(_l("Link to the source"), limit=2000, required=False, folded=True)
     published_on = Day(_l("Publication date"), required=False, within=UNTIL_TODAY, folded=True)
@@ -94,23 +94,23 @@ class ValueForm(Form):
         if self.value_status in labels.STATUSES and read_number(self.number) is None:
             message = _("Enter a number such as 1,234.5, or choose a status that says why there is none.")
             self.add_error("number", message)
-        elif self.value_status in labels.REASONS and not is_blank_cell(self.number or None):
+        elif self.value_status in labels.MISSING_REASONS and not is_blank_cell(self.number or None):
             self.add_error("number", _("This status has no figure. Clear the figure or change the status."))
         elif self.value_status == Missing.EXPECTED and not self.expected_on:
             self.add_error("expected_on", _("Enter the day on which the figure is expected."))
 
-    def entered(self) -> tuple[Observation, ObservationOrigin]:
+    def to_observation(self) -> tuple[Observation, ObservationOrigin]:
         """Return the observation and origin of a valid form. Raise a domain error if its period does not fit."""
         series = self._series.get(self.target)
         kind = series.period_kind if series else self._measure.period_kind
         observation = Observation(
-            typed_period(self.period, kind),
+            parse_typed_period(self.period, kind),
             measure_id=self._measure.id,
             series_id=series.id if series else None,
             area="" if series else self.target,
             fiscal=is_fiscal(kind),
         )
-        if self.value_status in labels.REASONS:
+        if self.value_status in labels.MISSING_REASONS:
             observation = observation._replace(missing=self.value_status, expected_on=self.expected_on)
         else:
             observation = observation._replace(number=read_number(self.number), status=self.value_status)
@@ -133,7 +133,9 @@ def require_confirmation(form: ValueForm, change: ObservationChange, today: dt.d
         questions.append(_("%(number)s differs more than tenfold from %(last)s. Check the unit.", **numbers))
     if change.before not in {None, observation.number} and form.shown != before:
         questions.append(_("This period already has the value %(number)s. Your entry replaces it.", number=before))
-    is_future = observation.period > period_containing(today, kind_of(observation.period, fiscal=observation.fiscal))
+    is_future = observation.period > period_containing(
+        today, period_kind_of(observation.period, fiscal=observation.fiscal)
+    )
     if is_future and observation.number is not None and observation.status != Status.ESTIMATE:
         questions.append(_("This period has not begun yet. Check the year."))
     # A confirmation carries this hash, so it is valid only for exactly this change.
@@ -147,7 +149,7 @@ def require_confirmation(form: ValueForm, change: ObservationChange, today: dt.d
 def _requested_period() -> str:
     period = request.args.get("period", "")
     try:
-        kind_of(period)
+        period_kind_of(period)
     except InvalidPeriod:
         return ""
     return period
@@ -156,4 +158,4 @@ def _requested_period() -> str:
 def _format_period_input(period: str) -> str:
     """Format a period as a user would type it, such as `12/2567`."""
     year, *parts = period.split("-")
-    return "/".join([*reversed(parts), str(year_of(dt.date(int(year), 1, 1)))])
+    return "/".join([*reversed(parts), str(display_year(dt.date(int(year), 1, 1)))])

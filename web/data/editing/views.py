@@ -29,7 +29,7 @@ from workflows.core.calendar import day_of
 from workflows.data.decisions import (
     VersionChoice,
     choices_for_source,
-    choose,
+    choose_versions,
     disagreements,
     open_disagreements,
     withdraw_series,
@@ -51,7 +51,7 @@ _CHOICE_FIELD: Final = re.compile(r"choice:(\d{1,18}):([\dQ-]{4,10})", re.ASCII)
 _CHOICE_VALUE: Final = re.compile(r"(\d{1,9}):(\d{1,9})", re.ASCII)
 
 blueprint = Blueprint("data_editing", __name__, url_prefix="/data/measures")
-_MAX_NOTE: Final = 1000
+_MAX_NOTE_LENGTH: Final = 1000
 
 
 @blueprint.get("/new")
@@ -136,13 +136,13 @@ def save_value(measure_id: int) -> Response | tuple[str, int]:
         form = ValueForm(read, measure)
 
     def record_value(uow: UnitOfWork) -> tuple[bool, str]:
-        observation, origin = form.entered()
+        observation, origin = form.to_observation()
         catalogue = lock_measure(uow.session, measure_id, actor=uow.actor, now=uow.now).catalogue
         changes = preview(uow.session, catalogue, [observation], origin, actor=uow.actor, now=uow.now)
         require_confirmation(form, changes.items[0], day_of(uow.now))
         changes = record(uow.session, catalogue, [observation], origin, actor=uow.actor, now=uow.now, confirmed=True)
         url = url_for("data.measure", measure_id=measure_id, series=changes.series_ids[0], period=observation.period)
-        return bool(changes.written), url
+        return bool(changes.written_count), url
 
     if saved := form.submit(record_value):
         is_written, url = saved.result
@@ -157,18 +157,18 @@ def sources(measure_id: int) -> str:
     with reading() as read:
         measure = _require_editable_measure(read, measure_id)
         page = sources_page(read, measure)
-        return render_template("data/editing/sources.html", measure=measure, max_note=_MAX_NOTE, **page)
+        return render_template("data/editing/sources.html", measure=measure, max_note=_MAX_NOTE_LENGTH, **page)
 
 
 @blueprint.post("/<int:measure_id>/sources")
 @signed_in
 def choose_sources(measure_id: int) -> Response:
     """Record the chosen sources, and stay on the page while other periods are open."""
-    note = validate_text_length(request.form.get("note", ""), _MAX_NOTE)
+    note = validate_text_length(request.form.get("note", ""), _MAX_NOTE_LENGTH)
     with unit_of_work() as uow:
         measure = lock_measure(uow.session, measure_id, actor=uow.actor, now=uow.now)
         choices = submitted_choices(uow.session, measure.id)
-        count = choose(uow.session, measure.id, choices, actor=uow.actor, now=uow.now, note=note)
+        count = choose_versions(uow.session, measure.id, choices, actor=uow.actor, now=uow.now, note=note)
         endpoint = ".sources" if open_disagreements(uow.session, measure_id) else "data.measure"
     message = _("Your choice of sources was saved.") if count else _("Nothing was changed.")
     return _flash_and_redirect(message, url_for(endpoint, measure_id=measure_id))
@@ -178,7 +178,7 @@ def choose_sources(measure_id: int) -> Response:
 @signed_in
 def withdraw(measure_id: int) -> Response:
     """Withdraw the series that the URL names."""
-    note = validate_text_length(request.form.get("note", ""), _MAX_NOTE)
+    note = validate_text_length(request.form.get("note", ""), _MAX_NOTE_LENGTH)
     series_id = int_cursor("series", strict=True)
     with unit_of_work() as uow:
         lock_measure(uow.session, measure_id, actor=uow.actor, now=uow.now)

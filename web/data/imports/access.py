@@ -18,7 +18,7 @@ from web.core.permissions.access_terms import (
     ExpectedResponse,
     Route,
     page_lines,
-    under,
+    under_heading,
 )
 
 IMPORTING_ROLES: Final = PLANNERS | CLUSTER_PLANNERS | {"agency", "district_office", "local_government"}
@@ -26,7 +26,7 @@ _IMPORT_ACCESS: Final = (
     AccessLine(AccessTarget.UNKNOWN, {ExpectedResponse.UNKNOWN: SIGNED_IN}, ExpectedResponse.FORBIDDEN),
 )
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "data",
     Route("GET", "data_imports.form", _l("Import data"), page_lines(IMPORTING_ROLES)),
     Route(

@@ -18,12 +18,12 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading, current_access, present_user
-from web.core.forms.change_commands import value_kind
+from web.core.forms.change_commands import register_value_kind
 from web.core.pagination import offset_page
 from web.core.text.imports.data_imports import COUNT_LABELS, example_sentence, import_notices
 from web.core.text.imports.spreadsheets import describe_import_finding
 from web.data import labels
-from web.data.imports.review import example_fields, review_of
+from web.data.imports.review import example_fields, review_import
 from web.data.uses import CITING_USES
 from web.imports import pages
 from web.imports.importer import ImportPage, TableImporter, current_user_office
@@ -33,9 +33,9 @@ from workflows.data.imports.reading import DataReader
 from workflows.data.imports.table import DataOptions, DataTable
 from workflows.data.models import Measure, Series, SeriesValue, is_current
 from workflows.data.observations import RecordingOutcome
-from workflows.data.periods import kind_of
+from workflows.data.periods import period_kind_of
 from workflows.data.permissions import DataAccess
-from workflows.data.releases.queries import releases_showing
+from workflows.data.releases.queries import releases_containing_batches
 from workflows.data.versions import lock_catalogue
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.readers.formats.format_detection import open_file
@@ -46,7 +46,7 @@ from workflows.imports.undo import DataRecord
 from workflows.organization.approvals.undo import load_undo_record
 
 MAX_FILES: Final = 30
-_CHANGED: Final = (RecordingOutcome.REVISED, RecordingOutcome.DISAGREES)
+_CONFLICTING_OUTCOMES: Final = (RecordingOutcome.REVISED, RecordingOutcome.DISAGREES)
 
 
 class DataImporter(TableImporter):
@@ -54,8 +54,8 @@ class DataImporter(TableImporter):
 
     kind = ImportKind.DATA
     title = _l("Import data")
-    outdated = _l("Somebody has changed some of this in the meantime. Review it again, then save.")
-    most_rows = MAX_ROWS
+    outdated_message = _l("Somebody has changed some of this in the meantime. Review it again, then save.")
+    max_rows = MAX_ROWS
 
     def __init__(self, catalogue: str) -> None:
         access = current_access(DataAccess)
@@ -63,7 +63,7 @@ class DataImporter(TableImporter):
             abort(403 if access.may_read(catalogue) else 404)
         self.scope = self.province = catalogue
         # Users outside the planning office see only their own imports.
-        self.only_own = not access.may_manage(catalogue)
+        self.only_own_uploads = not access.may_manage(catalogue)
 
     @classmethod
     @override
@@ -98,7 +98,7 @@ class DataImporter(TableImporter):
         job = ImportRunner.find(read.session, job_key(stored))
         if job and job.due_at:
             return ImportPage("data/imports/running.html", {"job": job})
-        review = review_of(read, stored)
+        review = review_import(read, stored)
         values = review.values()
         page = offset_page("page", len(values))
         context = {
@@ -108,8 +108,10 @@ class DataImporter(TableImporter):
             "values": page.slice(values),
             "job": job,
             "options": DataOptions.of(options_of(stored)),
-            "kind_of": kind_of,
-            "changed": [change for change in values if change.jump_from is not None or change.outcome in _CHANGED],
+            "kind_of": period_kind_of,
+            "changed": [
+                change for change in values if change.jump_from is not None or change.outcome in _CONFLICTING_OUTCOMES
+            ],
         }
         context |= {"example_sentence": example_sentence, "example_fields": example_fields}
         return ImportPage("data/imports/preview.html", context)
@@ -123,7 +125,11 @@ class DataImporter(TableImporter):
         form = request.form
         # "seen" is the fingerprint of the preview, and "confirmed" accepts more than tenfold changes.
         start_import(
-            uow, stored, seen=form.get("seen", ""), confirmed="confirmed" in form, office=current_user_office()
+            uow,
+            stored,
+            preview_fingerprint=form.get("seen", ""),
+            confirmed="confirmed" in form,
+            office=current_user_office(),
         )
 
     @override
@@ -131,7 +137,9 @@ class DataImporter(TableImporter):
         outcome = outcome_of(stored)
         page = offset_page("page", len(outcome["measures"]))
         measures = select(Measure).where(Measure.id.in_(page.slice(outcome["measures"]))).order_by(Measure.id)
-        waiting = waiting_imports(read.session, self.kind, self.scope, by=present_user().actor.id, limit=MAX_FILES)
+        waiting = waiting_imports(
+            read.session, self.kind, self.scope, uploaded_by=present_user().actor.id, limit=MAX_FILES
+        )
         context = {
             "counts": outcome["counts"],
             "count_labels": COUNT_LABELS,
@@ -151,10 +159,10 @@ class DataImporter(TableImporter):
 
     @override
     def undo_warnings(self, read: Reading, stored: StoredImport, /) -> list[tuple[str, str]]:
-        return list(warnings_for(read, stored))
+        return list(undo_warnings_for(read, stored))
 
 
-def warnings_for(read: Reading, stored: StoredImport) -> Iterator[tuple[str, str]]:
+def undo_warnings_for(read: Reading, stored: StoredImport) -> Iterator[tuple[str, str]]:
     """Yield a sentence and a link for each release and baseline that has a number of this import."""
     session = read.session
     batches = load_undo_record(stored, DataRecord).batches
@@ -166,7 +174,7 @@ def warnings_for(read: Reading, stored: StoredImport) -> Iterator[tuple[str, str
     ).all()
     measure_ids = {row.measure_id for row in rows}
     values = {(row.id, row.period, row.number) for row in rows}
-    for release in releases_showing(session, batches):
+    for release in releases_containing_batches(session, batches):
         sentence = _(
             "“%(name)s” is public with numbers from this import. They stay public until you release it again "
             "or withdraw it.",
@@ -189,6 +197,6 @@ def _cell_name(read: Reading, code: str) -> str:
 
 
 # Register how the preview of an undo displays the coded values in its list of differences.
-value_kind("data_cell", _cell_name)
-value_kind("data_number", lambda _read, code: labels.number_text(Decimal(code)))
-value_kind("data_missing", lambda _read, code: labels.reason_label(code))
+register_value_kind("data_cell", _cell_name)
+register_value_kind("data_number", lambda _read, code: labels.number_text(Decimal(code)))
+register_value_kind("data_missing", lambda _read, code: labels.reason_label(code))

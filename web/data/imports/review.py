@@ -25,7 +25,7 @@ from workflows.data.observations import ObservationChange
 from workflows.imports.models import StoredImport
 from workflows.imports.readers.interpretation.choices import Aspect, split_key
 
-_ORDER: Final = (Aspect.SUBJECT, Aspect.CONTEXT, Aspect.AREA, Aspect.PERIOD, Aspect.UNIT)
+_FIELD_ORDER: Final = (Aspect.SUBJECT, Aspect.CONTEXT, Aspect.AREA, Aspect.PERIOD, Aspect.UNIT)
 
 
 @dataclass(slots=True)
@@ -62,7 +62,7 @@ class DataImportReview:
         return sorted(items, key=lambda change: rank[change.outcome if change.jump_from is None else "jumps"])
 
 
-def review_of(read: Reading, stored: StoredImport) -> DataImportReview:
+def review_import(read: Reading, stored: StoredImport) -> DataImportReview:
     """Compare a preview with its catalogue for the signed-in user."""
     try:
         comparison = compare(
@@ -100,5 +100,5 @@ def example_fields(sheet: SheetPreview, table: TableExamples, earlier: Sequence[
     earlier_keys = {key for other in earlier for key in other.keys}
     new_keys = (key for key in table.keys if key not in earlier_keys)
     keys = [split_key(key) for key in new_keys if key in stated or split_key(key)[0] is Aspect.AREA]
-    fields = (sheet.fields.find(*key) for key in sorted(keys, key=lambda key: _ORDER.index(key[0])))
+    fields = (sheet.fields.find(*key) for key in sorted(keys, key=lambda key: _FIELD_ORDER.index(key[0])))
     return [replace(form_field, id=f"{form_field.id}-{len(earlier) + 1}") for form_field in fields]

@@ -22,11 +22,11 @@ from web.core.text.imports.interpretation import question_text
 from web.data.catalogues import current_catalogue
 from web.data.imports.access import IMPORTING_ROLES
 from web.data.imports.importer import MAX_FILES, DataImporter
-from web.data.imports.review import DataImportReview, review_of
+from web.data.imports.review import DataImportReview, review_import
 from web.imports import flow, pages
 from web.imports.sheet import SheetPreview
-from web.imports.sheet_fields import PREFIX, SubmittedChoices
-from web.imports.sheet_form import submit
+from web.imports.sheet_fields import CHOICE_FIELD_PREFIX, SubmittedChoices
+from web.imports.sheet_form import parse_submitted_choices
 from workflows.core.errors import DomainError
 from workflows.core.thai import tidy
 from workflows.data.imports.jobs import ImportRunner, is_large, job_key
@@ -36,7 +36,7 @@ from workflows.imports.store import choices_of, interpretation_of, options_of, r
 
 blueprint = Blueprint("data_imports", __name__, url_prefix="/data/import")
 
-_FIELDS: Final = {"source": "source", "measure": "measure", "value_unit": "unit"}
+_OPTION_BY_FORM_FIELD: Final = {"source": "source", "measure": "measure", "value_unit": "unit"}
 """Maps the preview's fields to import options. `unit` already names the catalogue, hence `value_unit`."""
 
 
@@ -148,19 +148,19 @@ def _requested_import_ids() -> list[int]:
 
 def _corrected_sheet(importer: DataImporter, import_id: int) -> SheetPreview | None:
     """Return the sheet with the corrections that the form carries, if it has any."""
-    entries = {name: text for name, text in request.form.items() if name.startswith(PREFIX)}
+    entries = {name: text for name, text in request.form.items() if name.startswith(CHOICE_FIELD_PREFIX)}
     with reading() as read:
         stored = importer.find(read, import_id)
         is_corrected = entries and (any(entries.values()) or choices_of(stored))
         if not is_corrected or not stored.is_preview or stored.revision != request.form.get("revision", type=int):
             return None  # An outdated form is refused afterwards.
-        sheet = pages.sheet_of(read, importer, stored)
-        return replace(sheet, submitted=submit(sheet, entries)) if sheet else None
+        sheet = pages.build_sheet_preview(read, importer, stored)
+        return replace(sheet, submitted=parse_submitted_choices(sheet, entries)) if sheet else None
 
 
 def _update_preview(importer: DataImporter, import_id: int, corrections: SubmittedChoices | None) -> bool:
     """Read a preview again if the form changes its options or choices, and return whether it does."""
-    typed = {option: tidy(request.form[name]) for name, option in _FIELDS.items() if name in request.form}
+    typed = {option: tidy(request.form[name]) for name, option in _OPTION_BY_FORM_FIELD.items() if name in request.form}
     with reading() as read:
         stored = importer.find(read, import_id)
         options = options_of(stored)
@@ -197,4 +197,4 @@ def _summary(read: Reading, stored: StoredImport) -> DataImportReview:
         return DataImportReview(refusal=question_text(questions[0], stored.table_kind))
     if is_large(stored):
         return DataImportReview(refusal=_("This file is large. Import it on its own page."))
-    return review_of(read, stored)
+    return review_import(read, stored)

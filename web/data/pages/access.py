@@ -9,7 +9,15 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import NOBODY, AccessTarget, ExpectedResponse, Route, line, page_lines, under
+from web.core.permissions.access_terms import (
+    NOBODY,
+    AccessTarget,
+    ExpectedResponse,
+    Route,
+    line,
+    page_lines,
+    under_heading,
+)
 from web.data.catalogues import PROVINCE_READERS, READER_ROLES
 
 _OWN_CATALOGUE: Final = page_lines(READER_ROLES)
@@ -18,7 +26,7 @@ _MEASURE: Final = (
     line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
 )
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "data",
     Route("GET", "data.index", _l("Data catalogue"), _OWN_CATALOGUE),
     Route("GET", "data.profile", _l("Province profile"), _OWN_CATALOGUE),

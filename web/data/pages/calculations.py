@@ -11,7 +11,7 @@ from web.core.pagination import int_cursor
 from workflows.data.calculations.aggregation import aggregation_of
 from workflows.data.calculations.arithmetic import YearFigure
 from workflows.data.calculations.formulas import Formula
-from workflows.data.calculations.queries import figures_of, offered_formulas
+from workflows.data.calculations.queries import calculate_figures, offered_formulas
 from workflows.data.models import Measure, Series
 
 
@@ -30,7 +30,7 @@ class Calculations(NamedTuple):
 
 def calculations_of(session: Session, measure: Measure, series: Series) -> Calculations | None:
     """Return the calculation that the URL asks for, or else the usual one."""
-    results = figures_of(session, offered_formulas(session, measure, series))
+    results = calculate_figures(session, offered_formulas(session, measure, series))
     choices = [formula for formula, figures in results.items() if figures]
     if not choices:
         return None
@@ -38,7 +38,7 @@ def calculations_of(session: Session, measure: Measure, series: Series) -> Calcu
     requested_code = request.args.get("calculation")
     formula = next((formula for formula in choices if formula.code == requested_code), usual)
     figures = results[formula][::-1]
-    public = {figure.year: figure.number for figure in figures_of(session, [formula], released=True)[formula]}
+    public = {figure.year: figure.number for figure in calculate_figures(session, [formula], released=True)[formula]}
     cited = (requested_code, request.args.get("year"), int_cursor("revision"))
     current = [(formula.code, figure.year, figure.version) for figure in figures if figure.is_complete]
     return Calculations(

@@ -10,7 +10,7 @@ from web.data.pages.sentences import figure_note
 from workflows.core.spreadsheets import ExportSheet
 from workflows.data.imports.exporting import ExportedRow, exported_rows
 from workflows.data.models import Measure, Series
-from workflows.data.queries.values import batches_of, history
+from workflows.data.queries.values import batches_of, series_history
 
 
 def measure_sheet(session: Session, measure: Measure) -> ExportSheet:
@@ -21,7 +21,7 @@ def measure_sheet(session: Session, measure: Measure) -> ExportSheet:
 
 def series_sheet(session: Session, measure: Measure, series: Series) -> ExportSheet:
     """Return one series for reading. A missing number is an empty cell with its reason in the note."""
-    figures = history(session, series, limit=None)
+    figures = series_history(session, series, limit=None)
     batches = batches_of(session, figures)
     headings = (
         _("Measure"),

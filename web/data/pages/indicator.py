@@ -28,14 +28,20 @@ from workflows.data.errors import MeasureNotFound
 from workflows.data.models import Batch, Measure, Series
 from workflows.data.queries import values
 from workflows.data.queries.charts import SeriesCharts, is_yearly
-from workflows.data.queries.comparisons import AreaComparison, AreaFigure, breakdown, compare, rows_below
+from workflows.data.queries.comparisons import (
+    AreaComparison,
+    AreaFigure,
+    breakdown,
+    compare_areas,
+    values_within_province,
+)
 from workflows.data.queries.series import count_partial_dimensions, province_around, series_in_area
 from workflows.data.queries.values import ValueVersion
 from workflows.data.states import AreaLevel
 
 _CHART_PERIODS: Final = 120
 _MAX_BARS: Final = 35  # No province has more districts.
-_SAME_SCALE: Final = 2  # A national total that is many times larger would flatten the other bars.
+_MAX_SCALE_FACTOR: Final = 2  # A national total that is many times larger would flatten the other bars.
 _MAX_VERSION: Final = 2**31 - 1
 
 
@@ -44,13 +50,13 @@ class BarPanel(NamedTuple):
 
     code: str
     chart: BarChart
-    omitted: int  # rows beyond `_MAX_BARS`
+    omitted_count: int  # rows beyond `_MAX_BARS`
     totals: Sequence[AreaFigure] = ()  # wider areas that are listed without a bar
 
 
 def series_context(session: Session, measure: Measure, series: Series, uses: Sequence[MeasureUse]) -> dict[str, object]:
     """Return the template context for a series."""
-    figures = values.history(session, series)
+    figures = values.series_history(session, series)
     requested_period = selected_period(series)
     period = requested_period or series.latest_period or (figures[-1].period if figures else "")
     current = next((figure for figure in figures if figure.period == period), None) or values.figure_at(
@@ -58,12 +64,12 @@ def series_context(session: Session, measure: Measure, series: Series, uses: Seq
     )
     cited = _cited_figure(session, series, requested_period)
     displayed = cited or current
-    versions = values.versions(session, series, period)
+    versions = values.value_versions(session, series, period)
     batches = values.batches_of(session, [*versions, *filter(None, [displayed])])
     plans = _plans_with_targets(series, uses)
     charts = sentences.charts_of(measure, series)
     area_series = series_in_area(session, series)
-    comparison = compare(session, series, period)
+    comparison = compare_areas(session, series, period)
     charted_figures = _chart_window(figures, period)
     has_line = sum(figure.number is not None for figure in charted_figures) > (0 if plans else 1)
     return {
@@ -79,7 +85,7 @@ def series_context(session: Session, measure: Measure, series: Series, uses: Seq
         "awaited": next(
             (figure for figure in figures if figure.period > max(period, series.latest_period or "")), None
         ),
-        "change": values.change_of(measure, series, displayed, figures) if displayed else None,
+        "change": values.change_from_previous(measure, series, displayed, figures) if displayed else None,
         "target_sentence": _target_sentence(displayed, plans, measure.unit),
         "plans": plans,
         "calculations": calculations_of(session, measure, series),
@@ -155,17 +161,19 @@ def _area_panels(session: Session, charts: SeriesCharts, comparison: AreaCompari
     """Return the bar charts that compare an area with its neighbours and that show its parts."""
     panels = []
     neighbours = comparison.neighbours
-    wider = comparison.wider
+    wider = comparison.wider_areas
     if neighbours and (len(neighbours) > 1 or wider):
-        limit = _SAME_SCALE * max(abs(row.figure.number or Decimal()) for row in neighbours)
+        limit = _MAX_SCALE_FACTOR * max(abs(row.figure.number or Decimal()) for row in neighbours)
         fits = all(abs(row.figure.number or Decimal()) <= limit for row in wider)
         rows = _top_rows(_labelled(neighbours), charts.series) + _labelled(wider if fits else [])
         chart = charts.bars(_("Compared with other areas"), _("Area"), rows)
         panels.append(BarPanel("neighbours", chart, max(len(neighbours) - _MAX_BARS, 0), () if fits else wider))
     series = charts.series
-    parts = _labelled(comparison.parts)
+    parts = _labelled(comparison.subareas)
     if not parts and series.level == AreaLevel.PROVINCE and not count_partial_dimensions(series.dimensions):
-        parts = [(labels.series_label(part), figure) for part, figure in rows_below(session, series, period)]
+        parts = [
+            (labels.series_label(part), figure) for part, figure in values_within_province(session, series, period)
+        ]
     if any(figure.number is not None for _label, figure in parts):
         chart = charts.bars(_("By area"), _("Area"), _top_rows(parts, series))
         panels.append(BarPanel("parts", chart, max(len(parts) - _MAX_BARS, 0)))

@@ -15,8 +15,8 @@ from web.data import labels
 from web.data.pages.sentences import LEVELS
 from workflows.data.errors import InvalidPeriod, PeriodMismatch
 from workflows.data.models import Measure, Series
-from workflows.data.periods import require_fit
-from workflows.data.queries.series import area_choices, counterpart, default_series, get_series
+from workflows.data.periods import require_period_kind
+from workflows.data.queries.series import area_choices, counterpart_series, default_series, get_series
 from workflows.organization.name_order import name_order
 
 Options = list[tuple[int, str]]
@@ -29,14 +29,14 @@ def selected_series(session: Session, measure: Measure) -> Series | None:
     series = default_series(session, measure) if series_id is None else get_series(session, measure, series_id)
     if series is None or area_id is None:
         return series
-    return counterpart(session, series, get_series(session, measure, area_id))
+    return counterpart_series(session, series, get_series(session, measure, area_id))
 
 
 def selected_period(series: Series) -> str:
     """Return the requested period. It is ignored if it does not fit, as after a switch from months to years."""
     period = request.args.get("period", "")
     try:
-        require_fit(period, series.period_kind)
+        require_period_kind(period, series.period_kind)
     except (InvalidPeriod, PeriodMismatch):
         return ""
     return period

@@ -34,7 +34,7 @@ LEVELS: Final = {
 _PERCENT: Final = frozenset({"ร้อยละ", "%", "เปอร์เซ็นต์", "percent", "per cent"})
 # Units such as ranks and degrees, for which a change in per cent is meaningless.
 _NO_RATIO: Final = re.compile("|".join([*_PERCENT, "อันดับ|ลำดับ|ระดับ|องศา|°|เดซิเบล|rank|level|degree"]), re.IGNORECASE)
-_MONTHS_AS_YEARS: Final = 24
+_MIN_MONTHS_SHOWN_AS_YEARS: Final = 24
 
 
 def figure_text(figure: ValueVersion, unit: str = "") -> str:
@@ -59,7 +59,7 @@ def age(period: str, kind: str, today: dt.date) -> str:
     months = (today.year - after.year) * 12 + today.month - after.month
     if today.day < after.day:
         months -= 1
-    if months >= _MONTHS_AS_YEARS:
+    if months >= _MIN_MONTHS_SHOWN_AS_YEARS:
         return str(ngettext("%(num)d year old", "%(num)d years old", months // 12))
     return str(ngettext("%(num)d month old", "%(num)d months old", months) if months else _("Less than a month old"))
 
@@ -67,9 +67,9 @@ def age(period: str, kind: str, today: dt.date) -> str:
 def change(difference: ChangeFromPrevious, unit: str, kind: str) -> str:
     """Return how a number differs from the previous one."""
     amount = _format_difference(difference.amount, unit)
-    period = labels.period_label(difference.since, kind)
+    period = labels.period_label(difference.previous_period, kind)
     if difference.needs_check:
-        facts = {"before": labels.with_unit(difference.before, unit), "period": period}
+        facts = {"before": labels.with_unit(difference.previous_number, unit), "period": period}
         return str(_("Check both numbers: this differs more than tenfold from %(before)s in %(period)s.", **facts))
     if not _NO_RATIO.search(unit) and (percent := round(difference.percent or Decimal(), 1)):
         amount = _("%(amount)s (%(percent)s%%)", amount=amount, percent=percent)

@@ -30,7 +30,7 @@ from workflows.data.permissions import DataAccess
 from workflows.data.queries.catalogue import MeasureFilter, find_measures, owners_in, readable_catalogues
 from workflows.data.queries.comparisons import map_figures, map_periods
 from workflows.data.queries.series import province_around, series_in_area
-from workflows.data.queries.summaries import MeasureWithSeries, summarise
+from workflows.data.queries.summaries import MeasureWithSeries, summarise_measures
 from workflows.data.queries.values import batches_of
 from workflows.data.releases.queries import outdated_measures
 from workflows.organization.models import Unit
@@ -41,8 +41,8 @@ blueprint.record_once(lambda state: state.app.jinja_env.globals.update(data_word
 blueprint.context_processor(lambda: {"sentences": sentences, "is_expired": is_expired})
 
 _PROFILE_MEASURES: Final = 200  # measures per page
-_PROFILE_LINES: Final = 4  # series shown for a measure without a total
-_MAX_SEARCH: Final = 100
+_PROFILE_SERIES: Final = 4  # series shown for a measure without a total
+_MAX_SEARCH_LENGTH: Final = 100
 
 
 @blueprint.get("")
@@ -56,7 +56,7 @@ def index() -> str:
         owners = _owners(read, unit)
         owner = request.args.get("owner", "")
         criteria = MeasureFilter(
-            text=request.args.get("q", "")[:_MAX_SEARCH].strip(),
+            text=request.args.get("q", "")[:_MAX_SEARCH_LENGTH].strip(),
             owner=owner if owner in owners else "",
             expired_on=today if state == "expired" else None,
             archived=state == "archived",
@@ -77,7 +77,7 @@ def index() -> str:
             wanted=criteria,
             is_filtered=criteria != MeasureFilter(),
             page=page,
-            summaries=summarise(read.session, page.slice(measure_ids)),
+            summaries=summarise_measures(read.session, page.slice(measure_ids)),
         )
 
 
@@ -89,7 +89,9 @@ def profile() -> str:
         unit = current_catalogue(read)
         measure_ids = find_measures(read.session, unit, MeasureFilter(), by_owner=True)
         page = offset_page("page", len(measure_ids), size=_PROFILE_MEASURES)
-        summaries = summarise(read.session, page.slice(measure_ids), lines=_PROFILE_LINES, compared=True)
+        summaries = summarise_measures(
+            read.session, page.slice(measure_ids), max_series=_PROFILE_SERIES, with_wider_areas=True
+        )
         return render_template(
             "data/profile.html",
             unit=unit,

@@ -18,7 +18,7 @@ from web.core.permissions.access_terms import (
     Route,
     line,
     page_lines,
-    under,
+    under_heading,
 )
 from web.data.catalogues import PROVINCE_READERS, READER_ROLES
 
@@ -32,7 +32,7 @@ def _measure_access(answer: ExpectedResponse) -> tuple[AccessLine, ...]:
     return existing, line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN)
 
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "data",
     Route("GET", "data_releases.show", _l("Open data"), _measure_access(ExpectedResponse.YES)),
     Route("POST", "data_releases.release", _l("Release to the public"), _measure_access(ExpectedResponse.CHECKED)),

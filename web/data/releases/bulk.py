@@ -44,7 +44,7 @@ def show() -> str:
     """Show the form for the measures in the URL whose current data has not been released."""
     with reading() as read:
         releases = ((measure, find_release(read.session, measure.id)) for measure in _requested_measures(read))
-        waiting = [measure for measure, last in releases if last is None or last.is_behind(measure)]
+        waiting = [measure for measure, last in releases if last is None or last.is_outdated(measure)]
         editable = _editable_measures(waiting)
         return _render_form(waiting, BulkReleaseForm(read, editable) if editable else None)
 

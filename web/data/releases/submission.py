@@ -24,7 +24,7 @@ from workflows.data.models import Measure
 from workflows.data.releases.description import ReleaseTerms
 from workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge, RowsAreIndividuals
 from workflows.data.releases.preview import ReleasePreview
-from workflows.data.releases.proposals import ProposedRelease, propose, release_all
+from workflows.data.releases.proposals import ProposedRelease, propose_release, release_all
 
 
 class MeasureSubmission:
@@ -42,7 +42,7 @@ class MeasureSubmission:
         terms = ReleaseTerms(**{key: typed.get(key + suffix, value) for key, value in asdict(defaults).items()})
         field = f"name{suffix}"
         try:
-            proposal, preview = propose(session, measure, typed[field], typed.get(f"unit{suffix}", ""), terms)
+            proposal, preview = propose_release(session, measure, typed[field], typed.get(f"unit{suffix}", ""), terms)
         except (InvalidField, MeasureExists, NothingToRelease, ReleaseTooLarge, RowsAreIndividuals) as error:
             self._form.add_error(field, f"{measure.name}: {ERROR_MESSAGES[error.code]}")
             return

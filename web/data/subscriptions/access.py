@@ -18,7 +18,7 @@ from web.core.permissions.access_terms import (
     Route,
     line,
     page_lines,
-    under,
+    under_heading,
 )
 
 MANAGERS: Final = PLANNERS | CLUSTER_PLANNERS
@@ -27,7 +27,7 @@ _SUBSCRIPTION_ACCESS: Final = (
     line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
 )
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "data",
     Route("GET", "data_subscriptions.index", _l("Subscriptions"), page_lines(MANAGERS)),
     Route("GET", "data_subscriptions.progress", _l("The progress of checking subscriptions"), page_lines(MANAGERS)),

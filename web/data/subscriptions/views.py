@@ -26,7 +26,7 @@ from web.data.subscriptions.transport import CheckedTransport
 from workflows.data.permissions import DataAccess
 from workflows.data.subscriptions import commands, queries
 from workflows.data.subscriptions.ckan import Ckan
-from workflows.data.subscriptions.datasets import text_of
+from workflows.data.subscriptions.datasets import json_text
 from workflows.data.subscriptions.errors import CatalogueFailed
 from workflows.data.subscriptions.job import SubscriptionRefresher
 from workflows.data.subscriptions.models import Subscription
@@ -115,7 +115,7 @@ def waiting_subscriptions(unit: str) -> int:
 def subscription_of_import(import_id: int) -> dict[str, object] | None:
     """Return the id and title of the subscription behind a preview."""
     with current_or_new_reading() as read:
-        subscription = queries.subscription_offering(read.session, import_id)
+        subscription = queries.subscription_of_preview(read.session, import_id)
         return {"id": subscription.id, "title": subscription.title} if subscription else None
 
 
@@ -139,7 +139,7 @@ def _render_dataset_picker(unit: str, selected: dict[str, str], errors: Sequence
     """Query the CKAN site in the form, and render the datasets to choose from."""
     address = parse_address(request.form.get("address", ""))
     ckan = Ckan(address.site, CheckedTransport(composition().settings.ckan_hosts), seconds=_SEARCH_SECONDS)
-    search = text_of(request.form.get("q", address.words))
+    search = json_text(request.form.get("q", address.search_text))
     number = page_number(values=request.form)
     if address.dataset:
         datasets = [ckan.dataset(address.dataset)]
@@ -185,11 +185,11 @@ def _status_context(read: Reading, subscriptions: Sequence[Subscription]) -> dic
     """Return the template context with the subscriptions' tables, running jobs and waiting previews."""
     ids = [subscription.id for subscription in subscriptions]
     jobs = SubscriptionRefresher.running(read.session, *ids)
-    tables = queries.tables_of(read.session, *ids)
+    tables = queries.table_statuses(read.session, *ids)
     previews = [
-        status.stored.id
+        status.stored_import.id
         for statuses in tables.values()
         for status in statuses
-        if status.stored and status.stored.is_preview
+        if status.stored_import and status.stored_import.is_preview
     ]
     return {"tables": tables, "jobs": jobs, "previews": previews[:MAX_FILES], "words": labels}

@@ -6,13 +6,13 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import SIGNED_IN, Route, page_lines, under
+from web.core.permissions.access_terms import SIGNED_IN, Route, page_lines, under_heading
 
-_TRACE: Final = _l("The figures derived from history are updated.")
-ROUTES: Final = under(
+_SIDE_EFFECT: Final = _l("The figures derived from history are updated.")
+ROUTES: Final = under_heading(
     "deadlines",
-    Route("GET", "analytics.index", _l("Slow steps"), page_lines(SIGNED_IN), trace=_TRACE),
+    Route("GET", "analytics.index", _l("Slow steps"), page_lines(SIGNED_IN), trace=_SIDE_EFFECT),
     Route("GET", "analytics.diagram", _l("The diagram of slow steps"), page_lines(SIGNED_IN)),
-    Route("GET", "analytics.cases", _l("The cases behind a figure"), page_lines(SIGNED_IN), trace=_TRACE),
-    Route("GET", "analytics.export", _l("Download the event log"), page_lines(SIGNED_IN), trace=_TRACE),
+    Route("GET", "analytics.cases", _l("The cases behind a figure"), page_lines(SIGNED_IN), trace=_SIDE_EFFECT),
+    Route("GET", "analytics.export", _l("Download the event log"), page_lines(SIGNED_IN), trace=_SIDE_EFFECT),
 )

@@ -17,7 +17,7 @@ from web.core.text.areas import area_name
 from web.core.text.escalation import describe_timing
 from web.core.text.template_texts import language
 from web.deadlines.analytics import labels
-from web.deadlines.analytics.filters import fields_of, read_filters
+from web.deadlines.analytics.filters import filter_fields, read_filters
 from web.deadlines.analytics.views import blueprint
 from workflows.deadlines.analytics import CasePage, Selection, Subset, escalation_cases, path_cases, step_cases
 from workflows.organization.positions.titles import unit_name
@@ -52,7 +52,7 @@ def cases() -> str:
             "analytics/cases.html",
             words=labels,
             filters=filters,
-            fields=fields_of(read, filters),
+            fields=filter_fields(read, filters),
             figure=figure,
             rows=case_page.rows,
             page=page,

@@ -11,7 +11,7 @@ from flask import Response, abort, request
 from web.core.composition import reading, update_analytics
 from web.core.http.downloads import download
 from web.core.permissions.route_guards import signed_in
-from web.core.runtime.cpu_slots import computing
+from web.core.runtime.cpu_slots import heavy_computation
 from web.core.text.escalation import diagram_for_reader
 from web.core.text.translated_names import translated
 from web.deadlines.analytics.filters import read_filters
@@ -36,7 +36,7 @@ def export() -> Response:
     """Return the event log of the selected cases. A temporary file keeps a slow download out of the transaction."""
     file_format = request.args.get("format", "xes")
     media_type = _MEDIA_TYPES.get(file_format) or abort(404)
-    with ExitStack() as on_error, computing():
+    with ExitStack() as on_error, heavy_computation():
         update_analytics(batches=None)
         file = on_error.enter_context(TemporaryFile())
         with reading() as read:

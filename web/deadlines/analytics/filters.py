@@ -91,7 +91,7 @@ def read_filters(read: Reading) -> Filters:
     )
 
 
-def fields_of(read: Reading, filters: Filters) -> list[FilterField]:
+def filter_fields(read: Reading, filters: Filters) -> list[FilterField]:
     """Return the filters that are set or that offer a choice."""
     choices = filter_choices(read, filters.selection)
     active = filters.active

@@ -17,7 +17,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.text.escalation import describe_timing
 from web.core.text.translated_names import translated
 from web.deadlines.analytics import labels
-from web.deadlines.analytics.filters import Filters, fields_of, read_filters
+from web.deadlines.analytics.filters import Filters, filter_fields, read_filters
 from web.deadlines.analytics.labels import days
 from workflows.deadlines.analytics import (
     ACTION_DAYS,
@@ -29,7 +29,7 @@ from workflows.deadlines.analytics import (
     step_report,
 )
 
-_LEVELS: Final = 4
+_COLOUR_LEVELS: Final = 4
 
 blueprint = Blueprint("analytics", __name__, url_prefix="/analytics")
 
@@ -42,7 +42,7 @@ class HeatmapRow:
     name: str
     url: str  # The URL of the step's cases.
     level: int  # its colour, from 1 to 4, or 0 for none
-    is_own: bool  # False for a step of a called process
+    is_in_selected_process: bool  # False for a step of a called process
     shape: str  # the element that represents it in the diagram, if there is one
 
 
@@ -52,20 +52,20 @@ class Heatmap:
     def __init__(self, report: StepReport, filters: Filters, process: Process) -> None:
         self._process = process
         bottleneck = report.bottleneck
-        longest = max(int(bottleneck.total.median or 0) if bottleneck else 0, _LEVELS - 1)
-        self._limits = [longest * level // _LEVELS for level in range(1, _LEVELS)]
+        longest = max(int(bottleneck.total.median or 0) if bottleneck else 0, _COLOUR_LEVELS - 1)
+        self._limits = [longest * level // _COLOUR_LEVELS for level in range(1, _COLOUR_LEVELS)]
         self.rows = [self._row(step, filters, process) for step in report.steps if _is_listed(step)]
         self.stages = labelled_stages(process)
         self.tasks = [row for row in self.rows if row.stats.kind is StepKind.TASK]
         self.others = [row for row in self.rows if row.stats.kind is not StepKind.TASK]
         self.slowest = next((row for row in self.rows if row.stats is bottleneck), None)
-        self._drawn = [row for row in self.rows if row.is_own and row.shape and row.stats.total.count]
+        self._drawn = [row for row in self.rows if row.is_in_selected_process and row.shape and row.stats.total.count]
 
     @property
     def longest_wait(self) -> HeatmapRow | None:
         """The wait with the longest median, if it is longer than the slowest task."""
         task = (self.slowest.stats.total.median if self.slowest else None) or 0
-        waits = (row for row in self.others if row.stats.kind is StepKind.WAIT and not self._only_listens(row))
+        waits = (row for row in self.others if row.stats.kind is StepKind.WAIT and not self._is_repeating_wait(row))
         return next((row for row in waits if (row.stats.total.median or 0) > task), None)
 
     @property
@@ -85,7 +85,7 @@ class Heatmap:
         """The colour and the linked median of each step, for the diagram viewer."""
         return [{"element": row.shape, "marker": f"slow-{row.level}", "badges": [_badge(row)]} for row in self._drawn]
 
-    def _only_listens(self, row: HeatmapRow) -> bool:
+    def _is_repeating_wait(self, row: HeatmapRow) -> bool:
         """Return whether a wait always starts again, like the one for late input. Such a wait delays nothing."""
         flows = self._process.flows.values()
         elements = self._process.elements
@@ -102,7 +102,7 @@ class Heatmap:
             name=translated(step.name) or step.element_id,
             url=filters.url("cases", step=step.element_id, of=None if is_own else step.process_id),
             level=0 if median is None or step.kind is StepKind.WAIT else bisect_left(self._limits, int(median)) + 1,
-            is_own=is_own,
+            is_in_selected_process=is_own,
             shape=shape if shape in process.elements else "",
         )
 
@@ -143,7 +143,7 @@ def index() -> str:
             tab=tab,
             words=labels,
             filters=filters,
-            fields=fields_of(read, filters),
+            fields=filter_fields(read, filters),
             is_complete=is_complete,
             cases=report.cases,
             heatmap=Heatmap(report, filters, read.deployments.process(filters.definition.id)),

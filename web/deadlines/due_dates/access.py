@@ -20,7 +20,7 @@ from web.core.permissions.access_terms import (
     ExpectedResponse,
     Route,
     line,
-    under,
+    under_heading,
 )
 
 _KNOWN_TASKS: Final = (
@@ -56,7 +56,7 @@ _ORDER_RULES: Final = (
     line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
 )
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "tasks",
     Route("GET", "clocks.show", _l("A task's due date and its history"), _VIEW_RULES),
     Route("POST", "clocks.order", _l("Extend or pause a deadline by order"), _ORDER_RULES),

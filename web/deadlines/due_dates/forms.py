@@ -14,7 +14,7 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading
-from web.core.forms.page_forms import A_DUE_DATE, ISSUED_DATE_LIMITS
+from web.core.forms.page_forms import DUE_DATE_LIMITS, ISSUED_DATE_LIMITS
 from web.core.record_forms import (
     Choice,
     Day,
@@ -52,7 +52,7 @@ class OrderForm(EditForm[DeadlineView]):
         _l("New due date"),
         required=False,
         hint=_l("Only needed for an extension."),
-        within={**A_DUE_DATE, "dayOff": True},
+        within={**DUE_DATE_LIMITS, "dayOff": True},
         stored=False,
     )
     number = Text(_l("Number of the order"), limit=300, hint=_l("For example: ที่ นร 1100/ว 9"), stored=False)

@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading, directory
-from web.core.permissions.partner_masking import is_hidden, mask_for_partner_by_key
+from web.core.permissions.partner_masking import hides_entry_author, mask_for_partner_by_key
 from web.core.text import labels
 from web.core.text.escalation import describe_escalation_action, describe_timing
 from web.core.text.formatting import long_date
@@ -32,7 +32,7 @@ ORDERS: Final[dict[str, LazyString]] = {
     OrderKind.PAUSE: _l("Pause from today"),
     OrderKind.RESUME: _l("Resume from today"),
 }
-KINDS: Final[dict[str, LazyString]] = {
+EVENT_MESSAGES: Final[dict[str, LazyString]] = {
     DeadlineEventKind.OPENED: _l("The task opened, due on %(due)s."),
     DeadlineEventKind.MOVED: _l("Due on %(due)s instead of %(old)s."),
     DeadlineEventKind.PAUSED: _l("Paused; it was due on %(old)s."),
@@ -54,13 +54,13 @@ class DeadlineHistoryText:
     at: dt.datetime
     text: str
     actor_name: str
-    more: tuple[str, ...]
+    details: tuple[str, ...]
 
 
 def describe_deadline_history(read: Reading, deadline: DeadlineView) -> list[DeadlineHistoryText]:
     """Describe the history of a deadline, newest entry first."""
     # Outside organisations may not learn which other offices were asked for an opinion.
-    if is_hidden(read, deadline.element_id, deadline.task_id):
+    if hides_entry_author(read, deadline.element_id, deadline.task_id):
         return []  # The entries would reveal who was reminded and who answered.
     entries = mask_for_partner_by_key(read, deadline.business_key, deadline.history)
     people = {entry.actor for entry in deadline.history} | {
@@ -95,7 +95,7 @@ def _describe_entry(entry: DeadlineHistoryEntry, names: HistoricalNames, title: 
         cause, _colon, note = entry.reason.partition(": ")
         message = _("Why it is late: %(cause)s", cause=labels.label(labels.DELAY_CAUSES, cause))
         return DeadlineHistoryText(entry.at, str(message), author, (note,) if note else ())
-    text = str(KINDS[entry.kind]) % {"due": _date(entry.due), "old": _date(entry.old_due)}
+    text = str(EVENT_MESSAGES[entry.kind]) % {"due": _date(entry.due), "old": _date(entry.old_due)}
     return DeadlineHistoryText(entry.at, text, author, tuple(part for part in (entry.reason, entry.order_ref) if part))
 
 

@@ -14,7 +14,7 @@ from web.core.composition import Reading, composition, directory, reading
 from web.core.display.due_date_explanations import due_date_context
 from web.core.display.skipped_tasks import skipped_tasks
 from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import opens_task, readable_task
+from web.core.permissions.visibility import may_open_task, readable_task
 from web.core.text.escalation import describe_timing
 from web.deadlines.due_dates.forms import OrderForm
 from web.deadlines.due_dates.labels import STATES, describe_deadline_history
@@ -77,7 +77,7 @@ def _render_page(read: Reading, task: Task, deadline: DeadlineView | None, form:
         "clocks/clock.html",
         **due_date_context(read, deadline),
         task=task,
-        opens_task=opens_task(read, current_user, task.id),
+        opens_task=may_open_task(read, current_user, task.id),
         subject=subject,
         state=skipped_tasks(read, [task]).get(task.id, STATES[deadline.state]) if deadline else "",
         now=read.now,

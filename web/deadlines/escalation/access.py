@@ -15,10 +15,10 @@ from web.core.permissions.access_terms import (
     Route,
     managed_lines,
     page_lines,
-    under,
+    under_heading,
 )
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "administration",
     Route("GET", "ladders.index", _l("List escalation policies"), page_lines(OVERSEERS)),
     Route("POST", "ladders.assign", _l("Assign an escalation policy"), page_lines(ADMINISTRATORS)),

@@ -8,8 +8,8 @@ from typing import Final
 from flask import render_template, request
 
 from web.core.composition import Reading, composition, directory, reading
-from web.core.permissions.installation_scope import served_choices
-from web.core.permissions.route_guards import oversees
+from web.core.permissions.installation_scope import served_area_choices
+from web.core.permissions.route_guards import requires_admin_or_auditor
 from web.core.text.escalation import describe_audience, describe_timing
 from web.core.text.formatting import bangkok_date
 from web.deadlines.escalation.views import blueprint
@@ -24,7 +24,7 @@ _MAX_DAYS_AHEAD: Final = 366
 
 
 @blueprint.get("/ahead")
-@oversees
+@requires_admin_or_auditor
 def ahead() -> str:
     """Show who would be notified on a day if nothing changed. The default is the next working day."""
     with reading() as read:
@@ -48,7 +48,7 @@ def ahead() -> str:
             day=day,
             days=days,
             unit=unit,
-            units=served_choices(clusters_too=True),
+            units=served_area_choices(clusters_too=True),
             unit_names=names,
             names=directory().names_of(read.session, people) if people else {},
             subjects=composition().panels.subjects(read, keys),

@@ -115,7 +115,7 @@ class Levels(Rows[LevelRow]):
     @override
     def row_in_words(self, row: Mapping[str, Any]) -> str:
         (level,) = describe_levels([_level_from_row(row)])
-        return " · ".join((level.when, level.recipients, *level.more))
+        return " · ".join((level.when, level.recipients, *level.details))
 
 
 class PolicyFields(Form):
@@ -133,7 +133,7 @@ class PolicyFields(Form):
     rungs = Levels(_l("Escalation levels"), LevelRow, required=False)
     reason = LongText(_l("Reason for the change"), limit=2000, hint=_l("It is kept with this version."), stored=False)
 
-    def offer_roles(self) -> None:
+    def set_recipient_choices(self) -> None:
         """Fill the choices of recipients with the general audiences and the roles' current names."""
         roles = {f"{ROLE}{role}": role_display_name(role) for role in LISTED_RECIPIENT_ROLES}
         superiors = {str(code): AUDIENCES[code] for code in (Audience.SUPERIOR, Audience.SECOND_SUPERIOR)}
@@ -157,7 +157,7 @@ class NewPolicyForm(PolicyFields):
 
     def __init__(self) -> None:
         super().__init__()
-        self.offer_roles()
+        self.set_recipient_choices()
 
     @override
     def prepare(self, uow: UnitOfWork) -> None:
@@ -174,7 +174,7 @@ class EditPolicyForm(PolicyFields, EditForm[EscalationPolicy]):
     def __init__(self, policy: EscalationPolicy) -> None:
         super().__init__(policy)
         self.omit("name")
-        self.offer_roles()
+        self.set_recipient_choices()
 
     @override
     def values_of(self, policy: EscalationPolicy, /) -> Mapping[str, object]:

@@ -37,7 +37,7 @@ MAX_VERSIONS: Final = 50
 class PolicyAssignmentView:
     """The assignment of a policy to a process, step or role, with display names."""
 
-    use: PolicyTarget
+    target: PolicyTarget
     process: str
     element: str
     role: str

@@ -11,8 +11,8 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
-from web.core.forms.change_commands import presents, value_kind
-from web.core.permissions.route_guards import oversees, requires_role
+from web.core.forms.change_commands import register_change_command, register_value_kind
+from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
 from web.core.text.escalation import describe_levels, describe_timing
 from web.core.text.translated_names import translated
 from web.deadlines.escalation.forms import AssignmentForm, EditPolicyForm, NewPolicyForm
@@ -28,7 +28,7 @@ blueprint = Blueprint("ladders", __name__, url_prefix="/ladders")
 
 
 @blueprint.get("")
-@oversees
+@requires_admin_or_auditor
 def index() -> str:
     """List the escalation policies with their levels and assignments."""
     with reading() as read:
@@ -49,7 +49,7 @@ def assign() -> str | tuple[str, int] | Response:
 
 
 @blueprint.get("/<name>")
-@oversees
+@requires_admin_or_auditor
 def show(name: str) -> str:
     """Show a policy's edit form and its versions. The name `new` shows an empty form."""
     with reading() as read:
@@ -93,13 +93,13 @@ def _stored_assignment(read: Reading, stored_form: StoredForm) -> AssignPolicy:
 
 def _describe_level_json(_read: Reading, level_json: str) -> str:
     (level,) = describe_levels(parse_levels(level_json))
-    return "; ".join((level.recipients, *level.more))
+    return "; ".join((level.recipients, *level.details))
 
 
 # Register how the approval page displays the command and its old and new values.
-presents(SavePolicy, subject=lambda _read, command: translated(command.title))
-value_kind("policy", lambda _read, title: translated(title))
-value_kind("policy_field", lambda _read, _code: _("Title"))
-value_kind("process_step", lambda read, code: step_titles(read).get(code, code))
-value_kind("level_day", lambda _read, days: describe_timing(int(days)))
-value_kind("level", _describe_level_json)
+register_change_command(SavePolicy, subject=lambda _read, command: translated(command.title))
+register_value_kind("policy", lambda _read, title: translated(title))
+register_value_kind("policy_field", lambda _read, _code: _("Title"))
+register_value_kind("process_step", lambda read, code: step_titles(read).get(code, code))
+register_value_kind("level_day", lambda _read, days: describe_timing(int(days)))
+register_value_kind("level", _describe_level_json)

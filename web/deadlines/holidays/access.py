@@ -13,20 +13,20 @@ from web.core.permissions.access_terms import (
     Route,
     managed_lines,
     page_lines,
-    under,
+    under_heading,
 )
 
 # Administrators have access, and their input is then validated.
 _MANAGED_CHECKED: Final = page_lines(ADMINISTRATORS, answer=ExpectedResponse.CHECKED)
 
 ROUTES: Final = (
-    *under(
+    *under_heading(
         "cycles",
         Route("GET", "holidays.index", _l("View holidays"), page_lines(SIGNED_IN)),
         Route("GET", "holidays.download", _l("Export holidays"), page_lines(SIGNED_IN)),
         Route("GET", "holidays.changes", _l("View holiday changes"), page_lines(SIGNED_IN)),
     ),
-    *under(
+    *under_heading(
         "administration",
         Route("GET", "holidays.new", _l("The form for a holiday"), page_lines(ADMINISTRATORS)),
         Route("POST", "holidays.add", _l("Add a holiday"), _MANAGED_CHECKED),

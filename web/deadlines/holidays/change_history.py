@@ -16,7 +16,7 @@ from web.core.text.areas import area_name
 from web.deadlines.holidays.moved_due_dates import recalculate_briefly
 from web.deadlines.holidays.views import blueprint
 from workflows.core.calendar import read_calendar
-from workflows.core.calendar.queries import Revision, changed_in, revisions
+from workflows.core.calendar.queries import Revision, holidays_changed_in, revisions
 from workflows.deadlines.recalculation.queries import (
     find_recalculation,
     list_moved_deadlines,
@@ -52,7 +52,7 @@ def changes() -> str:
 def change(revision: int) -> str:
     """Show one change: what it added and withdrew, and each due date that it moved."""
     with reading() as read:
-        matches = revisions(read.session, only=revision, limit=1)
+        matches = revisions(read.session, only_id=revision, limit=1)
         if not matches:
             abort(404)
         recalculation = find_recalculation(read.session, revision)
@@ -63,7 +63,7 @@ def change(revision: int) -> str:
             else []
         )
         page_moves, pagination = cursor_page("after", moved, DEADLINES_PER_PAGE, lambda move: move.clock_id)
-        holidays = changed_in(read.session, revision)
+        holidays = holidays_changed_in(read.session, revision)
         first_unannounced_day = read_calendar(read.session, (NATION,)).announced_until + dt.timedelta(days=1)
         return render_template(
             "holidays/change.html",
@@ -89,7 +89,7 @@ def change(revision: int) -> str:
 def go_on(revision: int) -> str:
     """Recalculate more due dates and show the progress. The worker does the same in the background."""
     with reading() as read:
-        if not revisions(read.session, only=revision, limit=1):
+        if not revisions(read.session, only_id=revision, limit=1):
             abort(404)
     recalculate_briefly()
     with reading() as read:

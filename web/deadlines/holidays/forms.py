@@ -12,8 +12,8 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading
-from web.core.forms.page_forms import ISSUED_DATE_LIMITS, years_away
-from web.core.permissions.installation_scope import served_choices
+from web.core.forms.page_forms import ISSUED_DATE_LIMITS, limit_years_from_today
+from web.core.permissions.installation_scope import served_area_choices
 from web.core.record_forms import (
     Choice,
     Day,
@@ -29,7 +29,7 @@ from web.core.text.formatting import short_date
 from web.core.text.labels import HOLIDAY_KINDS
 from workflows.core.calendar import DEFAULT_HOURS, CalendarChange, HolidayKind, Hours, SeedHoliday
 from workflows.core.calendar.commands import announced_until_now
-from workflows.core.calendar.queries import StoredHoliday, holidays_of
+from workflows.core.calendar.queries import StoredHoliday, holidays_between
 from workflows.deadlines.holidays.commands import ChangeCalendar
 from workflows.organization.geography import NATION
 from workflows.organization.safeguards.last_administrator import lock_administration
@@ -37,8 +37,8 @@ from workflows.organization.safeguards.last_administrator import lock_administra
 MAX_TEXT_LENGTH: Final = 200
 # A date over 30 years away is refused, and one over 5 years away must be confirmed.
 _DATE_LIMITS: Final = {
-    "earliest": [years_away(-30), years_away(-5, ask=True)],
-    "latest": [years_away(30), years_away(5, ask=True)],
+    "earliest": [limit_years_from_today(-30), limit_years_from_today(-5, ask=True)],
+    "latest": [limit_years_from_today(30), limit_years_from_today(5, ask=True)],
 }
 
 
@@ -92,7 +92,7 @@ class HolidayForm(PreviewedForm):
                 initial |= {"kind": str(existing.kind), "date": existing.date, "announced_on": existing.announced_on}
         super().__init__(initial)
         self.replaced = [existing.id] if existing else []
-        self.change("area", choices=dict(served_choices()))
+        self.change("area", choices=dict(served_area_choices()))
 
     def holiday(self) -> SeedHoliday:
         """Return the holiday that was typed."""
@@ -115,7 +115,7 @@ class HolidayForm(PreviewedForm):
 
     def is_duplicate(self, read: Reading) -> bool:
         """Return whether the calendar already has this holiday."""
-        on_that_day = holidays_of(read.session, self.date, self.date, [self.area])
+        on_that_day = holidays_between(read.session, self.date, self.date, [self.area])
         return any(
             existing.name == self.holiday().name and existing.id not in self.replaced for existing in on_that_day
         )

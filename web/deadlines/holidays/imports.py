@@ -25,7 +25,7 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, reading, transact
 from web.core.http.post_redirect_get import keep_page
-from web.core.permissions.installation_scope import served_choices
+from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import opens, requires_role
 from web.core.text.areas import area_name, find_area
 from web.core.text.imports.causes import file_notices
@@ -37,7 +37,7 @@ from web.imports.importer import TABLE_ENDINGS, ImportPage, TableImporter, curre
 from workflows.core.calendar import CalendarChange, SeedHoliday
 from workflows.core.calendar.errors import HolidayRefused
 from workflows.core.calendar.gaps import new_shipped_holidays
-from workflows.core.calendar.queries import holidays_of
+from workflows.core.calendar.queries import holidays_between
 from workflows.deadlines.holidays.commands import ChangeCalendar
 from workflows.deadlines.holidays.exports import as_csv
 from workflows.deadlines.holidays.imports import HolidayLine, HolidayProblem, decode, open_holidays, read_lines
@@ -85,10 +85,10 @@ MAX_NOTE_LENGTH: Final = 1_000
 class HolidayPreviewRow:
     """A line of the file as the page shows it."""
 
-    read: HolidayLine
+    source_line: HolidayLine
     key: str  # Identifies the holiday independently of its line number.
     is_known: bool  # The holiday is already in the calendar.
-    other: str  # The name of another holiday on the same day.
+    other_holiday_name: str  # The name of another holiday on the same day.
     chosen: bool
     # The user has not seen this row since editing the text or area, so it needs a preview.
     is_unseen: bool = False
@@ -96,7 +96,7 @@ class HolidayPreviewRow:
 
 def selected_holidays(lines: Sequence[HolidayPreviewRow]) -> list[SeedHoliday]:
     """Return the holidays that are to be added."""
-    return [line.read.holiday for line in lines if line.chosen and line.read.holiday is not None]
+    return [line.source_line.holiday for line in lines if line.chosen and line.source_line.holiday is not None]
 
 
 def compare_with_calendar(
@@ -109,14 +109,14 @@ def compare_with_calendar(
     """
     ticks = dict.fromkeys(form.get("shown", "").splitlines(), False) | dict.fromkeys(form.getlist("take"), True)
     days = [line.holiday.date for line in lines if line.holiday is not None]
-    existing = holidays_of(read.session, min(days), max(days)) if days else []
+    existing = holidays_between(read.session, min(days), max(days)) if days else []
     names_by_day = {(holiday.date, holiday.area): holiday.name for holiday in existing}
     exact = {(holiday.date, holiday.area, holiday.name) for holiday in existing}
     rows = []
     for record_key, line in zip(record_keys(source_line.at for source_line in lines), lines, strict=True):
         holiday = line.holiday
         if holiday is None:
-            rows.append(HolidayPreviewRow(line, "", is_known=False, other="", chosen=False))
+            rows.append(HolidayPreviewRow(line, "", is_known=False, other_holiday_name="", chosen=False))
             continue
         key = f"{holiday.date}|{holiday.area}|{holiday.name}"
         is_known = (holiday.date, holiday.area, holiday.name) in exact
@@ -130,7 +130,7 @@ def compare_with_calendar(
                 line,
                 key,
                 is_known=is_known,
-                other=other_name,
+                other_holiday_name=other_name,
                 chosen=is_addable and is_ticked,
                 is_unseen=is_addable and key not in ticks,
             )
@@ -161,8 +161,8 @@ class HolidayImporter(TableImporter):
 
     kind = ImportKind.HOLIDAYS
     title = _l("Import holidays")
-    outdated = _l("The calendar changed while you were viewing it. Review it again, then confirm.")
-    endings = (*TABLE_ENDINGS, ".ics")
+    outdated_message = _l("The calendar changed while you were viewing it. Review it again, then confirm.")
+    file_extensions = (*TABLE_ENDINGS, ".ics")
     scope = ""
 
     def __init__(self) -> None:
@@ -180,7 +180,7 @@ class HolidayImporter(TableImporter):
 
     @override
     def form(self, _read: Reading, /) -> ImportPage:
-        return ImportPage("holidays/import.html", {"areas": served_choices()})
+        return ImportPage("holidays/import.html", {"areas": served_area_choices()})
 
     @override
     def reader(self, _name: str, options: Mapping[str, Any], /) -> HolidayReader:
@@ -222,7 +222,7 @@ class HolidayImporter(TableImporter):
             "notices": file_notices(findings),
             "note": request.form.get("note", draft.get("note", "")),
             "troubles": PROBLEM_MESSAGES,
-            "areas": served_choices(),
+            "areas": served_area_choices(),
             "area_name": area_name,
             "has_rejected": any(line.trouble for line in holiday_list.lines),
         }
@@ -289,7 +289,7 @@ def file_submit() -> tuple[str, int] | Response:
     try:
         is_unchanged = False
         if import_id and not flow.uploaded_file():
-            import_id, is_unchanged = _update(importer, import_id)
+            import_id, is_unchanged = _update_preview(importer, import_id)
         elif request.form.get("act") == "shipped":
             import_id = flow.store_file(importer, _shipped_file())
         else:
@@ -313,7 +313,7 @@ def file_submit() -> tuple[str, int] | Response:
     return redirect(url_for("holidays.change", revision=outcome["revision"]), code=303)
 
 
-def _update(importer: HolidayImporter, import_id: int) -> tuple[int, bool]:
+def _update_preview(importer: HolidayImporter, import_id: int) -> tuple[int, bool]:
     """Read a preview again if its text or area was edited. Return the id to show, and whether nothing was edited."""
     flow.save_draft(importer, import_id, request.form.get("revision", type=int))
     with reading() as read:

@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM
 from web.core.composition import Reading, transact
-from web.core.forms.change_commands import presents, submit_change, value_kind
+from web.core.forms.change_commands import register_change_command, register_value_kind, submit_change
 from web.core.forms.confirm_effects import Shown, told_effects
 from web.core.text.areas import area_choices, area_name
 from web.core.text.labels import HOLIDAY_KINDS
@@ -30,7 +30,7 @@ from workflows.organization.positions.titles import unit_name
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.organization.units import unit_names
 from workflows.plans.process.action_preview import Effect, Effects, SideEffectKind
-from workflows.plans.schedule.rescheduling import dates_on
+from workflows.plans.schedule.rescheduling import cycle_deadlines_on_days
 
 INLINE_RECALCULATION_SECONDS = 1.0  # The worker or the next request does the rest.
 _FIELDS = {
@@ -46,13 +46,13 @@ class MovedDueDates:
     """One page of the due dates that a change would move, with totals over all of them."""
 
     total: int
-    looked_at: int
+    checked_count: int
     late_before: int
     late_after: int
     units: Sequence[tuple[str, int]]  # Each unit's name with its number of moved due dates.
-    names: Shown  # The affected tasks, one page at a time.
-    set_dates: Sequence[tuple[str, str, dt.datetime]]  # The dates of cycles that fall on a new holiday.
-    seen: int  # The calendar revision on which the preview is based.
+    affected_tasks: Shown  # The affected tasks, one page at a time.
+    cycle_dates_on_holidays: Sequence[tuple[str, str, dt.datetime]]  # The dates of cycles that fall on a new holiday.
+    calendar_revision: int  # The calendar revision on which the preview is based.
 
 
 def preview_moved_due_dates(read: Reading, change: CalendarChange) -> MovedDueDates:
@@ -66,13 +66,15 @@ def preview_moved_due_dates(read: Reading, change: CalendarChange) -> MovedDueDa
     result = preview(read.session, change, areas_of=areas_with_office, now=read.now)
     return MovedDueDates(
         total=len(result.moved),
-        looked_at=result.looked_at,
+        checked_count=result.checked_count,
         late_before=result.late_before,
         late_after=result.late_after,
         units=[(area_name(unit), count) for unit, count in result.units.items()],
-        names=told_effects(read, Effects(tuple(map(_effect, result.moved)))),
-        set_dates=dates_on(read.session, {day for day, _area in change.closes}),
-        seen=newest_revision(read.session),
+        affected_tasks=told_effects(read, Effects(tuple(map(_effect, result.moved)))),
+        cycle_dates_on_holidays=cycle_deadlines_on_days(
+            read.session, {day for day, _area in change.closed_dates_and_areas}
+        ),
+        calendar_revision=newest_revision(read.session),
     )
 
 
@@ -101,7 +103,7 @@ def recalculate_briefly() -> None:
         pass
 
 
-def _approved(_command: ChangeCalendar, _revision: int) -> None:
+def _after_approval(_command: ChangeCalendar, _revision: int) -> None:
     recalculate_briefly()
     flash(_("Approved and applied."), "done")
 
@@ -112,9 +114,9 @@ def _area_or_office(read: Reading, code: str) -> str:
 
 
 # Register how the approval page displays calendar changes, and what runs after one is applied.
-presents(ChangeCalendar, done=_approved)
+register_change_command(ChangeCalendar, done=_after_approval)
 present_undo(UndoHolidayImport, after=recalculate_briefly)
-value_kind("calendar_field", lambda _read, code: _FIELDS[code])
-value_kind("holiday_kind", lambda _read, code: HOLIDAY_KINDS[code])
-value_kind("hours_area", _area_or_office)
-value_kind("due_time", lambda _read, time: _("work is on time until %(time)s", time=time))
+register_value_kind("calendar_field", lambda _read, code: _FIELDS[code])
+register_value_kind("holiday_kind", lambda _read, code: HOLIDAY_KINDS[code])
+register_value_kind("hours_area", _area_or_office)
+register_value_kind("due_time", lambda _read, time: _("work is on time until %(time)s", time=time))

@@ -11,17 +11,17 @@ from flask_babel import gettext as _
 
 from web.core.composition import reading
 from web.core.http import downloads
-from web.core.permissions.installation_scope import own_unit, served_choices
+from web.core.permissions.installation_scope import own_unit, served_area_choices
 from web.core.permissions.route_guards import opens, signed_in
 from web.core.text.areas import area_name
 from web.core.text.formatting import bangkok_date
-from workflows.core.calendar import HolidayKind, read_calendar, year_of
+from workflows.core.calendar import HolidayKind, read_calendar, year_date_range
 from workflows.core.calendar.gaps import new_shipped_holidays
-from workflows.core.calendar.queries import StoredHoliday, holidays_of
+from workflows.core.calendar.queries import StoredHoliday, holidays_between
 from workflows.core.calendar.shipped_holidays import FIRST_YEAR
 from workflows.core.fiscal_years import fiscal_year, to_buddhist_year
 from workflows.deadlines.holidays.exports import as_csv, as_icalendar
-from workflows.organization.geography import NATION, areas_or_nation, provinces_around
+from workflows.organization.geography import NATION, areas_or_nation, provinces_overlapping
 
 YEARS_AHEAD = 6
 blueprint = Blueprint("holidays", __name__, url_prefix="/holidays")
@@ -38,12 +38,12 @@ class HolidayFilter:
     @property
     def first(self) -> dt.date:
         """The first day of the year."""
-        return year_of(self.year, fiscal=self.fiscal)[0]
+        return year_date_range(self.year, fiscal=self.fiscal)[0]
 
     @property
     def last(self) -> dt.date:
         """The last day of the year."""
-        return year_of(self.year, fiscal=self.fiscal)[1]
+        return year_date_range(self.year, fiscal=self.fiscal)[1]
 
     @property
     def areas(self) -> Sequence[str]:
@@ -55,7 +55,9 @@ class HolidayFilter:
             return areas_or_nation(self.area)
         unit = own_unit()
         return (
-            sorted({area for province in provinces_around(unit) for area in areas_or_nation(province)}) if unit else ()
+            sorted({area for province in provinces_overlapping(unit) for area in areas_or_nation(province)})
+            if unit
+            else ()
         )
 
 
@@ -66,7 +68,7 @@ def index() -> str:
     with reading() as read:
         today = bangkok_date(read.now)
         criteria = _filter_from_request(today)
-        holidays = holidays_of(read.session, criteria.first, criteria.last, criteria.areas)
+        holidays = holidays_between(read.session, criteria.first, criteria.last, criteria.areas)
         calendar = read_calendar(read.session, areas_or_nation(criteria.area or own_unit() or NATION))
         # An awaited holiday is a placeholder whose date has not been announced.
         announced = [holiday for holiday in holidays if holiday.kind is not HolidayKind.AWAITED]
@@ -81,7 +83,7 @@ def index() -> str:
             open_from=max(criteria.first, calendar.announced_until + dt.timedelta(days=1)),
             hours=calendar.hours_on(today),
             years=range(to_buddhist_year(FIRST_YEAR), fiscal_year(today) + YEARS_AHEAD),
-            choices=served_choices(),
+            choices=served_area_choices(),
             today=today,
             next_off=next((holiday for holiday in announced if holiday.date > today), None)
             if criteria.first <= today <= criteria.last
@@ -99,7 +101,7 @@ def download() -> Response:
     kind = "ics" if request.args.get("as") == "ics" else "csv"
     with reading() as read:
         criteria = _filter_from_request(bangkok_date(read.now))
-        holidays = holidays_of(read.session, criteria.first, criteria.last, criteria.areas)
+        holidays = holidays_between(read.session, criteria.first, criteria.last, criteria.areas)
         name = _("Holidays %(year)s", year=criteria.year)
         content = as_csv(holidays) if kind == "csv" else as_icalendar(holidays, name=name, now=read.now)
     return downloads.download(
@@ -112,7 +114,7 @@ def _filter_from_request(today: dt.date) -> HolidayFilter:
     current_year = fiscal_year(today) if fiscal else to_buddhist_year(today.year)
     year = request.args.get("year", type=int) or current_year
     area = request.args.get("area", "")
-    valid_areas = {code for code, _name in served_choices()}
+    valid_areas = {code for code, _name in served_area_choices()}
     return HolidayFilter(year if 2500 <= year <= 2699 else current_year, fiscal, area if area in valid_areas else "")  # noqa: PLR2004
 
 

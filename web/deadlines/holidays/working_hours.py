@@ -8,7 +8,7 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
 from web.core.http.preferences import select_locale
-from web.core.permissions.installation_scope import served_choices
+from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import requires_role
 from web.core.record_forms import (
     Form,
@@ -24,7 +24,7 @@ from web.deadlines.holidays.moved_due_dates import (
 from web.deadlines.holidays.views import blueprint
 from web.organization.approvals.stored_forms import fill_from_stored
 from workflows.core.calendar import DEFAULT_HOURS
-from workflows.core.calendar.queries import hours_of
+from workflows.core.calendar.queries import working_hours_in_force
 from workflows.deadlines.holidays.commands import ChangeCalendar
 from workflows.organization.approvals.lifecycle import RequestOutdated
 from workflows.organization.approvals.stored_forms import StoredForm, converts
@@ -100,7 +100,7 @@ def _stored_announcement(read: Reading, stored_form: StoredForm) -> ChangeCalend
 
 
 def _render_hours_page(read: Reading, form: Form, moves: MovedDueDates | None = None, *, changed: bool = False) -> str:
-    rows = hours_of(read.session)
+    rows = working_hours_in_force(read.session)
     offices = unit_names(read.session, {row.area for row in rows if row.area not in dict(area_choices())})
     names = {code: unit_name(office, language=select_locale()) for code, office in offices.items()}
     return render_template(
@@ -111,7 +111,7 @@ def _render_hours_page(read: Reading, form: Form, moves: MovedDueDates | None = 
         moves=moves,
         changed=changed,
         of=_province(),
-        provinces=[(code, name) for code, name in served_choices() if code in provinces()],
+        provinces=[(code, name) for code, name in served_area_choices() if code in provinces()],
     )
 
 
@@ -128,4 +128,4 @@ def _areas(read: Reading) -> dict[str, str]:
         (unit.code, unit_name(unit, language=select_locale()))
         for unit in sorted(offices, key=lambda office: office.name_order)
     ]
-    return dict([*office_choices, *served_choices()])
+    return dict([*office_choices, *served_area_choices()])

@@ -22,17 +22,17 @@ from web.core.permissions.access_terms import (
     Route,
     line,
     page_lines,
-    seen_lines,
-    under,
+    under_heading,
+    viewer_lines,
 )
 
-_DEADLINES: Final = (AccessTarget.OWN_PLAN, AccessTarget.NEIGHBOURS_PLAN, AccessTarget.FAR_PLAN)
+_PLAN_TARGETS: Final = (AccessTarget.OWN_PLAN, AccessTarget.NEIGHBOURS_PLAN, AccessTarget.FAR_PLAN)
 
 
 def _unit_and_superiors_rules(answer: ExpectedResponse) -> tuple[AccessLine, ...]:
     """Return the rules of an action for the responsible unit and the units above it. Auditors may only read."""
     rules = []
-    for plan in _DEADLINES:
+    for plan in _PLAN_TARGETS:
         allowed_users = VISIBLE_TO[plan] - GUESTS - AUDITORS
         rules.append(
             AccessLine(
@@ -44,7 +44,7 @@ def _unit_and_superiors_rules(answer: ExpectedResponse) -> tuple[AccessLine, ...
     return (*rules, line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN))
 
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "deadlines",
     Route("GET", "deadlines.index", _l("Overdue work in your area"), page_lines(SIGNED_IN)),
     Route("GET", "deadlines.calendar", _l("The calendar of due dates"), page_lines(SIGNED_IN)),
@@ -52,8 +52,8 @@ ROUTES: Final = under(
     Route("GET", "deadlines.rates", _l("On-time rates by unit and month"), page_lines(SIGNED_IN)),
     Route("GET", "deadlines.causes", _l("The causes of delay"), page_lines(SIGNED_IN)),
     Route("GET", "deadlines.export", _l("Export deadlines"), page_lines(SIGNED_IN)),
-    Route("GET", "deadlines.show", _l("A due date with its history"), seen_lines(*_DEADLINES)),
-    Route("GET", "deadlines.due_sum", _l("How a step's due date is calculated"), seen_lines(*_DEADLINES)),
+    Route("GET", "deadlines.show", _l("A due date with its history"), viewer_lines(*_PLAN_TARGETS)),
+    Route("GET", "deadlines.due_sum", _l("How a step's due date is calculated"), viewer_lines(*_PLAN_TARGETS)),
     Route(
         "POST",
         "deadlines.remind_owner",

@@ -11,11 +11,11 @@ from flask_login import current_user
 
 from web.core.composition import Reading, composition, reading
 from web.core.http.preferences import select_locale
-from web.core.permissions.partner_masking import an_invited_office, is_hidden
+from web.core.permissions.partner_masking import hidden_office_label, hides_entry_author
 from web.core.permissions.route_guards import signed_in
 from web.core.text.formatting import bangkok_date
 from web.core.text.translated_names import translated
-from web.deadlines.overview.filters import DeadlineFilters, own_extent, unit_holidays_lookup
+from web.deadlines.overview.filters import DeadlineFilters, current_visible_units, unit_holidays_lookup
 from web.deadlines.overview.views import area_filter_choices, blueprint
 from workflows.core.calendar import DaysOff, day_of
 from workflows.deadlines.due_dates.states import DeadlineState
@@ -39,7 +39,7 @@ class CalendarGridDay:
     """One day of the grid."""
 
     date: dt.date
-    is_inside: bool  # Whether the day belongs to the displayed month.
+    is_in_month: bool  # Whether the day belongs to the displayed month.
     is_today: bool
     closure_reason: str  # why the offices are closed; empty on a working day
     is_weekend: bool
@@ -56,7 +56,7 @@ def calendar() -> str:
         today = day_of(read.now)
         selected_day = _parse_date(request.args.get("day", ""))
         month = requested_month(request.args, read.now)
-        extent = filters.cut(own_extent(read))
+        extent = filters.narrow_units(current_visible_units(read))
         next_month = month_after(month)
         days = due_days(read.session, extent, month, next_month, now=read.now)
         can_list_all = sum(day.count for day in days.values()) <= MAX_LISTED_STEPS
@@ -76,7 +76,7 @@ def calendar() -> str:
             before=month_after(month, -1),
             after=next_month,
             weeks=[grid[start : start + _WEEK] for start in range(0, len(grid), _WEEK)],
-            days=[day for day in grid if day.is_inside and (day.due or day.closure_reason or day.is_today)],
+            days=[day for day in grid if day.is_in_month and (day.due or day.closure_reason or day.is_today)],
             due=sum(day.count for day in days.values()),
             late=sum(day.late for day in days.values()),
             came_late=sum(day.arrived_overdue for day in days.values()),
@@ -84,7 +84,7 @@ def calendar() -> str:
             opened=selected_steps,
             whose=_owner_labeller(read, (*selected_steps, *steps)),
             leads_to=_step_url_builder(read, (*selected_steps, *steps)),
-            choices=area_filter_choices(own_extent(read), filters),
+            choices=area_filter_choices(current_visible_units(read), filters),
             named=MAX_STEPS_PER_DAY,
             now=read.now,
             address=lambda **parts: url_for(
@@ -106,8 +106,8 @@ def _owner_labeller(read: Reading, steps: Sequence[DueStep]) -> Callable[[DueSte
 
     def owner_label(step: DueStep) -> str:
         # Outside organisations may not learn which other offices were asked for an opinion.
-        if is_hidden(read, step.element_id, step.task_id):
-            return an_invited_office()
+        if hides_entry_author(read, step.element_id, step.task_id):
+            return hidden_office_label()
         if step.unit == NATION and step.business_key in subjects:
             return subjects[step.business_key].title
         return unit_name(offices[step.unit], language=select_locale()) if step.unit in offices else step.unit
@@ -144,7 +144,7 @@ def _grid(
         day_off = days_off.find(date)
         yield CalendarGridDay(
             date=date,
-            is_inside=inside,
+            is_in_month=inside,
             is_today=date == today,
             closure_reason=translated(day_off.name) if day_off is not None and day_off != _WEEKENDS.find(date) else "",
             is_weekend=date.isoweekday() > _FRIDAY,

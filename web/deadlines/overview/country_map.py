@@ -15,10 +15,10 @@ from web.core.composition import reading
 from web.core.permissions.route_guards import signed_in
 from web.core.text.areas import cluster_name, region_name
 from web.core.text.formatting import describe_received_overdue
-from web.deadlines.overview.filters import DeadlineFilters, own_extent, unit_holidays_lookup
+from web.deadlines.overview.filters import DeadlineFilters, current_visible_units, unit_holidays_lookup
 from web.deadlines.overview.views import area_filter_choices, blueprint, place_name, place_title
 from workflows.core.charts import Area, AreaMap, Category
-from workflows.deadlines.overview import DeadlineBoardRow, Extent, deadline_board
+from workflows.deadlines.overview import DeadlineBoardRow, VisibleUnits, deadline_board
 from workflows.organization.roles import UnitKind
 
 WEEK = 5
@@ -32,12 +32,12 @@ def country() -> str:
     """Show which provinces are late, and by how much."""
     filters = DeadlineFilters.from_query(request.args)
     with reading() as read:
-        full_extent = own_extent(read)
-        extent = filters.cut(full_extent)
+        full_extent = current_visible_units(read)
+        extent = filters.narrow_units(full_extent)
         board = deadline_board(read.session, extent, now=read.now, days_off_of=unit_holidays_lookup(read.session))
         rows = {row.place.code: row for row in board.rows}
         province_rows = [row for row in board.rows if row.place.kind is UnitKind.PROVINCE]
-        province_rows.sort(key=lambda row: (-row.worst, -row.own_late, -row.arrived_overdue, row.place.code))
+        province_rows.sort(key=lambda row: (-row.longest_delay, -row.own_late, -row.arrived_overdue, row.place.code))
         return render_template(
             "deadlines/country.html",
             asked=filters,
@@ -59,12 +59,12 @@ def delay_category(row: DeadlineBoardRow | None) -> str:
         return "none"
     if not row.own_late:
         return "came-late" if row.arrived_overdue else "on-time"
-    if row.worst <= WEEK:
+    if row.longest_delay <= WEEK:
         return "week"
-    return "month" if row.worst <= MONTH else "longer"
+    return "month" if row.longest_delay <= MONTH else "longer"
 
 
-def _map(extent: Extent, rows: Mapping[str, DeadlineBoardRow]) -> AreaMap:
+def _map(extent: VisibleUnits, rows: Mapping[str, DeadlineBoardRow]) -> AreaMap:
     # Each category has a key, a label, a shade and the name of a theme colour.
     categories = (
         Category("on-time", _("nothing late"), 1, "brand"),

@@ -22,7 +22,7 @@ from web.core.display.due_date_explanations import render_due_date_explanation
 from web.core.http.preferences import safe_local_url
 from web.core.permissions.partner_masking import mask_for_partner_by_key
 from web.core.permissions.route_guards import signed_in
-from web.core.permissions.visibility import opens_task
+from web.core.permissions.visibility import may_open_task
 from web.core.record_forms import (
     Choice,
     EditForm,
@@ -31,12 +31,12 @@ from web.core.record_forms import (
 )
 from web.core.text import labels
 from web.deadlines.due_dates.labels import describe_deadline_history
-from web.deadlines.overview.filters import may_act, own_extent, unit_holidays_lookup
+from web.deadlines.overview.filters import current_visible_units, may_act, unit_holidays_lookup
 from web.deadlines.overview.list_rows import build_deadline_rows
 from web.deadlines.overview.views import blueprint, deadline_url_prefix
 from workflows.core.errors import DomainError
 from workflows.deadlines.due_dates import find_deadline
-from workflows.deadlines.overview import Cause, WorkItem, find_item, record_cause, remind
+from workflows.deadlines.overview import Cause, WorkItem, find_work_item, record_cause, remind
 from workflows.deadlines.overview.delay_causes import MAX_NOTE_LENGTH, add_remark, lock_cause
 from workflows.deadlines.overview.errors import AlreadyReminded, DeadlineNotFound, NobodyToRemind
 
@@ -57,7 +57,7 @@ class CauseForm(EditForm[WorkItem]):
     def write(self, uow: UnitOfWork) -> None:
         """Record the cause."""
         days_off = unit_holidays_lookup(uow.session)
-        record_cause(uow, own_extent(uow), self.record.clock_id, self.cause, self.note, days_off_of=days_off)
+        record_cause(uow, current_visible_units(uow), self.record.clock_id, self.cause, self.note, days_off_of=days_off)
 
     @override
     def values_of(self, work_item: WorkItem, /) -> Mapping[str, object]:
@@ -94,7 +94,9 @@ class RemarkForm(Form):
 
     def write(self, uow: UnitOfWork) -> None:
         """Add the remark."""
-        add_remark(uow, own_extent(uow), self.clock_id, self.note, days_off_of=unit_holidays_lookup(uow.session))
+        add_remark(
+            uow, current_visible_units(uow), self.clock_id, self.note, days_off_of=unit_holidays_lookup(uow.session)
+        )
 
     @override
     def show_refusal(self, _error: DomainError) -> None:
@@ -125,7 +127,7 @@ def remind_owner(clock_id: int) -> Response:
     """Remind the owner. A second attempt on the same day only shows a message."""
     try:
         recipients = transact(
-            lambda uow: remind(uow, own_extent(uow), clock_id, days_off_of=unit_holidays_lookup(uow.session))
+            lambda uow: remind(uow, current_visible_units(uow), clock_id, days_off_of=unit_holidays_lookup(uow.session))
         )
     except AlreadyReminded:
         flash(_("Someone has already sent a reminder today. You can send another tomorrow."), "due")
@@ -154,8 +156,12 @@ def give_cause(clock_id: int) -> Response | tuple[str, int]:
 
 
 def _visible_work_item(read: Reading, clock_id: int) -> WorkItem:
-    work_item = find_item(
-        read.session, own_extent(read), clock_id, now=read.now, days_off_of=unit_holidays_lookup(read.session)
+    work_item = find_work_item(
+        read.session,
+        current_visible_units(read),
+        clock_id,
+        now=read.now,
+        days_off_of=unit_holidays_lookup(read.session),
     )
     if work_item is None:
         raise DeadlineNotFound(clock_id=clock_id)
@@ -180,6 +186,6 @@ def _render(read: Reading, clock_id: int, form: Form | None = None) -> str:
         now=read.now,
         may_act=may_act(read),
         is_own=is_own,
-        opens_task=opens_task(read, current_user, work_item.task_id),
+        opens_task=may_open_task(read, current_user, work_item.task_id),
         address_of=deadline_url_prefix(),
     )

@@ -16,16 +16,16 @@ from web.core.text import labels
 from web.core.text.formatting import bangkok_date, describe_received_overdue, month_name
 from web.core.text.translated_names import translated
 from web.deadlines.overview.calendar import requested_month
-from web.deadlines.overview.filters import DeadlineFilters, own_extent, unit_holidays_lookup
+from web.deadlines.overview.filters import DeadlineFilters, current_visible_units, unit_holidays_lookup
 from web.deadlines.overview.list_rows import build_deadline_rows
 from web.deadlines.overview.views import blueprint, place_title
 from workflows.core.calendar import was_overdue_on_arrival
 from workflows.core.spreadsheets import ExportSheet, Value
 from workflows.deadlines.overview import (
     DueStep,
-    Extent,
     Lateness,
     Outlook,
+    VisibleUnits,
     WorkItem,
     WorklistFilter,
     deadline_board,
@@ -46,10 +46,12 @@ def export(part: str, kind: str) -> Response:
     """Download one page as a file. Lists of steps have at most 5,000 rows, the earliest due first."""
     filters = DeadlineFilters.from_query(request.args)
     with reading() as read:
-        return download_sheet(_PARTS[part](read, filters.cut(own_extent(read)), filters), kind)
+        return download_sheet(
+            _SHEET_BUILDERS[part](read, filters.narrow_units(current_visible_units(read)), filters), kind
+        )
 
 
-def _late_steps_sheet(read: Reading, extent: Extent, filters: DeadlineFilters) -> ExportSheet:
+def _late_steps_sheet(read: Reading, extent: VisibleUnits, filters: DeadlineFilters) -> ExportSheet:
     criteria = WorklistFilter(filters.step, filters.lateness)
     work_page = worklist(
         read.session,
@@ -92,7 +94,7 @@ def _late_steps_sheet(read: Reading, extent: Extent, filters: DeadlineFilters) -
             bangkok_date(row.item.reminded_at) if row.item.reminded_at else None,
             *_forecast(row.outlook),
             _days_since_late_arrival(row.item),
-            row.safe.latest if row.safe else None,
+            row.safe_date.latest if row.safe_date else None,
         )
         for row in build_deadline_rows(read, work_page.items, with_last_action=False)
     ]
@@ -117,7 +119,7 @@ def _days_since_late_arrival(item: WorkItem) -> int | None:
     return item.working_days if was_overdue_on_arrival(item.due, item.started_at) else None
 
 
-def _calendar_sheet(read: Reading, extent: Extent, _filters: DeadlineFilters) -> ExportSheet:
+def _calendar_sheet(read: Reading, extent: VisibleUnits, _filters: DeadlineFilters) -> ExportSheet:
     month = requested_month(request.args, read.now)
     steps = steps_due(read.session, extent, month, month_after(month), now=read.now, limit=MAX_EXPORTED_ROWS)
     subjects = composition().panels.subjects(read, sorted({step.business_key for step in steps if step.business_key}))
@@ -145,10 +147,10 @@ def _title(subjects: Mapping[str, TaskSubject], key: str) -> str:
     return subjects[key].title if key in subjects else ""
 
 
-def _provinces_sheet(read: Reading, extent: Extent, _filters: DeadlineFilters) -> ExportSheet:
+def _provinces_sheet(read: Reading, extent: VisibleUnits, _filters: DeadlineFilters) -> ExportSheet:
     board = deadline_board(read.session, extent, now=read.now, days_off_of=unit_holidays_lookup(read.session))
     rows = [
-        (place_title(row.place), row.worst, row.own_late, row.open, row.arrived_overdue)
+        (place_title(row.place), row.longest_delay, row.own_late, row.open, row.arrived_overdue)
         for row in board.rows
         if row.place.kind is UnitKind.PROVINCE
     ]
@@ -156,7 +158,7 @@ def _provinces_sheet(read: Reading, extent: Extent, _filters: DeadlineFilters) -
     return ExportSheet(_("Delays by province"), headings, rows)
 
 
-def _rates_sheet(read: Reading, extent: Extent, _filters: DeadlineFilters) -> ExportSheet:
+def _rates_sheet(read: Reading, extent: VisibleUnits, _filters: DeadlineFilters) -> ExportSheet:
     months = months_until(read.now)
     rows = [
         (place_title(unit.place), month, rate.due, rate.met, rate.percent)
@@ -166,7 +168,7 @@ def _rates_sheet(read: Reading, extent: Extent, _filters: DeadlineFilters) -> Ex
     return ExportSheet(_("On-time rate"), (_("Unit"), _("Month"), _("Due"), _("Met"), _("Percent")), rows)
 
 
-def _causes_sheet(read: Reading, extent: Extent, _filters: DeadlineFilters) -> ExportSheet:
+def _causes_sheet(read: Reading, extent: VisibleUnits, _filters: DeadlineFilters) -> ExportSheet:
     rows = [
         (
             labels.label(labels.COUNTED_CAUSES, entry.cause) if entry.cause else _("No cause given yet"),
@@ -179,7 +181,7 @@ def _causes_sheet(read: Reading, extent: Extent, _filters: DeadlineFilters) -> E
     return ExportSheet(_("Causes of delay"), (_("Cause"), _("Steps"), _("Units"), _("Earliest due date")), rows)
 
 
-_PARTS: Final[Mapping[str, Callable[[Reading, Extent, DeadlineFilters], ExportSheet]]] = {
+_SHEET_BUILDERS: Final[Mapping[str, Callable[[Reading, VisibleUnits, DeadlineFilters], ExportSheet]]] = {
     "late": _late_steps_sheet,
     "calendar": _calendar_sheet,
     "map": _provinces_sheet,

@@ -16,7 +16,7 @@ from web.core.pagination import page_number
 from web.core.permissions.visibility import sight
 from web.core.text.areas import areas_asked
 from workflows.core.calendar import DaysOff, read_calendar
-from workflows.deadlines.overview import COLUMNS, Extent, Lateness, extent_of
+from workflows.deadlines.overview import COLUMNS, Lateness, VisibleUnits, find_visible_units
 from workflows.deadlines.overview.board import NonWorkingDaysLookup
 from workflows.organization.authority import Authority
 from workflows.organization.geography import areas_or_nation
@@ -63,7 +63,7 @@ class DeadlineFilters:
         return None if self.show == "all" else Lateness(self.show or Lateness.LATE)
 
     @property
-    def filters(self) -> bool:
+    def is_filtered(self) -> bool:
         """Whether any area, unit or step filter is set."""
         return bool(self.region or self.cluster or self.unit or self.step)
 
@@ -83,18 +83,18 @@ class DeadlineFilters:
         }
         return {name: value for name, value in parts.items() if value}
 
-    def turned(self, code: str) -> tuple[str, ...]:
+    def folded_after_toggle(self, code: str) -> tuple[str, ...]:
         """Return the codes of the collapsed groups, with one group toggled."""
         return tuple(sorted(set(self.folded) ^ {code}))
 
-    def cut(self, extent: Extent) -> Extent:
+    def narrow_units(self, extent: VisibleUnits) -> VisibleUnits:
         """Narrow the visible units to the selected region, cluster or unit."""
-        return extent.cut(region=self.region, cluster=self.cluster, unit=self.unit)
+        return extent.narrow_to(region=self.region, cluster=self.cluster, unit=self.unit)
 
 
-def own_extent(read: Reading) -> Extent:
+def current_visible_units(read: Reading) -> VisibleUnits:
     """Return the units whose deadlines the user sees in the position in which they are working."""
-    return extent_of(read.session, sight(), read.now)
+    return find_visible_units(read.session, sight(), read.now)
 
 
 def may_act(read: Reading, action: str = "remind") -> Callable[[str], bool]:

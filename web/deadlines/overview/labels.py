@@ -18,7 +18,7 @@ from web.core.text.template_texts import language
 from workflows.deadlines.overview import DeadlineBoardRow, Lateness, Rate
 from workflows.plans.rules.steps import PlanStage
 
-KINDS: Final = {Lateness.LATE: "late", Lateness.SOON: "due-soon", Lateness.ON_TIME: "on-time"}
+LATENESS_STYLES: Final = {Lateness.LATE: "late", Lateness.SOON: "due-soon", Lateness.ON_TIME: "on-time"}
 _ICONS: Final = {
     Lateness.LATE: ("exclamation-circle-fill", _l("late")),
     Lateness.SOON: ("clock", _l("due soon")),
@@ -53,7 +53,9 @@ class BoardCellFormatter:
                 yield None
             else:
                 count = cell.late if cell.lateness is Lateness.LATE else cell.open
-                yield _format_cell(self._language, column, cell.lateness, cell.working_days, count, cell.after_date)
+                yield _format_cell(
+                    self._language, column, cell.lateness, cell.working_days, count, cell.arrived_overdue_count
+                )
 
 
 @lru_cache(maxsize=20_000)
@@ -67,7 +69,9 @@ def _format_cell(
     steps = [_steps(arrived_in_time)] if arrived_in_time else []
     if arrived_overdue:
         steps.append(f"{describe_received_overdue(0)} {_steps(arrived_overdue)}")
-    return BoardCellText(KINDS[lateness if arrived_in_time else Lateness.SOON], head, " · ".join(steps), query)
+    return BoardCellText(
+        LATENESS_STYLES[lateness if arrived_in_time else Lateness.SOON], head, " · ".join(steps), query
+    )
 
 
 def _steps(count: int) -> str:
@@ -97,11 +101,11 @@ class RateCellFormatter:
         if cell is None:
             title = _("%(met)s of %(due)s", met=rate.met, due=rate.due)
             template = '<td class="heat heat-{}" title="{}">{}<span class="visually-hidden">% ({})</span></td>'
-            cell = Markup(template).format(heat(rate), title, rate.percent, title)  # noqa: S704
+            cell = Markup(template).format(heat_shade(rate), title, rate.percent, title)  # noqa: S704
             self._cache[rate] = cell
         return cell
 
 
-def heat(rate: Rate) -> int:
+def heat_shade(rate: Rate) -> int:
     """Return the shade of a rate: 0 for the worst, 4 for the best."""
     return sum(rate.percent >= threshold for threshold in SHADE_THRESHOLDS)

@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from engine import HistoryEntry
 from web.core.composition import Reading, composition, directory
 from web.core.http.preferences import select_locale
-from web.core.permissions.partner_masking import an_invited_office, is_hidden, is_partner_under
+from web.core.permissions.partner_masking import hidden_office_label, hides_entry_author, is_partner_by_key
 from web.core.text import labels
 from web.core.text.formatting import short_date
 from workflows.core.calendar import day_of, read_calendar
@@ -51,7 +51,7 @@ class DeadlineListRow:
     # The forecast of when the step will end.
     outlook: Outlook | None
     # The last day on which the step can end without making its plan miss a deadline.
-    safe: SafeDate | None
+    safe_date: SafeDate | None
 
 
 def build_deadline_rows(
@@ -84,12 +84,14 @@ def build_deadline_rows(
         owner = names.get(work_item.assignee, work_item.assignee) if work_item.assignee else ""
         action = last_actions.get(work_item.instance_id)
         # Partners (outside organisations) may not see who else gives an opinion.
-        is_partner = is_partner_under(work_item.business_key)
-        if is_partner and is_hidden(read, work_item.element_id, work_item.task_id):
+        is_partner = is_partner_by_key(work_item.business_key)
+        if is_partner and hides_entry_author(read, work_item.element_id, work_item.task_id):
             owner = ""
-            office = an_invited_office()
+            office = hidden_office_label()
         is_nameless = (
-            is_partner and action is not None and is_hidden(read, action.element_id, action.details.get("task"))
+            is_partner
+            and action is not None
+            and hides_entry_author(read, action.element_id, action.details.get("task"))
         )
         rows.append(
             DeadlineListRow(
@@ -103,7 +105,7 @@ def build_deadline_rows(
                 cause=labels.label(labels.COUNTED_CAUSES, work_item.cause) if work_item.cause else "",
                 reminded=short_date(work_item.reminded_at) if work_item.reminded_at is not None else "",
                 outlook=outlooks.get(work_item.clock_id),
-                safe=safe_dates.get(work_item.task_id),
+                safe_date=safe_dates.get(work_item.task_id),
                 is_reminded_today=work_item.reminded_at is not None
                 and day_of(work_item.reminded_at) == day_of(read.now),
             )

@@ -9,7 +9,7 @@ from web.core.pagination import UncountedPage
 from web.core.permissions.route_guards import signed_in
 from web.core.text.areas import cluster_name, region_name
 from web.core.text.labels import COUNTED_CAUSES
-from web.deadlines.overview.filters import DeadlineFilters, own_extent, unit_holidays_lookup
+from web.deadlines.overview.filters import DeadlineFilters, current_visible_units, unit_holidays_lookup
 from web.deadlines.overview.labels import RateCellFormatter
 from web.deadlines.overview.list_rows import build_deadline_rows
 from web.deadlines.overview.views import area_filter_choices, blueprint, place_name, place_title
@@ -31,11 +31,13 @@ def rates() -> str:
     """Show the share of each month's due dates that each unit met."""
     filters = DeadlineFilters.from_query(request.args)
     with reading() as read:
-        full_extent = own_extent(read)
+        full_extent = current_visible_units(read)
         months = months_until(read.now)
-        unit_rates = on_time_rates(read.session, filters.cut(full_extent), months, now=read.now)
+        unit_rates = on_time_rates(read.session, filters.narrow_units(full_extent), months, now=read.now)
         came_late = (
-            0 if unit_rates else count_arrived_overdue(read.session, filters.cut(full_extent), months, now=read.now)
+            0
+            if unit_rates
+            else count_arrived_overdue(read.session, filters.narrow_units(full_extent), months, now=read.now)
         )
     sums = [sum((unit.months.get(month, Rate(0, 0)) for unit in unit_rates), Rate(0, 0)) for month in months]
     return render_template(
@@ -63,8 +65,8 @@ def causes() -> str:
     cause = request.args.get("cause")
     selected_cause = cause if cause in {"", *COUNTED_CAUSES} else None
     with reading() as read:
-        full_extent = own_extent(read)
-        extent = filters.cut(full_extent)
+        full_extent = current_visible_units(read)
+        extent = filters.narrow_units(full_extent)
         sums = sums_by_cause(read.session, extent, now=read.now)
         work_page = worklist(
             read.session,

@@ -19,14 +19,14 @@ from web.core.http.preferences import select_locale
 from web.core.pagination import UncountedPage
 from web.core.permissions.route_guards import signed_in
 from web.core.text.areas import cluster_name, is_within, region_name
-from web.deadlines.overview.filters import DeadlineFilters, may_act, own_extent, unit_holidays_lookup
+from web.deadlines.overview.filters import DeadlineFilters, current_visible_units, may_act, unit_holidays_lookup
 from web.deadlines.overview.labels import BoardCellFormatter
 from web.deadlines.overview.list_rows import build_deadline_rows
 from workflows.deadlines.overview import (
     DeadlineBoard,
     DeadlineBoardRow,
     DeadlineBoardUnit,
-    Extent,
+    VisibleUnits,
     WorklistFilter,
     deadline_board,
     worklist,
@@ -73,13 +73,13 @@ def index() -> str:
     """Show the board of units and stages, and list the steps, the most overdue first."""
     filters = DeadlineFilters.from_query(request.args)
     with reading() as read:
-        extent = own_extent(read)
+        extent = current_visible_units(read)
         days_off = unit_holidays_lookup(read.session)
         board = deadline_board(read.session, extent, now=read.now, days_off_of=days_off)
         matching_rows = [row for row in board.rows if _matches_filters(row, filters)]
         criteria = WorklistFilter(filters.step, filters.lateness)
         work_page = worklist(
-            read.session, filters.cut(extent), criteria, now=read.now, days_off_of=days_off, page=filters.page
+            read.session, filters.narrow_units(extent), criteria, now=read.now, days_off_of=days_off, page=filters.page
         )
         return render_template(
             "deadlines/index.html",
@@ -117,7 +117,7 @@ def place_title(place: DeadlineBoardUnit) -> str:
     return place.name_en if select_locale() == "en" else place.name_th
 
 
-def area_filter_choices(extent: Extent, filters: DeadlineFilters) -> dict[str, list[tuple[str, str]]]:
+def area_filter_choices(extent: VisibleUnits, filters: DeadlineFilters) -> dict[str, list[tuple[str, str]]]:
     """Return the filter options: the visible regions, and the clusters of the selected region."""
     regions = dict.fromkeys(place.region for place in extent.places if place.region)
     clusters = dict.fromkeys(place.cluster for place in extent.places if place.cluster)
@@ -169,4 +169,4 @@ def _group_by_region(rows: Sequence[DeadlineBoardRow], filters: DeadlineFilters)
 def _most_delayed_row(board: DeadlineBoard) -> DeadlineBoardRow | None:
     """Return the unit that is late by the most working days."""
     late = [row for row in board.rows if row.own_late]
-    return max(late, key=lambda row: row.worst, default=None)
+    return max(late, key=lambda row: row.longest_delay, default=None)

@@ -12,7 +12,7 @@ from web.notifications.delivery.web_push import Push
 from workflows.notifications.channels import Channel
 
 # For each channel, the test whether it is configured, and the factory of its transport.
-_READY: Final[Mapping[Channel, tuple[Callable[[Settings], bool], Callable[[Settings], Transport]]]] = {
+_TRANSPORTS: Final[Mapping[Channel, tuple[Callable[[Settings], bool], Callable[[Settings], Transport]]]] = {
     Channel.EMAIL: (lambda settings: bool(settings.smtp_url), Mail),
     Channel.WEBHOOK: (lambda settings: bool(settings.webhook_hosts), Webhook),
     Channel.LINE: (lambda settings: bool(settings.line_token), LineTransport),
@@ -22,9 +22,9 @@ _READY: Final[Mapping[Channel, tuple[Callable[[Settings], bool], Callable[[Setti
 
 def configured_channels(settings: Settings) -> tuple[Channel, ...]:
     """Return the external channels that are configured."""
-    return tuple(channel for channel, (is_ready, _make) in _READY.items() if is_ready(settings))
+    return tuple(channel for channel, (is_ready, _make) in _TRANSPORTS.items() if is_ready(settings))
 
 
 def transports_of(settings: Settings) -> dict[Channel, Transport]:
     """Return a transport for each configured channel."""
-    return {channel: _READY[channel][1](settings) for channel in configured_channels(settings)}
+    return {channel: _TRANSPORTS[channel][1](settings) for channel in configured_channels(settings)}

@@ -53,7 +53,7 @@ class Webhook:
 
     def __init__(self, settings: Settings, clock: Clock | None = None) -> None:
         self._allowed = settings.webhook_hosts
-        self._sealer = cipher_for_settings(settings)
+        self._cipher = cipher_for_settings(settings)
         self._clock = clock or SystemClock()
 
     @contextmanager
@@ -67,7 +67,7 @@ class Webhook:
         key = f"msg_{rendered.parcel.key.hex}"
         now = int(self._clock.now().timestamp())
         try:
-            secret = self._sealer.unseal(target.secret, purpose=ENCRYPTION_PURPOSES[Channel.WEBHOOK])
+            secret = self._cipher.unseal(target.secret, purpose=ENCRYPTION_PURPOSES[Channel.WEBHOOK])
         except SealBroken as error:
             # The secret was encrypted with a key that the installation no longer has.
             raise Refused("other_key") from error

@@ -56,7 +56,7 @@ class Push:
         self._key_file = settings.push_key
         self._contact = settings.push_contact
         self._allowed = settings.push_hosts
-        self._sealer = cipher_for_settings(settings)
+        self._cipher = cipher_for_settings(settings)
         self._clock = clock or SystemClock()
 
     @contextmanager
@@ -78,7 +78,7 @@ class Push:
         body = rendered.details(MAX_TEXT_LENGTH) or ("" if title == rendered.subject else rendered.read_on)
         notice = {"title": title, "body": body, "url": rendered.url, "tag": rendered.parcel.key.hex}
         try:
-            keys = json.loads(self._sealer.unseal(target.secret, purpose=ENCRYPTION_PURPOSES[Channel.PUSH]))
+            keys = json.loads(self._cipher.unseal(target.secret, purpose=ENCRYPTION_PURPOSES[Channel.PUSH]))
             pusher = WebPusher({"endpoint": target.address, "keys": keys})
             content = pusher.encode(json.dumps(notice, ensure_ascii=False).encode(), content_encoding="aes128gcm")
         except SealBroken as error:

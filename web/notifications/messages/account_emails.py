@@ -19,7 +19,13 @@ from web.core.composition import Reading, composition, directory
 from web.core.encryption import current_cipher
 from web.core.text.formatting import long_date, weekday_date
 from web.notifications.messages.email_rendering import RenderedMessage, recipient_as_user
-from web.notifications.messages.template_language import MessageTemplate, TemplatePart, fill, find_template, parts_of
+from web.notifications.messages.template_language import (
+    MessageTemplate,
+    TemplatePart,
+    fill_placeholders,
+    find_template,
+    parts_of,
+)
 from web.organization.accounts.first_working_day import upcoming_position_of
 from web.organization.accounts.invites.sign_in_methods import SignInMethods
 from workflows.notifications.delivery.confidential_emails import encryption_purpose
@@ -49,7 +55,7 @@ def render_account_email(read: Reading, parcel: Parcel) -> RenderedMessage:
         return fill_account_template(read, parcel, template, url=url)
 
 
-def fill_account_template(read: Reading, parcel: Parcel, text: MessageTemplate, *, url: str) -> RenderedMessage:
+def fill_account_template(read: Reading, parcel: Parcel, template: MessageTemplate, *, url: str) -> RenderedMessage:
     """Render an account email from a template. The subject names the recipient, since offices share addresses.
 
     The email names its sender and a contact, so that the recipient can check that it is genuine.
@@ -69,19 +75,19 @@ def fill_account_template(read: Reading, parcel: Parcel, text: MessageTemplate, 
         "why": str(RECIPIENT_EXPLANATIONS[message.kind]),
         "date": long_date(read.now),
         "sentence": _first_day(read, parcel.person),
-        "way_in": sign_in_methods.to_begin()
+        "way_in": sign_in_methods.invitation_instruction()
         if message.kind is MessageKind.INVITATION
-        else sign_in_methods.to_get_a_password(),
+        else sign_in_methods.password_link_instruction(),
     }
     details = [
         (_("Sent by"), _sender(read, str(message.facts.get("by") or ""))),
         (_("Questions"), composition().settings.help_contact),
-        *sign_in_methods.later(account),
+        *sign_in_methods.later_sign_in_rows(account),
         (_("Link valid until"), until),
     ]
     facts = [(name, value) for name, value in details if value]
-    parts = list(parts_of(text.body, values))
-    subject = fill(text.subject, values)
+    parts = list(parts_of(template.body, values))
+    subject = fill_placeholders(template.subject, values)
     html = render_template(
         "notifications/letter.html",
         subject=subject,
@@ -102,7 +108,7 @@ def fill_account_template(read: Reading, parcel: Parcel, text: MessageTemplate, 
         parts=parts,
         items=(),
         facts=facts,
-        version=text.version,
+        version=template.version,
     )
 
 

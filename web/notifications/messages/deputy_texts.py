@@ -17,7 +17,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading, directory
 from web.core.display.acting_orders import cover_gap_message_for_absentee, cover_gap_message_for_office
-from web.core.display.provenance import staff_provenance
+from web.core.display.provenance import describe_provenance_for_staff
 from web.core.display.skipped_tasks import skipped_by_label
 from web.core.permissions.partner_masking import partner_mask_for
 from web.core.text.formatting import date_time, long_date, period
@@ -28,7 +28,7 @@ from workflows.core.thai import canonical
 from workflows.notifications.kinds import PROCESS_MESSAGE_KINDS, AccountChangeKind, MessageKind
 from workflows.notifications.messages import NotificationMessage
 from workflows.organization.models import ActingOrder
-from workflows.organization.positions.acting_orders import ActingKind, signing_kind
+from workflows.organization.positions.acting_orders import ActingKind, displayed_acting_kind
 from workflows.organization.positions.capacities import split_capacity
 from workflows.organization.positions.titles import acting_title
 from workflows.plans.queries.skipped_decisions import skip_by_decision_id, skips_for_keys
@@ -67,7 +67,7 @@ _TYPED_NAMES: Final = frozenset(
 """Kinds of message whose `name` a user typed, such as the name of a project or a draft."""
 
 
-def with_names(read: Reading, messages: Sequence[NotificationMessage]) -> list[NotificationMessage]:
+def with_display_names(read: Reading, messages: Sequence[NotificationMessage]) -> list[NotificationMessage]:
     """Add the names that the messages' texts need. Only IDs are stored, so that a person can be anonymised."""
     messages = _with_skipped_steps(read, [_with_skip(read, _with_substitute(read, message)) for message in messages])
     messages = [_with_translations(_with_masked_reason(read, _with_provenance(read, message))) for message in messages]
@@ -118,7 +118,7 @@ def _with_substitute(read: Reading, message: NotificationMessage) -> Notificatio
         return message
     name = directory().names_then(read.session, [person]).at(person, message.created_at)
     title = directory().group_titles(read.session, [order.position])[order.position]
-    substitute = f"{name} {acting_title(signing_kind(order.kind, order.position), title, language=language())}"
+    substitute = f"{name} {acting_title(displayed_acting_kind(order.kind, order.position), title, language=language())}"
     return replace(message, facts={**message.facts, "substitute": substitute})
 
 
@@ -126,7 +126,7 @@ def _with_provenance(read: Reading, message: NotificationMessage) -> Notificatio
     """Add a description of the paper record from which a result was entered."""
     if message.kind is not MessageKind.PLAN_RESULT or not (paper_id := number(message.facts, "paper")):
         return message
-    return replace(message, facts={**message.facts, "provenance": staff_provenance(read, paper_id)})
+    return replace(message, facts={**message.facts, "provenance": describe_provenance_for_staff(read, paper_id)})
 
 
 def _with_skip(read: Reading, message: NotificationMessage) -> NotificationMessage:
@@ -189,7 +189,7 @@ def describe_substitution(facts: Mapping[str, object], _unit: str) -> str:
             )
         )
     title = str(facts.get("title") or facts.get("away_name") or "")
-    kind = signing_kind(str(facts.get("how") or ActingKind.AWAY), str(facts.get("group") or ""))
+    kind = displayed_acting_kind(str(facts.get("how") or ActingKind.AWAY), str(facts.get("group") or ""))
     capacity = acting_title(kind, title, language=language())
     time = _describe_period(start, end)
     sentences = [_("%(who)s: %(how)s, %(time)s.", who=facts.get("person_name") or "–", how=capacity, time=time)]

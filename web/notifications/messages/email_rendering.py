@@ -23,8 +23,8 @@ from web.core.text.formatting import bangkok_date, long_date
 from web.core.text.translated_names import load_translations
 from web.core.text.truncation import truncate, utf16_length
 from web.core.users.current_user import SignedIn
-from web.notifications.messages.deputy_texts import DELEGATION_KINDS, with_names
-from web.notifications.messages.new_task_texts import reason_of, summarize_new_tasks, with_number
+from web.notifications.messages.deputy_texts import DELEGATION_KINDS, with_display_names
+from web.notifications.messages.new_task_texts import reason_of, summarize_new_tasks, with_task_count
 from web.notifications.messages.sentences import (
     KINDS_WITH_REASON,
     OWNER,
@@ -33,7 +33,13 @@ from web.notifications.messages.sentences import (
     describe_message,
     due_of,
 )
-from web.notifications.messages.template_language import MessageTemplate, TemplatePart, fill, find_template, parts_of
+from web.notifications.messages.template_language import (
+    MessageTemplate,
+    TemplatePart,
+    fill_placeholders,
+    find_template,
+    parts_of,
+)
 from workflows.notifications.delivery.dispatch import Parcel
 from workflows.notifications.kinds import PROCESS_MESSAGE_KINDS, MessageKind, NewTaskCause
 from workflows.notifications.messages import NotificationMessage
@@ -74,7 +80,7 @@ def lines_of(items: Sequence[EmailItem]) -> list[EmailListLine]:
         items_by_text.setdefault((item.said.text, item.said.note, item.said.about), []).append(item)
     groups = list(items_by_text.values())
     lines = [
-        EmailListLine(with_number(first.said.text, count), first.said.note, first.said.about, first.url, count)
+        EmailListLine(with_task_count(first.said.text, count), first.said.note, first.said.about, first.url, count)
         for first, count in ((group[0], len(group)) for group in groups[:MAX_LIST_LINES])
     ]
     if omitted_count := sum(len(group) for group in groups[MAX_LIST_LINES:]):
@@ -144,7 +150,7 @@ def render_parcel(read: Reading, parcel: Parcel) -> RenderedMessage:
 
 
 def render_with_template(
-    read: Reading, parcel: Parcel, text: MessageTemplate, *, subjects: Mapping[str, TaskSubject] | None = None
+    read: Reading, parcel: Parcel, template: MessageTemplate, *, subjects: Mapping[str, TaskSubject] | None = None
 ) -> RenderedMessage:
     """Render a parcel with a template, as the signed-in person would read it. A preview supplies sample `subjects`."""
     load_translations(read.session, parcel.language)
@@ -152,7 +158,7 @@ def render_with_template(
     subjects = subjects or composition().panels.subjects(read, keys)
     today = bangkok_date(read.now)
     # A task can have reminders from two escalation levels, of which only the newest is shown.
-    newest = {deduplication_key(message): message for message in with_names(read, parcel.messages)}
+    newest = {deduplication_key(message): message for message in with_display_names(read, parcel.messages)}
     items = [_item(message, subjects.get(str(message.facts.get("business_key"))), today) for message in newest.values()]
     layout = _template_names(parcel)[-1]
     values = _placeholder_values(read, parcel, items, subjects)
@@ -164,8 +170,8 @@ def render_with_template(
     lines = [] if layout == MESSAGE else lines_of(items)
     settings_url = _external_url("notification_settings.show")
     subject_values = {**values, "sentence": items[0].said.brief or values["sentence"]} if layout == MESSAGE else values
-    parts = list(parts_of(text.body, values))
-    subject = fill(text.subject, subject_values)
+    parts = list(parts_of(template.body, values))
+    subject = fill_placeholders(template.subject, subject_values)
     html = render_template(
         "notifications/letter.html",
         subject=subject,
@@ -186,7 +192,7 @@ def render_with_template(
         parts=parts,
         items=items,
         lines=lines,
-        version=text.version,
+        version=template.version,
         facts=items[0].facts,
         and_more=_("and {count} more; open to see all"),
         read_on=_("Open to read more"),

@@ -11,7 +11,7 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.formatting import due_day
+from web.core.text.formatting import format_due_date
 from web.core.text.truncation import truncate
 from workflows.notifications.kinds import NewTaskCause
 from workflows.notifications.messages import NotificationMessage
@@ -47,7 +47,7 @@ def describe_new_task(message: NotificationMessage, unit: str) -> str:
     due = facts.get("due")
     if isinstance(due, str):
         moment = dt.datetime.fromisoformat(due)
-        placeholders = {"task": headline, "date": due_day(moment)}
+        placeholders = {"task": headline, "date": format_due_date(moment)}
         was_overdue = moment < message.created_at
         if was_overdue:
             return str(_("%(task)s, was due on %(date)s, before it opened", **placeholders))
@@ -74,7 +74,9 @@ def summarize_new_tasks(messages: Sequence[NotificationMessage], unit: str = "")
     oldest_first = sorted(messages, key=lambda message: message.id)
     tasks = {message.facts.get("task_id"): str(message.facts.get("name") or "") for message in oldest_first}
     counts_by_name = Counter(tasks.values())
-    names = [with_number(name, count) if len(counts_by_name) > 1 else name for name, count in counts_by_name.items()]
+    names = [
+        with_task_count(name, count) if len(counts_by_name) > 1 else name for name, count in counts_by_name.items()
+    ]
     task_list = ", ".join(names[:MAX_TASK_NAMES])
     if len(names) > MAX_TASK_NAMES:
         task_list = str(_("%(tasks)s and others", tasks=task_list))
@@ -82,7 +84,7 @@ def summarize_new_tasks(messages: Sequence[NotificationMessage], unit: str = "")
     return f"{headline} – {unit}" if unit else headline
 
 
-def with_number(text: str, count: int) -> str:
+def with_task_count(text: str, count: int) -> str:
     """Append the number of tasks to a text if there is more than one."""
     return text if count == 1 else ngettext("%(text)s (%(num)d task)", "%(text)s (%(num)d tasks)", count, text=text)
 

@@ -18,7 +18,7 @@ from flask_babel import lazy_gettext as _l
 from web.core.display.acting_orders import no_signer_message
 from web.core.display.instance_labels import INCIDENT_MESSAGES
 from web.core.task_panels.registry import TaskSubject
-from web.core.text.formatting import bangkok_date, describe_received_overdue, due_day, weekday_date
+from web.core.text.formatting import bangkok_date, describe_received_overdue, format_due_date, weekday_date
 from web.core.text.notifications import LINE_QUOTA_ADVICE
 from web.notifications.messages.deputy_texts import describe_account_change, describe_substitution
 from web.notifications.messages.event_texts import (
@@ -113,7 +113,7 @@ def describe_message(
         at=message.created_at,
         unread=message.read_at is None,
         note=format_reason_note(message.facts) if message.kind in KINDS_WITH_REASON else "",
-        brief=_BRIEF[message.kind](message.facts, unit) if message.kind in _BRIEF else "",
+        brief=_HEADLINES[message.kind](message.facts, unit) if message.kind in _HEADLINES else "",
     )
 
 
@@ -160,7 +160,7 @@ def is_owner(message: NotificationMessage) -> bool:
 def due_of(facts: Mapping[str, object]) -> str:
     """Return the formatted due date of a message, or "" if it has none."""
     due = _parse_due(facts)
-    return due_day(due) if due is not None else ""
+    return format_due_date(due) if due is not None else ""
 
 
 def _parse_due(facts: Mapping[str, object]) -> dt.datetime | None:
@@ -224,7 +224,7 @@ def _describe_received_overdue(facts: Mapping[str, object], unit: str) -> str:
     return str(_("%(task)s: %(came_late)s (it was due on %(date)s).", task=task, came_late=lateness, date=_date(facts)))
 
 
-def _overdue_below(facts: Mapping[str, object], unit: str) -> str:
+def _subordinate_overdue(facts: Mapping[str, object], unit: str) -> str:
     if facts.get("came_late"):
         return _describe_received_overdue(facts, unit or _text(facts, "unit"))
     days = _number(facts, "working_days_late")
@@ -410,13 +410,13 @@ def _account_link_sent(facts: Mapping[str, object], _unit: str) -> str:
     )
 
 
-_BRIEF: dict[MessageKind, Sentence] = {
+_HEADLINES: dict[MessageKind, Sentence] = {
     MessageKind.NEW_TASK: new_task_headline,
     MessageKind.PLAN_RESULT: result_headline,
 }
 _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.OVERDUE: _overdue,
-    MessageKind.OVERDUE_BELOW: _overdue_below,
+    MessageKind.OVERDUE_BELOW: _subordinate_overdue,
     MessageKind.DUE_MOVED: _due_moved,
     MessageKind.PROPOSAL_WAITS: _proposal_waits,
     MessageKind.PROPOSAL_DECIDED: _proposal_decided,

@@ -118,7 +118,7 @@ def error_message(error: InvalidTemplate) -> LazyString:
     }[str(error.facts["why"])]
 
 
-def fill(text: str, values: Mapping[str, str]) -> str:
+def fill_placeholders(text: str, values: Mapping[str, str]) -> str:
     """Replace the placeholders with their values, which are always treated as plain text."""
     return PLACEHOLDER.sub(lambda match: values.get(match[1], ""), text)
 
@@ -130,7 +130,7 @@ def parts_of(body: str, values: Mapping[str, str]) -> Iterator[TemplatePart]:
         block = BLOCK_LINE.fullmatch(line)
         is_block = block is not None and block[1] in BLOCKS
         if line.strip() and not is_block:
-            paragraph_lines.append(fill(line, values))
+            paragraph_lines.append(fill_placeholders(line, values))
             continue
         if paragraph := "\n".join(paragraph_lines).strip():
             yield TemplatePart(words=paragraph)

@@ -33,7 +33,11 @@ from web.organization.accounts.authentication.provider_sign_in import blueprint 
 from web.organization.accounts.authentication.set_password import blueprint as set_password_blueprint
 from web.organization.accounts.authentication.sign_in import blueprint as sign_in_blueprint
 from web.organization.accounts.credentials import sessions
-from web.organization.accounts.credentials.permissions_stamp import default_capacity_of, needs_second_factor, stamp_of
+from web.organization.accounts.credentials.permissions_stamp import (
+    compute_permissions_stamp,
+    default_capacity_of,
+    needs_second_factor,
+)
 from web.organization.accounts.credentials.sessions import CONFIRMED_FOR, EndReason, OpenSession, SignInStage
 from web.organization.accounts.first_working_day import upcoming_position_of
 from web.organization.accounts.identities import may_use_password
@@ -45,7 +49,7 @@ from web.organization.accounts.my_account.sessions import blueprint as sessions_
 from web.organization.accounts.my_account.two_factor import blueprint as two_factor_blueprint
 from web.organization.accounts.security_log import log_security_event
 from workflows.notifications.messages import prefetch_unread_count, unread_count
-from workflows.organization.positions.successions import has_moved, positions_recorded_since
+from workflows.organization.positions.successions import positions_recorded_since, was_transferred
 from workflows.organization.safeguards.closed_accounts import register_closed_accounts_query
 from workflows.organization.safeguards.last_administrator import protect_last_administrator
 from workflows.organization.safeguards.two_person_rule import set_single_administrator
@@ -97,7 +101,7 @@ def _load_user(token: str) -> SignedIn | None:
         capacities = tuple(directory().capacities_of(read.session, web_session.person_id, read.now))
         load_role_names(read.session)
         load_translations(read.session, select_locale())
-        stamp = stamp_of(capacities, settings)
+        stamp = compute_permissions_stamp(capacities, settings)
         stays_valid = stamp == web_session.authority or _survives_transfer(read, web_session, capacities)
         user = SignedIn(
             token=token,
@@ -111,13 +115,13 @@ def _load_user(token: str) -> SignedIn | None:
                 (capacity for capacity in capacities if capacity.id == web_session.capacity),
                 default_capacity_of(capacities),
             ),
-            coming=upcoming_position_of(read, web_session.person_id, capacities),
+            upcoming_position=upcoming_position_of(read, web_session.person_id, capacities),
             unread=unread_count(read.session, web_session.person_id),
             must_choose=web_session.must_choose and may_use_password(web_session.login, settings),
             must_enrol=web_session.stage is SignInStage.ENROL,
             confirmed=settings.demo or read.now - web_session.confirmed_at <= CONFIRMED_FOR,
         )
-        is_last_use_stale = read.now - web_session.last_seen_at >= sessions.USE_WRITTEN_EVERY
+        is_last_use_stale = read.now - web_session.last_seen_at >= sessions.LAST_USE_WRITE_INTERVAL
     if not stays_valid:
         _end_lapsed(web_session)
         return None
@@ -141,7 +145,7 @@ def _survives_transfer(read: Reading, web_session: OpenSession, capacities: Sequ
     """
     session = read.session
     settings = composition().settings
-    if not capacities or not has_moved(session, web_session.person_id, web_session.created_at, read.now):
+    if not capacities or not was_transferred(session, web_session.person_id, web_session.created_at, read.now):
         return False
     recorded_later = positions_recorded_since(session, web_session.person_id, web_session.created_at)
     at_sign_in = directory().capacities_of(session, web_session.person_id, web_session.created_at)
@@ -163,15 +167,17 @@ def _keep_session_after_own_change(response: Response) -> Response:
     settings = composition().settings
     with reading() as read:
         capacities = directory().capacities_of(read.session, current_user.person_id, read.now)
-    old_stamp = stamp_of(current_user.capacities, settings)
-    changed = stamp_of(capacities, settings) != old_stamp
+    old_stamp = compute_permissions_stamp(current_user.capacities, settings)
+    changed = compute_permissions_stamp(capacities, settings) != old_stamp
     if (
         changed
         and capacities
         and (not needs_second_factor(capacities, settings) or needs_second_factor(current_user.capacities, settings))
     ):
         with unit_of_work(SYSTEM) as uow:
-            sessions.update_permissions_stamp(uow.session, current_user.session_id, stamp_of(capacities, settings))
+            sessions.update_permissions_stamp(
+                uow.session, current_user.session_id, compute_permissions_stamp(capacities, settings)
+            )
     return response
 
 

@@ -24,7 +24,7 @@ from web.core.permissions.access_terms import (
     line,
     managed_lines,
     page_lines,
-    under,
+    under_heading,
 )
 
 _PROVIDER: Final = (line(AccessTarget.UNKNOWN, EVERYBODY, ExpectedResponse.UNKNOWN, answer=ExpectedResponse.UNKNOWN),)
@@ -34,7 +34,7 @@ _OWN_PROVIDER: Final = (line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKN
 _TWO_FACTOR_LINES: Final = page_lines(SIGNED_IN)
 
 ROUTES: Final = (
-    *under(
+    *under_heading(
         "everybody",
         Route("GET", "accounts.sign_in", _l("Sign-in page"), page_lines(EVERYBODY)),
         Route("POST", "accounts.sign_in_submit", _l("Sign in"), page_lines(EVERYBODY, answer=ExpectedResponse.CHECKED)),
@@ -56,7 +56,7 @@ ROUTES: Final = (
         Route("POST", "accounts.sign_out", _l("Sign out"), page_lines(EVERYBODY)),
         Route("POST", "accounts.demo_switch", _l("Sign in as a demo user (demo mode only)"), page_lines(EVERYBODY)),
     ),
-    *under(
+    *under_heading(
         "account",
         Route(
             "POST",
@@ -83,7 +83,7 @@ ROUTES: Final = (
         Route("POST", "own_factor.new_codes", _l("Generate new recovery codes"), page_lines(SIGNED_IN)),
         Route("POST", "own_factor.turn_off", _l("Turn off your two-factor authentication"), page_lines(SIGNED_IN)),
     ),
-    *under(
+    *under_heading(
         "administration",
         Route("GET", "inviting.show", _l("The people who can be invited"), page_lines(ADMINISTRATORS)),
         Route("GET", "inviting.letters", _l("Invitation delivery progress"), page_lines(ADMINISTRATORS)),

@@ -15,7 +15,7 @@ from sqlalchemy import Select, select
 from engine import SYSTEM, UnitOfWork
 from web.organization.accounts.models import Account, AccountAction, OneTimeLink
 from workflows.notifications.kinds import AccountChangeKind
-from workflows.organization.approvals.change_queries import approver_of
+from workflows.organization.approvals.change_queries import approver_of_running_change
 
 MAX_REASON_LENGTH: Final = 1_000
 
@@ -64,7 +64,7 @@ def log_account_action(
     uow: UnitOfWork, persons: Collection[str], kind: AccountChangeKind | AccountActionKind, *, by: str, reason: str = ""
 ) -> None:
     """Log an action on these people's accounts, with who performed it and who approved it."""
-    approver = approver_of(uow.session) or uow.actor.id
+    approver = approver_of_running_change(uow.session) or uow.actor.id
     operator = operator_name() if by == SYSTEM.id else ""
     uow.session.add_all(
         AccountAction(

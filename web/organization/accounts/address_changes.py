@@ -13,10 +13,14 @@ from sqlalchemy.orm import Session
 from engine import UnitOfWork
 from web.core.config.settings import Settings
 from web.organization.accounts.credentials.one_time_links import Purpose, end_links
-from web.organization.accounts.invites.invitations import Admission, issue_links
+from web.organization.accounts.invites.invitations import IssuedLink, issue_links
 from web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
 from web.organization.accounts.models import Account, OneTimeLink, are_open
-from web.organization.accounts.owner_notifications import log_and_notify_owners, owners_among, report_email_changes
+from web.organization.accounts.owner_notifications import (
+    log_and_notify_owners,
+    people_using_accounts,
+    report_email_changes,
+)
 from web.organization.accounts.sign_in_names import sign_in_names_of
 from workflows.notifications.kinds import AccountChangeKind
 from workflows.notifications.models import Delivery
@@ -31,7 +35,7 @@ class StoredAccounts:
 
     def in_use(self, session: Session, people: Collection[str]) -> set[str]:
         """Return the given people who have started to use an account."""
-        return owners_among(session, people)
+        return people_using_accounts(session, people)
 
     def revoke_links(self, uow: UnitOfWork, people: Collection[str]) -> None:
         """Revoke the open invitations and sign-in slips of these people."""
@@ -41,7 +45,9 @@ class StoredAccounts:
     def update(self, uow: UnitOfWork, renamed: Collection[str], readdressed: Collection[str]) -> AccountUpdates:
         """Notify the owners of new names and addresses, and replace the links that went to earlier addresses."""
         if renamed:
-            log_and_notify_owners(uow, owners_among(uow.session, renamed), AccountChangeKind.NAME, by=uow.actor.id)
+            log_and_notify_owners(
+                uow, people_using_accounts(uow.session, renamed), AccountChangeKind.NAME, by=uow.actor.id
+            )
         if not readdressed:
             return AccountUpdates()
         admissions = resend_links_to_new_addresses(
@@ -69,7 +75,7 @@ def _login_of(uow: UnitOfWork, persons: Collection[str]) -> str:
 
 def resend_links_to_new_addresses(
     session: Session, persons: Collection[str], *, now: dt.datetime, settings: Settings, by: str = ""
-) -> list[Admission]:
+) -> list[IssuedLink]:
     """Revoke the open links that were emailed to these people, and send new ones to their current addresses.
 
     Printed links stay valid. A person who gets no email is returned with an empty address.

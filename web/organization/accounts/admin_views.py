@@ -29,7 +29,7 @@ from web.core.permissions.route_guards import requires_role
 from web.core.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, describe_delivery_failure
 from web.organization.accounts import identities, service
 from web.organization.accounts.account_log import AccountActionKind, log_account_action
-from web.organization.accounts.command_texts import refusal, report
+from web.organization.accounts.command_texts import account_error_message, report_account_change
 from web.organization.accounts.commands import (
     AccountChangeRefused,
     AccountCommand,
@@ -42,12 +42,12 @@ from web.organization.accounts.commands import (
 from web.organization.accounts.credentials import lockout, sessions, two_factor
 from web.organization.accounts.credentials.permissions_stamp import needs_second_factor
 from web.organization.accounts.credentials.sessions import EndReason
-from web.organization.accounts.invites.invitations import Admission, issue_links
+from web.organization.accounts.invites.invitations import IssuedLink, issue_links
 from web.organization.accounts.invites.invitees import Invitee, find_invitees
 from web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
 from web.organization.accounts.invites.views import MAX_CODE_LENGTH, confirm_local_links
 from web.organization.accounts.models import Account
-from web.organization.accounts.my_account.sessions import MAX_ID, MAX_LISTED_ENDED_SESSIONS, REASONS
+from web.organization.accounts.my_account.sessions import END_REASON_LABELS, MAX_ID, MAX_LISTED_ENDED_SESSIONS
 from web.organization.accounts.reauthentication import requires_reauthentication
 from web.organization.accounts.security_log import log_security_event
 from web.organization.accounts.sign_in_names import address_of_person, sign_in_names_of
@@ -65,7 +65,7 @@ from workflows.organization.safeguards.last_administrator import is_appointed_ad
 from workflows.organization.search_index import MAX_QUERY_LENGTH
 
 MAX_EMAILS_SHOWN: Final = 5
-_REMEDIES: Final[dict[DeliveryState, LazyString]] = {
+_ADVICE_BY_DELIVERY_STATE: Final[dict[DeliveryState, LazyString]] = {
     DeliveryState.WAITING: _l(
         "It will be sent within a few minutes. If not, check the “Health” page: the worker may have stopped."
     ),
@@ -118,7 +118,7 @@ def missing_email_advice(emails: Sequence[SentEmail]) -> LazyString:
     """Return advice for helping a person who says that no email has arrived."""
     if not emails:
         return _l("No link has been emailed to this person. Send one now, or print a slip.")
-    return _REMEDIES.get(emails[0].state, _REMEDIES[DeliveryState.DROPPED])
+    return _ADVICE_BY_DELIVERY_STATE.get(emails[0].state, _ADVICE_BY_DELIVERY_STATE[DeliveryState.DROPPED])
 
 
 @blueprint.get("")
@@ -203,7 +203,7 @@ def send_link(account_id: int) -> str | Response | tuple[str, int]:
         return _submit(IssueSignInSlip(account_id))
     settings = composition().settings
 
-    def email_link(uow: UnitOfWork) -> Admission | None:
+    def email_link(uow: UnitOfWork) -> IssuedLink | None:
         account = _account_or_404(uow, account_id)
         if not account.is_open(uow.now) or not address_of_person(uow.session, account.person_id):
             return None
@@ -266,7 +266,10 @@ def _render_account(account_id: int, *, reason: str = "", problem: str = "") -> 
             sessions=sessions.sessions_of(read.session, account.id, now=read.now, settings=settings)
             if account.is_open(read.now)
             else (),
-            ended=[(row, REASONS.get(sessions.reason_of(row, read.now, settings) or EndReason.IDLE)) for row in ended],
+            ended=[
+                (row, END_REASON_LABELS.get(sessions.end_reason_of(row, read.now, settings) or EndReason.IDLE))
+                for row in ended
+            ],
             second_factor=two_factor.find(read.session, account.id),
             needs_second_factor=needs_second_factor(capacities, settings),
             recovery_codes_left=two_factor.recovery_codes_left(read.session, account.id),
@@ -292,10 +295,10 @@ def _submit(command: AccountCommand[Any]) -> str | Response | tuple[str, int]:
         result = submit_change(command)
     except (AccountChangeRefused, AdministratorNeeded) as error:
         if isinstance(command, SetAccountClosed) and error.facts.get("why") == "reason":
-            return _render_account(command.account, reason=command.reason, problem=refusal(error)), 422
-        flash(refusal(error), "due")
+            return _render_account(command.account, reason=command.reason, problem=account_error_message(error)), 422
+        flash(account_error_message(error), "due")
         return _redirect_to_account(command.account)
-    return report(command, result) or _redirect_to_account(command.account)
+    return report_account_change(command, result) or _redirect_to_account(command.account)
 
 
 def _close_command(account_id: int, form: Mapping[str, str]) -> SetAccountClosed:
@@ -355,7 +358,7 @@ def _active_lockouts(read: Reading, account_id: int | None = None) -> list[dict[
             "login": login,
             "account_id": row.account_id,
             "address": row.address,
-            "minutes": lockout.minutes_of(row.free_at - read.now),
+            "minutes": lockout.wait_in_minutes(row.free_at - read.now),
         }
         for row, login in lockout.blocked_buckets(read.session, read.now, account_id=account_id)
     ]

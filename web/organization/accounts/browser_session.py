@@ -16,11 +16,15 @@ from flask_wtf.csrf import generate_csrf
 
 from engine import UnitOfWork
 from web.core.composition import composition, directory
-from web.core.http.preferences import JUST_CHOSEN, set_session_language, settle_language
+from web.core.http.preferences import JUST_CHOSEN, resolve_sign_in_language, set_session_language
 from web.core.permissions.visibility import count_work
 from web.core.users.current_user import Capacity
 from web.organization.accounts.credentials import sessions, two_factor
-from web.organization.accounts.credentials.permissions_stamp import default_capacity_of, needs_second_factor, stamp_of
+from web.organization.accounts.credentials.permissions_stamp import (
+    compute_permissions_stamp,
+    default_capacity_of,
+    needs_second_factor,
+)
 from web.organization.accounts.credentials.sessions import EndReason, SignInStage
 from web.organization.accounts.models import Account
 from web.organization.accounts.sign_in_names import reserve_email_for_sign_in
@@ -83,20 +87,23 @@ def open_browser_session(
         elif needs_second_factor(capacities, settings):
             stage = SignInStage.ENROL
     reserve_email_for_sign_in(uow.session, account, now=uow.now)
-    _end_present(uow, EndReason.REPLACED)
+    _end_current_sessions(uow, EndReason.REPLACED)
     session_id, token = sessions.open_session(
         uow.session,
         account.id,
         stage=stage,
         capacity=chosen.id if chosen else "",
-        authority=stamp_of(capacities, settings),
+        authority=compute_permissions_stamp(capacities, settings),
         address=request.remote_addr or "",
         browser=describe_browser(request.user_agent.string),
         now=uow.now,
         settings=settings,
     )
     return NewSession(
-        session_id, token, stage, None if stage is SignInStage.CODE else settle_language(uow, account.person_id)
+        session_id,
+        token,
+        stage,
+        None if stage is SignInStage.CODE else resolve_sign_in_language(uow, account.person_id),
     )
 
 
@@ -115,7 +122,7 @@ def store_renewed_token(token: str) -> None:
 
 def end_browser_session(uow: UnitOfWork) -> None:
     """End the session that this browser has."""
-    _end_present(uow, EndReason.SIGNED_OUT)
+    _end_current_sessions(uow, EndReason.SIGNED_OUT)
     _reset_cookie()
 
 
@@ -145,7 +152,7 @@ def _initial_capacity(
     return max(capacities, key=lambda capacity: count_work(uow, account.person_id, capacity))
 
 
-def _end_present(uow: UnitOfWork, reason: EndReason) -> None:
+def _end_current_sessions(uow: UnitOfWork, reason: EndReason) -> None:
     for token in (present_token(), second_step_token()):
         if token is not None:
             sessions.end_by_token(uow.session, token, reason, now=uow.now)

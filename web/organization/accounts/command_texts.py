@@ -13,7 +13,7 @@ from flask_login import current_user
 
 from web.core.composition import Reading
 from web.core.display.people import with_positions
-from web.core.forms.change_commands import presents, value_kind
+from web.core.forms.change_commands import register_change_command, register_value_kind
 from web.core.forms.page_forms import last_administrator_message
 from web.organization.accounts.account_log import MAX_REASON_LENGTH
 from web.organization.accounts.commands import (
@@ -24,7 +24,7 @@ from web.organization.accounts.commands import (
     SetAccountClosed,
     UnlinkIdentity,
 )
-from web.organization.accounts.invites.invitations import Admission
+from web.organization.accounts.invites.invitations import IssuedLink
 from web.organization.accounts.invites.views import slips_page
 from web.organization.accounts.security_log import log_security_event
 from web.organization.accounts.service import get_account
@@ -48,7 +48,7 @@ _LABELS: Final[Mapping[str, LazyString]] = {
 }
 
 
-def refusal(error: DomainError) -> str:
+def account_error_message(error: DomainError) -> str:
     """Return why an account command was refused, or an empty string for the usual message."""
     if isinstance(error, AdministratorNeeded):
         return last_administrator_message()
@@ -62,7 +62,7 @@ def refusal(error: DomainError) -> str:
     return str(messages.get(str(error.facts["why"]), "")) if isinstance(error, AccountChangeRefused) else ""
 
 
-def report(command: AccountCommand[Any], result: Admission | None) -> str | None:
+def report_account_change(command: AccountCommand[Any], result: IssuedLink | None) -> str | None:
     """Log an applied command and confirm it to the user. For a sign-in slip, return the page that shows it."""
     account = command.account
     by = current_user.account_id
@@ -102,8 +102,10 @@ def _title(read: Reading, command: AccountCommand[Any]) -> str:
 
 def _register_presentation(*commands: type[AccountCommand[Any]]) -> None:
     for command in commands:
-        presents(command, title=_title, done=report, refusal=refusal, needs_proof=True)
+        register_change_command(
+            command, title=_title, done=report_account_change, refusal=account_error_message, needs_proof=True
+        )
 
 
-value_kind("account_label", lambda _read, code: _LABELS[code])
+register_value_kind("account_label", lambda _read, code: _LABELS[code])
 _register_presentation(SetAccountClosed, ResetSecondFactor, UnlinkIdentity, IssueSignInSlip)

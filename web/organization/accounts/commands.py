@@ -18,7 +18,7 @@ from web.organization.accounts import identities, owner_notifications, service
 from web.organization.accounts.account_log import MAX_REASON_LENGTH, AccountActionKind, log_account_action
 from web.organization.accounts.address_changes import account_settings
 from web.organization.accounts.credentials import two_factor
-from web.organization.accounts.invites.invitations import Admission, issue_links
+from web.organization.accounts.invites.invitations import IssuedLink, issue_links
 from web.organization.accounts.models import Account
 from workflows.core.errors import DomainError
 from workflows.notifications.kinds import AccountChangeKind
@@ -91,7 +91,11 @@ class SetAccountClosed(AccountCommand[None]):
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
         before = "open" if self.row(uow.session).disabled_at is None else "closed"
-        return [_row("account", before, "closed"), _signed_out()] if self.closed else [_row("account", before, "open")]
+        return (
+            [_difference("account", before, "closed"), _signed_out()]
+            if self.closed
+            else [_difference("account", before, "open")]
+        )
 
     @override
     def apply(self, uow: UnitOfWork, /) -> None:
@@ -115,7 +119,7 @@ class ResetSecondFactor(AccountCommand[None]):
 
     @override
     def differences(self, _uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
-        return [_row("second_factor", "set_up", "removed"), _signed_out()]
+        return [_difference("second_factor", "set_up", "removed"), _signed_out()]
 
     @override
     def apply(self, uow: UnitOfWork, /) -> None:
@@ -160,7 +164,7 @@ class UnlinkIdentity(AccountCommand[None]):
 
 
 @dataclass(frozen=True)
-class IssueSignInSlip(AccountCommand[Admission]):
+class IssueSignInSlip(AccountCommand[IssuedLink]):
     """Create a sign-in link for printing. It needs approval if the account is in use."""
 
     kind: ClassVar[str] = "issue_sign_in_slip"
@@ -179,11 +183,11 @@ class IssueSignInSlip(AccountCommand[Admission]):
     def differences(self, _uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
         return [
             ApprovalDifference(_label("slip"), (), _label("slip_effect")),
-            _row("earlier_links", "valid", "revoked"),
+            _difference("earlier_links", "valid", "revoked"),
         ]
 
     @override
-    def apply(self, uow: UnitOfWork, /) -> Admission:
+    def apply(self, uow: UnitOfWork, /) -> IssuedLink:
         enforce_two_person_rule(uow.session, uow.actor, *self.actions(uow))
         account = self.row(uow.session)
         settings = account_settings(uow.session)
@@ -208,9 +212,9 @@ def _label(code: str) -> tuple[CodedValue]:
     return (CodedValue("account_label", code),)
 
 
-def _row(subject: str, before: str, after: str) -> ApprovalDifference:
+def _difference(subject: str, before: str, after: str) -> ApprovalDifference:
     return ApprovalDifference(_label(subject), _label(before), _label(after))
 
 
 def _signed_out() -> ApprovalDifference:
-    return _row("sessions", "valid", "revoked")
+    return _difference("sessions", "valid", "revoked")

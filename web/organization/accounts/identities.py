@@ -15,10 +15,10 @@ from sqlalchemy.orm import Session
 from web.core.config.settings import Settings
 from web.organization.accounts.credentials.one_time_links import Purpose
 from web.organization.accounts.credentials.sessions import EndReason, end_all_sessions
-from web.organization.accounts.credentials.subject_hashes import stored_forms
+from web.organization.accounts.credentials.subject_hashes import stored_subject_forms
 from web.organization.accounts.models import Account, Identity
 from web.organization.accounts.service import create_account
-from web.organization.accounts.sign_in_names import has_not_left, new_names
+from web.organization.accounts.sign_in_names import has_not_left, new_account_numbers
 from workflows.organization.models import Person
 from workflows.organization.safeguards.last_administrator import record_loss_of_sign_in
 
@@ -29,16 +29,16 @@ class Visitor:
 
     issuer: str
     subject: str = field(repr=False)  # may be a citizen number
-    shown: str = ""
+    display_name: str = ""
     email: str = ""  # only where the provider states that it has verified it
-    has_second_step: bool = False  # whether the provider checked a second factor and is trusted to do so
+    has_second_factor: bool = False  # whether the provider checked a second factor and is trusted to do so
     # the time from authentication to the token's issue; None if not reported
-    proven_ago: dt.timedelta | None = None
+    authenticated_ago: dt.timedelta | None = None
 
 
 def account_of(session: Session, visitor: Visitor, settings: Settings, *, now: dt.datetime) -> Account | None:
     """Return the account that a visitor's work account is linked to, even if closed, and record the use."""
-    subject_forms = stored_forms(session, settings, visitor.issuer, visitor.subject)
+    subject_forms = stored_subject_forms(session, settings, visitor.issuer, visitor.subject)
     query = select(Identity).where(Identity.subject.in_(subject_forms), Identity.issuer == visitor.issuer)
     identity = min(
         session.scalars(query.with_for_update()),
@@ -48,7 +48,7 @@ def account_of(session: Session, visitor: Visitor, settings: Settings, *, now: d
     if identity is None:
         return None
     identity.subject = subject_forms[0]
-    identity.shown = visitor.shown
+    identity.shown = visitor.display_name
     identity.used_at = now
     return session.get_one(Account, identity.account_id)
 
@@ -67,7 +67,7 @@ def link_account_by_email(
         return None
     account = session.scalars(select(Account).where(Account.person_id == persons[0])).one_or_none()
     if account is None:
-        (name,) = new_names(session, 1)
+        (name,) = new_account_numbers(session, 1)
         account = create_account(session, person_id=persons[0], login=name, password_hash=None, now=now)
     elif not account.is_open(now) or any(
         identity.issuer == visitor.issuer for identity in linked_identities(session, account)
@@ -92,8 +92,8 @@ def link_identity(
         Identity(
             account_id=account.id,
             issuer=visitor.issuer,
-            subject=stored_forms(session, settings, visitor.issuer, visitor.subject)[0],
-            shown=visitor.shown,
+            subject=stored_subject_forms(session, settings, visitor.issuer, visitor.subject)[0],
+            shown=visitor.display_name,
             linked_at=now,
             used_at=now,
         )

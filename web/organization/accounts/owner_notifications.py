@@ -15,11 +15,11 @@ from web.organization.accounts.models import Account
 from web.organization.accounts.unattended_tasks import notify_of_unattended_tasks
 from workflows.notifications.kinds import AccountChangeKind, MessageKind
 from workflows.notifications.messages import Notice, notify
-from workflows.organization.approvals.change_queries import approver_of
+from workflows.organization.approvals.change_queries import approver_of_running_change
 from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 
 
-def owners_among(session: Session, persons: Collection[str]) -> set[str]:
+def people_using_accounts(session: Session, persons: Collection[str]) -> set[str]:
     """Return the given people who have started to use an account, even if it is currently closed."""
     return set(session.scalars(select(Account.person_id).where(Account.person_id.in_(persons), Account.has_begun)))
 
@@ -30,7 +30,8 @@ def log_and_notify_owners(
     """Log an action on these people's accounts, and notify the owners immediately."""
     log_account_action(uow, persons, kind, by=by, reason=reason)
     actor_id, approver = (
-        "" if person_id == SYSTEM.id else person_id for person_id in (by, approver_of(uow.session) or uow.actor.id)
+        "" if person_id == SYSTEM.id else person_id
+        for person_id in (by, approver_of_running_change(uow.session) or uow.actor.id)
     )
     facts = {"what": str(kind), "by": actor_id, "approved_by": approver, "as": "concerned", "reason": reason}
     # `WAY_IN` is the kind of message about changed access to an account.
@@ -51,7 +52,7 @@ def report_account_action(uow: UnitOfWork, account: Account, kind: AccountChange
 
 def report_email_changes(uow: UnitOfWork, persons: Collection[str], *, by: str) -> None:
     """Log who changed these people's email addresses, even if they have no account, and notify account owners."""
-    owners = owners_among(uow.session, persons)
+    owners = people_using_accounts(uow.session, persons)
     log_and_notify_owners(uow, owners, AccountChangeKind.ADDRESS, by=by)
     log_account_action(uow, set(persons) - owners, AccountActionKind.READDRESSED, by=by)
 

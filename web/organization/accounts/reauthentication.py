@@ -19,12 +19,12 @@ from engine import SYSTEM, UnitOfWork
 from web.core.composition import composition, reading, transact
 from web.core.encryption import SealBroken, current_cipher
 from web.core.http.preferences import safe_page_url
-from web.core.http.submitted_forms import PROOF, TRANSIENT_FIELDS, sent_from
-from web.core.runtime.cpu_slots import computing
+from web.core.http.submitted_forms import PROOF, TRANSIENT_FIELDS, form_source_url
+from web.core.runtime.cpu_slots import heavy_computation
 from web.organization.accounts import browser_session, identities, service
 from web.organization.accounts.credentials import lockout, sessions, two_factor
-from web.organization.accounts.credentials.lockout import minutes_of
-from web.organization.accounts.credentials.password_hashing import is_password
+from web.organization.accounts.credentials.lockout import wait_in_minutes
+from web.organization.accounts.credentials.password_hashing import matches_password_hash
 from web.organization.accounts.security_log import log_security_event, log_security_warning
 
 View = TypeVar("View", bound=Callable[..., Any])
@@ -41,14 +41,14 @@ def requires_reauthentication(view: View) -> View:
             return redirect(url_for("own_password.confirm", next=_return_url()), code=303)
         if PROOF not in request.form:
             return confirm_page("", _return_url(), resubmits_form=True)
-        if problem := prove(request.form[PROOF]):
+        if problem := confirm_identity(request.form[PROOF]):
             return confirm_page(problem, _return_url(), resubmits_form=True), 422
         return view(*arguments, **keywords)
 
     return guarded  # type: ignore[return-value]  # the same signature
 
 
-def prove(typed: str) -> str:
+def confirm_identity(typed: str) -> str:
     """Check the code, or the password if there is no second factor, and mark the session as confirmed.
 
     Return an error message, or an empty string on success.
@@ -108,7 +108,7 @@ def check(*, password: str, code: str = "") -> str:
     """
     person = current_user
     buckets = lockout.confirm_buckets(person.account_id, settings=composition().settings)
-    wait = transact(lambda uow: lockout.charge(uow.session, buckets, uow.now), actor=SYSTEM)
+    wait = transact(lambda uow: lockout.count_attempt(uow.session, buckets, uow.now), actor=SYSTEM)
     if wait is not None:
         log_security_warning("confirmation_throttled", account=person.account_id, session=person.session_id)
         return lockout_message(wait)
@@ -116,7 +116,7 @@ def check(*, password: str, code: str = "") -> str:
     if problem:
         log_security_warning("confirmation_failed", account=person.account_id, session=person.session_id)
         return problem
-    transact(lambda uow: lockout.refund(uow.session, buckets), actor=SYSTEM)
+    transact(lambda uow: lockout.refund_attempt(uow.session, buckets), actor=SYSTEM)
     log_security_event("confirmed", account=person.account_id, session=person.session_id)
     return ""
 
@@ -127,7 +127,7 @@ def lockout_message(wait: dt.timedelta) -> str:
         ngettext(
             "There were too many attempts. Try again in %(num)d minute.",
             "There were too many attempts. Try again in %(num)d minutes.",
-            minutes_of(wait),
+            wait_in_minutes(wait),
         )
     )
 
@@ -137,8 +137,8 @@ def is_present_password(password: str) -> bool:
     with reading() as read:
         account = service.get_account(read.session, current_user.account_id)
         stored = account.password_hash if account is not None else None
-    with computing():
-        return is_password(stored, password)
+    with heavy_computation():
+        return matches_password_hash(stored, password)
 
 
 def renew_confirmed() -> str:
@@ -155,7 +155,7 @@ def _return_url() -> str:
     """Return the user's current page: the requested one, or the one that sent the form."""
     if request.method == "GET":
         return request.full_path.rstrip("?")
-    return safe_page_url(sent_from(), url_for("own_sessions.show"))
+    return safe_page_url(form_source_url(), url_for("own_sessions.show"))
 
 
 def _check_password(password: str) -> str:

@@ -107,7 +107,7 @@ def address_of_person(session: Session, person_id: str) -> str:
     return session.scalar(select(Person.email).where(Person.id == person_id)) or ""
 
 
-def new_names(session: Session, count: int) -> Sequence[str]:
+def new_account_numbers(session: Session, count: int) -> Sequence[str]:
     """Return random six-digit numbers that no account has as its name."""
     names: dict[str, None] = {}
     while len(names) < count:

@@ -17,10 +17,10 @@ from workflows.notifications.new_tasks.unassignable import (
     is_before_any_plan,
     may_be_answered_on_paper,
     notify_locked_out_tasks,
-    persons_of,
+    people_named_by_task,
 )
 from workflows.organization.directory.vacancies import filter_existing_positions
-from workflows.organization.positions.capacities import active_among, capacities_of, holders_of_any
+from workflows.organization.positions.capacities import capacities_of, filter_active_people, holders_of_any
 
 if TYPE_CHECKING:
     import datetime as dt
@@ -39,14 +39,16 @@ class UnattendedTask:
     groups: tuple[str, ...]
     since: dt.datetime
     instance_id: str
-    exists: bool  # whether the organisation has such a position
+    position_exists: bool  # whether the organisation has such a position
     is_vacant: bool
     account: int | None  # a holder's account that is closed or has an unused invitation
     persons: tuple[str, ...] = ()  # the assignee or the only named candidates, who cannot sign in
 
 
-def find_unattended_tasks(read: UnitOfWork, *, demo: bool, besides: Collection[str] = ()) -> list[UnattendedTask]:
-    """Return the unattended tasks, oldest first, except those whose ids are in `besides`.
+def find_unattended_tasks(
+    read: UnitOfWork, *, demo: bool, excluded_task_ids: Collection[str] = ()
+) -> list[UnattendedTask]:
+    """Return the unattended tasks, oldest first, except those whose ids are in `excluded_task_ids`.
 
     A vacant national body does not concern a province until its plan waits there and so cannot proceed.
     """
@@ -54,7 +56,7 @@ def find_unattended_tasks(read: UnitOfWork, *, demo: bool, besides: Collection[s
     filters = [TaskFilter(without_candidates=True)]
     after = ""
     while groups := read.tasks.waiting_groups(limit=BATCH_SIZE, after=after):
-        uncovered_positions = set(groups) - _PositionCoverage(read, groups, demo=demo).reached
+        uncovered_positions = set(groups) - _PositionCoverage(read, groups, demo=demo).with_active_holder
         if uncovered_positions:
             filters.append(TaskFilter(candidate_groups=uncovered_positions, unassigned=True))
         after = groups[-1]
@@ -65,7 +67,9 @@ def find_unattended_tasks(read: UnitOfWork, *, demo: bool, besides: Collection[s
         after = persons[-1]
     for tasks in (page for task_filter in filters for page in _task_batches(read, task_filter)):
         by_id |= {
-            task.task_id: task for task in _unattended_among(read, tasks, demo=demo) if task.task_id not in besides
+            task.task_id: task
+            for task in _unattended_among(read, tasks, demo=demo)
+            if task.task_id not in excluded_task_ids
         }
     return sorted(by_id.values(), key=lambda task: (task.since, int(task.task_id)))
 
@@ -80,7 +84,7 @@ def notify_of_unattended_tasks(uow: UnitOfWork, person: str, *, demo: bool) -> N
     """Notify the people who can appoint staff of the tasks that closing a person's account left unattended."""
     positions = {capacity.position for capacity in capacities_of(uow.session, person, uow.now)}
     filters = [TaskFilter(assignee=person), TaskFilter(candidate_user=person, unassigned=True)]
-    if uncovered_positions := positions - _PositionCoverage(uow, positions, demo=demo).reached:
+    if uncovered_positions := positions - _PositionCoverage(uow, positions, demo=demo).with_active_holder:
         filters.append(TaskFilter(candidate_groups=uncovered_positions, unassigned=True))
     for tasks in (page for task_filter in filters for page in _task_batches(uow, task_filter)):
         unattended_ids = {task.task_id for task in _unattended_among(uow, tasks, demo=demo)}
@@ -89,7 +93,7 @@ def notify_of_unattended_tasks(uow: UnitOfWork, person: str, *, demo: bool) -> N
 
 def _active_users_among(read: UnitOfWork, persons: Collection[str], *, demo: bool) -> set[str]:
     """Return the given people who have not left and can sign in."""
-    active = active_among(read.session, persons, read.now)
+    active = filter_active_people(read.session, persons, read.now)
     return (
         set(read.session.scalars(can_sign_in_query(demo=demo).where(Account.person_id.in_(active))))
         if active
@@ -105,8 +109,8 @@ class _PositionCoverage:
         belongs_to_holder = Account.person_id.in_({holder.person for holder in holders})
         active_users = set(read.session.scalars(can_sign_in_query(demo=demo).where(belongs_to_holder)))
         accounts = dict(read.session.execute(select(Account.person_id, Account.id).where(belongs_to_holder)).all())
-        self.held = {holder.position for holder in holders}
-        self.reached = {holder.position for holder in holders if holder.person in active_users}
+        self.with_holder = {holder.position for holder in holders}
+        self.with_active_holder = {holder.position for holder in holders if holder.person in active_users}
         self.accounts = {holder.position: accounts[holder.person] for holder in holders if holder.person in accounts}
 
 
@@ -121,25 +125,31 @@ def _unattended_among(read: UnitOfWork, tasks: Sequence[Task], *, demo: bool) ->
     candidate_groups = {group for task in tasks for group in task.candidate_groups}
     coverage = _PositionCoverage(read, candidate_groups, demo=demo)
     known_positions = filter_existing_positions(read.session, candidate_groups)
-    active_users = _active_users_among(read, {person for task in tasks for person in persons_of(task)}, demo=demo)
+    active_users = _active_users_among(
+        read, {person for task in tasks for person in people_named_by_task(task)}, demo=demo
+    )
     for task in tasks:
         groups = tuple(task.candidate_groups)
-        is_vacant = coverage.held.isdisjoint(groups)
-        by_position = not task.assignee and not coverage.reached.isdisjoint(groups)
-        if by_position or not active_users.isdisjoint(persons_of(task)) or (is_vacant and is_before_any_plan(task)):
+        is_vacant = coverage.with_holder.isdisjoint(groups)
+        by_position = not task.assignee and not coverage.with_active_holder.isdisjoint(groups)
+        if (
+            by_position
+            or not active_users.isdisjoint(people_named_by_task(task))
+            or (is_vacant and is_before_any_plan(task))
+        ):
             continue
         account = next((coverage.accounts[group] for group in groups if group in coverage.accounts), None)
         if account is None and may_be_answered_on_paper(read.session, task):
             continue
         exists = not known_positions.isdisjoint(groups)
-        persons = persons_of(task) if task.assignee or not groups else ()
+        persons = people_named_by_task(task) if task.assignee or not groups else ()
         yield UnattendedTask(
             task_id=task.id,
             name=task.name,
             groups=groups,
             since=task.created_at,
             instance_id=task.instance_id,
-            exists=exists,
+            position_exists=exists,
             is_vacant=is_vacant,
             account=account,
             persons=persons,

@@ -18,7 +18,7 @@ from web.core.permissions.access_terms import (
     Route,
     line,
     page_lines,
-    under,
+    under_heading,
 )
 
 _READERS: Final = PROVINCE | OVERSEERS
@@ -34,7 +34,7 @@ def _lines(allowed: frozenset[str]) -> tuple[AccessLine, ...]:
     return (known, line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN))
 
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "plans",
     Route("GET", "confirmations.index", _l("Paper records awaiting confirmation"), page_lines(SIGNED_IN)),
     Route("GET", "confirmations.show", _l("Read a paper record"), _lines(_READERS)),

@@ -130,7 +130,7 @@ def _page(number: int, *, problem: str = "", conflict: str = "") -> str:
         )
         command = command_of(approval_request)
         # The version is read first, so that it is never newer than the values on the page.
-        version = requests.version_of(read, command) if waits else ""
+        version = requests.hash_of_replaced_values(read, command) if waits else ""
         return render_template(
             "approvals/show.html",
             asked=approval_request,

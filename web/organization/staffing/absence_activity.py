@@ -12,15 +12,15 @@ from flask_login import current_user
 
 from web.core.composition import Reading, composition, directory
 from web.core.display.acting_orders import acting_order_description
-from web.core.permissions.visibility import opens_task
+from web.core.permissions.visibility import may_open_task
 from web.core.task_panels.registry import TaskSubject
 from workflows.organization.delegation.absences import orders_for_absences
-from workflows.organization.directory.staff import terms_of
+from workflows.organization.directory.staff import terms_of_person
 from workflows.organization.models import Absence, ActingOrder
 from workflows.organization.positions.capacities import split_capacity
 from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.queries.acting_steps import DoneByOrder, done_by_order
-from workflows.plans.queries.letters import letter_of
+from workflows.plans.queries.acting_steps import DoneByOrder, list_substitute_steps
+from workflows.plans.queries.letters import letter_number_of_task
 
 MAX_STEPS_SHOWN: Final = 20
 _NEVER: Final = dt.datetime.max.replace(tzinfo=dt.UTC)
@@ -34,11 +34,11 @@ class DoneStep:
     actor_name: str
     subject: TaskSubject | None
     document_names: Sequence[str]
-    opens: bool  # whether the reader may open the step's task
+    may_open: bool  # whether the reader may open the step's task
 
 
 @dataclass(frozen=True, slots=True)
-class DoneMeanwhile:
+class SubstituteActivity:
     """The latest steps that were done in one position."""
 
     position: str
@@ -47,9 +47,9 @@ class DoneMeanwhile:
     has_more: bool
 
 
-def done_meanwhile(
+def substitute_activities(
     read: Reading, person: str, absences: Sequence[Absence], orders: Sequence[ActingOrder]
-) -> list[DoneMeanwhile]:
+) -> list[SubstituteActivity]:
     """Return the steps that others did for a person, grouped by position.
 
     A position without any steps is included if one of these absences or orders has begun for it.
@@ -58,12 +58,14 @@ def done_meanwhile(
     covered_positions = {
         order.position for order in all_orders if order.valid_from <= read.now and order.valid_to != order.valid_from
     }
-    terms = terms_of(read.session, person)[0]
+    terms = terms_of_person(read.session, person)[0]
     appointments = {term.position: term for term in terms if term.valid_from <= read.now < (term.valid_to or _NEVER)}
     titles = directory().group_titles(read.session, appointments)
     activities = []
     for position, title in sorted(titles.items()):
-        steps = done_by_order(read.session, position, limit=MAX_STEPS_SHOWN + 1, skip=0, holder=appointments[position])
+        steps = list_substitute_steps(
+            read.session, position, limit=MAX_STEPS_SHOWN + 1, skip=0, holder=appointments[position]
+        )
         if not steps and position not in covered_positions:
             continue
         names = directory().names_then(read.session, [step.actor for step in steps])
@@ -74,11 +76,11 @@ def done_meanwhile(
                 actor_name=names.at(step.actor, step.at),
                 subject=subjects.get(step.business_key),
                 document_names=_document_references(read, step),
-                opens=opens_task(read, current_user, step.task_id),
+                may_open=may_open_task(read, current_user, step.task_id),
             )
             for step in steps[:MAX_STEPS_SHOWN]
         ]
-        activities.append(DoneMeanwhile(position, title, done_steps, len(steps) > MAX_STEPS_SHOWN))
+        activities.append(SubstituteActivity(position, title, done_steps, len(steps) > MAX_STEPS_SHOWN))
     return activities
 
 
@@ -88,7 +90,7 @@ def _document_references(read: Reading, step: DoneByOrder) -> list[str]:
     references = []
     if edition := editions_for_task(read.session, task).get(step.business_key):
         references.append(_("Edition %(number)s", number=edition))
-    if letter := letter_of(read, task):
+    if letter := letter_number_of_task(read, task):
         references.append(_("letter no. %(number)s", number=letter))
     if order is not None:
         references.append(acting_order_description(read.session.get_one(ActingOrder, order)))

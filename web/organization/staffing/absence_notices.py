@@ -14,7 +14,7 @@ from web.core.text.formatting import period
 from web.organization.staffing.substitutes import describe_acting_order
 from workflows.organization.delegation.absences import absences_of, orders_for_absences, positions_held_by
 from workflows.organization.models import Absence
-from workflows.plans.queries.acting_steps import done_by_order
+from workflows.plans.queries.acting_steps import list_substitute_steps
 
 _RECENT: Final = dt.timedelta(days=14)
 
@@ -24,7 +24,7 @@ class AbsenceNotice:
     """The notice about a current or recently ended absence."""
 
     substitute_description: str  # empty once the absence is over
-    has_done: bool  # whether somebody completed a task in the person's place
+    has_substitute_work: bool  # whether somebody completed a task in the person's place
 
 
 def absence_notice_for(read: Reading, person: str) -> AbsenceNotice | None:
@@ -34,7 +34,7 @@ def absence_notice_for(read: Reading, person: str) -> AbsenceNotice | None:
         return None
     since = min(absence.valid_from for absence in absences)
     latest_steps = (
-        done_by_order(read.session, position, limit=1, skip=0)
+        list_substitute_steps(read.session, position, limit=1, skip=0)
         for position in positions_held_by(read.session, person, read.now)
     )
     has_done = any(step.at >= since for steps in latest_steps for step in steps)
@@ -42,7 +42,7 @@ def absence_notice_for(read: Reading, person: str) -> AbsenceNotice | None:
     if not current and not has_done:
         return None
     return AbsenceNotice(
-        substitute_description=describe_substitute(read, current) if current else "", has_done=has_done
+        substitute_description=describe_substitute(read, current) if current else "", has_substitute_work=has_done
     )
 
 

@@ -23,7 +23,7 @@ from web.core.composition import Reading, directory, reading, transact
 from web.core.display.acting_orders import cover_gap_message_for_absentee
 from web.core.forms.page_forms import (
     ISSUED_DATE_LIMITS,
-    years_away,
+    limit_years_from_today,
 )
 from web.core.forms.people_picker import People, holders_of
 from web.core.permissions.route_guards import signed_in
@@ -34,11 +34,11 @@ from web.core.record_forms import (
     Search,
     Text,
 )
-from web.core.task_forms.date_limits import YEAR
+from web.core.task_forms.date_limits import DAYS_PER_YEAR
 from web.core.text.formatting import bangkok_date
-from web.organization.staffing.absence_activity import done_meanwhile
+from web.organization.staffing.absence_activity import substitute_activities
 from web.organization.staffing.absence_notices import describe_substitute, recent_absences
-from web.organization.staffing.barred_signers import barred_choices, barred_signer_warnings
+from web.organization.staffing.barred_signers import barred_signer_warnings, warnings_about_eligible_substitutes
 from web.organization.staffing.forms import MAX_REASON_LENGTH, conflicting_order_message, eligibility_end_message
 from web.organization.staffing.permissions import may_staff
 from web.organization.staffing.substitutes import describe_acting_order
@@ -61,7 +61,7 @@ from workflows.organization.errors import AbsenceRefused, OrderRefused, PeriodRe
 from workflows.organization.models import Absence
 from workflows.organization.positions.dates import end_of_day, last_day, start_of_day
 from workflows.organization.positions.substitutes import eligible_now_or_later
-from workflows.organization.positions.term_history import cut_of
+from workflows.organization.positions.term_history import find_term_cut
 from workflows.organization.roles import role_of, split_group
 
 # The form field at which to show each `why` code of a refused absence.
@@ -87,13 +87,16 @@ class AbsenceForm(Form):
     start = Day(
         _l("First day"),
         within={
-            "earliest": [years_away(-60), years_away(-1, ask=True)],
-            "latest": [years_away(10), years_away(1, ask=True)],
+            "earliest": [limit_years_from_today(-60), limit_years_from_today(-1, ask=True)],
+            "latest": [limit_years_from_today(10), limit_years_from_today(1, ask=True)],
         },
     )
     end = Day(
         _l("Last day"),
-        within={"earliest": "=start", "latest": [years_away(10), {"day": "=start", "days": YEAR, "ask": True}]},
+        within={
+            "earliest": "=start",
+            "latest": [limit_years_from_today(10), {"day": "=start", "days": DAYS_PER_YEAR, "ask": True}],
+        },
     )
     substitute = Search(
         _l("Substitute"),
@@ -122,7 +125,9 @@ class AbsenceForm(Form):
     def people(self, read: Reading, /) -> People:
         person_id = current_user.person_id
         return holders_of(
-            read, eligible_now_or_later(read.session, self.held, read.now, without=[person_id]), without=[person_id]
+            read,
+            eligible_now_or_later(read.session, self.held, read.now, unavailable_people=[person_id]),
+            without=[person_id],
         )
 
     @override
@@ -219,7 +224,7 @@ def back(absence_id: int) -> Response:
         person_id = current_user.person_id
         absences = absences_of(session, person_id)
         ending = next((absence for absence in absences if absence.id == absence_id), None) or abort(404)
-        shortened = [absence for absence in absences if cut_of(session, absence) is not None]
+        shortened = [absence for absence in absences if find_term_cut(session, absence) is not None]
         if ending.valid_to is not None and ending.valid_to <= now and ending not in shortened:
             abort(409)
         earlier = [absence for absence in shortened if absence.valid_from <= now] if ending.valid_from <= now else []
@@ -292,7 +297,7 @@ def _page(read: Reading, form: AbsenceForm) -> str:
         if (days := first_uncovered_period(read.session, absence, read.now))
     }
     planned = _planned_ends(read, absences)
-    activities = done_meanwhile(read, person_id, absences, orders)
+    activities = substitute_activities(read, person_id, absences, orders)
     absence_orders = orders_for_absences(read.session, [absence.id for absence in absences])
     return render_template(
         "staffing/away.html",
@@ -311,14 +316,14 @@ def _page(read: Reading, form: AbsenceForm) -> str:
             (order, describe_acting_order(read, order), may_staff(read, order.position, delegating=True))
             for order in orders
         ],
-        barred=barred_choices(read, positions, without=[person_id]),
+        barred=warnings_about_eligible_substitutes(read, positions, unavailable_people=[person_id]),
         replaced=_absence_to_replace(read),
     )
 
 
 def _heads_office(positions: Sequence[str]) -> bool:
     """Return whether these positions include the head of an office, whose substitute needs an acting order."""
-    return any(role_of(split_group(position)[0]).sole for position in positions)
+    return any(role_of(split_group(position)[0]).has_single_holder for position in positions)
 
 
 def _refusal(reason: str) -> str:

@@ -25,24 +25,24 @@ from web.core.permissions.access_terms import (
     Route,
     line,
     page_lines,
-    under,
+    under_heading,
 )
 
 _HEADS: Final = ADMINISTRATORS | {"governor", "province_office_head"}
-_NO_OFFICE: Final = AccessLine(
+_UNKNOWN_OFFICE_LINE: Final = AccessLine(
     AccessTarget.UNKNOWN, {ExpectedResponse.UNKNOWN: ADMINISTRATORS}, ExpectedResponse.FORBIDDEN
 )
-_STAFFED: Final = (line(AccessTarget.KNOWN, _HEADS, ExpectedResponse.FORBIDDEN), _NO_OFFICE)
-_NONE_TO_READ: Final = AccessLine(
+_HEADS_ONLY_LINES: Final = (line(AccessTarget.KNOWN, _HEADS, ExpectedResponse.FORBIDDEN), _UNKNOWN_OFFICE_LINE)
+_UNKNOWN_RECORD_LINE: Final = AccessLine(
     AccessTarget.UNKNOWN, {ExpectedResponse.UNKNOWN: OVERSEERS}, ExpectedResponse.FORBIDDEN
 )
-_STAFFED_CHECKED: Final = (
+_HEADS_ONLY_CHECKED_LINES: Final = (
     line(AccessTarget.KNOWN, _HEADS, ExpectedResponse.FORBIDDEN, answer=ExpectedResponse.CHECKED),
-    _NO_OFFICE,
+    _UNKNOWN_OFFICE_LINE,
 )
 
 ROUTES: Final = (
-    *under(
+    *under_heading(
         "account",
         Route("GET", "staffing.away", _l("Your absences and substitutes"), page_lines(SIGNED_IN)),
         Route("POST", "staffing.go", _l("Name a substitute for an absence"), CHECKED_LINES),
@@ -66,7 +66,7 @@ ROUTES: Final = (
         ),
         Route("GET", "staffing.index", _l("The positions of your office"), page_lines(SIGNED_IN)),
     ),
-    *under(
+    *under_heading(
         "administration",
         Route(
             "GET",
@@ -74,31 +74,33 @@ ROUTES: Final = (
             _l("Who holds a position and acts in it"),
             (
                 line(AccessTarget.KNOWN, _HEADS | AUDITORS | PLANNERS, ExpectedResponse.FORBIDDEN),
-                _NONE_TO_READ,
+                _UNKNOWN_RECORD_LINE,
             ),
         ),
-        Route("POST", "staffing.change", _l("Appoint somebody, or let somebody act by order"), _STAFFED),
+        Route("POST", "staffing.change", _l("Appoint somebody, or let somebody act by order"), _HEADS_ONLY_LINES),
         Route("GET", "staffing.offices", _l("The office you head"), page_lines(SIGNED_IN)),
-        Route("GET", "staffing.office", _l("An office with its people"), _STAFFED),
-        Route("POST", "staffing.change_office", _l("Correct an office, or close it"), _STAFFED),
-        Route("GET", "staffing.new_office", _l("The form for a new office"), _STAFFED),
-        Route("POST", "staffing.create_office", _l("Add an office"), _STAFFED),
-        Route("GET", "staffing.new_member", _l("The form for a new staff member"), _STAFFED),
-        Route("POST", "staffing.add_member", _l("Add a staff member to an office"), _STAFFED),
+        Route("GET", "staffing.office", _l("An office with its people"), _HEADS_ONLY_LINES),
+        Route("POST", "staffing.change_office", _l("Correct an office, or close it"), _HEADS_ONLY_LINES),
+        Route("GET", "staffing.new_office", _l("The form for a new office"), _HEADS_ONLY_LINES),
+        Route("POST", "staffing.create_office", _l("Add an office"), _HEADS_ONLY_LINES),
+        Route("GET", "staffing.new_member", _l("The form for a new staff member"), _HEADS_ONLY_LINES),
+        Route("POST", "staffing.add_member", _l("Add a staff member to an office"), _HEADS_ONLY_LINES),
         Route(
             "GET",
             "staffing.person",
             _l("A person with every position"),
             (
                 line(AccessTarget.KNOWN, _HEADS | AUDITORS, ExpectedResponse.FORBIDDEN),
-                _NONE_TO_READ,
+                _UNKNOWN_RECORD_LINE,
             ),
         ),
-        Route("POST", "staffing.change_person", _l("Edit a person, or record a transfer or departure"), _STAFFED),
-        Route("GET", "staffing.people", _l("Search for a person"), _STAFFED),
-        Route("POST", "staffing.found_people", _l("People search results"), _STAFFED),
-        Route("GET", "staffing.successor", _l("The form for a successor"), _STAFFED),
-        Route("POST", "staffing.follow", _l("Name a position's successor"), _STAFFED),
+        Route(
+            "POST", "staffing.change_person", _l("Edit a person, or record a transfer or departure"), _HEADS_ONLY_LINES
+        ),
+        Route("GET", "staffing.people", _l("Search for a person"), _HEADS_ONLY_LINES),
+        Route("POST", "staffing.found_people", _l("People search results"), _HEADS_ONLY_LINES),
+        Route("GET", "staffing.successor", _l("The form for a successor"), _HEADS_ONLY_LINES),
+        Route("POST", "staffing.follow", _l("Name a position's successor"), _HEADS_ONLY_LINES),
         Route(
             "GET",
             "staffing.vacant",
@@ -112,10 +114,10 @@ ROUTES: Final = (
                 ),
             ),
         ),
-        Route("GET", "staffing.list_form", _l("The form for a staff list of a province"), _STAFFED),
-        Route("POST", "staffing.list_submit", _l("Upload a staff list"), _STAFFED_CHECKED),
-        Route("GET", "staffing.list_show", _l("What a staff list would change, or has changed"), _STAFFED),
-        Route("POST", "staffing.list_change", _l("Review and import a staff list"), _STAFFED),
-        Route("GET", "staffing.list_returned", _l("Rows that were not imported"), _STAFFED),
+        Route("GET", "staffing.list_form", _l("The form for a staff list of a province"), _HEADS_ONLY_LINES),
+        Route("POST", "staffing.list_submit", _l("Upload a staff list"), _HEADS_ONLY_CHECKED_LINES),
+        Route("GET", "staffing.list_show", _l("What a staff list would change, or has changed"), _HEADS_ONLY_LINES),
+        Route("POST", "staffing.list_change", _l("Review and import a staff list"), _HEADS_ONLY_LINES),
+        Route("GET", "staffing.list_returned", _l("Rows that were not imported"), _HEADS_ONLY_LINES),
     ),
 )

@@ -9,7 +9,7 @@ from flask_babel import gettext as _
 from web.core.composition import Reading, directory
 from workflows.organization.positions.capacities import holders_of_any
 from workflows.organization.positions.substitutes import eligible_now_or_later
-from workflows.organization.safeguards.barred_signers import barred_among, includes_signer
+from workflows.organization.safeguards.barred_signers import find_barred_signers, includes_signer
 
 
 def barred_signer_warnings(read: Reading, positions: Collection[str], people: Collection[str]) -> list[str]:
@@ -17,7 +17,7 @@ def barred_signer_warnings(read: Reading, positions: Collection[str], people: Co
     barred = {
         person_and_plan
         for position in positions
-        for person_and_plan in barred_among(read.session, position, people).items()
+        for person_and_plan in find_barred_signers(read.session, position, people).items()
     }
     names = directory().names_of(read.session, {person for person, _plan in barred})
     return sorted(
@@ -26,9 +26,13 @@ def barred_signer_warnings(read: Reading, positions: Collection[str], people: Co
     )
 
 
-def barred_choices(read: Reading, positions: Collection[str], *, without: Collection[str]) -> list[str]:
+def warnings_about_eligible_substitutes(
+    read: Reading, positions: Collection[str], *, unavailable_people: Collection[str]
+) -> list[str]:
     """Return the warnings about barred signers for everybody who is eligible to substitute in these positions."""
     signing = [position for position in positions if includes_signer([position])]
-    eligible = eligible_now_or_later(read.session, signing, read.now, without=without) if signing else ()
+    eligible = (
+        eligible_now_or_later(read.session, signing, read.now, unavailable_people=unavailable_people) if signing else ()
+    )
     people = {holder.person for holder in holders_of_any(read.session, eligible, read.now) if holder.order is None}
-    return barred_signer_warnings(read, signing, people.difference(without))
+    return barred_signer_warnings(read, signing, people.difference(unavailable_people))

@@ -1,7 +1,7 @@
 """Describes the staffing commands on the approval pages, with their headings, differences and errors.
 
-A difference is one row of the approver's before-and-after table, and its cells hold coded values. `value_kind`
-registers how one kind of value becomes text, and `presents` registers the texts of a command. The rows of a staff
+A difference is one row of the approver's before-and-after table, and its cells hold coded values. `register_value_kind`
+registers how one kind of value becomes text, and `register_change_command` registers the texts of a command. The rows of a staff
 import are grouped, with ending terms and senior positions first.
 """
 
@@ -18,7 +18,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading
 from web.core.display.people import with_positions
-from web.core.forms.change_commands import RequestOverview, RequestSection, presents, value_kind
+from web.core.forms.change_commands import RequestOverview, RequestSection, register_change_command, register_value_kind
 from web.core.text import labels
 from web.core.text.areas import area_name
 from web.core.text.formatting import long_date, number
@@ -42,12 +42,12 @@ from workflows.organization.models import Unit
 from workflows.organization.positions.acting_orders import ActingKind
 from workflows.organization.positions.appointments import get_appointment
 from workflows.organization.positions.titles import acting_title, unit_name
-from workflows.organization.roles import DECIDING, split_group
+from workflows.organization.roles import DECIDING_ROLES, split_group
 from workflows.organization.staff_import.applying import ListChanged
 from workflows.organization.staffing.appointments import AddMember, AppointPerson, IssueActingOrder, NameSuccessor
 from workflows.organization.staffing.conflicts import ChangedMeanwhile
 from workflows.organization.staffing.people import CorrectPerson, RecordDeparture, UndoDeparture
-from workflows.organization.staffing.preview import Cell, StaffingCommand, label
+from workflows.organization.staffing.preview import Cell, StaffingCommand, staff_label
 from workflows.organization.staffing.term_commands import (
     AppointmentCommand,
     CloseOffice,
@@ -64,8 +64,8 @@ _CHANGES: Final = RequestSection(_l("Other changes to existing records"))
 _OFFICES: Final = RequestSection(_l("Offices added"), routine=True)
 _APPOINTMENTS: Final = RequestSection(_l("Other appointments"), routine=True)
 _NAMESAKES: Final = RequestSection(_l("New people who share a name"))
-_SENIOR_ROLES: Final = DECIDING | {"deputy_governor", "province_office_head"}
-_NEW_PERSON: Final = label("new_person")
+_SENIOR_ROLES: Final = DECIDING_ROLES | {"deputy_governor", "province_office_head"}
+_NEW_PERSON: Final = staff_label("new_person")
 
 C = TypeVar("C", bound=StaffingCommand[Any])
 
@@ -124,11 +124,11 @@ def _section_of(row: ApprovalDifference) -> RequestSection:
         return _SENIOR
     if row.before or any(value.kind == "person_with_positions" for value in row.item):
         return _CHANGES
-    return {label("office"): _OFFICES, _NEW_PERSON: _NAMESAKES}.get(row.item[0], _APPOINTMENTS)
+    return {staff_label("office"): _OFFICES, _NEW_PERSON: _NAMESAKES}.get(row.item[0], _APPOINTMENTS)
 
 
 def _last_day(cell: Cell) -> dt.date:
-    if any(label(code) in cell for code in ("ends_now", "ends_with_term", "cancelled")):
+    if any(staff_label(code) in cell for code in ("ends_now", "ends_with_term", "cancelled")):
         return dt.date.min
     return next((dt.date.fromisoformat(value.code) for value in cell if value.kind == "last_day"), dt.date.max)
 
@@ -157,17 +157,21 @@ def _invited(_read: Reading, sector: str) -> str:
     return f"{invited}: {labels.label(labels.SECTORS, sector)}"
 
 
-value_kind("succeeds", _succeeds)
-value_kind("invited_sector", _invited)
-value_kind("staff_label", lambda _read, code: _LABELS[code])
-value_kind("office_kind", lambda _read, code: labels.label(labels.UNIT_KINDS, code))
-value_kind("first_day", lambda _read, code: _("First day: %(date)s", date=_day(code)))
-value_kind("last_day", lambda _read, code: _("Last day: %(date)s", date=_day(code)))
-value_kind("left_position", lambda read, code: _("Position being left: %(position)s", position=title_of(read, code)))
-value_kind("ending_order", lambda read, code: _("This order ends with it: %(order)s", order=name_of(read, code)))
-value_kind("person_with_positions", with_positions)
-value_kind("acting", _acting)
-value_kind("order", _order)
+register_value_kind("succeeds", _succeeds)
+register_value_kind("invited_sector", _invited)
+register_value_kind("staff_label", lambda _read, code: _LABELS[code])
+register_value_kind("office_kind", lambda _read, code: labels.label(labels.UNIT_KINDS, code))
+register_value_kind("first_day", lambda _read, code: _("First day: %(date)s", date=_day(code)))
+register_value_kind("last_day", lambda _read, code: _("Last day: %(date)s", date=_day(code)))
+register_value_kind(
+    "left_position", lambda read, code: _("Position being left: %(position)s", position=title_of(read, code))
+)
+register_value_kind(
+    "ending_order", lambda read, code: _("This order ends with it: %(order)s", order=name_of(read, code))
+)
+register_value_kind("person_with_positions", with_positions)
+register_value_kind("acting", _acting)
+register_value_kind("order", _order)
 
 
 def _appointment_title(read: Reading, command: AppointPerson | AddMember | NameSuccessor | TransferPerson) -> str:
@@ -227,7 +231,7 @@ def _refusal(error: DomainError) -> str:
 
 
 def _present(command: type[C], title: Callable[[Reading, C], str], done: Callable[[C, Any], None]) -> None:
-    presents(command, title=title, done=done, refusal=_refusal)
+    register_change_command(command, title=title, done=done, refusal=_refusal)
 
 
 _present(AppointPerson, _appointment_title, confirmations.appointed)
@@ -243,7 +247,7 @@ _present(CorrectPerson, _correction_title, confirmations.person_corrected)
 _present(RecordDeparture, _departure_title, confirmations.departure_recorded)
 _present(UndoDeparture, _departure_title, confirmations.departure_undone)
 _present(CloseOffice, _closing_title, confirmations.office_closed)
-presents(
+register_change_command(
     ImportStaffList,
     title=_import_title,
     overview=import_overview,

@@ -21,7 +21,7 @@ from web.core.text.formatting import long_date
 from workflows.organization.safeguards.last_administrator import lock_administration
 from workflows.organization.staffing.conflicts import ChangedMeanwhile, comparable_text
 
-FIELD: Final = "shown"
+SHOWN_VALUES_FIELD: Final = "shown"
 Record = TypeVar("Record")
 
 
@@ -79,7 +79,7 @@ class RegisterEditForm(EditForm[Record], ABC):
 def shown_values_of(form: Mapping[str, str]) -> Mapping[str, str]:
     """Return the values that a submitted form says it displayed, or an empty mapping."""
     try:
-        values = json.loads(form.get(FIELD, "{}"))
+        values = json.loads(form.get(SHOWN_VALUES_FIELD, "{}"))
     except ValueError:
         return {}
     return {str(key): str(value) for key, value in values.items()} if isinstance(values, dict) else {}

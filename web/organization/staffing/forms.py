@@ -140,7 +140,7 @@ class ActingOrderForm(StaffingForm):
 
     @override
     def people(self, read: Reading, /) -> People:
-        eligible = eligible_now_or_later(read.session, [self.position], read.now, without=self.holders)
+        eligible = eligible_now_or_later(read.session, [self.position], read.now, unavailable_people=self.holders)
         return holders_of(read, eligible, without=self.holders)
 
     @override
@@ -244,7 +244,7 @@ def position_taken_message(error: PositionTaken) -> str:
     with reading() as read:
         name = directory().names_of(read.session, [str(holder_id)]).get(str(holder_id), "–")
     role = split_group(str(error.facts.get("position")))[0]
-    if until is None and request.form.get("act") in {"appoint", "move"} and role_of(role).sole:
+    if until is None and request.form.get("act") in {"appoint", "move"} and role_of(role).has_single_holder:
         return str(
             _(
                 "%(who)s holds this position. To replace them, choose “Name a successor” on the position page.",

@@ -163,7 +163,7 @@ class ClosingForm(_OfficeEditForm):
 
 def require_head(read: Reading, unit: str) -> None:
     """Abort with 403 unless the signed-in user heads the unit."""
-    if not POLICY.heads(read.session, unit, current_user.actor, read.now):
+    if not POLICY.heads_unit(read.session, unit, current_user.actor, read.now):
         abort(403)
 
 

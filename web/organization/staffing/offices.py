@@ -12,10 +12,10 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, reading, transact
-from web.core.forms.change_commands import WaitsForAnother, submit_change, submit_in, will_wait
+from web.core.forms.change_commands import WaitsForAnother, submit_change, submit_change_in, would_need_approval
 from web.core.forms.confirm_effects import Question, transact_shown
 from web.core.forms.people_picker import heads_country
-from web.core.permissions.installation_scope import served_choices
+from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import signed_in
 from web.core.text import labels
 from web.core.text.template_texts import language
@@ -41,7 +41,7 @@ def offices() -> Response:
     """Redirect heads to their own or the selected office, and other users to the list of positions."""
     unit = request.args.get("unit") or (current_user.capacity.unit if current_user.capacity else "")
     with reading() as read:
-        is_head = POLICY.heads(read.session, unit, current_user.actor, read.now)
+        is_head = POLICY.heads_unit(read.session, unit, current_user.actor, read.now)
     if "vacant" in request.args:
         return redirect(url_for("staffing.vacant", unit=unit, on=request.args.get("on")), code=303)
     return redirect(url_for("staffing.office", unit=unit) if is_head else url_for("staffing.index"), code=303)
@@ -123,12 +123,14 @@ def _close_office(form: ClosingForm) -> None:
         return command
 
     back_url = url_for("staffing.office", unit=command.unit)
-    if will_wait(command):
+    if would_need_approval(command):
         submit_change(prepare_command, back=back_url)
     else:
         question = Question(str(_("Close this office?")), str(_("Close the office now")), back_url)
         effects = partial(closed_office_effects, command.unit)
-        outcome = transact_shown(lambda uow: submit_in(uow, prepare_command(uow)), further=effects, question=question)
+        outcome = transact_shown(
+            lambda uow: submit_change_in(uow, prepare_command(uow)), further=effects, question=question
+        )
         if outcome.request is not None and outcome.waits:
             raise WaitsForAnother(outcome.request, back_url)
     office_closed(command, None)
@@ -161,7 +163,7 @@ def _render_office(read: Reading, unit: Unit, rejected_form: EditOfficeForm | Cl
         kinds=[(kind, labels.label(labels.UNIT_KINDS, kind)) for kind in IN_PROVINCES],
         edit_form=rejected_form if isinstance(rejected_form, EditOfficeForm) else EditOfficeForm(unit),
         closing=rejected_form if isinstance(rejected_form, ClosingForm) else ClosingForm(unit),
-        area_choices=served_choices(clusters_too=True) if heads_country(read) else (),
+        area_choices=served_area_choices(clusters_too=True) if heads_country(read) else (),
     )
 
 

@@ -23,10 +23,15 @@ from workflows.organization.directory.staff import (
     count_members,
     count_offices,
     count_people,
-    members_of,
+    members_of_positions,
     offices_below,
 )
-from workflows.organization.directory.vacancies import OPTIONAL_ROLES, count_vacancies, units_in_area, vacant_among
+from workflows.organization.directory.vacancies import (
+    OPTIONAL_ROLES,
+    count_vacancies,
+    filter_vacant_positions,
+    units_in_area,
+)
 from workflows.organization.geography import NATION
 from workflows.organization.models import Position, Unit
 from workflows.organization.positions.corrections import corrections_of
@@ -46,13 +51,13 @@ class OfficeView:
     parent: Unit | None  # Set only if the user may open the parent unit.
     positions: Sequence[str]
     titles: Mapping[str, str]
-    may: Collection[str]  # The positions that the user may fill.
+    fillable_positions: Collection[str]  # The positions that the user may fill.
     vacant: Collection[str]
     people: Sequence[OfficeMember]
-    people_part: Page
+    people_page: Page
     substitutes: Sequence[SubstitutionNotice]
     offices: Sequence[Unit]
-    offices_part: Page
+    offices_page: Page
     office_filter: OfficeFilter
     counts: Mapping[str, int]  # Staff counts of this unit and each listed office, including their sub-offices.
     missing_districts: int
@@ -66,9 +71,9 @@ class OfficeView:
         return self.unit.kind in IN_PROVINCES
 
     @property
-    def sole(self) -> Collection[str]:
+    def single_holder_positions(self) -> Collection[str]:
         """The positions that have one holder at a time, for which a successor can be named."""
-        return {position for position in self.positions if role_of(split_group(position)[0]).sole}
+        return {position for position in self.positions if role_of(split_group(position)[0]).has_single_holder}
 
     @property
     def is_province(self) -> bool:
@@ -98,16 +103,18 @@ def load_office_view(read: Reading, unit: Unit) -> OfficeView:
     areas = units_in_area(session, unit.code, now)
     return OfficeView(
         unit=unit,
-        parent=parent if parent is not None and POLICY.heads(session, parent.code, actor, now) else None,
+        parent=parent if parent is not None and POLICY.heads_unit(session, parent.code, actor, now) else None,
         positions=positions,
         titles=directory().group_titles(session, positions),
-        may=set(filter(POLICY.staffing(session, actor, now), positions)),
-        vacant=() if is_external(session, unit.code, now) else vacant_among(session, required_positions, now),
-        people=members_of(session, positions, now, limit=PAGE_SIZE, skip=people_page.offset),
-        people_part=people_page,
+        fillable_positions=set(filter(POLICY.staffing_predicate(session, actor, now), positions)),
+        vacant=()
+        if is_external(session, unit.code, now)
+        else filter_vacant_positions(session, required_positions, now),
+        people=members_of_positions(session, positions, now, limit=PAGE_SIZE, skip=people_page.offset),
+        people_page=people_page,
         substitutes=list_substitutions(read, positions),
         offices=sub_offices,
-        offices_part=offices_page,
+        offices_page=offices_page,
         office_filter=office_filter,
         counts=count_people(session, [unit.code, *(office.code for office in sub_offices)], now),
         missing_districts=_missing_districts(read, unit),
@@ -125,7 +132,7 @@ def _read_office_filter() -> OfficeFilter:
     return OfficeFilter(
         kind=UnitKind(kind) if kind in set(IN_PROVINCES) else None,
         text=request.args.get("q", "")[:_MAX_QUERY_LENGTH].strip(),
-        closed=request.args.get("closed") == "1",
+        include_closed=request.args.get("closed") == "1",
     )
 
 

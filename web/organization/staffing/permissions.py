@@ -17,14 +17,14 @@ from workflows.organization.roles import ADMIN
 from workflows.organization.staffing.rules import POLICY, StaffingRules
 
 
-def own_rules(read: Reading) -> StaffingRules:
+def rules_for_current_user(read: Reading) -> StaffingRules:
     """Return the staffing rules for the signed-in person."""
     return StaffingRules(read, current_user.actor)
 
 
 def staffs_province(read: Reading, province: str) -> bool:
     """Return whether the signed-in user may appoint staff to the offices of a province."""
-    return POLICY.heads(read.session, province, current_user.actor, read.now)
+    return POLICY.heads_unit(read.session, province, current_user.actor, read.now)
 
 
 def may_staff(read: Reading, position: str, *, delegating: bool = False) -> bool:
@@ -46,7 +46,7 @@ def check_position(read: Reading, position: str, *, only_reads: bool = False) ->
     if only_reads:
         is_allowed = POLICY.reading(read.session, current_user.actor, read.now)
     else:
-        is_allowed = POLICY.staffing(read.session, current_user.actor, read.now, delegating=True)
+        is_allowed = POLICY.staffing_predicate(read.session, current_user.actor, read.now, delegating=True)
     if not is_allowed(position):
         abort(403)
     try:

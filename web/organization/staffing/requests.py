@@ -14,7 +14,7 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, current_or_new_reading, transact
 from web.core.http.preferences import safe_page_url
-from web.core.http.submitted_forms import sent_from
+from web.core.http.submitted_forms import form_source_url
 from web.core.permissions.route_guards import opens, signed_in
 from web.organization.staffing.views import ID_DIGIT_LIMIT, blueprint
 from workflows.organization.approvals.change_queries import find_changes, get_change
@@ -81,4 +81,4 @@ def withdraw(number: int) -> Response:
         flash(_("Someone else has already acted on this. Check the current status."), "due")
     else:
         flash(_("Request withdrawn."), "done")
-    return redirect(safe_page_url(sent_from(), url_for("staffing.offices")), code=303)
+    return redirect(safe_page_url(form_source_url(), url_for("staffing.offices")), code=303)

@@ -12,9 +12,13 @@ from web.core.display.acting_orders import cover_gap_message_for_office
 from web.core.text.formatting import period
 from web.core.text.template_texts import language
 from workflows.core.thai import canonical
-from workflows.organization.delegation.absences import absences_in, first_uncovered_period, orders_without_absence
+from workflows.organization.delegation.absences import (
+    absences_in_positions,
+    first_uncovered_period,
+    orders_without_absence,
+)
 from workflows.organization.models import ActingOrder
-from workflows.organization.positions.acting_orders import signing_kind
+from workflows.organization.positions.acting_orders import displayed_acting_kind
 from workflows.organization.positions.titles import acting_title
 
 
@@ -28,7 +32,7 @@ class SubstitutionNotice:
 
 def list_substitutions(read: Reading, positions: Collection[str]) -> list[SubstitutionNotice]:
     """Return the current and future absences and other acting orders for some positions."""
-    absences = absences_in(read.session, positions, read.now)
+    absences = absences_in_positions(read.session, positions, read.now)
     names = directory().names_of(
         read.session, {person_id for absence in absences for person_id in (absence.person_id, absence.substitute_id)}
     )
@@ -58,6 +62,6 @@ def describe_acting_order(read: Reading, order: ActingOrder) -> str:
     """Describe who acts under an order, in which capacity and for which period."""
     name = directory().names_of(read.session, [order.person_id])[order.person_id]
     title = directory().group_title(read.session, order.position)
-    capacity = acting_title(signing_kind(order.kind, order.position), title, language=language())
+    capacity = acting_title(displayed_acting_kind(order.kind, order.position), title, language=language())
     sentence = _("%(who)s: %(how)s, %(time)s.", who=name, how=capacity, time=period(order.valid_from, order.valid_to))
     return f"{sentence} {_('By order %(number)s.', number=canonical(order.number))}" if order.number else str(sentence)

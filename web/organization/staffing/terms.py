@@ -16,7 +16,7 @@ from web.core.display.change_authors import with_approver
 from web.core.text import labels
 from web.core.text.formatting import bangkok_date, long_date, short_date
 from web.core.users.former_names import HistoricalNames
-from workflows.organization.approvals.authors import authors_of, authors_of_endings
+from workflows.organization.approvals.authors import authors_of_endings, authors_of_terms
 from workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection
 from workflows.organization.positions.corrections import UNLOGGED_COLUMNS
 
@@ -33,21 +33,21 @@ class Term:
     person_id: str
     person: str
     position: str
-    words: str  # The description of the order, or the holder's job title.
+    description: str  # The description of the order, or the holder's job title.
     start: dt.datetime
     end: dt.datetime | None
     now: bool
-    over: bool
+    is_over: bool
     reason: str
-    never: bool  # Cancelled before it began, or entered by mistake.
+    is_cancelled: bool  # Cancelled before it began, or entered by mistake.
     ended: bool  # Ended explicitly, which can be undone.
-    noted: Sequence[str]  # Notes on dates that were entered retroactively.
-    by: Sequence[str]  # Who entered, approved and ended the term.
+    backdating_notes: Sequence[str]  # Notes on dates that were entered retroactively.
+    authorship_notes: Sequence[str]  # Who entered, approved and ended the term.
 
 
 def as_terms(read: Reading, rows: Sequence[PositionAppointment | ActingOrder]) -> list[Term]:
     """Prepare appointments and orders for display, with current ones first, then future ones, then past ones."""
-    authors = authors_of(read.session, rows)
+    authors = authors_of_terms(read.session, rows)
     enders = authors_of_endings(read.session, rows)
     person_ids = {row.person_id for row in rows}.union(*authors, *enders)
     names = directory().names_then(read.session, person_ids)
@@ -70,19 +70,19 @@ def as_terms(read: Reading, rows: Sequence[PositionAppointment | ActingOrder]) -
                 person_id=row.person_id,
                 person=names.shown(row.person_id, name_date),
                 position=row.position,
-                words=description,
+                description=description,
                 start=row.valid_from,
                 end=row.valid_to,
                 now=not is_over and row.valid_from <= read.now,
-                over=is_over,
+                is_over=is_over,
                 reason=row.end_reason,
-                never=never_started,
+                is_cancelled=never_started,
                 ended=row.ended_by is not None,
-                noted=() if never_started else tuple(_backdating_notes(row)),
-                by=tuple(_authorship_notes(row, author, approver, ender, names)),
+                backdating_notes=() if never_started else tuple(_backdating_notes(row)),
+                authorship_notes=tuple(_authorship_notes(row, author, approver, ender, names)),
             )
         )
-    return sorted(terms, key=lambda term: (term.never, term.over, not term.now))
+    return sorted(terms, key=lambda term: (term.is_cancelled, term.is_over, not term.now))
 
 
 def _backdating_notes(row: PositionAppointment | ActingOrder) -> Iterator[str]:

@@ -12,7 +12,7 @@ from flask_login import current_user
 from web.core.composition import Reading, directory, reading
 from web.core.forms.people_picker import heads_country
 from web.core.pagination import PAGE_SIZE, offset_page
-from web.core.permissions.installation_scope import served_choices
+from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import signed_in
 from web.core.text.formatting import bangkok_date, long_date
 from web.core.text.template_texts import language
@@ -23,7 +23,7 @@ from workflows.organization.directory.vacancies import count_vacancies, units_in
 from workflows.organization.positions.dates import start_of_day
 from workflows.organization.positions.titles import unit_name
 from workflows.organization.staffing.rules import POLICY
-from workflows.organization.structure.installation_scope import is_own_planner
+from workflows.organization.structure.installation_scope import plans_for_served_unit
 
 MONTHS_AHEAD: Final = 12
 
@@ -36,17 +36,19 @@ def vacant(unit: str) -> str:
         opens_cycles = may_perform("start", current_user.actor.groups)
         area = (
             get_unit_or_404(read, unit)
-            if opens_cycles or is_own_planner(read.session, current_user.actor.groups)
+            if opens_cycles or plans_for_served_unit(read.session, current_user.actor.groups)
             else get_headed_unit(read, unit)
         )
         day = _selected_day(read)
         moment = max(start_of_day(day), read.now)
         places = units_in_area(read.session, unit, moment)
         is_future = moment > read.now
-        counts = count_vacancies(read.session, places, moment, ahead=is_future)
+        counts = count_vacancies(read.session, places, moment, in_future=is_future)
         page = offset_page("page", sum(counts.values()))
-        vacant_positions = vacancies(read.session, places, moment, ahead=is_future, limit=PAGE_SIZE, skip=page.offset)
-        may_staff = POLICY.staffing(read.session, current_user.actor, read.now)
+        vacant_positions = vacancies(
+            read.session, places, moment, in_future=is_future, limit=PAGE_SIZE, skip=page.offset
+        )
+        may_staff = POLICY.staffing_predicate(read.session, current_user.actor, read.now)
         return render_template(
             "staffing/vacancies.html",
             area=unit,
@@ -54,7 +56,7 @@ def vacant(unit: str) -> str:
             on=day,
             today=day <= bangkok_date(read.now),
             days=_selectable_days(read),
-            choosing=served_choices(clusters_too=True) if opens_cycles or heads_country(read) else (),
+            choosing=served_area_choices(clusters_too=True) if opens_cycles or heads_country(read) else (),
             found=vacant_positions,
             part=page,
             titles=directory().group_titles(read.session, [vacancy.position for vacancy in vacant_positions]),

@@ -18,22 +18,22 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, composition, directory, reading
-from web.core.display.acting_orders import substitutions
+from web.core.display.acting_orders import substitution_notes
 from web.core.forms.people_picker import heads_country
 from web.core.http.preferences import select_locale
 from web.core.pagination import PAGE_SIZE, Page, offset_page
-from web.core.permissions.installation_scope import served_choices
+from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import signed_in
 from web.core.task_panels.registry import TaskSubject
 from web.core.text.escalation import current_role_names
 from web.organization.approvals.stored_forms import fill_from_stored
-from web.organization.staffing.barred_signers import barred_choices
+from web.organization.staffing.barred_signers import warnings_about_eligible_substitutes
 from web.organization.staffing.forms import ActingOrderForm, AppointmentForm, EndTermForm, StaffingForm
-from web.organization.staffing.permissions import check_position, may_staff, own_rules, staffs_province
+from web.organization.staffing.permissions import check_position, may_staff, rules_for_current_user, staffs_province
 from web.organization.staffing.terms import Term, as_terms
 from workflows.organization.approvals.lifecycle import RequestOutdated
 from workflows.organization.approvals.stored_forms import StoredForm, converts
-from workflows.organization.directory.staff import count_terms, current_terms_in, terms_in
+from workflows.organization.directory.staff import count_terms, current_terms_in, terms_in_position
 from workflows.organization.geography import NATION, province_of
 from workflows.organization.models import ActingOrder, Position, PositionAppointment, Unit
 from workflows.organization.positions.substitutes import holders_at
@@ -42,7 +42,7 @@ from workflows.organization.staffing.preview import StaffingCommand
 from workflows.organization.staffing.rules import POLICY
 from workflows.organization.structure.installation_scope import offered_positions
 from workflows.organization.units import unit_names
-from workflows.plans.queries.acting_steps import DoneByOrder, count_done_by_order, done_by_order
+from workflows.plans.queries.acting_steps import DoneByOrder, count_substitute_steps, list_substitute_steps
 
 MAX_PERSON_ID_LENGTH: Final = 64
 
@@ -65,16 +65,16 @@ class SubstituteStep:
 
 def done_by_others(read: Reading, position: str) -> tuple[Sequence[SubstituteStep], Page]:
     """Return the requested page of the steps that substitutes completed in a position."""
-    pagination = offset_page("done", count_done_by_order(read.session, position))
+    pagination = offset_page("done", count_substitute_steps(read.session, position))
     if not pagination.total:
         return (), pagination
-    steps = done_by_order(read.session, position, limit=PAGE_SIZE, skip=pagination.offset)
+    steps = list_substitute_steps(read.session, position, limit=PAGE_SIZE, skip=pagination.offset)
     subjects = composition().panels.subjects(read, sorted({step.business_key for step in steps}))
     names = directory().names_then(read.session, {step.actor for step in steps})
     orders = {
         capacity: directory().capacity_title(read.session, capacity) for capacity in {step.capacity for step in steps}
     }
-    absences = substitutions(read, [step.task_id for step in steps])
+    absences = substitution_notes(read, [step.task_id for step in steps])
     lines = [
         SubstituteStep(
             step=step,
@@ -92,19 +92,19 @@ def position_page(read: Reading, position: str, rejected_forms: Mapping[str, Sta
     """Render the page of a position. `rejected_forms` holds a form with errors, keyed by its action."""
     rejected_forms = rejected_forms or {}
     pagination = offset_page("page", count_terms(read.session, position))
-    terms = as_terms(read, terms_in(read.session, position, read.now, limit=PAGE_SIZE, skip=pagination.offset))
+    terms = as_terms(read, terms_in_position(read.session, position, read.now, limit=PAGE_SIZE, skip=pagination.offset))
     may_appoint = may_staff(read, position)
     substitute_steps, steps_pagination = done_by_others(read, position)
     holders = holders_at(read.session, position, read.now)
     term_key = request.form.get("which", "")
-    rules = own_rules(read)
+    rules = rules_for_current_user(read)
     return render_template(
         "staffing/position.html",
         position=position,
         title=directory().group_title(read.session, position),
         terms=terms,
         part=pagination,
-        has_single_holder=role_of(split_group(position)[0]).sole,
+        has_single_holder=role_of(split_group(position)[0]).has_single_holder,
         substitute_steps=substitute_steps,
         steps_pagination=steps_pagination,
         may_appoint=may_appoint,
@@ -113,9 +113,9 @@ def position_page(read: Reading, position: str, rejected_forms: Mapping[str, Sta
             "order": bool(rules.actions(orders=[position])),
             "end": bool(rules.actions(ends=[position])),
         },
-        barred_signer_warnings=barred_choices(read, [position], without=holders),
+        barred_signer_warnings=warnings_about_eligible_substitutes(read, [position], unavailable_people=holders),
         may_order=may_staff(read, position, delegating=True),
-        reads_people=may_appoint or POLICY.audits(read.session, current_user.actor, read.now),
+        reads_people=may_appoint or POLICY.works_as_auditor(read.session, current_user.actor, read.now),
         may_add=read.session.get_one(Unit, split_group(position)[1]).closed_at is None,
         appointment_form=rejected_forms.get("appoint") or AppointmentForm(read, position, _preselected_person(read)),
         order_form=rejected_forms.get("order") or ActingOrderForm(read, position),
@@ -123,7 +123,7 @@ def position_page(read: Reading, position: str, rejected_forms: Mapping[str, Sta
         failed_action=next(iter(rejected_forms), ""),
         term_key=term_key,
         has_already_ended="end" in rejected_forms
-        and all(term.over for term in terms if term_key == f"{term.term_kind}:{term.id}"),
+        and all(term.is_over for term in terms if term_key == f"{term.term_kind}:{term.id}"),
     )
 
 
@@ -139,7 +139,7 @@ def index() -> str:
     """Show the positions of an office with their holders. Administrators can choose any office."""
     with reading() as read:
         home = current_user.capacity.unit if current_user.capacity else ""
-        reads_all = POLICY.audits(read.session, current_user.actor, read.now) or heads_country(read)
+        reads_all = POLICY.works_as_auditor(read.session, current_user.actor, read.now) or heads_country(read)
         unit = request.args.get("unit", "") if reads_all else ""
         unit = unit or home or NATION
         sub_offices = select(Unit.code).where(
@@ -170,8 +170,8 @@ def index() -> str:
             part=pagination,
             may=set(filter(POLICY.reading(read.session, current_user.actor, read.now), codes)),
             lists_of=home if (home := province_of(unit)) and staffs_province(read, home) else "",
-            runs=POLICY.heads(read.session, unit, current_user.actor, read.now),
-            choosing=served_choices(clusters_too=True) if reads_all else (),
+            runs=POLICY.heads_unit(read.session, unit, current_user.actor, read.now),
+            choosing=served_area_choices(clusters_too=True) if reads_all else (),
         )
 
 

@@ -11,10 +11,10 @@ from web.core.permissions.access_terms import (
     Route,
     managed_lines,
     page_lines,
-    under,
+    under_heading,
 )
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "administration",
     Route("GET", "substitutes.index", _l("Who may act for whom"), page_lines(OVERSEERS)),
     Route("GET", "substitutes.show", _l("Who may act for a role"), managed_lines(who=OVERSEERS)),

@@ -18,9 +18,9 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, reading
 from web.core.display.change_authors import describe_authors
-from web.core.forms.change_commands import presents, value_kind
-from web.core.forms.page_forms import years_away
-from web.core.permissions.route_guards import oversees, requires_role
+from web.core.forms.change_commands import register_change_command, register_value_kind
+from web.core.forms.page_forms import limit_years_from_today
+from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
 from web.core.record_forms import Choice, Day, EditForm, LegacyRevision, LongText
 from web.core.text.escalation import current_role_names, role_display_name
 from web.core.text.formatting import bangkok_date, long_date
@@ -31,10 +31,10 @@ from workflows.organization.models import SubstituteRule
 from workflows.organization.positions.substitute_rules import (
     Substitutes,
     SubstitutesChanged,
-    changes_after,
     possible_substitute_roles,
     read_rule,
-    rules_for,
+    rules_starting_after,
+    substitute_rule_history,
     substitutes_at,
 )
 from workflows.organization.roles import ADMINISTRATOR
@@ -49,8 +49,10 @@ _FIELDS: Final = {
     "start": _l("Effective from (or from the day of approval, if that is later)"),
 }
 
-presents(ChangeSubstitutes, subject=lambda _read, command: _("For %(role)s", role=role_display_name(command.role)))
-value_kind("substitute_field", lambda _read, code: _FIELDS[code])
+register_change_command(
+    ChangeSubstitutes, subject=lambda _read, command: _("For %(role)s", role=role_display_name(command.role))
+)
+register_value_kind("substitute_field", lambda _read, code: _FIELDS[code])
 
 
 class Eligibility(StrEnum):
@@ -100,7 +102,7 @@ class RuleForm(EditForm[SubstitutionRuleView]):
     start = Day(
         _l("Effective from"),
         hint=_l("Existing orders and absences stay valid until they end."),
-        within={"earliest": years_away(-1), "latest": years_away(5)},
+        within={"earliest": limit_years_from_today(-1), "latest": limit_years_from_today(5)},
         stored=False,
     )
     reason = LongText(_l("Reason"), limit=2000, stored=False)
@@ -148,7 +150,7 @@ class RuleForm(EditForm[SubstitutionRuleView]):
 
 
 @blueprint.get("")
-@oversees
+@requires_admin_or_auditor
 def index() -> str:
     """Show who may act for whom, both now and after upcoming changes."""
     with reading() as read:
@@ -156,12 +158,12 @@ def index() -> str:
             _describe_substitutes(role, substitutes)
             for role, substitutes in substitutes_at(read.session, current_role_names().roles, read.now).items()
         ]
-        upcoming = changes_after(read.session, current_role_names().roles, read.now)
+        upcoming = rules_starting_after(read.session, current_role_names().roles, read.now)
     return render_template("substitutes/index.html", now=current, later=[_describe_rule(rule) for rule in upcoming])
 
 
 @blueprint.get("/<role>")
-@oversees
+@requires_admin_or_auditor
 def show(role: str) -> str:
     """Show the form for a role's rule, together with its earlier rules."""
     _require_known_role(role)
@@ -196,13 +198,13 @@ def _from_stored_form(read: Reading, stored_form: StoredForm) -> ChangeSubstitut
 
 
 def _rule(read: Reading, role: str) -> SubstitutionRuleView:
-    newest = next((rule.id for rule in rules_for(read.session, role, limit=1)), 0)
+    newest = next((rule.id for rule in substitute_rule_history(read.session, role, limit=1)), 0)
     return SubstitutionRuleView(role, substitutes_at(read.session, [role], read.now)[role], newest)
 
 
 def _page(read: Reading, form: RuleForm) -> str:
     role = form.record.role
-    rules = rules_for(read.session, role, limit=MAX_RULES)
+    rules = substitute_rule_history(read.session, role, limit=MAX_RULES)
     return render_template(
         "substitutes/role.html",
         role=role,

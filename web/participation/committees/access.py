@@ -10,14 +10,14 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import PROVINCE, AccessLine, AccessTarget, ExpectedResponse, Route, under
+from web.core.permissions.access_terms import PROVINCE, AccessLine, AccessTarget, ExpectedResponse, Route, under_heading
 from web.participation.stakeholders.access import READ_LINES, write_lines
 
 _OWN_STAFF: Final = (
     AccessLine(AccessTarget.KNOWN, {ExpectedResponse.YES: PROVINCE}, ExpectedResponse.UNKNOWN),
     READ_LINES[1],
 )
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "participation",
     Route("GET", "committees.index", _l("Meetings"), READ_LINES),
     Route("GET", "committees.seats", _l("Seats and rules"), write_lines()),

@@ -26,14 +26,14 @@ from web.processes.tasks.page_sections.newer_drafts import ensure_newer_draft_wa
 from workflows.core.calendar import day_of
 from workflows.participation.committees.agenda import refresh_item_versions
 from workflows.participation.committees.errors import NotWaiting
-from workflows.participation.committees.models import OPEN, Meeting
-from workflows.participation.committees.pending_items import PendingItem, pending_items_of, version_of
-from workflows.participation.committees.permissions import item_of, readable_meeting
+from workflows.participation.committees.models import OPEN_STAGES, Meeting
+from workflows.participation.committees.pending_items import PendingItem, pending_item_version, pending_items_of
+from workflows.participation.committees.permissions import get_agenda_item, readable_meeting
 from workflows.participation.committees.process import HOLD, MEETING
 from workflows.participation.committees.resolutions import correct_vote, resolve, save_notes
 from workflows.participation.stakeholders.permissions import ParticipationAccess
 from workflows.plans.handover.shown_content import parse_shown_editions
-from workflows.processes.bindings.waiting import waiting_of
+from workflows.processes.bindings.waiting import load_waiting_states
 from workflows.processes.claiming import can_work_on
 
 
@@ -43,7 +43,7 @@ def item(meeting_id: int, item_id: int) -> str | tuple[str, int] | Response:
     with reading() as read:
         meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
         notes = ItemForm(meeting, item_id)
-        pending_item = pending_items_of(read, meeting).get(item_id) if meeting.stage in OPEN else None
+        pending_item = pending_items_of(read, meeting).get(item_id) if meeting.stage in OPEN_STAGES else None
         form = forms.ResolutionForm(read, meeting, pending_item) if pending_item else None
         if request.method != "POST":
             return _render_item(read, meeting, notes, pending_item, form)
@@ -72,7 +72,7 @@ def _save(
         if pending_item is None or answers is None:
             raise NotWaiting
         meeting = uow.session.get_one(Meeting, meeting_id)
-        agenda_item = item_of(meeting, item_id)
+        agenda_item = get_agenda_item(meeting, item_id)
         if not meeting.quorum(agenda_item).is_met:
             return False
         if pending_item.task:
@@ -95,7 +95,7 @@ def _render_item(
     pending_item: PendingItem | None,
     form: forms.ResolutionForm | None,
 ) -> str:
-    agenda_item = item_of(meeting, notes.item_id)
+    agenda_item = get_agenda_item(meeting, notes.item_id)
     task = pending_item.task if pending_item else None
     presented_editions = parse_shown_editions(agenda_item.shown)
     # If the user cannot complete the task, name the person or positions that can.
@@ -113,9 +113,9 @@ def _render_item(
         form=form,
         # the editions that were presented to the committee
         shown=presented_editions,
-        is_open=meeting.stage in OPEN,
-        in_session=waiting_of(read, MEETING, [meeting])[0].at(HOLD) is not None,
-        version=version_of(read, pending_item) if pending_item else None,
+        is_open=meeting.stage in OPEN_STAGES,
+        in_session=load_waiting_states(read, MEETING, [meeting])[0].at(HOLD) is not None,
+        version=pending_item_version(read, pending_item) if pending_item else None,
         # a draft that is newer than those editions
         newer=newer_draft_for_task(read, task, presented_editions) if task else None,
         recorder=recorder,

@@ -10,11 +10,11 @@ from web.core.permissions.route_guards import background, signed_in
 from web.plans.documents.reports import RENDERING_LOCK, download_report, requested_format
 from workflows.core.calendar import day_of
 from workflows.participation.committees.agenda import PackJob
-from workflows.participation.committees.minutes_format import format_of
-from workflows.participation.committees.models import OPEN, Meeting
+from workflows.participation.committees.minutes_format import minutes_format_of
+from workflows.participation.committees.models import OPEN_STAGES, Meeting
 from workflows.participation.committees.permissions import readable_meeting, readable_pack
 from workflows.participation.documents.meetings import minutes as documents
-from workflows.participation.documents.meetings.notice import notice_of
+from workflows.participation.documents.meetings.notice import build_meeting_notice
 from workflows.participation.stakeholders.permissions import ParticipationAccess
 from workflows.plans.documents.forms import MEDIA_TYPES
 from workflows.plans.documents.official_letters.printing import SUFFIXES
@@ -26,7 +26,7 @@ def notice(meeting_id: int) -> Response:
     """Print the notice with the agenda."""
     with reading() as read:
         meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
-        order = notice_of(read, meeting)
+        order = build_meeting_notice(read, meeting)
         number = meeting.number.replace("/", "-")
     if (suffix := requested_format()) not in SUFFIXES:
         abort(404)
@@ -41,7 +41,7 @@ def minutes(meeting_id: int) -> Response:
     """Print the minutes."""
     with reading() as read:
         meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
-        minutes_format = format_of(read.session, meeting)
+        minutes_format = minutes_format_of(read.session, meeting)
         report = documents.build_minutes(read.session, meeting, day_of(read.now), minutes_format)
     return download_report(report, minutes_format.style)
 
@@ -70,7 +70,7 @@ def pack_state(read: Reading, meeting: Meeting) -> dict[str, object]:
     return {
         "pack": readable_pack(read.session, meeting, current_access(ParticipationAccess)),
         "job": PackJob.find(read.session, str(meeting.id)),
-        "may_order": meeting.stage in OPEN
+        "may_order": meeting.stage in OPEN_STAGES
         and not meeting.has_resolved
         and current_access(ParticipationAccess).may_write(meeting.unit),
     }

@@ -21,7 +21,7 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.core.composition import Reading, composition
 from web.core.forms.confirm_questions import OpenQuestions, read_answers
-from web.core.forms.page_forms import A_DUE_DATE, folded, page_form, schema
+from web.core.forms.page_forms import DUE_DATE_LIMITS, folded, page_form, schema
 from web.core.record_forms import (
     Checkbox,
     Checklist,
@@ -44,12 +44,18 @@ from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.participation.committees.errors import InvalidClosingTime
 from workflows.participation.committees.meetings import Schedule, next_number
-from workflows.participation.committees.models import OPEN, Committee, Meeting
+from workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting
 from workflows.participation.committees.pending_items import PendingItem
 from workflows.participation.committees.permissions import writable_meeting
 from workflows.participation.committees.quorum_and_votes import Rules
 from workflows.participation.committees.resolutions import supplied_answers
-from workflows.participation.committees.seats import MAX_LINE, MAX_NOTICE_DAYS, MAX_SEATS, lock_committee, read_seats
+from workflows.participation.committees.seats import (
+    MAX_LINE_LENGTH,
+    MAX_NOTICE_DAYS,
+    MAX_SEATS,
+    lock_committee,
+    read_seats,
+)
 from workflows.participation.stakeholders.office_holders import REPRESENTATIVE
 
 
@@ -69,10 +75,10 @@ class ScheduleFields(Form):
     name_prefix = "v:"
 
     number = Text(_l("Meeting number"), limit=20, stored=False)
-    day = Day(_l("Day of the meeting"), within=A_DUE_DATE)
+    day = Day(_l("Day of the meeting"), within=DUE_DATE_LIMITS)
     starts = TimeOfDay(_l("Starting time"))
-    place = Text(_l("Meeting place"), limit=MAX_LINE)
-    reason = Text(_l("Reason for short notice or postponement"), limit=MAX_LINE, required=False)
+    place = Text(_l("Meeting place"), limit=MAX_LINE_LENGTH)
+    reason = Text(_l("Reason for short notice or postponement"), limit=MAX_LINE_LENGTH, required=False)
 
     def schedule(self) -> Schedule:
         """Return the entries for the command."""
@@ -100,7 +106,7 @@ class RescheduleForm(ScheduleFields, EditForm[Meeting]):
 
     @override
     def lock(self, uow: UnitOfWork) -> Meeting:
-        return writable_meeting(uow, self.record.id, *OPEN)
+        return writable_meeting(uow, self.record.id, *OPEN_STAGES)
 
 
 class SeatsForm(EditForm[Committee | None]):
@@ -108,7 +114,7 @@ class SeatsForm(EditForm[Committee | None]):
 
     seats = LongText(
         _l("One position per line, with the chair first"),
-        limit=MAX_SEATS * MAX_LINE,
+        limit=MAX_SEATS * MAX_LINE_LENGTH,
         required=False,
         one_of=True,
         height=12,

@@ -39,7 +39,7 @@ def install_panels(panels: Panels) -> None:
 def _slots(read: Reading, task: Task) -> Contribution | None:
     """Return the panel that summarises a meeting on one of its own tasks."""
     # `MEETING` connects the meeting process to its record.
-    meeting = MEETING.of_task(read.session, task)
+    meeting = MEETING.record_of_task(read.session, task)
     if meeting is None or not current_access(ParticipationAccess).may_read(meeting.unit):
         return None
     action = MEETING.action_of(read, task)

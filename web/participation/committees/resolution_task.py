@@ -8,9 +8,9 @@ from engine import Task
 from web.core.composition import Reading, current_access
 from web.core.task_panels.slots import Contribution
 from workflows.participation.committees.models import Committee, Meeting
-from workflows.participation.committees.pending_items import TASK, committee_unit, is_resolution_task
+from workflows.participation.committees.pending_items import TASK_ITEM_PREFIX, committee_unit, is_resolution_task
 from workflows.participation.committees.seats import committee_name
-from workflows.participation.committees.task_items import next_meeting, open_item
+from workflows.participation.committees.task_items import next_meeting, undecided_item_of_task
 from workflows.participation.stakeholders.permissions import ParticipationAccess
 
 
@@ -24,7 +24,7 @@ def resolution_slots(read: Reading, task: Task) -> Contribution | None:
     context: dict[str, object] = {"item": ""}
     if read.session.get(Committee, unit) is None:
         context["url"] = url_for("committees.seats", unit=unit)
-    elif item := open_item(read.session, task.id):
+    elif item := undecided_item_of_task(read.session, task.id):
         meeting = read.session.get_one(Meeting, item.meeting_id)
         context |= {
             "url": url_for("committees.item", meeting_id=meeting.id, item_id=item.id),
@@ -34,7 +34,9 @@ def resolution_slots(read: Reading, task: Task) -> Contribution | None:
         }
     elif upcoming := next_meeting(read.session, unit, task.id):
         # `matter` is the URL parameter with the key of the pending item to select.
-        context["url"] = url_for("committees.show", meeting_id=upcoming.id, matter=TASK + task.id, _anchor="add")
+        context["url"] = url_for(
+            "committees.show", meeting_id=upcoming.id, matter=TASK_ITEM_PREFIX + task.id, _anchor="add"
+        )
     else:
         context["url"] = url_for("committees.new", unit=unit)
     return Contribution("committees/slots/resolution.html", context)

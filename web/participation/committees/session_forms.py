@@ -26,11 +26,11 @@ from web.core.record_forms import (
 from web.core.record_forms.field_set import Submission
 from workflows.participation.committees.agenda import MAX_TEXT
 from workflows.participation.committees.models import Meeting
-from workflows.participation.committees.permissions import item_of
+from workflows.participation.committees.permissions import get_agenda_item
 from workflows.participation.committees.process import HOLD, lock_meeting_at_step
 from workflows.participation.committees.quorum_and_votes import Presence, Votes
 from workflows.participation.committees.resolutions import Attendance, Notes
-from workflows.participation.committees.seats import MAX_LINE, MAX_SEATS
+from workflows.participation.committees.seats import MAX_LINE_LENGTH, MAX_SEATS
 
 _TOTALS: Final = ("in_favour", "against", "abstained")
 _VOTES: Final = range(MAX_SEATS + 1)
@@ -53,7 +53,9 @@ class AttendanceForm(EditForm[Meeting]):
         self.change("present", choices=self.members)
         self.change("chair", choices=self.members)
         for seat, label in self.members.items():
-            self.add(f"representative_{seat}", Text(f"{_('Represented by')}: {label}", limit=MAX_LINE, required=False))
+            self.add(
+                f"representative_{seat}", Text(f"{_('Represented by')}: {label}", limit=MAX_LINE_LENGTH, required=False)
+            )
 
     @override
     def values_of(self, meeting: Meeting, /) -> Mapping[str, object]:
@@ -109,15 +111,15 @@ class ItemForm(EditForm[Meeting]):
 
     @override
     def values_of(self, meeting: Meeting, /) -> Mapping[str, object]:
-        item = item_of(meeting, self.item_id)
+        item = get_agenda_item(meeting, self.item_id)
         votes = item.resolution.votes if item.resolution else None
         totals = asdict(votes) if votes else {**dict.fromkeys(_TOTALS), "casting": False}
         return asdict(Notes(item.discussion, item.dissent, item.recused, item.chair)) | totals
 
     @override
     def state_of(self, meeting: Meeting, /) -> object:
-        item = item_of(meeting, self.item_id)
-        return [meeting.attendance_mark, item.shown, item.outcome]
+        item = get_agenda_item(meeting, self.item_id)
+        return [meeting.attendance_hash, item.shown, item.outcome]
 
     @override
     def lock(self, uow: UnitOfWork) -> Meeting:

@@ -25,8 +25,8 @@ from web.processes.tasks.waiting_block import waiting_block
 from workflows.core.calendar import BANGKOK, day_of
 from workflows.participation.committees import agenda, meetings
 from workflows.participation.committees.meeting_list import count_meetings, list_meetings
-from workflows.participation.committees.models import OPEN, AgendaSection, Committee, Meeting
-from workflows.participation.committees.pending_items import list_pending_items, pending_items_of, version_of
+from workflows.participation.committees.models import OPEN_STAGES, AgendaSection, Committee, Meeting
+from workflows.participation.committees.pending_items import list_pending_items, pending_item_version, pending_items_of
 from workflows.participation.committees.permissions import readable_meeting, writable_meeting
 from workflows.participation.committees.process import CALL, HOLD, MEETING
 from workflows.participation.committees.resolutions import record_attendance
@@ -82,7 +82,7 @@ def show(meeting_id: int) -> str:
     """Show a meeting with its agenda, its documents and its next step."""
     with reading() as read:
         meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
-        is_open = meeting.stage in OPEN
+        is_open = meeting.stage in OPEN_STAGES
         next_step = waiting_block(read, MEETING, meeting)
         may_edit = current_access(ParticipationAccess).may_write(meeting.unit)
         pending_items = pending_items_of(read, meeting) if is_open else {}
@@ -93,7 +93,7 @@ def show(meeting_id: int) -> str:
             meeting=meeting,
             is_open=is_open,
             is_due=meeting.day <= day_of(read.now),
-            versions={key: version_of(read, pending_item) for key, pending_item in pending_items.items()},
+            versions={key: pending_item_version(read, pending_item) for key, pending_item in pending_items.items()},
             waiting=[
                 pending_item
                 for pending_item in list_pending_items(read, meeting.unit)
@@ -123,7 +123,7 @@ def change(meeting_id: int) -> Response:
     form = request.form
     item_id = int_cursor("item", form) or 0
     with unit_of_work() as uow:
-        meeting = writable_meeting(uow, meeting_id, *OPEN)
+        meeting = writable_meeting(uow, meeting_id, *OPEN_STAGES)
         match form.get("act"):
             case "add":
                 agenda.add_pending_items(uow, meeting_id, form.getlist("matter"))

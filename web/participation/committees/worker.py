@@ -24,9 +24,9 @@ from workflows.participation.committees.agenda import PackJob, PackOrder
 from workflows.participation.committees.errors import ItemChanged
 from workflows.participation.committees.minutes_format import current_format
 from workflows.participation.committees.models import AgendaItem, Meeting, Pack
-from workflows.participation.committees.pending_items import PendingItem, pending_items_of, version_of
+from workflows.participation.committees.pending_items import PendingItem, pending_item_version, pending_items_of
 from workflows.participation.documents.meetings.minutes import introduce_item
-from workflows.participation.documents.meetings.notice import notice_of
+from workflows.participation.documents.meetings.notice import build_meeting_notice
 from workflows.participation.documents.meetings.pack import PackDocument, PackSection, build_pack, edition_documents
 from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.documents.reports.model import PrintableReport
@@ -47,7 +47,7 @@ class PackMaker(PackJob):
             meeting = read.session.get_one(Meeting, payload.meeting_id)
             agenda_hash = meeting.agenda_mark
             sections = [*self._sections(read, meeting)]
-            notice = notice_of(read, meeting)
+            notice = build_meeting_notice(read, meeting)
         body, omitted = build_pack(notice.print("pdf")[0]["pdf"], sections, progress)
 
         def save(uow: UnitOfWork) -> None:
@@ -74,11 +74,11 @@ class PackMaker(PackJob):
 
     def _documents(self, read: Reading, item: AgendaItem, pending_item: PendingItem) -> list[PackDocument]:
         # `shown` is the version that was put on the agenda.
-        if version_of(read, pending_item) != item.shown:
+        if pending_item_version(read, pending_item) != item.shown:
             raise ItemChanged
         if pending_item.scope:
             report = evaluation_report(
-                load_evaluation(read, pending_item.scope, latest=bool(pending_item.task)), day_of(read.now)
+                load_evaluation(read, pending_item.scope, ignore_interim=bool(pending_item.task)), day_of(read.now)
             )
         elif pending_item.change:
             report = request_report(read, pending_item.change.id, BudgetAccess(frozenset(), system=True))

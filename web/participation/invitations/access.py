@@ -10,10 +10,10 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import ExpectedResponse, Route, under
+from web.core.permissions.access_terms import ExpectedResponse, Route, under_heading
 from web.participation.stakeholders.access import READ_LINES, write_lines
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "participation",
     Route("GET", "invitations.index", _l("Meetings"), READ_LINES),
     Route("GET", "invitations.show", _l("Open the meeting"), READ_LINES),

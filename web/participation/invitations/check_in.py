@@ -17,7 +17,7 @@ from web.core.http.security_headers import HEADERS
 from web.core.pagination import int_cursor, offset_page
 from web.core.permissions.route_guards import signed_in
 from web.participation.invitations.labels import PRESENCES
-from web.participation.invitations.page import MEETING, MeetingPage, blueprint, open_meeting
+from web.participation.invitations.page import MEETING_PATH, MeetingPage, blueprint, load_meeting_page
 from workflows.core.calendar import day_of
 from workflows.participation.invitations import check_in, queries
 from workflows.participation.invitations.errors import MeetingClosed
@@ -34,7 +34,7 @@ _LIST_PAGE: Final = 500
 _MAX_SEARCH: Final = 300
 
 
-@blueprint.get(f"{MEETING}/door")
+@blueprint.get(f"{MEETING_PATH}/door")
 @signed_in
 def door(unit: str, round_id: int) -> Response:
     """Show the check-in desk."""
@@ -42,7 +42,7 @@ def door(unit: str, round_id: int) -> Response:
         return _render_desk(read, _load_open_meeting(read, unit, round_id))
 
 
-@blueprint.post(f"{MEETING}/door")
+@blueprint.post(f"{MEETING_PATH}/door")
 @signed_in
 def arrive(unit: str, round_id: int) -> Response:
     """Check in by code or button, or search by name. Searches are posted too, so that no code ends up in a URL."""
@@ -58,18 +58,18 @@ def _check_in_or_search(unit: str, round_id: int, text: str) -> Response:
             return _render_desk(read, meeting, matches=queries.list_invitees(read.session, round_id, text))
 
     def record_arrival(uow: UnitOfWork) -> Response:
-        meeting = open_meeting(uow, unit, round_id)
+        meeting = load_meeting_page(uow, unit, round_id)
         if code:
             result = check_in.scan(uow, meeting.round, code, composition().settings.secret_key)
         else:
-            result = check_in.mark(uow, meeting.round, invitation_id or 0, request.form.get("presence", ""))
+            result = check_in.set_presence(uow, meeting.round, invitation_id or 0, request.form.get("presence", ""))
         uow.session.flush()
         return _render_desk(uow, meeting, done=result)
 
     return transact(record_arrival)
 
 
-@blueprint.post(f"{MEETING}/walk-ins")
+@blueprint.post(f"{MEETING_PATH}/walk-ins")
 @signed_in
 def walk_in(unit: str, round_id: int) -> Response:
     """Add or remove somebody who has no invitation."""
@@ -77,7 +77,7 @@ def walk_in(unit: str, round_id: int) -> Response:
         return _check_in_or_search(unit, round_id, code)
 
     def save_walk_in(uow: UnitOfWork) -> str:
-        round_ = open_meeting(uow, unit, round_id).round
+        round_ = load_meeting_page(uow, unit, round_id).round
         form = request.form
         if removed := int_cursor("remove", form):
             check_in.remove_walk_in(uow, round_, removed)
@@ -89,7 +89,7 @@ def walk_in(unit: str, round_id: int) -> Response:
     return redirect(url_for("invitations.door", unit=unit, round_id=round_id), 303)
 
 
-@blueprint.get(f"{MEETING}/list")
+@blueprint.get(f"{MEETING_PATH}/list")
 @signed_in
 def tick_list(unit: str, round_id: int) -> str:
     """Show the invitees with the numbers that they have on the printed list."""
@@ -100,7 +100,7 @@ def tick_list(unit: str, round_id: int) -> str:
         return meeting.render("list", invitees=page.slice(invitees), page=page, today=day_of(read.now))
 
 
-@blueprint.post(f"{MEETING}/list")
+@blueprint.post(f"{MEETING_PATH}/list")
 @signed_in
 def save_list(unit: str, round_id: int) -> Response:
     """Save the changed rows. The others are skipped, so that they cannot undo another desk's check-in."""
@@ -112,7 +112,7 @@ def save_list(unit: str, round_id: int) -> Response:
     if "shown" in request.form:
         shown = {int(number): presence for number, presence in _SHOWN_PRESENCE.findall(request.form["shown"])}
     conflicts = transact(
-        lambda uow: check_in.mark_many(uow, open_meeting(uow, unit, round_id).round, changes, numbers, shown)
+        lambda uow: check_in.set_presences(uow, load_meeting_page(uow, unit, round_id).round, changes, numbers, shown)
     )
     for invitee in conflicts:
         message = _(
@@ -128,8 +128,8 @@ def save_list(unit: str, round_id: int) -> Response:
 
 
 def _load_open_meeting(read: Reading, unit: str, round_id: int) -> MeetingPage:
-    meeting = open_meeting(read, unit, round_id)
-    if not queries.is_open(read.session, meeting.round):
+    meeting = load_meeting_page(read, unit, round_id)
+    if not queries.is_meeting_open(read.session, meeting.round):
         raise MeetingClosed
     return meeting
 

@@ -16,32 +16,32 @@ from web.core.permissions.route_guards import signed_in
 from web.participation.invitations import labels
 from web.participation.invitations.page import (
     LETTERS_PER_FILE,
-    MEETING,
+    MEETING_PATH,
     MeetingPage,
     blueprint,
-    chart_of,
-    open_meeting,
+    load_meeting_page,
+    participation_chart,
     personal_url,
 )
 from web.plans.documents.reports import RENDERING_LOCK, download_report
 from workflows.core.calendar import day_of
 from workflows.participation.documents.invitation_letters import Recipient, build_master_letter
 from workflows.participation.invitations.queries import get_invitee, list_invitees
-from workflows.participation.invitations.report import count_by_sector, total_of
+from workflows.participation.invitations.report import count_by_sector, sum_sector_counts
 from workflows.plans.documents.official_letters.context import format_date_or_blank
 from workflows.plans.documents.reports.model import Block, Heading, PrintableReport, ReportColumn, ReportTable, Value
 
 _HANDWRITING_SPACE = "\u00a0\n" + "." * 44  # two lines high, for handwriting
 
 
-@blueprint.get(f"{MEETING}/letters.pdf")
+@blueprint.get(f"{MEETING_PATH}/letters.pdf")
 @signed_in
 def letters(unit: str, round_id: int) -> Response:
     """Print the letters of all invitees whose link works, or the letter of one `invitation`."""
     settings = composition().settings
     invitation_id = int_cursor("invitation")
     with reading() as read:
-        meeting = open_meeting(read, unit, round_id)
+        meeting = load_meeting_page(read, unit, round_id)
         selected = (
             [get_invitee(read.session, round_id, invitation_id)]
             if invitation_id
@@ -63,12 +63,12 @@ def letters(unit: str, round_id: int) -> Response:
     return download(body, f"{original.letter.forms.imprint.title}.pdf", "application/pdf", ascii_name="invitations.pdf")
 
 
-@blueprint.get(f"{MEETING}/sign-in-list")
+@blueprint.get(f"{MEETING_PATH}/sign-in-list")
 @signed_in
 def sign_in_list(unit: str, round_id: int) -> Response:
     """Print the list that people sign on arrival. Everyone can see it, so it has no codes."""
     with reading() as read:
-        meeting = open_meeting(read, unit, round_id)
+        meeting = load_meeting_page(read, unit, round_id)
         rows: list[list[Value]] = [
             [number, invitee.invitation.name, invitee.representative or _HANDWRITING_SPACE, _HANDWRITING_SPACE]
             for number, invitee in enumerate(list_invitees(read.session, round_id), 1)
@@ -85,19 +85,19 @@ def sign_in_list(unit: str, round_id: int) -> Response:
     return download_report(document)
 
 
-@blueprint.get(f"{MEETING}/report")
+@blueprint.get(f"{MEETING_PATH}/report")
 @signed_in
 def report(unit: str, round_id: int) -> Response:
     """Print the figures by sector."""
     with reading() as read, force_locale("th"):
-        meeting = open_meeting(read, unit, round_id, to_write=False)
+        meeting = load_meeting_page(read, unit, round_id, to_write=False)
         sectors = count_by_sector(read.session, meeting.round)
         grid = ReportTable(
             [ReportColumn(_("Sector"), 24), *(ReportColumn(str(label)) for label in labels.FIGURES)],
             [[str(labels.SECTORS[sector]), *figures] for sector, figures in sectors.items()],
-            [_("Total"), *total_of(sectors.values())],
+            [_("Total"), *sum_sector_counts(sectors.values())],
         )
-        shares = chart_of(sectors)
+        shares = participation_chart(sectors)
         document = _build_report(read, meeting, _("Participation by sector"), [grid, Heading(shares.title), shares])
     return download_report(document)
 

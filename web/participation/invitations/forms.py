@@ -11,7 +11,7 @@ from engine import UnitOfWork
 from web.core.record_forms import Choice, EditForm, Text
 from web.participation.invitations.labels import REPLIES
 from workflows.participation.invitations.queries import InviteeRecords, get_invitee
-from workflows.participation.invitations.rules import MAX_NAME, lock_meeting_for_staff
+from workflows.participation.invitations.rules import MAX_NAME_LENGTH, lock_meeting_for_staff
 from workflows.participation.opinions.rounds import round_of
 
 
@@ -31,7 +31,7 @@ class ReplyForm(InviteeForm):
     """A reply that came by telephone or on paper."""
 
     reply = Choice(_l("Reply to the invitation"), REPLIES)
-    representative = Text(_l("Representative's name and position"), limit=MAX_NAME, required=False)
+    representative = Text(_l("Representative's name and position"), limit=MAX_NAME_LENGTH, required=False)
 
     @override
     def values_of(self, invitee: InviteeRecords, /) -> Mapping[str, object]:
@@ -41,7 +41,7 @@ class ReplyForm(InviteeForm):
 class EmailForm(InviteeForm):
     """The addresses to which the personal link is sent."""
 
-    email = Text(_l("Email"), limit=MAX_NAME, attributes={"inputmode": "email"})
+    email = Text(_l("Email"), limit=MAX_NAME_LENGTH, attributes={"inputmode": "email"})
 
     @override
     def values_of(self, invitee: InviteeRecords, /) -> Mapping[str, object]:

@@ -16,12 +16,12 @@ from web.organization.accounts.invites.link_emails import has_mail
 from web.participation.invitations import labels
 from web.participation.stakeholders.layout import UnitFrame, unit_frame, writable_frame
 from workflows.core.charts.specs import Bar, BarChart
-from workflows.participation.invitations.links import code_of
+from workflows.participation.invitations.links import link_code
 from workflows.participation.invitations.queries import InviteeRecords, get_meeting
 from workflows.participation.invitations.report import SectorCounts
 from workflows.participation.opinions.rounds import Round
 
-MEETING: Final = "/<int:round_id>"
+MEETING_PATH: Final = "/<int:round_id>"
 LETTERS_PER_FILE: Final = 500
 blueprint = Blueprint("invitations", __name__, url_prefix="/participation/<unit>/invitations")
 
@@ -44,7 +44,7 @@ class MeetingPage:
         return render_template(f"invitations/{template}.html", **shared, **context)
 
 
-def open_meeting(read: Reading, unit: str, round_id: int, *, to_write: bool = True) -> MeetingPage:
+def load_meeting_page(read: Reading, unit: str, round_id: int, *, to_write: bool = True) -> MeetingPage:
     """Return the meeting of a URL. By default, the user must be allowed to edit its records."""
     return MeetingPage(
         writable_frame(unit) if to_write else unit_frame(unit), get_meeting(read.session, unit, round_id)
@@ -59,12 +59,12 @@ def sends_email(settings: Settings) -> bool:
 def personal_url(invitee: InviteeRecords) -> str:
     """Return an invitee's personal URL, or only the code if the public site is switched off."""
     settings = composition().settings
-    code = code_of(invitee.link, settings.secret_key)
+    code = link_code(invitee.link, settings.secret_key)
     path = url_for("public.invitation", code=code).removeprefix(request.script_root)
     return (settings.site_url or request.url_root).rstrip("/") + path if settings.public_site else code
 
 
-def chart_of(sectors: Mapping[str, SectorCounts]) -> BarChart:
+def participation_chart(sectors: Mapping[str, SectorCounts]) -> BarChart:
     """Draw each sector's share of invitees who came or, before anybody has, who replied."""
     has_begun = any(counts.came for counts in sectors.values())
     bars = tuple(

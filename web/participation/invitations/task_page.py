@@ -14,7 +14,7 @@ from flask_babel import gettext as _
 
 from engine import Task
 from web.core.composition import Reading, current_access
-from web.core.task_forms.checks import QUESTIONS, question
+from web.core.task_forms.checks import QUESTIONS, field_warning
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.participation.invitations.page import MeetingPage
@@ -36,22 +36,22 @@ from workflows.participation.opinions.rounds import Round, find_round_of_instanc
 from workflows.participation.stakeholders.office_holders import posts_at
 from workflows.participation.stakeholders.permissions import ParticipationAccess
 from workflows.plans.consultation.consultations import attendance_row
-from workflows.plans.editions.required_files import MINUTES
+from workflows.plans.editions.required_files import HOLD_MEETING_STEP
 from workflows.plans.states import Presence
 
-_ROWS = "v:uninvited:row"
-_START = "v:began_at:time"
+_UNINVITED_ROWS_INPUT = "v:uninvited:row"
+_START_TIME_INPUT = "v:began_at:time"
 
 
 def install_panels(panels: Panels) -> None:
     """Register the contributions to the task for the minutes."""
     panels.contribute(_slots, order=2, details=[])
-    panels.add_live_variables(*MINUTES, _current_invitees)
-    panels.add_inputs(*MINUTES, _inputs_from_check_in)
+    panels.add_live_variables(*HOLD_MEETING_STEP, _current_invitees)
+    panels.add_inputs(*HOLD_MEETING_STEP, _inputs_from_check_in)
 
 
 def _round_of(read: Reading, task: Task) -> Round | None:
-    is_minutes = (task.process_id, task.element_id) == MINUTES and task.ended_at is None
+    is_minutes = (task.process_id, task.element_id) == HOLD_MEETING_STEP and task.ended_at is None
     return find_round_of_instance(read.session, task.instance_id) if is_minutes else None
 
 
@@ -98,7 +98,7 @@ def _current_invitees(read: Reading, task: Task) -> Mapping[str, object]:
             "The attendance differs from the check-in for: %(names)s. Is this form correct?",
             names=shortened(", ".join(differing), 400),
         )
-        variables[QUESTIONS] = [question("summary", message)]
+        variables[QUESTIONS] = [field_warning("summary", message)]
     return variables
 
 
@@ -118,17 +118,17 @@ def _inputs_from_check_in(read: Reading, task: Task, draft: DraftAnswers) -> Dra
         inputs |= {f"v:held_on:{part}": [str(number)] for part, number in parts.items()}
     is_as_planned = (check_in_day(invited) or day_of(read.now)) == round_.consultation.meeting_date
     start = time_of_day(mapping(task.variables.get("meeting")), "time")
-    if start and is_as_planned and not any(draft.get(_START, ())):
-        inputs[_START] = [f"{start:%H:%M}"]
+    if start and is_as_planned and not any(draft.get(_START_TIME_INPUT, ())):
+        inputs[_START_TIME_INPUT] = [f"{start:%H:%M}"]
     listed_names = _uninvited_names(draft)
-    rows = [row for row in draft.get(_ROWS, ()) if any(draft.get(_uninvited_field(row, "name"), ()))]
+    rows = [row for row in draft.get(_UNINVITED_ROWS_INPUT, ()) if any(draft.get(_uninvited_field(row, "name"), ()))]
     unused_row_ids = (f"n{number}" for number in count() if f"n{number}" not in rows)
     for walk_in in list_walk_ins(read.session, round_.id):
         if name_key(walk_in.name) not in listed_names:
             row = next(unused_row_ids)
             rows.append(row)
             inputs |= {
-                _ROWS: rows,
+                _UNINVITED_ROWS_INPUT: rows,
                 _uninvited_field(row, "name"): [walk_in.name],
                 _uninvited_field(row, "sector"): [walk_in.sector],
             }
@@ -146,7 +146,11 @@ def _presence_inputs(invited: Sequence[InviteeRecords]) -> dict[str, list[str]]:
 
 
 def _uninvited_names(draft: DraftAnswers) -> set[str]:
-    return {name_key(name) for row in draft.get(_ROWS, ()) for name in draft.get(_uninvited_field(row, "name"), ())}
+    return {
+        name_key(name)
+        for row in draft.get(_UNINVITED_ROWS_INPUT, ())
+        for name in draft.get(_uninvited_field(row, "name"), ())
+    }
 
 
 def _status_field(row: int) -> str:

@@ -17,18 +17,18 @@ from web.participation.invitations.documents import documents_of
 from web.participation.invitations.forms import EmailForm, ReplyForm
 from web.participation.invitations.page import (
     LETTERS_PER_FILE,
-    MEETING,
+    MEETING_PATH,
     MeetingPage,
     blueprint,
-    chart_of,
-    open_meeting,
+    load_meeting_page,
+    participation_chart,
     personal_url,
 )
 from web.participation.stakeholders.layout import unit_frame
 from workflows.participation.invitations import issuing, queries
 from workflows.participation.invitations.queries import InviteeRecords
 from workflows.participation.invitations.replies import record_reply
-from workflows.participation.invitations.report import count_by_sector, total_of
+from workflows.participation.invitations.report import count_by_sector, sum_sector_counts
 from workflows.participation.opinions.rounds import Round
 
 if TYPE_CHECKING:
@@ -42,12 +42,12 @@ def index(unit: str) -> Response:
     return redirect(url_for("committees.index", unit=unit_frame(unit).unit), 303)
 
 
-@blueprint.get(MEETING)
+@blueprint.get(MEETING_PATH)
 @signed_in
 def show(unit: str, round_id: int) -> str:
     """Show a meeting from its notice to its minutes. Only users who may edit its records see the invitees."""
     with reading() as read:
-        meeting = open_meeting(read, unit, round_id, to_write=False)
+        meeting = load_meeting_page(read, unit, round_id, to_write=False)
         session = read.session
         matches = queries.list_invitees(session, round_id, request.args.get("q", "")) if meeting.frame.may_write else []
         if (reply := request.args.get("reply")) in {*labels.REPLIES, "none"}:
@@ -58,23 +58,23 @@ def show(unit: str, round_id: int) -> str:
             "show",
             documents=documents_of(read, meeting.round),
             sectors=sectors,
-            total=total_of(sectors.values()),
-            shares=chart_of(sectors),
+            total=sum_sector_counts(sectors.values()),
+            shares=participation_chart(sectors),
             invitees=page.slice(matches),
             page=page,
             presences=queries.presences(session, meeting.round),
-            is_open=queries.is_open(session, meeting.round),
+            is_open=queries.is_meeting_open(session, meeting.round),
             per_file=LETTERS_PER_FILE,
         )
 
 
-@blueprint.post(MEETING)
+@blueprint.post(MEETING_PATH)
 @signed_in
 def add(unit: str, round_id: int) -> Response:
     """Invite somebody who is not on the signed list."""
 
     def add_to_meeting(uow: UnitOfWork) -> str:
-        meeting = open_meeting(uow, unit, round_id)
+        meeting = load_meeting_page(uow, unit, round_id)
         form = request.form
         added = issuing.add_invitee(uow, meeting.round, form.get("name", ""), form.get("sector", ""))
         return meeting.url("invitee", invitation_id=added)
@@ -84,28 +84,28 @@ def add(unit: str, round_id: int) -> Response:
     return redirect(target, 303)
 
 
-@blueprint.get(f"{MEETING}/<int:invitation_id>")
+@blueprint.get(f"{MEETING_PATH}/<int:invitation_id>")
 @signed_in
 def invitee(unit: str, round_id: int, invitation_id: int) -> str:
     """Show one invitee's reply and link."""
     with reading() as read:
-        meeting = open_meeting(read, unit, round_id)
+        meeting = load_meeting_page(read, unit, round_id)
         return _invitee_page(read, meeting, queries.get_invitee(read.session, round_id, invitation_id))
 
 
-@blueprint.post(f"{MEETING}/<int:invitation_id>/<any(reply, email, revoke, reissue):action>")
+@blueprint.post(f"{MEETING_PATH}/<int:invitation_id>/<any(reply, email, revoke, reissue):action>")
 @signed_in
 def change(unit: str, round_id: int, invitation_id: int, action: str) -> ResponseReturnValue:
     """Record an invitee's reply, or email, revoke or replace their link."""
     with reading() as read:
-        meeting = open_meeting(read, unit, round_id)
+        meeting = load_meeting_page(read, unit, round_id)
         invited = queries.get_invitee(read.session, round_id, invitation_id)
         reply_form = ReplyForm(invited)
         email_form = EmailForm(invited)
     invitee_url = meeting.url("invitee", invitation_id=invitation_id)
 
     def round_in(uow: UnitOfWork) -> Round:
-        return open_meeting(uow, unit, round_id).round
+        return load_meeting_page(uow, unit, round_id).round
 
     def save_reply(uow: UnitOfWork) -> None:
         record_reply(uow, round_in(uow), invitation_id, reply_form.reply, reply_form.representative)
@@ -126,7 +126,7 @@ def change(unit: str, round_id: int, invitation_id: int, action: str) -> Respons
     if action == "email" and email_form.submit(send_link):
         return _flash_and_redirect(invitee_url, _("The email will be sent shortly."))
     with reading() as read:
-        page = _invitee_page(read, open_meeting(read, unit, round_id), invited, reply_form, email_form)
+        page = _invitee_page(read, load_meeting_page(read, unit, round_id), invited, reply_form, email_form)
     return page, (reply_form if action == "reply" else email_form).status
 
 
@@ -141,7 +141,7 @@ def _invitee_page(
         "invitee",
         one=invited,
         address=personal_url(invited) if invited.link.is_valid(read.now) else "",
-        is_open=queries.is_open(read.session, meeting.round),
+        is_open=queries.is_meeting_open(read.session, meeting.round),
         reply_form=reply_form or ReplyForm(invited),
         email_form=email_form or EmailForm(invited),
     )

@@ -19,7 +19,7 @@ from web.core.outbound.smtp import MAX_SUBMIT_TIME, MailRefused, MailUnavailable
 from web.participation.invitations.page import personal_url, sends_email
 from workflows.core.jobs.backoff import DEFAULT_BACKOFF
 from workflows.core.jobs.runner import Runner
-from workflows.participation.invitations.contacts import has_due_email, lease_email, settle_email
+from workflows.participation.invitations.contacts import has_due_email, lease_email, record_email_attempt
 from workflows.participation.invitations.queries import InviteeRecords
 from workflows.participation.opinions.public_queries import as_public
 from workflows.participation.opinions.rounds import round_of
@@ -80,7 +80,7 @@ class InvitationMailer(Runner):
             log.warning("invitee_not_emailed", invitation=invitation_id, reason=reason, final=final)
         with self._engine.unit_of_work() as uow:
             retry = None if final else uow.now + DEFAULT_BACKOFF.after(attempt)
-            settle_email(uow.session, invitation_id, lease, sent=None if reason else uow.now, retry=retry)
+            record_email_attempt(uow.session, invitation_id, lease, sent=None if reason else uow.now, retry=retry)
         return is_reachable
 
     def _message(self, uow: UnitOfWork, invitee: InviteeRecords, receivers: list[str]) -> EmailMessage:

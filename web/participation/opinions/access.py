@@ -30,11 +30,11 @@ from web.core.permissions.access_terms import (
     Route,
     line,
     page_lines,
-    under,
-    written_lines,
+    plan_action_lines,
+    under_heading,
 )
 
-_UNIT: Final = {
+_UNIT_STAFF: Final = {
     AccessTarget.OWN_PLAN: PROVINCE,
     AccessTarget.FINISHED_PLAN: PROVINCE,
     AccessTarget.CLUSTERS_PLAN: CLUSTER,
@@ -50,7 +50,7 @@ def _access_rules(
     allowed_roles: Mapping[AccessTarget, frozenset[str]],
     response: ExpectedResponse = ExpectedResponse.YES,
     *,
-    ends: ExpectedResponse = ExpectedResponse.YES,
+    response_if_ended: ExpectedResponse = ExpectedResponse.YES,
 ) -> tuple[AccessLine, ...]:
     """Return access rules in which the allowed roles get `response`, or `response_if_ended` after the round."""
     rules = (
@@ -61,20 +61,24 @@ def _access_rules(
                 for original, roles in rule.answers.items()
             },
         )
-        for rule in written_lines(allowed_roles, *PLANS, ends=ends)
+        for rule in plan_action_lines(allowed_roles, *PLANS, ends=response_if_ended)
     )
     return (*rules, line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN))
 
 
-_READ: Final = _access_rules({plan: _UNIT.get(plan, NOBODY) | (VISIBLE_TO[plan] & (NATION | REGION)) for plan in PLANS})
-_READ_HELD: Final = _access_rules({plan: _UNIT.get(plan, NOBODY) | AUDITORS for plan in PLANS})
-_EDIT: Final = _access_rules(_DRAFTERS, ends=ExpectedResponse.CONFLICT)
-_EDIT_CHECKED: Final = _access_rules(_DRAFTERS, ExpectedResponse.CHECKED, ends=ExpectedResponse.CONFLICT)
-_EDIT_UNKNOWN: Final = _access_rules(_DRAFTERS, ExpectedResponse.UNKNOWN, ends=ExpectedResponse.CONFLICT)
-_EDIT_ANY_TIME_CHECKED: Final = _access_rules(_DRAFTERS, ExpectedResponse.CHECKED, ends=ExpectedResponse.CHECKED)
+_READ: Final = _access_rules(
+    {plan: _UNIT_STAFF.get(plan, NOBODY) | (VISIBLE_TO[plan] & (NATION | REGION)) for plan in PLANS}
+)
+_READ_HELD: Final = _access_rules({plan: _UNIT_STAFF.get(plan, NOBODY) | AUDITORS for plan in PLANS})
+_EDIT: Final = _access_rules(_DRAFTERS, response_if_ended=ExpectedResponse.CONFLICT)
+_EDIT_CHECKED: Final = _access_rules(_DRAFTERS, ExpectedResponse.CHECKED, response_if_ended=ExpectedResponse.CONFLICT)
+_EDIT_UNKNOWN: Final = _access_rules(_DRAFTERS, ExpectedResponse.UNKNOWN, response_if_ended=ExpectedResponse.CONFLICT)
+_EDIT_ANY_TIME_CHECKED: Final = _access_rules(
+    _DRAFTERS, ExpectedResponse.CHECKED, response_if_ended=ExpectedResponse.CHECKED
+)
 _EDIT_ANY_TIME: Final = _access_rules(_DRAFTERS)
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "plans",
     Route("GET", "opinions.announce", _l("Publicise"), _READ),
     Route("POST", "opinions.save_forum", _l("Notes on a forum for the public"), _EDIT),

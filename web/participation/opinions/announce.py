@@ -14,10 +14,10 @@ from web.core.composition import Reading, reading
 from web.core.display.qr_codes import qr_code_svg
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import RoundPage, open_round, open_round_for_editing
+from web.participation.opinions.current_round import RoundPage, load_round_for_editing, load_round_page
 from web.participation.opinions.forms import ForumForm
 from workflows.participation.opinions import forums
-from workflows.participation.opinions.early_closing import may_order
+from workflows.participation.opinions.early_closing import may_order_early_closing
 from workflows.participation.opinions.public_queries import as_public, draft_books, find_draft
 
 
@@ -26,7 +26,7 @@ from workflows.participation.opinions.public_queries import as_public, draft_boo
 def announce(cycle: str, unit: str, number: int) -> str:
     """Show what the public can see of a round, with the link and the poster that lead there."""
     with reading() as read:
-        return _render_announcement(read, open_round(read, cycle, unit, number))
+        return _render_announcement(read, load_round_page(read, cycle, unit, number))
 
 
 @blueprint.post(f"{ROUND}/announce")
@@ -34,24 +34,24 @@ def announce(cycle: str, unit: str, number: int) -> str:
 def save_forum(cycle: str, unit: str, number: int) -> ResponseReturnValue:
     """Save the notes on the forum."""
     with reading() as read:
-        round_page = open_round_for_editing(read, cycle, unit, number)
-        form = ForumForm(round_page, forums.notes_of(read.session, round_page.round)[0])
-    if form.submit(lambda uow: forums.save_notes(uow, round_page.within(uow), form.values, revision=form.revision)):
+        round_page = load_round_for_editing(read, cycle, unit, number)
+        form = ForumForm(round_page, forums.forum_notes_of(read.session, round_page.round)[0])
+    if form.submit(lambda uow: forums.save_notes(uow, round_page.round_in(uow), form.values, revision=form.revision)):
         flash(_("The notes on the forum are saved."), "done")
         return redirect(round_page.url("announce"), code=303)
     with reading() as read:
-        return _render_announcement(read, open_round(read, cycle, unit, number), form), form.status
+        return _render_announcement(read, load_round_page(read, cycle, unit, number), form), form.status
 
 
 def _render_announcement(read: Reading, round_page: RoundPage, form: ForumForm | None = None) -> str:
-    notes = forums.notes_of(read.session, round_page.round)[0]
+    notes = forums.forum_notes_of(read.session, round_page.round)[0]
     books = draft_books(read.session, round_page.round)
     return round_page.render(
         "announce.html",
         heard=as_public(read.session, round_page.round, now=read.now),
         books=books,
         is_readable=bool(books or find_draft(read.session, round_page.round)),
-        may_shorten=may_order(read, round_page.round.document, current_user.actor),
+        may_shorten=may_order_early_closing(read, round_page.round.document, current_user.actor),
         notes=notes,
         form=form or ForumForm(round_page, notes),
         picture_of=qr_code_svg,

@@ -20,10 +20,10 @@ from web.plans.plan_page.page import may_draft, require_visible_plan
 from web.plans.working_copy import plan_url_arguments
 from workflows.participation.opinions.errors import AnswersFinal
 from workflows.participation.opinions.intake.manual_entry import ensure_open
-from workflows.participation.opinions.listing import progress
-from workflows.participation.opinions.masking import read_as
+from workflows.participation.opinions.listing import answer_progress
+from workflows.participation.opinions.masking import round_for_reader
 from workflows.participation.opinions.rounds import Round, get_round, round_of
-from workflows.plans.access.edition_access import Reader, reader_of, reads_held_opinions
+from workflows.plans.access.edition_access import Reader, classify_reader, reads_held_opinions
 from workflows.plans.models import OpinionGroup
 from workflows.plans.schedule.cycles import plan_key
 
@@ -38,17 +38,17 @@ class RoundPage:
     owner: str  # the position of a partner who may read only the groups assigned to it, or else empty
 
     @property
-    def may_work(self) -> bool:
+    def may_edit_round(self) -> bool:
         """Whether the user is a drafter and the round has not ended."""
         return self.is_drafter and not self.round.is_final
 
     @property
     def may_answer(self) -> bool:
         """Whether the user may answer the groups that they can read. An office may until the answers are closed."""
-        return self.round.takes_opinions if self.owner else self.may_work
+        return self.round.takes_opinions if self.owner else self.may_edit_round
 
     @property
-    def own_groups(self) -> list[ColumnElement[bool]]:
+    def readable_group_conditions(self) -> list[ColumnElement[bool]]:
         """The SQL conditions for the groups that the user may read."""
         return [OpinionGroup.owner == self.owner] if self.owner else []
 
@@ -57,13 +57,13 @@ class RoundPage:
         """The URL parameters `cycle`, `unit` and `number` of the round."""
         return {**plan_url_arguments(self.round.document.plan_key), "number": self.round.consultation.round}
 
-    def within(self, uow: UnitOfWork) -> Round:
+    def round_in(self, uow: UnitOfWork) -> Round:
         """Return the round, loaded in this unit of work."""
         return replace(round_of(uow.session, self.round.id), profile=self.round.profile)
 
     def progress(self, read: Reading) -> tuple[int, int]:
         """Return the answered and the total number of the opinions that the user may read."""
-        return progress(read.session, [self.round.id], [self.owner] if self.owner else [])[self.round.id]
+        return answer_progress(read.session, [self.round.id], [self.owner] if self.owner else [])[self.round.id]
 
     def url(self, page: str, /, **parameters: Any) -> str:
         """Return the URL of one of the round's pages."""
@@ -74,7 +74,9 @@ class RoundPage:
         return render_template(f"opinions/{template}", opened=self, words=labels, **context)
 
 
-def open_round(read: Reading, cycle: str, unit: str, number: int, *, or_owner: bool = False) -> RoundPage:
+def load_round_page(
+    read: Reading, cycle: str, unit: str, number: int, *, allow_assigned_office: bool = False
+) -> RoundPage:
     """Return a round to its unit, its reviewers and auditors, and optionally to an assigned office.
 
     Raises:
@@ -84,39 +86,41 @@ def open_round(read: Reading, cycle: str, unit: str, number: int, *, or_owner: b
     round_ = get_round(read.session, f"{plan_key(cycle, unit)}/{number}")
     document = round_.document
     actor = current_user.actor
-    reader = reader_of(actor.capacity, document)
+    reader = classify_reader(actor.capacity, document)
     owner = ""
-    if reader is Reader.PARTNER and or_owner:
+    if reader is Reader.PARTNER and allow_assigned_office:
         assigned_positions = select(OpinionGroup.owner).filter_by(consultation_id=round_.id)
         owner = read.session.scalar(assigned_positions.where(OpinionGroup.owner.in_(actor.groups)).limit(1)) or ""
     if not owner:
         require_visible_plan(read, current_user, document)
         if reader is Reader.PARTNER:
             raise NotAuthorized
-    round_ = read_as(read.session, round_, actor.groups, is_partner=bool(owner))
+    round_ = round_for_reader(read.session, round_, actor.groups, is_partner=bool(owner))
     return RoundPage(round_, may_draft(current_user, document), reads_held_opinions(actor.capacity, document), owner)
 
 
-def open_round_for_editing(read: Reading, cycle: str, unit: str, number: int, *, or_ended: bool = False) -> RoundPage:
-    """Return a round to one of its drafters. The errors of `open_round` can also be raised.
+def load_round_for_editing(
+    read: Reading, cycle: str, unit: str, number: int, *, allow_ended: bool = False
+) -> RoundPage:
+    """Return a round to one of its drafters. The errors of `load_round_page` can also be raised.
 
     Raises:
         NotAuthorized: The user is not a drafter.
         AnswersFinal: The round has ended, and `allow_ended` is false.
     """
-    round_page = open_round(read, cycle, unit, number)
+    round_page = load_round_page(read, cycle, unit, number)
     if not round_page.is_drafter:
         raise NotAuthorized
-    if round_page.round.is_final and not or_ended:
+    if round_page.round.is_final and not allow_ended:
         raise AnswersFinal
     return round_page
 
 
-def open_round_for_entry(read: Reading, cycle: str, unit: str, number: int) -> RoundPage:
+def load_round_for_entry(read: Reading, cycle: str, unit: str, number: int) -> RoundPage:
     """Return a round that still accepts opinions to one of its drafters.
 
-    The errors of `open_round_for_editing` and `ensure_open` can be raised.
+    The errors of `load_round_for_editing` and `ensure_open` can be raised.
     """
-    round_page = open_round_for_editing(read, cycle, unit, number)
+    round_page = load_round_for_editing(read, cycle, unit, number)
     ensure_open(round_page.round)
     return round_page

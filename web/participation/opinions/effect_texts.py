@@ -33,7 +33,7 @@ def status_lines(row: AnswerRow, status: EffectStatus) -> list[str]:
     lines = [_describe_state(status.state, plan).strip()]
     if status.needs_reason:
         lines.append(_("The planners have not given a reason yet."))
-    elif status.loss:
+    elif status.loss_hash:
         lines.append(_("Reason: %(reason)s", reason=status.reason))
     for change in status.lines:
         promised, current = (f"“{text}”" if text else _("no such entry") for text in (change.was, change.now))

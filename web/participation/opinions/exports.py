@@ -16,7 +16,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.text.imports.spreadsheets import FIELDS_OF_OPINIONS
 from web.core.text.labels import DISPOSITIONS, OPINION_CHANNELS, SECTORS
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import open_round, open_round_for_editing
+from web.participation.opinions.current_round import load_round_for_editing, load_round_page
 from web.participation.opinions.labels import STATES
 from workflows.core.spreadsheets import ExportSheet, Value
 from workflows.participation.opinions.intake.exporting import ExportedOpinion, export_opinions
@@ -29,7 +29,7 @@ _LABELS_BY_FIELD: Final = {"sector": SECTORS, "way": OPINION_CHANNELS, "state": 
 def export(cycle: str, unit: str, number: int) -> Response:
     """Download all opinions with their answers, as a workbook or CSV file."""
     with reading() as read:
-        round_ = open_round(read, cycle, unit, number).round
+        round_ = load_round_page(read, cycle, unit, number).round
         return download_sheet(
             as_sheet(round_.key, export_opinions(read.session, round_)), request.args.get("format", "")
         )
@@ -40,13 +40,13 @@ def export(cycle: str, unit: str, number: int) -> Response:
 def template(cycle: str, unit: str, number: int) -> Response:
     """Download an empty list with drop-down choices for the sector and the channel."""
     with reading() as read:
-        open_round_for_editing(read, cycle, unit, number, or_ended=True)
+        load_round_for_editing(read, cycle, unit, number, allow_ended=True)
     labels_by_column = {
         column: _LABELS_BY_FIELD[field] for column, field in enumerate(FIELDS_OF_OPINIONS) if field in _LABELS_BY_FIELD
     }
     choices = {column: f'"{",".join(map(str, names.values()))}"' for column, names in labels_by_column.items()}
     return download_sheet(
-        ExportSheet(_("Opinions"), [*map(str, FIELDS_OF_OPINIONS.values())], [], offered=choices), "xlsx"
+        ExportSheet(_("Opinions"), [*map(str, FIELDS_OF_OPINIONS.values())], [], dropdowns=choices), "xlsx"
     )
 
 

@@ -63,9 +63,9 @@ class ForumForm(EditForm[Mapping[str, str]]):
 
     @override
     def lock(self, uow: UnitOfWork) -> Mapping[str, str]:
-        round_ = self.opened.within(uow)
+        round_ = self.opened.round_in(uow)
         lock_round_for_editing(uow, round_)
-        return forums.notes_of(uow.session, round_)[0]
+        return forums.forum_notes_of(uow.session, round_)[0]
 
 
 class OpinionFields(Form):
@@ -117,6 +117,6 @@ class CorrectOpinionForm(OpinionFields, EditForm[Opinion]):
 
     @override
     def lock(self, uow: UnitOfWork) -> Opinion:
-        round_ = self.opened.within(uow)
+        round_ = self.opened.round_in(uow)
         lock_round_for_editing(uow, round_)
         return get_staff_entered(uow.session, round_, self.record.id)

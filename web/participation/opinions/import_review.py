@@ -15,7 +15,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.text.imports.causes import notices
 from web.core.text.imports.spreadsheets import describe_import_finding
-from workflows.core.personal_data.masking import NO_NAME
+from workflows.core.personal_data.masking import NAME_PLACEHOLDER
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.participation.opinions.intake.importing import (
     MAX_SUBJECT_LENGTH,
@@ -25,7 +25,7 @@ from workflows.participation.opinions.intake.importing import (
 )
 from workflows.participation.opinions.register import MAX_OPINION_LENGTH
 
-COUNTS: Final = {
+COUNT_LABELS: Final = {
     "new": _l("New opinions"),
     "known": _l("Already in the register"),
     "left": _l("Rows that cannot be imported"),
@@ -46,10 +46,10 @@ class OpinionImportReview:
             if finding.code is not Code.QUESTION:
                 self._findings_by_place[finding.at if finding.at in places else None].append(finding)
         totals = Counter(kind for row in lines for kind in self.kinds(row))
-        self.counts = {kind: totals[kind] for kind in COUNTS}
+        self.counts = {kind: totals[kind] for kind in COUNT_LABELS}
 
     def kinds(self, row: PreviewRow) -> list[str]:
-        """Return the keys of the `COUNTS` that include a row."""
+        """Return the keys of the `COUNT_LABELS` that include a row."""
         if row.import_outcome is not RowOutcome.NEW:
             return ["left" if row.import_outcome in REJECTED_OUTCOMES else "known"]
         kinds = ["new"]
@@ -75,7 +75,9 @@ class OpinionImportReview:
         if row.import_outcome is not RowOutcome.NEW:
             return [_("Not imported: the row has no text.")] if row.import_outcome is RowOutcome.NO_TEXT else []
         redaction_notes = (
-            [_("A name from the names column was redacted from the text.")] if NO_NAME in row.line.heard.text else []
+            [_("A name from the names column was redacted from the text.")]
+            if NAME_PLACEHOLDER in row.line.heard.text
+            else []
         )
         return [*map(describe_import_finding, self._findings_by_place[row.line.at]), *redaction_notes]
 

@@ -25,8 +25,8 @@ from web.imports import flow, pages
 from web.imports.importer import ImportPage, TableImporter
 from web.participation.opinions import labels
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import open_round_for_entry
-from web.participation.opinions.import_review import COUNTS, OpinionImportReview
+from web.participation.opinions.current_round import load_round_for_entry
+from web.participation.opinions.import_review import COUNT_LABELS, OpinionImportReview
 from web.participation.opinions.import_store import OpinionReader, apply_opinions, load_opinions
 from web.participation.opinions.topics.forms import submitted_number
 from web.plans.working_copy import plan_url_arguments
@@ -41,7 +41,7 @@ from workflows.participation.opinions.intake.importing import (
 from workflows.participation.opinions.intake.manual_entry import lock_round_for_entry
 from workflows.participation.opinions.rounds import round_of
 
-_LIST: Final = f"{ROUND}/import/<int:sent_id>"
+_IMPORT_PATH: Final = f"{ROUND}/import/<int:sent_id>"
 
 
 class OpinionImporter(TableImporter):
@@ -49,10 +49,10 @@ class OpinionImporter(TableImporter):
 
     kind = ImportKind.OPINIONS
     title = _l("Import opinions")
-    most_rows = 20_000
+    max_rows = 20_000
 
     def __init__(self, read: Reading, cycle: str, unit: str, number: int) -> None:
-        round_page = open_round_for_entry(read, cycle, unit, number)
+        round_page = load_round_for_entry(read, cycle, unit, number)
         self.scope = str(round_page.round.id)
         # the round's URL parameters
         self.place = round_page.place
@@ -69,7 +69,7 @@ class OpinionImporter(TableImporter):
 
     @override
     def form(self, read: Reading, /) -> ImportPage:
-        round_page = open_round_for_entry(read, **self.place)
+        round_page = load_round_for_entry(read, **self.place)
         earlier = imports_without_file(read.session, round_page.round)
         return ImportPage("opinions/bring.html", {"opened": round_page, "words": labels, "earlier": earlier})
 
@@ -81,14 +81,14 @@ class OpinionImporter(TableImporter):
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         review = self._review(read, stored)
         show = request.args.get("show", "")
-        lines = [row for row in review.lines if show not in COUNTS or show in review.kinds(row)]
+        lines = [row for row in review.lines if show not in COUNT_LABELS or show in review.kinds(row)]
         lines.sort(key=lambda row: (row.import_outcome not in REJECTED_OUTCOMES, not review.remarks(row)))
         page = offset_page("page", len(lines))
         context = {
             "place": self.place,
             "review": review,
             "counts": outcome_of(stored) or review.counts,
-            "kinds": COUNTS,
+            "kinds": COUNT_LABELS,
             "show": show,
             "pagination": page,
             "lines": page.slice(lines),
@@ -102,7 +102,7 @@ class OpinionImporter(TableImporter):
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        apply_opinions(uow, stored, open_round_for_entry(uow, **self.place).round)
+        apply_opinions(uow, stored, load_round_for_entry(uow, **self.place).round)
 
     @override
     def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:
@@ -135,9 +135,9 @@ def bring(cycle: str, unit: str, number: int) -> str:
 def list_undo(cycle: str, unit: str, number: int) -> Response:
     """Undo an import, whether it was made on a page or on the command line."""
     with reading() as read:
-        round_page = open_round_for_entry(read, cycle, unit, number)
+        round_page = load_round_for_entry(read, cycle, unit, number)
     # The field "act" holds the ID of the import's history entry.
-    count = transact(lambda uow: withhold_imported_opinions(uow, round_page.within(uow), submitted_number("act")))
+    count = transact(lambda uow: withhold_imported_opinions(uow, round_page.round_in(uow), submitted_number("act")))
     flash(_("Withheld as entered by mistake: %(count)s opinions.", count=f"{count:,}"), "done")
     return redirect(round_page.url("bring"), code=303)
 
@@ -150,14 +150,14 @@ def list_submit(cycle: str, unit: str, number: int) -> tuple[str, int] | Respons
     return flow.upload(_importer(cycle, unit, number))
 
 
-@blueprint.get(_LIST)
+@blueprint.get(_IMPORT_PATH)
 @signed_in
 def list_show(cycle: str, unit: str, number: int, sent_id: int) -> str:
     """Show the preview or the result of an import."""
     return pages.import_page(_importer(cycle, unit, number), sent_id)
 
 
-@blueprint.post(_LIST)
+@blueprint.post(_IMPORT_PATH)
 @signed_in
 def list_take(cycle: str, unit: str, number: int, sent_id: int) -> Response:
     """Import the new opinions of a list."""

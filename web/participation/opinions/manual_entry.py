@@ -25,7 +25,7 @@ from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import RoundPage, open_round_for_editing, open_round_for_entry
+from web.participation.opinions.current_round import RoundPage, load_round_for_editing, load_round_for_entry
 from web.participation.opinions.forms import CorrectOpinionForm, NewOpinionForm
 from workflows.participation.opinions.intake import manual_entry
 from workflows.participation.opinions.intake.manual_entry import EnteredOpinion
@@ -42,7 +42,7 @@ _MAX_RECENT: Final = 5
 def key(cycle: str, unit: str, number: int) -> str:
     """Show the form for an opinion. In a series, it repeats the channel, day and sector of the user's last entry."""
     with reading() as read:
-        round_page = open_round_for_entry(read, cycle, unit, number)
+        round_page = load_round_for_entry(read, cycle, unit, number)
         latest = _recent_entries_of_user(read, round_page)
         entry = EnteredOpinion(text="", way=OpinionChannel.PAPER, day=None)
         if latest and "further" in request.args:
@@ -56,11 +56,11 @@ def key(cycle: str, unit: str, number: int) -> str:
 def key_in(cycle: str, unit: str, number: int) -> ResponseReturnValue:
     """Save an opinion, and redirect to the next entry or to the receipt."""
     with reading() as read:
-        round_page = open_round_for_entry(read, cycle, unit, number)
+        round_page = load_round_for_entry(read, cycle, unit, number)
     form = NewOpinionForm()
 
     def save_opinion(uow: UnitOfWork) -> str:
-        in_transaction = open_round_for_entry(uow, cycle, unit, number)
+        in_transaction = load_round_for_entry(uow, cycle, unit, number)
         opinion = manual_entry.enter_manually(
             uow, in_transaction.round, form.to_received_opinion(), form=form.seen or ""
         )
@@ -70,7 +70,7 @@ def key_in(cycle: str, unit: str, number: int) -> ResponseReturnValue:
         flash(_("The opinion is in the register."), "done")
         return redirect(saved.result, code=303)
     with reading() as read:
-        round_page = open_round_for_entry(read, cycle, unit, number)
+        round_page = load_round_for_entry(read, cycle, unit, number)
         return _render_entry_form(read, round_page, form, latest=_recent_entries_of_user(read, round_page)), form.status
 
 
@@ -79,7 +79,7 @@ def key_in(cycle: str, unit: str, number: int) -> ResponseReturnValue:
 def keyed(cycle: str, unit: str, number: int) -> str:
     """List the opinions that were entered by hand or imported, newest first."""
     with reading() as read:
-        round_page = open_round_for_editing(read, cycle, unit, number, or_ended=True)
+        round_page = load_round_for_editing(read, cycle, unit, number, allow_ended=True)
         query = manual_entry.staff_entered_query(round_page.round)
         count = read.session.scalars(select(func.count()).select_from(query.subquery())).one()
         page = offset_page("page", count, size=_PAGE_SIZE)
@@ -92,7 +92,7 @@ def keyed(cycle: str, unit: str, number: int) -> str:
 def keyed_one(cycle: str, unit: str, number: int, opinion_id: int) -> str:
     """Show the form for correcting an entry."""
     with reading() as read:
-        round_page = open_round_for_entry(read, cycle, unit, number)
+        round_page = load_round_for_entry(read, cycle, unit, number)
         opinion = manual_entry.get_staff_entered(read.session, round_page.round, opinion_id)
         return _render_entry_form(read, round_page, CorrectOpinionForm(round_page, opinion), opinion=opinion)
 
@@ -102,20 +102,20 @@ def keyed_one(cycle: str, unit: str, number: int, opinion_id: int) -> str:
 def correct_keyed(cycle: str, unit: str, number: int, opinion_id: int) -> ResponseReturnValue:
     """Save a correction."""
     with reading() as read:
-        round_page = open_round_for_entry(read, cycle, unit, number)
+        round_page = load_round_for_entry(read, cycle, unit, number)
         form = CorrectOpinionForm(
             round_page, manual_entry.get_staff_entered(read.session, round_page.round, opinion_id)
         )
     if form.submit(
         lambda uow: manual_entry.correct(
-            uow, round_page.within(uow), opinion_id, form.to_received_opinion(), seen=form.seen
+            uow, round_page.round_in(uow), opinion_id, form.to_received_opinion(), seen=form.seen
         )
     ):
         flash(_("The opinion is corrected; its receipt stays the same."), "done")
         return redirect(round_page.url("key", further=1), code=303)
     with reading() as read:
         return _render_entry_form(
-            read, open_round_for_entry(read, cycle, unit, number), form, opinion=form.record
+            read, load_round_for_entry(read, cycle, unit, number), form, opinion=form.record
         ), form.status
 
 
@@ -125,7 +125,7 @@ def give_slips(cycle: str, unit: str, number: int) -> Response:
     """Issue receipts for the selected opinions, and redirect to the page that prints them."""
 
     def issue_receipts(uow: UnitOfWork) -> str:
-        round_page = open_round_for_editing(uow, cycle, unit, number, or_ended=True)
+        round_page = load_round_for_editing(uow, cycle, unit, number, allow_ended=True)
         return _issue_receipts(uow, round_page, _selected_opinions(uow, round_page))
 
     return redirect(transact(issue_receipts), code=303)
@@ -136,7 +136,7 @@ def give_slips(cycle: str, unit: str, number: int) -> Response:
 def slips(cycle: str, unit: str, number: int) -> str:
     """Show receipts to be printed and cut apart."""
     with reading() as read:
-        round_page = open_round_for_editing(read, cycle, unit, number, or_ended=True)
+        round_page = load_round_for_editing(read, cycle, unit, number, allow_ended=True)
         secret = composition().settings.secret_key
         receipts = [
             (opinion, code)
@@ -148,7 +148,7 @@ def slips(cycle: str, unit: str, number: int) -> str:
 
 def _recent_entries_of_user(read: Reading, round_page: RoundPage) -> Sequence[Opinion]:
     query = manual_entry.staff_entered_query(round_page.round).filter_by(
-        channel=manual_entry.KEYED, entered_by=current_user.actor.id
+        channel=manual_entry.TYPED_CHANNEL, entered_by=current_user.actor.id
     )
     return read.session.scalars(query.order_by(Opinion.id.desc()).limit(_MAX_RECENT)).all()
 

@@ -22,7 +22,7 @@ from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions import labels
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import RoundPage, open_round, open_round_for_editing
+from web.participation.opinions.current_round import RoundPage, load_round_for_editing, load_round_page
 from web.participation.opinions.queue import redirect_to_next_step
 from web.participation.opinions.register import requested_filter
 from web.participation.opinions.topics.forms import submitted_number, submitted_text
@@ -36,9 +36,9 @@ from workflows.participation.opinions.intake.moderation_queue import (
     THREATS,
     UNREAD_THREAT,
     ModerationQueue,
-    due_on,
     held_for,
-    was_read,
+    is_fully_shown,
+    moderation_due_date,
 )
 from workflows.participation.opinions.models import OpinionHistoryEntry
 from workflows.participation.opinions.rounds import Round, lock_round
@@ -57,7 +57,7 @@ _VIEWS: Final = {
 def held(cycle: str, unit: str, number: int) -> str:
     """Show a page of the moderation queue, with each row's reason for being held and its due date."""
     with reading() as read:
-        round_page = open_round(read, cycle, unit, number)
+        round_page = load_round_page(read, cycle, unit, number)
         if not round_page.reads_held:
             raise NotAuthorized
         return _render_queue(read, round_page)
@@ -68,10 +68,10 @@ def held(cycle: str, unit: str, number: int) -> str:
 def judge(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
     """Admit or withhold the ticked rows, or all matching opinions, unless they have changed."""
     with reading() as read:
-        round_page = open_round_for_editing(read, cycle, unit, number, or_ended=True)
+        round_page = load_round_for_editing(read, cycle, unit, number, allow_ended=True)
         return_url = round_page.url("held", page=request.args.get("page"), **_requested_filters())
     try:
-        flash(transact(lambda uow: _apply_decision(uow, round_page.within(uow))), "done")
+        flash(transact(lambda uow: _apply_decision(uow, round_page.round_in(uow))), "done")
     except NothingChosen:
         error_message = _("Select at least one row.")
         status = 422
@@ -95,7 +95,7 @@ def judge(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
             )
             return redirect_to_next_step(read, round_page) if is_done else redirect(return_url, 303)
     with reading() as read:
-        return _render_queue(read, open_round(read, cycle, unit, number), error_message), status
+        return _render_queue(read, load_round_page(read, cycle, unit, number), error_message), status
 
 
 def moderation_helpers(read: Reading, round_: Round) -> dict[str, Callable[..., object]]:
@@ -103,7 +103,7 @@ def moderation_helpers(read: Reading, round_: Round) -> dict[str, Callable[..., 
     return {
         "pieces": SCREENING.split_by_data_kind,
         "proposed": public_text.public_text_masker(read.session, round_),
-        "due_on": partial(due_on, read.session, round_, days=composition().settings.release_days),
+        "due_on": partial(moderation_due_date, read.session, round_, days=composition().settings.release_days),
         "is_over": day_of(read.now).__gt__,
     }
 
@@ -146,7 +146,7 @@ def _render_queue(read: Reading, round_page: RoundPage, error_message: str = "")
     conditions = _filter_conditions(session, round_, query)
     count, newest = listing.count_opinions(session, round_, *conditions)
     conditions.append(Opinion.id <= newest)
-    queue = ModerationQueue(session, round_, *conditions, apart="burst" in query)
+    queue = ModerationQueue(session, round_, *conditions, split_floods="burst" in query)
     page = offset_page("page", queue.count_lines(), size=MODERATION_PAGE_SIZE)
     actions = listing.list_actions(
         session, round_, OpinionHistoryEntry.act.in_(labels.MODERATION_ACTIONS), limit=MODERATION_PAGE_SIZE
@@ -161,7 +161,7 @@ def _render_queue(read: Reading, round_page: RoundPage, error_message: str = "")
         views=counts,
         part=page,
         lines=queue.lines(skip=page.offset, limit=MODERATION_PAGE_SIZE),
-        was_read=was_read,
+        was_read=is_fully_shown,
         wrong=error_message,
         reason=submitted_text("reason"),
         acts=actions,
@@ -177,7 +177,7 @@ def _apply_decision(uow: UnitOfWork, round_: Round) -> str:
     action = request.form.get("act")
     was_shown = Opinion.id <= submitted_number("newest")
     queue = ModerationQueue(
-        uow.session, round_, *_filter_conditions(uow.session, round_, query), was_shown, apart="burst" in query
+        uow.session, round_, *_filter_conditions(uow.session, round_, query), was_shown, split_floods="burst" in query
     )
     ticks = {tick.replace("\0", "") for tick in request.form.getlist("line")}
     select_all_count = submitted_number("all")
@@ -187,7 +187,7 @@ def _apply_decision(uow: UnitOfWork, round_: Round) -> str:
         or not (ticks or select_all_count)
     ):
         raise NothingChosen
-    ids_by_tick = queue.ticked(ticks)
+    ids_by_tick = queue.selected_opinion_ids(ticks)
     select_all_ids = queue.ids(_select_all_condition(query)) if select_all_count else []
     if len(ids_by_tick) != len(ticks) or len(select_all_ids) != select_all_count:
         raise OpinionChanged
@@ -200,7 +200,9 @@ def _apply_decision(uow: UnitOfWork, round_: Round) -> str:
         return str(_("Opinions withheld: %(count)s.", count=f"{count:,}"))
     count = moderation.admit_opinions(uow, round_, ids)
     read_counts = {
-        row_ids[0]: len(row_ids) for tick, row_ids in ids_by_tick.items() if action == "release" and was_read(tick)
+        row_ids[0]: len(row_ids)
+        for tick, row_ids in ids_by_tick.items()
+        if action == "release" and is_fully_shown(tick)
     }
     result = public_text.release_as_proposed(uow, round_, list(read_counts), was_shown)
     messages = [

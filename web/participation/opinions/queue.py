@@ -24,16 +24,16 @@ from workflows.participation.opinions.answers.agency_tasks import assigned_offic
 from workflows.participation.opinions.answers.effects import groups_without_effect
 from workflows.participation.opinions.listing import AWAITS_ANSWER
 from workflows.participation.opinions.process.unanswered_check import OpinionCounts, tally_opinions
-from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.editions.lifecycle import planner_group_of
 
 _STEPS_WITH_DEADLINE: Final = frozenset({"answer", "amend_draft", "publish_answers"})
 """The steps whose due date is the deadline for the work in the register."""
 
 
 class RemainingStep(NamedTuple):
-    """A piece of work that is left to do. `words` describes it, and `stage` is a key of `labels.STAGES`."""
+    """A piece of work that is left to do. `description` describes it, and `stage` is a key of `labels.STAGES`."""
 
-    words: str
+    description: str
     button: str
     url: str
     stage: str
@@ -41,14 +41,14 @@ class RemainingStep(NamedTuple):
     has_own_due_dates: bool = False  # the task's due date does not apply
 
 
-def task_of(read: Reading, round_page: RoundPage) -> Task | None:
+def open_task_of_round(read: Reading, round_page: RoundPage) -> Task | None:
     """Return the assigned office's open task, or else the drafters' open task in the round's instance."""
     round_ = round_page.round
     if round_page.owner:
         return assigned_offices(read, round_)[round_page.owner].task
     if round_.is_final or (instance_id := round_.consultation.process_instance_id) is None:
         return None
-    task_filter = TaskFilter(instance_id=str(instance_id), candidate_groups=[drafters_of(round_.document)])
+    task_filter = TaskFilter(instance_id=str(instance_id), candidate_groups=[planner_group_of(round_.document)])
     return next(iter(read.tasks.find(task_filter, limit=1)), None)
 
 
@@ -80,8 +80,12 @@ def steps_left(read: Reading, round_page: RoundPage, counts: OpinionCounts | Non
         if counts and (count := counts.unsorted):
             summary = ngettext("%(n)s opinion left to sort", "%(n)s opinions left to sort", count, n=f"{count:,}")
             steps.append(RemainingStep(summary, _("Sort into topics"), round_page.url("sort"), "read"))
-        for first_topic in listing.list_topics(session, round_, AWAITS_ANSWER, *round_page.own_groups, limit=1):
-            summary = topics_left(listing.count_topics(session, round_, AWAITS_ANSWER, *round_page.own_groups))
+        for first_topic in listing.list_topics(
+            session, round_, AWAITS_ANSWER, *round_page.readable_group_conditions, limit=1
+        ):
+            summary = topics_left(
+                listing.count_topics(session, round_, AWAITS_ANSWER, *round_page.readable_group_conditions)
+            )
             url = round_page.url("group", group_id=first_topic.id)
             steps.append(
                 RemainingStep(summary, _("Answer the next topic"), url, "answer", first_topic.owner != round_page.owner)

@@ -9,7 +9,7 @@ from werkzeug.wrappers import Response
 from web.core.composition import reading, transact
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import open_round_for_editing
+from web.participation.opinions.current_round import load_round_for_editing
 from web.participation.opinions.topics.forms import submitted_text
 from workflows.participation.opinions.answers.reason_templates import (
     BUILT_IN_TEMPLATES,
@@ -25,7 +25,7 @@ from workflows.participation.opinions.answers.reason_templates import (
 def reasons(cycle: str, unit: str, number: int) -> str:
     """List the unit's templates and the built-in ones."""
     with reading() as read:
-        round_page = open_round_for_editing(read, cycle, unit, number, or_ended=True)
+        round_page = load_round_for_editing(read, cycle, unit, number, allow_ended=True)
         templates = unit_templates(read.session, round_page.round)
         return round_page.render("reasons.html", own=templates, shipped=BUILT_IN_TEMPLATES, longest=MAX_TEMPLATE_LENGTH)
 
@@ -35,8 +35,8 @@ def reasons(cycle: str, unit: str, number: int) -> str:
 def change_reasons(cycle: str, unit: str, number: int) -> Response:
     """Add a template, or remove one."""
     with reading() as read:
-        round_page = open_round_for_editing(read, cycle, unit, number, or_ended=True)
+        round_page = load_round_for_editing(read, cycle, unit, number, allow_ended=True)
     change, field = (remove_template, "remove") if "remove" in request.form else (add_template, "text")
-    transact(lambda uow: change(uow, round_page.within(uow), submitted_text(field)))
+    transact(lambda uow: change(uow, round_page.round_in(uow), submitted_text(field)))
     flash(_("The templates are saved."), "done")
     return redirect(round_page.url("reasons"), 303)

@@ -17,7 +17,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
 from web.core.text.typed_text import validate_text_length
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import open_round, open_round_for_editing
+from web.participation.opinions.current_round import load_round_for_editing, load_round_page
 from web.participation.opinions.queue import redirect_to_next_step
 from web.participation.opinions.topics.forms import (
     MAX_CHOICES,
@@ -28,7 +28,7 @@ from web.participation.opinions.topics.forms import (
 )
 from workflows.participation.opinions import listing
 from workflows.participation.opinions.answers.group_commands import group_by_object
-from workflows.participation.opinions.answers.groups import sort_into
+from workflows.participation.opinions.answers.groups import move_to_group
 from workflows.participation.opinions.errors import GroupChanged, NothingChosen
 from workflows.participation.opinions.listing import NONE, OpinionFilter, as_id
 from workflows.participation.opinions.rounds import Round, lock_round_for_editing
@@ -43,7 +43,7 @@ _MAX_SEARCH_LENGTH: Final = 100
 def register(cycle: str, unit: str, number: int) -> str:
     """Show a page of the opinions that match."""
     with reading() as read:
-        round_page = open_round(read, cycle, unit, number)
+        round_page = load_round_page(read, cycle, unit, number)
         criteria = requested_filter()
         if criteria.state != OpinionState.IN and not round_page.reads_held:
             raise NotAuthorized
@@ -71,22 +71,22 @@ def register(cycle: str, unit: str, number: int) -> str:
 def put(cycle: str, unit: str, number: int) -> Response:
     """Move the ticked opinions, or all that match, into a group or out of their groups."""
     with reading() as read:
-        round_page = open_round_for_editing(read, cycle, unit, number)
+        round_page = load_round_for_editing(read, cycle, unit, number)
         criteria = requested_filter()
         return_url = round_page.url("register", page=request.args.get("page"), **_url_arguments(criteria))
 
     def move_opinions(uow: UnitOfWork) -> tuple[int, str | None, bool, int]:
         """Return the number moved, the topic, whether it has an answer, and how many had another answer."""
-        round_ = round_page.within(uow)
+        round_ = round_page.round_in(uow)
         lock_round_for_editing(uow, round_)
         conditions = _selection_conditions(uow, round_, criteria)
         is_answered_elsewhere = Opinion.disposition.is_not(None) & (Opinion.group_id != submitted_number("into"))
         already_answered = listing.count_opinions(uow.session, round_, is_answered_elsewhere, *conditions)[0]
         if request.form.get("into") == NONE and not request.form.get("topic", "").strip():
-            return sort_into(uow, round_, None, *conditions), None, False, 0
+            return move_to_group(uow, round_, None, *conditions), None, False, 0
         group = chosen_group(uow, round_)
         return (
-            sort_into(uow, round_, group.id, *conditions),
+            move_to_group(uow, round_, group.id, *conditions),
             group.topic,
             group.disposition is not None,
             already_answered,
@@ -111,8 +111,8 @@ def put(cycle: str, unit: str, number: int) -> Response:
 def by_object(cycle: str, unit: str, number: int) -> Response:
     """Group all unsorted opinions by their subject."""
     with reading() as read:
-        round_page = open_round_for_editing(read, cycle, unit, number)
-    moved, topic_count = transact(lambda uow: group_by_object(uow, round_page.within(uow)))
+        round_page = load_round_for_editing(read, cycle, unit, number)
+    moved, topic_count = transact(lambda uow: group_by_object(uow, round_page.round_in(uow)))
     flash(
         _("Opinions sorted: %(count)s. Their topics: %(topics)s.", count=f"{moved:,}", topics=f"{topic_count:,}"),
         "done",

@@ -18,7 +18,7 @@ from web.core.http.request_limits import takes_long_form
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import RoundPage, open_round_for_editing
+from web.participation.opinions.current_round import RoundPage, load_round_for_editing
 from web.participation.opinions.moderation import MODERATION_PAGE_SIZE, moderation_helpers
 from web.participation.opinions.queue import redirect_to_next_step
 from web.participation.opinions.register import requested_filter
@@ -37,7 +37,7 @@ _VIEWS: Final = {"unread": UNREAD, "shown": Opinion.public_text != "", "hidden":
 def release(cycle: str, unit: str, number: int) -> str:
     """Show a page of texts, with sensitive parts highlighted and with the proposed public texts."""
     with reading() as read:
-        return _render_texts(read, open_round_for_editing(read, cycle, unit, number, or_ended=True), {})
+        return _render_texts(read, load_round_for_editing(read, cycle, unit, number, allow_ended=True), {})
 
 
 @blueprint.post(f"{ROUND}/release")
@@ -46,7 +46,7 @@ def release(cycle: str, unit: str, number: int) -> str:
 def release_texts(cycle: str, unit: str, number: int) -> Response | tuple[str, int]:
     """Apply the decisions. Texts that cannot be released are shown again as they were typed."""
     with reading() as read:
-        round_page = open_round_for_editing(read, cycle, unit, number, or_ended=True)
+        round_page = load_round_for_editing(read, cycle, unit, number, allow_ended=True)
         return_url = round_page.url(
             "release", view=_requested_view(), q=requested_filter().q or None, page=request.args.get("page")
         )
@@ -63,7 +63,7 @@ def release_texts(cycle: str, unit: str, number: int) -> Response | tuple[str, i
             problems[opinion_id] = "empty" if choice else "undecided"
     result = transact(
         lambda uow: public_text.release_texts(
-            uow, round_page.within(uow), decisions, Opinion.id <= submitted_number("newest")
+            uow, round_page.round_in(uow), decisions, Opinion.id <= submitted_number("newest")
         )
     )
     message = _(
@@ -74,7 +74,9 @@ def release_texts(cycle: str, unit: str, number: int) -> Response | tuple[str, i
     problems |= result.refused
     if problems:
         with reading() as read:
-            return _render_texts(read, open_round_for_editing(read, cycle, unit, number, or_ended=True), problems), 422
+            return _render_texts(
+                read, load_round_for_editing(read, cycle, unit, number, allow_ended=True), problems
+            ), 422
     with reading() as read:
         is_done = _requested_view() == "unread" and not public_text.count_texts(read.session, round_page.round, UNREAD)
         return redirect_to_next_step(read, round_page) if is_done else redirect(return_url, 303)
@@ -109,7 +111,7 @@ def _render_texts(read: Reading, round_page: RoundPage, problems: dict[int, str]
         ),
         wrong=problems,
         typed=submitted_text,
-        stamp_of=public_text.stamp_of,
+        stamp_of=public_text.text_version_of,
         digest_of=digest_of,
         **moderation_helpers(read, round_),
     )

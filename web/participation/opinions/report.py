@@ -12,7 +12,7 @@ from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions import effect_texts
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import open_round, open_round_for_editing
+from web.participation.opinions.current_round import load_round_for_editing, load_round_page
 from web.participation.opinions.report_files import REPORT_FILE_RULE, load_report_content, report_download
 from workflows.core.personal_data.masking import SCREENING
 from workflows.participation.opinions.answers.report import answer_row_index, answer_rows
@@ -31,7 +31,7 @@ blueprint.add_app_template_global(lambda: effect_texts, "report_words")
 def report(cycle: str, unit: str, number: int) -> str:
     """Show the answers as the public sees them, with a warning on each that may contain personal data."""
     with reading() as read:
-        round_page = open_round(read, cycle, unit, number)
+        round_page = load_round_page(read, cycle, unit, number)
         index = answer_row_index(read.session, round_page.round)
         page = offset_page("page", len(index))
         is_on_page = OpinionGroup.id.in_([entry[0] for entry in page.slice(index)])
@@ -40,7 +40,7 @@ def report(cycle: str, unit: str, number: int) -> str:
         flagged_ids = {
             group.id
             for group in read.session.scalars(groups)
-            if round_page.may_work and SCREENING.kinds_in(f"{group.topic}\n{group.reason}")
+            if round_page.may_edit_round and SCREENING.kinds_in(f"{group.topic}\n{group.reason}")
         }
         return round_page.render(
             "report.html",
@@ -58,7 +58,7 @@ def report(cycle: str, unit: str, number: int) -> str:
 def report_file(cycle: str, unit: str, number: int, suffix: str) -> Response:
     """Download the table as a file, or show a waiting page while the file is being generated."""
     with reading() as read:
-        round_page = open_round(read, cycle, unit, number)
+        round_page = load_round_page(read, cycle, unit, number)
         forms = load_report_content(read, round_page.round)
         waiting_page = round_page.render("report_coming.html")
     return report_download(forms, suffix) or make_response(waiting_page, 202, {"Refresh": "3"})
@@ -69,7 +69,7 @@ def report_file(cycle: str, unit: str, number: int, suffix: str) -> Response:
 def publish(cycle: str, unit: str, number: int) -> Response:
     """Publish a round that ended without being published."""
     with reading() as read:
-        round_page = open_round_for_editing(read, cycle, unit, number, or_ended=True)
-    transact(lambda uow: publish_later(uow, round_page.within(uow)))
+        round_page = load_round_for_editing(read, cycle, unit, number, allow_ended=True)
+    transact(lambda uow: publish_later(uow, round_page.round_in(uow)))
     flash(_("The answers are published."), "done")
     return redirect(round_page.url("report"), 303)

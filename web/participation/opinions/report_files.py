@@ -21,7 +21,7 @@ from web.core.http.downloads import download, download_sheet
 from workflows.core.calendar import day_of
 from workflows.core.files.kinds import XLSX
 from workflows.core.spreadsheets import ExportSheet, Value, as_workbook
-from workflows.participation.documents.opinion_answers import CLOSED_EARLY, TITLE, sheet_of
+from workflows.participation.documents.opinion_answers import CLOSED_EARLY, TITLE, build_answers_sheet
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.documents.rendering.filled_forms import Forms, Imprint
 from workflows.plans.documents.rendering.pdf import as_pdf
@@ -43,7 +43,9 @@ def load_report_content(read: Reading, round_: Round) -> Forms:
         day=day_of(consultation.published_at or read.now),
         code=round_.key if consultation.published_at else "",
     )
-    return Forms(imprint=imprint, foot=[round_.document.title], summary=[sheet_of(read.session, round_)], briefs=[])
+    return Forms(
+        imprint=imprint, foot=[round_.document.title], summary=[build_answers_sheet(read.session, round_)], briefs=[]
+    )
 
 
 def report_download(forms: Forms, suffix: str) -> Response | None:

@@ -2,7 +2,7 @@
 
 An effect is a change to the plan that a published answer promised, and it is lost if a later edition does not contain
 it. A book is a plan that was uploaded as a file. `round_page.owner` is set for an office that only answers the topics
-assigned to it. Steps such as `MINUTES` are pairs of a process ID and an element ID.
+assigned to it. Steps such as `HOLD_MEETING_STEP` are pairs of a process ID and an element ID.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from web.core.composition import Reading, composition, current_or_new_reading
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.participation.opinions.blueprint import blueprint
-from web.participation.opinions.current_round import RoundPage, open_round
+from web.participation.opinions.current_round import RoundPage, load_round_page
 from web.participation.opinions.queue import steps_left
 from web.plans.attachments.personal_data import book_concerns
 from web.plans.attachments.read_permissions import readable_file
@@ -29,10 +29,10 @@ from workflows.organization.assignees import ANSWERS_OF_AN_OFFICE
 from workflows.participation.opinions.answers.effect_status import EffectState, current_edition
 from workflows.participation.opinions.answers.lost_effects import (
     LostEffect,
-    losses_in,
+    list_effect_statuses,
+    list_lost_effects,
     rounds_with_effects,
     rounds_with_possible_losses,
-    statuses_in,
 )
 from workflows.participation.opinions.answers.report import AnswerRow, answer_rows
 from workflows.participation.opinions.process.closing import open_rounds
@@ -42,24 +42,32 @@ from workflows.participation.opinions.process.waivers import is_publication_waiv
 from workflows.participation.opinions.public_queries import PublicRound, as_public, sealed_hash
 from workflows.participation.opinions.rounds import Round, find_round_of_task, round_of
 from workflows.plans.access.masked_variables import masked_variables
-from workflows.plans.content.public_editions import sealed_files
+from workflows.plans.content.public_editions import public_edition_files
 from workflows.plans.editions.lifecycle import find_document, last_edition
-from workflows.plans.editions.required_files import AMENDING, ANSWERING, INVITING, MEETING, MINUTES, PUBLISHING, SIGNING
+from workflows.plans.editions.required_files import (
+    AMEND_DRAFT_STEP,
+    ANSWER_OPINIONS_STEP,
+    HOLD_MEETING_STEP,
+    PLAN_MEETING_STEP,
+    PUBLISH_ANSWERS_STEP,
+    SIGN_INVITATION_STEP,
+    SIGN_SUBMISSION_STEP,
+)
 from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document, OpinionGroup, PlanFile
 from workflows.plans.states import FileRole
 
-_ROUND_STEPS: Final = frozenset({MINUTES, ANSWERING, AMENDING, PUBLISHING})
+_ROUND_STEPS: Final = frozenset({HOLD_MEETING_STEP, ANSWER_OPINIONS_STEP, AMEND_DRAFT_STEP, PUBLISH_ANSWERS_STEP})
 _MAX_QUOTED_TOPICS: Final = 3
 
 
 class LostTopics(NamedTuple):
     """The topics of one round that have lost an effect in an edition."""
 
-    opened: RoundPage
+    round_page: RoundPage
     edition: int
-    topics: int
+    topic_count: int
     # the IDs of the topics whose loss has no reason yet
     unexplained: Sequence[int]
     rows: Sequence[AnswerRow]  # the first few
@@ -71,7 +79,9 @@ def install_panels(panels: Panels) -> None:
     panels.contribute(books_slots, order=1, details=[])
     panels.contribute(lambda _read, _task: Contribution("opinions/slots/lost_effects.html"), order=1, details=[])
     # `least_window` is the minimum length of the public comment period, in days.
-    panels.add_live_variables(*MEETING, lambda _read, _task: {"least_window": composition().settings.least_window_days})
+    panels.add_live_variables(
+        *PLAN_MEETING_STEP, lambda _read, _task: {"least_window": composition().settings.least_window_days}
+    )
 
 
 def books_slots(read: Reading, task: Task) -> Contribution | None:
@@ -79,12 +89,12 @@ def books_slots(read: Reading, task: Task) -> Contribution | None:
     published = _edition_to_publish(read, task) if task.ended_at is None else None
     if published is None:
         return None
-    books = sealed_files(read.session, *published, FileRole.PLAN)
+    books = public_edition_files(read.session, *published, FileRole.PLAN)
     readable = (book for book in books if _may_read(read, published[0], book))
     context = {
-        "names": [book.name for book in books if task.element_id == INVITING],
+        "names": [book.name for book in books if task.element_id == SIGN_INVITATION_STEP],
         "checks": [asdict(concern) for book in readable for concern in book_concerns(book.name, book)],
-        "has_content": task.element_id == INVITING and sealed_hash(read.session, *published) is not None,
+        "has_content": task.element_id == SIGN_INVITATION_STEP and sealed_hash(read.session, *published) is not None,
     }
     return Contribution("opinions/slots/books.html", context)
 
@@ -93,11 +103,11 @@ def _edition_to_publish(read: Reading, task: Task) -> tuple[Document, int | None
     """Return the edition that becomes public with this signature, or after the approval that it asks for."""
     if not composition().settings.public_site:
         return None
-    if (task.process_id, task.element_id) == (MINUTES[0], INVITING):
+    if (task.process_id, task.element_id) == (HOLD_MEETING_STEP[0], SIGN_INVITATION_STEP):
         opens_window = "last_day" in mapping(task.variables.get("meeting"))
         round_ = find_round_of_task(read.session, task) if opens_window else None
         return (round_.document, round_.consultation.edition_number) if round_ else None
-    document = find_document(read.session, task.business_key or "") if task.element_id == SIGNING else None
+    document = find_document(read.session, task.business_key or "") if task.element_id == SIGN_SUBMISSION_STEP else None
     if document is None or document.is_action_plan:
         return None
     return document, editions_for_task(read.session, task).get(document.plan_key)
@@ -121,7 +131,7 @@ def register_slots(read: Reading, task: Task) -> Contribution | None:
         key = _blocking_round_key(read, task.business_key or "")
     if (round_page := _find_readable_round(read, key)) is None:
         return None
-    is_due = task.ended_at is None and step != MINUTES and (round_page.is_drafter or round_page.may_answer)
+    is_due = task.ended_at is None and step != HOLD_MEETING_STEP and (round_page.is_drafter or round_page.may_answer)
     context = {
         "opened": round_page,
         "done": round_page.progress(read),
@@ -131,8 +141,10 @@ def register_slots(read: Reading, task: Task) -> Contribution | None:
         if is_due
         else [],
         "request": text(masked_variables(task.process_id, task.variables), "request"),
-        "announces": step == MINUTES and round_page.may_work and round_page.round.consultation.window_opens_at,
-        "publishes": step == PUBLISHING and not round_page.owner,
+        "announces": step == HOLD_MEETING_STEP
+        and round_page.may_edit_round
+        and round_page.round.consultation.window_opens_at,
+        "publishes": step == PUBLISH_ANSWERS_STEP and not round_page.owner,
     }
     return Contribution("opinions/slots/register.html", context)
 
@@ -153,8 +165,8 @@ def lost_effects(task: Task, submission: EditionCheck | None) -> tuple[list[Lost
     submits = submission and submission.field
     with current_or_new_reading() as read:
         for round_, edition in _rounds_to_check(read, task, submission):
-            statuses = statuses_in(read.session, round_, edition=edition)
-            losses = [LostEffect(effect, status) for effect, status in statuses if status.loss]
+            statuses = list_effect_statuses(read.session, round_, edition=edition)
+            losses = [LostEffect(effect, status) for effect, status in statuses if status.loss_hash]
             # `OTHER_BOOK` means that the editions cannot be compared.
             is_unchecked = not submits and any(status.state is EffectState.OTHER_BOOK for _effect, status in statuses)
             round_page = _find_readable_round(read, round_.key) if losses or is_unchecked else None
@@ -176,7 +188,7 @@ def lost_in_edition(plan_key: str, edition: int) -> list[LostTopics]:
             is_older = edition < (round_.consultation.amended_number or round_.consultation.edition_number or 0)
             if is_older and edition != current_edition(read.session, round_.document):
                 continue
-            losses = losses_in(read.session, round_, edition=edition)
+            losses = list_lost_effects(read.session, round_, edition=edition)
             if losses and (round_page := _find_readable_round(read, round_.key)) and not round_page.owner:
                 lost_topics.append(_lost_topics(read, round_page, losses))
     return lost_topics
@@ -231,7 +243,7 @@ def _find_readable_round(read: Reading, key: str) -> RoundPage | None:
     match key.split("/"):
         case [cycle, unit, number] if number.isdecimal():
             try:
-                return open_round(read, cycle, unit, int(number), or_owner=True)
+                return load_round_page(read, cycle, unit, int(number), allow_assigned_office=True)
             except (NotAuthorized, PlanNotFound):
                 return None
     return None

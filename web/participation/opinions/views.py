@@ -15,8 +15,8 @@ from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import open_round
-from web.participation.opinions.queue import steps_left, task_of, with_due_date
+from web.participation.opinions.current_round import load_round_page
+from web.participation.opinions.queue import open_task_of_round, steps_left, with_due_date
 from web.plans.working_copy import plan_url_arguments
 from workflows.participation.opinions import listing
 from workflows.participation.opinions.answers.agency_tasks import assigned_offices
@@ -47,8 +47,10 @@ def index() -> str:
         page = offset_page("page", read.session.scalars(select(func.count()).select_from(query.subquery())).one())
         ordered = query.order_by(Consultation.closed_at.is_not(None), Consultation.id.desc())
         rounds = read.session.execute(ordered.offset(page.offset).limit(PAGE_SIZE)).all()
-        progress = listing.progress(read.session, [consultation.id for consultation, _plan, is_own in rounds if is_own])
-        progress |= listing.progress(
+        progress = listing.answer_progress(
+            read.session, [consultation.id for consultation, _plan, is_own in rounds if is_own]
+        )
+        progress |= listing.answer_progress(
             read.session, [consultation.id for consultation, _plan, is_own in rounds if not is_own], actor.groups
         )
         context = {"rounds": rounds, "part": page, "done": progress, "now": read.now}
@@ -60,24 +62,26 @@ def index() -> str:
 def desk(cycle: str, unit: str, number: int) -> str:
     """Show what is left to do in a round, above its topics."""
     with reading() as read:
-        round_page = open_round(read, cycle, unit, number, or_owner=True)
+        round_page = load_round_page(read, cycle, unit, number, allow_assigned_office=True)
         session = read.session
         round_ = round_page.round
         counts = None if round_page.owner else tally_opinions(session, round_)
-        task = task_of(read, round_page)
+        task = open_task_of_round(read, round_page)
         steps = steps_left(read, round_page, counts)
         next_step = min(steps, key=lambda step: step.is_delegated, default=None)
-        page = offset_page("page", listing.count_topics(session, round_, *round_page.own_groups))
+        page = offset_page("page", listing.count_topics(session, round_, *round_page.readable_group_conditions))
         is_offered = task and task.is_offered_to(current_user.person_id, current_user.actor.groups)
         due_task = None if next_step and next_step.has_own_due_dates else task
         return round_page.render(
             "desk.html",
-            heading=with_due_date(next_step.words, round_page, due_task) if next_step else "",
+            heading=with_due_date(next_step.description, round_page, due_task) if next_step else "",
             first=next_step,
             steps=steps,
             counted=counts,
             done=round_page.progress(read),
-            topics=listing.list_topics(session, round_, *round_page.own_groups, skip=page.offset, limit=PAGE_SIZE),
+            topics=listing.list_topics(
+                session, round_, *round_page.readable_group_conditions, skip=page.offset, limit=PAGE_SIZE
+            ),
             part=page,
             owners={} if round_page.owner else assigned_offices(read, round_),
             task=task,

@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.budget.ledger.access import READ_LINES, write_lines
-from web.core.permissions.access_terms import ExpectedResponse, Route, under
+from web.core.permissions.access_terms import ExpectedResponse, Route, under_heading
 
 _FORMS: Final = {
     "partnerships.new": _l("Record a signed agreement"),
@@ -15,7 +15,7 @@ _FORMS: Final = {
     "partnerships.sign": _l("Record the signatures"),
     "partnerships.deliver": _l("Record a delivery"),
 }
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "participation",
     Route("GET", "partnerships.index", _l("Partnerships"), READ_LINES),
     Route("GET", "partnerships.show", _l("Partnerships"), READ_LINES),

@@ -14,7 +14,7 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading
-from web.core.forms.page_forms import A_DUE_DATE, ISSUED_DATE_LIMITS, years_away
+from web.core.forms.page_forms import DUE_DATE_LIMITS, ISSUED_DATE_LIMITS, limit_years_from_today
 from web.core.record_forms import (
     Checkbox,
     Choice,
@@ -35,7 +35,7 @@ from web.core.text.labels import SECTORS
 from web.participation.partnerships.labels import KINDS
 from workflows.core.calendar import day_of
 from workflows.organization.models import Unit
-from workflows.participation.partnerships.choices import CommitmentTarget, owners_of, targets_of
+from workflows.participation.partnerships.choices import CommitmentTarget, commitment_targets, follow_up_offices
 from workflows.participation.partnerships.command_support import Proof, lock_partnership
 from workflows.participation.partnerships.models import Commitment, Offer, Partnership
 from workflows.participation.partnerships.states import AgreementKind, State
@@ -56,7 +56,7 @@ class CommitmentRow(FieldSet):
     amount = Money(
         _l("Amount (baht)"), required=False, one_of=True, hint=_l("For help in kind, an estimate or nothing.")
     )
-    due_on = Day(_l("Delivery due"), within={**A_DUE_DATE, "latest": years_away(30)})
+    due_on = Day(_l("Delivery due"), within={**DUE_DATE_LIMITS, "latest": limit_years_from_today(30)})
     about = Choice(
         _l("Issue or project"), required=False, empty="", hint=_l("For several projects, add a row for each share.")
     )
@@ -116,8 +116,8 @@ class AgreementFields(Form):
         `extra_targets` and `owners` add choices that would otherwise no longer be offered.
         """
         self.change("commitments.amount", usual=_LARGE_PLEDGE)
-        offices = [*owners_of(read.session, unit).values(), *owners]
-        targets = {**extra_targets, **targets_of(read.session, unit)}
+        offices = [*follow_up_offices(read.session, unit).values(), *owners]
+        targets = {**extra_targets, **commitment_targets(read.session, unit)}
         choices = {
             "commitments.about": {uid: _target_label(target) for uid, target in targets.items()},
             "commitments.owner": {office.code: office.name_th for office in offices},
@@ -224,7 +224,7 @@ class DeliveryForm(Form):
 
     def __init__(self, read: Reading, commitment: Commitment) -> None:
         owed = None if commitment.in_kind else commitment.amount - commitment.delivered
-        super().__init__({"day": day_of(read.now), "amount": owed, "seen": commitment.mark})
+        super().__init__({"day": day_of(read.now), "amount": owed, "seen": commitment.content_hash})
         # Ask no confirmation, because the command refuses more than was promised.
         self.change("amount", asks=False)
         if not commitment.in_kind:

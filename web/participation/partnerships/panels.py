@@ -29,10 +29,10 @@ def install_panels(panels: Panels) -> None:
 def _slots(read: Reading, task: Task) -> Contribution | None:
     """Return the panel for a task of an offer, a commitment or an agreement, if the user may read it."""
     session = read.session
-    if offer := offers.OFFER.of_task(session, task):
+    if offer := offers.OFFER.record_of_task(session, task):
         return _offer_slots(read, task, offer)
-    commitment = COMMITMENT.of_task(session, task)
-    partnership = commitment.partnership if commitment else AGREEMENT.of_task(session, task)
+    commitment = COMMITMENT.record_of_task(session, task)
+    partnership = commitment.partnership if commitment else AGREEMENT.record_of_task(session, task)
     if partnership is None:
         return None
     access = current_access(PlanningOfficeAccess)

@@ -18,7 +18,7 @@ from web.core.permissions.access_terms import (
     ExpectedResponse,
     Route,
     page_lines,
-    under,
+    under_heading,
 )
 from workflows.participation.stakeholders.permissions import WRITER_ROLES
 
@@ -39,7 +39,7 @@ def write_lines(answer: ExpectedResponse = ExpectedResponse.YES) -> tuple[Access
     )
 
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "participation",
     Route("GET", "stakeholders.index", _l("Participation"), page_lines(READERS)),
     Route("GET", "stakeholders.register", _l("Stakeholders"), READ_LINES),

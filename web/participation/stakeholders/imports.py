@@ -37,8 +37,8 @@ class StakeholderImporter(TableImporter):
 
     kind = ImportKind.STAKEHOLDERS
     title = _l("Import a stakeholder list")
-    outdated = _l("Nothing was imported. Check the rows below and try again.")
-    most_rows = imports.MAX_ROWS
+    outdated_message = _l("Nothing was imported. Check the rows below and try again.")
+    max_rows = imports.MAX_ROWS
 
     def __init__(self, province: str) -> None:
         if province not in provinces() or not current_access(ParticipationAccess).may_write(province):
@@ -85,7 +85,7 @@ class StakeholderImporter(TableImporter):
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         # The existing office that the user chose for each row with a similar name.
-        same_as = {index: code for index in range(self.most_rows) if (code := request.form.get(f"same-{index}"))}
+        same_as = {index: code for index in range(self.max_rows) if (code := request.form.get(f"same-{index}"))}
         imports.apply_list(
             uow,
             stored,
@@ -96,7 +96,7 @@ class StakeholderImporter(TableImporter):
 
     @override
     def result(self, _read: Reading, stored: StoredImport, /) -> ImportPage:
-        remainder = imports.file_of(stored)
+        remainder = imports.stored_stakeholder_file(stored)
         has_rejected = bool(remainder.lines) or any(map(_is_loss, remainder.findings))
         return ImportPage("stakeholders/result.html", {"outcome": outcome_of(stored), "has_rejected": has_rejected})
 
@@ -113,7 +113,7 @@ class StakeholderImporter(TableImporter):
 
     def _review(self, read: Reading, stored: StoredImport) -> tuple[StakeholderImportReview, list[ReaderFinding]]:
         """Return the review, and all findings with their fields' labels."""
-        file = imports.file_of(stored)
+        file = imports.stored_stakeholder_file(stored)
         review = StakeholderImportReview(StakeholderRegister(read.session, self.scope), file.lines)
         findings = dict.fromkeys([*file.findings, *review.findings])
         return review, [

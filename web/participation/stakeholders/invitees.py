@@ -1,7 +1,7 @@
 """Shows who is missing from a consultation's invitees, and lets the planner add them from the register.
 
-The chosen invitees are written to the saved draft of the task that plans the meeting. `MEETING` is that step's process
-ID and element ID, and `INVITING` is the step that signs the invitation.
+The chosen invitees are written to the saved draft of the task that plans the meeting. `PLAN_MEETING_STEP` is that step's process
+ID and element ID, and `SIGN_INVITATION_STEP` is the step that signs the invitation.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ from workflows.participation.stakeholders.errors import InviteesFixed, Stakehold
 from workflows.participation.stakeholders.permissions import ParticipationAccess
 from workflows.participation.stakeholders.queries import list_stakeholders
 from workflows.plans.consultation.consultations import invitations_of
-from workflows.plans.editions.required_files import INVITING, MEETING
+from workflows.plans.editions.required_files import PLAN_MEETING_STEP, SIGN_INVITATION_STEP
 from workflows.plans.models import Consultation, Document
 from workflows.processes.claiming import can_work_on, claim_for_work
 
@@ -47,7 +47,7 @@ def add_routes(blueprint: Blueprint) -> None:
 
 def install_panels(panels: Panels) -> None:
     """Register the panels that suggest invitees from the register and show who is missing."""
-    panels.add_live_variables(*MEETING, _suggested_invitees)
+    panels.add_live_variables(*PLAN_MEETING_STEP, _suggested_invitees)
     panels.contribute(_slots, order=40, details=[])
 
 
@@ -82,7 +82,7 @@ def choose(unit: str, consultation_id: int) -> Response:
     writable_frame(unit)
     with unit_of_work() as uow:
         task = _find_consultation_and_task(uow, unit, consultation_id)[1]
-        if task is None or task.element_id == INVITING:
+        if task is None or task.element_id == SIGN_INVITATION_STEP:
             raise InviteesFixed
         task = claim_for_work(uow, task.id)
         matcher = InviteeMatcher(uow.session, unit, uow.now)
@@ -142,14 +142,14 @@ def _find_consultation_and_task(read: Reading, unit: str, consultation_id: int) 
         abort(404)
     if not consultation.process_instance_id:
         return consultation, None
-    for step in (MEETING[1], INVITING):
+    for step in (PLAN_MEETING_STEP[1], SIGN_INVITATION_STEP):
         for task in read.tasks.find(TaskFilter(instance_id=str(consultation.process_instance_id), element_id=step)):
             return consultation, read.tasks.get(task.id)
     return consultation, None
 
 
 def _may_plan_meeting(read: Reading, task: Task) -> bool:
-    return task.element_id != INVITING and can_work_on(read, task, present_user().actor)
+    return task.element_id != SIGN_INVITATION_STEP and can_work_on(read, task, present_user().actor)
 
 
 def _invitees_of_task(read: Reading, task: Task) -> dict[str, str]:
@@ -187,7 +187,9 @@ def _suggested_invitees(read: Reading, task: Task) -> dict[str, object]:
 
 def _slots(read: Reading, task: Task) -> Contribution | None:
     """Return the panel that shows who is missing, for the tasks that plan and sign the invitation."""
-    consultation_and_unit = _consultation(read, task) if task.element_id in (MEETING[1], INVITING) else None
+    consultation_and_unit = (
+        _consultation(read, task) if task.element_id in (PLAN_MEETING_STEP[1], SIGN_INVITATION_STEP) else None
+    )
     if consultation_and_unit is None or not current_access(ParticipationAccess).may_read(consultation_and_unit[1]):
         return None
     consultation, unit = consultation_and_unit

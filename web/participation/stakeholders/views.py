@@ -15,7 +15,7 @@ from engine import fold
 from web.core.composition import Reading, current_access, reading
 from web.core.http.downloads import download_sheet
 from web.core.pagination import offset_page
-from web.core.permissions.installation_scope import served_choices
+from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import requires_role, signed_in
 from web.participation.stakeholders import editing, imports, invitees, labels
 from web.participation.stakeholders.access import READERS
@@ -40,7 +40,7 @@ add_tab("stakeholders.register", _l("Stakeholders"), 10)
 def index() -> Response | str:
     """Open the user's own unit, or list the units that they may read."""
     access = current_access(ParticipationAccess)
-    units = {code: name for code, name in served_choices(clusters_too=True) if access.may_read(code)}
+    units = {code: name for code, name in served_area_choices(clusters_too=True) if access.may_read(code)}
     candidates = units.keys() & {split_group(position)[1] for position in access.groups} or set(units)
     if len(candidates) == 1:
         return redirect(url_for(".register", unit=min(candidates)), 303)

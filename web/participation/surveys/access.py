@@ -11,7 +11,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.budget.ledger.access import write_lines as planner_lines
-from web.core.permissions.access_terms import EVERYBODY, AccessTarget, ExpectedResponse, Route, line, under
+from web.core.permissions.access_terms import EVERYBODY, AccessTarget, ExpectedResponse, Route, line, under_heading
 from web.participation.stakeholders.access import READ_LINES, write_lines
 
 _UNKNOWN: Final = line(AccessTarget.UNKNOWN, EVERYBODY, ExpectedResponse.UNKNOWN, answer=ExpectedResponse.UNKNOWN)
@@ -21,7 +21,7 @@ _PUBLIC_POST: Final = (
     _UNKNOWN,
 )
 ROUTES: Final = (
-    *under(
+    *under_heading(
         "participation",
         Route("GET", "surveys.index", _l("Surveys"), READ_LINES),
         Route("POST", "surveys.create", _l("Create a survey"), write_lines()),
@@ -47,7 +47,7 @@ ROUTES: Final = (
         Route("POST", "surveys.read_upload", _l("Import survey replies"), write_lines(ExpectedResponse.CHECKED)),
         Route("POST", "surveys.apply", _l("Import survey replies"), write_lines()),
     ),
-    *under(
+    *under_heading(
         "everybody",
         Route("GET", "public.survey", _l("Answer the survey"), _PUBLIC_GET),
         Route("POST", "public.send_survey", _l("Send my answers"), _PUBLIC_POST),

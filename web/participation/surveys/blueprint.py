@@ -15,14 +15,14 @@ from workflows.participation.surveys.errors import SurveyNotFound
 from workflows.participation.surveys.models import Survey
 from workflows.participation.surveys.queries import get_survey
 
-UNIT: Final = "/participation/<unit>/surveys"
-SURVEY: Final = "/surveys/<int:survey_id>"
+UNIT_SURVEYS_PATH: Final = "/participation/<unit>/surveys"
+SURVEY_PATH: Final = "/surveys/<int:survey_id>"
 
 blueprint = Blueprint("surveys", __name__)
 add_tab("surveys.index", _l("Surveys"), 30)
 
 
-def open_survey(read: Reading, survey_id: int, *, write: bool = False) -> tuple[Survey, UnitFrame]:
+def load_survey(read: Reading, survey_id: int, *, write: bool = False) -> tuple[Survey, UnitFrame]:
     """Return a survey that the user may read or change, with its unit's frame."""
     survey = get_survey(read.session, survey_id)
     if not current_access(ParticipationAccess).may_read(survey.unit):

@@ -11,12 +11,12 @@ from engine import UnitOfWork
 from web.core.composition import Reading, reading, transact
 from web.core.permissions.route_guards import signed_in
 from web.participation.surveys import labels
-from web.participation.surveys.blueprint import SURVEY, blueprint, open_survey, redirect_to_survey
+from web.participation.surveys.blueprint import SURVEY_PATH, blueprint, load_survey, redirect_to_survey
 from web.participation.surveys.forms import QuestionForm, SettingsForm
 from workflows.participation.surveys import commands
 
 
-@blueprint.get(f"{SURVEY}/questions")
+@blueprint.get(f"{SURVEY_PATH}/questions")
 @signed_in
 def questions(survey_id: int) -> ResponseReturnValue:
     """List the questions, with the survey's settings."""
@@ -24,12 +24,12 @@ def questions(survey_id: int) -> ResponseReturnValue:
         return _questions_page(read, survey_id)
 
 
-@blueprint.post(f"{SURVEY}/questions")
+@blueprint.post(f"{SURVEY_PATH}/questions")
 @signed_in
 def save_settings(survey_id: int) -> ResponseReturnValue:
     """Save the title, the introduction and the minimum size of a group whose results are shown."""
     with reading() as read:
-        form = SettingsForm(open_survey(read, survey_id, write=True)[0])
+        form = SettingsForm(load_survey(read, survey_id, write=True)[0])
     if form.submit(
         lambda uow: commands.update_settings(commands.lock_survey(uow, survey_id, form.revision), **form.values)
     ):
@@ -38,21 +38,21 @@ def save_settings(survey_id: int) -> ResponseReturnValue:
         return _questions_page(read, survey_id, form)
 
 
-@blueprint.get(f"{SURVEY}/questions/<int:key>")
+@blueprint.get(f"{SURVEY_PATH}/questions/<int:key>")
 @signed_in
 def question(survey_id: int, key: int) -> ResponseReturnValue:
     """Show the form for a question. Key 0 is a new one."""
     with reading() as read:
-        survey, frame = open_survey(read, survey_id, write=True)
+        survey, frame = load_survey(read, survey_id, write=True)
         return QuestionForm(survey, key).render("surveys/question.html", frame=frame, survey=survey)
 
 
-@blueprint.post(f"{SURVEY}/questions/<int:key>")
+@blueprint.post(f"{SURVEY_PATH}/questions/<int:key>")
 @signed_in
 def save_question(survey_id: int, key: int) -> ResponseReturnValue:
     """Save or remove a question."""
     with reading() as read:
-        survey, frame = open_survey(read, survey_id, write=True)
+        survey, frame = load_survey(read, survey_id, write=True)
         form = QuestionForm(survey, key)
     if form.remove and form.is_removed:
         return _redirect_after_save(survey_id)
@@ -76,18 +76,18 @@ def save_question(survey_id: int, key: int) -> ResponseReturnValue:
     return form.render("surveys/question.html", frame=frame, survey=survey)
 
 
-@blueprint.post(f"{SURVEY}/delete")
+@blueprint.post(f"{SURVEY_PATH}/delete")
 @signed_in
 def delete(survey_id: int) -> Response:
     """Delete a survey that has no replies."""
     with reading() as read:
-        unit = open_survey(read, survey_id, write=True)[0].unit
+        unit = load_survey(read, survey_id, write=True)[0].unit
     transact(lambda uow: commands.delete_survey(uow, survey_id))
     return redirect(url_for("surveys.index", unit=unit), code=303)
 
 
 def _questions_page(read: Reading, survey_id: int, form: SettingsForm | None = None) -> ResponseReturnValue:
-    survey, frame = open_survey(read, survey_id, write=True)
+    survey, frame = load_survey(read, survey_id, write=True)
     has_replies = commands.has_replies(read, survey)
     form = form or SettingsForm(survey)
     return form.render("surveys/questions.html", frame=frame, survey=survey, words=labels, has_replies=has_replies)

@@ -12,10 +12,10 @@ from werkzeug.wrappers import Response
 from web.core.composition import reading
 from web.core.http.downloads import download, download_sheet
 from web.core.permissions.route_guards import signed_in
-from web.core.runtime.cpu_slots import computing
+from web.core.runtime.cpu_slots import heavy_computation
 from web.core.text.formatting import long_date
 from web.core.text.labels import SECTORS
-from web.participation.surveys.blueprint import SURVEY, blueprint, open_survey, printed_url
+from web.participation.surveys.blueprint import SURVEY_PATH, blueprint, load_survey, printed_url
 from web.participation.surveys.labels import AUDIENCES, group_tables
 from workflows.core.calendar import day_of
 from workflows.core.files.kinds import XLSX
@@ -35,41 +35,41 @@ def describe_last_day(survey: Survey) -> str:
     return str(_("Open for replies until %(day)s", day=long_date(survey.last_day))) if survey.last_day else ""
 
 
-@blueprint.get(f"{SURVEY}/poster.pdf")
+@blueprint.get(f"{SURVEY_PATH}/poster.pdf")
 @signed_in
 def poster(survey_id: int) -> Response:
     """Send a poster with the QR code of the public form."""
     with reading() as read, force_locale("th"):
-        survey = open_survey(read, survey_id)[0]
+        survey = load_survey(read, survey_id)[0]
         day = day_of(read.now)
         url = printed_url(url_for("public.survey", survey_id=survey.id))
         scan = _("Scan with LINE or the camera of your telephone")
         notice = Notice(NoticeKind.POSTER, survey.owner.name_th, survey.title, describe_last_day(survey), url, scan)
-    with computing():
+    with heavy_computation():
         return download(render_notice(notice, day), f"survey-{survey_id}-poster.pdf", "application/pdf")
 
 
-@blueprint.get(f"{SURVEY}/form.pdf")
+@blueprint.get(f"{SURVEY_PATH}/form.pdf")
 @signed_in
 def paper_form(survey_id: int) -> Response:
     """Send the questionnaire for printing."""
-    with reading() as read, force_locale("th"), computing():
-        survey = open_survey(read, survey_id)[0]
+    with reading() as read, force_locale("th"), heavy_computation():
+        survey = load_survey(read, survey_id)[0]
         pdf = printed_form(survey, _paper_questions(survey), day_of(read.now))
     return download(pdf, f"survey-{survey_id}-form.pdf", "application/pdf")
 
 
-@blueprint.get(f"{SURVEY}/form.xlsx")
+@blueprint.get(f"{SURVEY_PATH}/form.xlsx")
 @signed_in
 def typing_sheet(survey_id: int) -> Response:
     """Send an empty table with a column for each question of the paper form."""
     with reading() as read, force_locale("th"):
-        questions = _paper_questions(open_survey(read, survey_id)[0])
+        questions = _paper_questions(load_survey(read, survey_id)[0])
     headings = [NUMBER_HEADING, *(f"{number}. {question.text}" for number, question in enumerate(questions, 1))]
     return download_sheet(ExportSheet(f"survey-{survey_id}-paper", headings, []), "xlsx")
 
 
-@blueprint.get(f"{SURVEY}/results.xlsx")
+@blueprint.get(f"{SURVEY_PATH}/results.xlsx")
 @signed_in
 def export(survey_id: int) -> Response:
     """Send what the result pages show, with open and invited replies on separate sheets."""
@@ -86,7 +86,7 @@ def export(survey_id: int) -> Response:
     sheets = []
     texts = list[list[Value]]()
     with reading() as read:
-        survey = open_survey(read, survey_id)[0]
+        survey = load_survey(read, survey_id)[0]
         for invited, name in AUDIENCES.items():
             results = SurveyResults(read.session, survey, invited=invited)
             sheets.append(ExportSheet(str(name), headings, list(_result_rows(survey, results))))

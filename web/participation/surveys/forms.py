@@ -11,7 +11,7 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.core.forms.page_forms import years_away
+from web.core.forms.page_forms import limit_years_from_today
 from web.core.record_forms import (
     Button,
     Checkbox,
@@ -32,7 +32,13 @@ from workflows.participation.surveys.commands import GROUP_SIZES, MAX_TITLE, loc
 from workflows.participation.surveys.errors import QuestionRemoved
 from workflows.participation.surveys.models import Survey
 from workflows.participation.surveys.queries import get_question
-from workflows.participation.surveys.questions import MAX_ANSWER, MAX_LABEL, MAX_OPTIONS, QuestionKind, SurveyQuestion
+from workflows.participation.surveys.questions import (
+    MAX_ANSWER_LENGTH,
+    MAX_LABEL_LENGTH,
+    MAX_OPTIONS,
+    QuestionKind,
+    SurveyQuestion,
+)
 
 _USUAL_PERIOD: Final = dt.timedelta(days=30)
 
@@ -49,7 +55,7 @@ class SettingsForm(SurveyForm):
     """The texts above the questions, and the protection of small groups."""
 
     title = Text(_l("Survey title"), limit=MAX_TITLE)
-    introduction = LongText(_l("Note to respondents"), limit=MAX_ANSWER, required=False, height=3)
+    introduction = LongText(_l("Note to respondents"), limit=MAX_ANSWER_LENGTH, required=False, height=3)
     smallest_group = WholeNumber(
         _l("Smallest group shown in results"),
         within=GROUP_SIZES,
@@ -63,11 +69,11 @@ class QuestionForm(SurveyForm):
 
     merges = False  # The options belong to the wording and the type of the question.
 
-    text = Text(_l("Question"), limit=MAX_LABEL)
+    text = Text(_l("Question"), limit=MAX_LABEL_LENGTH)
     kind = Choice(_l("Type of answer"), KINDS, required=False, one_of=True, empty=QuestionKind.SINGLE)
     options = Lines(
         _l("Options, one per line"),
-        limit=MAX_OPTIONS * (MAX_LABEL + 1),
+        limit=MAX_OPTIONS * (MAX_LABEL_LENGTH + 1),
         required=False,
         one_of=True,
         height=11,
@@ -126,7 +132,9 @@ class PeriodForm(SurveyForm):
     name_prefix = "v:"
     merges = False  # Saving opens the survey, so a colleague's closing day must not be merged in silently.
 
-    last_day = Day(_l("Last day for replies"), within={"earliest": years_away(0), "latest": years_away(2)})
+    last_day = Day(
+        _l("Last day for replies"), within={"earliest": limit_years_from_today(0), "latest": limit_years_from_today(2)}
+    )
     close = Button()
 
     def __init__(self, survey: Survey, now: dt.datetime) -> None:

@@ -20,7 +20,7 @@ from web.imports import flow, pages
 from web.imports.importer import Importer, ImportPage
 from web.participation.stakeholders.layout import writable_frame
 from web.participation.surveys import labels
-from web.participation.surveys.blueprint import UNIT, blueprint
+from web.participation.surveys.blueprint import UNIT_SURVEYS_PATH, blueprint
 from workflows.core.thai import shortened, tidy
 from workflows.imports.drafts import draft_of
 from workflows.imports.models import ImportKind, StoredImport
@@ -35,8 +35,8 @@ class ReplyImporter(Importer):
 
     kind = ImportKind.SURVEY
     title = _l("Import survey replies")
-    endings = (".xlsx", ".xlsm", ".xls", ".ods", ".csv", ".tsv", ".txt", ".zip")
-    most_rows = 20_000
+    file_extensions = (".xlsx", ".xlsm", ".xls", ".ods", ".csv", ".tsv", ".txt", ".zip")
+    max_rows = 20_000
 
     def __init__(self, unit: str) -> None:
         self.scope = writable_frame(unit).unit
@@ -94,14 +94,14 @@ class ReplyImporter(Importer):
         return ImportPage("surveys/imported.html", {"outcome": outcome_of(stored)})
 
 
-@blueprint.get(f"{UNIT}/import")
+@blueprint.get(f"{UNIT_SURVEYS_PATH}/import")
 @signed_in
 def upload(unit: str) -> str:
     """Show the form for uploading a file of replies."""
     return pages.upload_page(ReplyImporter(unit))
 
 
-@blueprint.post(f"{UNIT}/import")
+@blueprint.post(f"{UNIT_SURVEYS_PATH}/import")
 @signed_in
 @takes_files
 def read_upload(unit: str) -> Response | tuple[str, int]:
@@ -109,7 +109,7 @@ def read_upload(unit: str) -> Response | tuple[str, int]:
     return flow.upload(ReplyImporter(unit))
 
 
-@blueprint.post(f"{UNIT}/import/<int:import_id>")
+@blueprint.post(f"{UNIT_SURVEYS_PATH}/import/<int:import_id>")
 @signed_in
 def apply(unit: str, import_id: int) -> Response:
     """Import the new replies, or only update the preview."""

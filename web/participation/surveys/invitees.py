@@ -15,13 +15,13 @@ from web.core.composition import composition, reading, transact
 from web.core.http.downloads import download, download_sheet
 from web.core.pagination import int_cursor, offset_page, page_number
 from web.core.permissions.route_guards import signed_in
-from web.core.runtime.cpu_slots import computing
-from web.participation.surveys.blueprint import SURVEY, blueprint, open_survey, printed_url, redirect_to_survey
+from web.core.runtime.cpu_slots import heavy_computation
+from web.participation.surveys.blueprint import SURVEY_PATH, blueprint, load_survey, printed_url, redirect_to_survey
 from web.participation.surveys.exports import describe_last_day
 from workflows.core.calendar import day_of
 from workflows.core.spreadsheets import ExportSheet
 from workflows.participation.documents.surveys import printed_slips
-from workflows.participation.invitations.links import code_of
+from workflows.participation.invitations.links import link_code
 from workflows.participation.stakeholders.queries import list_stakeholders, stakeholders_by_code
 from workflows.participation.surveys.invitees import change_link, invite, invitees_of
 from workflows.participation.surveys.models import SurveyInvitee
@@ -29,12 +29,12 @@ from workflows.participation.surveys.models import SurveyInvitee
 _PAGE_SIZE: Final = 100
 
 
-@blueprint.get(f"{SURVEY}/invitees")
+@blueprint.get(f"{SURVEY_PATH}/invitees")
 @signed_in
 def invitees(survey_id: int) -> str:
     """List the invitees, and offer the sectors that have further stakeholders."""
     with reading() as read:
-        survey, frame = open_survey(read, survey_id, write=True)
+        survey, frame = load_survey(read, survey_id, write=True)
         states = read.session.execute(
             select(SurveyInvitee.unit, SurveyInvitee.has_replied).filter_by(survey_id=survey.id)
         )
@@ -54,7 +54,7 @@ def invitees(survey_id: int) -> str:
         )
 
 
-@blueprint.post(f"{SURVEY}/invitees")
+@blueprint.post(f"{SURVEY_PATH}/invitees")
 @signed_in
 def change_invitees(survey_id: int) -> Response:
     """Invite sectors, or revoke or replace one link."""
@@ -68,12 +68,12 @@ def change_invitees(survey_id: int) -> Response:
     return redirect_to_survey("invitees", survey_id)
 
 
-@blueprint.get(f"{SURVEY}/links.xlsx")
+@blueprint.get(f"{SURVEY_PATH}/links.xlsx")
 @signed_in
 def links(survey_id: int) -> Response:
     """Send all working links as a table for a mail merge."""
     with reading() as read:
-        survey = open_survey(read, survey_id, write=True)[0]
+        survey = load_survey(read, survey_id, write=True)[0]
         survey_invitees = [
             invitee for invitee in read.session.scalars(invitees_of(survey)) if not invitee.link.revoked_at
         ]
@@ -87,12 +87,12 @@ def links(survey_id: int) -> Response:
     )
 
 
-@blueprint.get(f"{SURVEY}/slips.pdf")
+@blueprint.get(f"{SURVEY_PATH}/slips.pdf")
 @signed_in
 def slips(survey_id: int) -> Response:
     """Send the working links of one page as slips with QR codes."""
-    with reading() as read, force_locale("th"), computing():
-        survey = open_survey(read, survey_id, write=True)[0]
+    with reading() as read, force_locale("th"), heavy_computation():
+        survey = load_survey(read, survey_id, write=True)[0]
         survey_invitees = read.session.scalars(
             invitees_of(survey).offset((page_number() - 1) * _PAGE_SIZE).limit(_PAGE_SIZE)
         )
@@ -107,4 +107,6 @@ def slips(survey_id: int) -> Response:
 
 
 def _personal_url(invitee: SurveyInvitee) -> str:
-    return printed_url(url_for("public.invited_survey", code=code_of(invitee.link, composition().settings.secret_key)))
+    return printed_url(
+        url_for("public.invited_survey", code=link_code(invitee.link, composition().settings.secret_key))
+    )

@@ -13,7 +13,7 @@ from werkzeug.exceptions import HTTPException
 
 from engine import EngineError, Task
 from web.core.composition import Reading, composition, current_access, reading, transact
-from web.core.runtime.cpu_slots import computing
+from web.core.runtime.cpu_slots import heavy_computation
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.processes.tasks.form_drafts.unsent_answers import MAX_COMPLETIONS_READ
@@ -99,7 +99,7 @@ def _attach_report(task: Task) -> None:
         if (report := _build_report(read, task, plan.title)) is None:
             return
     try:
-        with computing():
+        with heavy_computation():
             pdf = print_report(report, "pdf")
         stored = composition().files.put(BytesIO(pdf))
         transact(

@@ -17,20 +17,26 @@ from web.core.permissions.route_guards import signed_in
 from web.core.text.typed_text import validate_text_length
 from web.participation.stakeholders.layout import unit_frame
 from web.participation.surveys import labels
-from web.participation.surveys.blueprint import SURVEY, UNIT, blueprint, open_survey, redirect_to_survey
+from web.participation.surveys.blueprint import (
+    SURVEY_PATH,
+    UNIT_SURVEYS_PATH,
+    blueprint,
+    load_survey,
+    redirect_to_survey,
+)
 from web.participation.surveys.forms import PeriodForm
 from web.plans.working_copy import plan_url_arguments
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.participation.surveys import commands, queries
 from workflows.participation.surveys.models import Survey
 from workflows.participation.surveys.plan_input import add_need, adopt_written_answer, plan_for_needs, written_need_uid
-from workflows.participation.surveys.questions import MAX_LABEL
+from workflows.participation.surveys.questions import MAX_LABEL_LENGTH
 from workflows.participation.surveys.replies import review_held
 from workflows.participation.surveys.results import SurveyResults
 from workflows.plans.content.editing.agency_needs import need_uids
 
 
-@blueprint.get(UNIT)
+@blueprint.get(UNIT_SURVEYS_PATH)
 @signed_in
 def index(unit: str) -> str:
     """List a unit's surveys."""
@@ -44,14 +50,14 @@ def index(unit: str) -> str:
         )
 
 
-@blueprint.post(UNIT)
+@blueprint.post(UNIT_SURVEYS_PATH)
 @signed_in
 def create(unit: str) -> Response:
     """Create a survey with the default questions."""
     return redirect_to_survey("show", transact(lambda uow: commands.create_survey(uow, unit).id))
 
 
-@blueprint.get(SURVEY)
+@blueprint.get(SURVEY_PATH)
 @signed_in
 def show(survey_id: int) -> str:
     """Show a survey's status and overall results."""
@@ -59,12 +65,12 @@ def show(survey_id: int) -> str:
         return _overview(read, survey_id)
 
 
-@blueprint.post(f"{SURVEY}/period")
+@blueprint.post(f"{SURVEY_PATH}/period")
 @signed_in
 def set_period(survey_id: int) -> Response | tuple[str, int]:
     """Open a survey, change its last day, or close it. Closing works even if a colleague has changed that day."""
     with reading() as read:
-        form = PeriodForm(open_survey(read, survey_id, write=True)[0], read.now)
+        form = PeriodForm(load_survey(read, survey_id, write=True)[0], read.now)
     if form.close:
         transact(lambda uow: commands.open_until(uow, survey_id, None))
     elif not form.submit(lambda uow: commands.open_until(uow, survey_id, form.last_day)):
@@ -73,7 +79,7 @@ def set_period(survey_id: int) -> Response | tuple[str, int]:
     return redirect_to_survey("show", survey_id)
 
 
-@blueprint.post(f"{SURVEY}/held")
+@blueprint.post(f"{SURVEY_PATH}/held")
 @signed_in
 def review(survey_id: int) -> Response:
     """Accept or delete a batch of held replies."""
@@ -85,14 +91,14 @@ def review(survey_id: int) -> Response:
     return redirect_to_survey("show", survey_id)
 
 
-@blueprint.get(f"{SURVEY}/results/<int:key>")
+@blueprint.get(f"{SURVEY_PATH}/results/<int:key>")
 @signed_in
 def result(survey_id: int, key: int) -> str:
     """Show one question's results by district and sector, and its written answers."""
     invited = request.args.get("invited") == "1"
     option = int_cursor("option")
     with reading() as read:
-        survey, frame = open_survey(read, survey_id)
+        survey, frame = load_survey(read, survey_id)
         question = queries.get_question(survey, key)
         results = SurveyResults(read.session, survey, invited=invited)
         tally = results.total(question)
@@ -117,11 +123,11 @@ def result(survey_id: int, key: int) -> str:
             existing_need_uids=need_uids(read.session, plan) if plan else (),
             need_uid=written_need_uid,
             districts=queries.districts_of(survey.unit),
-            longest=MAX_LABEL,
+            longest=MAX_LABEL_LENGTH,
         )
 
 
-@blueprint.post(f"{SURVEY}/results/<int:key>")
+@blueprint.post(f"{SURVEY_PATH}/results/<int:key>")
 @signed_in
 def make_need(survey_id: int, key: int) -> Response:
     """Add a result to the plan as a need and open it there. After a written answer, return to the other answers."""
@@ -132,7 +138,7 @@ def make_need(survey_id: int, key: int) -> Response:
         page = int_cursor("page")
         back = url_for(".result", survey_id=survey_id, key=key, invited=int(invited), page=page, _anchor=answer)
         return redirect(back, code=303)
-    texts = {"district": form.get("district", ""), "name": validate_text_length(form.get("name", ""), MAX_LABEL)}
+    texts = {"district": form.get("district", ""), "name": validate_text_length(form.get("name", ""), MAX_LABEL_LENGTH)}
     plan_key, uid = transact(
         lambda uow: add_need(
             uow, survey_id, key, int_cursor("option", form), invited=form.get("invited") == "1", **texts
@@ -144,7 +150,7 @@ def make_need(survey_id: int, key: int) -> Response:
 
 
 def _overview(read: Reading, survey_id: int, form: PeriodForm | None = None) -> str:
-    survey, frame = open_survey(read, survey_id)
+    survey, frame = load_survey(read, survey_id)
     counts = queries.reply_counts(read.session, [survey.id])
     invited = request.args.get("invited", "1" if list(counts) == [(survey.id, True)] else "0") == "1"
     return render_template(

@@ -26,7 +26,7 @@ from web.core.task_panels.slots import Contribution
 from web.plans.attachments.files import serve_file
 from web.plans.plan_page.page import visible_document
 from workflows.core.files.errors import FileRefused
-from workflows.plans.access.edition_access import Reader, reader_of
+from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.data_requests import agency_files
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.models import DataReturn
@@ -37,7 +37,7 @@ from workflows.processes.claiming import can_work_on, claim_for_work
 returns = Blueprint("returns", __name__)
 
 
-def attached_slots(read: Reading, task: Task) -> Contribution | None:
+def agency_files_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with an agency's own files in its task, or with all agencies' files in other tasks."""
     key = task.business_key or ""
     data_return = agency_files.find_data_return(read.session, task)
@@ -50,7 +50,7 @@ def attached_slots(read: Reading, task: Task) -> Contribution | None:
     if document is None:
         return None
     agency_uploads = agency_files.list_sent_files(read.session, document, current_user.actor)
-    is_own_unit = reader_of(current_user.actor.capacity, document) is Reader.OWN
+    is_own_unit = classify_reader(current_user.actor.capacity, document) is Reader.OWN
     senders = {file.unit for file in agency_uploads}
     agencies = agencies_asked_for_data(read.session, document) if is_own_unit or senders else ()
     returned = [row for row in agencies if row.returned_at and (is_own_unit or row.unit in senders)]
@@ -93,7 +93,7 @@ def attach(task_id: str) -> AnyResponse:
         except FileRefused as refused:
             return _respond(task_id, errors=[describe_file_refusal(refused, "")])
         # The transaction is committed, so the files must not be cleaned up.
-        incoming.stay()
+        incoming.mark_committed()
     confirmation = ngettext("%(num)d file is attached now.", "%(num)d files are attached now.", len(uploads))
     return _respond(task_id, confirmation=confirmation)
 

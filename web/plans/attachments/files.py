@@ -39,7 +39,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.stored_files import damaged_file_response, open_stored, send_bytes
 from web.core.text.translated_names import translated
 from web.plans.attachments.integrity_alerts import report_broken_seal
-from web.plans.attachments.personal_data import start_check
+from web.plans.attachments.personal_data import start_personal_data_check
 from web.plans.attachments.read_permissions import readable_file
 from web.plans.attachments.upload_notices import describe_partner_access, describe_readable_copies
 from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
@@ -48,15 +48,15 @@ from workflows.core.files.kinds import PDF
 from workflows.plans import commands
 from workflows.plans.access.read_log import FileAccessMethod, record_file_read
 from workflows.plans.commands import AttachedFile, ReplacementSlot
-from workflows.plans.editions.download_names import with_edition
+from workflows.plans.editions.download_names import add_edition_label
 from workflows.plans.editions.files import get_file
-from workflows.plans.editions.resubmission import is_answering
+from workflows.plans.editions.resubmission import is_answering_national_decision
 from workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
 from workflows.plans.handover.shown_content import selectable_editions, serialise_shown_editions
 from workflows.plans.models import Document, PlanFile, ReturnFile
 from workflows.plans.queries import edition_choices
 from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import WITHHOLDABLE, WRITTEN, FileRole
+from workflows.plans.states import GENERATED_FILE_ROLES, WITHHOLDABLE, FileRole
 
 log = structlog.get_logger("web.plans")
 files = Blueprint("files", __name__)
@@ -75,12 +75,12 @@ def upload(cycle: str, unit: str) -> AnyResponse:
     with reading() as read:
         document = visible_document(read, current_user, key)
         _ensure_may_draft(document)
-        is_answering_review = is_answering(read.session, document)
+        is_answering_review = is_answering_national_decision(read.session, document)
         upload_options = UploadOptions.from_form()
         uploads = sent_files()
         old_file = read.session.get(PlanFile, upload_options.replaces) if upload_options.replaces is not None else None
         replacement_role = (
-            upload_options.kind_instead_of(FileRole(old_file.role))
+            upload_options.role_for_replacement(FileRole(old_file.role))
             if old_file and old_file.document_id == document.id
             else None
         )
@@ -132,11 +132,11 @@ def upload(cycle: str, unit: str) -> AnyResponse:
                 key, upload_options, [UploadProblem("upload-file", describe_file_refusal(refused, ""))]
             )
         # The transaction is committed, so the files must not be cleaned up.
-        incoming.stay()
+        incoming.mark_committed()
         # A plan book may be published, so it is checked for personal data in the background.
         if role is FileRole.PLAN and composition().settings.public_site:
             for _name, file in incoming.files:
-                start_check(file.stored)
+                start_personal_data_check(file.stored)
     return _upload_success_response(key, uploaded, replaced)
 
 
@@ -170,7 +170,7 @@ def download(cycle: str, unit: str, file_id: int) -> AnyResponse:
 
 def respond_to_damaged_file(file: PlanFile | ReturnFile) -> AnyResponse:
     """Return the error response for a file that does not match its hash."""
-    if isinstance(file, PlanFile) and file.role in WRITTEN:
+    if isinstance(file, PlanFile) and file.role in GENERATED_FILE_ROLES:
         report_broken_seal(file)
     return damaged_file_response(file.sha256)
 
@@ -189,7 +189,7 @@ def serve_verified_bytes(file: PlanFile | ReturnFile, stream: BinaryIO, size: in
     try:
         if isinstance(file, PlanFile):
             with reading() as read:
-                name = with_edition(read.session, name, file.edition_id)
+                name = add_edition_label(read.session, name, file.edition_id)
         log_file_access(
             file, FileAccessMethod.SHOWN if is_inline else FileAccessMethod.SAVED, is_continuation=bool(range_start)
         )
@@ -231,7 +231,7 @@ def log_file_access(file: PlanFile | ReturnFile, access_mode: FileAccessMethod, 
         return
     transact(
         lambda uow: record_file_read(
-            uow.session, file, way=access_mode, is_continuation=is_continuation, actor=uow.actor, now=uow.now
+            uow.session, file, access_method=access_mode, is_continuation=is_continuation, actor=uow.actor, now=uow.now
         )
     )
 
@@ -259,13 +259,15 @@ def _upload_success_response(key: str, uploaded: Sequence[AttachedFile], replace
             len(uploaded),
             edition=edition,
         )
-    message = " ".join([message, *(_describe_name_clash(file) for file in uploaded if file.replaced or file.doubles)])
+    message = " ".join(
+        [message, *(_describe_name_clash(file) for file in uploaded if file.replaced or file.has_duplicate)]
+    )
     with reading() as read:
         view = PlanView(read, current_user, visible_document(read, current_user, key))
         message = f"{message} {describe_partner_access(view.page, uploaded[-1].file_id)}"
         copies_warning = describe_readable_copies(view.page, {file.file_id for file in uploaded}, replaced)
         # Set if the plan is in national review, which does not see a new draft.
-        submitted = view.at_the_centre
+        submitted = view.unsent_draft_warning
     if not request.headers.get("HX-Request"):
         if submitted is not None and edition is not None:
             flash(f"{submitted.fact} {message}", "due")
@@ -275,7 +277,7 @@ def _upload_success_response(key: str, uploaded: Sequence[AttachedFile], replace
             flash(copies_warning, "due")
         return redirect(_return_url(key, edition), code=303)
     with reading() as read:
-        response = make_response(_render_documents(key, message=message, still_open=copies_warning))
+        response = make_response(_render_documents(key, message=message, copies_warning=copies_warning))
         labels = dict(edition_choices(read.session, key))
     if edition is not None:
         added = {"kind": "edition", "value": str(edition), "label": translated(labels.get(edition, str(edition)))}
@@ -313,7 +315,7 @@ def _render_documents(
     upload_options: UploadOptions | None = None,
     problems: Sequence[UploadProblem] = (),
     message: str = "",
-    still_open: str = "",
+    copies_warning: str = "",
 ) -> str:
     with reading() as read:
         # The hashes are read first, so that the displayed list is at least as recent.
@@ -325,10 +327,10 @@ def _render_documents(
             view=view,
             plan=view.page.summary,
             limit=composition().settings.upload_limit,
-            wanted=upload_options or view.usual_upload(UploadOptions.from_form().step),
+            wanted=upload_options or view.default_upload_options(UploadOptions.from_form().step),
             problems=problems,
             told=message,
-            still_open=still_open,
+            still_open=copies_warning,
             beside=bool(request.form.get("beside")),
             back=safe_local_url(request.form.get("next"), ""),
         )

@@ -16,8 +16,8 @@ from workflows.core.files.kinds import KIND_OF_TYPE
 from workflows.core.files.reencoding import media_type_of
 from workflows.plans.content.annual.requests import evidence_files
 from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects.rows import from_file
-from workflows.plans.content.storage.image_uses import hashes_in
+from workflows.plans.content.objects.rows import content_from_file
+from workflows.plans.content.storage.image_uses import image_hashes_in
 from workflows.plans.content.storage.images import image_bytes
 
 
@@ -39,7 +39,7 @@ def send_archive(content: bytes, name: str) -> Response:
 
     `SealBroken` is raised if a stored file does not match its hash.
     """
-    files = evidence_files(from_file(content))
+    files = evidence_files(content_from_file(content))
     evidence = {
         sha256: f"evidence/{sha256}{KIND_OF_TYPE[evidence_file.media_type].ending}"
         for sha256, evidence_file in files.items()
@@ -48,7 +48,7 @@ def send_archive(content: bytes, name: str) -> Response:
         file = cleanup.enter_context(tempfile.TemporaryFile())
         with zipfile.ZipFile(file, "w") as archive:
             archive.writestr("content.json", content, zipfile.ZIP_DEFLATED)
-            for sha256 in sorted(hashes_in(content.decode())):
+            for sha256 in sorted(image_hashes_in(content.decode())):
                 data = image_bytes(composition().files, sha256)
                 archive.writestr(evidence.get(sha256) or f"images/{_image_file_name(sha256, data)}", data)
         file.seek(0)

@@ -31,7 +31,7 @@ _starting: Final = threading.Lock()
 _running: Final = threading.Lock()  # A process reads one file at a time.
 
 
-def start_check(file: PlanFile | StoredFile) -> Future[DocumentCheck]:
+def start_personal_data_check(file: PlanFile | StoredFile) -> Future[DocumentCheck]:
     """Check a book in the background, unless this process has checked the same bytes already."""
     path = composition().files.path_of(file.sha256)
     with _starting:
@@ -50,7 +50,7 @@ def book_concerns(name: str, file: PlanFile | StoredFile) -> list[Concern]:
     if not composition().settings.public_site:
         return []
     is_new = _checks.get(composition().files.path_of(file.sha256)) is None
-    check = start_check(file)
+    check = start_personal_data_check(file)
     wait([check], timeout=WAIT_SECONDS if is_new else 0)
     if not check.done():
         text = _("“%(name)s” is still being checked for personal data. Reload this page in a minute.", name=name)

@@ -12,7 +12,7 @@ from web.core.composition import directory, reading
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions.route_guards import signed_in
 from web.plans.plan_page.page import may_see_readers, visible_document
-from workflows.plans.access.read_log import editions_containing_files, readings_of
+from workflows.plans.access.read_log import editions_containing_files, list_file_reads
 from workflows.plans.schedule.cycles import plan_key
 
 readers = Blueprint("readers", __name__)
@@ -28,7 +28,7 @@ def index(cycle: str, unit: str) -> str:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         if not may_see_readers(current_user, document):
             raise NotAuthorized
-        records = readings_of(read.session, document.id, limit=READINGS_PER_PAGE + 1, before=before)
+        records = list_file_reads(read.session, document.id, limit=READINGS_PER_PAGE + 1, before=before)
         page_records, pagination = cursor_page("before", records, READINGS_PER_PAGE, lambda record: record.id)
         people = directory()
         return render_template(

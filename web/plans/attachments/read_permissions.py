@@ -11,7 +11,7 @@ from web.plans.plan_page.page import (
     require_visible_plan,
     visible_document,
 )
-from workflows.plans.access.edition_access import Reader, find_readable_editions, may_read_file, reader_of
+from workflows.plans.access.edition_access import Reader, classify_reader, find_readable_editions, may_read_file
 from workflows.plans.content.storage import sealing
 from workflows.plans.editions.files import get_file
 from workflows.plans.errors import PlanNotFound
@@ -60,10 +60,10 @@ def readable_content(read: Reading, cycle: str, unit: str, file_id: int) -> tupl
 
 def readable_contents(read: Reading, document: Document) -> list[tuple[Edition, PlanFile]]:
     """Return the editions of a visible plan that the user may read, with their content files, oldest first."""
-    return readable_among(read, document, sealing.contents_of(read.session, document))
+    return filter_readable_editions(read, document, sealing.editions_with_content(read.session, document))
 
 
-def readable_among(
+def filter_readable_editions(
     read: Reading, document: Document, edition_files: list[tuple[Edition, PlanFile]]
 ) -> list[tuple[Edition, PlanFile]]:
     """Filter a visible plan's editions and files to the ones that the signed-in person may read."""
@@ -81,4 +81,4 @@ def readable_among(
 def _reader(document: Document, *, of_edition: bool) -> Reader:
     if of_edition and are_drafts_hidden_from(current_user, document):
         return Reader.WATCHER  # Like an auditor, this user reads only what was submitted.
-    return reader_of(current_user.actor.capacity, document)
+    return classify_reader(current_user.actor.capacity, document)

@@ -1,6 +1,6 @@
 """This package's rows of the access table, which state the response that each user gets on each route.
 
-`written_lines` allows only the listed users for each example plan, and `ends` is their response on a finished plan.
+`plan_action_lines` allows only the listed users for each example plan, and `ends` is their response on a finished plan.
 `ExpectedResponse.CHECKED` means that access is allowed but the input is invalid, and `UNKNOWN` means "not found".
 """
 
@@ -25,8 +25,8 @@ from web.core.permissions.access_terms import (
     Route,
     line,
     page_lines,
-    under,
-    written_lines,
+    plan_action_lines,
+    under_heading,
 )
 from web.plans.access import READ_LINES
 
@@ -44,26 +44,30 @@ _VALIDATED_WRITE_LINES: Final = (
                 for answer, users in row.answers.items()
             },
         )
-        for row in written_lines(_WRITERS, *PLANS, ends=ExpectedResponse.CONFLICT)
+        for row in plan_action_lines(_WRITERS, *PLANS, ends=ExpectedResponse.CONFLICT)
     ),
     line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
 )
 """Rows for routes whose forms refer to a content object, which is validated."""
 WRITE_LINES: Final = (
-    *written_lines(_WRITERS, *PLANS, ends=ExpectedResponse.CONFLICT),
+    *plan_action_lines(_WRITERS, *PLANS, ends=ExpectedResponse.CONFLICT),
     line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
 )
-_TRACE: Final = _l("File access is logged.")
+_ACCESS_LOG_NOTE: Final = _l("File access is logged.")
 
 ROUTES: Final = (
-    *under(
+    *under_heading(
         "tasks",
         Route(
-            "GET", "findings.pins", _l("The parts of a plan, for whoever reviews it"), TASK_CONFLICT_ROWS, trace=_TRACE
+            "GET",
+            "findings.pins",
+            _l("The parts of a plan, for whoever reviews it"),
+            TASK_CONFLICT_ROWS,
+            trace=_ACCESS_LOG_NOTE,
         ),
         Route("POST", "findings.pin", _l("Pin a remark to a part of a plan"), TASK_CONFLICT_ROWS),
     ),
-    *under(
+    *under_heading(
         "plans",
         Route("GET", "findings.index", _l("The findings of a working copy"), WORKING_COPY_LINES),
         Route("POST", "findings.answer", _l("Dismiss a finding or review possible duplicates"), _VALIDATED_WRITE_LINES),
@@ -78,11 +82,11 @@ ROUTES: Final = (
             _l("Link a part of a plan to a regional or national target"),
             _VALIDATED_WRITE_LINES,
         ),
-        Route("GET", "findings.summary", _l("View an edition summary"), READ_LINES, trace=_TRACE),
+        Route("GET", "findings.summary", _l("View an edition summary"), READ_LINES, trace=_ACCESS_LOG_NOTE),
         Route("GET", "findings.compare_newest", _l("What has changed in a working copy"), WORKING_COPY_LINES),
-        Route("GET", "findings.compare", _l("What has changed"), READ_LINES, trace=_TRACE),
+        Route("GET", "findings.compare", _l("What has changed"), READ_LINES, trace=_ACCESS_LOG_NOTE),
     ),
-    *under(
+    *under_heading(
         "administration",
         Route("GET", "findings.rules", _l("Findings that block a step"), page_lines(OVERSEERS)),
         Route("POST", "findings.save_rules", _l("Change which findings block a step"), page_lines(ADMINISTRATORS)),

@@ -18,8 +18,8 @@ from engine import UnitOfWork
 from web.core.record_forms import Choice, EditForm, LongText, Parameter
 from web.core.task_forms.values import clean_text
 from workflows.plans.content.checks import finding_responses
-from workflows.plans.content.checks.alignment import judgements_for
-from workflows.plans.content.commands import version_of
+from workflows.plans.content.checks.alignment import alignment_ratings_for
+from workflows.plans.content.commands import version_digest
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Alignment
 
@@ -41,11 +41,11 @@ class AlignmentForm(EditForm[Sequence[Alignment]]):
         self.uid = uid
         self.removes = "remove" in request.form
         self.ticked = request.form.getlist("remove" if self.removes else "node")
-        self.change("judgement", choices={level: level for level in judgements_for(content.frame)})
+        self.change("judgement", choices={level: level for level in alignment_ratings_for(content.frame)})
 
     @override
     def state_of(self, links: Sequence[Alignment], /) -> object:
-        return sorted(map(version_of, links))
+        return sorted(map(version_digest, links))
 
     @override
     def lock(self, uow: UnitOfWork) -> Sequence[Alignment]:
@@ -61,7 +61,9 @@ class AlignmentForm(EditForm[Sequence[Alignment]]):
 
     def save(self, uow: UnitOfWork) -> None:
         """Add or remove the selected links."""
-        finding_responses.align(uow, self._plan_key, self.uid, *self._links(), serves=not self.removes, seen=self.seen)
+        finding_responses.align(
+            uow, self._plan_key, self.uid, *self._links(), serves=not self.removes, seen_versions=self.seen
+        )
 
     def _links(self) -> list[Alignment]:
         codes = (clean_text(code).partition(":") for code in self.ticked or [""])

@@ -16,9 +16,9 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
 from web.core.display.change_authors import describe_authors
-from web.core.forms.change_commands import submit_change, value_kind
+from web.core.forms.change_commands import register_value_kind, submit_change
 from web.core.forms.repair_fields import reason_problem
-from web.core.permissions.route_guards import oversees, requires_role
+from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
 from web.core.text.plan_content import GAPS
 from web.plans.checks.blueprint import blueprint
 from web.plans.required_files.views import step_titles
@@ -26,7 +26,7 @@ from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.plans.content.checks.blocking_rules import SUBMISSION_STEPS, rules_at
 from workflows.plans.content.checks.findings import Gap
-from workflows.plans.editions.required_files import STEPS, Demand, RuleChanged, SendingStep
+from workflows.plans.editions.required_files import STEPS_WITH_FILE_RULES, Demand, RuleChanged, SendingStep
 from workflows.plans.process.step_rule_commands import ChangeBlockingFindings, RuleChange
 from workflows.plans.references.shipped import shipped_trees
 from workflows.plans.references.trees import all_versions
@@ -38,15 +38,15 @@ DEMANDS: Final[dict[Demand, LazyString]] = {
 }
 """The labels of the blocking levels, strictest first."""
 _ACTION: Final = "findings"
-_STEPS: Final = {"/".join(step): step for step in STEPS}
+_STEPS: Final = {"/".join(step): step for step in STEPS_WITH_FILE_RULES}
 
 # Register the labels that a second administrator sees when approving a change.
-value_kind("findings", lambda _read, code: GAPS[Gap(code)])
-value_kind("findings_demand", lambda _read, code: DEMANDS[Demand(code)])
+register_value_kind("findings", lambda _read, code: GAPS[Gap(code)])
+register_value_kind("findings_demand", lambda _read, code: DEMANDS[Demand(code)])
 
 
 @blueprint.get("/finding-rules")
-@oversees
+@requires_admin_or_auditor
 def rules() -> str:
     """Show which findings block one step."""
     return _page({})
@@ -100,7 +100,7 @@ def _from_stored_form(read: Reading, stored_form: StoredForm) -> ChangeBlockingF
 
 
 def _step(values: Mapping[str, str]) -> SendingStep:
-    return _STEPS.get(values.get("step", ""), STEPS[0])
+    return _STEPS.get(values.get("step", ""), STEPS_WITH_FILE_RULES[0])
 
 
 def _page(chosen_demands: Mapping[Gap, Demand], *, reason: str = "", problem: str = "") -> str:

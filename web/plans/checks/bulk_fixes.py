@@ -19,7 +19,7 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading, transact
-from web.core.forms.confirm_questions import GO_BACK, amount_question, require_answers
+from web.core.forms.confirm_questions import GO_BACK, amount_question, require_confirmation
 from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form
@@ -68,7 +68,7 @@ _MAX_OPTION_LENGTH: Final = 120
 
 _SHARED: Final = "shared"
 """The row key of the inputs that apply to several rows. An input is named `ROW:COLUMN`."""
-_INDIVIDUAL: Final = (Gap.NO_NAME, Gap.UNREADABLE, Gap.SMALL_AMOUNT, Gap.SET_WITHOUT_PROJECT, Gap.TARGET_SURPASSED)
+_INDIVIDUAL_GAPS: Final = (Gap.NO_NAME, Gap.UNREADABLE, Gap.SMALL_AMOUNT, Gap.SET_WITHOUT_PROJECT, Gap.TARGET_SURPASSED)
 """The causes for which one value cannot suit several rows."""
 # The page size shrinks so that its select boxes have about this many options at most.
 _MAX_OPTIONS: Final = 5_000
@@ -100,11 +100,11 @@ def fix_cause(cycle: str, unit: str) -> Response | tuple[str, int]:
         return _page(
             cycle, unit, {}, _("Not submitted yet. Your input is still below")
         ), HTTPStatus.UNPROCESSABLE_ENTITY
-    require_answers(Form().bound, _amount_questions(values))
+    require_confirmation(Form().bound, _amount_questions(values))
     try:
         saved = transact(
             lambda uow: apply_bulk_fix(
-                uow, plan, request.args.get("cause", ""), values, seen=set(seen_versions.values())
+                uow, plan, request.args.get("cause", ""), values, seen_versions=set(seen_versions.values())
             )
         )
     except FindingGone:
@@ -150,7 +150,7 @@ def _entered() -> dict[str, dict[str, str]]:
 
 def _shared_columns(rows: Sequence[FixRow]) -> dict[str, Mapping[str, str] | None]:
     """Return each column with the choices that all its rows offer, or None for free text."""
-    if len(rows) <= 1 or rows[0].findings[0].code in _INDIVIDUAL:
+    if len(rows) <= 1 or rows[0].findings[0].code in _INDIVIDUAL_GAPS:
         return {}
     columns: dict[str, Mapping[str, str] | None] = {}
     for row in rows:
@@ -175,7 +175,7 @@ def _page(cycle: str, unit: str, problems: Mapping[str, FixInputProblem], error:
         visible = {row.key for row in pagination.slice(rows)} | entered.keys() | selected
         inputs = {(row.key, column) for row in rows for column in row.cells} | {(_SHARED, column) for column in shared}
         names = (
-            {uid: content_object.body.called for uid, content_object in workspace.content.items.items()}
+            {uid: content_object.body.display_name for uid, content_object in workspace.content.items.items()}
             if entered
             else {}
         )

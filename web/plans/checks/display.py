@@ -25,22 +25,22 @@ from web.plans.editions.object_descriptions import name_of
 from web.plans.working_copy import content_address, plan_url_arguments
 from workflows.core.calendar import BANGKOK
 from workflows.core.fiscal_years import to_buddhist_year
-from workflows.plans.access.edition_access import Reader, reader_of
-from workflows.plans.content.checks.alignment import trees_of
+from workflows.plans.access.edition_access import Reader, classify_reader
+from workflows.plans.content.checks.alignment import load_reference_trees
 from workflows.plans.content.checks.blocking_rules import filter_blocking, rules_at, strictest_rules
 from workflows.plans.content.checks.cited_baselines import baseline_findings
 from workflows.plans.content.checks.cluster_findings import cluster_findings
-from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, ContentFinding, Gap, all_findings, by_weight
+from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, ContentFinding, Gap, all_findings, by_budget_impact
 from workflows.plans.content.checks.lesson_findings import lesson_findings
 from workflows.plans.content.checks.live_findings import live_findings
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.offers.merged import strays_in
+from workflows.plans.content.offers.merged import find_stray_offer_parts
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.editions.required_files import Demand, FileRequirement, signing_of
+from workflows.plans.editions.required_files import Demand, FileRequirement, signing_step_for
 from workflows.plans.models import Document
 from workflows.plans.queries.remarks import ObservationView, observations
-from workflows.plans.rules.plan_types import kind_of
+from workflows.plans.rules.plan_types import cycle_kind_of
 
 _ADD_PART_ANCHORS: Final = {
     Gap.ISSUE_WITHOUT_GUIDELINE: f"below-{Kind.GUIDELINE}",
@@ -59,10 +59,10 @@ class FindingView:
     # Whether the finding prevents submission.
     blocks: bool = False
     must_be_fixed: bool = False  # dismissing the finding does not unblock the step
-    by: str = ""  # the name of the person who answered the finding
+    answered_by: str = ""  # the name of the person who answered the finding
 
     @property
-    def words(self) -> str:
+    def description(self) -> str:
         """The description of the problem."""
         return describe_gap(self.finding)
 
@@ -72,13 +72,13 @@ class FindingView:
         if lacking := PLAN_LEVEL_GAPS.get(self.finding.code):
             return str(KINDS[lacking])
         content_object = self.content.items[self.finding.uid]
-        parent = self.content.above(content_object)
+        parent = self.content.parent_of(content_object)
         if parent is not None and not content_object.body.name.strip():
             return f"{KINDS[content_object.body.kind]} ({name_of(parent, self.content)})"
         return f"{KINDS[content_object.body.kind]}: {name_of(content_object, self.content)}"
 
     @property
-    def address(self) -> str:
+    def url(self) -> str:
         """The URL of the page on which the finding is fixed."""
         # These findings concern statistics that have not been released to the public.
         if self.finding.code in NEEDS_RELEASE and (self.finding.is_open or self.blocks):
@@ -94,7 +94,7 @@ class FindingView:
         )
 
     @property
-    def answered_at(self) -> str:
+    def answer_url(self) -> str:
         """The URL at which the finding is dismissed, or possible duplicates are reviewed."""
         place = plan_url_arguments(self.content.frame.plan)
         return url_for("findings.index", **place, about=self.finding.uid, _anchor=f"finding-{self.finding.key}")
@@ -123,9 +123,11 @@ def build_finding_views(
         if names and (answer := finding.answer):
             answered_by = names.shown(answer.by, dt.datetime.combine(answer.on, dt.time.max, BANGKOK))
         views.append(
-            FindingView(finding, content, blocks=finding in blocked, must_be_fixed=must_be_fixed, by=answered_by)
+            FindingView(
+                finding, content, blocks=finding in blocked, must_be_fixed=must_be_fixed, answered_by=answered_by
+            )
         )
-    return sorted(views, key=lambda view: () if view.blocks else by_weight(view.finding))
+    return sorted(views, key=lambda view: () if view.blocks else by_budget_impact(view.finding))
 
 
 def counted_twice(content: Content, findings: Sequence[ContentFinding]) -> list[FindingView]:
@@ -134,7 +136,7 @@ def counted_twice(content: Content, findings: Sequence[ContentFinding]) -> list[
 
 
 def working_copy_findings(
-    read: Reading, content: Content, *, with_projects: bool = True, among: Collection[str] | None = None
+    read: Reading, content: Content, *, with_projects: bool = True, project_uids: Collection[str] | None = None
 ) -> list[FindingView]:
     """Return the findings of a working copy. Consequences of other findings are included only if they block a step.
 
@@ -143,14 +145,20 @@ def working_copy_findings(
     rules = strictest_rules(read.session, get_document(read.session, content.frame.plan))
     project_gaps = {gap for gap in Gap if with_projects or rules[gap].demand is not Demand.FREE}
     # Strays are parts left in a cluster's plan although the answer to their province's offer excludes them.
-    strays = strays_in(read.session, content) if Gap.LEFT_OF_OFFER in project_gaps else ()
-    trees = trees_of(read.session, content)
+    strays = find_stray_offer_parts(read.session, content) if Gap.LEFT_OF_OFFER in project_gaps else ()
+    trees = load_reference_trees(read.session, content)
     baselines = baseline_findings(read.session, content)
     live = live_findings(read.session, content) + lesson_findings(read.session, content)
     if Gap.IN_CLUSTER_PLAN in project_gaps:
         live += cluster_findings(read.session, content)
     findings = all_findings(
-        content, trees, of_projects=project_gaps, among=among, strays=strays, baselines=baselines, live=live
+        content,
+        trees,
+        project_gaps=project_gaps,
+        project_uids=project_uids,
+        stray_uids=strays,
+        baselines=baselines,
+        live=live,
     )
     return [
         view
@@ -160,11 +168,11 @@ def working_copy_findings(
 
 
 def unresolved_findings(
-    content: Content, *, with_projects: bool = True, among: Collection[str] | None = None
+    content: Content, *, with_projects: bool = True, project_uids: Collection[str] | None = None
 ) -> list[FindingView]:
     """Return a working copy's open or blocking findings. With `project_uids`, other projects may be omitted."""
     with current_or_new_reading() as read:
-        findings = working_copy_findings(read, content, with_projects=with_projects, among=among)
+        findings = working_copy_findings(read, content, with_projects=with_projects, project_uids=project_uids)
     return [view for view in findings if view.finding.is_open or view.blocks]
 
 
@@ -179,7 +187,7 @@ def findings_at(content: Content, uid: str | None = None, field: str | None = No
     if field is not None:
         object_views = (view for view in cached[content] if view.finding.uid == uid)
         return [view for view in object_views if field in {view.finding.field, view.finding.field.partition(".")[0]}]
-    within = {part.uid for part in content.within(uid)}
+    within = {part.uid for part in content.subtree(uid)}
     return [view for view in cached[content] if view.finding.uid in within and view.finding.code not in PLAN_LEVEL_GAPS]
 
 
@@ -209,7 +217,7 @@ def remarks_at(content: Content, uid: str | None = None) -> list[ObservationView
         cached[content] = defaultdict(list)
         with current_or_new_reading() as read:
             if is_own_plan(document := get_document(read.session, content.frame.plan)):
-                kind = kind_of(read.session, document)
+                kind = cycle_kind_of(read.session, document)
                 for remark in observations(read.session, document.unit, kind=kind, only_open=True):
                     if not remark.is_promised_after(to_buddhist_year(content.frame.fiscal_year)):
                         cached[content][remark.about].append(remark)
@@ -223,10 +231,12 @@ def remarks_at(content: Content, uid: str | None = None) -> list[ObservationView
 def count_blocking_signature(read: Reading, document: Document, findings: Sequence[ContentFinding]) -> int | None:
     """Return how many findings block a plan's signature, or None if the user is not in the plan's unit."""
     return (
-        len(filter_blocking(findings, rules_at(read.session, signing_of(document)))) if is_own_plan(document) else None
+        len(filter_blocking(findings, rules_at(read.session, signing_step_for(document))))
+        if is_own_plan(document)
+        else None
     )
 
 
 def is_own_plan(document: Document) -> bool:
     """Return whether the signed-in person belongs to the unit that writes a plan."""
-    return reader_of(current_user.actor.capacity, document) is Reader.OWN
+    return classify_reader(current_user.actor.capacity, document) is Reader.OWN

@@ -15,7 +15,7 @@ from web.plans.attachments.read_permissions import readable_file
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.pinned_remarks import pinning_body
 from web.plans.working_copy import plan_url_arguments
-from workflows.plans.content.storage.sealing import files_of_content
+from workflows.plans.content.storage.sealing import content_files_by_plan
 from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.handover.seal_on_send import last_submitted_number
@@ -30,7 +30,7 @@ class ReplacingEdition:
     """The edition that was submitted in place of another."""
 
     number: int
-    address: str  # the URL of the same page for that edition; empty if the user may not read it
+    url: str  # the URL of the same page for that edition; empty if the user may not read it
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,7 +38,7 @@ class DecisionTask:
     """The reader's open task on an edition."""
 
     task: Task
-    pins: bool  # whether the task allows pinning remarks
+    allows_pins: bool  # whether the task allows pinning remarks
 
 
 @blueprint.app_template_global()
@@ -52,7 +52,7 @@ def replacing(document: Document, edition: Edition) -> ReplacingEdition | None:
         url = ""
         if number is None or number == edition.number:
             return None
-        if (file := files_of_content(read.session, {key: number}).get(key)) is not None:
+        if (file := content_files_by_plan(read.session, {key: number}).get(key)) is not None:
             with suppress(PlanNotFound):
                 readable_file(read, key, file.id)
                 page = request.endpoint if request.method == "GET" else None
@@ -82,5 +82,5 @@ def deciding_on(document: Document, edition: Edition) -> DecisionTask | None:
         for candidate in sorted(offered, key=lambda candidate: candidate.assignee != person_id):
             task = read.tasks.get(candidate.id)
             if editions_for_task(read.session, task).get(key) == edition.number:
-                return DecisionTask(task, pins=bool(pinning_body(task)))
+                return DecisionTask(task, allows_pins=bool(pinning_body(task)))
     return None

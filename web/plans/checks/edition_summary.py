@@ -13,7 +13,7 @@ from flask import make_response, render_template, request, url_for
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
-from web.core.display.skipped_tasks import skipped_decision
+from web.core.display.skipped_tasks import skipped_decision_label
 from web.core.permissions.partner_masking import mask_for_partner
 from web.core.permissions.route_guards import signed_in
 from web.core.text.plan_content import KINDS
@@ -21,16 +21,21 @@ from web.plans.attachments.files import log_file_access, respond_to_damaged_file
 from web.plans.attachments.read_permissions import readable_content
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.causes import causes_of
-from web.plans.checks.comparison.changes import MAX_SUMMARY_ROWS, differences, left_untouched, returns_before
+from web.plans.checks.comparison.changes import (
+    MAX_SUMMARY_ROWS,
+    describe_differences,
+    remarks_on_unchanged_objects,
+    returns_before,
+)
 from web.plans.checks.comparison.earlier_editions import BaselineFinder
 from web.plans.checks.comparison.substance_changes import assess_edition
 from web.plans.checks.display import build_finding_views, counted_twice, is_own_plan
 from web.plans.checks.edition_context import DecisionTask, deciding_on, replacing
 from web.plans.editions.object_descriptions import mark_unmatched, name_of
 from web.plans.plan_page.edition_panel import (
+    find_unconsulted_sectors,
     sendings_with_missing_files,
     short_notices,
-    unheard_sectors,
     was_signature_skipped,
 )
 from web.plans.plan_page.page import sender_positions
@@ -42,13 +47,13 @@ from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.kinds import Indicator, Project, Target
 from workflows.plans.content.projects.budget_totals import money_by_issues, money_by_source, unread_amounts
 from workflows.plans.content.storage.outdated_books import find_outdated_books
-from workflows.plans.content.storage.sealing import bytes_of
+from workflows.plans.content.storage.sealing import read_content_bytes
 from workflows.plans.editions.edition_status import signature_on
-from workflows.plans.editions.required_files import SIGNING, signing_of
+from workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP, signing_step_for
 from workflows.plans.models import Document, Edition
 from workflows.plans.queries.notice_period import MeetingNotice
 from workflows.plans.queries.registers import SendingView, decisions_of, editions_of, sendings_of
-from workflows.plans.queries.remarks import remarks_in
+from workflows.plans.queries.remarks import remarks_for_plans
 from workflows.plans.queries.rounds import consultations_of
 from workflows.plans.states import FileRole, Sector
 
@@ -57,12 +62,12 @@ class Shortfalls(NamedTuple):
     """The ways in which an edition's handling fell short of the rules. Empty fields mean no shortfall."""
 
     # Consultation meetings that were called at too short notice.
-    short: Sequence[MeetingNotice]
+    short_notices: Sequence[MeetingNotice]
     # By consultation round.
-    unheard: Mapping[int, Sequence[Sector]]
+    unconsulted_sectors: Mapping[int, Sequence[Sector]]
     # submissions without required files, each with its sender's positions
-    waived: Sequence[tuple[SendingView, str]]
-    unsigned: Sequence[FileRole]  # the files that were missing when the edition went ahead unsigned
+    incomplete_submissions: Sequence[tuple[SendingView, str]]
+    missing_when_unsigned: Sequence[FileRole]  # the files that were missing when the edition went ahead unsigned
     missing_files: Sequence[FileRole]  # the files that are missing while the user is asked to sign
 
 
@@ -72,14 +77,14 @@ def shortfalls_of(read: Reading, document: Document, number: int, deciding: Deci
     rounds = consultations_of(session, document)
     waived = mask_for_partner(read, document, sendings_with_missing_files(sendings_of(session, document), number))
     is_unsigned = was_signature_skipped(decisions_of(session, document), number)
-    signs = deciding is not None and deciding.task.element_id == SIGNING
+    signs = deciding is not None and deciding.task.element_id == SIGN_SUBMISSION_STEP
     editions = editions_of(session, document) if is_unsigned or signs else ()
     missing = next((edition.missing for edition in editions if edition.number == number), ())
     return Shortfalls(
-        short=short_notices(rounds, number),
-        unheard=unheard_sectors(rounds, number),
-        waived=[(submission, sender_positions(read, submission)) for submission in waived],
-        unsigned=missing if is_unsigned else (),
+        short_notices=short_notices(rounds, number),
+        unconsulted_sectors=find_unconsulted_sectors(rounds, number),
+        incomplete_submissions=[(submission, sender_positions(read, submission)) for submission in waived],
+        missing_when_unsigned=missing if is_unsigned else (),
         missing_files=missing if signs else (),
     )
 
@@ -92,23 +97,27 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
         document, file = readable_content(read, cycle, unit, file_id)
         edition = read.session.get_one(Edition, file.edition_id)
         try:
-            content_bytes = bytes_of(read.session, file)
+            content_bytes = read_content_bytes(read.session, file)
         except SealBroken:
             return respond_to_damaged_file(file)
         content, findings = check_content_file(read.session, file, content_bytes)
-        baseline = BaselineFinder(read, document, edition, file).earlier()
+        baseline = BaselineFinder(read, document, edition, file).find_baseline()
         money = dict.fromkeys(content.frame.years, 0) | content.money()
-        compared = compare_content_files(baseline.written, content_bytes, known=content) if baseline else None
-        changes = differences(read, document, compared, file.id) if compared else None
+        compared = (
+            compare_content_files(baseline.content_bytes, content_bytes, new_content=content) if baseline else None
+        )
+        changes = describe_differences(read, document, compared, file.id) if compared else None
         signature = signature_on(read.session, document, edition.number)
         deciding = deciding_on(document, edition)
         blocked = set(
-            filter_blocking(findings, rules_at(read.session, signing_of(document))) if is_own_plan(document) else ()
+            filter_blocking(findings, rules_at(read.session, signing_step_for(document)))
+            if is_own_plan(document)
+            else ()
         )
         open_warnings = [
             finding for finding in findings if finding.is_open and finding.bears_on_decision and finding not in blocked
         ]
-        remarks = remarks_in(read.session, [document.plan_key])[0].unanswered if is_own_plan(document) else []
+        remarks = remarks_for_plans(read.session, [document.plan_key])[0].unanswered if is_own_plan(document) else []
         indicators = [indicator.body for indicator in content.every(Indicator) if is_plan_level(content, indicator)]
         targeted = [indicator for indicator in indicators if any(year.target is not None for year in indicator.values)]
         page = render_template(
@@ -131,8 +140,8 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
             by_source=money_by_source(content),
             outdated_books=find_outdated_books(read.session, file),
             blocks=len(causes_of(blocked)) if is_own_plan(document) else None,
-            untouched=left_untouched(document, edition.number),
-            skipped_signature=skipped_decision(read, signature.id) if signature else "",
+            untouched=remarks_on_unchanged_objects(document, edition.number),
+            skipped_signature=skipped_decision_label(read, signature.id) if signature else "",
             decision_task=deciding,
             unreadable_amount_count=unread_amounts(content),
             confirmed_duplicates=counted_twice(content, findings),

@@ -21,7 +21,7 @@ from web.plans.checks.alignment_form import AlignmentForm
 from web.plans.checks.blueprint import blueprint
 from web.plans.editions.object_descriptions import name_of
 from web.plans.working_copy import load_workspace, plan_to_write
-from workflows.plans.content.checks.alignment import suggested_nodes, trees_of
+from workflows.plans.content.checks.alignment import load_reference_trees, suggested_nodes
 from workflows.plans.content.objects.kinds import Body, Guideline, Indicator, Issue, Need, Project, ProjectSet
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.projects.project_issues import issue_ids_of
@@ -32,11 +32,11 @@ _MAX_SEARCH_LENGTH = 200
 
 @dataclass(frozen=True, slots=True)
 class Chain:
-    """An object that can be aligned with higher goals. For an issue, `links` counts its related objects by kind."""
+    """An object that can be aligned with higher goals. For an issue, `related_counts` counts its related objects by kind."""
 
     item: Item[Body]
     name: str
-    links: Sequence[tuple[str, int]]
+    related_counts: Sequence[tuple[str, int]]
 
 
 @blueprint.get("/plans/<cycle>/<unit>/findings/above")
@@ -46,13 +46,13 @@ def above(cycle: str, unit: str) -> tuple[str, int]:
     return _page(cycle, unit)
 
 
-def _page(cycle: str, unit: str, refused: AlignmentForm | None = None) -> tuple[str, int]:
+def _page(cycle: str, unit: str, rejected_form: AlignmentForm | None = None) -> tuple[str, int]:
     search_text = clean_text(request.args.get("q", ""))[:_MAX_SEARCH_LENGTH]
     with reading() as read:
         workspace = load_workspace(read, cycle, unit)
         content = workspace.content
         selected = workspace.content.items.get(request.args.get("uid", ""))
-        trees = trees_of(read.session, content)
+        trees = load_reference_trees(read.session, content)
         linked_names = defaultdict(list)
         for content_object in [selected] if selected else content.items.values():
             for alignment in content_object.body.alignments:
@@ -61,7 +61,7 @@ def _page(cycle: str, unit: str, refused: AlignmentForm | None = None) -> tuple[
                     linked_names[alignment.tree, alignment.node].append(name_of(content_object, content))
         versions = sorted(trees.versions.values(), key=lambda tree: tree.code in trees.of_level(national=True))
         goal_choices = [(version, search_nodes(read.session, version, search_text)) for version in versions]
-        form = refused or AlignmentForm(content, selected.uid if selected else "")
+        form = rejected_form or AlignmentForm(content, selected.uid if selected else "")
         return form.render(
             "findings/above.html",
             space=workspace,
@@ -102,7 +102,7 @@ def _chains(content: Content, items: Sequence[Item[Body]]) -> list[Chain]:
 def _count_related(content: Content, issue: Item[Body], project_counts: Counter[str]) -> list[tuple[str, int]]:
     if not isinstance(issue.body, Issue):
         return []
-    within = content.within(issue.uid)
+    within = content.subtree(issue.uid)
     linked_uids = {link.uid for link in issue.body.links}
     needs = [
         need

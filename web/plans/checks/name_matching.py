@@ -20,7 +20,7 @@ from web.plans.working_copy import load_workspace, plan_to_write
 from workflows.plans.content.editing import name_resolution
 from workflows.plans.content.editing.office_registration import missing_offices
 from workflows.plans.content.editing.shared_numbers import match_with_answers
-from workflows.plans.content.objects.unmatched_names import best_guess, count_without_issue, typed_names
+from workflows.plans.content.objects.unmatched_names import best_guess, count_without_issue, list_unmatched_names
 
 
 @blueprint.get("/plans/<cycle>/<unit>/names")
@@ -31,7 +31,9 @@ def names(cycle: str, unit: str) -> str:
         workspace = load_workspace(read, cycle, unit)
         field_filter = request.args.get("field") or None
         unmatched = [
-            typed_name for typed_name in typed_names(workspace.content) if field_filter in {None, typed_name.field}
+            typed_name
+            for typed_name in list_unmatched_names(workspace.content)
+            if field_filter in {None, typed_name.field}
         ]
         pagination = offset_page("page", len(unmatched))
         page_names = pagination.slice(unmatched)

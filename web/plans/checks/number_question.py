@@ -1,6 +1,6 @@
 """A follow-up question while matching typed names to a plan's development issues.
 
-If different names carry the same issue number, the user says whether they are one issue or separate (`NEW`) ones.
+If different names carry the same issue number, the user says whether they are one issue or separate (`CREATE_PREFIX`) ones.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from flask import render_template
 
 from web.plans.working_copy import Workspace
-from workflows.plans.content.editing.name_resolution import NEW
+from workflows.plans.content.editing.name_resolution import CREATE_PREFIX
 from workflows.plans.content.editing.shared_numbers import labels_if_separate, shared_numbers
 from workflows.plans.content.objects.unmatched_names import typed_names_in_plan_order
 
@@ -25,7 +25,7 @@ class NumberQuestion:
         self.answers = {
             question.name.key: answer
             for question in self._questions
-            if (answer := chosen.get(f"same-{question.name.key}", "")) in {NEW, *question.others}
+            if (answer := chosen.get(f"same-{question.name.key}", "")) in {CREATE_PREFIX, *question.others}
         }
         self.is_open = len(self.answers) < len(self._questions)
 
@@ -37,7 +37,7 @@ class NumberQuestion:
             space=self._space,
             questions=self._questions,
             answers=self.answers,
-            separate=NEW,
+            separate=CREATE_PREFIX,
             was_asked="asked" in self._chosen,
             choices={
                 name.key: self._chosen[name.key]

@@ -24,7 +24,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
 from web.core.task_forms.values import clean_text
 from web.core.text.plan_content import KINDS
-from web.core.text.typed_text import too_long_message, with_closed_marks, with_plain_lines
+from web.core.text.typed_text import close_bidi_controls, normalize_line_endings, too_long_message
 from web.plans.attachments.files import log_file_access, respond_to_damaged_file
 from web.plans.attachments.read_permissions import readable_file
 from web.plans.checks.blueprint import blueprint
@@ -34,20 +34,20 @@ from web.plans.editions.object_descriptions import describe_object, name_of
 from web.plans.panels.review_dossiers import deciding_body
 from workflows.core.thai import canonical, shortened
 from workflows.imports.readers.values.amounts import is_blank_cell, read_money
-from workflows.imports.readers.values.areas import DISTRICT, full_name
+from workflows.imports.readers.values.areas import DISTRICT, thai_area_name
 from workflows.plans.access.read_log import FileAccessMethod
 from workflows.plans.content.checks.blocking_rules import check_content_file
 from workflows.plans.content.diff.comparison import requested_satang
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.kinds import Activity, Body, Project
-from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.storage.sealing import bytes_of, files_of_content
+from workflows.plans.content.storage.sealing import content_files_by_plan, read_content_bytes
 from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document, Pin, PlanFile
 from workflows.plans.review.pinned_remarks import NothingToPin, add_pin, find_pending_pins
-from workflows.plans.states import NATIONAL
+from workflows.plans.states import NATIONAL_BODIES
 from workflows.processes.claiming import can_work_on, claim_for_work
 
 FILTER_PARAMETERS: Final = ("q", "kind", "area", "least", "most", "about")
@@ -70,7 +70,11 @@ class ReviewedEdition:
 def pinning_body(task: Task) -> str:
     """Return the national body that decides in an open task offered to the user, or "" otherwise."""
     body = deciding_body(task)
-    return body if body in NATIONAL and task.is_offered_to(current_user.person_id, current_user.actor.groups) else ""
+    return (
+        body
+        if body in NATIONAL_BODIES and task.is_offered_to(current_user.person_id, current_user.actor.groups)
+        else ""
+    )
 
 
 @blueprint.get("/pins/<task_id>")
@@ -85,11 +89,11 @@ def pins(task_id: str) -> Response:
 def pin(task_id: str) -> Response:
     """Pin a remark to an object, or remove one."""
     uid = request.form.get("uid", "")
-    text = with_plain_lines(clean_text(request.form.get("text", ""))).strip()
+    text = normalize_line_endings(clean_text(request.form.get("text", ""))).strip()
     removes = request.form.get("remove")
     if removes is None and not 0 < len(text) <= MAX_REMARK_LENGTH:
         problem = too_long_message(len(text), MAX_REMARK_LENGTH) if text else _("Write the observation.")
-        return _page(task_id, refused=uid, text=text, problem=problem)
+        return _page(task_id, rejected_uid=uid, text=text, problem=problem)
 
     def save(uow: UnitOfWork) -> None:
         _reviewed_edition(uow, visible_task(uow, current_user, task_id))
@@ -102,7 +106,7 @@ def pin(task_id: str) -> Response:
                 if str(pending_pin.id) == removes:
                     uow.session.delete(pending_pin)
             return
-        if (content_object := from_file(bytes_of(uow.session, reviewed.file)).items.get(uid)) is None:
+        if (content_object := content_from_file(read_content_bytes(uow.session, reviewed.file)).items.get(uid)) is None:
             raise PlanNotFound(f"Expected an object of edition {reviewed.edition}, but {uid!r} is none.")
         new_pin = Pin(
             document_id=reviewed.document.id,
@@ -111,7 +115,7 @@ def pin(task_id: str) -> Response:
             task_id=task.id,
             uid=uid,
             name=shortened(name_of(content_object), _MAX_NAME_LENGTH),
-            text=with_closed_marks(text),
+            text=close_bidi_controls(text),
             actor=uow.actor.id,
             capacity=uow.actor.capacity,
             at=uow.now,
@@ -132,7 +136,7 @@ def _reviewed_edition(read: Reading, task: Task) -> ReviewedEdition:
     body = pinning_body(task)
     editions = editions_for_task(read.session, task) if body else {}
     key = request.args.get("plan", next(iter(editions), ""))
-    file = files_of_content(read.session, {key: editions[key]}).get(key) if key in editions else None
+    file = content_files_by_plan(read.session, {key: editions[key]}).get(key) if key in editions else None
     if file is None:
         raise NothingToPin
     return ReviewedEdition(readable_file(read, key, file.id)[0], editions[key], file, body)
@@ -144,7 +148,7 @@ def _pins_url(task_id: str, **extra: Any) -> str:
     )
 
 
-def _page(task_id: str, *, refused: str = "", text: str = "", problem: str = "") -> Response:
+def _page(task_id: str, *, rejected_uid: str = "", text: str = "", problem: str = "") -> Response:
     filters = {name: clean_text(request.args.get(name, ""))[:_MAX_NAME_LENGTH] for name in FILTER_PARAMETERS}
     with reading() as read:
         task = visible_task(read, current_user, task_id)
@@ -158,8 +162,10 @@ def _page(task_id: str, *, refused: str = "", text: str = "", problem: str = "")
         for pending_pin in find_pending_pins(read.session, reviewed.document, reviewed.edition, reviewed.body):
             pinned[pending_pin.uid].append(pending_pin)
         earlier_remarks = remarks_until(reviewed.document, reviewed.edition)
-        merged_activities = activities_named_like_project(content, excluded={*pinned, *earlier_remarks, refused})
-        objects = filter_objects(content, filters, without={activity.uid for activity in merged_activities.values()})
+        merged_activities = activities_named_like_project(content, excluded={*pinned, *earlier_remarks, rejected_uid})
+        objects = filter_objects(
+            content, filters, excluded_uids={activity.uid for activity in merged_activities.values()}
+        )
         pagination = offset_page("page", len(objects))
         objects = pagination.slice(objects)
         for view in build_finding_views(
@@ -185,9 +191,9 @@ def _page(task_id: str, *, refused: str = "", text: str = "", problem: str = "")
             earlier=earlier_remarks,
             districts=districts_in(content),
             removed_uids=[uid for uid in earlier_remarks if uid not in content.items],
-            invalid_limits=[filters[name] for name, satang in limits_of(filters).items() if satang is None],
+            invalid_limits=[filters[name] for name, satang in parse_budget_limits(filters).items() if satang is None],
             may_pin=can_work_on(read, task, current_user.actor),
-            refused=refused,
+            refused=rejected_uid,
             text=text,
             problem=problem,
             max_length=MAX_REMARK_LENGTH,
@@ -197,7 +203,7 @@ def _page(task_id: str, *, refused: str = "", text: str = "", problem: str = "")
     return make_response(page, 422 if problem else 200)
 
 
-def limits_of(filters: Mapping[str, str]) -> dict[str, int | None]:
+def parse_budget_limits(filters: Mapping[str, str]) -> dict[str, int | None]:
     """Return the entered budget limits in satang, with None for text that is not an amount."""
     return {name: read_money(filters[name]) for name in ("least", "most") if not is_blank_cell(filters[name])}
 
@@ -205,7 +211,7 @@ def limits_of(filters: Mapping[str, str]) -> dict[str, int | None]:
 def districts_in(content: Content) -> list[tuple[str, str]]:
     """Return the codes and names of the districts in which the plan's projects are located."""
     codes = {code for project in content.every(Project) for code in _districts(content, project)}
-    return sorted(((code, full_name(code)) for code in codes), key=lambda district: district[1])
+    return sorted(((code, thai_area_name(code)) for code in codes), key=lambda district: district[1])
 
 
 def activities_named_like_project(content: Content, excluded: Collection[str]) -> dict[str, Item[Activity]]:
@@ -219,19 +225,19 @@ def activities_named_like_project(content: Content, excluded: Collection[str]) -
     }
 
 
-def filter_objects(content: Content, filters: Mapping[str, str], without: Collection[str]) -> list[Item[Body]]:
+def filter_objects(content: Content, filters: Mapping[str, str], excluded_uids: Collection[str]) -> list[Item[Body]]:
     """Return the objects that match the filters. A district or amount implies projects, unless a kind is chosen."""
     if filters["about"] in content.items:
-        return [candidate for candidate in content.within(filters["about"]) if candidate.uid not in without]
+        return [candidate for candidate in content.subtree(filters["about"]) if candidate.uid not in excluded_uids]
     search_words = canonical(filters["q"]).lower().split()
-    limits = limits_of(filters)
+    limits = parse_budget_limits(filters)
     minimum = limits.get("least")
     maximum = limits.get("most")
     by_money = minimum is not None or maximum is not None
     kind = filters["kind"] or (Project.kind if filters["area"] or by_money else "")
 
     def fits(candidate: Item[Body]) -> bool:
-        if not all(word in canonical(candidate.body.called).lower() for word in search_words):
+        if not all(word in canonical(candidate.body.display_name).lower() for word in search_words):
             return False
         if filters["area"] and filters["area"] not in _districts(content, candidate):
             return False
@@ -243,12 +249,12 @@ def filter_objects(content: Content, filters: Mapping[str, str], without: Collec
     of_kind = (
         candidate
         for candidate in content.items.values()
-        if (candidate.body.kind == kind if kind else candidate.uid not in without)
+        if (candidate.body.kind == kind if kind else candidate.uid not in excluded_uids)
     )
     return list(filter(fits, of_kind))
 
 
 def _districts(content: Content, content_object: Item[Body]) -> set[str]:
-    bodies = (candidate.body for candidate in content.around(content_object))
+    bodies = (candidate.body for candidate in content.with_parts_and_set(content_object))
     areas = (place.area or "" for body in bodies if isinstance(body, Project | Activity) for place in body.places)
     return {area[:DISTRICT] for area in areas if area.isdecimal() and len(area) >= DISTRICT}

@@ -22,7 +22,7 @@ from flask_babel import gettext as _
 from engine import Task
 from web.core.composition import Reading, composition, current_or_new_reading
 from web.core.permissions.visibility import sight
-from web.core.task_forms.checks import QUESTIONS, question
+from web.core.task_forms.checks import QUESTIONS, field_warning
 from web.core.task_forms.decisions import DECISION, PINNED
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
@@ -33,15 +33,15 @@ from web.plans.attachments.read_permissions import readable_file
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.causes import cause_lines
 from web.plans.checks.comparison.changes import (
-    compared_once,
-    differences,
+    compare_cached,
+    describe_differences,
     differences_between,
     is_untouched,
-    left_untouched,
-    readable_bytes,
+    load_readable_content,
+    remarks_on_unchanged_objects,
     summary_url,
 )
-from web.plans.checks.comparison.earlier_editions import SEEN, BaselineFinder
+from web.plans.checks.comparison.earlier_editions import LAST_SEEN_KEY, BaselineFinder
 from web.plans.checks.comparison.substance_changes import assess_edition
 from web.plans.checks.display import (
     FindingView,
@@ -65,30 +65,30 @@ from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.overview import overview_of
 from workflows.plans.content.projects.budget_totals import unread_amounts
-from workflows.plans.content.queries import unseen_parts
-from workflows.plans.content.storage.images import damaged_among
+from workflows.plans.content.queries import count_unreviewed_objects
+from workflows.plans.content.storage.images import filter_damaged_content
 from workflows.plans.content.storage.outdated_books import find_outdated_books
-from workflows.plans.content.storage.sealing import bytes_of, files_of_content
+from workflows.plans.content.storage.sealing import content_files_by_plan, read_content_bytes
 from workflows.plans.editions.lifecycle import find_document, find_edition, has_content
 from workflows.plans.editions.required_files import (
-    INVITING,
-    OPINING,
+    GIVE_OPINION_STEP,
     SENDING_STEPS,
-    SIGNING,
-    STEPS,
+    SIGN_INVITATION_STEP,
+    SIGN_SUBMISSION_STEP,
+    STEPS_WITH_FILE_RULES,
     SendingStep,
-    signing_of,
+    signing_step_for,
 )
 from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.handover.file_copies import announced_last
+from workflows.plans.handover.file_copies import last_announced_edition
 from workflows.plans.handover.seal_on_send import stays_in_consultation
 from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.queries.remarks import RemarkStatus, remarks_in
+from workflows.plans.queries.remarks import RemarkStatus, remarks_for_plans
 from workflows.plans.records import ROUNDS
-from workflows.plans.review.pinned_remarks import pending_pins_by_plan, pinned_in
+from workflows.plans.review.pinned_remarks import pending_pins_by_plan, plan_keys_with_pins
 from workflows.plans.states import EditionState
-from workflows.plans.tracking.waiting_for import REVIEW
+from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 _UNCONDITIONAL_OUTCOMES: Final = (
     DecisionOutcome.APPROVE,
@@ -104,26 +104,26 @@ class SubmissionObstacles:
 
     # the findings that block this step
     lines: Sequence[FindingView] = ()
-    later: int = 0  # further findings that will block the signature
-    twice: Sequence[FindingView] = ()  # pairs of projects confirmed as duplicates
+    signature_blocker_count: int = 0  # further findings that will block the signature
+    confirmed_duplicates: Sequence[FindingView] = ()  # pairs of projects confirmed as duplicates
     warnings: int = 0  # open findings that do not block
     plan_warnings: Sequence[str] = ()  # the warnings about the whole plan
-    on_total: int = 0  # the warnings that can change the total
-    doubles: int = 0  # the warnings about possible duplicate projects
-    clerical: Sequence[str] = ()  # one line for each cause that is not shown to the signer
+    budget_warning_count: int = 0  # the warnings that can change the total
+    possible_duplicate_count: int = 0  # the warnings about possible duplicate projects
+    clerical_causes: Sequence[str] = ()  # one line for each cause that is not shown to the signer
     projects: int = 0
     # The total budget, in hundredths of a baht.
     satang: int = 0
-    unread: int = 0  # unreadable amounts, which `satang` omits
-    unseen: int = 0  # parts of a draft that nobody has looked at
+    unreadable_amount_count: int = 0  # unreadable amounts, which `satang` omits
+    unseen_part_count: int = 0  # parts of a draft that nobody has looked at
     is_sealed: bool = False
     is_broken: bool = False
-    address: str = ""  # the URL of the list of findings
+    findings_url: str = ""  # the URL of the list of findings
     # Uploaded plan books that are older than the content.
     old_books: Sequence[str] = ()
     comments: int = 0  # the number of open comments
     comments_block: bool = False
-    comments_address: str = ""
+    comments_url: str = ""
 
 
 class _DecidedContent(NamedTuple):
@@ -140,7 +140,7 @@ def install_panels(panels: Panels) -> None:
     panels.contribute(content_slots, order=2, details=["proof", "remarks"])
     panels.contribute(content_links, order=2, details=["comparison", "documents"])
     for element in ("screen", "regional_review", "policy_resolution", "cabinet_resolution"):
-        panels.add_live_variables(REVIEW, element, pin_confirmations)
+        panels.add_live_variables(NATIONAL_REVIEW_PROCESS, element, pin_confirmations)
     for step in SENDING_STEPS:
         panels.add_live_variables(step.process_id, step.element_id, answer_confirmations)
 
@@ -149,12 +149,12 @@ def install_panels(panels: Panels) -> None:
 def findings_in_the_way(task: Task, number: int | None) -> SubmissionObstacles | None:
     """Return the obstacles for the edition that a task submits or signs, or None if it has no content."""
     step = SendingStep(task.process_id, task.element_id)
-    if number is None or step not in STEPS or not task.business_key:
+    if number is None or step not in STEPS_WITH_FILE_RULES or not task.business_key:
         return None
     with current_or_new_reading() as read:
         if not has_content(read.session, task.business_key):
             return None
-        file = files_of_content(read.session, {task.business_key: number}).get(task.business_key)
+        file = content_files_by_plan(read.session, {task.business_key: number}).get(task.business_key)
         document = find_document(read.session, task.business_key) if file is not None else None
         if file is None or document is None or not is_own_plan(document):
             return None
@@ -162,10 +162,12 @@ def findings_in_the_way(task: Task, number: int | None) -> SubmissionObstacles |
         if edition is None or stays_in_consultation(read.session, step, document, edition):
             return None
         try:
-            content, findings = _examined(read.session, file)
+            content, findings = _check_content_cached(read.session, file)
         except SealBroken:
             report_broken_seal(file)
-            return SubmissionObstacles(is_broken=step.element_id != SIGNING)  # The signer sees this in the panel above.
+            return SubmissionObstacles(
+                is_broken=step.element_id != SIGN_SUBMISSION_STEP
+            )  # The signer sees this in the panel above.
         rules = rules_at(read.session, step)
         blockers = filter_blocking(findings, rules)
         blocked = set(blockers)
@@ -173,13 +175,15 @@ def findings_in_the_way(task: Task, number: int | None) -> SubmissionObstacles |
         is_sealed = edition.state != EditionState.DRAFT
         return SubmissionObstacles(
             lines=build_finding_views(read, content, blockers, rules),
-            later=len(set(filter_blocking(findings, rules_at(read.session, signing_of(document)))) - blocked),
-            twice=counted_twice(content, findings),
+            signature_blocker_count=len(
+                set(filter_blocking(findings, rules_at(read.session, signing_step_for(document)))) - blocked
+            ),
+            confirmed_duplicates=counted_twice(content, findings),
             warnings=len(warnings),
             plan_warnings=[describe_gap(finding) for finding in warnings if finding.code in PLAN_LEVEL_GAPS],
-            on_total=sum(finding.bears_on_total for finding in warnings),
-            doubles=sum(finding.other is not None for finding in warnings),
-            clerical=cause_lines(
+            budget_warning_count=sum(finding.bears_on_total for finding in warnings),
+            possible_duplicate_count=sum(finding.other is not None for finding in warnings),
+            clerical_causes=cause_lines(
                 finding
                 for finding in findings
                 if finding.is_reported and not finding.bears_on_decision and finding not in blocked
@@ -187,14 +191,14 @@ def findings_in_the_way(task: Task, number: int | None) -> SubmissionObstacles |
             + cause_lines(finding for finding in warnings if not concerns_signer(finding)),
             projects=len(content.every(Project)),
             satang=sum(content.money().values()),
-            unread=unread_amounts(content),
-            unseen=0 if is_sealed else unseen_parts(read, document.plan_key),
+            unreadable_amount_count=unread_amounts(content),
+            unseen_part_count=0 if is_sealed else count_unreviewed_objects(read, document.plan_key),
             is_sealed=is_sealed,
-            address=url_for("findings.index", **plan_url_arguments(document.plan_key)),
+            findings_url=url_for("findings.index", **plan_url_arguments(document.plan_key)),
             old_books=find_outdated_books(read.session, file),
             comments=len(open_comments(read.session, document.id)) if comments_block(rules) or not is_sealed else 0,
             comments_block=comments_block(rules),
-            comments_address=url_for("writing.comments", **plan_url_arguments(document.plan_key)),
+            comments_url=url_for("writing.comments", **plan_url_arguments(document.plan_key)),
         )
 
 
@@ -207,7 +211,7 @@ def content_slots(read: Reading, task: Task) -> Contribution | None:
     editions = {content.document.id: content.edition for content in contents}
     pins = pending_pins_by_plan(read.session, editions, body) if body else {}
     hashes = {content.file.sha256 for content in contents if not content.is_only}
-    damaged = damaged_among(read.session, composition().files, hashes) if hashes else set()
+    damaged = filter_damaged_content(read.session, composition().files, hashes) if hashes else set()
     plans = [
         {
             "title": translated(document.title),
@@ -238,9 +242,9 @@ def content_links(read: Reading, task: Task) -> Contribution | None:
             "summary": partial(summary_url, document.plan_key, file.id),
             "projects": partial(url_for, "project_search.index", **plan_url_arguments(document.plan_key), whose="all"),
             "compare": partial(url_for, "findings.compare", **plan_url_arguments(document.plan_key), file_id=file.id),
-            "seen": partial(_seen_in, seen_before, document),
+            "seen": partial(_edition_seen_before, seen_before, document),
             "compared": partial(_comparison_context, read, task, document, file),
-            "since_seen": partial(_since_seen, read, document, file),
+            "since_seen": partial(_last_seen_baseline_key, read, document, file),
         }
         for document, file, _number, is_only in _decided_contents(read, task)
         if not (is_only and _is_broken(read, file))
@@ -253,7 +257,7 @@ def _decided_contents(read: Reading, task: Task) -> list[_DecidedContent]:
     if task.ended_at is not None or not task.business_key or has_content(read.session, task.business_key) is False:
         return []
     editions = editions_for_task(read.session, task)
-    files = files_of_content(read.session, editions)
+    files = content_files_by_plan(read.session, editions)
     # Prefetch the consultations and visibility of all plans, which the permission checks need.
     if len(files) > 1:
         ROUNDS.of_each(read.session, [file.document_id for file in files.values()])
@@ -266,7 +270,7 @@ def _decided_contents(read: Reading, task: Task) -> list[_DecidedContent]:
     return contents
 
 
-_examined = once_per_reading(check_content_file)
+_check_content_cached = once_per_reading(check_content_file)
 
 
 def _findings_for_decision(findings: Sequence[ContentFinding]) -> list[ContentFinding]:
@@ -277,13 +281,15 @@ def _findings_for_decision(findings: Sequence[ContentFinding]) -> list[ContentFi
 
 def _findings_context(read: Reading, task: Task, document: Document, file: PlanFile, number: int) -> dict[str, object]:
     try:
-        content, findings = _examined(read.session, file)
+        content, findings = _check_content_cached(read.session, file)
     except SealBroken:
         report_broken_seal(file)
         return {"is_broken": True}
-    decision_findings = _findings_for_decision(findings) if (task.process_id, task.element_id) != OPINING else []
+    decision_findings = (
+        _findings_for_decision(findings) if (task.process_id, task.element_id) != GIVE_OPINION_STEP else []
+    )
     dismissed = [finding for finding in findings if not finding.is_open]
-    is_signature = task.element_id in {INVITING, SIGNING}
+    is_signature = task.element_id in {SIGN_INVITATION_STEP, SIGN_SUBMISSION_STEP}
     for_planner = [finding for finding in decision_findings if is_signature and not concerns_signer(finding)]
     decision_findings = [finding for finding in decision_findings if not is_signature or concerns_signer(finding)]
     return {
@@ -296,26 +302,26 @@ def _findings_context(read: Reading, task: Task, document: Document, file: PlanF
             indicator.body for indicator in part_year_indicators(read.session, content) if not document.is_action_plan
         ],
         # The number of remarks whose objects are unchanged.
-        "untouched": lambda: len(left_untouched(document, number)),
+        "untouched": lambda: len(remarks_on_unchanged_objects(document, number)),
         "on_total": cause_lines(finding for finding in decision_findings if finding.bears_on_total),
         "causes": cause_lines(finding for finding in decision_findings if not finding.bears_on_total),
-        "is_signed_here": task.element_id == SIGNING,
+        "is_signed_here": task.element_id == SIGN_SUBMISSION_STEP,
         "blocks": partial(count_blocking_signature, read, document, findings),
         "aside": build_finding_views(read, content, dismissed),
         # Signers see these by the button.
-        "twice": counted_twice(content, findings) if task.element_id != SIGNING else (),
+        "twice": counted_twice(content, findings) if task.element_id != SIGN_SUBMISSION_STEP else (),
         "sha256": file.sha256,
     }
 
 
-def _seen_in(seen_before: Callable[[], Mapping[str, int]], document: Document) -> int | None:
+def _edition_seen_before(seen_before: Callable[[], Mapping[str, int]], document: Document) -> int | None:
     return seen_before().get(document.plan_key)
 
 
-def _since_seen(read: Reading, document: Document, file: PlanFile) -> str:
+def _last_seen_baseline_key(read: Reading, document: Document, file: PlanFile) -> str:
     """Return the key of the comparison with what the user opened last, if that was another content."""
-    last_access = BaselineFinder(read, document, read.session.get_one(Edition, file.edition_id), file).look
-    return SEEN if last_access is not None and last_access.sha256 != file.sha256 else ""
+    last_access = BaselineFinder(read, document, read.session.get_one(Edition, file.edition_id), file).last_access
+    return LAST_SEEN_KEY if last_access is not None and last_access.sha256 != file.sha256 else ""
 
 
 def _comparison_context(read: Reading, task: Task, document: Document, file: PlanFile) -> dict[str, object]:
@@ -327,19 +333,21 @@ def _comparison_context(read: Reading, task: Task, document: Document, file: Pla
     context: dict[str, object] = {"proposed": assess_edition(read, document, edition)}
     if seen is not None:
         context |= {"seen": seen, "changes": differences_between(document.plan_key, seen, edition.number)}
-    elif (last_plan := finder.of(announced_last(read.session, document))) and (
-        current := readable_bytes(read, edition)
+    elif (last_plan := finder.baseline_for_edition(last_announced_edition(read.session, document))) and (
+        current := load_readable_content(read, edition)
     ):
         context |= {
             "last": last_plan,
-            "changes": differences(read, document, compared_once(last_plan.written, current.file), file.id, ()),
+            "changes": describe_differences(
+                read, document, compare_cached(last_plan.content_bytes, current.file), file.id, ()
+            ),
         }
     return context
 
 
 def _is_broken(read: Reading, file: PlanFile) -> bool:
     try:
-        bytes_of(read.session, file)
+        read_content_bytes(read.session, file)
     except SealBroken:
         return True
     return False
@@ -353,7 +361,7 @@ def _integrity_context(file: PlanFile, *, is_broken: bool) -> dict[str, object]:
 
 def pin_confirmations(read: Reading, task: Task) -> dict[str, object]:
     """Return the plans with remarks pinned in a task, and the confirmations for approving them anyway."""
-    plans = pinned_in(read.session, task.id)
+    plans = plan_keys_with_pins(read.session, task.id)
     if not plans:
         return {}
     warning = _(
@@ -362,10 +370,10 @@ def pin_confirmations(read: Reading, task: Task) -> dict[str, object]:
     )
     # A screening task has one outcome, whereas a meeting has one for each plan.
     if task.variables.get("arrival"):
-        questions = [question("outcome", warning, outcome=outcome.value) for outcome in _UNCONDITIONAL_OUTCOMES]
+        questions = [field_warning("outcome", warning, outcome=outcome.value) for outcome in _UNCONDITIONAL_OUTCOMES]
     else:
         questions = [
-            question(DECISION, warning, plan_key=key, decision=outcome.value)
+            field_warning(DECISION, warning, plan_key=key, decision=outcome.value)
             for key in plans
             for outcome in _UNCONDITIONAL_OUTCOMES
         ]
@@ -375,13 +383,13 @@ def pin_confirmations(read: Reading, task: Task) -> dict[str, object]:
 def answer_confirmations(read: Reading, task: Task) -> dict[str, object]:
     """Return the confirmations for marking a remark as answered although its object is unchanged."""
     key = task.business_key or ""
-    plans = remarks_in(read.session, [key]) if has_content(read.session, key) else ()
+    plans = remarks_for_plans(read.session, [key]) if has_content(read.session, key) else ()
     warning = _(
         "The part this remark refers to is unchanged, and reviewers will see that. Change it first, or explain why "
         "not in your answer."
     )
     questions = [
-        question("how", warning, how=RemarkStatus.ANSWERED.value, id=str(remark.id))
+        field_warning("how", warning, how=RemarkStatus.ANSWERED.value, id=str(remark.id))
         for plan in plans
         for remark in plan.that_are(RemarkStatus.OPEN)
         if is_untouched(remark, key)

@@ -15,7 +15,7 @@ from web.data.releases.bulk import bulk_release_url
 from web.plans.checks.blueprint import blueprint
 from workflows.plans.content.checks.finding_types import Gap
 from workflows.plans.content.live.datasets import cited_measures
-from workflows.plans.content.live.resolving import measure_of
+from workflows.plans.content.live.resolving import queried_measure_id
 from workflows.plans.content.objects.kinds import Section
 from workflows.plans.content.objects.tree import Content
 
@@ -27,7 +27,7 @@ def plan_release_url(content: Content) -> str:
     """Return the URL of the release form for a plan's measures."""
     cached_urls: dict[Content, str] = g.setdefault("release_urls", {})
     if content not in cached_urls:
-        ids = {measure_of(block.live) for section in content.every(Section) for block in section.body.blocks}
+        ids = {queried_measure_id(block.live) for section in content.every(Section) for block in section.body.blocks}
         with current_or_new_reading() as read:
             cited = cited_measures(read.session, content.frame.unit, ids)
         cached_urls[content] = bulk_release_url(

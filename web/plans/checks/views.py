@@ -32,7 +32,7 @@ from workflows.plans.content.checks import finding_responses
 from workflows.plans.content.checks.causes import by_seriousness
 from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, Gap
 from workflows.plans.content.checks.fixes.table import FixTableBuilder
-from workflows.plans.content.commands import version_of
+from workflows.plans.content.commands import version_digest
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.unmatched_names import typed_names_in_plan_order
 from workflows.plans.content.objects.values import Likeness
@@ -66,7 +66,7 @@ def _fix_of(group: FindingGroup[FindingView], tables: FixTableBuilder, names: Ma
         return _("Import text from Word"), url_for("projects.text_form", **url_values)
     if first.code in {*PLAN_LEVEL_GAPS, *NEEDS_RELEASE, Gap.LESSONS_UNANSWERED}:
         label = _("Release the data together") if first.code in NEEDS_RELEASE else _("Add what is missing")
-        return label, group.lines[0].address
+        return label, group.lines[0].url
     if first.field == "alignments":
         return _("Choose the links"), url_for("findings.above", **url_values)
     if any(tables.cells(view.finding) for view in group.lines):
@@ -95,10 +95,10 @@ def answer(cycle: str, unit: str) -> Response | tuple[str, int]:
     likeness_code = request.form.get("likeness", "")
     likeness = Likeness(likeness_code) if likeness_code in set(Likeness) else None
     if "reopen" in request.form:
-        transact(lambda uow: finding_responses.reopen_finding(uow, plan, key, seen=request.form.get("seen")))
+        transact(lambda uow: finding_responses.reopen_finding(uow, plan, key, seen_version=request.form.get("seen")))
         flash(_("The finding is open again."), "done")
     elif (reason or likeness is None) and (problem := reason_problem(reason)):
-        return _page(cycle, unit, refused=key, reason=reason, problem=problem), 422
+        return _page(cycle, unit, rejected_key=key, reason=reason, problem=problem), 422
     else:
         transact(lambda uow: finding_responses.answer_finding(uow, plan, key, reason=reason, likeness=likeness))
         if likeness is Likeness.SAME:
@@ -113,14 +113,14 @@ def answer(cycle: str, unit: str) -> Response | tuple[str, int]:
     return redirect(url_for("findings.index", cycle=cycle, unit=unit, **parameters), code=303)  # type: ignore[arg-type]
 
 
-def _page(cycle: str, unit: str, *, refused: str = "", reason: str = "", problem: str = "") -> str:
+def _page(cycle: str, unit: str, *, rejected_key: str = "", reason: str = "", problem: str = "") -> str:
     about = request.args.get("about", "")
     kind = request.args.get("kind", "")
     with reading() as read:
         workspace = load_workspace(read, cycle, unit)
         findings = working_copy_findings(read, workspace.content)
         if not (about or kind):  # Show the finding whose answer was rejected, instead of the list of causes.
-            about = next((view.finding.uid for view in findings if view.finding.key == refused), "")
+            about = next((view.finding.uid for view in findings if view.finding.key == rejected_key), "")
         unresolved = [view for view in findings if view.finding.is_open or view.blocks]
         answered = [view for view in findings if view.finding.answer is not None]
         if kind == "answered":
@@ -148,10 +148,10 @@ def _page(cycle: str, unit: str, *, refused: str = "", reason: str = "", problem
             kind=kind,
             about=about,
             likenesses=LIKENESSES,
-            version_of=version_of,
+            version_of=version_digest,
             told=lambda uid: describe_object(workspace.content, workspace.content.items[uid]),
-            refused=refused,
-            is_listed=any(view.finding.key == refused for view in page_findings),
+            refused=rejected_key,
+            is_listed=any(view.finding.key == rejected_key for view in page_findings),
             reason=reason,
             problem=problem,
         )

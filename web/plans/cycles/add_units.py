@@ -16,8 +16,8 @@ from web.core.permissions.route_guards import signed_in
 from web.core.task_forms import BoundForm
 from web.core.text.translated_names import translated
 from web.plans.cycles.forms import joining_form
-from web.plans.cycles.unit_picker import UNITS_ID, Country, none_chosen, read_country
-from web.plans.cycles.vacancies import vacant_by_cluster, without_offices
+from web.plans.cycles.unit_picker import UNITS_ID, Country, no_units_error, read_country
+from web.plans.cycles.vacancies import provinces_without_data_offices, vacant_by_cluster
 from web.plans.cycles.views import blueprint, may_manage
 from workflows.budget.action_plans.process.opening import add_to_cycle
 from workflows.install import units_for_cycle
@@ -63,7 +63,7 @@ def join(code: str) -> str | tuple[str, int] | Response:
         if joinable.refusal:
             return _page(joinable, bound, chosen), 409
         if not chosen:
-            bound.errors = (none_chosen(), *bound.errors)
+            bound.errors = (no_units_error(), *bound.errors)
         if bound.errors:
             return _page(joinable, bound, chosen), 422
         if previewed != chosen:
@@ -107,7 +107,7 @@ def _joining_preview(read: Reading, joinable: Joinable, chosen: Sequence[str]) -
         "ahead": [translated(unit.name) for unit in started_units if unit.cluster in chosen],
         "vacant": vacant_by_cluster(read, joinable.country, chosen),
         # Provinces that have no office to ask for data.
-        "unasked": without_offices(read, joinable.country, chosen),
+        "unasked": provinces_without_data_offices(read, joinable.country, chosen),
         # Whether the user may appoint staff throughout the country.
         "staffs": heads_country(read),
     }

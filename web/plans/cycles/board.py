@@ -12,7 +12,7 @@ from itertools import groupby
 from werkzeug.datastructures import MultiDict
 
 from web.core.text.areas import areas_asked
-from workflows.plans.queries import Board, BoardRow, CellState, UnitBoardStatus, tally
+from workflows.plans.queries import Board, BoardRow, CellState, UnitBoardStatus, count_by_status
 
 MAX_COLLAPSED_GROUPS = 40
 Namer = Callable[[str], str]
@@ -26,7 +26,7 @@ class BoardFilter:
     region: str
     cluster: str
     status: UnitBoardStatus | None
-    folded: tuple[str, ...]
+    collapsed_codes: tuple[str, ...]
 
     @classmethod
     def from_query(cls, query: MultiDict[str, str]) -> BoardFilter:
@@ -37,7 +37,7 @@ class BoardFilter:
             region=region,
             cluster=cluster,
             status=UnitBoardStatus(status) if status in set(UnitBoardStatus) else None,
-            folded=tuple(sorted({code[:50] for code in query.getlist("fold")[:MAX_COLLAPSED_GROUPS] if code})),
+            collapsed_codes=tuple(sorted({code[:50] for code in query.getlist("fold")[:MAX_COLLAPSED_GROUPS] if code})),
         )
 
     def query(self, **changes: str | Sequence[str] | None) -> dict[str, str | Sequence[str]]:
@@ -46,17 +46,17 @@ class BoardFilter:
             "region": self.region,
             "cluster": self.cluster,
             "state": self.status.value if self.status else None,
-            "fold": self.folded,
+            "fold": self.collapsed_codes,
             **changes,
         }
         return {name: value for name, value in parts.items() if value}
 
-    def turned(self, code: str) -> tuple[str, ...]:
+    def toggle_collapsed(self, code: str) -> tuple[str, ...]:
         """Return the codes of the collapsed groups after toggling one."""
-        return tuple(sorted(set(self.folded) ^ {code}))
+        return tuple(sorted(set(self.collapsed_codes) ^ {code}))
 
     @property
-    def filters(self) -> bool:
+    def is_active(self) -> bool:
         """Whether any filter is active."""
         return bool(self.region or self.cluster or self.status)
 
@@ -91,8 +91,8 @@ class BoardView:
     board: Board
     board_filter: BoardFilter
     regions: tuple[RegionGroup, ...]
-    whole: Mapping[UnitBoardStatus, int]  # counts for all visible units, regardless of the filter
-    shown: int
+    total_counts: Mapping[UnitBoardStatus, int]  # counts for all visible units, regardless of the filter
+    shown_count: int
     region_choices: tuple[tuple[str, str], ...]
     cluster_choices: tuple[tuple[str, str], ...]
 
@@ -102,7 +102,7 @@ class BoardView:
         return len(self.board.rows)
 
 
-def arrange(board: Board, criteria: BoardFilter, *, region_name: Namer, cluster_name: Namer) -> BoardView:
+def build_board_view(board: Board, criteria: BoardFilter, *, region_name: Namer, cluster_name: Namer) -> BoardView:
     """Filter the rows, and group them by region and cluster."""
     board = _without_empty_columns(board)
     rows = [row for row in board.rows if _matches_filter(row, criteria)]
@@ -110,9 +110,9 @@ def arrange(board: Board, criteria: BoardFilter, *, region_name: Namer, cluster_
         RegionGroup(
             code=code,
             name=region_name(code),
-            tally=tally(group_rows),
+            tally=count_by_status(group_rows),
             clusters=tuple(_clusters(group_rows, criteria, cluster_name)),
-            folded=code in criteria.folded,
+            folded=code in criteria.collapsed_codes,
         )
         for code, group_rows in _group_rows(rows, lambda row: row.region)
     )
@@ -121,8 +121,8 @@ def arrange(board: Board, criteria: BoardFilter, *, region_name: Namer, cluster_
         board=board,
         board_filter=criteria,
         regions=regions,
-        whole=tally(board.rows),
-        shown=len(rows),
+        total_counts=count_by_status(board.rows),
+        shown_count=len(rows),
         region_choices=tuple((code, region_name(code)) for code in dict.fromkeys(row.region for row in board.rows)),
         cluster_choices=tuple(
             (code, cluster_name(code))
@@ -140,7 +140,9 @@ def by_cluster(board: Board, cluster_name: Namer) -> tuple[ClusterGroup, ...]:
 def visible_statuses(board: Board) -> list[UnitBoardStatus]:
     """Return the statuses that get a column and a filter. Skipped reviews appear only if they occur."""
     return [
-        status for status, count in tally(board.rows).items() if count or status is not UnitBoardStatus.REVIEW_SKIPPED
+        status
+        for status, count in count_by_status(board.rows).items()
+        if count or status is not UnitBoardStatus.REVIEW_SKIPPED
     ]
 
 
@@ -160,7 +162,9 @@ def _matches_filter(row: BoardRow, criteria: BoardFilter) -> bool:
 
 def _clusters(rows: Iterable[BoardRow], criteria: BoardFilter, cluster_name: Namer) -> Iterable[ClusterGroup]:
     for code, group_rows in _group_rows(rows, lambda row: row.cluster or ""):
-        yield ClusterGroup(code, cluster_name(code), tally(group_rows), tuple(group_rows), code in criteria.folded)
+        yield ClusterGroup(
+            code, cluster_name(code), count_by_status(group_rows), tuple(group_rows), code in criteria.collapsed_codes
+        )
 
 
 def _group_rows(rows: Iterable[BoardRow], key: Callable[[BoardRow], str]) -> Iterable[tuple[str, list[BoardRow]]]:

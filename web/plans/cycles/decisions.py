@@ -16,11 +16,11 @@ from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions.partner_masking import mask_for_partner_by_key
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
-from web.plans.cycles.views import blueprint, frame_of, read_board
+from web.plans.cycles.views import blueprint, cycle_header_context, read_board
 from workflows.core.calendar import day_of
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.queries.rejection_answers import answer_to_rejection
-from workflows.plans.queries.review.circulars import circular_of, circulars_to
+from workflows.plans.queries.review.circulars import circular_number_for_decision, circulars_to
 from workflows.plans.queries.review.meetings import ListedDecision, decided_in_cycle
 from workflows.plans.queries.review.open_remarks import remark_statuses_by_decision
 from workflows.plans.rules.meeting_numbers import meeting_number
@@ -45,10 +45,10 @@ def decisions(code: str) -> str:
         entries = [mask_for_partner_by_key(read, plan_key(code, entry.unit), entry) for entry in entries]
         return render_template(
             "cycles/decisions.html",
-            **frame_of(read, code),
+            **cycle_header_context(read, code),
             meetings=_by_meeting(entries),
             circulars={
-                entry.decision.id: circular_of(entry.decision, circulars_to(read, entry.instance_id))
+                entry.decision.id: circular_number_for_decision(entry.decision, circulars_to(read, entry.instance_id))
                 for entry in entries
                 if entry.decision.body == DecisionBody.CABINET
             },

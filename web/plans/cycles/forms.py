@@ -13,16 +13,16 @@ from flask_babel import gettext as _
 
 from web.core.composition import Reading
 from web.core.forms.page_forms import (
-    A_DUE_DATE,
+    DUE_DATE_LIMITS,
     choice_field,
     choices,
     date_field,
+    limit_years_from_today,
     page_form,
     reason_field,
     schema,
     text_field,
     with_extensions,
-    years_away,
 )
 from web.core.http.preferences import select_locale
 from web.core.task_forms import TaskForm
@@ -33,14 +33,14 @@ from web.core.text.translated_names import translated
 from workflows.organization.geography import NATION
 from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.schedule.cycles import CABINET_VERBS, ENDING_BODIES
-from workflows.plans.schedule.local_calendar import own_steps
+from workflows.plans.schedule.local_calendar import local_calendar_steps
 from workflows.plans.states import CycleKind
 
-EVERYONE = "*"
+ALL_UNITS = "*"
 """The option value for all units. An empty value would mean that nothing was chosen."""
 # fiscal years in the Buddhist era
-EARLIEST = 2500
-LATEST = 2699
+MIN_FISCAL_YEAR = 2500
+MAX_FISCAL_YEAR = 2699
 MAX_NOTICE_DAYS = 90
 ANNOUNCED = "announced"
 DRAFTED = "drafted"
@@ -49,17 +49,17 @@ DRAFTED = "drafted"
 
 def opening_form(read: Reading) -> TaskForm:
     """Return the form for a new cycle's settings. The units are chosen in a separate picker."""
-    return page_form(read, _opening(select_locale(), served_unit_code(read.session)))
+    return page_form(read, _opening_schema(select_locale(), served_unit_code(read.session)))
 
 
 def withdrawal_form(read: Reading) -> TaskForm:
     """Return the form that undoes a rescheduling."""
-    return page_form(read, _withdrawal(select_locale()))
+    return page_form(read, _withdrawal_schema(select_locale()))
 
 
 def joining_form(read: Reading) -> TaskForm:
     """Return the form for the due dates of joining units. Its variable `calendar` holds the proposed dates."""
-    return page_form(read, _joining(select_locale()))
+    return page_form(read, _joining_schema(select_locale()))
 
 
 def build_reschedule_form(read: Reading) -> TaskForm:
@@ -68,7 +68,7 @@ def build_reschedule_form(read: Reading) -> TaskForm:
 
 
 @cache
-def _opening(_locale: str, unit: str) -> FormSchema:
+def _opening_schema(_locale: str, unit: str) -> FormSchema:
     """Build the form for a new cycle. `unit` is the nation, province or cluster that the installation serves."""
     return schema(
         "cycle-opening",
@@ -152,13 +152,13 @@ def calendar_field(label: str, within: Mapping[str, object]) -> Mapping[str, obj
 
 
 @cache
-def _joining(_locale: str) -> FormSchema:
-    within = {"earliest": TODAY, "latest": years_away(2)}
+def _joining_schema(_locale: str) -> FormSchema:
+    within = {"earliest": TODAY, "latest": limit_years_from_today(2)}
     return schema("cycle-joining", calendar_field(_("Dates for these units"), within))
 
 
 @cache
-def _withdrawal(_locale: str) -> FormSchema:
+def _withdrawal_schema(_locale: str) -> FormSchema:
     return schema(
         "cycle-withdrawal",
         choice_field("reissue", _("Reschedule"), valuesKey="reissues"),
@@ -178,7 +178,7 @@ def _reschedule_schema(_locale: str) -> FormSchema:
             "valuesKey": "units",
             "validate": {"required": True},
         },
-        date_field("due", _("New date"), within=A_DUE_DATE),
+        date_field("due", _("New date"), within=DUE_DATE_LIMITS),
         {
             "type": "textfield",
             "key": "order_ref",
@@ -198,7 +198,7 @@ def _reschedule_schema(_locale: str) -> FormSchema:
 
 def year_field(key: str, label: str) -> Mapping[str, object]:
     """Return a required year of the Buddhist era."""
-    limits = {"required": True, "min": EARLIEST, "max": LATEST}
+    limits = {"required": True, "min": MIN_FISCAL_YEAR, "max": MAX_FISCAL_YEAR}
     return {"type": "number", "key": key, "label": label, "validate": limits, "decimalDigits": 0}
 
 
@@ -208,13 +208,13 @@ def _period_year(key: str, label: str, unit: str) -> Mapping[str, object]:
     return {
         **year_field(key, label),
         "description": _("If this is empty, a revision keeps the years of its plan and a new plan runs for five."),
-        "validate": {"min": EARLIEST, "max": LATEST},
+        "validate": {"min": MIN_FISCAL_YEAR, "max": MAX_FISCAL_YEAR},
         "saanphaen": {"folded": "always"},
     }
 
 
 def _first_step(unit: str) -> Mapping[str, object]:
-    steps = [step for step in own_steps(unit, CycleKind.NEW_PLAN)[1:] if step.code != "cluster_inputs"]
+    steps = [step for step in local_calendar_steps(unit, CycleKind.NEW_PLAN)[1:] if step.code != "cluster_inputs"]
     return {
         "type": "select",
         "key": "first_step",

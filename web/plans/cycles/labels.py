@@ -24,7 +24,7 @@ from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.queries import BoardCell, BoardRow, CellState, UnitBoardStatus
 from workflows.plans.rules.steps import STAGE_NAMES
 from workflows.plans.states import DocumentState
-from workflows.plans.tracking.plan_status import DEFERRED, REFUSED, REVIEW, SET_BACK
+from workflows.plans.tracking.plan_status import DEFERRED, REFUSED, REVIEW_STAGE, SETBACK_STATUSES
 
 MAX_NAMED_UNITS = 3  # per line of text
 ICONS = {
@@ -67,7 +67,7 @@ class CellLabel:
     # The suffix of the CSS class.
     kind: str
     icon: Markup
-    head: str  # the state
+    heading: str  # the state
     text: str  # the days, or the date
 
 
@@ -105,7 +105,7 @@ def current_step_label(row: BoardRow) -> str:
     """Return a plan's current step for display by its name, because the step's column may be out of view."""
     if not row.pending or row.plan_state not in (DocumentState.DRAFTING, DocumentState.SUBMITTED):
         return labels.label(labels.PLAN_STANDINGS, row.plan_state)
-    first = next((wait for wait in row.pending if wait.stage == REVIEW), row.pending[0])
+    first = next((wait for wait in row.pending if wait.stage == REVIEW_STAGE), row.pending[0])
     step = labels.pending_step_label(first) if first.step else translated(STAGE_NAMES.get(first.stage, first.name))
     return str(_("Waiting for: %(step)s", step=step))
 
@@ -118,7 +118,8 @@ def set_back_lines(rows: Sequence[BoardRow]) -> list[str]:
         DEFERRED: _("the next meeting, for what was postponed"),
     }
     waits = [
-        (awaited[status], [translated(row.name) for row in rows if row.plan_state == status]) for status in SET_BACK
+        (awaited[status], [translated(row.name) for row in rows if row.plan_state == status])
+        for status in SETBACK_STATUSES
     ]
     waits.insert(
         -1, (_("the unit's answer to what was postponed"), [translated(row.name) for row in rows if _owes_answer(row)])
@@ -143,7 +144,7 @@ def _rejection_line(row: BoardRow, cell: BoardCell) -> str:
 
 def _owes_answer(row: BoardRow) -> bool:
     """Return whether a postponed plan has its own review task. The next meeting's task belongs to the cycle."""
-    return row.plan_state == DEFERRED and any(wait.stage == REVIEW and wait.task_id for wait in row.pending)
+    return row.plan_state == DEFERRED and any(wait.stage == REVIEW_STAGE and wait.task_id for wait in row.pending)
 
 
 def _cell_texts(cell: BoardCell) -> tuple[str, str]:

@@ -28,16 +28,16 @@ from web.core.text import labels
 from web.core.text.formatting import fiscal_year
 from web.core.text.translated_names import translated
 from web.plans.cycles.forms import ANNOUNCED, DRAFTED, opening_form
-from web.plans.cycles.unit_picker import UNITS_ID, Country, none_chosen, read_country
-from web.plans.cycles.vacancies import vacant_by_cluster, without_offices
+from web.plans.cycles.unit_picker import UNITS_ID, Country, no_units_error, read_country
+from web.plans.cycles.vacancies import provinces_without_data_offices, vacant_by_cluster
 from web.plans.cycles.views import blueprint
 from web.processes.tasks.assignees import MAX_NAMED, describe_candidate_positions, join_with_remaining_count
 from workflows.install import units_for_cycle
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.geography import NATION
 from workflows.organization.positions.capacities import filter_filled_positions
-from workflows.organization.roles import CYCLE_DESK
-from workflows.organization.structure.installation_scope import is_own_planner
+from workflows.organization.roles import CYCLE_MANAGER
+from workflows.organization.structure.installation_scope import plans_for_served_unit
 from workflows.plans import commands
 from workflows.plans.errors import CycleRefused
 from workflows.plans.models import Cycle, CycleUnit
@@ -51,9 +51,9 @@ PLAN_YEARS = 5
 PERIOD_START = 2566
 """The first year of one national plan period; the others follow without gaps."""
 NOTICE_DAYS = 3
-DECIDING = (CYCLE_DESK, "policy_committee@TH", "cabinet@TH")
+CRITERIA_POSITIONS = (CYCLE_MANAGER, "policy_committee@TH", "cabinet@TH")
 """The positions that draft a cycle's criteria and decide on them."""
-NOTHING = "nothing"
+NO_SOURCE_CYCLE = "nothing"
 """The value of the `from` parameter that starts without copying an earlier cycle."""
 
 
@@ -75,7 +75,7 @@ def new() -> str:
         country = read_country(read.session, read.now)
         defaults = _form_defaults(read, request.args.get("from", ""))
         bound = opening_form(read).open(defaults.values)
-        return _page(country, bound, chosen=defaults.units, start=defaults)
+        return _page(country, bound, chosen=defaults.units, defaults=defaults)
 
 
 @blueprint.post("/new")
@@ -94,7 +94,7 @@ def create() -> str | tuple[str, int] | Response:
         values = _validated_values(read.session, bound, chosen)
         if values is None:
             return _page(
-                country, bound, chosen=frozenset(chosen), running=_joinable_cycle_code(read.session, bound)
+                country, bound, chosen=frozenset(chosen), joinable_code=_joinable_cycle_code(read.session, bound)
             ), 422
         new_cycle = _new_cycle(read, values, chosen)
         if request.form.get("act") != "open":
@@ -115,11 +115,11 @@ def _open(
             bound = opening_form(read).submit({}, form_data)
             _validated_values(read.session, bound, chosen)
             return _page(
-                country, bound, chosen=frozenset(chosen), running=_joinable_cycle_code(read.session, bound)
+                country, bound, chosen=frozenset(chosen), joinable_code=_joinable_cycle_code(read.session, bound)
             ), 409
     flash(_success_message(code, new_cycle), "done")
     with reading() as read:
-        if is_own_planner(read.session, current_user.actor.groups):
+        if plans_for_served_unit(read.session, current_user.actor.groups):
             for task in read.tasks.find(TaskFilter(business_key=code), limit=1):
                 if task.is_offered_to(current_user.person_id, current_user.actor.groups):
                     return redirect(url_for("tasks.show", task_id=task.id), code=303)
@@ -161,7 +161,7 @@ def _form_defaults(read: Reading, source_code: str) -> CycleDefaults:
     last = next(
         (cycle for cycle in earlier_cycles if cycle.code == source_code), earlier_cycles[0] if earlier_cycles else None
     )
-    if last is None or source_code == NOTHING:
+    if last is None or source_code == NO_SOURCE_CYCLE:
         year = fiscal_year(read.now) + 1
         if own_unit():
             first, final = _period_of(read.session, year)
@@ -211,8 +211,8 @@ def _chosen_period(session: Session, bound: BoundForm) -> tuple[int, int]:
 
 def _usual_criteria(read: Reading) -> str:
     """Return the default source of the criteria, which is a circular unless all deciding positions are filled."""
-    deciding = filter_filled_positions(read.session, DECIDING, read.now)
-    return DRAFTED if deciding == set(DECIDING) else ANNOUNCED
+    deciding = filter_filled_positions(read.session, CRITERIA_POSITIONS, read.now)
+    return DRAFTED if deciding == set(CRITERIA_POSITIONS) else ANNOUNCED
 
 
 def _default_values(year: int, kind: CycleKind, first: int, last: int) -> dict[str, object]:
@@ -246,7 +246,7 @@ def _validated_values(session: Session, bound: BoundForm, chosen: Sequence[str])
                 ),
             )
     if not chosen:
-        bound.errors = (*bound.errors, none_chosen())
+        bound.errors = (*bound.errors, no_units_error())
     return values if values and not bound.errors else None
 
 
@@ -282,18 +282,18 @@ def _page(
     bound: BoundForm,
     *,
     chosen: Collection[str],
-    start: CycleDefaults | None = None,
-    running: str = "",
+    defaults: CycleDefaults | None = None,
+    joinable_code: str = "",
 ) -> str:
     return render_template(
         "cycles/new.html",
         country=country,
         form=bound,
         chosen=chosen,
-        start=start,
+        start=defaults,
         units_id=UNITS_ID,
-        nothing=NOTHING,
-        running=running,
+        nothing=NO_SOURCE_CYCLE,
+        running=joinable_code,
     )
 
 
@@ -317,7 +317,7 @@ def _review(read: Reading, country: Country, new_cycle: NewCycle, form_fields: M
         chosen=chosen,
         vacant=vacant_by_cluster(read, country, chosen),
         # Provinces that have no office to ask for data.
-        unasked=without_offices(read, country, chosen),
+        unasked=provinces_without_data_offices(read, country, chosen),
         # Whether the user may appoint staff throughout the country.
         staffs=heads_country(read),
         provinces=ngettext("%(num)d province", "%(num)d provinces", provinces),

@@ -12,9 +12,9 @@ from web.core.pagination import cursor_page
 from web.core.permissions.partner_masking import mask_for_partner_by_key
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
-from web.plans.cycles.views import blueprint, frame_of, read_board
-from workflows.plans.queries.remarks import RemarkStatus, remarks_in
-from workflows.plans.queries.review.open_remarks import with_open_remarks
+from web.plans.cycles.views import blueprint, cycle_header_context, read_board
+from workflows.plans.queries.remarks import RemarkStatus, remarks_for_plans
+from workflows.plans.queries.review.open_remarks import plans_with_open_remarks
 from workflows.plans.schedule.cycles import get_cycle
 from workflows.plans.states import ObservationState
 
@@ -28,18 +28,18 @@ def remarks(code: str) -> str:
     with reading() as read:
         units = {row.unit for row in read_board(read, code).rows}
         after = request.args.get("after", "") if request.args.get("after") in units else ""
-        documents = with_open_remarks(
+        documents = plans_with_open_remarks(
             read.session, get_cycle(read.session, code), sight(), after=after, limit=PLANS_PER_PAGE + 1
         )
         page_documents, pagination = cursor_page("after", documents, PLANS_PER_PAGE, lambda document: document.unit)
         unit_of = {document.plan_key: document.unit for document in page_documents}
         plans = [
             replace(plan, remarks=tuple(entry for entry in plan.remarks if entry.remark.state == ObservationState.OPEN))
-            for plan in remarks_in(read.session, unit_of)
+            for plan in remarks_for_plans(read.session, unit_of)
         ]
         return render_template(
             "cycles/remarks.html",
-            **frame_of(read, code),
+            **cycle_header_context(read, code),
             plans=[mask_for_partner_by_key(read, plan.plan_key, plan) for plan in plans],
             unit_of=unit_of,
             standings=list(RemarkStatus),

@@ -23,7 +23,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.task_forms import BoundForm
 from web.core.text.formatting import long_date, short_date
 from web.core.text.translated_names import translated
-from web.plans.cycles.forms import EVERYONE, build_reschedule_form
+from web.plans.cycles.forms import ALL_UNITS, build_reschedule_form
 from web.plans.cycles.views import blueprint, may_manage
 from workflows.core.form_values import as_day
 from workflows.plans import commands
@@ -54,7 +54,7 @@ def reissue(code: str) -> str:
     """Show the form for rescheduling a step."""
     with reading() as read:
         cycle, page = load_reschedulable_cycle(read, code)
-        initial = {"step": request.args.get("step", ""), "unit": request.args.get("unit") or EVERYONE}
+        initial = {"step": request.args.get("step", ""), "unit": request.args.get("unit") or ALL_UNITS}
         bound = build_reschedule_form(read).open(_choices(page) | initial)
         return _page(cycle, page, bound)
 
@@ -134,7 +134,7 @@ def _choices(page: CyclePage) -> dict[str, object]:
         ),
         "units": choices(
             [
-                (EVERYONE, _("all units without a date of their own")),
+                (ALL_UNITS, _("all units without a date of their own")),
                 *((unit.unit, translated(unit.title)) for unit in page.units),
             ]
         ),
@@ -158,7 +158,7 @@ def _validated_change(read: Reading, cycle: Cycle, bound: BoundForm) -> Requeste
 
 
 def _unit(values: Mapping[str, object]) -> str:
-    return "" if values["unit"] == EVERYONE else str(values["unit"])
+    return "" if values["unit"] == ALL_UNITS else str(values["unit"])
 
 
 def _page(cycle: Cycle, page: CyclePage, bound: BoundForm) -> str:

@@ -101,7 +101,7 @@ class Country:
                 yield from (province.code for province in cluster.provinces)
 
 
-def none_chosen() -> FormError:
+def no_units_error() -> FormError:
     """Return the form error for an empty selection of units."""
     return FormError(UNITS_ID, _("Choose at least one province or cluster."))
 

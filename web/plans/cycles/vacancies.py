@@ -14,7 +14,7 @@ from web.core.text.areas import area_name
 from web.plans.cycles.unit_picker import Country
 from workflows.organization.directory.vacancies import count_vacancies, vacancies
 from workflows.organization.geography import NATION
-from workflows.organization.units import owing_data
+from workflows.organization.units import count_offices_owing_data
 
 MAX_NAMED_POSITIONS: Final = 6
 """The number of positions listed for each cluster. The linked page shows all of them."""
@@ -30,7 +30,7 @@ class AreaVacancies:
     titles: Sequence[str]
 
     @property
-    def more(self) -> int:
+    def unlisted_count(self) -> int:
         """The number of vacant positions that are not listed."""
         return self.count - len(self.titles)
 
@@ -56,7 +56,7 @@ def vacant_by_cluster(read: Reading, country: Country, chosen: Collection[str]) 
     return gaps
 
 
-def without_offices(read: Reading, country: Country, chosen: Collection[str]) -> list[tuple[str, str]]:
+def provinces_without_data_offices(read: Reading, country: Country, chosen: Collection[str]) -> list[tuple[str, str]]:
     """Return the provinces whose plan would ask nobody for data, with their names."""
     names = {
         province.code: province.name
@@ -65,5 +65,5 @@ def without_offices(read: Reading, country: Country, chosen: Collection[str]) ->
         for province in cluster.provinces
         if province.code in chosen
     }
-    with_offices = owing_data(read.session, names)
+    with_offices = count_offices_owing_data(read.session, names)
     return [(code, name) for code, name in names.items() if code not in with_offices]

@@ -16,12 +16,12 @@ from flask_babel import gettext as _
 from flask_login import current_user
 
 from web.core.composition import Reading, current_or_new_reading, directory, reading
-from web.core.display.skipped_step_labels import skip_marks
+from web.core.display.skipped_step_labels import skipped_step_labels_by_plan
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.core.text.areas import cluster_name, region_name
 from web.core.text.translated_names import translated
-from web.plans.cycles.board import BoardFilter, arrange, by_cluster, visible_statuses
+from web.plans.cycles.board import BoardFilter, build_board_view, by_cluster, visible_statuses
 from web.plans.cycles.labels import CHIPS, STATUS_ICONS, CellLabeller, current_step_label, set_back_lines
 from web.processes.tasks.assignees import describe_candidate_positions
 from workflows.organization.authority import may_perform
@@ -39,16 +39,16 @@ from workflows.plans.queries import (
     StepView,
     UnitBoardStatus,
     board,
+    count_by_status,
     cycle_page,
     cycles,
     next_dues,
-    tally,
 )
-from workflows.plans.queries.board import tallies
+from workflows.plans.queries.board import count_statuses_by_cycle
 from workflows.plans.schedule.cycle_permissions import is_own_cycle, may_open_cycle
 from workflows.plans.schedule.cycles import find_cycle, get_cycle
 from workflows.plans.states import CycleState, PlanLevel, is_action_key
-from workflows.plans.tracking.plan_status import SET_BACK
+from workflows.plans.tracking.plan_status import SETBACK_STATUSES
 
 blueprint = Blueprint("cycles", __name__, url_prefix="/cycles")
 MAX_LISTED_CYCLES = 20
@@ -60,7 +60,7 @@ class ListedCycle:
 
     cycle: CycleSummary
     counts: Mapping[UnitBoardStatus, int] | None  # units by status; None unless the cycle is running
-    next: NextDue | None
+    next_due: NextDue | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,7 +94,9 @@ def index() -> str:
         summaries = cycles(read.session, visibility=sight(), limit=MAX_LISTED_CYCLES)
         running = [cycle.code for cycle in summaries if cycle.state == CycleState.ISSUED]
         dues = next_dues(read.session, running, now=read.now)
-        counts = tallies(read.session, running, now=read.now, working_days=directory().working_days, visibility=sight())
+        counts = count_statuses_by_cycle(
+            read.session, running, now=read.now, working_days=directory().working_days, visibility=sight()
+        )
         listed = [ListedCycle(cycle, counts.get(cycle.code), dues.get(cycle.code)) for cycle in summaries]
         return render_template(
             "cycles/index.html",
@@ -116,15 +118,15 @@ def show(code: str) -> str:
     criteria = BoardFilter.from_query(request.args)
     with reading() as read:
         cycle_board = read_board(read, code)
-        view = arrange(cycle_board, criteria, region_name=region_name, cluster_name=cluster_name)
+        view = build_board_view(cycle_board, criteria, region_name=region_name, cluster_name=cluster_name)
         return render_template(
             "cycles/board.html",
-            **frame_of(read, code),
+            **cycle_header_context(read, code),
             view=view,
             say=CellLabeller(),
             present=current_step_label,
-            skipped=skip_marks(read, [row.plan_key for row in cycle_board.rows if row.plan_key]),
-            set_back=SET_BACK,
+            skipped=skipped_step_labels_by_plan(read, [row.plan_key for row in cycle_board.rows if row.plan_key]),
+            set_back=SETBACK_STATUSES,
             set_back_lines=set_back_lines(cycle_board.rows),
             active=ACTIVE,
             standings=visible_statuses(cycle_board),
@@ -146,12 +148,12 @@ def overview(code: str) -> str:
         groups = by_cluster(cycle_board, cluster_name)
         return render_template(
             "cycles/overview.html",
-            **frame_of(read, code),
+            **cycle_header_context(read, code),
             groups=groups,
             set_back_lines=set_back_lines(cycle_board.rows),
             most=max(len(group.rows) for group in groups),
             units=len(cycle_board.rows),
-            total_counts=tally(cycle_board.rows),
+            total_counts=count_by_status(cycle_board.rows),
             standings=visible_statuses(cycle_board),
             standing_icons=STATUS_ICONS,
         )
@@ -163,7 +165,7 @@ def calendar(code: str) -> str:
     """Show each step's original and current date, and every rescheduling with its reason."""
     with reading() as read:
         visible_units = {row.unit for row in read_board(read, code).rows}
-        frame = frame_of(read, code)
+        frame = cycle_header_context(read, code)
         page = frame["page"]
         assert isinstance(page, CyclePage)
         dues = [due for due in page.calendar if not due.unit or due.unit in visible_units]
@@ -215,7 +217,7 @@ def may_manage(read: Reading, code: str) -> bool:
     return cycle is not None and is_own_cycle(read.session, current_user.actor.groups, cycle)
 
 
-def frame_of(read: Reading, code: str) -> dict[str, object]:
+def cycle_header_context(read: Reading, code: str) -> dict[str, object]:
     """Return the template context for the header of every cycle page."""
     page = cycle_page(read.session, code, now=read.now, working_days=directory().working_days)
     served = served_units(read.session, read.now)
@@ -227,7 +229,7 @@ def frame_of(read: Reading, code: str) -> dict[str, object]:
         and (served is None or bool(served - {member.unit for member in page.units})),
         "is_national": served is None,
         "action_cycle_id": get_cycle(read.session, code).id if is_action_key(code) else None,
-        "waiting": _awaited_steps(page.waiting if sight().is_national else _cycle_wide_steps(page.waiting)),
+        "waiting": _awaited_steps(page.open_steps if sight().is_national else _cycle_wide_steps(page.open_steps)),
         "whom": cache(partial(describe_candidate_positions, read)),
         "intake_closed": may_manage_all_cycles() and commands.is_intake_closed(read, get_cycle(read.session, code)),
     }

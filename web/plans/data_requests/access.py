@@ -9,7 +9,15 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import NOBODY, AccessTarget, ExpectedResponse, Route, line, page_lines, under
+from web.core.permissions.access_terms import (
+    NOBODY,
+    AccessTarget,
+    ExpectedResponse,
+    Route,
+    line,
+    page_lines,
+    under_heading,
+)
 from web.data.catalogues import PROVINCE_READERS, READER_ROLES
 
 _REQUEST_LINES: Final = (
@@ -17,7 +25,7 @@ _REQUEST_LINES: Final = (
     line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
 )
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "data",
     Route("GET", "data_requests.index", _l("Data requests"), page_lines(READER_ROLES)),
     Route("GET", "data_requests.show", _l("View the answers to a data request"), _REQUEST_LINES),

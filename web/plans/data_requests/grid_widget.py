@@ -24,7 +24,7 @@ from web.core.task_forms.widgets import WidgetState
 from web.core.text.imports.spreadsheets import describe_unreadable_spreadsheet
 from web.data import labels
 from web.plans.data_requests.notes import note_text
-from web.plans.data_requests.tables import tables_of
+from web.plans.data_requests.tables import build_period_tables
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
 from workflows.core.files.errors import FileGone
@@ -45,14 +45,14 @@ from workflows.plans.data_requests.workbook import LoadedGrid, SkipReason, read_
 from workflows.plans.models import ReturnFile
 
 # Every input of a task form is named "v:" followed by its variable. A cell's input adds the cell's key.
-PREFIX: Final = f"v:{VARIABLE}:"
+INPUT_PREFIX: Final = f"v:{VARIABLE}:"
 # Inputs for the whole grid: the fingerprint of the cells shown, the answer for all empty cells, and a checkbox.
-_SHOWN, _REST, _PROVISIONAL = (f"{PREFIX}all:{name}" for name in ("shown", "rest", "provisional"))
-_FILE = "figures_file"
-_LOAD = "figures_load"
-_ATTACHED: Final = f"{PREFIX}all:attached"  # the hashes of the attachments that have been loaded
+_SHOWN, _REST, _PROVISIONAL = (f"{INPUT_PREFIX}all:{name}" for name in ("shown", "rest", "provisional"))
+_FILE_INPUT = "figures_file"
+_LOAD_BUTTON = "figures_load"
+_LOADED_HASHES_INPUT: Final = f"{INPUT_PREFIX}all:attached"  # the hashes of the attachments that have been loaded
 _MAX_ATTACHED_BYTES: Final = 1_000_000  # larger attachments are not opened to look for the grid
-_MAX_NAMED: Final = 5
+_MAX_LISTED_PROBLEMS: Final = 5
 _PROBLEMS: Final = {
     AnswerProblem.UNREADABLE: _l("Enter a number such as 1,250.5, or one of the answers listed above the table."),
     AnswerProblem.NO_LAST_VALUE: _l("There is no earlier number to repeat. Enter the number."),
@@ -85,7 +85,7 @@ class GridWidget:
         self.request_id = request.id
         self.omitted = request.omitted
         self.today = day_of(read.now)
-        self.tables = tables_of(self._rows)
+        self.tables = build_period_tables(self._rows)
         self._labels = {
             key: f"{name} ({table.periods[period]})"
             for table in self.tables
@@ -103,7 +103,9 @@ class GridWidget:
         """Return the inputs that show submitted figures."""
         figures = mapping(value)
         cells = {
-            PREFIX + key: [str(answer)] for key, answer in mapping(figures.get("cells")).items() if answer is not None
+            INPUT_PREFIX + key: [str(answer)]
+            for key, answer in mapping(figures.get("cells")).items()
+            if answer is not None
         }
         return cells | {_REST: [text(figures, "rest")], _PROVISIONAL: ["1" if figures.get("provisional") else ""]}
 
@@ -149,7 +151,7 @@ class GridWidget:
                 state.error = specific_error_message(refused)
 
     def _cells(self, state: WidgetState) -> dict[str, str]:
-        return {key: answer for key in self._labels if (answer := state.text(PREFIX + key).strip())}
+        return {key: answer for key in self._labels if (answer := state.text(INPUT_PREFIX + key).strip())}
 
     def _questions(self, state: WidgetState, reply: GridReply) -> Iterator[tuple[str, str]]:
         """Yield an anchor and a message for each unusual number, and for the empty cells, for the user to confirm."""
@@ -181,7 +183,7 @@ class GridWidget:
 
     def _mark(self, state: WidgetState, notes: Mapping[str, str]) -> list[tuple[str, str]]:
         """Put notes at their cells, and return the entries for the error summary."""
-        state.notes = {PREFIX + key: note for key, note in notes.items()}
+        state.notes = {INPUT_PREFIX + key: note for key, note in notes.items()}
         return [(f"cell-{key}", f"{self._labels[key]}: {note}") for key, note in notes.items()]
 
     def _mark_problems(self, state: WidgetState, reply: GridReply) -> list[tuple[str, str]]:
@@ -200,10 +202,10 @@ class GridWidget:
 
     def _load(self, state: WidgetState, form_data: RawInputs) -> bool:
         """Fill the inputs from a file, and return whether the submission stops there."""
-        file = http.files.get(_FILE)
-        load_requested = _LOAD in form_data or any(form_data.get(_FILE, ()))
+        file = http.files.get(_FILE_INPUT)
+        load_requested = _LOAD_BUTTON in form_data or any(form_data.get(_FILE_INPUT, ()))
         grids = self.attached_grids() if state.inputs else {}
-        new = [loaded for sha256, loaded in grids.items() if sha256 not in state.text(_ATTACHED)]
+        new = [loaded for sha256, loaded in grids.items() if sha256 not in state.text(_LOADED_HASHES_INPUT)]
         if not (file or load_requested or new):
             return False
         state.notice = _("No figures were loaded. Your input is still below.")
@@ -217,7 +219,7 @@ class GridWidget:
         elif new:
             # Without JavaScript, this happens only on sending, when the typed cells may be newer than the file.
             state.remarks = self._fill(state, new, {} if load_requested else self._cells(state))
-            state.inputs[_ATTACHED] = [" ".join(grids)]
+            state.inputs[_LOADED_HASHES_INPUT] = [" ".join(grids)]
         else:
             state.notice = _("No new file was chosen. Your input is still below.")
         return True
@@ -235,7 +237,9 @@ class GridWidget:
         ]
         if not any(file.cells for file in files):
             return remarks or [_("The answer columns of this file are empty. Save the file and choose it again.")]
-        cells = {PREFIX + key: [answer] for file in files for key, answer in file.cells.items() if key not in protected}
+        cells = {
+            INPUT_PREFIX + key: [answer] for file in files for key, answer in file.cells.items() if key not in protected
+        }
         state.inputs |= cells
         state.notice = ngettext(
             "%(num)d cell was filled in from the file. Check it, then send the form.",
@@ -243,7 +247,7 @@ class GridWidget:
             len(cells),
         )
         problems = self._mark_problems(state, read_reply(self._rows, self._cells(state), "", self.today))
-        remarks += [message for _id, message in problems[:_MAX_NAMED]]
-        if more := len(problems[_MAX_NAMED:]):
+        remarks += [message for _id, message in problems[:_MAX_LISTED_PROBLEMS]]
+        if more := len(problems[_MAX_LISTED_PROBLEMS:]):
             remarks.append(ngettext("%(num)d more cell is marked.", "%(num)d more cells are marked.", more))
         return remarks

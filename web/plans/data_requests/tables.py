@@ -34,7 +34,7 @@ class PeriodTable:
     lines: Sequence[NamedRow]
 
 
-def tables_of(rows: Sequence[GridRow]) -> list[PeriodTable]:
+def build_period_tables(rows: Sequence[GridRow]) -> list[PeriodTable]:
     """Group rows by their kind of period."""
     kinds: dict[str, list[NamedRow]] = defaultdict(list)
     for row in rows:
@@ -66,7 +66,7 @@ def sheets_of(tables: Sequence[PeriodTable]) -> Iterator[ExportSheet]:
         # The drop-down list of the answer columns.
         offered = dict.fromkeys(range(len(fixed), len(headings)), '"{},{}"'.format(_("unchanged"), _("not collected")))
         yield ExportSheet(
-            table.title, headings, rows, locked=range(len(fixed)), offered=offered, wide=range(len(fixed))
+            table.title, headings, rows, locked=range(len(fixed)), dropdowns=offered, wide=range(len(fixed))
         )
 
 

@@ -36,7 +36,7 @@ from workflows.plans.rules.process_contracts import REQUEST_DATA
 
 _WIDGET_MARKER_FIELD: Final = f"v:{VARIABLE}:all:shown"  # distinguishes an empty choice from a form without the widget
 
-_USE_ANSWERS: Final = {("provincial-plan", "close_collection"), ("provincial-plan", "analysis")}
+_STEPS_USING_ANSWERS: Final = {("provincial-plan", "close_collection"), ("provincial-plan", "analysis")}
 
 
 class ChoiceWidget:
@@ -103,16 +103,16 @@ class ChoiceWidget:
 
 def install_panels(panels: Panels) -> None:
     """Register the two widgets and the summary of the answers."""
-    panels.add_widget("measure_choice", _choice)
-    panels.add_widget("data_grid", grid_of)
-    panels.contribute(_summary, order=10, details=["documents"])
+    panels.add_widget("measure_choice", _measure_choice_widget)
+    panels.add_widget("data_grid", grid_widget_for_task)
+    panels.contribute(_answers_panel, order=10, details=["documents"])
     panels.contribute(_added_step_slots, order=10, details=[])
     panels.add_subjects(_subjects)
 
 
 def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
     """Return a link to the data request, for a custom step of the update process."""
-    request = UPDATE_REQUEST.of_task(read.session, task)
+    request = UPDATE_REQUEST.record_of_task(read.session, task)
     if (
         request is None
         or UPDATE_REQUEST.action_of(read, task)
@@ -132,7 +132,7 @@ def _subjects(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mappin
     }
 
 
-def _choice(read: Reading, task: Task) -> ChoiceWidget | None:
+def _measure_choice_widget(read: Reading, task: Task) -> ChoiceWidget | None:
     is_planning = PLAN_REQUESTS.action_of(read, task) == REQUEST_DATA
     document = find_document(read.session, task.business_key or "") if is_planning else None
     return (
@@ -140,7 +140,7 @@ def _choice(read: Reading, task: Task) -> ChoiceWidget | None:
     )
 
 
-def grid_of(read: Reading, task: Task) -> GridWidget | None:
+def grid_widget_for_task(read: Reading, task: Task) -> GridWidget | None:
     """Return the grid of a task. Only the asked office gets its attachments, which are private until sent."""
     request = request_of_task(read.session, task.id)
     user = present_user()
@@ -152,8 +152,8 @@ def grid_of(read: Reading, task: Task) -> GridWidget | None:
     return GridWidget(read, request) if current_access(DataAccess).may_read(request.catalogue) else None
 
 
-def _summary(read: Reading, task: Task) -> Contribution | None:
-    if (task.process_id, task.element_id) not in _USE_ANSWERS:
+def _answers_panel(read: Reading, task: Task) -> Contribution | None:
+    if (task.process_id, task.element_id) not in _STEPS_USING_ANSWERS:
         return None
     requests = requests_of_plan(read.session, task.business_key or "")
     if not requests or not current_access(DataAccess).may_read(requests[0][0].catalogue):

@@ -13,11 +13,11 @@ from web.core.composition import Reading, current_access, current_or_new_reading
 from web.core.http.downloads import download
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions.route_guards import requires_role, signed_in
-from web.core.permissions.visibility import opens_task
+from web.core.permissions.visibility import may_open_task
 from web.data.catalogues import READER_ROLES, current_catalogue
 from web.plans.data_requests.notes import note_text
-from web.plans.data_requests.tables import sheets_of, tables_of
-from web.plans.data_requests.task_page import grid_of
+from web.plans.data_requests.tables import build_period_tables, sheets_of
+from web.plans.data_requests.task_page import grid_widget_for_task
 from workflows.core.files.kinds import XLSX
 from workflows.core.spreadsheets import as_workbook
 from workflows.data.permissions import DataAccess
@@ -52,21 +52,21 @@ def index() -> str:
 def show(request_id: int) -> str:
     """Show a request's answered and missing figures."""
     with reading() as read:
-        data_request = _visible(read, request_id)
+        data_request = _readable_request_or_404(read, request_id)
         is_open = data_request.closed_at is None and data_request.task_id is not None
         return render_template(
             "data/requests/show.html",
             asked=data_request,
             office=get_unit(read.session, data_request.office).name_th,
-            tables=tables_of(load_grid(read.session, data_request)),
-            answers={key: CellAnswer.stored(text) for key, text in data_request.answers.items()},
+            tables=build_period_tables(load_grid(read.session, data_request)),
+            answers={key: CellAnswer.from_stored(text) for key, text in data_request.answers.items()},
             disputed=disputed_numbers(read.session, data_request),
             note_text=note_text,
             may_edit=current_access(DataAccess).may_edit,
             may_record=is_open
             and data_request.plan_key
             and current_access(DataAccess).may_manage(data_request.catalogue),
-            opens_task=is_open and opens_task(read, present_user(), data_request.task_id or ""),
+            opens_task=is_open and may_open_task(read, present_user(), data_request.task_id or ""),
         )
 
 
@@ -75,8 +75,8 @@ def show(request_id: int) -> str:
 def workbook(request_id: int) -> Response:
     """Download the empty grid, to be filled in and loaded into the task."""
     with reading() as read:
-        data_request = _visible(read, request_id)
-        content = as_workbook(sheets_of(tables_of(load_grid(read.session, data_request))))
+        data_request = _readable_request_or_404(read, request_id)
+        content = as_workbook(sheets_of(build_period_tables(load_grid(read.session, data_request))))
         name = f"{_('Requested figures')} {get_unit(read.session, data_request.office).name_th}.xlsx"
     return download(content, name, XLSX, ascii_name=f"data-request-{request_id}.xlsx")
 
@@ -103,9 +103,9 @@ def answered_request(plan_key: str, office: str) -> dict[str, int] | None:
 def attached_grids(task: Task) -> list[str]:
     """Return the hashes of a task's attachments that are the workbook of its request."""
     with current_or_new_reading() as read:
-        grid = grid_of(read, task)
+        grid = grid_widget_for_task(read, task)
         return list(grid.attached_grids()) if grid else []
 
 
-def _visible(read: Reading, request_id: int) -> DataRequest:
+def _readable_request_or_404(read: Reading, request_id: int) -> DataRequest:
     return readable_request(read.session, request_id, current_access(DataAccess)) or abort(404)

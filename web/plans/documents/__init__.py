@@ -10,13 +10,13 @@ from web.plans.documents import (  # noqa: F401
     verification,  # they add their pages to the blueprint
 )
 from web.plans.documents.letter_page import letters_slots
-from web.plans.documents.page import waiting_slots
+from web.plans.documents.page import pending_documents_panel
 from web.plans.documents.views import blueprint
 
 
 def install_panels(panels: Panels) -> None:
     """Register the panels that list a task's letters and report that its documents are still being generated."""
-    panels.contribute(waiting_slots, order=1, details=[])
+    panels.contribute(pending_documents_panel, order=1, details=[])
     panels.contribute(letters_slots, order=9, details=["documents"])
 
 

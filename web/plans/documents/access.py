@@ -1,7 +1,7 @@
 """This package's rows of the access table, which state the response that each user gets on each route.
 
-A row names an example target, the users who are allowed, and the response for everyone else. `seen_lines` allows
-everyone who can see a plan, and `written_lines` only the listed users. `ExpectedResponse.CHECKED` means allowed but
+A row names an example target, the users who are allowed, and the response for everyone else. `viewer_lines` allows
+everyone who can see a plan, and `plan_action_lines` only the listed users. `ExpectedResponse.CHECKED` means allowed but
 invalid, and `UNKNOWN` "not found". The blueprint "papers" serves generated documents.
 """
 
@@ -26,19 +26,19 @@ from web.core.permissions.access_terms import (
     Route,
     line,
     page_lines,
-    seen_lines,
-    under,
-    written_lines,
+    plan_action_lines,
+    under_heading,
+    viewer_lines,
 )
 from web.plans.access import READ_LINES
 
 _OTHER_PLAN_LINES: Final = (
-    *written_lines({}, AccessTarget.NEIGHBOURS_PLAN, AccessTarget.FAR_PLAN),
+    *plan_action_lines({}, AccessTarget.NEIGHBOURS_PLAN, AccessTarget.FAR_PLAN),
     line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),
 )
 
 ROUTES: Final = (
-    *under(
+    *under_heading(
         "plans",
         Route("GET", "papers.show", _l("The printed forms of an edition"), READ_LINES),
         Route("GET", "papers.progress", _l("Progress of an edition's forms"), READ_LINES),
@@ -55,13 +55,13 @@ ROUTES: Final = (
             _l("Print the forms again, or continue without them"),
             (
                 line(AccessTarget.OWN_PLAN, PROVINCE, ExpectedResponse.UNKNOWN),
-                *written_lines({AccessTarget.FINISHED_PLAN: PROVINCE}, AccessTarget.FINISHED_PLAN),
-                *(row for row in READ_LINES if row.thing not in {AccessTarget.OWN_PLAN, AccessTarget.FINISHED_PLAN}),
+                *plan_action_lines({AccessTarget.FINISHED_PLAN: PROVINCE}, AccessTarget.FINISHED_PLAN),
+                *(row for row in READ_LINES if row.target not in {AccessTarget.OWN_PLAN, AccessTarget.FINISHED_PLAN}),
             ),
         ),
         Route("POST", "papers.ask_book", _l("Print the book"), READ_LINES),
         Route("GET", "papers.book_progress", _l("Progress of an edition's book"), READ_LINES),
-        Route("GET", "papers.letters", _l("The letters and minutes of a plan"), seen_lines(*PLANS)),
+        Route("GET", "papers.letters", _l("The letters and minutes of a plan"), viewer_lines(*PLANS)),
         Route(
             "GET",
             "papers.letter",
@@ -108,7 +108,7 @@ ROUTES: Final = (
             "papers.save_letterhead",
             _l("Change the letterhead of a unit"),
             (
-                *written_lines({AccessTarget.OWN_PLAN: PLANNERS}, AccessTarget.OWN_PLAN),
+                *plan_action_lines({AccessTarget.OWN_PLAN: PLANNERS}, AccessTarget.OWN_PLAN),
                 *_OTHER_PLAN_LINES,
             ),
         ),
@@ -129,7 +129,7 @@ ROUTES: Final = (
             ),
         ),
     ),
-    *under(
+    *under_heading(
         "administration",
         Route("GET", "papers.index", _l("Form versions"), page_lines(OVERSEERS)),
         Route(

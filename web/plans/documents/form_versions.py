@@ -20,10 +20,10 @@ from engine import UnitOfWork
 from web.core.composition import Reading, current_or_new_reading, reading, transact
 from web.core.display.change_authors import describe_authors
 from web.core.error_pages.field_errors import specific_error_message
-from web.core.forms.change_commands import presents, submit_change, value_kind
+from web.core.forms.change_commands import register_change_command, register_value_kind, submit_change
 from web.core.forms.repair_fields import reason_problem
-from web.core.permissions.installation_scope import served_choices
-from web.core.permissions.route_guards import oversees, requires_role
+from web.core.permissions.installation_scope import served_area_choices
+from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
 from web.core.text.areas import area_name
 from web.plans.documents.page import describe_rendering_error
 from web.plans.documents.previews import LETTERS, SAMPLES, plans_to_preview, preview
@@ -44,10 +44,10 @@ from workflows.plans.documents.models import Template
 from workflows.plans.documents.rendering.layout import BOOK, fields_by_section
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.documents.rendering.letter_layout import fields_by_letter, parse_letter_layout
-from workflows.plans.documents.rendering.pdf import family_of
+from workflows.plans.documents.rendering.pdf import read_font_family
 from workflows.plans.documents.rendering.style import (
+    BUILTIN_FORMS_VERSION,
     BUNDLED_FONT,
-    SHIPPED,
     Digits,
     MoneyUnit,
     shipped_book,
@@ -63,7 +63,7 @@ _MONEY: Final[Mapping[str, LazyString]] = {
 }
 _FIELDS: Final = ("unit", "from_year", "to_year", "digits", "money", "font", "layout", "letters", "source", "note")
 _YEARS: Final = frozenset(map(str, YEARS))
-_SHIPPED: Final = {"layout": shipped_layout, "letters": shipped_letters, "source": shipped_source}
+_BUILTIN_TEXTS: Final = {"layout": shipped_layout, "letters": shipped_letters, "source": shipped_source}
 _LABELS: Final = {
     "scope": _l("Applies to"),
     "digits": _l("Digits"),
@@ -75,16 +75,16 @@ _LABELS: Final = {
 }
 
 # Register how a requested version is described to the administrator who approves it.
-presents(AddFormVersion, subject=lambda read, command: _describe_version(command.template(read.now)))
-value_kind("form_field", lambda _read, name: _LABELS[name])
-value_kind("form_years", lambda _read, years: _years(*years.split("-")))
-value_kind("digits", lambda _read, code: _DIGITS[code])
-value_kind("money_unit", lambda _read, code: _MONEY[code])
-value_kind("line", lambda _read, number: _("line %(number)s", number=number))
+register_change_command(AddFormVersion, subject=lambda read, command: _describe_version(command.template(read.now)))
+register_value_kind("form_field", lambda _read, name: _LABELS[name])
+register_value_kind("form_years", lambda _read, years: _years(*years.split("-")))
+register_value_kind("digits", lambda _read, code: _DIGITS[code])
+register_value_kind("money_unit", lambda _read, code: _MONEY[code])
+register_value_kind("line", lambda _read, number: _("line %(number)s", number=number))
 
 
 @blueprint.get("/forms")
-@oversees
+@requires_admin_or_auditor
 def index() -> str:
     """List the versions with a form for a new one, prefilled from the newest, a chosen or a requested version."""
     # "asked" is the ID of a change request whose version is to be shown.
@@ -101,12 +101,13 @@ def index() -> str:
 
 def _fields_of(version: Template) -> dict[str, str]:
     fields = _normalize_fields({name: str(getattr(version, name) or "") for name in _FIELDS})
-    return fields | {name: getattr(version, name) or shipped() for name, shipped in _SHIPPED.items()}
+    return fields | {name: getattr(version, name) or shipped() for name, shipped in _BUILTIN_TEXTS.items()}
 
 
 def _command(fields: Mapping[str, str]) -> AddFormVersion:
     custom = {
-        name: "" if fields[name].strip() == shipped().strip() else fields[name] for name, shipped in _SHIPPED.items()
+        name: "" if fields[name].strip() == shipped().strip() else fields[name]
+        for name, shipped in _BUILTIN_TEXTS.items()
     }
     first, last = (int(_typed_year(fields[name]) or 0) for name in ("from_year", "to_year"))
     return AddFormVersion(
@@ -157,7 +158,7 @@ def save() -> Response:
         if problems := _problems(read, fields, needs_note=sample is None):
             return make_response(_page(fields, problems), 422)
         command = _command(fields)
-        style = form_versions.style_of(read.session, command.template(read.now))
+        style = form_versions.load_style(read.session, command.template(read.now))
         day = day_of(read.now)
     try:
         parse_letter_layout(style.letters)
@@ -168,7 +169,7 @@ def save() -> Response:
             result = preview(style, sample, plan=fields["plan"], kind=LetterKind(fields["letter"]), day=day)
             return make_response(_page(fields, {"plan": result}), 422) if isinstance(result, str) else result
         with RENDERING_LOCK:
-            form_versions.check_prints(style, day)
+            form_versions.ensure_printable(style, day)
     except NotPrinted as error:
         return _template_error_response(fields, "layout" if error.trouble in LAYOUT_ERROR_PREFIXES else "source", error)
     try:
@@ -213,14 +214,14 @@ def _store_font() -> str:
     if not 0 < len(body) <= form_versions.MAX_FONT_BYTES:
         raise FontRefused
     with RENDERING_LOCK:
-        family = family_of(body)
+        family = read_font_family(body)
     transact(lambda uow: form_versions.store_font(uow.session, body, family, now=uow.now))
     return family
 
 
 def _choices(read: Reading) -> dict[str, Mapping[str, object]]:
     units = {
-        code: name for code, name in served_choices(clusters_too=True) if code in provinces() or code in clusters()
+        code: name for code, name in served_area_choices(clusters_too=True) if code in provinces() or code in clusters()
     }
     fonts = {name: name for name in form_versions.list_font_families(read.session)}
     style_choices = {"digits": _DIGITS, "money": _MONEY, "font": fonts}
@@ -244,7 +245,7 @@ def _problems(read: Reading, fields: Mapping[str, str], *, needs_note: bool) -> 
         problems["from_year"] = _("Enter a fiscal year, such as 2571.")
     elif last and (last not in _YEARS or last < first):
         problems["to_year"] = _("Enter a year from %(year)s on, or leave this empty.", year=first)
-    for name in _SHIPPED:
+    for name in _BUILTIN_TEXTS:
         if not fields[name].strip() or len(fields[name]) > MAX_SOURCE_LENGTH:
             problems[name] = _("A template has between 1 and 100,000 characters.")
     if needs_note and (problem := reason_problem(fields["note"].strip())):
@@ -278,7 +279,7 @@ def _describe_version(version: Template) -> str:
     return " · ".join(filter(None, map(str, parts)))
 
 
-def _page(fields: Mapping[str, str], problems: Mapping[str, str], faulty: str = "") -> str:
+def _page(fields: Mapping[str, str], problems: Mapping[str, str], faulty_line: str = "") -> str:
     with current_or_new_reading() as read:
         versions = form_versions.list_versions(read.session)
         names = describe_authors(
@@ -297,12 +298,12 @@ def _page(fields: Mapping[str, str], problems: Mapping[str, str], faulty: str = 
     return render_template(
         "papers/index.html",
         versions=listed,
-        shipped=SHIPPED,
+        shipped=BUILTIN_FORMS_VERSION,
         choices=choices,
         typed=fields,
         seen=fields["seen"] or max((version.id for version in versions), default=0),
         problems=problems,
-        faulty=faulty,
+        faulty=faulty_line,
         formats=SAMPLES,
         cycles=cycles,
         fields=fields_by_section(),

@@ -26,29 +26,29 @@ from web.plans.documents.views import serve_document
 from web.plans.plan_page.page import may_draft
 from web.plans.working_copy import plan_url_arguments
 from workflows.organization.positions.titles import position_title
-from workflows.plans.access.edition_access import Reader, reader_of
+from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.documents.models import StoredLetter
 from workflows.plans.documents.official_letters.context import LetterContext
 from workflows.plans.documents.official_letters.printing import (
     current_version_and_letterhead,
     file_name,
     find_current_print,
-    letters_in,
     letters_of_task,
+    list_plan_letters,
     list_stored_letters,
     may_read_letter,
-    slips_of,
+    resolution_slips_of_task,
 )
 from workflows.plans.documents.rendering.filled_forms import DRAFT
-from workflows.plans.documents.rendering.letter_kinds import LetterKind, kinds_at
+from workflows.plans.documents.rendering.letter_kinds import LetterKind, letter_kinds_at_step
 from workflows.plans.editions.generated_minutes import CommitteeMeeting, committee_meetings
-from workflows.plans.editions.lifecycle import drafters_of, find_document
-from workflows.plans.editions.required_files import OPINING
+from workflows.plans.editions.lifecycle import find_document, planner_group_of
+from workflows.plans.editions.required_files import GIVE_OPINION_STEP
 from workflows.plans.models import Document, PaperRecordKind, PlanFile
-from workflows.plans.queries.provenance import provenance_in
+from workflows.plans.queries.provenance import provenance_for_plans
 from workflows.plans.seals.register import own_certificate
 
-NAMES: Final[Mapping[LetterKind, LazyString]] = {
+LETTER_NAMES: Final[Mapping[LetterKind, LazyString]] = {
     LetterKind.DATA_REQUEST: _l("Data request letter"),
     LetterKind.INVITATION: _l("Invitation letter"),
     LetterKind.INVITED: _l("List of those invited"),
@@ -62,9 +62,9 @@ NAMES: Final[Mapping[LetterKind, LazyString]] = {
     LetterKind.ANSWERS: _l("Letter with the answers to observations"),
     LetterKind.ANNOUNCEMENT: _l("Announcement of the plan"),
 }
-_RECEIVED: Final = {
+_RECEIVED_LETTERS_BY_STEP: Final = {
     ("provincial-plan", "return_data"): (LetterKind.DATA_REQUEST,),
-    OPINING: (LetterKind.INVITATION, LetterKind.AGENDA),
+    GIVE_OPINION_STEP: (LetterKind.INVITATION, LetterKind.AGENDA),
 }
 """The letters that the assignee of each of these steps has received."""
 FULL_ACCESS_READERS: Final = frozenset({Reader.OWN, Reader.WATCHER})
@@ -82,12 +82,12 @@ class LetterRow:
     @property
     def name(self) -> str:
         """The letter's name, with the meeting number if it reports a body's decision."""
-        name = str(NAMES[self.letter.kind])
+        name = str(LETTER_NAMES[self.letter.kind])
         decision = self.letter.decision
         meeting_number = decision.meeting_no if decision is not None else ""
         return f"{name} · {_('meeting %(number)s', number=meeting_number)}" if meeting_number else name
 
-    def address(self, suffix: str, *, show: bool = False) -> str:
+    def url(self, suffix: str, *, show: bool = False) -> str:
         """Return the URL of the letter in one file format."""
         letter = self.letter
         url_values = plan_url_arguments(letter.document.plan_key)
@@ -103,26 +103,36 @@ class LetterRow:
 
 def current_reader(document: Document) -> Reader:
     """Return the signed-in person's kind of read access to a plan."""
-    return reader_of(current_user.actor.capacity, document)
+    return classify_reader(current_user.actor.capacity, document)
 
 
 def readable_letters(read: Reading, document: Document, kind: LetterKind | None = None) -> list[LetterContext]:
     """Return the letters of a visible plan that the signed-in person may read."""
-    return [letter for letter in letters_in(read, document, kind) if may_read_letter(current_reader(document), letter)]
+    return [
+        letter
+        for letter in list_plan_letters(read, document, kind)
+        if may_read_letter(current_reader(document), letter)
+    ]
 
 
 def letters_slots(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with the letters that a task produces, or that requested the task."""
-    if slips := [letter for letter in slips_of(read, task) if may_read_letter(current_reader(letter.document), letter)]:
+    if slips := [
+        letter
+        for letter in resolution_slips_of_task(read, task)
+        if may_read_letter(current_reader(letter.document), letter)
+    ]:
         return _slots({"rows": _rows(read, slips, ()), "of_plans": True})
-    received = _RECEIVED.get((task.process_id, task.element_id), ())
-    has_any = received or kinds_at(task.process_id, task.element_id)
+    received = _RECEIVED_LETTERS_BY_STEP.get((task.process_id, task.element_id), ())
+    has_any = received or letter_kinds_at_step(task.process_id, task.element_id)
     document = find_document(read.session, task.business_key or "") if has_any else None
     if document is None:
         return None
     if received:
         sent = [
-            letter for letter in letters_in(read, document, received[0]) if letter.mark and letter.at <= task.created_at
+            letter
+            for letter in list_plan_letters(read, document, received[0])
+            if letter.mark and letter.at <= task.created_at
         ]
         letters = [replace(letter, kind=kind) for letter in sent[-1:] for kind in received]
     else:
@@ -161,7 +171,9 @@ def letters_page(
     rows = _rows(read, readable_letters(read, document), prints)
     current_copies = {row.stored_copy for row in rows}
     papers = (
-        provenance_in(read.session, [document.id]).values() if current_reader(document) in FULL_ACCESS_READERS else ()
+        provenance_for_plans(read.session, [document.id]).values()
+        if current_reader(document) in FULL_ACCESS_READERS
+        else ()
     )
     number_forms = {row.letter.task.id: LetterNumberForm(row.letter) for row in rows if row.letter.takes_number}
     if refused_number is not None:
@@ -174,7 +186,7 @@ def letters_page(
         replaced=[stored_copy for stored_copy in prints if stored_copy not in current_copies]
         if current_reader(document) in FULL_ACCESS_READERS
         else (),
-        names=NAMES,
+        names=LETTER_NAMES,
         number_forms=number_forms,
         scans=[
             paper
@@ -184,7 +196,7 @@ def letters_page(
         writes=may_edit,
         own_certificate=own_certificate(read.session, read.now),
         today=current_version_and_letterhead(read.session, document, read.now) if may_edit else None,
-        writers=position_title(read.session, drafters_of(document))
+        writers=position_title(read.session, planner_group_of(document))
         if current_reader(document) in FULL_ACCESS_READERS
         else "",
         form=form or LetterheadForm(read, document),

@@ -55,14 +55,14 @@ from workflows.plans.documents.official_letters.printing import (
 )
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.models import Document
-from workflows.plans.paper_records.wet_signatures import are_allowed, is_signature
+from workflows.plans.paper_records.wet_signatures import is_signature, wet_signatures_allowed
 from workflows.plans.schedule.cycles import plan_key
 
-_LETTERS: Final = "/plans/<cycle>/<unit>/letters"
+_LETTERS_URL: Final = "/plans/<cycle>/<unit>/letters"
 blueprint.add_app_template_global(minutes_advice)
 
 
-@blueprint.get(_LETTERS)
+@blueprint.get(_LETTERS_URL)
 @signed_in
 def letters(cycle: str, unit: str) -> str:
     """List the letters that the user may read, with the hashes of the stored copies."""
@@ -70,7 +70,7 @@ def letters(cycle: str, unit: str) -> str:
         return letters_page(read, visible_document(read, current_user, plan_key(cycle, unit)))
 
 
-@blueprint.get(f"{_LETTERS}/<kind>.<suffix>")
+@blueprint.get(f"{_LETTERS_URL}/<kind>.<suffix>")
 @signed_in
 def letter(cycle: str, unit: str, kind: str, suffix: str) -> Response:
     """Send the letter of the query's `task`, or the latest of its kind. `print` selects a superseded copy."""
@@ -93,10 +93,10 @@ def letter(cycle: str, unit: str, kind: str, suffix: str) -> Response:
         stored = find_current_print(stored_copies, letter_context)
         return _serve_stored_letter(document, stored.id if stored else _render_and_store(letter_context), suffix)
     except NotPrinted as error:
-        return _failed(document, error)
+        return _rendering_error_response(document, error)
 
 
-@blueprint.post(_LETTERS)
+@blueprint.post(_LETTERS_URL)
 @signed_in
 def renew_letter(cycle: str, unit: str) -> Response:
     """Regenerate a letter with the current seal and, optionally, letterhead and version. The old copy is kept."""
@@ -112,12 +112,12 @@ def renew_letter(cycle: str, unit: str) -> Response:
             letter_context, replaces=request.form.get("print", 0, type=int), only_seal="only_seal" in request.form
         )
     except NotPrinted as error:
-        return _failed(document, error)
+        return _rendering_error_response(document, error)
     flash(_("The letter has been regenerated. The previous copy is kept."), "done")
     return redirect(url_for("papers.letters", cycle=cycle, unit=unit), code=303)
 
 
-@blueprint.post(f"{_LETTERS}/number")
+@blueprint.post(f"{_LETTERS_URL}/number")
 @signed_in
 def save_number(cycle: str, unit: str) -> Response:
     """Record the registry's number of a letter that was signed online."""
@@ -150,7 +150,7 @@ def _serve_draft(letter_context: LetterContext, suffix: str) -> Response:
         order = build_letter_order(
             read, _with_form_input(read, letter_context), site=composition().settings.printed_site_url
         )
-        if is_signature(letter_context.task, letter_context.document) and are_allowed(
+        if is_signature(letter_context.task, letter_context.document) and wet_signatures_allowed(
             read.session, letter_context.document, read.now
         ):
             order = replace(order, facts=replace(order.facts, is_draft=False))  # this print is signed by hand
@@ -184,12 +184,12 @@ def _render_and_store(letter_context: LetterContext, *, replaces: int | None = N
         if only_seal:
             order = resealing_order(read, letter_context, site=site)
         else:
-            order = build_letter_order(read, letter_context, anew=replaces is not None, site=site)
+            order = build_letter_order(read, letter_context, use_current_style=replaces is not None, site=site)
     sealer = office_seal(composition().engine, composition().settings).sealer() if letter_context.takes_seal else None
     with RENDERING_LOCK:
         files, style = order.print(*SUFFIXES, sealer=sealer)
     return transact(
-        lambda uow: store_letter(uow, letter_context, files, (style.version, order.letterhead), replaces=replaces)
+        lambda uow: store_letter(uow, letter_context, files, (style.version, order.letterhead_id), replaces=replaces)
     )
 
 
@@ -204,7 +204,7 @@ def _serve_stored_letter(document: Document, copy_id: int, suffix: str) -> Respo
     return serve_letter(document, LetterKind(stored.kind), suffix, body, is_draft=False)
 
 
-def _failed(document: Document, error: NotPrinted) -> Response:
+def _rendering_error_response(document: Document, error: NotPrinted) -> Response:
     # The category "late" is styled as an error.
     flash(describe_rendering_error(error.trouble, error.said, error.line, of_letters=True), "late")
     return redirect(url_for("papers.letters", **plan_url_arguments(document.plan_key)), code=303)

@@ -22,13 +22,13 @@ from web.core.composition import Reading
 from web.core.task_panels.slots import Contribution
 from workflows.core.database.read_cache import once_per_reading
 from workflows.organization.geography import clusters
-from workflows.plans.content.storage.sealing import file_of
+from workflows.plans.content.storage.sealing import find_content_file
 from workflows.plans.documents.errors import LAYOUT_ERROR_PREFIXES, PrintProblem
 from workflows.plans.documents.forms import BookFormat, Format
 from workflows.plans.documents.models import GeneratedDocument, Printing, PrintState, RenderingJob
 from workflows.plans.documents.print_orders import PRINTINGS, SETTLED, list_generated_documents
 from workflows.plans.editions.lifecycle import find_document, find_edition, has_content
-from workflows.plans.editions.required_files import DECIDING, RESOLVING
+from workflows.plans.editions.required_files import ACTION_PLAN_RESOLUTION_STEP, UNIT_DECISION_STEPS
 from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.states import is_action_key
 
@@ -47,7 +47,7 @@ _WITH_DETAILS: Final = frozenset(
         PrintProblem.MENTION,
     }
 )
-_TROUBLES: Final[Mapping[str, LazyString]] = {
+_PROBLEM_MESSAGES: Final[Mapping[str, LazyString]] = {
     PrintProblem.TEMPLATE: _l("The template has an error."),
     PrintProblem.IMPORTS: _l("A template must not import anything."),
     PrintProblem.WORD: _l("Unknown word. The closest matches are:"),
@@ -106,9 +106,9 @@ class GeneratedDocuments:
     @property
     def is_coming(self) -> bool:
         """Whether the print job is unfinished."""
-        return self.printing is not None and self.printing.is_coming
+        return self.printing is not None and self.printing.is_pending
 
-    def address(self, page: str = "show", **parameters: str) -> str:
+    def url(self, page: str = "show", **parameters: str) -> str:
         """Return the URL of one of the pages about these documents."""
         return url_for(f"papers.{page}", cycle=self.cycle, unit=self.unit, file_id=self.file_id, **parameters)  # type: ignore[arg-type]
 
@@ -138,22 +138,24 @@ def describe_rendering_error(problem: str, detail: str, line: int | None, *, of_
     if problem in LAYOUT_ERROR_PREFIXES:
         in_letters = _("Line %(number)s of “Letters and minutes”:", number=line)
         location = in_letters if of_letters else _("Line %(number)s of the layout:", number=line)
-        return f"{location} {_TROUBLES[problem]} {detail}"
+        return f"{location} {_PROBLEM_MESSAGES[problem]} {detail}"
     location = _("Line %(number)s of the template:", number=line) if line else ""
     return " ".join(
-        filter(None, (location, str(_TROUBLES[problem]), f"({detail})" if problem in _WITH_DETAILS else ""))
+        filter(None, (location, str(_PROBLEM_MESSAGES[problem]), f"({detail})" if problem in _WITH_DETAILS else ""))
     )
 
 
-def waiting_slots(read: Reading, task: Task) -> Contribution | None:
+def pending_documents_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel for a decision that has to wait until the edition's documents are generated."""
     key = task.business_key or ""
-    may_wait = task.element_id in DECIDING and task.ended_at is None and has_content(read.session, key)
-    may_wait = may_wait and (task.process_id, task.element_id) != RESOLVING  # That step decides on a draft.
+    may_wait = task.element_id in UNIT_DECISION_STEPS and task.ended_at is None and has_content(read.session, key)
+    may_wait = (
+        may_wait and (task.process_id, task.element_id) != ACTION_PLAN_RESOLUTION_STEP
+    )  # That step decides on a draft.
     document = find_document(read.session, key) if may_wait else None
     number = last_submitted_number(read.session, document) if document is not None else None
     edition = find_edition(read.session, document, number) if document is not None and number is not None else None
-    file = file_of(read.session, edition) if edition is not None else None
+    file = find_content_file(read.session, edition) if edition is not None else None
     if document is None or file is None:
         return None
     printing = next(iter(PRINTINGS.of(read.session, file.id)), None)

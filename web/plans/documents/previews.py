@@ -17,7 +17,7 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, composition, reading
 from web.core.http.downloads import download
 from web.plans.attachments.read_permissions import readable_contents
-from web.plans.documents.letter_page import NAMES, readable_letters, serve_letter
+from web.plans.documents.letter_page import LETTER_NAMES, readable_letters, serve_letter
 from web.plans.documents.page import FORMATS
 from web.plans.documents.reports import RENDERING_LOCK
 from web.plans.documents.views import serve_document
@@ -25,14 +25,14 @@ from web.plans.plan_page.page import visible_document
 from workflows.plans.documents import form_versions
 from workflows.plans.documents.forms import MEDIA_TYPES, BookFormat, Format, form_file_name, render_letter
 from workflows.plans.documents.official_letters.printing import build_letter_order
-from workflows.plans.documents.print_data import manuscript_of
+from workflows.plans.documents.print_data import load_manuscript
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.documents.rendering.letter_layout import sample_facts
 from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.models import Document
 from workflows.plans.states import EditionState
 
-LETTERS: Final = {str(kind): name for kind, name in NAMES.items()}
+LETTERS: Final = {str(kind): name for kind, name in LETTER_NAMES.items()}
 _LETTER_PREFIX: Final = "letter-"
 SAMPLES: Final[Mapping[str, str | LazyString]] = {
     **{form: FORMATS[form] for form in Format},
@@ -77,7 +77,9 @@ def _preview_letter(style: DocumentStyle, plan: str, kind: LetterKind, suffix: s
         document = visible_document(read, current_user, plan)
         if not (letters := readable_letters(read, document, kind)):
             return str(_("This plan has no such letter yet. Choose another plan or letter."))
-        order = build_letter_order(read, letters[-1], anew=True, site=composition().settings.printed_site_url)
+        order = build_letter_order(
+            read, letters[-1], use_current_style=True, site=composition().settings.printed_site_url
+        )
     with RENDERING_LOCK:
         body = render_letter(suffix, replace(order.facts, is_draft=True), style)
     return serve_letter(document, kind, suffix, body, is_draft=True)
@@ -90,7 +92,7 @@ def _preview_content(style: DocumentStyle, plan: str, form: Format | BookFormat)
         if not sealed:
             return str(_("This plan has not submitted any content that was written here. Choose another plan."))
         file = sealed[-1]
-        manuscript = manuscript_of(read.session, file, site="", now=read.now)
+        manuscript = load_manuscript(read.session, file, site="", now=read.now)
     # Without a verification code, the document is marked as a draft.
     preview_manuscript = replace(manuscript, styles=[style], imprint=replace(manuscript.imprint, code="", address=""))
     with RENDERING_LOCK:

@@ -27,7 +27,7 @@ from web.plans.documents.reports import RENDERING_LOCK, requested_format
 from web.plans.plan_page.page import may_draft
 from web.plans.seals.office_seal import office_seal
 from workflows.core.calendar import day_of
-from workflows.plans.access.edition_access import Reader, reader_of
+from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.documents import print_orders
 from workflows.plans.documents.annual_editions import AnnualDocument
@@ -36,7 +36,7 @@ from workflows.plans.documents.book_jobs import (
     ask_for_book,
     book_bytes,
     book_manuscript,
-    can_be_sealed,
+    can_add_office_seal,
     earlier_books,
     find_book_job,
     read_stored_book,
@@ -47,7 +47,7 @@ from workflows.plans.documents.models import BookPrinting, EarlierBook
 from workflows.plans.documents.print_data import file_name
 from workflows.plans.documents.queries import stored_document_or_manuscript
 from workflows.plans.documents.render_job import FormRenderer
-from workflows.plans.editions.lifecycle import last_number
+from workflows.plans.editions.lifecycle import latest_edition_status
 from workflows.plans.models import Document, Edition, PlanFile
 
 _GENERATED_DOCUMENTS_URL: Final = "/plans/<cycle>/<unit>/files/<int:file_id>/papers"
@@ -90,7 +90,7 @@ def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
         document, file = readable_content(read, cycle, unit, file_id)
         documents = load_generated_documents(read.session, cycle, unit, file_id)
         if documents.state and not documents.generated_documents:
-            return redirect(documents.address(), code=303)
+            return redirect(documents.url(), code=303)
         try:
             site = composition().settings.printed_site_url
             output = stored_document_or_manuscript(read.session, file, Format(form), site=site, now=read.now)
@@ -106,7 +106,7 @@ def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
         except NotPrinted as error:
             # The category "late" is styled as an error.
             flash(describe_rendering_error(error.trouble, error.said, error.line), "late")
-            return redirect(documents.address(), code=303)
+            return redirect(documents.url(), code=303)
     return serve_document(file, name, Format(form).suffix, output)
 
 
@@ -131,7 +131,7 @@ def annual_place(document: Document, number: int | None) -> dict[str, object] | 
     """Return the URL arguments for an edition's documents, by default the last one's, if the user may read it."""
     with current_or_new_reading() as read:
         files = {edition.number: file.id for edition, file in readable_contents(read, document)}
-        file_id = files.get(number or last_number(read.session, document)[0])
+        file_id = files.get(number or latest_edition_status(read.session, document)[0])
     return (
         {"cycle": document.plan_key.rpartition("/")[0], "unit": document.unit, "file_id": file_id} if file_id else None
     )
@@ -147,7 +147,7 @@ def _serve_book(cycle: str, unit: str, file_id: int, form: BookFormat) -> Respon
                 body = book_bytes(prints.get(request.args["print"]) or abort(404), form)
             elif (body := read_stored_book(read.session, file, form)) is None:
                 return redirect(
-                    load_generated_documents(read.session, cycle, unit, file_id).address(_anchor="book"), code=303
+                    load_generated_documents(read.session, cycle, unit, file_id).url(_anchor="book"), code=303
                 )
         except SealBroken:
             body = None
@@ -170,7 +170,7 @@ def mend(cycle: str, unit: str, file_id: int) -> Response:
     """Print failed or stalled documents in this request, or let the edition continue without them."""
     with reading() as read:
         _document, file = readable_content(read, cycle, unit, file_id)
-        return_url = load_generated_documents(read.session, cycle, unit, file_id).address()
+        return_url = load_generated_documents(read.session, cycle, unit, file_id).url()
     if request.form.get("act") == "waive":
         reason = request.form.get("reason", "").strip()
         if problem := reason_problem(reason):
@@ -190,7 +190,7 @@ def ask_book(cycle: str, unit: str, file_id: int) -> Response:
     """Queue the plan book for printing, or print it in this request if no worker picks it up."""
     with reading() as read:
         _document, file = readable_content(read, cycle, unit, file_id)
-        return_url = load_generated_documents(read.session, cycle, unit, file_id).address(_anchor="book")
+        return_url = load_generated_documents(read.session, cycle, unit, file_id).url(_anchor="book")
     if request.form.get("act") == "now":
         with RENDERING_LOCK:
             app = composition()
@@ -233,7 +233,7 @@ def book_can_be_sealed(file_id: int) -> bool:
     """Return whether printing a book again would give it the current office seal."""
     with current_or_new_reading() as read:
         file = read.session.get(PlanFile, file_id)
-        return file is not None and can_be_sealed(read.session, file, current_user.actor, read.now)
+        return file is not None and can_add_office_seal(read.session, file, current_user.actor, read.now)
 
 
 @blueprint.app_template_global()
@@ -246,7 +246,7 @@ def readable_earlier_books(file_id: int) -> Sequence[EarlierBook]:
 
 def _earlier_books(read: Reading, file: PlanFile) -> Sequence[EarlierBook]:
     """Return the replaced copies of a book to the plan's own staff, auditors and administrators."""
-    reader = reader_of(current_user.actor.capacity, read.session.get_one(Document, file.document_id))
+    reader = classify_reader(current_user.actor.capacity, read.session.get_one(Document, file.document_id))
     return earlier_books(read.session, file) if reader in {Reader.OWN, Reader.WATCHER} else ()
 
 
@@ -260,7 +260,7 @@ def _page(cycle: str, unit: str, file_id: int, *, reason: str = "", problem: str
             content=file,
             document=document,
             edition=read.session.get_one(Edition, file.edition_id),
-            is_own=reader_of(current_user.actor.capacity, document) is Reader.OWN,
+            is_own=classify_reader(current_user.actor.capacity, document) is Reader.OWN,
             may_waive=may_draft(current_user, document),
             reason=reason,
             problem=problem,

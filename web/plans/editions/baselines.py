@@ -14,7 +14,7 @@ from web.core.text.imports.spreadsheets import year_words
 from web.core.text.periods import period_label
 from workflows.data.permissions import DataAccess
 from workflows.plans.content.baselines.catalogue import CatalogueValue, catalogues_for
-from workflows.plans.content.baselines.choices import equal_value, series_by_name
+from workflows.plans.content.baselines.choices import find_matching_value, series_by_name
 from workflows.plans.content.checks.cited_baselines import BaselineUpdates, baseline_updates
 from workflows.plans.content.checks.finding_types import CITATION_GAPS, ContentFinding
 from workflows.plans.content.objects.kinds import Indicator
@@ -64,7 +64,7 @@ def baseline_url(unit: str, body: Indicator) -> str:
     with current_or_new_reading() as read:
         if (cache_key := (unit, body.area or unit)) not in cached:
             cached[cache_key] = series_by_name(read.session, *cache_key)
-        match = equal_value(read.session, cached[cache_key], body)
+        match = find_matching_value(read.session, cached[cache_key], body)
         return value_url(match.measure.id, match.citation) if match else ""
 
 

@@ -14,9 +14,9 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.display.richtext import block_name
 from workflows.core.richtext.blocks import TEXT_KINDS, Block
-from workflows.core.richtext.plain_text import describe
+from workflows.core.richtext.plain_text import describe_block
 from workflows.core.thai import shortened
-from workflows.plans.content.diff.block_text import SHORT_HASH
+from workflows.plans.content.diff.block_text import SHORT_HASH_LENGTH
 from workflows.plans.content.diff.blocks import BlockDifference, TableAxis, block_changes
 from workflows.plans.content.live.building import View
 
@@ -44,11 +44,11 @@ _MAX_NAME_LENGTH: Final = 40
 def readable_lines(block: Block) -> list[str]:
     """Return a block as lines of text, with words for a chart, image or section break."""
     if block.kind in TEXT_KINDS or block.table:
-        return describe(block)
+        return describe_block(block)
     if live := block.live:
         name = f"{LIVE_VIEWS.get(live.view, live.view)}: {LIVE_QUERIES.get(live.query, live.query)}"
     elif image := block.image:
-        name = f"{_aspect_name('image')} {image.sha256[:SHORT_HASH]} ({image.width}%) {image.alt}".strip()
+        name = f"{_aspect_name('image')} {image.sha256[:SHORT_HASH_LENGTH]} ({image.width}%) {image.alt}".strip()
     else:
         name = _("The following pages are landscape.") if block.landscape else _("The following pages are portrait.")
     return [line for line in (block.caption, name, block.source) if line]
@@ -75,7 +75,7 @@ def titled_differences(old: Sequence[Block], new: Sequence[Block]) -> Iterator[t
             else:
                 place = _("Paragraph %(number)s", number=change.position)
             title = place if difference.aspect == "text" else f"{place} · {_aspect_name(difference.aspect)}"
-            before, after = (" ".join(image.sha256[:SHORT_HASH] for image in side) for side in difference.images)
+            before, after = (" ".join(image.sha256[:SHORT_HASH_LENGTH] for image in side) for side in difference.images)
             if difference.aspect == "view":
                 before, after = (str(LIVE_VIEWS.get(view, view)) for view in (difference.old, difference.new))
             yield title, difference._replace(old=before, new=after) if before != after else difference

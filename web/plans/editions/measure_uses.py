@@ -14,7 +14,7 @@ from flask_login import current_user
 from web.core.composition import Reading
 from web.core.text.translated_names import translated
 from web.data.uses import MeasureUse
-from web.plans.attachments.read_permissions import readable_among
+from web.plans.attachments.read_permissions import filter_readable_editions
 from web.plans.editions.baselines import baseline_period
 from web.plans.editions.object_descriptions import name_of
 from web.plans.plan_page.page import require_visible_plan
@@ -35,7 +35,7 @@ def measure_uses(read: Reading, measure: Measure) -> list[MeasureUse]:
     """Return the indicators that link to a measure or have its name and unit, the newest plan first."""
     indicators = _indicators(read, measure.catalogue, {measure.id: name_keys(read.session, measure)})
     return [
-        _use(plan, edition, file, indicator, _series_id(read, measure, indicator.body))
+        _build_measure_use(plan, edition, file, indicator, _series_id(read, measure, indicator.body))
         for plan, edition, file, indicator in indicators
     ]
 
@@ -45,7 +45,7 @@ def citing_uses(
 ) -> list[MeasureUse]:
     """Return the indicators whose baseline cites one of these values, each given as series, period and number."""
     return [
-        _use(plan, edition, file, indicator, cited.series)
+        _build_measure_use(plan, edition, file, indicator, cited.series)
         for plan, edition, file, indicator in _indicators(read, catalogue, dict.fromkeys(measure_ids, ()))
         if (cited := indicator.body.citation) and is_based_on(read.session, cited, values)
     ]
@@ -58,7 +58,7 @@ def _indicators(
     for document, contents in recent_plans(read.session, catalogue).items():
         try:
             visible_plan = require_visible_plan(read, current_user, document)
-            for edition, file in readable_among(read, visible_plan, contents)[-1:]:
+            for edition, file in filter_readable_editions(read, visible_plan, contents)[-1:]:
                 for measure_id, names in names_by_measure.items():
                     own_names = names if document.unit == catalogue else ()
                     for indicator in indicators_using(read.session, edition, file, measure_id, own_names):
@@ -79,7 +79,7 @@ def _series_id(read: Reading, measure: Measure, body: Indicator) -> int | None:
     )
 
 
-def _use(
+def _build_measure_use(
     document: Document, edition: Edition, file: PlanFile, indicator: Item[Indicator], series_id: int | None
 ) -> MeasureUse:
     is_draft = edition.state == EditionState.DRAFT

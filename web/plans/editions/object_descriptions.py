@@ -26,10 +26,10 @@ from web.core.text.plan_content import KINDS, SCHEMES, field_title
 from web.plans.editions.baselines import baseline_period
 from web.plans.editions.block_labels import readable_lines
 from workflows.core.money import format_baht, to_baht
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 from workflows.plans.content.annual.requests import request_of
 from workflows.plans.content.objects.annual_values import Evidence
-from workflows.plans.content.objects.issue_numbers import label_of, without_number
+from workflows.plans.content.objects.issue_numbers import item_label, without_number
 from workflows.plans.content.objects.kinds import (
     Activity,
     AnnualBasis,
@@ -78,9 +78,9 @@ class ObjectDescription:
     uid: str
     kind: str
     name: str
-    above: str  # the parent's name; empty for a top-level object
+    parent_name: str  # the parent's name; empty for a top-level object
     satang: int | None  # the budget of a project or project set
-    unread: int  # unreadable amounts, which `satang` omits
+    unreadable_amount_count: int  # unreadable amounts, which `satang` omits
     facts: Sequence[_Fact]
     figures: Sequence[tuple[str, Sequence[tuple[str, str]]]]  # a heading with its values by year
     blocks: Sequence[Block]
@@ -98,9 +98,9 @@ def mark_unmatched(name: str) -> str:
 
 def name_of(content_object: Item[Body], content: Content | None = None) -> str:
     """Return an item's name, or else its kind. An issue has its number only if the plan's `content` is given."""
-    name = content_object.body.called
+    name = content_object.body.display_name
     if isinstance(content_object.body, Issue):
-        name = label_of(content, content_object) if content else without_number(name)
+        name = item_label(content, content_object) if content else without_number(name)
     return name.strip() or str(KINDS[content_object.body.kind])
 
 
@@ -131,15 +131,17 @@ def province_words(areas: Iterable[str]) -> str:
 def describe_object(content: Content, content_object: Item[Body], *, with_parts: bool = True) -> ObjectDescription:
     """Describe an object fully. A project's description includes its activities and indicators."""
     body = content_object.body
-    parent = content.above(content_object)
-    parts = content.within(content_object.uid)[1:] if with_parts and isinstance(body, Project) else ()
+    parent = content.parent_of(content_object)
+    parts = content.subtree(content_object.uid)[1:] if with_parts and isinstance(body, Project) else ()
     return ObjectDescription(
         uid=content_object.uid,
         kind=str(KINDS[body.kind]),
         name=name_of(content_object, content),
-        above=name_of(parent, content) if parent is not None else "",
+        parent_name=name_of(parent, content) if parent is not None else "",
         satang=sum(content.money(content_object.uid).values()) if isinstance(body, Project | ProjectSet) else None,
-        unread=unread_amounts(content, content_object.uid) if isinstance(body, Project | ProjectSet) else 0,
+        unreadable_amount_count=unread_amounts(content, content_object.uid)
+        if isinstance(body, Project | ProjectSet)
+        else 0,
         facts=[
             (title, text)
             for title, text in (*_kind_specific_facts(body), *_common_facts(content, content_object))
@@ -147,7 +149,7 @@ def describe_object(content: Content, content_object: Item[Body], *, with_parts:
         ],
         figures=[
             (title, [(year_words(year), text) for year, (_value, text) in years.items()])
-            for title, years in figures_of(body)
+            for title, years in yearly_figures(body)
             if years
         ],
         blocks=body.blocks if isinstance(body, Section) else (),
@@ -168,7 +170,7 @@ def describe_as_lines(content: Content, body: Body) -> list[str]:
         *_kind_specific_facts(body),
         *_common_facts(Content(content.frame, [content_object, *linked]), content_object),
     ]
-    for title, years in figures_of(body):
+    for title, years in yearly_figures(body):
         facts += [(f"{title} {year_words(year)}", figure) for year, (_value, figure) in years.items()]
     if isinstance(body, Project) and (order := request_of(body).order):
         facts.append((_("Sort key in the ranking"), str(order)))
@@ -235,7 +237,7 @@ def _project_facts(body: Project) -> Iterator[_Fact]:
 
 def _common_facts(content: Content, content_object: Item[Body]) -> Iterator[_Fact]:
     body = content_object.body
-    parent = content.above(content_object)
+    parent = content.parent_of(content_object)
     if isinstance(body, Project):
         yield _("Provinces that it serves"), province_words(provinces_served(content, content_object.uid))
     parent_origin = parent.derived_from.plan if parent is not None and parent.derived_from is not None else None
@@ -259,7 +261,7 @@ def _common_facts(content: Content, content_object: Item[Body]) -> Iterator[_Fac
     )
 
 
-def figures_of(body: Body) -> Iterator[tuple[str, Mapping[int, tuple[Decimal, str]]]]:
+def yearly_figures(body: Body) -> Iterator[tuple[str, Mapping[int, tuple[Decimal, str]]]]:
     """Yield each heading with the object's figures by year, as a number and as text. Money is in baht."""
     if isinstance(body, Indicator):
         targets = [(yearly.year, yearly.target) for yearly in body.values if yearly.target is not None]
@@ -284,7 +286,7 @@ def _figure(value: Decimal, *, provisional: bool = False) -> str:
 
 
 def _places(places: Iterable[Place | None]) -> str:
-    return "\n".join(place.text or full_name(place.area or "") for place in places if place is not None)
+    return "\n".join(place.text or thai_area_name(place.area or "") for place in places if place is not None)
 
 
 def _offices(parties: Iterable[Party]) -> str:

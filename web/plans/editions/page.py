@@ -38,10 +38,10 @@ _LISTS: Final[Mapping[str, tuple[LazyString, tuple[Kind, ...]]]] = {
     "data": (_l("Indicator library"), (Kind.INDICATOR,)),
 }
 """For each list's query parameter, its title and the kinds of top-level object that it contains."""
-_PAGED: Final = (*_LISTS, "by_set", "by_issue", "by_source", "findings", "kind")
+_PRESERVED_PARAMETERS: Final = (*_LISTS, "by_set", "by_issue", "by_source", "findings", "kind")
 _DOUBTFUL_TOTAL_GAPS: Final = (Gap.SUM_MISMATCH, Gap.UNREADABLE, Gap.DUPLICATE, Gap.YEAR_OUTSIDE, Gap.NO_MONEY)
 """The findings that make the totals doubtful. They are listed first."""
-_ORDER: Final = tuple(dict.fromkeys((*_DOUBTFUL_TOTAL_GAPS, *GAPS_AFFECTING_TOTAL, *Gap)))
+_GAP_ORDER: Final = tuple(dict.fromkeys((*_DOUBTFUL_TOTAL_GAPS, *GAPS_AFFECTING_TOTAL, *Gap)))
 
 
 @dataclass(frozen=True)
@@ -65,12 +65,12 @@ class FindingLink:
         return name_of(self.content.items[self.finding.uid], self.content)
 
     @property
-    def words(self) -> str:
+    def description(self) -> str:
         """The description of the problem."""
         return describe_gap(self.finding)
 
     @property
-    def address(self) -> str:
+    def url(self) -> str:
         """The URL of the object on the content page."""
         return _anchor_url(*_object_locations(self.content)[self.finding.uid], f"object-{self.finding.uid}")
 
@@ -87,18 +87,18 @@ class ContentPage:
     by_source: PagedList[tuple[str | None, int]] | None
     lists: Sequence[tuple[LazyString, PagedList[ObjectDescription]]]
     findings: Sequence[FindingLink]
-    of_kind: PagedList[FindingLink] | None  # the findings that the `kind` parameter selects
-    doubts: int  # findings that make the sums doubtful
+    selected_findings: PagedList[FindingLink] | None  # the findings that the `kind` parameter selects
+    doubtful_total_count: int  # findings that make the sums doubtful
 
 
-def page_of(content: Content, all_findings: Sequence[ContentFinding]) -> ContentPage:
+def build_content_page(content: Content, all_findings: Sequence[ContentFinding]) -> ContentPage:
     """Build the content page for the current request's query parameters."""
     lists: list[tuple[LazyString, PagedList[ObjectDescription]]] = []
     for name, (title, kinds) in _LISTS.items():
         if entries := _entries(content, kinds):
             paged = _paginate(name, entries)
             lists.append((title, PagedList(paged.page, [describe_object(content, entry) for entry in paged.lines])))
-    findings = sorted(all_findings, key=lambda finding: _ORDER.index(finding.code))
+    findings = sorted(all_findings, key=lambda finding: _GAP_ORDER.index(finding.code))
     of_kind = [
         FindingLink(finding, content)
         for finding in findings
@@ -114,8 +114,8 @@ def page_of(content: Content, all_findings: Sequence[ContentFinding]) -> Content
         by_source=_paginate_breakdown("by_source", money_by_source(content)),
         lists=lists,
         findings=[FindingLink(finding, content) for finding in findings],
-        of_kind=_paginate("findings", of_kind) if of_kind else None,
-        doubts=sum(
+        selected_findings=_paginate("findings", of_kind) if of_kind else None,
+        doubtful_total_count=sum(
             finding.code in _DOUBTFUL_TOTAL_GAPS and finding.field.partition(".")[0] in {"money", "total", "name"}
             for finding in findings
         ),
@@ -136,14 +136,14 @@ def _object_locations(content: Content) -> Mapping[str, tuple[str, int]]:
         part.uid: (name, number // PAGE_SIZE + 1)
         for name, (_title, kinds) in _LISTS.items()
         for number, entry in enumerate(_entries(content, kinds))
-        for part in (content.within(entry.uid) if isinstance(entry.body, Project) else [entry])
+        for part in (content.subtree(entry.uid) if isinstance(entry.body, Project) else [entry])
     }
 
 
 def _entries(content: Content, kinds: Sequence[Kind]) -> list[Item[Body]]:
     """Return the objects of a list in the order of the plan; a project is one entry with all its parts."""
     roots = (part for part in content.parts(None, Body) if part.body.kind in kinds)
-    objects = [part for root in roots for part in content.within(root.uid)]
+    objects = [part for root in roots for part in content.subtree(root.uid)]
     return [part for part in objects if part.body.kind in kinds] if Kind.PROJECT in kinds else objects
 
 
@@ -158,7 +158,7 @@ def _paginate_breakdown(name: str, sums: Sequence[tuple[str | None, int]]) -> Pa
 
 
 def _anchor_url(name: str, page: int, anchor: str) -> str:
-    parameters = {key: request.args[key] for key in _PAGED if key in request.args}
+    parameters = {key: request.args[key] for key in _PRESERVED_PARAMETERS if key in request.args}
     if parameters.get(name, "1") == str(page):
         return f"#{anchor}"
     return url_for("plans.content.show", _anchor=anchor, **{**(request.view_args or {}), **parameters, name: page})

@@ -14,14 +14,14 @@ from web.plans.attachments.images import send_archive
 from web.plans.attachments.read_permissions import readable_content
 from web.plans.editions.baselines import baseline_period, baseline_update, baseline_url, value_url
 from web.plans.editions.object_descriptions import origin_words, province_words
-from web.plans.editions.page import object_url_in_edition, page_of
+from web.plans.editions.page import build_content_page, object_url_in_edition
 from workflows.plans.access.read_log import FileAccessMethod
 from workflows.plans.content.checks.blocking_rules import check_content_file
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.new_plan.default_chapters import numbered_chapters
-from workflows.plans.content.projects.budget_totals import Totals, totals_of, unread_amounts
-from workflows.plans.content.storage.image_uses import hashes_in
-from workflows.plans.content.storage.sealing import bytes_of
+from workflows.plans.content.projects.budget_totals import Totals, load_file_totals, unread_amounts
+from workflows.plans.content.storage.image_uses import image_hashes_in
+from workflows.plans.content.storage.sealing import read_content_bytes
 from workflows.plans.models import Edition
 
 contents = Blueprint("content", __name__)
@@ -44,7 +44,7 @@ def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
         document, file = readable_content(read, cycle, unit, file_id)
         edition = read.session.get_one(Edition, file.edition_id)
         try:
-            content_bytes = bytes_of(read.session, file)
+            content_bytes = read_content_bytes(read.session, file)
             content, findings = check_content_file(read.session, file, content_bytes)
         # The stored content no longer matches its hash.
         except SealBroken:
@@ -60,9 +60,9 @@ def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
         return make_response(
             render_template("plans/chapters.html", chapters=list(numbered_chapters(content)), book=content, **context)
         )
-    context["has_images"] = bool(hashes_in(content_bytes.decode()))
+    context["has_images"] = bool(image_hashes_in(content_bytes.decode()))
     context["content"] = content
-    page = page_of(content, [finding for finding in findings if finding.is_reported])
+    page = build_content_page(content, [finding for finding in findings if finding.is_reported])
     return make_response(
         render_template("plans/content.html", page=page, unreadable_amount_count=unread_amounts(content), **context)
     )
@@ -72,4 +72,4 @@ def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
 def content_totals(file_id: int, sha256: str) -> Totals | None:
     """Return the totals to show next to a listed content file."""
     with current_or_new_reading() as read:
-        return totals_of(read.session, file_id, sha256)
+        return load_file_totals(read.session, file_id, sha256)

@@ -10,14 +10,14 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import OVERSEERS, PLANNERS, PROVINCE, ExpectedResponse, Route, under
+from web.core.permissions.access_terms import OVERSEERS, PLANNERS, PROVINCE, ExpectedResponse, Route, under_heading
 from web.plans.paper_records.access import plan_lines
 
 _READERS: Final = plan_lines(PROVINCE, anywhere=OVERSEERS)
 _NO_SUCH_EDITION: Final = plan_lines(PROVINCE, ExpectedResponse.UNKNOWN, anywhere=OVERSEERS)
 _NO_SUCH_FILE: Final = plan_lines(PLANNERS, ExpectedResponse.UNKNOWN)
 _EMPTY_FORM: Final = plan_lines(PLANNERS, ExpectedResponse.CHECKED)
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "plans",
     Route("GET", "plan_exchange.index", _l("Send and import files"), _READERS),
     Route("POST", "plan_exchange.index", _l("Create the sealed file"), _EMPTY_FORM),

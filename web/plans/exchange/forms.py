@@ -28,7 +28,7 @@ from workflows.core.files.kinds import SEALED_PDF
 from workflows.plans.paper_records.exchange.errors import PackageMalformed, WrongCycle, WrongRecipient
 from workflows.plans.paper_records.exchange.importing import ImportSealedFile, VerifiedFile, verify_file
 from workflows.plans.paper_records.exchange.issuing import Dispatch
-from workflows.plans.paper_records.exchange.package import MAX_LETTER_NUMBER
+from workflows.plans.paper_records.exchange.package import MAX_LETTER_NUMBER_LENGTH
 
 
 class IssueForm(Form):
@@ -37,7 +37,7 @@ class IssueForm(Form):
     contents = Choice[str](_l("What to send"), radio=True)
     document_number = Text(
         _l("Letter number"),
-        limit=MAX_LETTER_NUMBER,
+        limit=MAX_LETTER_NUMBER_LENGTH,
         hint=_l("The letter with which you email the file."),
     )
     document_date = Day(_l("Date of the letter"), within=RECENT_PAST)

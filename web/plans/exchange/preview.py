@@ -21,7 +21,7 @@ from web.plans.paper_records.letter_fields import plan_url
 from web.plans.projects.cluster_offers.page import OFFER_STATE_LABELS
 from workflows.core.money import format_baht
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rows import from_file, read_file
+from workflows.plans.content.objects.rows import content_from_file, read_file
 from workflows.plans.content.offers.queries import OfferState
 from workflows.plans.content.projects.budget_totals import project_budget
 from workflows.plans.editions.lifecycle import get_document
@@ -30,7 +30,7 @@ from workflows.plans.paper_records.exchange.answers import unknown_answers
 from workflows.plans.paper_records.exchange.importing import ImportSealedFile
 from workflows.plans.paper_records.exchange.offers import OfferChanges, offer_changes
 from workflows.plans.paper_records.exchange.package import AnswerEntry, EditionEntry, ExchangePackage, Official
-from workflows.plans.paper_records.exchange.queries import is_newest
+from workflows.plans.paper_records.exchange.queries import is_newest_package
 from workflows.plans.seals.register import format_fingerprint
 
 Fact = tuple[str, str]
@@ -41,7 +41,7 @@ def describe_import(read: Reading, command: ImportSealedFile) -> CommandDescript
     package = command.package
     document = get_document(read.session, command.plan_key)
     # Once a file is imported, it is no longer newer than the last import.
-    is_pending = is_newest(read.session, document, package)
+    is_pending = is_newest_package(read.session, document, package)
     facts = [
         (_("Sealed PDF file"), incoming_label(package.kind, package.edition_number, package.sender)),
         (_("Plan"), translated(package.title)),
@@ -90,7 +90,7 @@ def _answer_facts(package: ExchangePackage, skipped: list[AnswerEntry]) -> Itera
 
 
 def _edition_facts(edition: EditionEntry) -> Iterator[Fact]:
-    content = from_file(edition.content.encode())
+    content = content_from_file(edition.content.encode())
     if edition.signer:
         yield _("Edition signed by"), _official(edition.signer)
     yield _("Edition hash"), edition.hash

@@ -15,9 +15,9 @@ from web.core.task_panels.slots import Contribution
 from web.plans.paper_records.letter_fields import plan_url
 from workflows.core.form_values import mapping, text
 from workflows.organization.approvals.queries import waiting_request_about
-from workflows.plans.editions.lifecycle import drafts_for, find_document
+from workflows.plans.editions.lifecycle import find_document, includes_planner_group
 from workflows.plans.models import PackageKind
-from workflows.plans.paper_records.exchange.importing import subject_of
+from workflows.plans.paper_records.exchange.importing import import_request_subject
 from workflows.plans.rules.paper_source import FROM_MEMBER, TO_CLUSTER
 
 
@@ -27,13 +27,13 @@ def exchange_slots(read: Reading, task: Task) -> Contribution | None:
     if task.ended_at is not None or step not in {TO_CLUSTER, FROM_MEMBER}:
         return None
     document = find_document(read.session, task.business_key or "")
-    if document is None or not drafts_for(current_user.actor.groups, document.level, document.unit):
+    if document is None or not includes_planner_group(current_user.actor.groups, document.level, document.unit):
         return None
     if step == TO_CLUSTER:
         return _link(_("Offer projects in a sealed file"), plan_url("projects.offers", document.plan_key))
     member = text(mapping(task.variables.get("member")), "unit")
     for kind in (PackageKind.OFFERS, PackageKind.EDITION):
-        if waiting := waiting_request_about(read.session, subject_of(document, kind, member)):
+        if waiting := waiting_request_about(read.session, import_request_subject(document, kind, member)):
             url = url_for("confirmations.show", number=waiting.id)
             return _link(_("See the record that is waiting for confirmation"), url)
     return _link(_("Import a sealed file"), plan_url("plan_exchange.import_file", document.plan_key))

@@ -37,8 +37,8 @@ from workflows.plans.content.models import Offer
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.offers.queries import cluster_project_uids, offers_to
 from workflows.plans.content.offers.received_editions import received_edition
-from workflows.plans.content.storage.cache import content_of
-from workflows.plans.editions.lifecycle import drafts_for, get_document
+from workflows.plans.content.storage.cache import get_working_content
+from workflows.plans.editions.lifecycle import get_document, includes_planner_group
 from workflows.plans.models import Document
 from workflows.plans.paper_records.exchange import issuing, queries
 from workflows.plans.paper_records.exchange.print_job import ExchangePrinter
@@ -54,7 +54,7 @@ blueprint = Blueprint("plan_exchange", __name__, url_prefix="/plans/<cycle>/<uni
 def exchange_partners(key: str) -> list[str]:
     """Return the units with which a plan exchanges sealed files."""
     with current_or_new_reading() as read:
-        return queries.partners_of(read.session, get_document(read.session, key), read.now)
+        return queries.exchange_partners(read.session, get_document(read.session, key), read.now)
 
 
 @blueprint.app_template_global()
@@ -75,7 +75,7 @@ def awaits_file(offer: Offer) -> bool:
 def index(cycle: str, unit: str) -> ResponseReturnValue:
     """List the files that a plan has issued and imported, and issue another."""
     with reading() as read:
-        document = _plan(read, cycle, unit, as_planner=request.method == "POST")
+        document = _authorised_plan(read, cycle, unit, as_planner=request.method == "POST")
         form = IssueForm(issuing.possible_dispatches(read.session, document, read.now), day_of(read.now))
 
     def issue(uow: UnitOfWork) -> int:
@@ -102,7 +102,7 @@ def index(cycle: str, unit: str) -> ResponseReturnValue:
 def progress(cycle: str, unit: str) -> str:
     """Show the issued files again while one is being printed."""
     with reading() as read:
-        return render_template("plan_exchange/_issued.html", **_issued_files(read, _plan(read, cycle, unit)))
+        return render_template("plan_exchange/_issued.html", **_issued_files(read, _authorised_plan(read, cycle, unit)))
 
 
 @blueprint.get("/file")
@@ -110,7 +110,7 @@ def progress(cycle: str, unit: str) -> str:
 def download_file(cycle: str, unit: str) -> ResponseReturnValue:
     """Send an issued file."""
     with reading() as read:
-        document = _plan(read, cycle, unit, as_planner=True)
+        document = _authorised_plan(read, cycle, unit, as_planner=True)
         issued = queries.get_issued(read.session, document, request.args.get("serial", 0, type=int))
         return download(issued.pdf, issuing.file_name(document, issued), PDF)
 
@@ -120,9 +120,9 @@ def download_file(cycle: str, unit: str) -> ResponseReturnValue:
 def record_sent(cycle: str, unit: str) -> ResponseReturnValue:
     """Ask to record a file of offers as the province's letter to its cluster."""
     with reading() as read:
-        document = _plan(read, cycle, unit, as_planner=True)
+        document = _authorised_plan(read, cycle, unit, as_planner=True)
         issued = queries.get_issued(read.session, document, request.form.get("serial", 0, type=int))
-        command = issuing.sent_letter(read, composition().files, document, issued)
+        command = issuing.build_sent_letter_command(read, composition().files, document, issued)
     number = transact(lambda uow: submit(uow, command).id)
     return redirect(url_for("confirmations.show", number=number), code=303)
 
@@ -133,7 +133,7 @@ def record_sent(cycle: str, unit: str) -> ResponseReturnValue:
 def import_file(cycle: str, unit: str) -> ResponseReturnValue:
     """Verify an uploaded file, preview its contents, and send it for confirmation."""
     with reading() as read:
-        document = _plan(read, cycle, unit, as_planner=True)
+        document = _authorised_plan(read, cycle, unit, as_planner=True)
     form = ImportForm(document.plan_key)
     preview = None
     if form.previewed:
@@ -154,7 +154,7 @@ def import_file(cycle: str, unit: str) -> ResponseReturnValue:
 def edition(cycle: str, unit: str) -> str:
     """List the projects of the newest edition that another unit has sent."""
     with reading() as read:
-        document = _plan(read, cycle, unit)
+        document = _authorised_plan(read, cycle, unit)
         file, content = received_edition(read.session, document, request.args.get("sender", ""))
         projects = content.every(Project)
         page = offset_page("page", len(projects))
@@ -162,7 +162,7 @@ def edition(cycle: str, unit: str) -> str:
             document.level == PlanLevel.CLUSTER and not document.is_action_plan and may_draft(current_user, document)
         )
         copies = (
-            cluster_project_uids(content_of(read.session, document), offers_to(read.session, document))
+            cluster_project_uids(get_working_content(read.session, document), offers_to(read.session, document))
             if may_copy
             else {}
         )
@@ -194,7 +194,9 @@ def _rehearse(form: ImportForm) -> int | None:
 def _issued_files(read: Reading, document: Document) -> dict[str, Any]:
     page = offset_page("page", queries.count_issued(read.session, document))
     files = queries.issued_files(read.session, document, offset=page.offset, limit=PAGE_SIZE)
-    clusters = queries.partners_of(read.session, document, read.now) if document.level == PlanLevel.PROVINCE else []
+    clusters = (
+        queries.exchange_partners(read.session, document, read.now) if document.level == PlanLevel.PROVINCE else []
+    )
     latest = queries.latest_serials(read.session, document)
     return {
         "issued": files,
@@ -210,11 +212,11 @@ def _issued_files(read: Reading, document: Document) -> dict[str, Any]:
     }
 
 
-def _plan(read: Reading, cycle: str, unit: str, *, as_planner: bool = False) -> Document:
+def _authorised_plan(read: Reading, cycle: str, unit: str, *, as_planner: bool = False) -> Document:
     document = visible_document(read, current_user, plan_key(cycle, unit))
     is_allowed = _is_planner(document) if as_planner else may_read(current_user.actor.groups, document.unit)
     return document if is_allowed else abort(403)
 
 
 def _is_planner(document: Document) -> bool:
-    return drafts_for(current_user.actor.groups, document.level, document.unit)
+    return includes_planner_group(current_user.actor.groups, document.level, document.unit)

@@ -14,17 +14,17 @@ from flask_login import current_user
 
 from engine import Task
 from web.core.composition import Reading
-from web.core.task_forms.checks import QUESTIONS, question
+from web.core.task_forms.checks import QUESTIONS, field_warning
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
-from web.processes.tasks.assignees import holders_of
+from web.processes.tasks.assignees import describe_task_holders
 from workflows.core.form_values import mapping, rows, text
-from workflows.plans.editions.required_files import COMMITTEE
+from workflows.plans.editions.required_files import COMMITTEE_STEP
 from workflows.plans.queries.review.meetings import Meeting, last_meeting, plan_titles_by_meeting
 from workflows.plans.review import agendas
-from workflows.plans.review.batches import missing_in
+from workflows.plans.review.batches import outstanding_plan_titles
 from workflows.plans.schedule.cycles import get_cycle
-from workflows.plans.tracking.waiting_for import REVIEW
+from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,28 +40,30 @@ def register(panels: Panels) -> None:
     """Register the agenda panel and the form variables about meetings."""
     panels.contribute(agenda_slots, order=2, details=[])
     for element in agendas.AGENDA_STEPS:
-        if element != agendas.CIRCULAR:
-            panels.add_live_variables(REVIEW, element, _current_agenda_variables)
+        if element != agendas.CIRCULAR_STEP:
+            panels.add_live_variables(NATIONAL_REVIEW_PROCESS, element, _current_agenda_variables)
     for process_id in ("provincial-plan", "cluster-plan", "action-plan"):
         panels.add_live_variables(
-            process_id, COMMITTEE, lambda read, task: _meeting_questions(read, task, [task.business_key or ""])
+            process_id, COMMITTEE_STEP, lambda read, task: _meeting_questions(read, task, [task.business_key or ""])
         )
 
 
 def agenda_slots(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with the body's other open agendas and its latest meeting."""
-    is_agenda = task.process_id == REVIEW and task.element_id in agendas.AGENDA_STEPS and task.ended_at is None
+    is_agenda = (
+        task.process_id == NATIONAL_REVIEW_PROCESS and task.element_id in agendas.AGENDA_STEPS and task.ended_at is None
+    )
     if not is_agenda or not _may_do(read, task):
         return None
     other_tasks = agendas.parallel_agenda_tasks(read, task)
-    assignees = holders_of(read, [other for other in other_tasks if not _may_do(read, other)])
+    assignees = describe_task_holders(read, [other for other in other_tasks if not _may_do(read, other)])
     others = [
         OtherAgenda(
             other, [text(row, "name") for row in rows(other.variables.get("plans"))], assignees.get(other.id, "")
         )
         for other in other_tasks
     ]
-    is_circular = task.element_id == agendas.CIRCULAR
+    is_circular = task.element_id == agendas.CIRCULAR_STEP
     meeting = None if is_circular else _last_meeting(read, task)
     if not others and meeting is None:
         return None
@@ -76,7 +78,7 @@ def _may_do(read: Reading, task: Task) -> bool:
 
 def _last_meeting(read: Reading, task: Task) -> Meeting | None:
     position = next(iter(task.candidate_groups), "")
-    return last_meeting(read.session, position, agendas.plans_of(task))
+    return last_meeting(read.session, position, agendas.agenda_plan_keys(task))
 
 
 def _same_meeting_question(number: str, plans: Sequence[str]) -> str:
@@ -93,7 +95,7 @@ def _meeting_questions(read: Reading, task: Task, plan_keys: Collection[str]) ->
     plans_by_meeting = plan_titles_by_meeting(read.session, next(iter(task.candidate_groups), ""), plan_keys)
     return {
         QUESTIONS: [
-            question("meeting_no", _same_meeting_question(number, plans), meeting_no=number)
+            field_warning("meeting_no", _same_meeting_question(number, plans), meeting_no=number)
             for number, plans in plans_by_meeting.items()
         ]
     }
@@ -103,10 +105,12 @@ def _current_agenda_variables(read: Reading, task: Task) -> Mapping[str, object]
     """Return the proposed meeting, the questions about earlier meetings, and the plans that a region still lacks."""
     meeting = _last_meeting(read, task)
     variables: dict[str, object] = {}
-    if meeting is not None and meeting.can_be_it:
+    if meeting is not None and meeting.is_candidate:
         variables = {"meeting_no": meeting.number, "meeting_date": meeting.day}
-    variables |= _meeting_questions(read, task, agendas.plans_of(task))
+    variables |= _meeting_questions(read, task, agendas.agenda_plan_keys(task))
     if region := mapping(task.variables.get("region")):
-        missing = missing_in(read.session, get_cycle(read.session, task.business_key or ""), text(region, "unit"))
+        missing = outstanding_plan_titles(
+            read.session, get_cycle(read.session, task.business_key or ""), text(region, "unit")
+        )
         variables["region"] = {**region, "missing": missing}
     return variables

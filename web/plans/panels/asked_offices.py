@@ -17,24 +17,24 @@ from workflows.organization.authority import Authority
 from workflows.organization.name_order import name_order
 from workflows.organization.positions.capacities import Directory
 from workflows.organization.structure.calendar_areas import areas_of
-from workflows.plans.access.edition_access import Reader, reader_of
+from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.consultation.organization_parties import KnownParties
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.models import Cycle
 from workflows.plans.queries.registers import agencies_asked_for_data
-from workflows.plans.schedule.cycles import due_row
+from workflows.plans.schedule.cycles import find_cycle_due
 
-_ASSIGNING: Final = ("provincial-plan", "work_plan")
-_CLOSING: Final = ("provincial-plan", "close_collection")
-_STEP: Final = "data_returns"
+_WORK_PLAN_STEP: Final = ("provincial-plan", "work_plan")
+_CLOSE_COLLECTION_STEP: Final = ("provincial-plan", "close_collection")
+_CALENDAR_STEP: Final = "data_returns"
 # The national planning agency sets the dates of a cycle.
-_SETS_DATES: Final = "nesdc@TH"
+_SCHEDULING_POSITION: Final = "nesdc@TH"
 _POLICY: Final = Authority(Directory())
 
 
-def asked_slots(read: Reading, task: Task) -> Contribution | None:
+def asked_offices_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel that lists the offices to be asked for data, or warns that there are none."""
-    if (task.process_id, task.element_id) != _ASSIGNING or not task.business_key:
+    if (task.process_id, task.element_id) != _WORK_PLAN_STEP or not task.business_key:
         return None
     document = find_document(read.session, task.business_key)
     if document is None:
@@ -53,16 +53,16 @@ def asked_slots(read: Reading, task: Task) -> Contribution | None:
     return Contribution("plans/slots/asked.html", context, title)
 
 
-def passed_date_slots(read: Reading, task: Task) -> Contribution | None:
+def passed_deadline_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel that says who can reschedule, if the offices' due date passed before they were asked."""
-    if (task.process_id, task.element_id) not in {_ASSIGNING, _CLOSING} or task.ended_at is not None:
+    if (task.process_id, task.element_id) not in {_WORK_PLAN_STEP, _CLOSE_COLLECTION_STEP} or task.ended_at is not None:
         return None
     document = find_document(read.session, task.business_key or "")
     if document is None:
         return None
     cycle = read.session.get_one(Cycle, document.cycle_id)
-    is_asked = (task.process_id, task.element_id) == _CLOSING
-    row = due_row(read.session, cycle, _STEP, document.unit)
+    is_asked = (task.process_id, task.element_id) == _CLOSE_COLLECTION_STEP
+    row = find_cycle_due(read.session, cycle, _CALENDAR_STEP, document.unit)
     if row is None:
         return None
     due = read_calendar(read.session, areas_of(read.session, document.unit)).due_moment(day_of(row.due))
@@ -72,19 +72,19 @@ def passed_date_slots(read: Reading, task: Task) -> Contribution | None:
     context = {
         "due": due_now,
         "is_asked": is_asked,
-        "who": directory().group_title(read.session, _SETS_DATES),
-        "address": url_for("cycles.reissue", code=cycle.code, step=_STEP, unit=document.unit, _external=True),
+        "who": directory().group_title(read.session, _SCHEDULING_POSITION),
+        "address": url_for("cycles.reissue", code=cycle.code, step=_CALENDAR_STEP, unit=document.unit, _external=True),
     }
     title = str(_("The date for the offices' data has passed"))
     return Contribution("plans/slots/passed_date.html", context, title)
 
 
-def owing_slots(read: Reading, task: Task) -> Contribution | None:
+def outstanding_offices_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel that lists the offices that have not replied, in the task that closes the collection."""
-    if (task.process_id, task.element_id) != _CLOSING or task.ended_at is not None:
+    if (task.process_id, task.element_id) != _CLOSE_COLLECTION_STEP or task.ended_at is not None:
         return None
     document = find_document(read.session, task.business_key or "")
-    if document is None or reader_of(current_user.actor.capacity, document) is not Reader.OWN:
+    if document is None or classify_reader(current_user.actor.capacity, document) is not Reader.OWN:
         return None
     names = sorted(
         (row.name for row in agencies_asked_for_data(read.session, document) if not row.returned_at), key=name_order

@@ -14,20 +14,20 @@ from web.core.permissions.visibility import sight
 from web.core.task_panels.slots import Contribution
 from workflows.core.form_values import rows, text
 from workflows.plans.access.visibility import seen_plans
-from workflows.plans.queries.review.dossiers import resolutions_on
-from workflows.plans.tracking.waiting_for import REVIEW
+from workflows.plans.queries.review.dossiers import latest_cabinet_resolutions
+from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
-_CIRCULATES: Final = "circulate"
+_CIRCULAR_STEP: Final = "circulate"
 _NOTIFY_STEP: Final = "tell_cabinet"  # the next step, which sends a message to each plan
-_KINDS: Final = ("task_completed", "message_thrown")
+_AUDIT_ENTRY_KINDS: Final = ("task_completed", "message_thrown")
 
 
 def circular_slots(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with the plans that a circular covers."""
-    if (task.process_id, task.element_id) != (REVIEW, _CIRCULATES):
+    if (task.process_id, task.element_id) != (NATIONAL_REVIEW_PROCESS, _CIRCULAR_STEP):
         return None
     keys = _notified_plans(read, task) if task.state is TaskState.COMPLETED else _plans_to_notify(task)
-    plans = resolutions_on(read.session, seen_plans(read.session, sight(), keys))
+    plans = latest_cabinet_resolutions(read.session, seen_plans(read.session, sight(), keys))
     if not plans:
         return None
     title = str(_("The plans of this circular"))
@@ -43,7 +43,8 @@ def _plans_to_notify(task: Task) -> list[str]:
 def _notified_plans(read: Reading, task: Task) -> list[str]:
     """Return the plan keys of a finished task from the messages that followed it, as it keeps no variables."""
     from_completion = dropwhile(
-        lambda entry: entry.details.get("task") != task.id, iter_history_entries(read, task.instance_id, _KINDS)
+        lambda entry: entry.details.get("task") != task.id,
+        iter_history_entries(read, task.instance_id, _AUDIT_ENTRY_KINDS),
     )
     messages = takewhile(lambda entry: entry.kind == "message_thrown", islice(from_completion, 1, None))
     return [text(entry.details, "key") for entry in messages if entry.element_id == _NOTIFY_STEP]

@@ -17,8 +17,8 @@ from sqlalchemy import select
 
 from engine import Task, TaskState
 from web.core.composition import Reading, current_or_new_reading, directory, reading
-from web.core.display.provenance import staff_provenance
-from web.core.display.signers import SignatureBlock, signature_of
+from web.core.display.provenance import describe_provenance_for_staff
+from web.core.display.signers import SignatureBlock, build_signature_block
 from web.core.display.skipped_tasks import skipped_tasks
 from web.core.permissions.partner_masking import is_partner
 from web.core.permissions.route_guards import signed_in
@@ -28,21 +28,21 @@ from web.plans.views import blueprint
 from web.processes.tasks.form_drafts.unsent_answers import submitted_variables
 from workflows.core.form_values import rows, text
 from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.access.edition_access import Reader, reader_of
+from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.documents.official_letters.context import LetterContext
 from workflows.plans.documents.official_letters.facts import printed_number
-from workflows.plans.documents.official_letters.printing import letters_of_task, wording_of
+from workflows.plans.documents.official_letters.printing import letters_of_task, preview_letter
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.editions.lifecycle import find_document, get_document
-from workflows.plans.editions.required_files import INVITING, MEETING, MINUTES
+from workflows.plans.editions.required_files import HOLD_MEETING_STEP, PLAN_MEETING_STEP, SIGN_INVITATION_STEP
 from workflows.plans.models import Document, PlanStep
-from workflows.plans.queries.letters import InvitationDetails, invitation_signed_in, read_invitation_details
+from workflows.plans.queries.letters import InvitationDetails, find_invitation_signing_task, read_invitation_details
 from workflows.plans.queries.rounds import ConsultationView
 from workflows.plans.rules.paper_source import is_before_adoption
 from workflows.plans.schedule.cycles import plan_key
 from workflows.plans.states import Sector
 
-_SIGNING: Final = (MEETING.process_id, INVITING)
+_SIGNING: Final = (PLAN_MEETING_STEP.process_id, SIGN_INVITATION_STEP)
 _LETTER_LOCALE: Final = "th"  # regardless of the user's language
 
 
@@ -52,8 +52,8 @@ def invitation(cycle: str, unit: str) -> str:
     """Show the signed invitation of a round, by default the latest. Partners do not see the recipients."""
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
-        task = invitation_signed_in(read, document, request.args.get("round", type=int))
-        panel = letter_slots(read, task) if task is not None else None
+        task = find_invitation_signing_task(read, document, request.args.get("round", type=int))
+        panel = invitation_letter_panel(read, task) if task is not None else None
         facts = {"document": document, "cycle": cycle, "unit": unit, "panel": panel}
         return render_template("plans/invitation.html", **facts)
 
@@ -74,12 +74,12 @@ def invitation_number(key: str, round_: ConsultationView) -> str:
         return ""
     with current_or_new_reading() as read:
         document = get_document(read.session, key)
-        task = invitation_signed_in(read, document, round_.round)
+        task = find_invitation_signing_task(read, document, round_.round)
         at = task.ended_at if task is not None and task.ended_at else round_.opened_at
         return printed_number(read.session, document, LetterKind.INVITATION, round_.letter_number, at)
 
 
-def letter_slots(read: Reading, task: Task) -> Contribution | None:
+def invitation_letter_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with the invitation to sign or, after the task, the invitation as the signer saw it."""
     applies = (task.process_id, task.element_id) == _SIGNING
     document = find_document(read.session, task.business_key or "") if applies else None
@@ -88,7 +88,7 @@ def letter_slots(read: Reading, task: Task) -> Contribution | None:
     details = read_invitation_details(
         read, task.instance_id, until=task.id if task.state is TaskState.COMPLETED else None
     )
-    meeting_answers = details.planned
+    meeting_answers = details.meeting_answers
     # No letter exists for a meeting that was held before the unit began to use the application.
     if not meeting_answers or (task.completed_by and is_before_adoption(read.session, task.id)):
         return None
@@ -115,7 +115,7 @@ def _letter(
         kind=LetterKind.INVITATION, document=document, task=task, form_values=signer_answers, by=None, at=at
     )
     # The fields have Thai names: number, sending office, responsible office, contact and coordinator.
-    fields, blocks = wording_of(read, letter_context)
+    fields, blocks = preview_letter(read, letter_context)
     return {
         # The language of the letter.
         "spoken": _LETTER_LOCALE,
@@ -134,11 +134,11 @@ def _letter(
     }
 
 
-def posting_slots(read: Reading, task: Task) -> Contribution | None:
+def send_invitation_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel that links to the signed letter from the open minutes task, so that somebody sends it."""
-    applies = (task.process_id, task.element_id) == MINUTES and task.ended_at is None
+    applies = (task.process_id, task.element_id) == HOLD_MEETING_STEP and task.ended_at is None
     document = find_document(read.session, task.business_key or "") if applies else None
-    if document is None or reader_of(current_user.actor.capacity, document) is not Reader.OWN:
+    if document is None or classify_reader(current_user.actor.capacity, document) is not Reader.OWN:
         return None
     cycle, _slash, unit = document.plan_key.partition("/")
     context = {"address": url_for("plans.invitation", cycle=cycle, unit=unit)}
@@ -151,13 +151,13 @@ def _signature(read: Reading, task: Task) -> SignatureBlock:
         return SignatureBlock(skipped[task.id])
     step = read.session.scalar(select(PlanStep).where(PlanStep.task_id == task.id)) if task.completed_by else None
     if step is not None and step.paper_id is not None:
-        return SignatureBlock(staff_provenance(read, step.paper_id))
+        return SignatureBlock(describe_provenance_for_staff(read, step.paper_id))
     signed = None
     is_mine = task.ended_at is None and task.assignee in {None, current_user.person_id}
     if step is not None and step.outcome != DecisionOutcome.RETURN:
-        signed = signature_of(read.session, step.actor or "", step.capacity or "", step.done_at or read.now)
+        signed = build_signature_block(read.session, step.actor or "", step.capacity or "", step.done_at or read.now)
     elif is_mine and not current_user.actor.groups.isdisjoint(task.candidate_groups):
-        signed = signature_of(read.session, current_user.person_id, current_user.actor.capacity, read.now)
+        signed = build_signature_block(read.session, current_user.person_id, current_user.actor.capacity, read.now)
     if signed is not None and signed.posts:
         return signed
     return SignatureBlock("", list(directory().group_titles(read.session, task.candidate_groups[:1]).values()))

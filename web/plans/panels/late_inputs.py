@@ -16,7 +16,7 @@ from web.core.task_panels.slots import Contribution
 from workflows.core.form_values import mapping, text
 from workflows.plans.data_requests.inputs import ACCEPT
 from workflows.plans.editions.lifecycle import find_edition, get_document
-from workflows.plans.editions.required_files import DECIDING, MEETING, SENDING_STEPS, SendingStep
+from workflows.plans.editions.required_files import PLAN_MEETING_STEP, SENDING_STEPS, UNIT_DECISION_STEPS, SendingStep
 from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.queries import PlanPage
 from workflows.plans.queries.registers import InputView
@@ -28,9 +28,9 @@ def accepted_inputs_panel(
 ) -> Contribution | None:
     """Return the panel for an open task, naming the inputs that were accepted after its edition was sealed."""
     accepted = [row for row in page.inputs if row.state == InputState.ACCEPTED]
-    writes = SendingStep(task.process_id, task.element_id) in (*SENDING_STEPS, MEETING)
+    writes = SendingStep(task.process_id, task.element_id) in (*SENDING_STEPS, PLAN_MEETING_STEP)
     is_national = task.business_key != page.summary.plan_key
-    decides = decided_edition is not None and (is_national or task.element_id in DECIDING)
+    decides = decided_edition is not None and (is_national or task.element_id in UNIT_DECISION_STEPS)
     if not accepted or task.ended_at is not None or not (writes or decides):
         return None
     document = get_document(read.session, page.summary.plan_key)
@@ -52,7 +52,7 @@ def accepted_inputs_panel(
     return Contribution("plans/slots/taken_in.html", context, title)
 
 
-def sender_of(task: Task) -> str:
+def addendum_sender(task: Task) -> str:
     """Return the province whose addendum a task settles."""
     return text(mapping(task.variables.get("cluster_input")), "unit")
 

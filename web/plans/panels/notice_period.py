@@ -7,14 +7,14 @@ from web.core.composition import Reading
 from web.core.task_panels.slots import Contribution
 from workflows.core.form_values import day, mapping, rows
 from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.editions.required_files import INVITING
+from workflows.plans.editions.required_files import SIGN_INVITATION_STEP
 from workflows.plans.queries.notice_period import notice_if_signed
 from workflows.plans.states import uninvited
 
 
 def notice_slots(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with the meeting date and the notice that signing today would give."""
-    if task.element_id != INVITING or task.ended_at is not None:
+    if task.element_id != SIGN_INVITATION_STEP or task.ended_at is not None:
         return None
     document = find_document(read.session, task.business_key or "")
     meeting = mapping(task.variables.get("meeting"))

@@ -17,10 +17,10 @@ from workflows.core.form_values import mapping, rows, text
 from workflows.organization.bodies import DecisionBody
 from workflows.organization.roles import split_group
 from workflows.plans.access.visibility import seen_plans
-from workflows.plans.editions.lifecycle import drafts_for, find_document
+from workflows.plans.editions.lifecycle import find_document, includes_planner_group
 from workflows.plans.editions.required_files import SENDING_STEPS
 from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.queries.remarks import RemarkStatus, remarks_in
+from workflows.plans.queries.remarks import RemarkStatus, remarks_for_plans
 from workflows.processes.definitions import stage_of
 
 _UNANSWERED = (RemarkStatus.OPEN, RemarkStatus.CARRIED, RemarkStatus.NEW)
@@ -31,11 +31,11 @@ def remarks_slots(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with the status of the remarks in each of a task's plans."""
     document = find_document(read.session, task.business_key) if task.business_key else None
     decides = any(split_group(group)[0] in _BODIES for group in task.candidate_groups)
-    drafts = document is not None and drafts_for(current_user.actor.groups, document.level, document.unit)
+    drafts = document is not None and includes_planner_group(current_user.actor.groups, document.level, document.unit)
     if not decides and not drafts:
         return None
     keys = seen_plans(read.session, sight(), [document.plan_key] if document is not None else _plans_under_review(task))
-    plans = [plan for plan in remarks_in(read.session, keys) if plan.remarks] if keys else []
+    plans = [plan for plan in remarks_for_plans(read.session, keys) if plan.remarks] if keys else []
     stage = stage_of(task.process_id, task.element_id)
     announces = stage == "announcement"
     unanswered = sum(len(plan.that_are(*_UNANSWERED)) for plan in plans)

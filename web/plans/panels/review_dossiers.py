@@ -24,17 +24,17 @@ from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.handover.shown_content import editions_shown_by_task
 from workflows.plans.queries.rejection_answers import answer_to_rejection, explanation_since
 from workflows.plans.queries.review.custom_step_results import custom_step_results_of
-from workflows.plans.queries.review.dossiers import Dossier, criteria_decisions, dossiers_of, plan_in_force
+from workflows.plans.queries.review.dossiers import Dossier, build_dossiers, criteria_decisions, plan_in_force
 from workflows.plans.schedule.cycles import find_cycle
 from workflows.plans.states import FileRole
-from workflows.plans.tracking.waiting_for import REVIEW
+from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 _TEMPLATE: Final = "plans/slots/dossier.html"
 
 
 def dossier_slots(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with one plan's dossier, or else the plan in force or the decisions on the criteria."""
-    if not deciding_body(task) or _has_rows(task):
+    if not deciding_body(task) or _is_agenda_task(task):
         return None
     for dossier in _dossiers(read, task):
         return Contribution(
@@ -44,14 +44,14 @@ def dossier_slots(read: Reading, task: Task) -> Contribution | None:
     in_force = plan_in_force(read.session, document) if document is not None else None
     if in_force is not None and seen_plans(read.session, sight(), [in_force.plan_key]):
         return Contribution(_TEMPLATE, {"in_force": in_force})
-    cycle = find_cycle(read.session, task.business_key or "") if task.process_id != REVIEW else None
+    cycle = find_cycle(read.session, task.business_key or "") if task.process_id != NATIONAL_REVIEW_PROCESS else None
     earlier_decisions = criteria_decisions(read.session, cycle.id) if cycle is not None else ()
     return Contribution(_TEMPLATE, {"before": earlier_decisions}) if earlier_decisions else None
 
 
 def dossier_rows(read: Reading, task: Task) -> dict[str, str]:
     """Render each plan's dossier for its row in an agenda form."""
-    if not deciding_body(task) or not _has_rows(task):
+    if not deciding_body(task) or not _is_agenda_task(task):
         return {}
     render_row = get_template_attribute("plans/_dossier.html", "in_row")
     dossiers = _dossiers(read, task)
@@ -68,7 +68,7 @@ def contents_seen_before(read: Reading, task: Task) -> dict[str, int]:
         dossier.plan_key: dossier.changes.edition
         for dossier in (_dossiers(read, task) if deciding_body(task) else ())
         if dossier.changes
-        and any(file.role == FileRole.CONTENT and file.name in dossier.changes.exchanged for file in dossier.files)
+        and any(file.role == FileRole.CONTENT and file.name in dossier.changes.modified for file in dossier.files)
     }
 
 
@@ -79,15 +79,15 @@ def deciding_body(task: Task) -> str:
     return next((role for role in roles if role in set(DecisionBody)), "") if is_open else ""
 
 
-def _has_rows(task: Task) -> bool:
+def _is_agenda_task(task: Task) -> bool:
     """Return whether a national task covers several plans. Screening one plan has the variable "arrival"."""
-    return task.process_id == REVIEW and not task.variables.get("arrival")
+    return task.process_id == NATIONAL_REVIEW_PROCESS and not task.variables.get("arrival")
 
 
 def _dossiers(read: Reading, task: Task) -> list[Dossier]:
     editions = ((presented.plan_key, presented.edition) for presented in editions_shown_by_task(read.session, task))
     # Outside national review, a custom step may go to a partner, so files are filtered by the user's position.
-    capacity = None if task.process_id == REVIEW else current_user.actor.capacity
+    capacity = None if task.process_id == NATIONAL_REVIEW_PROCESS else current_user.actor.capacity
     return _read_dossiers(read.session, read, tuple(editions), deciding_body(task), capacity)
 
 
@@ -98,7 +98,7 @@ def _read_dossiers(
     visible_keys = seen_plans(session, sight(), dict(editions))
     visible_editions = {key: number for key, number in editions if key in visible_keys}
     return (
-        dossiers_of(session, visible_editions, body, custom_step_results_of(read, visible_keys), capacity)
+        build_dossiers(session, visible_editions, body, custom_step_results_of(read, visible_keys), capacity)
         if visible_keys
         else []
     )
@@ -114,7 +114,7 @@ def _unit_responses(read: Reading, dossier: Dossier) -> dict[str, str]:
 
 
 def _objection(read: Reading, dossier: Dossier) -> str:
-    if not dossier.is_objected or dossier.instance_id is None:
+    if not dossier.is_resubmitted_after_rejection or dossier.instance_id is None:
         return ""
     answer = answer_to_rejection(read, str(dossier.instance_id))
     details = answer.details if answer is not None else {}

@@ -25,15 +25,15 @@ from engine import Task
 from web.core.composition import Reading, composition
 from web.core.permissions.visibility import sight
 from web.core.task_forms import Option
-from web.core.task_forms.checks import QUESTIONS, question
-from web.core.task_forms.duplicate_rows import ON_RECORD, on_record
+from web.core.task_forms.checks import QUESTIONS, field_warning
+from web.core.task_forms.duplicate_rows import ON_RECORD, duplicate_text_rule
 from web.core.task_forms.translation import translated_option
 from web.core.task_panels.registry import Panels, TaskSubject
 from web.core.task_panels.slots import Contribution
 from web.core.text.translated_names import translated
-from web.plans.panels.asked_offices import asked_slots, owing_slots, passed_date_slots
+from web.plans.panels.asked_offices import asked_offices_panel, outstanding_offices_panel, passed_deadline_panel
 from web.plans.panels.consultation_opinions import opinions_for_reader
-from web.plans.panels.late_inputs import accepted_inputs_panel, sender_of
+from web.plans.panels.late_inputs import accepted_inputs_panel, addendum_sender
 from web.plans.panels.remarks import remarks_slots
 from web.plans.panels.review_dossiers import deciding_body
 from web.plans.plan_page.edition_panel import EditionPanel, build_edition_panel
@@ -49,9 +49,16 @@ from workflows.plans.access.visibility import seen_plans
 from workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS, BEFORE
 from workflows.plans.consultation.unamended_drafts import find_unamended_editions
 from workflows.plans.data_requests.inputs import is_signed
-from workflows.plans.editions.lifecycle import drafters_of, find_document, get_document, newest_draft
-from workflows.plans.editions.required_files import AMENDING, MEETING, MINUTES, OPINING, SENDING_STEPS, SendingStep
-from workflows.plans.editions.resubmission import left_in_draft
+from workflows.plans.editions.lifecycle import find_document, get_document, newest_draft_number, planner_group_of
+from workflows.plans.editions.required_files import (
+    AMEND_DRAFT_STEP,
+    GIVE_OPINION_STEP,
+    HOLD_MEETING_STEP,
+    PLAN_MEETING_STEP,
+    SENDING_STEPS,
+    SendingStep,
+)
+from workflows.plans.editions.resubmission import unsubmitted_file_names
 from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.handover.custom_steps import is_sent_back
@@ -60,12 +67,12 @@ from workflows.plans.models import Opinion
 from workflows.plans.queries import SubjectName, edition_choices, file_choices, subjects
 from workflows.plans.queries.consultation_opinions import list_round_opinions
 from workflows.plans.queries.registers import inputs_to
-from workflows.plans.review.national_review import intake_now
+from workflows.plans.review.national_review import list_intake_statuses
 from workflows.plans.review.remark_answers import remarks_to_answer
-from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION
+from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP, ANSWER_REJECTION_STEP
 from workflows.plans.schedule.cycles import find_cycle
 from workflows.plans.states import FileRole, InputState
-from workflows.plans.tracking.waiting_for import REVIEW
+from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 _MAX_WRITTEN_OPINIONS: Final = 1000  # twice the rows that an office's form takes
 
@@ -78,33 +85,33 @@ def register(panels: Panels) -> None:
     )
     panels.add_reference("file", _files_to_choose)
     panels.add_proposal("edition", propose_edition)
-    panels.add_live_variables(REVIEW, "close_intake", _intake_variables)
+    panels.add_live_variables(NATIONAL_REVIEW_PROCESS, "close_intake", _intake_variables)
     panels.add_live_variables("cluster-plan", "settle_addendum", _addendum_variables)
     panels.add_live_variables("cluster-plan", "consolidate", _missing_input_variables)
-    panels.add_live_variables(*MINUTES, _online_opinion_variables)
-    panels.add_live_variables(*AMENDING, _unamended_questions)
-    panels.add_live_variables(MEETING.process_id, MEETING.element_id, _newer_draft_question)
+    panels.add_live_variables(*HOLD_MEETING_STEP, _online_opinion_variables)
+    panels.add_live_variables(*AMEND_DRAFT_STEP, _unamended_questions)
+    panels.add_live_variables(PLAN_MEETING_STEP.process_id, PLAN_MEETING_STEP.element_id, _newer_draft_question)
     for step in SENDING_STEPS:
         panels.add_live_variables(step.process_id, step.element_id, _remark_variables)
     for process_id in ("provincial-plan", "cluster-plan", "action-plan"):
-        panels.add_live_variables(process_id, ANSWERS_POSTPONEMENT, _answer_variables)
-        panels.add_live_variables(process_id, ANSWERS_REJECTION, _answer_variables)
-    panels.contribute(draft_slots, order=1, details=[])
-    panels.contribute(answered_slots, order=1, details=["remarks"])
-    panels.contribute(decided_slots, order=3, details=["documents", "proof"])
-    panels.contribute(returned_slots, order=5, details=[])
-    panels.contribute(invitation_slots, order=6, details=[])
-    panels.contribute(accepted_slots, order=6, details=["remarks"])
-    panels.contribute(written_slots, order=6, details=["remarks"])
-    panels.contribute(late_inputs_slots, order=6, details=["documents"])
-    panels.contribute(passed_date_slots, order=6, details=[])
-    panels.contribute(asked_slots, order=7, details=["documents"])
-    panels.contribute(owing_slots, order=7, details=[])
-    panels.contribute(inputs_slots, order=8, details=["documents"])
-    panels.contribute(plan_status_slots, order=10, details=["diagram"])
-    panels.contribute(documents_slots, order=20, details=["documents"])
+        panels.add_live_variables(process_id, ANSWER_POSTPONEMENT_STEP, _answer_variables)
+        panels.add_live_variables(process_id, ANSWER_REJECTION_STEP, _answer_variables)
+    panels.contribute(draft_link_panel, order=1, details=[])
+    panels.contribute(opinion_answers_panel, order=1, details=["remarks"])
+    panels.contribute(task_edition_panel, order=3, details=["documents", "proof"])
+    panels.contribute(return_reason_panel, order=5, details=[])
+    panels.contribute(returned_invitation_panel, order=6, details=[])
+    panels.contribute(accepted_opinions_panel, order=6, details=["remarks"])
+    panels.contribute(advance_opinions_panel, order=6, details=["remarks"])
+    panels.contribute(late_inputs_panel, order=6, details=["documents"])
+    panels.contribute(passed_deadline_panel, order=6, details=[])
+    panels.contribute(asked_offices_panel, order=7, details=["documents"])
+    panels.contribute(outstanding_offices_panel, order=7, details=[])
+    panels.contribute(provincial_inputs_panel, order=8, details=["documents"])
+    panels.contribute(plan_status_panel, order=10, details=["diagram"])
+    panels.contribute(documents_panel, order=20, details=["documents"])
     panels.contribute(remarks_slots, order=30, details=["remarks"])
-    panels.contribute(safe_date_slots, order=40, details=["about"])
+    panels.contribute(safe_date_panel, order=40, details=["about"])
 
 
 def _files_to_choose(read: Reading, task: Task) -> Sequence[Option]:
@@ -114,7 +121,7 @@ def _files_to_choose(read: Reading, task: Task) -> Sequence[Option]:
 def _intake_variables(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the current status of each plan, which changes while the intake task is open."""
     cycle = find_cycle(read.session, task.business_key or "")
-    return {"awaited": intake_now(read.session, cycle)} if cycle is not None else {}
+    return {"awaited": list_intake_statuses(read.session, cycle)} if cycle is not None else {}
 
 
 def _online_opinion_variables(read: Reading, task: Task) -> Mapping[str, object]:
@@ -127,7 +134,7 @@ def _online_opinion_variables(read: Reading, task: Task) -> Mapping[str, object]
         else ()
     )
     speaker_by_text = {opinion.text: opinion.speaker for opinion in opinions}
-    return {ON_RECORD: [on_record("opinions", "text", speaker_by_text)]}
+    return {ON_RECORD: [duplicate_text_rule("opinions", "text", speaker_by_text)]}
 
 
 def _unamended_questions(read: Reading, task: Task) -> Mapping[str, object]:
@@ -142,7 +149,7 @@ def _unamended_questions(read: Reading, task: Task) -> Mapping[str, object]:
         # With a newer draft, the form requires a reason instead.
         if document is not None and not has_newer_draft(read.session, document, number)
     ]
-    return {QUESTIONS: [question("edition", warning, edition=str(number)) for number in numbers]}
+    return {QUESTIONS: [field_warning("edition", warning, edition=str(number)) for number in numbers]}
 
 
 def _newer_draft_question(read: Reading, task: Task) -> Mapping[str, object]:
@@ -156,15 +163,15 @@ def _newer_draft_question(read: Reading, task: Task) -> Mapping[str, object]:
         return {}
     warning = _(
         "The newer draft, edition %(newer)s, would not be used. Should the meeting consider edition %(number)s?",
-        newer=newest_draft(read.session, document),
+        newer=newest_draft_number(read.session, document),
         number=number,
     )
-    return {QUESTIONS: [question("edition", warning, edition=str(number))]}
+    return {QUESTIONS: [field_warning("edition", warning, edition=str(number))]}
 
 
 def _remark_variables(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the remarks that an edition still has to answer."""
-    is_postponed = task.element_id == ANSWERS_POSTPONEMENT
+    is_postponed = task.element_id == ANSWER_POSTPONEMENT_STEP
     return {"open_remarks": remarks_to_answer(read.session, task.business_key or "", before_meeting=is_postponed)}
 
 
@@ -189,15 +196,15 @@ def _missing_input_variables(read: Reading, task: Task) -> Mapping[str, object]:
 def _answer_variables(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the remarks of a postponement, and the question about files that would not go with an answer."""
     document = find_document(read.session, task.business_key or "")
-    names = ", ".join(left_in_draft(read.session, document)) if document is not None else ""
+    names = ", ".join(unsubmitted_file_names(read.session, document)) if document is not None else ""
     warning = _(
         "The body will not see %(names)s: a draft edition is not sent with your answer. Add the files it should read "
         "as other attachments.",
         names=names,
     )
-    if task.element_id == ANSWERS_REJECTION:
-        return {QUESTIONS: [question("comment", warning, outcome=DecisionOutcome.OBJECT.value)] if names else []}
-    questions = [question(key, warning) for key in ("comment", "remark_answers")]  # the form shows one of them
+    if task.element_id == ANSWER_REJECTION_STEP:
+        return {QUESTIONS: [field_warning("comment", warning, outcome=DecisionOutcome.OBJECT.value)] if names else []}
+    questions = [field_warning(key, warning) for key in ("comment", "remark_answers")]  # the form shows one of them
     return {**_remark_variables(read, task), QUESTIONS: questions if names else []}
 
 
@@ -218,27 +225,27 @@ def name_subjects(read: Reading, keys: Sequence[str], /, *, linked: bool) -> Map
     if not linked:
         return {key: TaskSubject(name.title, name.unit) for key, name in names.items()}
     visible_keys = seen_plans(read.session, sight(), [key for key, name in names.items() if name.plan_key])
-    return {key: _linked(name, visible_keys) for key, name in names.items()}
+    return {key: _subject_with_links(name, visible_keys) for key, name in names.items()}
 
 
 def propose_edition(read: Reading, task: Task) -> str | None:
     """Propose the newest draft to the plan's drafters. After a return, propose nothing until there is one."""
     document = find_document(read.session, task.business_key) if task.business_key else None
-    if document is None or drafters_of(document) not in task.candidate_groups:
+    if document is None or planner_group_of(document) not in task.candidate_groups:
         return None
-    if SendingStep(task.process_id, task.element_id) == MEETING:
+    if SendingStep(task.process_id, task.element_id) == PLAN_MEETING_STEP:
         return None  # The edition submitted for consultation stays selected until the user chooses another.
-    newest = newest_draft(read.session, document)
+    newest = newest_draft_number(read.session, document)
     if newest is not None:
         return str(newest)
     is_returned = find_pending_return(read.session, document) is not None or is_sent_back(read.session, document)
     return "" if is_returned else None
 
 
-def decided_slots(read: Reading, task: Task) -> Contribution | None:
+def task_edition_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with the edition on which a task decides or has decided."""
-    view = _view(read, task)
-    decided = _decided(read, task, view) if view is not None else None
+    view = _plan_view(read, task)
+    decided = _task_edition(read, task, view) if view is not None else None
     if decided is None:
         return None
     context = {"view": view, "decided": decided, "has_dossier": bool(deciding_body(task))}
@@ -246,19 +253,19 @@ def decided_slots(read: Reading, task: Task) -> Contribution | None:
     return Contribution("plans/slots/decided.html", context, str(title))
 
 
-def returned_slots(read: Reading, task: Task) -> Contribution | None:
+def return_reason_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel that shows the drafters why their plan was returned."""
-    view = _view(read, task)
-    if view is None or not view.may_draft or view.page.returned is None or task.element_id == ANSWERS_REJECTION:
+    view = _plan_view(read, task)
+    if view is None or not view.may_draft or view.page.returned is None or task.element_id == ANSWER_REJECTION_STEP:
         return None
     return Contribution("plans/slots/returned.html", {"view": view})
 
 
-def invitation_slots(_read: Reading, task: Task) -> Contribution | None:
+def returned_invitation_panel(_read: Reading, task: Task) -> Contribution | None:
     """Return the panel that shows, in the task that plans the meeting, why the invitation was returned."""
     signer_decision = mapping(task.variables.get("invitation"))
     if (
-        SendingStep(task.process_id, task.element_id) != MEETING
+        SendingStep(task.process_id, task.element_id) != PLAN_MEETING_STEP
         or signer_decision.get("outcome") != DecisionOutcome.RETURN
     ):
         return None
@@ -266,10 +273,10 @@ def invitation_slots(_read: Reading, task: Task) -> Contribution | None:
     return Contribution("plans/slots/invitation.html", {"reason": text(signer_decision, "comment")}, title)
 
 
-def accepted_slots(read: Reading, task: Task) -> Contribution | None:
+def accepted_opinions_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with the accepted opinions, in the task that incorporates them into the draft."""
-    is_amending = SendingStep(task.process_id, task.element_id) == AMENDING
-    view = _view(read, task) if is_amending else None
+    is_amending = SendingStep(task.process_id, task.element_id) == AMEND_DRAFT_STEP
+    view = _plan_view(read, task) if is_amending else None
     rounds = (
         [round_ for round_ in view.page.consultations if round_.opened_at <= task.created_at]
         if view is not None
@@ -290,10 +297,10 @@ def accepted_slots(read: Reading, task: Task) -> Contribution | None:
     return Contribution("plans/slots/answered.html", context, title)
 
 
-def draft_slots(read: Reading, task: Task) -> Contribution | None:
+def draft_link_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel that links to the draft's content, in the task in which an office gives its opinion."""
-    view = _view(read, task) if (task.process_id, task.element_id) == OPINING else None
-    decided = _decided(read, task, view) if view is not None and task.ended_at is None else None
+    view = _plan_view(read, task) if (task.process_id, task.element_id) == GIVE_OPINION_STEP else None
+    decided = _task_edition(read, task, view) if view is not None and task.ended_at is None else None
     files = decided.edition.files if decided is not None and decided.edition is not None else ()
     content = next((file for file in files if file.role == FileRole.CONTENT), None)
     if content is None:
@@ -303,9 +310,13 @@ def draft_slots(read: Reading, task: Task) -> Contribution | None:
     return Contribution("plans/slots/draft.html", {"address": url}, title)
 
 
-def answered_slots(read: Reading, task: Task) -> Contribution | None:
+def opinion_answers_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with the answers to an invited office's opinions, in that office's finished task."""
-    view = _view(read, task) if (task.process_id, task.element_id) == OPINING and task.ended_at is not None else None
+    view = (
+        _plan_view(read, task)
+        if (task.process_id, task.element_id) == GIVE_OPINION_STEP and task.ended_at is not None
+        else None
+    )
     rounds = (
         [round_ for round_ in view.page.consultations if round_.instance_id == task.instance_id]
         if view is not None
@@ -325,9 +336,13 @@ def answered_slots(read: Reading, task: Task) -> Contribution | None:
     return Contribution("plans/slots/answered.html", {"view": view, "opinions": opinions, "code": "answered"}, title)
 
 
-def written_slots(read: Reading, task: Task) -> Contribution | None:
+def advance_opinions_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with the opinions sent before the meeting, so that the minutes do not repeat them."""
-    view = _view(read, task) if (task.process_id, task.element_id) == MINUTES and task.ended_at is None else None
+    view = (
+        _plan_view(read, task)
+        if (task.process_id, task.element_id) == HOLD_MEETING_STEP and task.ended_at is None
+        else None
+    )
     rounds = (
         [round_ for round_ in view.page.consultations if round_.instance_id == task.instance_id]
         if view is not None
@@ -343,9 +358,9 @@ def written_slots(read: Reading, task: Task) -> Contribution | None:
     )
 
 
-def late_inputs_slots(read: Reading, task: Task) -> Contribution | None:
+def late_inputs_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with a cluster's accepted late inputs, for its drafters and reviewers."""
-    view = _view(read, task)
+    view = _plan_view(read, task)
     if view is None or not view.page.inputs:
         return None
     return accepted_inputs_panel(
@@ -353,29 +368,29 @@ def late_inputs_slots(read: Reading, task: Task) -> Contribution | None:
     )
 
 
-def plan_status_slots(read: Reading, task: Task) -> Contribution | None:
+def plan_status_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with the plan's status."""
-    view = _view(read, task)
+    view = _plan_view(read, task)
     if view is None:
         return None
     return Contribution("plans/slots/standing.html", {"view": view}, str(_("Plan status")))
 
 
-def safe_date_slots(read: Reading, task: Task) -> Contribution | None:
+def safe_date_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with the last day on which an open task can end without the plan missing a deadline."""
-    safe = safe_date_of(read, task) if task.ended_at is None and _view(read, task) is not None else None
+    safe = safe_date_of(read, task) if task.ended_at is None and _plan_view(read, task) is not None else None
     return Contribution("plans/slots/safe_date.html", {"safe": safe, "today": day_of(read.now)}) if safe else None
 
 
-def inputs_slots(read: Reading, task: Task) -> Contribution | None:
+def provincial_inputs_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with the member provinces' inputs, which every task of a cluster shows."""
-    view = _view(read, task)
+    view = _plan_view(read, task)
     if view is None or not (view.page.inputs or view.page.kept_inputs):
         return None
     inputs = view.page.inputs
     carried_over = view.page.kept_inputs
     if task.element_id == "settle_addendum":
-        inputs = tuple(row for row in inputs if row.province == sender_of(task))
+        inputs = tuple(row for row in inputs if row.province == addendum_sender(task))
         carried_over = ()
     # In these tasks, the inputs are the main subject.
     is_subject = task.element_id in {"settle_addendum", "close_gathering", "consolidate", "decide_review"}
@@ -383,14 +398,14 @@ def inputs_slots(read: Reading, task: Task) -> Contribution | None:
     return Contribution("plans/slots/inputs.html", context, str(_("Provincial input")))
 
 
-def documents_slots(read: Reading, task: Task) -> Contribution | None:
+def documents_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel with editions, files and the drafters' upload. Reviewers see only the other editions."""
-    view = _view(read, task)
+    view = _plan_view(read, task)
     if view is None:
         return None
-    if (decided := _decided(read, task, view)) is not None:
+    if (decided := _task_edition(read, task, view)) is not None:
         others = Contribution("plans/slots/others.html", {"view": view, "decided": decided}, str(_("Other editions")))
-        return others if decided.others else None
+        return others if decided.other_editions else None
     context = {
         "view": view,
         "limit": composition().settings.upload_limit,
@@ -400,26 +415,26 @@ def documents_slots(read: Reading, task: Task) -> Contribution | None:
     return Contribution("plans/slots/documents.html", context, str(_("Editions and files")))
 
 
-def _decided(read: Reading, task: Task, view: PlanView) -> EditionPanel | None:
+def _task_edition(read: Reading, task: Task, view: PlanView) -> EditionPanel | None:
     number = editions_for_task(read.session, task).get(view.page.summary.plan_key)
     return build_edition_panel(view.page, task, number) if number is not None else None
 
 
-def _view(read: Reading, task: Task) -> PlanView | None:
+def _plan_view(read: Reading, task: Task) -> PlanView | None:
     """Return the view of a task's plan if the user can see it. All panels of a page share one view."""
-    key = _plan_of(read, task)
-    return _view_of(read.session, read, key) if key else None
+    key = _plan_key_of(read, task)
+    return _load_plan_view(read.session, read, key) if key else None
 
 
 @once_per_reading
-def _view_of(_session: Session, read: Reading, plan_key: str) -> PlanView | None:
+def _load_plan_view(_session: Session, read: Reading, plan_key: str) -> PlanView | None:
     try:
         return PlanView(read, current_user, visible_document(read, current_user, plan_key))
     except PlanNotFound:
         return None
 
 
-def _plan_of(read: Reading, task: Task) -> str:
+def _plan_key_of(read: Reading, task: Task) -> str:
     """Return the key of the task's plan or, in national review, of the only plan that the task concerns."""
     if task.business_key and find_document(read.session, task.business_key) is not None:
         return task.business_key
@@ -430,11 +445,11 @@ def _plan_of(read: Reading, task: Task) -> str:
 def _options(
     choices: Callable[[Session, str], Sequence[tuple[int, str]]], read: Reading, task: Task
 ) -> Sequence[Option]:
-    key = _plan_of(read, task)
+    key = _plan_key_of(read, task)
     return [Option(label, number) for number, label in choices(read.session, key)] if key else []
 
 
-def _linked(name: SubjectName, visible_keys: Collection[str]) -> TaskSubject:
+def _subject_with_links(name: SubjectName, visible_keys: Collection[str]) -> TaskSubject:
     if not name.plan_key:
         return TaskSubject(name.title, name.unit, url_for("cycles.cycle", code=name.cycle))
     if name.plan_key not in visible_keys:

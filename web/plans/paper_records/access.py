@@ -21,7 +21,7 @@ from web.core.permissions.access_terms import (
     ExpectedResponse,
     Route,
     line,
-    under,
+    under_heading,
 )
 
 
@@ -50,8 +50,8 @@ def plan_lines(
 
 
 _NO_SUCH_TASK: Final = plan_lines(PROVINCE, ExpectedResponse.UNKNOWN, anywhere=OVERSEERS)
-_ORDERING: Final = frozenset({"governor", "province_committee"})
-ROUTES: Final = under(
+_CLOSING_ORDER_ROLES: Final = frozenset({"governor", "province_committee"})
+ROUTES: Final = under_heading(
     "plans",
     Route("GET", "paper_records.index", _l("Paper records"), plan_lines(PROVINCE, anywhere=OVERSEERS)),
     Route(
@@ -62,12 +62,12 @@ ROUTES: Final = under(
     ),
     Route("GET", "paper_records.record", _l("Record the letter"), _NO_SUCH_TASK),
     Route("POST", "paper_records.record", _l("Record the letter"), _NO_SUCH_TASK),
-    Route("GET", "paper_records.closing_order", _l("Shorten the comment period"), plan_lines(_ORDERING)),
+    Route("GET", "paper_records.closing_order", _l("Shorten the comment period"), plan_lines(_CLOSING_ORDER_ROLES)),
     Route(
         "POST",
         "paper_records.closing_order",
         _l("Shorten the comment period"),
-        plan_lines(_ORDERING, ExpectedResponse.CHECKED),
+        plan_lines(_CLOSING_ORDER_ROLES, ExpectedResponse.CHECKED),
     ),
     Route("GET", "paper_records.earlier_work", _l("Work done before adoption"), plan_lines(PLANNERS)),
     Route(

@@ -12,7 +12,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading, reading
 from web.core.forms.confirm_effects import MARK, sent_again
-from web.core.forms.page_forms import years_away
+from web.core.forms.page_forms import limit_years_from_today
 from web.core.record_forms import Day, LongText, Text
 from web.core.task_forms import told
 from web.core.task_forms.date_limits import TODAY
@@ -24,13 +24,13 @@ from web.plans.working_copy import plan_url_arguments
 from workflows.participation.opinions.closing_orders import RecordClosingOrder
 from workflows.participation.opinions.early_closing import MAX_NUMBER_LENGTH, ClosingOrder, check_order, shortenings_of
 from workflows.participation.opinions.rounds import Round, get_round
-from workflows.plans.paper_records.recording import DATE
+from workflows.plans.paper_records.recording import LETTER_DATE_FIELD
 
 
 class ClosingOrderForm(ApprovalForm):
     """The form for an order that shortens a comment period. An order on paper also has a date and a scan."""
 
-    last_day = Day(_l("New last day for opinions"), within={"earliest": TODAY, "latest": years_away(1)})
+    last_day = Day(_l("New last day for opinions"), within={"earliest": TODAY, "latest": limit_years_from_today(1)})
     reason = LongText(_l("Reason"), limit=2000)
     document_number = Text(_l("Number of the order"), limit=MAX_NUMBER_LENGTH)
     document_date = Day(_l("Date of the letter"), within=RECENT_PAST)
@@ -41,7 +41,7 @@ class ClosingOrderForm(ApprovalForm):
         if earlier := earlier_command(read, RecordClosingOrder):
             self.initial = {"last_day": earlier.last_day, "reason": earlier.reason, **letter_values(earlier.letter)}
         if not on_paper:
-            self.omit(DATE, "scan")
+            self.omit(LETTER_DATE_FIELD, "scan")
 
     def order(self) -> ClosingOrder:
         """Return the order of a valid form."""

@@ -14,7 +14,7 @@ from flask_babel import lazy_gettext as _l
 
 from engine import Task
 from web.core.composition import Reading
-from web.core.forms.page_forms import years_away
+from web.core.forms.page_forms import limit_years_from_today
 from web.core.record_forms import Choice, Day, FormField, Group, LongText, Text
 from web.core.text.formatting import long_date
 from web.core.text.labels import BODIES, label
@@ -39,13 +39,13 @@ from workflows.plans.paper_records.external_decisions import (
     SCREENING_LETTER,
     RecordDecisions,
     ReportedDecision,
-    bodies_ahead,
-    outcomes_of,
+    outcome_labels_for_body,
+    remaining_review_bodies,
 )
-from workflows.plans.states import FORWARD
+from workflows.plans.states import ADVANCING_OUTCOMES
 
 # The fields of each body's section, in the order of the fields of `ReportedDecision`.
-_PARTS = ("outcome", "date", "observations", "reason", "meeting")
+_SECTION_FIELDS = ("outcome", "date", "observations", "reason", "meeting")
 
 
 class DecisionsForm(ApprovalForm):
@@ -57,7 +57,7 @@ class DecisionsForm(ApprovalForm):
     fix_by = Day(
         _l("Deadline for corrections"),
         required=False,
-        within={"earliest": years_away(-5), "latest": years_away(2)},
+        within={"earliest": limit_years_from_today(-5), "latest": limit_years_from_today(2)},
         folded=True,
     )
 
@@ -66,19 +66,19 @@ class DecisionsForm(ApprovalForm):
         super().__init__(
             _values(earlier) if earlier else {"document_number": SCREENING_LETTER.get()(read.session, document)}
         )
-        for body in bodies_ahead(document):
-            self._add_section(body, outcomes_of(read.session, document, body))
+        for body in remaining_review_bodies(document):
+            self._add_section(body, outcome_labels_for_body(read.session, document, body))
 
     def command(self, task: Task) -> RecordDecisions:
         """Return the command of a valid form. Raises `PaperIncomplete` for a section that is partly filled in."""
         reported = []
         for body in DecisionBody:
-            answers = {part: self.values.get(f"{body}_{part}") for part in _PARTS}
+            answers = {part: self.values.get(f"{body}_{part}") for part in _SECTION_FIELDS}
             if not any(answers.values()):
                 continue
             if missing := [part for part in ("outcome", "date") if not answers[part]]:
                 raise PaperIncomplete(field=f"{body}_{missing[0]}")
-            outcome, *details = (self.values[f"{body}_{part}"] for part in _PARTS)
+            outcome, *details = (self.values[f"{body}_{part}"] for part in _SECTION_FIELDS)
             reported.append(ReportedDecision(body, DecisionOutcome(outcome), *details))
         return RecordDecisions(task.id, letter_from_form(self), tuple(reported), self.fix_by)
 
@@ -110,7 +110,7 @@ def _values(command: RecordDecisions) -> dict[str, object]:
             decision.reason,
             decision.meeting_no,
         )
-        values |= {f"{decision.body}_{part}": value for part, value in zip(_PARTS, answers, strict=True)}
+        values |= {f"{decision.body}_{part}": value for part, value in zip(_SECTION_FIELDS, answers, strict=True)}
     return values
 
 
@@ -118,7 +118,7 @@ def _describe(read: Reading, command: RecordDecisions) -> CommandDescription:
     document = get_document(read.session, read.tasks.get(command.task_id).business_key or "")
     facts = letter_facts(command.letter)
     for decision in command.decisions:
-        outcome_label = outcomes_of(read.session, document, decision.body)[decision.outcome]
+        outcome_label = outcome_labels_for_body(read.session, document, decision.body)[decision.outcome]
         details = (
             (_("Meeting number"), decision.meeting_no),
             (_("Reason"), decision.reason),
@@ -142,7 +142,7 @@ def _describe(read: Reading, command: RecordDecisions) -> CommandDescription:
 def _effect(last: ReportedDecision) -> str:
     if last.outcome in {DecisionOutcome.RETURN, DecisionOutcome.REJECT}:
         return str(_("When you confirm, the plan goes back to its planners."))
-    if last.body is DecisionBody.CABINET and last.outcome in FORWARD:
+    if last.body is DecisionBody.CABINET and last.outcome in ADVANCING_OUTCOMES:
         return str(_("When you confirm, the plan can be announced."))
     return str(_("When you confirm, the plan waits for the next letter."))
 

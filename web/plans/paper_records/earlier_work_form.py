@@ -19,10 +19,10 @@ from web.organization.approvals.descriptions import CommandDescription, describe
 from web.organization.approvals.forms import ApprovalForm, earlier_command
 from web.plans.attachments.personal_data import book_concerns
 from web.plans.paper_records.letter_fields import MAX_NUMBER_LENGTH, RECENT_PAST, plan_url
-from workflows.plans.paper_records.before_adoption import NEEDS_FILE, DoneStage, RecordEarlierWork
+from workflows.plans.paper_records.before_adoption import STAGES_REQUIRING_FILE, DoneStage, RecordEarlierWork
 from workflows.plans.paper_records.errors import StageMissing
 
-_STAGES: Final = {
+_STAGE_LABELS: Final = {
     "review_decision": _l("The committee decided to revise the plan"),
     "work_plan": _l("The work was planned and assigned"),
     "data_returns": _l("The agencies' data was collected"),
@@ -35,7 +35,7 @@ _STAGES: Final = {
     "committee": _l("The committee approved the plan"),
     "submission": _l("The plan was signed and submitted"),
 }
-_FILES: Final = {
+_FILE_LABELS: Final = {
     "review_decision": _l("Minutes of the meeting"),
     "survey": _l("Survey report, if there is one"),
     "draft": _l("The draft plan book"),
@@ -43,7 +43,7 @@ _FILES: Final = {
     "committee": _l("Minutes of the meeting"),
     "submission": _l("Scan of the letter"),
 }
-_AMENDED: Final = "amended_book"
+_AMENDED_BOOK_FIELD: Final = "amended_book"
 
 
 class EarlierWorkForm(ApprovalForm):
@@ -55,7 +55,7 @@ class EarlierWorkForm(ApprovalForm):
         for stage in stages:
             self._add_section(stage)
         if earlier := earlier_command(read, RecordEarlierWork):
-            self.initial[_AMENDED] = earlier.amended_book
+            self.initial[_AMENDED_BOOK_FIELD] = earlier.amended_book
             for done in earlier.stages:
                 parts = {"date": done.done_on, "reference": done.reference, "file": done.file}
                 self.initial |= {f"{done.stage}_{part}": value for part, value in parts.items()}
@@ -63,7 +63,7 @@ class EarlierWorkForm(ApprovalForm):
     def command(self, plan_key: str, edition_hash: str) -> RecordEarlierWork:
         """Return the command of a valid form. Raises `StageMissing` for evidence without a date."""
         done = []
-        book = self.values.get(_AMENDED)
+        book = self.values.get(_AMENDED_BOOK_FIELD)
         for stage in self.stages:
             reference = self.values.get(f"{stage}_reference", "")
             file = self.values.get(f"{stage}_file")
@@ -74,18 +74,18 @@ class EarlierWorkForm(ApprovalForm):
         return RecordEarlierWork(plan_key, tuple(done), edition_hash, book)
 
     def _add_section(self, stage: str) -> None:
-        group = Group(_STAGES[stage])
+        group = Group(_STAGE_LABELS[stage])
         # `one_of` keeps a field that is only sometimes required from being labelled as optional.
         self.add(f"{stage}_date", Day(_("Actual date"), required=False, within=RECENT_PAST, one_of=True, group=group))
-        if stage in _FILES:
-            self.add(f"{stage}_file", Upload(_FILES[stage], required=False, photographs=stage != "draft"))
+        if stage in _FILE_LABELS:
+            self.add(f"{stage}_file", Upload(_FILE_LABELS[stage], required=False, photographs=stage != "draft"))
         if stage == "committee":
             label = _("The plan book that the committee approved, if it was amended")
-            self.add(_AMENDED, Upload(label, required=False, photographs=False))
+            self.add(_AMENDED_BOOK_FIELD, Upload(label, required=False, photographs=False))
         if stage == "submission":
             number = Text(_("Letter number"), limit=MAX_NUMBER_LENGTH, required=False, one_of=True, group=group)
             self.add(f"{stage}_reference", number)
-        elif stage not in NEEDS_FILE:
+        elif stage not in STAGES_REQUIRING_FILE:
             label = _("Evidence, such as the number of an order or the title of a report")
             self.add(f"{stage}_reference", Text(label, limit=300, required=False, one_of=True, group=group))
 
@@ -94,7 +94,7 @@ def _describe(read: Reading, command: RecordEarlierWork) -> CommandDescription:
     facts = []
     for stage in command.stages:
         parts = (long_date(stage.done_on), stage.reference, stage.file.name if stage.file else "")
-        facts.append((str(_STAGES[stage.stage]), " · ".join(filter(None, parts))))
+        facts.append((str(_STAGE_LABELS[stage.stage]), " · ".join(filter(None, parts))))
     if command.amended_book is not None:
         facts.append((_("The plan book that the committee approved, if it was amended"), command.amended_book.name))
     if files := command.affected_files(read):

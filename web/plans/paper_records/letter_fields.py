@@ -12,17 +12,17 @@ from typing_extensions import override
 from werkzeug.datastructures import FileStorage
 
 from web.core.composition import current_or_new_reading
-from web.core.forms.page_forms import DateRange, years_away
+from web.core.forms.page_forms import DateRange, limit_years_from_today
 from web.core.http.uploads import largest_file
 from web.core.record_forms import FileField, Form, Upload
 from web.core.task_forms.date_limits import TODAY
 from web.core.text.formatting import long_date
 from workflows.core.files.kinds import SEALED_PDF
 from workflows.core.form_values import as_day, text
-from workflows.plans.paper_records.recording import DATE, NUMBER, Letter
+from workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD, Letter
 from workflows.plans.seals.verification import check_file
 
-RECENT_PAST: Final[DateRange] = {"earliest": years_away(-5), "latest": TODAY}
+RECENT_PAST: Final[DateRange] = {"earliest": limit_years_from_today(-5), "latest": TODAY}
 """The allowed range for the date on a paper document."""
 MAX_NUMBER_LENGTH: Final = 80
 MAX_COPIED_TEXT_LENGTH: Final = 20_000
@@ -54,12 +54,14 @@ def scan_field() -> Upload:
 
 def letter_values(letter: Letter) -> dict[str, object]:
     """Return the form values with which a recorded letter is submitted again."""
-    return {NUMBER: letter.number, DATE: letter.dated, "scan": letter.scan}
+    return {LETTER_NUMBER_FIELD: letter.number, LETTER_DATE_FIELD: letter.dated, "scan": letter.scan}
 
 
 def letter_from_form(form: Form) -> Letter:
     """Return the letter of a valid form."""
-    return Letter(text(form.bound.values, NUMBER), as_day(form.bound.values[DATE]), form.values["scan"])
+    return Letter(
+        text(form.bound.values, LETTER_NUMBER_FIELD), as_day(form.bound.values[LETTER_DATE_FIELD]), form.values["scan"]
+    )
 
 
 def letter_facts(letter: Letter) -> list[tuple[str, str]]:

@@ -16,7 +16,7 @@ from typing_extensions import override
 
 from engine import Task
 from web.core.composition import Reading, composition, directory, evaluate
-from web.core.forms.form_dates import days_of_task
+from web.core.forms.form_dates import task_reference_dates
 from web.core.forms.page_forms import date_field, schema, text_field
 from web.core.record_forms import FileField, Parameter
 from web.core.task_forms import BoundForm, TaskForm, told
@@ -40,7 +40,7 @@ from workflows.plans.documents.official_letters.facts import code_on_letters
 from workflows.plans.editions.lifecycle import get_document, get_edition
 from workflows.plans.handover.shown_content import ShownEdition, parse_shown_editions
 from workflows.plans.paper_records.errors import PaperIncomplete
-from workflows.plans.paper_records.recording import DATE, NUMBER
+from workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD
 from workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply, TaskLetter
 from workflows.plans.paper_records.wet_signatures import RecordSignature
 
@@ -66,9 +66,13 @@ class TaskLetterForm(ApprovalForm):
 
         Raises `PaperIncomplete` if the date is missing, which the task's own form may allow.
         """
-        if not self.bound.values.get(DATE):
-            raise PaperIncomplete(field=DATE)
-        answers = {key: value for key, value in self.bound.values.items() if key not in {NUMBER, DATE}}
+        if not self.bound.values.get(LETTER_DATE_FIELD):
+            raise PaperIncomplete(field=LETTER_DATE_FIELD)
+        answers = {
+            key: value
+            for key, value in self.bound.values.items()
+            if key not in {LETTER_NUMBER_FIELD, LETTER_DATE_FIELD}
+        }
         if self.kind is not RecordSignature:
             return self.kind(self.task.id, letter_from_form(self), answers)
         outcome = str(self.bound.outcome.value) if self.bound.outcome else None
@@ -77,7 +81,7 @@ class TaskLetterForm(ApprovalForm):
     @cached_property
     @override
     def files(self) -> list[FileField]:
-        return [TaskLetterForm.scan.file_field(DATE, self.initial.get("scan"))]
+        return [TaskLetterForm.scan.file_field(LETTER_DATE_FIELD, self.initial.get("scan"))]
 
     @override
     def _task_form(self, read: Reading) -> TaskForm:
@@ -91,7 +95,7 @@ class TaskLetterForm(ApprovalForm):
     def _decorate(self, bound: BoundForm) -> BoundForm:
         """Mark the letter's number and date as needed, even if the task's form makes them optional."""
         for control in bound.walk():
-            control.needed = control.needed or control.field.key.endswith((NUMBER, DATE))
+            control.needed = control.needed or control.field.key.endswith((LETTER_NUMBER_FIELD, LETTER_DATE_FIELD))
         return bound
 
 
@@ -127,8 +131,8 @@ def task_form(read: Reading, task: Task, kind: type[TaskLetter]) -> TaskForm:
         task_fields = rows(json.loads(read.deployments.form(task.definition_id, task.form_id)).get("components"))
     task_field_keys = set(_field_keys(task_fields))
     letter_fields = [
-        text_field(NUMBER, _("Letter number"), longest=MAX_NUMBER_LENGTH),
-        date_field(DATE, _("Date of the letter"), within=RECENT_PAST),
+        text_field(LETTER_NUMBER_FIELD, _("Letter number"), longest=MAX_NUMBER_LENGTH),
+        date_field(LETTER_DATE_FIELD, _("Date of the letter"), within=RECENT_PAST),
     ]
     return TaskForm(
         translated_form(
@@ -138,7 +142,7 @@ def task_form(read: Reading, task: Task, kind: type[TaskLetter]) -> TaskForm:
         today=bangkok_date(read.now),
         references=lambda reference: composition().panels.references(read, task, reference),
         widgets=lambda widget: composition().panels.widget(read, task, widget),
-        days=days_of_task(read, task),
+        days=task_reference_dates(read, task),
     )
 
 

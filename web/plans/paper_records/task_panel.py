@@ -21,16 +21,16 @@ from workflows.organization.approvals.models import RequestState
 from workflows.organization.approvals.queries import latest_request_about
 from workflows.organization.geography import NATION
 from workflows.organization.structure.installation_scope import served_unit_code
-from workflows.plans.editions.lifecycle import drafts_for, find_document
+from workflows.plans.editions.lifecycle import find_document, includes_planner_group
 from workflows.plans.models import Document
 from workflows.plans.paper_records import before_adoption
-from workflows.plans.paper_records.options import LETTER_TASKS, command_for
-from workflows.plans.paper_records.recording import subject_of
-from workflows.plans.paper_records.wet_signatures import RecordSignature, are_allowed
+from workflows.plans.paper_records.options import LETTER_TASKS, paper_command_for_task
+from workflows.plans.paper_records.recording import task_request_subject
+from workflows.plans.paper_records.wet_signatures import RecordSignature, wet_signatures_allowed
 from workflows.plans.rules.paper_source import RECORD_LETTER
 
 # The steps at which the link for work done before adoption is offered.
-_FIRST_TASKS: Final = frozenset({"decide_review", "work_plan", "close_gathering", "plan_meeting"})
+_EARLIER_WORK_STEPS: Final = frozenset({"decide_review", "work_plan", "close_gathering", "plan_meeting"})
 _CLOSE_COLLECTION_STEP: Final = "close_collection"
 
 
@@ -41,7 +41,11 @@ def install_panels(panels: Panels) -> None:
 
 def _contribute_link(read: Reading, task: Task) -> Contribution | None:
     """Return the link for an open task, or None if the user can record nothing from paper there."""
-    if task.ended_at is not None or task.element_id not in {*LETTER_TASKS, *_FIRST_TASKS, _CLOSE_COLLECTION_STEP}:
+    if task.ended_at is not None or task.element_id not in {
+        *LETTER_TASKS,
+        *_EARLIER_WORK_STEPS,
+        _CLOSE_COLLECTION_STEP,
+    }:
         return None
     document = find_document(read.session, task.business_key or "")
     if document is None or (link := _choose_link(read, task, document)) is None:
@@ -66,14 +70,14 @@ def _choose_link(read: Reading, task: Task, document: Document) -> tuple[str, st
     """Return the text and URL of the link, and the subject of its approval requests."""
     key = document.plan_key
     groups = current_user.actor.groups
-    kind = command_for(task, document, groups)
-    if kind is not None and (kind is not RecordSignature or are_allowed(read.session, document, read.now)):
-        return _("Record the letter"), plan_url("paper_records.record", key, task.id), subject_of(task.id)
-    if task.element_id in LETTER_TASKS or not drafts_for(groups, document.level, document.unit):
+    kind = paper_command_for_task(task, document, groups)
+    if kind is not None and (kind is not RecordSignature or wet_signatures_allowed(read.session, document, read.now)):
+        return _("Record the letter"), plan_url("paper_records.record", key, task.id), task_request_subject(task.id)
+    if task.element_id in LETTER_TASKS or not includes_planner_group(groups, document.level, document.unit):
         return None
     if task.element_id == _CLOSE_COLLECTION_STEP and not document.is_action_plan:
         return _("Record an agency's reply from paper"), plan_url("paper_records.index", key), ""
-    if served_unit_code(read.session) == NATION or not before_adoption.stages_ahead(read, document):
+    if served_unit_code(read.session) == NATION or not before_adoption.recordable_stages(read, document):
         return None
     title = _("Already done? Record the work done before adoption")
-    return title, plan_url("paper_records.earlier_work", key), before_adoption.subject_of(document)
+    return title, plan_url("paper_records.earlier_work", key), before_adoption.earlier_work_subject(document)

@@ -32,17 +32,17 @@ from workflows.organization.approvals.queries import may_read, waiting_request_a
 from workflows.organization.structure.installation_scope import adopted_on
 from workflows.participation.opinions import closing_orders
 from workflows.participation.opinions.comment_period import open_until
-from workflows.participation.opinions.early_closing import may_order, shorten_comment_period
+from workflows.participation.opinions.early_closing import may_order_early_closing, shorten_comment_period
 from workflows.participation.opinions.errors import WindowClosed
 from workflows.participation.opinions.process.closing import open_rounds
 from workflows.participation.opinions.rounds import get_round
-from workflows.plans.editions.lifecycle import drafts_for
+from workflows.plans.editions.lifecycle import includes_planner_group
 from workflows.plans.handover.shown_content import editions_shown_by_task, serialise_shown_editions
 from workflows.plans.models import Document
 from workflows.plans.paper_records import before_adoption, wet_signatures
 from workflows.plans.paper_records.errors import PlanMovedOn
-from workflows.plans.paper_records.options import command_for, recordable, records_of
-from workflows.plans.paper_records.recording import subject_of
+from workflows.plans.paper_records.options import list_paper_records, paper_command_for_task, recordable_tasks
+from workflows.plans.paper_records.recording import task_request_subject
 from workflows.plans.paper_records.task_letters import TaskLetter
 from workflows.plans.paper_records.wet_signatures import RecordSignature
 from workflows.plans.schedule.cycles import plan_key
@@ -57,13 +57,15 @@ def index(cycle: str, unit: str) -> str:
     with reading() as read:
         document = _readable_plan(read, cycle, unit)
         actor = current_user.actor
-        allowed = wet_signatures.are_allowed(read.session, document, read.now)
+        allowed = wet_signatures.wet_signatures_allowed(read.session, document, read.now)
         options = [
             (task_letter_form.format_task_title(read, task, kind), plan_url(".record", document.plan_key, task.id))
-            for task, kind in recordable(read, document, actor.groups)
+            for task, kind in recordable_tasks(read, document, actor.groups)
             if allowed or kind is not RecordSignature
         ]
-        if drafts_for(actor.groups, document.level, unit) and before_adoption.stages_ahead(read, document):
+        if includes_planner_group(actor.groups, document.level, unit) and before_adoption.recordable_stages(
+            read, document
+        ):
             options.insert(0, (_("Work done before adoption"), plan_url(".earlier_work", document.plan_key)))
         if allowed and wet_signatures.secretary_of(document) in actor.groups:
             rounds = (round_ for round_ in open_rounds(read.session, document.plan_key) if open_until(round_, read.now))
@@ -72,9 +74,9 @@ def index(cycle: str, unit: str) -> str:
             "paper_records/index.html",
             document=document,
             options=options,
-            records=records_of(read.session, document),
+            records=list_paper_records(read.session, document),
             allowed=allowed,
-            may_allow=wet_signatures.may_set(read, document, actor, allowed=not allowed),
+            may_allow=wet_signatures.may_set_wet_signature_consent(read, document, actor, allowed=not allowed),
         )
 
 
@@ -83,7 +85,9 @@ def index(cycle: str, unit: str) -> str:
 def allow_signatures(cycle: str, unit: str) -> ResponseReturnValue:
     """Let the signer allow or forbid wet signatures."""
     allowed = request.form.get("allowed") == "1"
-    transact(lambda uow: wet_signatures.allow(uow, _readable_plan(uow, cycle, unit), allowed=allowed))
+    transact(
+        lambda uow: wet_signatures.set_wet_signature_consent(uow, _readable_plan(uow, cycle, unit), allowed=allowed)
+    )
     flash(_("Signatures on paper are allowed.") if allowed else _("Signatures on paper are not allowed."), "done")
     return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
 
@@ -98,12 +102,12 @@ def record(cycle: str, unit: str, task_id: str) -> ResponseReturnValue:
         document = _readable_plan(read, cycle, unit)
         task = read.tasks.get(task_id)
         belongs_to_plan = task.business_key == document.plan_key
-        kind = command_for(task, document, current_user.actor.groups) if belongs_to_plan else None
+        kind = paper_command_for_task(task, document, current_user.actor.groups) if belongs_to_plan else None
         if not kind:
             abort(404)
         if request.method != "POST" and task.ended_at is not None:
             return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
-        if waiting := _redirect_to_pending_request(read, subject_of(task.id)):
+        if waiting := _redirect_to_pending_request(read, task_request_subject(task.id)):
             return waiting
         form: Form
         build_command: Callable[[], Command]
@@ -129,14 +133,14 @@ def earlier_work(cycle: str, unit: str) -> ResponseReturnValue:
     """Record the stages that were done before adoption."""
     with reading() as read:
         document = _readable_plan(read, cycle, unit)
-        if not drafts_for(current_user.actor.groups, document.level, unit):
+        if not includes_planner_group(current_user.actor.groups, document.level, unit):
             abort(403)
-        if waiting := _redirect_to_pending_request(read, before_adoption.subject_of(document)):
+        if waiting := _redirect_to_pending_request(read, before_adoption.earlier_work_subject(document)):
             return waiting
-        if not (stages := [stage.code for stage in before_adoption.stages_ahead(read, document)]):
+        if not (stages := [stage.code for stage in before_adoption.recordable_stages(read, document)]):
             raise PlanMovedOn
         form = earlier_work_form.EarlierWorkForm(read, stages)
-        edition_hash = before_adoption.present_hash(read, document)
+        edition_hash = before_adoption.latest_edition_hash(read, document)
         adopted = adopted_on(read.session, unit, read.now)
     build_command = partial(form.command, document.plan_key, edition_hash)
     return _submit_or_render_form(
@@ -151,13 +155,13 @@ def closing_order(cycle: str, unit: str, number: int) -> ResponseReturnValue:
     """Shorten a comment period: the signer gives the order, or the secretary records it from paper."""
     with reading() as read:
         document = _readable_plan(read, cycle, unit)
-        on_paper = not may_order(read, document, current_user.actor)
+        on_paper = not may_order_early_closing(read, document, current_user.actor)
         if on_paper and wet_signatures.secretary_of(document) not in current_user.actor.groups:
             abort(403)
         round_ = get_round(read.session, f"{document.plan_key}/{number}")
         if request.method != "POST" and open_until(round_, read.now) is None:
             raise WindowClosed
-        if on_paper and (waiting := _redirect_to_pending_request(read, closing_orders.subject_of(round_))):
+        if on_paper and (waiting := _redirect_to_pending_request(read, closing_orders.closing_order_subject(round_))):
             return waiting
         form = closing_order_form.ClosingOrderForm(read, on_paper=on_paper)
         key = round_.key

@@ -13,8 +13,8 @@ from workflows.plans.access.edition_access import (
     AGENCY_DATA_READERS,
     READERS_BY_STAGE,
     Reader,
+    classify_reader,
     load_plan_milestones,
-    reader_of,
 )
 from workflows.plans.content.live.task_answers import SWOT
 from workflows.plans.models import Document
@@ -35,7 +35,7 @@ class AnalysisResults:
 def read_analysis_results(read: Reading, document: Document, page: PlanPage) -> AnalysisResults | None:
     """Return the results from the audit log, or None if the user may not read the plan-level files."""
     # What the user may read depends on the position in which they work (`capacity`).
-    reader = reader_of(current_user.actor.capacity, document)
+    reader = classify_reader(current_user.actor.capacity, document)
     instance_id = page.summary.instance_id
     if instance_id is None or not (
         reader is Reader.OWN or reader in READERS_BY_STAGE[load_plan_milestones(read.session, document).stage_of_plan()]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from workflows.plans.queries import PlanPage
-from workflows.plans.states import NAMING_PEOPLE, EditionState, FileRole, StepState
+from workflows.plans.states import PERSONAL_DATA_FILE_ROLES, EditionState, FileRole, StepState
 
 _FILE_ROLE_BY_STEP: Final = {
     "survey": FileRole.SURVEY,
@@ -39,4 +39,4 @@ def default_file_role(page: PlanPage, step: str) -> FileRole:
     was_meeting_held = any(round_.held_on for round_ in page.rounds)
     missing = (role for role in FileRole if role in draft.missing)
     # Files that list people can exist only after the consultation meeting.
-    return next((role for role in missing if was_meeting_held or role not in NAMING_PEOPLE), FileRole.PLAN)
+    return next((role for role in missing if was_meeting_held or role not in PERSONAL_DATA_FILE_ROLES), FileRole.PLAN)

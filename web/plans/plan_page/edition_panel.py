@@ -16,13 +16,13 @@ from engine import Task
 from workflows.organization.bodies import SIGNERS, DecisionBody, DecisionOutcome
 from workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
 from workflows.plans.consultation.unamended_drafts import editions_with_same_draft
-from workflows.plans.editions.required_files import COMMITTEE, DECIDING, SIGNING
+from workflows.plans.editions.required_files import COMMITTEE_STEP, SIGN_SUBMISSION_STEP, UNIT_DECISION_STEPS
 from workflows.plans.queries import PlanPage
 from workflows.plans.queries.notice_period import MeetingNotice
 from workflows.plans.queries.registers import DecisionView, EditionView, SendingView, latest_valid_decision
 from workflows.plans.queries.rounds import ConsultationView
-from workflows.plans.rules.steps import CORRECTING
-from workflows.plans.states import NATIONAL, DecisionSubject, Sector, uninvited
+from workflows.plans.rules.steps import CORRECT_PLAN_STEP
+from workflows.plans.states import NATIONAL_BODIES, DecisionSubject, Sector, uninvited
 
 _COMMITTEES: Final = frozenset({DecisionBody.PROVINCE_COMMITTEE, DecisionBody.CLUSTER_COMMITTEE})
 
@@ -33,26 +33,26 @@ class EditionPanel:
 
     number: int
     edition: EditionView | None  # None if the user may not read the edition.
-    others: tuple[EditionView, ...]
-    explained: tuple[SendingView, ...]
+    other_editions: tuple[EditionView, ...]
+    explained_submissions: tuple[SendingView, ...]
     """The submissions that explain why files were missing, or why the committee's edition was replaced."""
     resolution: DecisionView | None
     """The committee's last resolution, if it is on another edition or was bypassed by skipping the committee."""
-    passed_over: DecisionView | None
+    committee_skip: DecisionView | None
     """The record that the committee was skipped, on this edition or on the last one that reached it."""
-    unchanged: SendingView | None
+    unchanged_submission: SendingView | None
     """The submission that brought identical files to a custom step again."""
-    unamended: int
+    unapplied_opinion_count: int
     """The number of opinions accepted in consultations on the same draft that this edition still has."""
-    unheard: dict[int, list[Sector]]
+    unconsulted_sectors: dict[int, list[Sector]]
     """The sectors that were not consulted, by round. Only the signer of the submission sees them."""
-    unsigned: DecisionView | None
+    signature_skip: DecisionView | None
     """The record that the edition's signature was skipped."""
     correction_request: tuple[str, dt.date] | None
     """The body that returned the plan, and the deadline for the corrections."""
     signed_at: dt.datetime | None
     ended_at: dt.datetime | None
-    has_gone_on: bool
+    has_later_decision: bool
     """Whether a decision was made on the edition after the task ended."""
 
 
@@ -75,7 +75,7 @@ def build_edition_panel(page: PlanPage, task: Task, number: int) -> EditionPanel
         if decision.body in SIGNERS and decision.edition == number and decision.outcome != DecisionOutcome.RETURN
     ]
     # The edition is being signed for submission, or the task belongs to a process outside the plan.
-    leaves_the_unit = task.element_id == SIGNING or task.business_key != page.summary.plan_key
+    leaves_the_unit = task.element_id == SIGN_SUBMISSION_STEP or task.business_key != page.summary.plan_key
     edition = next((candidate for candidate in page.editions if candidate.number == number), None)
     latest_resolution = last_unskipped_resolution(decisions) if leaves_the_unit else None
     committee_skip = _latest_committee_skip(decisions, number) if leaves_the_unit else None
@@ -90,25 +90,29 @@ def build_edition_panel(page: PlanPage, task: Task, number: int) -> EditionPanel
         for sending in _sendings_of_last_pass(sendings)
         if sending.missing or (sending.reason and resolution is not None)
     ]
-    if task.element_id == SIGNING and ended_at is None and edition is not None and not edition.missing:
-        explained = [sending for sending in explained if sending.element_id != COMMITTEE]
+    if task.element_id == SIGN_SUBMISSION_STEP and ended_at is None and edition is not None and not edition.missing:
+        explained = [sending for sending in explained if sending.element_id != COMMITTEE_STEP]
     signed = latest_valid_decision([decision for decision in decisions if decision.edition == number], SIGNERS)
-    is_unsigned = signed is not None and signed.outcome == DecisionOutcome.SKIPPED and task.element_id != SIGNING
+    is_unsigned = (
+        signed is not None and signed.outcome == DecisionOutcome.SKIPPED and task.element_id != SIGN_SUBMISSION_STEP
+    )
     return EditionPanel(
         number=number,
         edition=edition,
-        others=tuple(other_edition for other_edition in page.editions if other_edition.number != number),
-        explained=tuple(explained) if edition is not None else (),
+        other_editions=tuple(other_edition for other_edition in page.editions if other_edition.number != number),
+        explained_submissions=tuple(explained) if edition is not None else (),
         resolution=resolution,
-        passed_over=committee_skip,
-        unchanged=_unchanged_sending(page, task) if edition is not None else None,
-        unamended=_count_unapplied_opinions(page, task, number),
-        unheard=unheard_sectors(page.consultations, number) if task.element_id == SIGNING else {},
-        unsigned=signed if is_unsigned and leaves_the_unit else None,
+        committee_skip=committee_skip,
+        unchanged_submission=_unchanged_sending(page, task) if edition is not None else None,
+        unapplied_opinion_count=_count_unapplied_opinions(page, task, number),
+        unconsulted_sectors=find_unconsulted_sectors(page.consultations, number)
+        if task.element_id == SIGN_SUBMISSION_STEP
+        else {},
+        signature_skip=signed if is_unsigned and leaves_the_unit else None,
         correction_request=_returning_body_and_deadline(page, task, decisions),
         signed_at=signatures[-1] if signatures else None,
         ended_at=ended_at,
-        has_gone_on=ended_at is not None
+        has_later_decision=ended_at is not None
         and any(decision.edition == number and decision.at > ended_at for decision in page.decisions),
     )
 
@@ -129,7 +133,7 @@ def short_notices(consultations: Sequence[ConsultationView], number: int) -> lis
     ]
 
 
-def unheard_sectors(consultations: Sequence[ConsultationView], number: int) -> dict[int, list[Sector]]:
+def find_unconsulted_sectors(consultations: Sequence[ConsultationView], number: int) -> dict[int, list[Sector]]:
     """Return the sectors that were neither invited nor present, for each round up to an edition."""
     rounds = (
         consultation for consultation in consultations if (consultation.edition or 0) <= number and consultation.sectors
@@ -214,14 +218,14 @@ def _returning_body_and_deadline(
     The result is None except for open tasks of the plan's own unit.
     """
     last_decision = (
-        latest_valid_decision(decisions, NATIONAL)
+        latest_valid_decision(decisions, NATIONAL_BODIES)
         if task.business_key == page.summary.plan_key and not task.ended_at
         else None
     )
     if last_decision is None or last_decision.outcome != DecisionOutcome.RETURN:
         return None
     due_dates = (
-        step.due for step in page.steps if step.element_id == CORRECTING and step.opened_at >= last_decision.at
+        step.due for step in page.steps if step.element_id == CORRECT_PLAN_STEP and step.opened_at >= last_decision.at
     )
     deadline = next(filter(None, due_dates), last_decision.fix_by)
     return (last_decision.body, deadline) if deadline else None
@@ -232,7 +236,7 @@ def _unchanged_sending(page: PlanPage, task: Task) -> SendingView | None:
 
     The steps of deciding bodies are excluded because they have their own dossier.
     """
-    if task.element_id in DECIDING or task.business_key != page.summary.plan_key:
+    if task.element_id in UNIT_DECISION_STEPS or task.business_key != page.summary.plan_key:
         return None
     step_visits = (
         step for step in page.steps if (step.process_id, step.element_id) == (task.process_id, task.element_id)
@@ -242,7 +246,11 @@ def _unchanged_sending(page: PlanPage, task: Task) -> SendingView | None:
         for step in step_visits
         if step.task_id != task.id and step.done_at and step.done_at <= task.created_at
     ]
-    sendings = [sending for sending in page.sendings if sending.element_id != SIGNING and sending.at <= task.created_at]
+    sendings = [
+        sending
+        for sending in page.sendings
+        if sending.element_id != SIGN_SUBMISSION_STEP and sending.at <= task.created_at
+    ]
     sendings = _sendings_by_planners(sendings)
     if not earlier_completions or not sendings[1:] or sendings[-1].at < earlier_completions[-1]:
         return None
@@ -293,5 +301,5 @@ def _sendings_by_planners(sendings: list[SendingView]) -> list[SendingView]:
 
     Those at the committee step are kept if there are no others, because only its committee submits an action plan.
     """
-    unsigned = [sending for sending in sendings if sending.element_id != SIGNING]
-    return [sending for sending in unsigned if sending.element_id != COMMITTEE] or unsigned
+    unsigned = [sending for sending in sendings if sending.element_id != SIGN_SUBMISSION_STEP]
+    return [sending for sending in unsigned if sending.element_id != COMMITTEE_STEP] or unsigned

@@ -30,7 +30,7 @@ def safe_date_of(read: Reading, task: Task) -> SafeDate | None:
     return task_safe_dates(read, [open_task], {int(task.instance_id): task.variables}).get(task.id)
 
 
-def outlook_values(read: Reading, document: Document, *, is_kept: bool, with_pace: bool) -> dict[str, object]:
+def forecast_template_values(read: Reading, document: Document, *, is_kept: bool, with_pace: bool) -> dict[str, object]:
     """Return the forecast's template values. A plan that is kept unchanged has no forecast."""
     days_off = read_calendar(read.session, areas_or_nation(document.unit)).non_working_days
     dates = plan_safe_dates(read, document.plan_key)

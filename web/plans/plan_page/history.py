@@ -17,10 +17,10 @@ from web.core.text import labels
 from web.core.text.formatting import long_date, short_date
 from web.core.text.translated_names import translated
 from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.editions.required_files import SIGNINGS
+from workflows.plans.editions.required_files import SIGNING_STEP_IDS
 from workflows.plans.queries import DueView, LeftOutView, PlanPage, PlanSubmission, StepView
 from workflows.plans.queries.registers import SendingView
-from workflows.plans.queries.rejection_answers import ANSWERS
+from workflows.plans.queries.rejection_answers import ANSWER_STEP_IDS
 from workflows.plans.queries.review.circulars import Circular
 from workflows.plans.queries.review.custom_step_results import CustomStepResult
 from workflows.plans.states import DecisionSubject, StepState
@@ -38,18 +38,18 @@ class PlanEvent:
     capacity: str = ""
     on_behalf_of: str = ""  # The colleague for whom the actor was substituting.
     outcome: str = ""
-    word: str = ""  # The label of the outcome, if a body chose it.
+    outcome_label: str = ""  # The label of the outcome, if a body chose it.
     remarks: Sequence[str] = ()
     correction: str = ""  # The reason why this record replaces an earlier version.
     is_replaced: bool = False
     comment: str = ""
     edition: int | None = None
     hash: str = ""
-    missing: str = ""  # The names of the required files that a submission lacked.
+    missing_file_names: str = ""  # The names of the required files that a submission lacked.
     late_days: int = 0
     arrived_overdue: bool = False  # If true, `late_days` counts from the task's arrival.
     skipped_step: LeftOutView | None = None  # Set if the step was skipped, so that nobody decided.
-    weighty: bool = False  # True for a major event: a decision, submission or publication.
+    is_major: bool = False  # True for a major event: a decision, submission or publication.
     paper_id: int | None = None  # Set for a paper record, which `actor` entered at the time `at`.
 
     @property
@@ -58,7 +58,9 @@ class PlanEvent:
 
         It is empty for events that are shown separately, such as decisions, comments and submissions.
         """
-        is_distinct = self.weighty or self.outcome or self.comment or self.edition or self.on_behalf_of or self.paper_id
+        is_distinct = (
+            self.is_major or self.outcome or self.comment or self.edition or self.on_behalf_of or self.paper_id
+        )
         return "" if is_distinct else self.text
 
 
@@ -105,7 +107,7 @@ def events_between_decisions(
     page: PlanPage, circulars: Sequence[Circular], answers: Mapping[str, tuple[str, str]]
 ) -> list[PlanEvent]:
     """Return the unit's answers to rejections and postponements, and the circulars, oldest first."""
-    answering = [step for step in page.steps if step.element_id in ANSWERS]
+    answering = [step for step in page.steps if step.element_id in ANSWER_STEP_IDS]
     return sorted(
         [*_completed_step_events(page, answering, answers), *_circular_events(page, circulars)],
         key=lambda event: event.at,
@@ -132,7 +134,7 @@ def _decision_events(page: PlanPage) -> Iterator[PlanEvent]:
             actor=decision.actor,
             capacity=decision.capacity,
             outcome=decision.outcome,
-            word=labels.decision_word(decision),
+            outcome_label=labels.decision_word(decision),
             remarks=decision.remarks,
             correction=decision.correction,
             is_replaced=decision.is_replaced,
@@ -141,7 +143,7 @@ def _decision_events(page: PlanPage) -> Iterator[PlanEvent]:
             hash=decision.hash or "",
             skipped_step=decision.left_out,
             paper_id=decision.paper_id,
-            weighty=True,
+            is_major=True,
         )
 
 
@@ -153,7 +155,7 @@ def _circular_events(page: PlanPage, circulars: Iterable[Circular]) -> Iterator[
         if circular.outcome == DecisionOutcome.SKIPPED:
             text = _("Circular %(number)s was sent without a resolution of cabinet", number=circular.number)
         yield PlanEvent(
-            at=circular.at, icon="send", text=str(text), actor=circular.actor, capacity=circular.capacity, weighty=True
+            at=circular.at, icon="send", text=str(text), actor=circular.actor, capacity=circular.capacity, is_major=True
         )
 
 
@@ -171,7 +173,7 @@ def _cluster_input_events(page: PlanPage) -> Iterator[PlanEvent]:
         text = _("The intake was closed with the input of all provinces")
         if missing_names:
             text = _("The intake was closed without the input of %(names)s", names=", ".join(missing_names))
-        yield PlanEvent(at=page.inputs_closed_at, icon="check-lg", text=str(text), weighty=True)
+        yield PlanEvent(at=page.inputs_closed_at, icon="check-lg", text=str(text), is_major=True)
     for member in page.inputs:
         if member.received_at is not None:
             text = _("Input received from %(name)s province", name=translated(member.name))
@@ -198,7 +200,7 @@ def _skipped_step_events(page: PlanPage) -> Iterator[PlanEvent]:
                 outcome=DecisionOutcome.SKIPPED,
                 comment=skip.reason,
                 skipped_step=skip,
-                weighty=True,
+                is_major=True,
             )
 
 
@@ -231,11 +233,11 @@ def _completed_step_events(
             outcome="" if step.outcome in {None, DecisionOutcome.SIGN} else str(step.outcome),
             late_days=step.working_days_late,
             arrived_overdue=step.came_late,
-            word=outcome_label,
+            outcome_label=outcome_label,
             comment=sending.reason if sending is not None else reason,
             edition=sending.edition if sending is not None else None,
             hash=sending.hash if sending is not None else "",
-            missing=_missing_file_names(page, sending),
+            missing_file_names=_missing_file_names(page, sending),
             paper_id=step.paper_id if step.actor else None,
         )
         yield _with_custom_step_result(event, checks_by_task[step.task_id]) if step.task_id in checks_by_task else event
@@ -243,10 +245,12 @@ def _completed_step_events(
 
 def _with_custom_step_result(event: PlanEvent, check: CustomStepResult) -> PlanEvent:
     """Add a custom step's result and edition to its event. With an outcome, it is shown like a decision."""
-    event_with_result = replace(event, word=check.word, comment=check.comment, edition=check.edition, hash=check.hash)
+    event_with_result = replace(
+        event, outcome_label=check.word, comment=check.comment, edition=check.edition, hash=check.hash
+    )
     if check.is_return:
-        return replace(event_with_result, icon="exclamation-triangle", outcome=DecisionOutcome.RETURN, weighty=True)
-    return replace(event_with_result, weighty=bool(check.outcome))
+        return replace(event_with_result, icon="exclamation-triangle", outcome=DecisionOutcome.RETURN, is_major=True)
+    return replace(event_with_result, is_major=bool(check.outcome))
 
 
 def _repair_events(page: PlanPage) -> Iterator[PlanEvent]:
@@ -290,12 +294,17 @@ def _submission_events(page: PlanPage, submissions: Sequence[PlanSubmission]) ->
             (
                 step.paper_id
                 for step in reversed(page.steps)
-                if step.element_id in SIGNINGS and step.done_at == submission.at
+                if step.element_id in SIGNING_STEP_IDS and step.done_at == submission.at
             ),
             None,
         )
         yield PlanEvent(
-            at=submission.at, icon="send", text=str(text), missing=missing_names, weighty=True, paper_id=paper_id
+            at=submission.at,
+            icon="send",
+            text=str(text),
+            missing_file_names=missing_names,
+            is_major=True,
+            paper_id=paper_id,
         )
 
 

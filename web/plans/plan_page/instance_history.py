@@ -21,17 +21,17 @@ from web.core.text.translated_names import translated
 from web.plans.plan_page.history import PlanEvent
 from workflows.core.form_values import rows, text
 from workflows.plans.access.edition_access import SPEAKER_NAME_READERS, Reader, may_read_file
-from workflows.plans.access.withheld_files import withholdings_of
-from workflows.plans.editions.required_files import OPINING
+from workflows.plans.access.withheld_files import list_withholdings
+from workflows.plans.editions.required_files import GIVE_OPINION_STEP
 from workflows.plans.models import Document, Withholding
 from workflows.plans.queries import PlanPage
 from workflows.plans.signing.document_evidence import PLAN_FILES_CHANGED, SUPERSEDED_BY
 
-DONE: Final = "task_completed"
+TASK_COMPLETED: Final = "task_completed"
 REOPENED: Final = "task_reopened"
 
 MIGRATED: Final = "instance_migrated"
-UNDONE: Final = "migration_undone"
+MIGRATION_UNDONE: Final = "migration_undone"
 CANCELLED: Final = "task_cancelled"
 
 
@@ -43,14 +43,14 @@ def read_instance_events(read: Reading, document: Document, page: PlanPage, read
     stored_ids = (page.summary.instance_id, *(round_.instance_id for round_ in page.rounds))
     instance_ids = {str(instance_id) for instance_id in stored_ids if instance_id}
     affected_ids = sorted(read.history.latest_of(instance_ids, kinds=(REOPENED, PLAN_FILES_CHANGED, MIGRATED)))
-    kinds = (DONE, REOPENED, PLAN_FILES_CHANGED, MIGRATED, UNDONE, CANCELLED)
+    kinds = (TASK_COMPLETED, REOPENED, PLAN_FILES_CHANGED, MIGRATED, MIGRATION_UNDONE, CANCELLED)
     entries = [entry for instance_id in affected_ids for entry in iter_history_entries(read, instance_id, kinds)]
-    withholdings = withholdings_of(read.session, document)
+    withholdings = list_withholdings(read.session, document)
     latest_by_file = {withholding.sha256: withholding for withholding in reversed(withholdings)}
     withheld = {sha256 for sha256, withholding in latest_by_file.items() if withholding.withholds}
     file_events = file_change_events(entries, reader, withheld) if page.files or reader is Reader.OWN else []
     if reader not in SPEAKER_NAME_READERS:  # The entries of opinion tasks would reveal who gave an opinion.
-        entries = [entry for entry in entries if entry.element_id != OPINING[1]]
+        entries = [entry for entry in entries if entry.element_id != GIVE_OPINION_STEP[1]]
     step_names = {step.task_id: translated(step.name) for step in page.steps}
     step_events = reopened_task_events(entries, step_names)
     if reader is not Reader.PARTNER:
@@ -74,7 +74,7 @@ def _withholding_events(withholdings: Iterable[Withholding], page: PlanPage) -> 
             actor=withholding.actor,
             capacity=withholding.capacity,
             comment=withholding.reason,
-            weighty=True,
+            is_major=True,
         )
         for withholding in withholdings
         if withholding.sha256 in visible_hashes
@@ -91,7 +91,7 @@ def file_change_events(entries: Iterable[HistoryEntry], reader: Reader, withheld
             actor=entry.actor,
             capacity=entry.capacity,
             remarks=files,
-            weighty=True,
+            is_major=True,
         )
         for entry in entries
         if entry.kind == PLAN_FILES_CHANGED
@@ -137,10 +137,10 @@ def migration_events(entries: Sequence[HistoryEntry], step_names: Mapping[str, s
                     if task in step_names
                 ),
             ],
-            weighty=True,
+            is_major=True,
         )
         for index, entry in enumerate(entries)
-        if entry.kind in (MIGRATED, UNDONE)
+        if entry.kind in (MIGRATED, MIGRATION_UNDONE)
     ][::-1]
 
 
@@ -164,7 +164,7 @@ def _reopenings_oldest_first(entries: Iterable[HistoryEntry], step_names: Mappin
     completions: dict[str, HistoryEntry] = {}
     for entry in entries:
         task_id = text(entry.details, "task")
-        if entry.kind == DONE:
+        if entry.kind == TASK_COMPLETED:
             completions[task_id] = entry
         elif (
             entry.kind == REOPENED
@@ -185,5 +185,5 @@ def _reopenings_oldest_first(entries: Iterable[HistoryEntry], step_names: Mappin
                 actor=entry.actor,
                 capacity=entry.capacity,
                 comment=text(entry.details, "reason"),
-                weighty=True,
+                is_major=True,
             )

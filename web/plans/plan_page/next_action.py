@@ -19,7 +19,7 @@ from workflows.organization.approvals.queries import latest_request_about
 from workflows.plans.models import Document
 from workflows.plans.paper_records.dispatch import signature_to_dispatch
 from workflows.plans.paper_records.options import LETTER_TASKS
-from workflows.plans.paper_records.recording import subject_of
+from workflows.plans.paper_records.recording import task_request_subject
 from workflows.plans.queries import PlanPage, StepView
 from workflows.plans.rules.paper_source import RECORD_LETTER
 
@@ -45,7 +45,7 @@ def next_action(read: Reading, document: Document, page: PlanPage, wait: Wait) -
     step = next((step for step in page.waiting if step.task_id == wait.deadline_task_id), None)
     if step is None or step.element_id not in LETTER_TASKS:
         return MEETING_ACTION.get()(read, document, page, step)
-    record = latest_request_about(read.session, subject_of(step.task_id))
+    record = latest_request_about(read.session, task_request_subject(step.task_id))
     if record is not None and record.state == RequestState.WAITING:
         text = _("The letter is recorded. The plan continues once a second person has confirmed the record.")
         return NextAction(_("Confirm the recorded letter"), text)

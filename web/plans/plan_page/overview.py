@@ -16,12 +16,12 @@ from web.core.composition import current_access
 from workflows.data.permissions import DataAccess
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.content.baselines.catalogue import catalogues_for
-from workflows.plans.content.baselines.trends import trends_of
+from workflows.plans.content.baselines.trends import build_trend_charts
 from workflows.plans.content.overview import find_overview
 from workflows.plans.documents.annual_editions import AnnualDocument
 from workflows.plans.documents.forms import BookFormat
 from workflows.plans.editions.generated_minutes import CommitteeMeeting, committee_meetings
-from workflows.plans.editions.required_files import INVITING, SIGNINGS
+from workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGNING_STEP_IDS
 from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.models import Document
 from workflows.plans.paper_records.wet_signatures import secretary_of
@@ -53,7 +53,7 @@ def edition_values(
         "shown_edition": edition,
         "content_file": content,
         "overview": overview,
-        "trends": trends_of(session, indicators, list(readable)),
+        "trends": build_trend_charts(session, indicators, list(readable)),
         "book_url": _book_url(document, edition) if edition else "",
     }
 
@@ -74,9 +74,9 @@ def unnumbered_letters(page: PlanPage) -> Iterator[StepView]:
         if step.outcome == DecisionOutcome.SKIPPED
         or (step.state == StepState.DONE and step.outcome != DecisionOutcome.RETURN)
     }
-    unnumbered_step_ids = [] if page.submission_number or page.announced_on else list(SIGNINGS)
+    unnumbered_step_ids = [] if page.submission_number or page.announced_on else list(SIGNING_STEP_IDS)
     if any(round_.meeting_date and not (round_.letter_number or round_.held_on) for round_ in page.rounds[-1:]):
-        unnumbered_step_ids.append(INVITING)
+        unnumbered_step_ids.append(SIGN_INVITATION_STEP)
     for element_id in unnumbered_step_ids:
         step = signed.get(element_id)
         if step is not None and step.paper_id is None and step.outcome != DecisionOutcome.SKIPPED:

@@ -18,8 +18,8 @@ from sqlalchemy.orm import Session
 
 from engine import Task, TaskFilter
 from web.core.composition import Reading, composition, directory
-from web.core.display.acting_orders import substitutions
-from web.core.display.signers import signature_of
+from web.core.display.acting_orders import substitution_notes
+from web.core.display.signers import build_signature_block
 from web.core.display.stages import STAGE_LABELS
 from web.core.http.uploads import UploadOptions, UploadProblem
 from web.core.permissions.partner_masking import hides_opinion_author, mask_for_partner
@@ -30,7 +30,7 @@ from web.core.users.former_names import HistoricalNames
 from web.plans.plan_page.analysis_results import read_analysis_results
 from web.plans.plan_page.default_file_kind import default_file_role
 from web.plans.plan_page.edition_panel import sendings_with_missing_files, was_signature_skipped
-from web.plans.plan_page.forecast import outlook_values
+from web.plans.plan_page.forecast import forecast_template_values
 from web.plans.plan_page.history import build_plan_history
 from web.plans.plan_page.incidents import stuck_notice
 from web.plans.plan_page.instance_history import read_instance_events
@@ -49,7 +49,7 @@ from web.plans.plan_page.status import (
     waits_of,
 )
 from web.plans.plan_page.submitted_edition import UnsentDraftNotice, unsent_draft_notice
-from web.plans.plan_page.tabs import PlanPagePart, parts_of
+from web.plans.plan_page.tabs import PlanPagePart, plan_page_parts
 from web.plans.plan_page.vacant_positions import build_vacancy_notice
 from web.processes.tasks.assignees import describe_awaited_position, describe_candidate_positions, prefetch_positions
 from workflows.core.calendar import day_of
@@ -58,14 +58,14 @@ from workflows.core.form_values import number
 from workflows.core.lazy_property import lazy_property
 from workflows.organization.authority import is_head_of
 from workflows.organization.roles import split_group
-from workflows.plans.access.edition_access import Reader, reader_of
+from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.access.visibility import sees_document
 from workflows.plans.data_requests.agency_files import list_sent_files
 from workflows.plans.documents.official_letters.facts import printed_number
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.editions.lifecycle import drafts_for, get_document
-from workflows.plans.editions.required_files import DECIDING, RESOLVING
-from workflows.plans.editions.resubmission import is_answering
+from workflows.plans.editions.lifecycle import get_document, includes_planner_group
+from workflows.plans.editions.required_files import ACTION_PLAN_RESOLUTION_STEP, UNIT_DECISION_STEPS
+from workflows.plans.editions.resubmission import is_answering_national_decision
 from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.handover.file_copies import edition_in_force
@@ -90,7 +90,7 @@ from workflows.plans.states import (
 )
 from workflows.plans.tracking.main_line import side_task_ids
 
-ALL = "all"
+ALL_PARTS_TAB = "all"
 """The tab that shows every part one below the other, for printing."""
 
 CONTENT_TABS = ("chapters", "projects")
@@ -141,7 +141,7 @@ class PlanView:
         self.may_draft = may_draft(user, document)
         self.may_see_readers = may_see_readers(user, document)
         # Whether the user belongs to the unit that writes the plan.
-        self.is_own = reader_of(capacity, document) is Reader.OWN
+        self.is_own = classify_reader(capacity, document) is Reader.OWN
         self.reads_working_copy = self.is_own and not hides_drafts
         self.is_closed = document.state in FINAL_STATES
         self.title_of = cache(partial(people.group_title, session))
@@ -167,7 +167,7 @@ class PlanView:
         return _read_waits(self._read, self._user, self._document, self.page)
 
     @lazy_property
-    def sentence(self) -> str:
+    def status_sentence(self) -> str:
         """The sentence that describes the plan's status."""
         return describe_plan_status(self.page, self.waits, now=self.now)
 
@@ -180,7 +180,7 @@ class PlanView:
     @lazy_property
     def parts(self) -> list[PlanPagePart]:
         """The parts of the page that have their own URL."""
-        return parts_of(self.page, len(self.waits))
+        return plan_page_parts(self.page, len(self.waits))
 
     @lazy_property
     def hides_editions(self) -> bool:
@@ -215,17 +215,17 @@ class PlanView:
     @lazy_property
     def is_answering(self) -> bool:
         """Whether the planners are answering a body that will then review the same edition again."""
-        return self.may_draft and is_answering(self._read.session, self._document)
+        return self.may_draft and is_answering_national_decision(self._read.session, self._document)
 
-    def sent_without(self, edition: int) -> list[SendingView]:
+    def submissions_missing_files(self, edition: int) -> list[SendingView]:
         """Return the submissions of an edition that lacked required files, with their reasons."""
         return sendings_with_missing_files(self.page.sendings, edition)
 
-    def unsigned_without(self, edition: EditionView) -> tuple[FileRole, ...]:
+    def missing_files_if_unsigned(self, edition: EditionView) -> tuple[FileRole, ...]:
         """Return the required files that an edition lacks, if its signature was skipped."""
         return edition.missing if was_signature_skipped(self.page.decisions, edition.number) else ()
 
-    def usual_upload(self, step: str = "") -> UploadOptions:
+    def default_upload_options(self, step: str = "") -> UploadOptions:
         """Return the defaults of the upload form, for a step's task page or for the plan's page."""
         return UploadOptions(
             FileRole.ATTACHMENT if self.is_answering else default_file_role(self.page, step), step=step
@@ -259,7 +259,7 @@ class PlanView:
 
     @property
     def other_waits(self) -> list[Wait]:
-        """The pending steps that `sentence` does not name."""
+        """The pending steps that `status_sentence` does not name."""
         return [wait for wait in self.waits if wait not in headline_waits(self.waits)]
 
     @property
@@ -271,7 +271,7 @@ class PlanView:
         )
 
     @property
-    def takes_data(self) -> bool:
+    def accepts_agency_data(self) -> bool:
         """Whether an office that was asked for data can still send it."""
         return any(step.element_id == "return_data" and step.state == StepState.OPEN for step in self.page.steps)
 
@@ -291,7 +291,7 @@ class PlanView:
         return self.is_closed or self.page.summary.state in (DocumentState.SUBMITTED, DocumentState.APPROVED)
 
     @property
-    def sent_first(self) -> list[EditionView]:
+    def editions_submitted_first(self) -> list[EditionView]:
         """The editions to choose from. After the plan is submitted or closed, an unsent draft comes last."""
         return sorted(
             self.page.editions, key=lambda edition: self.is_past_drafting and edition.state == EditionState.DRAFT
@@ -299,11 +299,11 @@ class PlanView:
 
     @property
     def listed_editions(self) -> Sequence[EditionView]:
-        """The editions, newest first. Users who cannot edit the plan get the order of `sent_first`."""
-        return self.sent_first if self.is_closed or not self.may_draft else self.page.editions
+        """The editions, newest first. Users who cannot edit the plan get the order of `editions_submitted_first`."""
+        return self.editions_submitted_first if self.is_closed or not self.may_draft else self.page.editions
 
     @property
-    def at_the_centre(self) -> UnsentDraftNotice | None:
+    def unsent_draft_warning(self) -> UnsentDraftNotice | None:
         """The notice for planners who have started a new draft after the submission."""
         return unsent_draft_notice(self.page) if self.may_draft else None
 
@@ -371,7 +371,7 @@ def _open_tasks(_session: Session, read: Reading, plan_key: str) -> list[Task]:
 
 def may_draft(user: SignedIn, document: Document) -> bool:
     """Return whether the user may manage a plan's files and answer its remarks."""
-    return drafts_for(user.actor.groups, document.level, document.unit)
+    return includes_planner_group(user.actor.groups, document.level, document.unit)
 
 
 def are_drafts_hidden_from(user: SignedIn, document: Document) -> bool:
@@ -382,13 +382,13 @@ def are_drafts_hidden_from(user: SignedIn, document: Document) -> bool:
 
 def may_see_readers(user: SignedIn, document: Document) -> bool:
     """Return whether the user may see who has read the files of a plan."""
-    is_watcher = reader_of(user.actor.capacity, document) is Reader.WATCHER
+    is_watcher = classify_reader(user.actor.capacity, document) is Reader.WATCHER
     return may_draft(user, document) or is_watcher or is_head_of(user.actor.groups, document.unit)
 
 
 def sender_positions(read: Reading, sending: SendingView) -> str:
     """Return the titles of the positions in which a person submitted an edition."""
-    return " ".join(signature_of(read.session, sending.actor, sending.capacity, sending.at).posts)
+    return " ".join(build_signature_block(read.session, sending.actor, sending.capacity, sending.at).posts)
 
 
 def _read_waits(read: Reading, user: SignedIn, document: Document, page: PlanPage) -> list[Wait]:
@@ -415,9 +415,9 @@ def _read_waits(read: Reading, user: SignedIn, document: Document, page: PlanPag
     context = WaitContext(
         now=read.now,
         title_of=describe_group,
-        days=count_working_days,
+        count_working_days=count_working_days,
         holders=_assignee_names(read, assigned_tasks),
-        doable=user_task_ids,
+        user_task_ids=user_task_ids,
         side_steps=side_steps,
     )
     return sort_waits_by_urgency([*waits_of(page.waiting, context), *external_waits(page, context)], context.now)
@@ -437,7 +437,7 @@ def render_page(
     """Render the page with none, one or all of its parts. Rejected input is shown with its errors."""
     edition = edition_to_display(read.session, document, view.page, is_sent=view.is_past_drafting)
     edition_context = edition_values(
-        read.session, document, edition, with_trends=document.is_registered or tab in {"", ALL}
+        read.session, document, edition, with_trends=document.is_registered or tab in {"", ALL_PARTS_TAB}
     )
     # A registered plan was made outside the application, so it has no process to show.
     if document.is_registered:
@@ -445,7 +445,7 @@ def render_page(
             "registration/plan.html", document=document, view=view, problems=problems, **edition_context
         )
     sections = {part.code: part.section for part in view.parts} | {code: code for code in CONTENT_TABS}
-    shown_parts = [part for part in view.parts if tab in (ALL, part.code)]
+    shown_parts = [part for part in view.parts if tab in (ALL_PARTS_TAB, part.code)]
     codes = {part.code for part in shown_parts}
     is_overview = sections.get(tab, "overview") == "overview"
     instances = list_plan_instances(read, document) if "diagram" in codes else []
@@ -453,9 +453,9 @@ def render_page(
     events = []
     if "history" in codes:
         answers = read_step_answers(read, view.page)
-        absent_colleagues = substitutions(read, [step.task_id for step in view.page.steps])
+        absent_colleagues = substitution_notes(read, [step.task_id for step in view.page.steps])
         checks = custom_step_results_of(read, [document.plan_key])[document.plan_key]
-        reader = reader_of(current_user.actor.capacity, document)
+        reader = classify_reader(current_user.actor.capacity, document)
         # `view.names` lacks these actors.
         if instance_events := read_instance_events(read, document, view.page, reader):
             actor_names = directory().names_then(read.session, sorted({event.actor for event in instance_events}))
@@ -502,7 +502,7 @@ def render_page(
         run=select_instance(instances, instance_id),
         limit=composition().settings.upload_limit,
         # the upload form's options
-        wanted=upload_choice or view.usual_upload(),
+        wanted=upload_choice or view.default_upload_options(),
         closing=closing or RemarkClosingInput(0),
         problems=problems,
         # no success message for the documents section
@@ -511,7 +511,9 @@ def render_page(
         back="",
         **edition_context,
         **(
-            outlook_values(read, document, is_kept=view.page.is_kept, with_pace="dates" in codes) if is_overview else {}
+            forecast_template_values(read, document, is_kept=view.page.is_kept, with_pace="dates" in codes)
+            if is_overview
+            else {}
         ),
     )
 
@@ -534,9 +536,9 @@ def _has_edition_to_copy(read: Reading, document: Document, page: PlanPage) -> b
 
 
 def _find_pending_decision(read: Reading, tasks: Iterable[Task]) -> PendingDecision | None:
-    task = next((task for task in tasks if task.element_id in DECIDING and task.ended_at is None), None)
+    task = next((task for task in tasks if task.element_id in UNIT_DECISION_STEPS and task.ended_at is None), None)
     edition = number(read.tasks.get(task.id).variables, "edition") if task is not None else None
-    if task is None or edition is None or (task.process_id, task.element_id) == RESOLVING:
+    if task is None or edition is None or (task.process_id, task.element_id) == ACTION_PLAN_RESOLUTION_STEP:
         return None
     groups = task.candidate_groups
     group_title = (

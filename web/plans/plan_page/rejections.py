@@ -11,8 +11,8 @@ from workflows.core.form_values import mapping, text
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.queries import PlanPage
 from workflows.plans.queries.registers import latest_valid_decision
-from workflows.plans.queries.rejection_answers import ANSWERS, answer_to_rejection, recent_task_completions
-from workflows.plans.states import NATIONAL, DocumentState
+from workflows.plans.queries.rejection_answers import ANSWER_STEP_IDS, answer_to_rejection, recent_task_completions
+from workflows.plans.states import NATIONAL_BODIES, DocumentState
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,7 +26,7 @@ class Objection:
 
 def open_objection(read: Reading, page: PlanPage) -> Objection | None:
     """Return the objection on which no body has decided yet."""
-    last_decision = latest_valid_decision(page.decisions, NATIONAL)
+    last_decision = latest_valid_decision(page.decisions, NATIONAL_BODIES)
     plan = page.summary
     if (
         last_decision is None
@@ -51,6 +51,6 @@ def read_step_answers(read: Reading, page: PlanPage) -> dict[str, tuple[str, str
     # The latest completion wins.
     for entry in reversed(recent_task_completions(read, instance_id) if instance_id is not None else ()):
         comment = entry.details.get("comment") or text(mapping(entry.details.get("variables")), "comment")
-        outcome_label = labels.outcome_word(entry.details) if entry.element_id in ANSWERS else ""
+        outcome_label = labels.outcome_word(entry.details) if entry.element_id in ANSWER_STEP_IDS else ""
         answers[str(entry.details.get("task"))] = (outcome_label, str(comment))
     return answers

@@ -1,7 +1,7 @@
 """Describes a plan's status in one sentence: the pending step, who has it, its age and its due date.
 
-Besides its own tasks, a plan can wait for the end of the public comment period (`WINDOW`), for the input of a cluster's
-provinces (`INTAKE`) or for the national review (`REVIEW`). All numbers of days are working days.
+Besides its own tasks, a plan can wait for the end of the public comment period (`COMMENT_PERIOD_STEP`), for the input of a cluster's
+provinces (`CLUSTER_INPUTS_STAGE`) or for the national review (`REVIEW_STAGE`). All numbers of days are working days.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from workflows.organization.bodies import DecisionBody
 from workflows.plans.queries import PlanPage, StepView
 from workflows.plans.queries.registers import latest_valid_decision
 from workflows.plans.states import DocumentState, InputState
-from workflows.plans.tracking.plan_status import INTAKE, REVIEW, UPCOMING, WINDOW
+from workflows.plans.tracking.plan_status import CLUSTER_INPUTS_STAGE, COMMENT_PERIOD_STEP, REVIEW_STAGE, UPCOMING
 
 DaysBetween = Callable[[dt.datetime, dt.datetime], int]
 """Counts the working days after the day of one moment, up to the day of a later one."""
@@ -46,7 +46,7 @@ class Wait:
     due: dt.datetime | None
     waited_days: int
     late_days: int
-    left_days: int
+    days_left: int
     task_id: str  # The ID of a task that the user may complete, or empty.
     deadline_task_id: str = ""  # The ID of the task to which `due` belongs.
     is_side: bool = False  # Whether the plan can continue without this step.
@@ -68,9 +68,9 @@ class WaitContext:
 
     now: dt.datetime
     title_of: TitleOf
-    days: DaysBetween
+    count_working_days: DaysBetween
     holders: Mapping[str, str]  # The assignees' names by task ID.
-    doable: Collection[str]  # The IDs of the tasks that the user may complete.
+    user_task_ids: Collection[str]  # The IDs of the tasks that the user may complete.
     side_steps: Collection[tuple[str, str]] = ()  # Pairs of process ID and element ID.
 
 
@@ -89,9 +89,9 @@ def external_waits(page: PlanPage, context: WaitContext) -> Iterator[Wait]:
     owing = (member for member in page.inputs if member.received_at is None or member.state == InputState.OFFERED)
     members = tuple(f"province_strategy@{member.province}" for member in owing)
     for pending in page.pending:
-        groups = members if pending.step == INTAKE else pending.groups
+        groups = members if pending.step == CLUSTER_INPUTS_STAGE else pending.groups
         since = pending.counted_from
-        if pending.step == WINDOW or (pending.step and groups):
+        if pending.step == COMMENT_PERIOD_STEP or (pending.step and groups):
             yield Wait(
                 stage=pending.stage,
                 name=labels.pending_step_label(pending),
@@ -100,9 +100,9 @@ def external_waits(page: PlanPage, context: WaitContext) -> Iterator[Wait]:
                 holder="",
                 since=pending.since,
                 due=pending.due,
-                waited_days=context.days(pending.since, context.now),
-                late_days=context.days(since, context.now) if since else 0,
-                left_days=context.days(context.now, since) if since else 0,
+                waited_days=context.count_working_days(pending.since, context.now),
+                late_days=context.count_working_days(since, context.now) if since else 0,
+                days_left=context.count_working_days(context.now, since) if since else 0,
                 task_id="",
             )
 
@@ -118,7 +118,7 @@ def headline_waits(waits: Sequence[Wait]) -> list[Wait]:
     During the review, both the unit and a national body can have one.
     """
     waits = [wait for wait in waits if not wait.is_side]
-    return [*waits[:1], *(wait for wait in waits[1:] if wait.stage == REVIEW == waits[0].stage)]
+    return [*waits[:1], *(wait for wait in waits[1:] if wait.stage == REVIEW_STAGE == waits[0].stage)]
 
 
 def describe_plan_status(page: PlanPage, waits: Sequence[Wait], *, now: dt.datetime) -> str:
@@ -230,7 +230,7 @@ def _combine_into_wait(step_tasks: Sequence[StepView], context: WaitContext) -> 
     most_urgent = min(step_tasks, key=lambda step: urgency_sort_key(step.due, step.opened_at, context.now))
     since = most_urgent.opened_at
     groups = tuple(dict.fromkeys(group for step in step_tasks for group in step.groups))
-    user_task_ids = [step.task_id for step in step_tasks if step.task_id in context.doable]
+    user_task_ids = [step.task_id for step in step_tasks if step.task_id in context.user_task_ids]
     return Wait(
         stage=most_urgent.stage,
         name=translated(most_urgent.name),
@@ -239,9 +239,9 @@ def _combine_into_wait(step_tasks: Sequence[StepView], context: WaitContext) -> 
         holder=context.holders.get(most_urgent.task_id, "") if len(step_tasks) == 1 else "",
         since=since,
         due=most_urgent.due,
-        waited_days=context.days(since, context.now),
+        waited_days=context.count_working_days(since, context.now),
         late_days=most_urgent.working_days_late,
-        left_days=most_urgent.working_days_left,
+        days_left=most_urgent.working_days_left,
         task_id=user_task_ids[0] if user_task_ids else "",
         deadline_task_id=most_urgent.task_id,
         is_side=(most_urgent.process_id, most_urgent.element_id) in context.side_steps,

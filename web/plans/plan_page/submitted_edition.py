@@ -16,7 +16,7 @@ class UnsentDraftNotice:
 
     edition: int
     draft: int
-    has_passed: bool  # The review is over, so no body can return the plan any more.
+    is_review_over: bool  # The review is over, so no body can return the plan any more.
 
     @property
     def fact(self) -> str:
@@ -31,7 +31,7 @@ class UnsentDraftNotice:
     @property
     def remedy(self) -> str:
         """The message that explains how to get changes to the national level."""
-        if self.has_passed:
+        if self.is_review_over:
             message = _("The review stage is over, so a change can go only with its next revision.")
         else:
             message = _(

@@ -30,7 +30,7 @@ class PlanPagePart:
         return self.find_count()
 
 
-def tabs_of(plan_key: str, *, reads_working_copy: bool) -> list[tuple[str, str, str]]:
+def plan_tabs(plan_key: str, *, reads_working_copy: bool) -> list[tuple[str, str, str]]:
     """Return the code, name and URL of each tab. Readers without the working copy are led to their edition."""
     cycle, unit = plan_key.split("/", 1)
     url = partial(url_for, cycle=cycle, unit=unit)
@@ -43,7 +43,7 @@ def tabs_of(plan_key: str, *, reads_working_copy: bool) -> list[tuple[str, str, 
     ]
 
 
-def parts_of(page: PlanPage, open_step_count: int = 0) -> list[PlanPagePart]:
+def plan_page_parts(page: PlanPage, open_step_count: int = 0) -> list[PlanPagePart]:
     """Return the parts, each with the number of its entries."""
 
     def count_files() -> int:

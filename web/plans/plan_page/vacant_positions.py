@@ -19,12 +19,12 @@ _MAX_CONTACTS_SHOWN: Final = 4
 class VacancyNotice:
     """The vacant positions that a plan is waiting for, and some people who can fill them.
 
-    `ask` lists heads first, then administrators.
+    `contacts` lists heads first, then administrators.
     """
 
     positions: frozenset[str]
-    ask: tuple[str, ...]
-    own: str  # The user's own position, if it lets them fill the vacancies without asking anybody.
+    contacts: tuple[str, ...]
+    user_position: str  # The user's own position, if it lets them fill the vacancies without asking anybody.
 
 
 def build_vacancy_notice(read: Reading, waits: Iterable[Wait], person_id: str) -> VacancyNotice | None:

@@ -26,7 +26,7 @@ from web.core.permissions.access_terms import (
     Route,
     line,
     page_lines,
-    under,
+    under_heading,
 )
 
 _WRITERS: Final = {
@@ -61,12 +61,12 @@ def _working_copy_rules(answer: ExpectedResponse, *, writes: bool = True) -> tup
 
 
 _OFFERING: Final = tuple(
-    cluster_rule if rule.thing is AccessTarget.CLUSTERS_PLAN else rule  # A cluster has nobody to offer projects to.
+    cluster_rule if rule.target is AccessTarget.CLUSTERS_PLAN else rule  # A cluster has nobody to offer projects to.
     for rule, cluster_rule in zip(
         _working_copy_rules(ExpectedResponse.CHECKED), _working_copy_rules(ExpectedResponse.UNKNOWN), strict=True
     )
 )
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "plans",
     Route("GET", "project_search.index", _l("Projects in sealed plans you can access"), page_lines(SIGNED_IN)),
     Route("GET", "project_search.on_map", _l("Map of projects"), page_lines(SIGNED_IN)),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from workflows.imports.readers.values.amounts import read_money
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 from workflows.plans.content.objects.values import AMOUNTS
 
 
@@ -11,7 +11,7 @@ def districts_of(province: str) -> list[tuple[str, str]]:
     """Return the code and name of each district of a province."""
     from geothai import districts
 
-    return [(district.code, full_name(district.code)) for district in districts(province.removeprefix("TH-"))]
+    return [(district.code, thai_area_name(district.code)) for district in districts(province.removeprefix("TH-"))]
 
 
 def read_amount(text: str) -> int | None:

@@ -15,25 +15,25 @@ from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.money import format_baht
 from workflows.core.thai import canonical
 from workflows.imports.readers.values.amounts import is_blank_cell
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 from workflows.imports.readers.values.dates import read_date
 from workflows.imports.readers.values.years import read_typed_year
 from workflows.organization.geography import provinces
 from workflows.plans.content.editing.form_fields import TICKED
 from workflows.plans.content.imports.lines import MONEY, TOTAL
 from workflows.plans.content.imports.project_money import EXPENSE, SOURCE
-from workflows.plans.content.objects.codec import clean
+from workflows.plans.content.objects.codec import clean_content_text
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import YEARS, Code, Kind, Link, Part, Party, Place, Stage
-from workflows.plans.content.project_reader.headings import BRIEF
+from workflows.plans.content.project_reader.headings import BRIEF_FIELDS
 from workflows.plans.content.projects.coordinates import format_coordinates, read_point
 
 # The long text fields of a project's brief, such as its reason and objectives.
-TEXTS: Final = BRIEF
+LONG_TEXT_FIELDS: Final = BRIEF_FIELDS
 PERIOD: Final = ("first_year", "last_year")
 # The kinds of plan objects that a project can support.
-LINKED: Final = (Kind.GUIDELINE, Kind.INDICATOR, Kind.ISSUE, Kind.PROGRAMME)
+LINK_KINDS: Final = (Kind.GUIDELINE, Kind.INDICATOR, Kind.ISSUE, Kind.PROGRAMME)
 PARTIES: Final = {"unit": Part.LEADS, "partners": Part.TAKES_PART}
 # A project's identifiers in other systems, one field for each scheme.
 CODES: Final = {f"code.{scheme}": scheme for scheme in SCHEMES}
@@ -50,23 +50,23 @@ UNMATCHED_LINK_PREFIX: Final = "?"
 
 _ENTRY_SEPARATOR: Final = " @ "
 _COMMON_FIELDS: Final = ("name", PLACE, *PARTIES)
-_PROJECT_FIELDS: Final = frozenset({*_COMMON_FIELDS, *TEXTS, *PERIOD, *LINKED, *CODES, SET, TOTAL})
+_PROJECT_FIELDS: Final = frozenset({*_COMMON_FIELDS, *LONG_TEXT_FIELDS, *PERIOD, *LINK_KINDS, *CODES, SET, TOTAL})
 _ACTIVITY_FIELD_PATTERN: Final = re.compile(
     rf"[\w-]{{1,64}}:(?:{'|'.join(_COMMON_FIELDS + FUNDING_FIELDS)}|{MONEY}\.(?P<year>[0-9]{{4}}))"
 )
 
 
-def fields_of(content: Content, project: Item[Project], *, blank: str = "") -> dict[str, str]:
+def project_form_fields(content: Content, project: Item[Project], *, blank: str = "") -> dict[str, str]:
     """Return the text of all fields of a project.
 
     Imported amounts that could not be parsed go to the first activity, or to the UID `blank` if there is none.
     """
     body = project.body
-    fields = {name: getattr(body, name) for name in TEXTS} | _common_fields(body)
+    fields = {name: getattr(body, name) for name in LONG_TEXT_FIELDS} | _common_fields(body)
     fields |= {name: str(to_buddhist_year(year)) for name in PERIOD if (year := getattr(body, name))}
     fields |= {
         str(kind): _join_unique_lines(format_link_entry(link) for link in body.links if link.kind is kind)
-        for kind in LINKED
+        for kind in LINK_KINDS
     }
     fields |= {
         name: _join_unique_lines(format_code_entry(code) for code in body.codes if code.scheme == scheme)
@@ -97,8 +97,8 @@ def is_field(name: str) -> bool:
 def normalise_field_text(name: str, entries: Iterable[str]) -> str:
     """Return entered text as the form shows it, with money in baht and years in the Buddhist Era."""
     field = name.rpartition(":")[2]
-    texts = [entry and clean(entry) for entry in entries]
-    if field in TEXTS or not any(texts):
+    texts = [entry and clean_content_text(entry) for entry in entries]
+    if field in LONG_TEXT_FIELDS or not any(texts):
         return "\n".join(texts).strip()
     texts = [" ".join(text.split()) for text in texts]
     if field == TOTAL or field.startswith(MONEY):
@@ -130,7 +130,7 @@ def format_office_entry(party: Party) -> str:
 
 def format_place_entry(place: Place) -> str:
     """Return the form entry of a place: its name followed by its coordinates."""
-    name = " ".join((place.text or full_name(place.area or "")).split())
+    name = " ".join((place.text or thai_area_name(place.area or "")).split())
     return join_entry(name, format_coordinates(place)).strip()
 
 

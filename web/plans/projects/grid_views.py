@@ -16,7 +16,7 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading, transact
-from web.core.forms.confirm_questions import GO_BACK, amount_question, require_answers
+from web.core.forms.confirm_questions import GO_BACK, amount_question, require_confirmation
 from web.core.http.request_limits import takes_long_form
 from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form
@@ -26,15 +26,15 @@ from web.plans.projects.grid.bulk_form import BulkForm
 from web.plans.projects.grid.cells import FieldError, Refused, submitted_edits
 from web.plans.projects.grid.listing import ProjectListing, facets_of, grid_url, issue_name
 from web.plans.projects.views import grid_page
-from web.plans.projects.working_copy import project_space, require_writable_plan_share
+from web.plans.projects.working_copy import load_project_workspace, require_writable_plan_share
 from web.plans.writing.views import visible_plan_key
 from workflows.core.money import format_baht
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.projects import bulk_changes
-from workflows.plans.content.projects.amounts import total_of
+from workflows.plans.content.projects.amounts import requested_total
 from workflows.plans.content.projects.batches import SavedStep
-from workflows.plans.content.projects.budget_totals import unread_by_project
+from workflows.plans.content.projects.budget_totals import omitted_amounts_by_project
 from workflows.plans.content.projects.bulk_changes import (
     BulkChangePreview,
     Change,
@@ -74,11 +74,11 @@ def change_many(cycle: str, unit: str) -> Response | str | tuple[str, int]:
     uids = request.form.get("selected", "").split() if token else request.form.getlist("uid")
     with reading() as read:
         share = require_writable_plan_share(read, cycle, unit)[1]
-        space, office = project_space(read, cycle, unit)
+        space, office = load_project_workspace(read, cycle, unit)
         form = BulkForm(read.session, space.content, is_office=share is not None)
         change = form.change()
         if not token and not isinstance(change, FieldError):
-            uids = uids or [project.uid for project in ProjectListing(space, office).found]
+            uids = uids or [project.uid for project in ProjectListing(space, office).matching_projects]
             preview = bulk_changes.preview(space.content, share, uids, change)
             return render_template(
                 "projects/grid/preview.html",
@@ -113,13 +113,13 @@ def _ask_about_amounts(cycle: str, unit: str, edits: Sequence[CellEdit]) -> None
         return
     with reading() as read:
         require_writable_plan_share(read, cycle, unit)
-        items = project_space(read, cycle, unit)[0].content.items
+        items = load_project_workspace(read, cycle, unit)[0].content.items
     questions = [
         amount_question(f"{items[edit.uid].body.name} ({year_words(int(edit.column))})", *amounts)
         for edit, amounts in implausible.items()
         if edit.uid in items
     ]
-    require_answers(Form().bound, questions)
+    require_confirmation(Form().bound, questions)
 
 
 def _redirect_to_grid(saved: SavedStep | None) -> Response:
@@ -139,11 +139,11 @@ def bulk_preview_context(preview: BulkChangePreview, change: Change) -> dict[str
             money = preview.after.money(uid)
             after.update(money)
             outside_plan_years[uid] = sum(satang for year, satang in money.items() if year not in years)
-    unparsed_counts = unread_by_project(preview.before) if isinstance(change, ScaleAmounts) else Counter()
+    unparsed_counts = omitted_amounts_by_project(preview.before) if isinstance(change, ScaleAmounts) else Counter()
     unchanged = set(preview.selected) - set(preview.changed)
     scaled_year = change.year if isinstance(change, ScaleAmounts) else None
     unfunded = sum(
-        not total_of(preview.before.parts(uid, Activity), scaled_year)
+        not requested_total(preview.before.parts(uid, Activity), scaled_year)
         for uid in unchanged
         if isinstance(change, ScaleAmounts | Shift)
     )

@@ -12,13 +12,13 @@ from typing import Final
 from web.plans.projects.fields import (
     CODES,
     FUNDING_FIELDS,
-    LINKED,
+    LINK_KINDS,
+    LONG_TEXT_FIELDS,
     PARTIES,
     PERIOD,
     PLACE,
     SERVED_PROVINCE_PREFIX,
     SET,
-    TEXTS,
     is_field,
     join_entry,
     normalise_field_text,
@@ -47,9 +47,16 @@ def slots_for(
 
     slots = {
         name: [name]
-        for name in ("name", SET, TOTAL, *TEXTS, *PERIOD, *(SERVED_PROVINCE_PREFIX + code for code in provinces))
+        for name in (
+            "name",
+            SET,
+            TOTAL,
+            *LONG_TEXT_FIELDS,
+            *PERIOD,
+            *(SERVED_PROVINCE_PREFIX + code for code in provinces),
+        )
     }
-    slots |= {str(name): numbered_inputs(name, _SPARE_INPUTS) for name in (*_LISTS, *LINKED, *CODES)}
+    slots |= {str(name): numbered_inputs(name, _SPARE_INPUTS) for name in (*_LISTS, *LINK_KINDS, *CODES)}
     for uid in activities:
         slots |= {f"{uid}:{name}": [f"{uid}:{name}"] for name in ("name", *FUNDING_FIELDS)}
         slots |= {f"{uid}:{name}": numbered_inputs(f"{uid}:{name}", _SPARE_INPUTS) for name in _LISTS}

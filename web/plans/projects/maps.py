@@ -8,7 +8,14 @@ from dataclasses import dataclass, replace
 from itertools import pairwise
 from typing import Final
 
-from workflows.core.charts.geometry import Position, outlines, point_of, rings, seats, spread
+from workflows.core.charts.geometry import (
+    Position,
+    district_seats,
+    grid_position,
+    province_outlines,
+    province_polygons,
+    separate_circles,
+)
 from workflows.imports.readers.values.areas import DISTRICT
 
 _BORDER_TOLERANCE: Final = 20
@@ -47,18 +54,18 @@ def draw_provinces(
     shades: Mapping[str, tuple[int, str]], marks: Sequence[MapMarker], *, with_strays: bool = False
 ) -> MapDrawing:
     """Return a map of provinces; `with_strays` widens it to the dots that lie outside of them."""
-    points = [point for code in shades for ring in rings(code) for point in ring]
+    points = [point for code in shades for ring in province_polygons(code) for point in ring]
     xs, ys = zip(*points, *(mark.at for mark in marks if with_strays), strict=True)
     margin = _MARGIN * max(max(xs) - min(xs), max(ys) - min(ys))
     box = (min(xs) - margin, min(ys) - margin, max(xs) - min(xs) + 2 * margin, max(ys) - min(ys) + 2 * margin)
-    shapes = [(outlines()[code], shade, title) for code, (shade, title) in shades.items()]
+    shapes = [(province_outlines()[code], shade, title) for code, (shade, title) in shades.items()]
     numbered = _separate_marks([mark for mark in marks if mark.label], max(box[2:]) / 100)
     return MapDrawing(box, shapes, [*(mark for mark in marks if not mark.label), *numbered])
 
 
 def province_label_position(province: str, marks: Sequence[MapMarker], unit: float) -> Position:
     """Return where to put a province's name: at its centroid, or above or below it to avoid dots."""
-    ring = max(rings(province), key=len)
+    ring = max(province_polygons(province), key=len)
     # The shoelace formula gives the centroid of the polygon.
     edges = [(ax + bx, ay + by, ax * by - bx * ay) for (ax, ay), (bx, by) in pairwise((*ring, ring[0]))]
     weight = 3 * sum(edge[2] for edge in edges)
@@ -72,15 +79,15 @@ def province_label_position(province: str, marks: Sequence[MapMarker], unit: flo
     return min(inside, key=count_covered_marks, default=(x, y))
 
 
-def seat_of(area: str) -> Position | None:
+def district_seat_position(area: str) -> Position | None:
     """Return the position of an area's district seat, or None for a province or an unknown seat."""
-    return seats().get(area[:DISTRICT])
+    return district_seats().get(area[:DISTRICT])
 
 
 def is_within_provinces(provinces: Collection[str], latitude: float, longitude: float) -> bool:
     """Return whether coordinates lie in one of these provinces or close to its border."""
-    point = point_of(latitude, longitude)
-    borders = [ring for code in provinces for ring in rings(code)]
+    point = grid_position(latitude, longitude)
+    borders = [ring for code in provinces for ring in province_polygons(code)]
     return any(
         _ring_contains(ring, point) or any(math.dist(point, corner) <= _BORDER_TOLERANCE for corner in ring)
         for ring in borders
@@ -89,7 +96,7 @@ def is_within_provinces(provinces: Collection[str], latitude: float, longitude: 
 
 def _separate_marks(marks: Sequence[MapMarker], unit: float) -> list[MapMarker]:
     """Move dots just far enough apart that none covers the number of another."""
-    positions = spread([mark.at for mark in marks], [mark.size * unit for mark in marks])
+    positions = separate_circles([mark.at for mark in marks], [mark.size * unit for mark in marks])
     return [replace(mark, at=position) for mark, position in zip(marks, positions, strict=True)]
 
 

@@ -31,7 +31,7 @@ def describe_change_by_others(change: ChangesByOthers, content: Content) -> str:
     if change.is_removed:
         removed = str(_("removed from the plan"))
         return " · ".join([removed, _("%(baht)s baht", baht=amount)]) if change.satang else removed
-    if change.is_anothers:
+    if change.is_reassigned:
         return str(_("now with another office"))
     phrases: list[str] = []
     if change.satang < 0:
@@ -99,5 +99,5 @@ def similar_projects_of_other_offices(
     for pair in (located.finding for located in findings_at(space.whole) if located.finding.other):
         for uid, other_uid in ((pair.uid, str(pair.other)), (str(pair.other), pair.uid)):
             if uid in office.reads.projects and other_uid not in office.reads.projects:
-                similar[uid].append(space.whole.of_projects(summary_of)[other_uid])
+                similar[uid].append(space.whole.map_projects(summary_of)[other_uid])
     return dict(similar)

@@ -19,16 +19,16 @@ from web.plans.editions.baselines import baseline_period
 from web.plans.editions.object_descriptions import name_of
 from web.plans.projects.fields import (
     CODES,
-    LINKED,
+    LINK_KINDS,
     SERVED_PROVINCE_PREFIX,
     SET,
     UNMATCHED_LINK_PREFIX,
     format_place_entry,
 )
-from web.plans.projects.maps import MapDrawing, MapMarker, draw_provinces, is_within_provinces, seat_of
-from workflows.core.charts.geometry import point_of
+from web.plans.projects.maps import MapDrawing, MapMarker, district_seat_position, draw_provinces, is_within_provinces
+from workflows.core.charts.geometry import grid_position
 from workflows.core.money import format_baht
-from workflows.organization.geography import provinces, provinces_around
+from workflows.organization.geography import provinces, provinces_overlapping
 from workflows.plans.content.objects.kinds import BODIES, Activity, Indicator, Project
 from workflows.plans.content.objects.merging import Clash
 from workflows.plans.content.objects.tree import Content, Item
@@ -47,7 +47,7 @@ LABELS: Final[Mapping[str, LazyString]] = {
     "partners": _l("Participating offices"),
     "total": _l("Total stated in the list (baht)"),
     "codes": _l("Codes in other systems"),
-    **{kind: KINDS[kind] for kind in LINKED},
+    **{kind: KINDS[kind] for kind in LINK_KINDS},
 }
 
 
@@ -79,7 +79,7 @@ class ConflictLabels:
             if conflict.key == name
             for text in (conflict.yours, conflict.theirs)
         )
-        ids = versions if name in (*LINKED, SET) else ()
+        ids = versions if name in (*LINK_KINDS, SET) else ()
         return {
             text: "\n".join(describe_form_entry(self.content, entry) for entry in text.splitlines()) for text in ids
         }
@@ -106,7 +106,7 @@ def link_choices(content: Content, kind: Kind) -> dict[str, str]:
     """
     labels = {}
     for target in content.every(BODIES[kind]):
-        parent = content.above(target)
+        parent = content.parent_of(target)
         place = getattr(target.body, "place", None)
         if parent is None or not isinstance(parent.body, Project | Activity):
             parent_name = name_of(parent, content) if parent is not None and place is None else ""
@@ -134,12 +134,12 @@ def describe_form_entry(content: Content, token: str) -> str:
     return name_of(content.items[token], content) if token in content.items else str(_("removed from the plan"))
 
 
-def years_of(content: Content, fields: Iterable[str]) -> list[int]:
+def budget_years(content: Content, fields: Iterable[str]) -> list[int]:
     """Return the years of the plan, and any other in which the project has money."""
     return sorted({*content.frame.years, *(int(name[-4:]) for name in fields if ":money." in name)})
 
 
-def sums_of(content: Content, project: Item[Project]) -> dict[str, str]:
+def project_totals(content: Content, project: Item[Project]) -> dict[str, str]:
     """Return the totals in baht by activity UID and by year, with the project's total under `all`."""
     money = content.money(project.uid)
     parts = {
@@ -151,7 +151,7 @@ def sums_of(content: Content, project: Item[Project]) -> dict[str, str]:
 
 def build_project_map(content: Content, project: Item[Project]) -> ProjectMap:
     """Return the map, with each place at its coordinates or else at the seat of its district."""
-    plan_provinces = provinces_around(content.frame.unit)
+    plan_provinces = provinces_overlapping(content.frame.unit)
     bodies: tuple[Project | Activity, ...] = (
         project.body,
         *(activity.body for activity in content.parts(project.uid, Activity)),
@@ -160,14 +160,14 @@ def build_project_map(content: Content, project: Item[Project]) -> ProjectMap:
     questions: list[str] = []
     for place in dict.fromkeys(place for body in bodies for place in body.places):
         if place.latitude is None or place.longitude is None:
-            if seat := seat_of(place.area or ""):
+            if seat := district_seat_position(place.area or ""):
                 marks.append(MapMarker(seat, format_place_entry(place), size=2))
             continue
         latitude = float(place.latitude)
         longitude = float(place.longitude)
         question = _coordinates_question(place, plan_provinces, latitude, longitude)
         is_swapped = is_within_provinces(plan_provinces, longitude, latitude)
-        point = point_of(longitude, latitude) if is_swapped else point_of(latitude, longitude)
+        point = grid_position(longitude, latitude) if is_swapped else grid_position(latitude, longitude)
         is_near = not question or is_swapped or is_within_provinces(provinces(), latitude, longitude)
         if is_near:
             marks.append(MapMarker(point, format_place_entry(place), size=1.6, kind="doubt" if question else "point"))

@@ -22,35 +22,42 @@ from web.core.permissions.route_guards import signed_in
 from web.plans.projects.amount_questions import AmountQuestion
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.cluster_offers.page import project_offers_context
-from web.plans.projects.fields import CODES, EXPENSES, LINKED, SERVED_PROVINCE_PREFIX, TEXTS, fields_of
+from web.plans.projects.fields import (
+    CODES,
+    EXPENSES,
+    LINK_KINDS,
+    LONG_TEXT_FIELDS,
+    SERVED_PROVINCE_PREFIX,
+    project_form_fields,
+)
 from web.plans.projects.list_fields import fields_to_inputs, slots_for, slots_in
 from web.plans.projects.office_notices import similar_projects_of_other_offices
 from web.plans.projects.page import (
     ConflictLabels,
+    budget_years,
     build_project_map,
     describe_form_entry,
     label_of,
     link_choices,
-    sums_of,
-    years_of,
+    project_totals,
 )
-from web.plans.projects.working_copy import AssignedOffice, require_writable_plan_share, single_project_space
+from web.plans.projects.working_copy import AssignedOffice, load_single_project_workspace, require_writable_plan_share
 from web.plans.working_copy import Workspace
 from web.plans.writing.offices import office_names
 from web.plans.writing.removing import flash_removal_conflict, remove_if_unchanged
 from web.plans.writing.views import last_other_editor
 from workflows.imports.readers.values.areas import names_within
-from workflows.organization.geography import provinces_around
+from workflows.organization.geography import provinces_overlapping
 from workflows.plans.content import commands
 from workflows.plans.content.checks.findings import REQUIRED_BRIEF_FIELDS
-from workflows.plans.content.editing.chapter_text import differences
+from workflows.plans.content.editing.chapter_text import diff_segments
 from workflows.plans.content.editing.merging_save import SaveOutcome
 from workflows.plans.content.history.changes_by_others import find_changes_by_others
 from workflows.plans.content.objects.kinds import Activity, Indicator, Project
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.offers.queries import offers_in_projects
-from workflows.plans.content.projects.served_provinces import offered_by, provinces_served
+from workflows.plans.content.projects.served_provinces import provinces_served, source_province_by_activity
 from workflows.plans.content.storage.working_copy import new_uid
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.states import PlanLevel
@@ -64,7 +71,7 @@ _BLANK_ACTIVITIES: Final = 4
 def show(cycle: str, unit: str, uid: str) -> str | Response:
     """Show a project. The URL of an activity shows its project with that activity expanded."""
     with reading() as read:
-        space, office = single_project_space(read, cycle, unit, uid)
+        space, office = load_single_project_workspace(read, cycle, unit, uid)
         if office is not None and uid not in space.content.items:
             changes = find_changes_by_others(read.session, space.document, space.whole, office.reads)
             if any(change.uid == uid for change in changes):
@@ -112,7 +119,7 @@ def remove(cycle: str, unit: str, uid: str) -> Response:
 def project_of(space: Workspace, uid: str) -> Item[Project]:
     """Return a project, or an activity's project. Raises `PlanNotFound` for any other UID."""
     item = space.content.items.get(uid)
-    item = space.content.above(item) if item is not None and isinstance(item.body, Activity) else item
+    item = space.content.parent_of(item) if item is not None and isinstance(item.body, Activity) else item
     if item is None or not isinstance(item.body, Project):
         raise PlanNotFound(f"Expected a project {uid!r} in {space.key}, but there is none.", uid=uid)
     return cast("Item[Project]", item)
@@ -132,19 +139,21 @@ def render_project_page(
 ) -> str:
     """Render a project's page. After a conflicting save, the form has the values from `left`."""
     content = space.content
-    plan_provinces = provinces_around(space.document.unit)
-    options = {kind: link_choices(content, kind) for kind in (*LINKED, Kind.PROJECT_SET)}
+    plan_provinces = provinces_overlapping(space.document.unit)
+    options = {kind: link_choices(content, kind) for kind in (*LINK_KINDS, Kind.PROJECT_SET)}
     if office is not None:
         space = replace(space, may_write=office.writes is not None and project.uid in office.writes.projects)
-        options[Kind.PROJECT_SET] = {uid: name for uid, name in options[Kind.PROJECT_SET].items() if office.fills(uid)}
+        options[Kind.PROJECT_SET] = {
+            uid: name for uid, name in options[Kind.PROJECT_SET].items() if office.may_add_to_set(uid)
+        }
     if left is None:
         blank_uids = [new_uid() for _index in range(_BLANK_ACTIVITIES)]
-        fields = fields_of(content, project, blank=blank_uids[0])
+        fields = project_form_fields(content, project, blank=blank_uids[0])
         activities = [*(activity.uid for activity in content.parts(project.uid, Activity)), *blank_uids]
         members = (
             sorted({*plan_provinces, *project.body.provinces}) if space.document.level == PlanLevel.CLUSTER else ()
         )
-        slots = slots_for(fields, activities, years_of(content, fields), members)
+        slots = slots_for(fields, activities, budget_years(content, fields), members)
         values = base = fields_to_inputs(slots, fields)
     else:
         slots = slots_in(left.base)
@@ -161,9 +170,9 @@ def render_project_page(
         slots=slots,
         values=values,
         base=json.dumps(base),
-        years=years_of(content, slots),
-        texts=TEXTS,
-        linked=LINKED,
+        years=budget_years(content, slots),
+        texts=LONG_TEXT_FIELDS,
+        linked=LINK_KINDS,
         activities=list(dict.fromkeys(name.partition(":")[0] for name in slots if ":" in name)),
         # the choices for links and sets
         offered=options,
@@ -172,11 +181,11 @@ def render_project_page(
         codes=CODES,
         expenses=EXPENSES,
         # the project's indicators
-        measures=[part.body.called for part in content.within(project.uid) if isinstance(part.body, Indicator)],
+        measures=[part.body.display_name for part in content.subtree(project.uid) if isinstance(part.body, Indicator)],
         areas=names_within(plan_provinces),
         # the office names to suggest
         register=office_names(read, space.document.unit),
-        sums=sums_of(content, project),
+        sums=project_totals(content, project),
         where=build_project_map(content, project),
         label_of=label_of,
         members=[
@@ -187,7 +196,7 @@ def render_project_page(
         served=provinces_served(content, project.uid),
         offers=None if office else project_offers_context(read, space, project.uid),
         # the source province of each activity, if the project merges several offers
-        whose=offered_by(content, project.uid),
+        whose=source_province_by_activity(content, project.uid),
         entry_words=describe_form_entry,
         # shown to an office as possible duplicates
         alike=similar_projects_of_other_offices(space, office).get(project.uid, ()),
@@ -197,7 +206,7 @@ def render_project_page(
 def conflicts_context(read: Reading, space: Workspace, outcome: SaveOutcome) -> dict[str, Any]:
     """Return the conflicts and the questions about amounts, for `projects/_questions.html`."""
     first_conflict_uid = outcome.clashes[0].key.rpartition(":")[0] or outcome.uid
-    formatters = {"words": ConflictLabels(space.content, outcome.clashes), "differences": differences}
+    formatters = {"words": ConflictLabels(space.content, outcome.clashes), "differences": diff_segments}
     amounts = [clash for clash in outcome.clashes if isinstance(clash, AmountQuestion)]
     clashes = [clash for clash in outcome.clashes if clash not in amounts]
     return {
@@ -212,6 +221,6 @@ def conflicts_context(read: Reading, space: Workspace, outcome: SaveOutcome) -> 
 def _workspace_for_removal(read: Reading, cycle: str, unit: str, uid: str) -> Workspace:
     """Return the workspace, after checking that the user may edit the plan and that the object exists."""
     require_writable_plan_share(read, cycle, unit)
-    space, _office = single_project_space(read, cycle, unit, uid)
+    space, _office = load_single_project_workspace(read, cycle, unit, uid)
     project_of(space, uid)
     return space

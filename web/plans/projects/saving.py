@@ -32,25 +32,25 @@ from web.plans.projects.choices import read_amount
 from web.plans.projects.fields import (
     CODES,
     FUNDING_FIELDS,
-    LINKED,
+    LINK_KINDS,
+    LONG_TEXT_FIELDS,
     PARTIES,
     PERIOD,
     PLACE,
     SERVED_PROVINCE_PREFIX,
     SET,
-    TEXTS,
     UNMATCHED_LINK_PREFIX,
-    fields_of,
     format_link_entry,
     format_office_entry,
     format_place_entry,
     is_valid_code_entry,
     parse_code_entry,
     parse_place_entry,
+    project_form_fields,
 )
 from web.plans.projects.list_fields import fields_to_inputs, inputs_to_fields, slots_in
 from web.plans.projects.project_views import conflicts_context, project_of, render_project_page
-from web.plans.projects.working_copy import single_project_space
+from web.plans.projects.working_copy import load_single_project_workspace
 from web.plans.writing.views import removed_object_response, visible_plan_key
 from workflows.imports.readers.values.years import read_typed_year
 from workflows.plans.content.editing.merging_save import SaveOutcome, SubmittedForm, override_conflicts
@@ -58,15 +58,15 @@ from workflows.plans.content.imports.lines import MONEY, TOTAL
 from workflows.plans.content.imports.project_money import SOURCE
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.merging import Clash, MergeResult, merge, years_conflict
-from workflows.plans.content.objects.name_matching import Surroundings
+from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, Link, Money, Part, Party, Place, Stage
-from workflows.plans.content.storage.working_copy import WorkingCopy, writing_parts
+from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy_or_share
 from workflows.plans.errors import PlanNotFound
 
 B = TypeVar("B", Project, Activity)
 # Loads the unit's known places and offices. It is called only if one was entered.
-_LoadSurroundings = Callable[[], Surroundings]
+_LoadSurroundings = Callable[[], OfficeAndAreaMatcher]
 
 
 @blueprint.post("/projects/<uid>")
@@ -84,7 +84,7 @@ def save(cycle: str, unit: str, uid: str) -> Response:
     questions_html = ""
     if outcome.clashes:
         with reading() as read:
-            space, office = single_project_space(read, cycle, unit, uid)
+            space, office = load_single_project_workspace(read, cycle, unit, uid)
             clashing = conflicts_context(read, space, outcome)
             if not is_script:
                 html = render_project_page(
@@ -102,15 +102,15 @@ def save(cycle: str, unit: str, uid: str) -> Response:
 
 def _save_project(uow: UnitOfWork, plan_key: str, uid: str, submitted: SubmittedForm) -> SaveOutcome | None:
     """Save every field that has no conflict. Return None if the project has been removed."""
-    with writing_parts(uow, plan_key) as copy:
+    with edit_working_copy_or_share(uow, plan_key) as copy:
         item = copy.find(uid)
         if item is None or not isinstance(item.body, Project):
             return None
         project = cast("Item[Project]", item)
         slots = slots_in(submitted.base)
-        content = copy.part(uid)
+        content = copy.subtree_content(uid)
         first_activity_uid = next((name.partition(":")[0] for name in slots if ":" in name), "")
-        theirs = dict.fromkeys(slots, "") | fields_of(content, project, blank=first_activity_uid)
+        theirs = dict.fromkeys(slots, "") | project_form_fields(content, project, blank=first_activity_uid)
         base = inputs_to_fields(slots, submitted.base)
         yours = inputs_to_fields(slots, submitted.values)
         for name in _activity_name_fields(slots):  # Typing over a name that was copied from the project is no conflict.
@@ -122,7 +122,7 @@ def _save_project(uow: UnitOfWork, plan_key: str, uid: str, submitted: Submitted
         merged = replace(merged, kept={**merged.kept, **_default_activity_name(merged.kept, theirs)})
         if changed := {name: text for name, text in merged.kept.items() if text != theirs[name]}:
             write_project_fields(
-                copy, content, project, changed, cache(lambda: Surroundings.of(uow.session, copy.frame.unit))
+                copy, content, project, changed, cache(lambda: OfficeAndAreaMatcher.of(uow.session, copy.frame.unit))
             )
     return SaveOutcome(
         uid,
@@ -251,11 +251,11 @@ def _replace_parties(existing: Sequence[Party], part: Part, replacements: Sequen
 
 
 def _resolve_area(place: Place, areas_by_name: Mapping[str, str | None], load_surroundings: _LoadSurroundings) -> Place:
-    return replace(place, area=areas_by_name.get(place.text) or load_surroundings().sure_place(place.text).area)
+    return replace(place, area=areas_by_name.get(place.text) or load_surroundings().place_if_certain(place.text).area)
 
 
 def _apply_project_fields(body: Project, fields: Mapping[str, str]) -> Project:
-    updates: dict[str, Any] = {name: fields[name] for name in TEXTS if name in fields}
+    updates: dict[str, Any] = {name: fields[name] for name in LONG_TEXT_FIELDS if name in fields}
     ticks = {
         name.removeprefix(SERVED_PROVINCE_PREFIX): text
         for name, text in fields.items()
@@ -266,7 +266,7 @@ def _apply_project_fields(body: Project, fields: Mapping[str, str]) -> Project:
         value = read_amount(fields[name]) if name == TOTAL else read_typed_year(fields[name])
         updates["stated_total" if name == TOTAL else name] = value
         body = body.with_typed_text(name, fields[name] if value is None else "")
-    for kind in (kind for kind in LINKED if kind in fields):
+    for kind in (kind for kind in LINK_KINDS if kind in fields):
         existing_links = {format_link_entry(link): link for link in body.links if link.kind is kind}
         links = (existing_links.get(token) or _parse_link_entry(kind, token) for token in fields[kind].splitlines())
         body = replace(body, links=(*(link for link in body.links if link.kind is not kind), *links))

@@ -22,12 +22,18 @@ from web.core.permissions.visibility import sight
 from web.core.text.areas import area_name
 from web.plans.projects.blueprint import sealed
 from web.plans.projects.choices import districts_of, read_amount
-from web.plans.projects.maps import MapDrawing, MapMarker, draw_provinces, province_label_position, seat_of
+from web.plans.projects.maps import (
+    MapDrawing,
+    MapMarker,
+    district_seat_position,
+    draw_provinces,
+    province_label_position,
+)
 from web.plans.working_copy import plan_url_arguments
-from workflows.core.charts.geometry import point_of
+from workflows.core.charts.geometry import grid_position
 from workflows.imports.readers.values.amounts import is_blank_cell
-from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, full_name
-from workflows.organization.geography import provinces, provinces_around
+from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, thai_area_name
+from workflows.organization.geography import provinces, provinces_overlapping
 from workflows.plans.content.models import SealedProject
 from workflows.plans.content.projects.project_search import (
     MAX_POINTS,
@@ -52,7 +58,7 @@ class ProjectSearchResults:
     """A project search, with the editions that it covers and the template values of its form."""
 
     search: ProjectSearch
-    among: Mapping[str, SearchSource]
+    sources_by_hash: Mapping[str, SearchSource]
     provinces: Sequence[str]  # The provinces of the searched plans.
     province: str  # The province that is shown, or empty if there are several.
     form: Mapping[str, Any]
@@ -66,7 +72,7 @@ def index() -> str:
         results = _search_from_request(read)
         page = offset_page("page", results.search.total().projects)
         rows = [
-            (project, results.among[project.sha256])
+            (project, results.sources_by_hash[project.sha256])
             for project in results.search.page(skip=page.offset, limit=PAGE_SIZE)
         ]
         return render_template(
@@ -98,14 +104,14 @@ def _search_from_request(read: Reading) -> ProjectSearchResults:
         key: source for key, source in searched.sources.items() if query.get("unit") in {None, source.document.unit}
     }
     searched_provinces = sorted(
-        {code for source in sources.values() for code in provinces_around(source.document.unit)}
+        {code for source in sources.values() for code in provinces_overlapping(source.document.unit)}
     )
     area = query["area"] if _AREA_CODE_PATTERN.fullmatch(query.get("area", "")) else ""
     money = {name: read_amount(query[name]) for name in ("least", "most") if not is_blank_cell(query.get(name))}
     # `seat` is the user's own office, if they work at an agency.
     office = visibility.seat if query.get("whose") != "all" else ""
     criteria = ProjectFilter(
-        text=query.get("q", ""), area=area, office=office, least=money.get("least"), max_amount=money.get("most")
+        text=query.get("q", ""), area=area, office=office, min_amount=money.get("least"), max_amount=money.get("most")
     )
     search = ProjectSearch(read.session, sources, criteria)
     province = ""
@@ -118,7 +124,7 @@ def _search_from_request(read: Reading) -> ProjectSearchResults:
         "asked": query,
         "total": search.total(),
         # counts the amounts that could not be parsed
-        "unread_of": search.unread,
+        "unread_of": search.count_unreadable,
         "plans": len(sources),
         "has_office": bool(visibility.seat),
         "is_own": bool(office),
@@ -135,7 +141,7 @@ def _draw_search_map(
     results: ProjectSearchResults, tallies: Mapping[str, ProjectTally], points: Sequence[tuple[str, float, float]]
 ) -> MapDrawing:
     max_count = max((tally.projects for area, tally in tallies.items() if area), default=1)
-    marks = [MapMarker(point_of(*position), name, size=0.9, kind="point") for name, *position in points]
+    marks = [MapMarker(grid_position(*position), name, size=0.9, kind="point") for name, *position in points]
     if not results.province:
         province_codes = {*results.provinces, *(f"TH-{area}" for area in tallies if f"TH-{area}" in provinces())}
         counts = {
@@ -161,7 +167,7 @@ def _draw_search_map(
             1.8 + 1.2 * math.sqrt(tally.projects / max_count),
         )
         for area, tally in tallies.items()
-        if (position := seat_of(area)) is not None
+        if (position := district_seat_position(area)) is not None
     ]
     return draw_provinces({results.province: (0, area_name(results.province))}, [*seats, *marks])
 
@@ -169,7 +175,7 @@ def _draw_search_map(
 def _area_label(area: str) -> str:
     if not area:
         return str(_("No more specific location given"))
-    return full_name(area) if len(area) == DISTRICT else area_name(f"TH-{area}")
+    return thai_area_name(area) if len(area) == DISTRICT else area_name(f"TH-{area}")
 
 
 def sealed_project_url(project: SealedProject, source: SearchSource) -> str:

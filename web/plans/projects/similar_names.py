@@ -10,7 +10,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.plans.projects.blueprint import blueprint, sealed
 from web.plans.projects.search import sealed_project_url
-from web.plans.projects.working_copy import project_space
+from web.plans.projects.working_copy import load_project_workspace
 from workflows.plans.content.projects.project_search import get_search_scope
 from workflows.plans.content.projects.summaries import summary_of
 from workflows.plans.content.similarity.similar_names import find_similar_in_plan, find_similar_in_sealed
@@ -21,9 +21,9 @@ from workflows.plans.content.similarity.similar_names import find_similar_in_pla
 def similar(cycle: str, unit: str) -> str:
     """List the similar projects that the user may see in the working copy, except the one being named."""
     with reading() as read:
-        content = project_space(read, cycle, unit)[0].content
-    matches = find_similar_in_plan(content, request.args.get("name", ""), but=request.args.get("but", ""))
-    summaries = content.of_projects(summary_of) if matches else {}
+        content = load_project_workspace(read, cycle, unit)[0].content
+    matches = find_similar_in_plan(content, request.args.get("name", ""), excluded_uid=request.args.get("but", ""))
+    summaries = content.map_projects(summary_of) if matches else {}
     rows = [(summaries[match.uid], url_for(".show", cycle=cycle, unit=unit, uid=match.uid), "") for match in matches]
     return render_template("projects/_similar.html", lines=rows, is_own=True)
 

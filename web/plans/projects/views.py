@@ -28,7 +28,7 @@ from web.plans.projects.grid.bulk_form import BulkForm
 from web.plans.projects.grid.cells import ProjectGrid, Refused
 from web.plans.projects.grid.listing import ProjectListing, grid_url
 from web.plans.projects.office_notices import describe_change_by_others, similar_projects_of_other_offices
-from web.plans.projects.working_copy import project_space
+from web.plans.projects.working_copy import load_project_workspace
 from web.plans.working_copy import Workspace, load_workspace
 from web.plans.writing.offices import AssignmentForm, submit_assignment_form
 from workflows.plans.content import commands
@@ -40,9 +40,9 @@ from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
 from workflows.plans.content.projects.batches import SavedStep
-from workflows.plans.content.projects.budget_totals import unread_by_project
+from workflows.plans.content.projects.budget_totals import omitted_amounts_by_project
 from workflows.plans.content.projects.summaries import ProjectSummary
-from workflows.plans.content.storage.working_copy import writable
+from workflows.plans.content.storage.working_copy import get_writable_plan
 
 _ONLY_SETS = ContentObject.kind == Kind.PROJECT_SET
 
@@ -57,13 +57,13 @@ def index(cycle: str, unit: str) -> str:
 def grid_page(cycle: str, unit: str, refused: Refused, assignment: AssignmentForm | None = None) -> str:
     """Render the grid. Edited and ticked projects stay on the page even if a colleague's change has moved them."""
     with reading() as read:
-        space, office = project_space(read, cycle, unit)
+        space, office = load_project_workspace(read, cycle, unit)
         sets = {project_set.uid: project_set for project_set in space.content.every(ProjectSet)}
         listing = ProjectListing(space, office)
         selected_set = request.args.get("set", "")
-        projects = listing.found
+        projects = listing.matching_projects
         by_year, by_set = _totals_by_year_and_set(projects, space.content.frame.years)
-        unparsed_by_project = unread_by_project(space.whole)
+        unparsed_by_project = omitted_amounts_by_project(space.whole)
         unparsed_count = sum(unparsed_by_project[project.uid] for project in projects) if unparsed_by_project else 0
         project_page = offset_page("page", len(projects))
         set_page = offset_page("sets", len(by_set))
@@ -142,12 +142,12 @@ def _finding_badges(content: Content, project_uids: list[str]) -> dict[str, Any]
     counts: Counter[str] = Counter()
     duplicate_uids: set[str | None] = set()
     blocked: set[str] = set()
-    for open_finding in unresolved_findings(content, among=project_uids):
+    for open_finding in unresolved_findings(content, project_uids=project_uids):
         if open_finding.finding.code in PLAN_LEVEL_GAPS:
             continue
         finding = open_finding.finding
         owner = content.items[open_finding.finding.uid]
-        while not isinstance(owner.body, Project) and (parent := content.above(owner)) is not None:
+        while not isinstance(owner.body, Project) and (parent := content.parent_of(owner)) is not None:
             owner = parent
         counts[owner.uid] += 1
         if open_finding.blocks:
@@ -178,7 +178,7 @@ def add(cycle: str, unit: str) -> Response:
     is_set = request.form.get("kind") == Kind.PROJECT_SET
 
     def add_object(uow: UnitOfWork) -> str:
-        space, _office = project_space(uow, cycle, unit, _ONLY_SETS)
+        space, _office = load_project_workspace(uow, cycle, unit, _ONLY_SETS)
         if is_set:
             return commands.add(uow, space.key, ProjectSet(name=name)).item.uid
         parent = request.form.get("set") if request.form.get("set") in space.content.items else None
@@ -200,7 +200,7 @@ def change_set(cycle: str, unit: str) -> Response:
 
     def rename_or_remove(uow: UnitOfWork) -> None:
         space = load_workspace(uow, cycle, unit, _ONLY_SETS)
-        writable(uow, space.key)
+        get_writable_plan(uow, space.key)
         project_set = space.content.items.get(uid) or abort(404)
         if removes:
             commands.remove(uow, space.key, uid, revision=revision)

@@ -20,7 +20,7 @@ from web.plans.working_copy import Workspace, load_workspace, plan_url_arguments
 from workflows.plans.content.models import ContentAssignment
 from workflows.plans.content.ownership.assigned_parts import AssignedPart, assigned_parts
 from workflows.plans.content.ownership.office_shares import OfficeShare
-from workflows.plans.content.storage.working_copy import writable_share
+from workflows.plans.content.storage.working_copy import get_writable_plan_and_share
 from workflows.plans.models import Document
 from workflows.plans.states import FINAL_STATES
 
@@ -35,12 +35,12 @@ class AssignedOffice:
     writes: OfficeShare | None  # None once the office has submitted all its parts.
     open: list[AssignedPart]
 
-    def fills(self, uid: str) -> bool:
+    def may_add_to_set(self, uid: str) -> bool:
         """Return whether the office may put projects into a set."""
-        return self.writes is not None and uid in self.writes.within
+        return self.writes is not None and uid in self.writes.subtree_uids
 
 
-def project_space(
+def load_project_workspace(
     read: Reading, cycle: str, unit: str, *conditions: ColumnElement[bool]
 ) -> tuple[Workspace, AssignedOffice | None]:
     """Return a plan's working copy and, if the user sees only an office's share, that office.
@@ -51,7 +51,7 @@ def project_space(
     if space.content is space.whole:
         return space, None
     document = space.document
-    assignments = assigned_parts(read, document, to=current_user.actor.groups)
+    assignments = assigned_parts(read, document, positions=current_user.actor.groups)
     open_assignments = {
         uid: assignment
         for uid, assignment in assignments.items()
@@ -63,18 +63,20 @@ def project_space(
         writes = reads
     elif open_assignments:
         writes = OfficeShare.of(read.session, space.whole, open_assignments)
-    space = replace(space, content=reads.to_choose_from(space.whole), may_write=writes is not None)
+    space = replace(space, content=reads.visible_content(space.whole), may_write=writes is not None)
     return space, AssignedOffice(reads, writes, list(open_assignments.values()))
 
 
-def single_project_space(read: Reading, cycle: str, unit: str, uid: str) -> tuple[Workspace, AssignedOffice | None]:
-    """Return `project_space` for the page of one project or activity.
+def load_single_project_workspace(
+    read: Reading, cycle: str, unit: str, uid: str
+) -> tuple[Workspace, AssignedOffice | None]:
+    """Return `load_project_workspace` for the page of one project or activity.
 
     For users of the plan's own unit, the content omits all other projects.
     """
-    space, office = project_space(read, cycle, unit)
+    space, office = load_project_workspace(read, cycle, unit)
     if office is None:
-        content = space.whole.around_project(uid)
+        content = space.whole.narrowed_to_project(uid)
         space = replace(space, content=content, whole=content)
     return space, office
 
@@ -82,8 +84,8 @@ def single_project_space(read: Reading, cycle: str, unit: str, uid: str) -> tupl
 def require_writable_plan_share(
     read: Reading, cycle: str, unit: str, *, holds: bool = False
 ) -> tuple[Document, OfficeShare | None]:
-    """Return a plan that the user may edit and, for an office, its share. Raises as `writable_share` does."""
-    return writable_share(
+    """Return a plan that the user may edit and, for an office, its share. Raises as `get_writable_plan_and_share` does."""
+    return get_writable_plan_and_share(
         read, resolve_plan_access(read, cycle, unit)[0].plan_key, lock=holds, actor=current_user.actor
     )
 

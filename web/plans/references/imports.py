@@ -59,9 +59,9 @@ class TreeImporter(TableImporter):
 
     kind = ImportKind.REFERENCES
     title = _l("Import national or regional goals")
-    outdated = _l("Somebody has changed some of this in the meantime. Review it again, then save.")
-    endings = (*TABLE_ENDINGS, ".json")
-    most_rows = MAX_NODES
+    outdated_message = _l("Somebody has changed some of this in the meantime. Review it again, then save.")
+    file_extensions = (*TABLE_ENDINGS, ".json")
+    max_rows = MAX_NODES
     scope = ""
 
     def __init__(self) -> None:

@@ -14,7 +14,7 @@ from flask_babel import gettext as _
 from flask_login import current_user
 
 from web.core.composition import Reading, current_or_new_reading, directory
-from web.core.display.change_authors import by_command
+from web.core.display.change_authors import describe_command_line_author
 from web.core.display.provenance import confirmation_warning_in
 from web.core.text.formatting import date_time, long_date
 from web.core.text.translated_names import translated
@@ -28,10 +28,10 @@ from workflows.organization.units import get_unit
 from workflows.plans.registration.commands import RegisterPlan
 from workflows.plans.registration.queries import (
     RegisteredPlan,
+    current_registrations,
     find_registered,
-    registered_for,
+    registrable_units,
     successor_of,
-    units_for,
 )
 
 
@@ -56,14 +56,18 @@ def registration_view(plan_key: str) -> RegistrationView:
         command = command_of(request)
         assert isinstance(command, RegisterPlan)
         names = directory().names_then(read.session, {request.asked_by, request.answered_by or ""})
-        recorder = by_command(request.operator) if request.operator else names.shown(request.asked_by, request.asked_at)
+        recorder = (
+            describe_command_line_author(request.operator)
+            if request.operator
+            else names.shown(request.asked_by, request.asked_at)
+        )
         registered_at = registration.cycle.opened_at
         facts = [*_letter_facts(read, command), (_("Registered on"), date_time(registered_at))]
         if request.answered_by:
             parts = (names.shown(request.answered_by, registered_at), confirmation_warning_in(read, request.id))
             facts.append((_("Checked by"), " · ".join(filter(None, parts))))
         reads_request = may_read(current_user.actor.groups, request.unit)
-        may_correct = successor is None and request.unit in units_for(read, current_user.actor)
+        may_correct = successor is None and request.unit in registrable_units(read, current_user.actor)
         return RegistrationView(
             source=_("Recorded from letter %(letter)s by %(who)s.", letter=command.letter, who=recorder),
             facts=[*facts, *total_facts(command)],
@@ -75,7 +79,7 @@ def registration_view(plan_key: str) -> RegistrationView:
 
 def describe_registration(read: Reading, command: RegisterPlan) -> CommandDescription:
     """Return the facts that the confirming person compares with the letter and the book."""
-    current = registered_for(read.session, [command.unit])
+    current = current_registrations(read.session, [command.unit])
     result = next((registration for registration in current if command_of(registration.request) == command), None)
     return CommandDescription(
         facts=[*_letter_facts(read, command), *total_facts(command), *list_facts(command)],
@@ -92,7 +96,7 @@ def trail_facts(read: Reading, details: Mapping[str, object]) -> Iterator[str]:
         yield f"{_('Number of the approval letter')}: {letter}"
         yield f"{_('Approval date')}: {long_date(as_day(details['approved_on']))}"
     if operator := text(details, "operator"):
-        yield by_command(operator)
+        yield describe_command_line_author(operator)
     if person := text(details, "confirmed_by"):
         yield f"{_('Checked by')}: {directory().names_then(read.session, {person}).shown(person, read.now)}"
 

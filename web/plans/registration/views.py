@@ -38,11 +38,11 @@ from workflows.organization.approvals.commands import Attachment
 from workflows.organization.models import Unit
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.plans.content.imports.lines import FILE_KINDS
-from workflows.plans.content.objects.codec import clean
+from workflows.plans.content.objects.codec import clean_content_text
 from workflows.plans.registration.commands import MAX_LETTER_NUMBER_LENGTH, RegisterPlan
 from workflows.plans.registration.lists import ListFile, read_lists
 from workflows.plans.registration.period import FiscalYearRange
-from workflows.plans.registration.queries import REGISTERING_ROLES, check_unit, registered_for, units_for
+from workflows.plans.registration.queries import REGISTERING_ROLES, check_unit, current_registrations, registrable_units
 
 _LIST_ENDINGS: Final = ",".join(TABLE_ENDINGS)
 
@@ -65,7 +65,7 @@ class ListField(FileField):
 
     @override
     def store(self, upload: FileStorage) -> None:
-        name = clean(upload.filename or "")
+        name = clean_content_text(upload.filename or "")
         try:
             self.value = Attachment(name, file_store(composition().settings).put_opaque(upload.stream))
         except FileRefused as error:
@@ -96,11 +96,11 @@ class RegistrationForm(ApprovalForm):
     )
 
     def __init__(self, read: Reading, earlier: RegisterPlan | None = None) -> None:
-        codes = units_for(read, current_user.actor)
+        codes = registrable_units(read, current_user.actor)
         units = sorted(read.session.scalars(select(Unit).where(Unit.code.in_(codes))), key=lambda unit: unit.name_order)
         super().__init__({"unit": units[0].code if len(units) == 1 else request.args.get("unit")})
         self.change("unit", choices={unit.code: translated(unit.name_th) for unit in units})
-        documents = [registration.document for registration in registered_for(read.session, codes)]
+        documents = [registration.document for registration in current_registrations(read.session, codes)]
         if documents:
             self.change("supersedes", choices={plan.plan_key: translated(plan.title) for plan in documents})
         else:

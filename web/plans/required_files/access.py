@@ -11,10 +11,10 @@ from web.core.permissions.access_terms import (
     OVERSEERS,
     Route,
     page_lines,
-    under,
+    under_heading,
 )
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "administration",
     Route("GET", "enclosures.index", _l("View a step's required files"), page_lines(OVERSEERS)),
     Route("POST", "enclosures.save", _l("Change a step's required files"), page_lines(ADMINISTRATORS)),

@@ -21,16 +21,23 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, reading
 from web.core.display.change_authors import describe_authors
 from web.core.display.diagrams import steps_of
-from web.core.forms.change_commands import submit_change, value_kind
+from web.core.forms.change_commands import register_value_kind, submit_change
 from web.core.forms.repair_fields import reason_problem
-from web.core.permissions.route_guards import oversees, requires_role
+from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
 from web.core.text.labels import FILE_ROLES
 from web.core.text.translated_names import translated
 from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.roles import ADMINISTRATOR
-from workflows.plans.editions.required_files import STEPS, Demand, FileRequirement, RuleChanged, SendingStep, rules_of
+from workflows.plans.editions.required_files import (
+    STEPS_WITH_FILE_RULES,
+    Demand,
+    FileRequirement,
+    RuleChanged,
+    SendingStep,
+    file_rules_for_step,
+)
 from workflows.plans.process.step_rule_commands import ChangeRequiredFiles, RuleChange
-from workflows.plans.states import UPLOADED, FileRole
+from workflows.plans.states import UPLOADED_FILE_ROLES, FileRole
 from workflows.processes.definitions import bundle
 
 REQUIREMENT_LABELS: Final[dict[Demand, LazyString]] = {
@@ -48,9 +55,9 @@ PROCESSES: Final[dict[str, LazyString]] = {
 blueprint = Blueprint("enclosures", __name__, url_prefix="/enclosures")
 
 # Register how these codes are displayed in the description of a change.
-value_kind("sending_step", lambda _read, code: step_titles()[SendingStep(*code.split("/"))])
-value_kind("enclosures", lambda _read, code: FILE_ROLES[FileRole(code)])
-value_kind("enclosures_demand", lambda _read, code: REQUIREMENT_LABELS[Demand(code)])
+register_value_kind("sending_step", lambda _read, code: step_titles()[SendingStep(*code.split("/"))])
+register_value_kind("enclosures", lambda _read, code: FILE_ROLES[FileRole(code)])
+register_value_kind("enclosures_demand", lambda _read, code: REQUIREMENT_LABELS[Demand(code)])
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,7 +73,7 @@ class StepFileRules:
 
 
 @blueprint.get("")
-@oversees
+@requires_admin_or_auditor
 def index() -> str:
     """Show the files that each step requires."""
     return _render_page({})
@@ -96,8 +103,8 @@ def save() -> Response | tuple[str, int]:
 
 def _command_from_form(form: Mapping[str, str]) -> ChangeRequiredFiles:
     rules: list[RuleChange] = []
-    for step in STEPS:
-        for role in UPLOADED:
+    for step in STEPS_WITH_FILE_RULES:
+        for role in UPLOADED_FILE_ROLES:
             name = f"ask:{_step_key(step)}:{role}"
             before = form.get(f"was:{name}", "")
             after = form.get(name, "")
@@ -129,7 +136,7 @@ def _render_page(unsaved: Mapping[tuple[SendingStep, FileRole], Demand], *, reas
 
 
 def _read_step_rules(read: Reading) -> list[StepFileRules]:
-    rules_by_step = {step: rules_of(read.session, step) for step in STEPS}
+    rules_by_step = {step: file_rules_for_step(read.session, step) for step in STEPS_WITH_FILE_RULES}
     changes = {
         (rule.changed_by, rule.changed_at, rule.request_id)
         for rules in rules_by_step.values()
@@ -167,7 +174,7 @@ def step_names() -> dict[SendingStep, str]:
 def step_titles() -> dict[SendingStep, str]:
     """Return the name of each sending step with its process, in the reader's language."""
     names = step_names()
-    return {step: f"{PROCESSES[step.process_id]} · {translated(names[step])}" for step in STEPS}
+    return {step: f"{PROCESSES[step.process_id]} · {translated(names[step])}" for step in STEPS_WITH_FILE_RULES}
 
 
 def _step_key(step: SendingStep) -> str:

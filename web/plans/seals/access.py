@@ -6,9 +6,16 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import ADMINISTRATORS, OVERSEERS, ExpectedResponse, Route, page_lines, under
+from web.core.permissions.access_terms import (
+    ADMINISTRATORS,
+    OVERSEERS,
+    ExpectedResponse,
+    Route,
+    page_lines,
+    under_heading,
+)
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "administration",
     Route("GET", "seals.index", _l("Office seals"), page_lines(OVERSEERS)),
     Route(

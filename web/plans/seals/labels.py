@@ -8,7 +8,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.text.areas import area_name
-from workflows.plans.seals.models import OWN, KeyState
+from workflows.plans.seals.models import OWN_INSTALLATION, KeyState
 
 FIELDS: Final = {
     "unit": _l("Sending province or cluster"),
@@ -28,4 +28,4 @@ STATES: Final = {
 
 def unit_label(unit: str) -> str:
     """Return the label of the unit to which a certificate belongs."""
-    return _("Our certificate") if unit == OWN else area_name(unit)
+    return _("Our certificate") if unit == OWN_INSTALLATION else area_name(unit)

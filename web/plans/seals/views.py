@@ -12,9 +12,9 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import composition, reading
-from web.core.forms.change_commands import presents, value_kind
+from web.core.forms.change_commands import register_change_command, register_value_kind
 from web.core.http.downloads import download
-from web.core.permissions.route_guards import oversees, requires_role
+from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
 from web.plans.seals import labels
 from web.plans.seals.forms import RegisterForm, WithdrawForm
 from web.plans.seals.office_seal import office_seal
@@ -29,22 +29,22 @@ blueprint.add_app_template_filter(format_fingerprint, "grouped_fingerprint")
 _REGISTER = _l("Register a certificate")
 _WITHDRAW = _l("Withdraw a certificate")
 # Register how these commands are shown to the administrator who must approve them.
-presents(
+register_change_command(
     RegisterCertificate,
     action=_REGISTER,
     title=lambda _read, command: f"{_REGISTER}: {labels.unit_label(command.unit)}",
 )
-presents(
+register_change_command(
     WithdrawCertificate,
     action=_WITHDRAW,
     title=lambda _read, command: f"{_WITHDRAW}: {labels.unit_label(command.unit)}",
 )
-value_kind("seal_field", lambda _read, field: labels.FIELDS[field])
-value_kind("seal_unit", lambda _read, unit: labels.unit_label(unit))
+register_value_kind("seal_field", lambda _read, field: labels.FIELDS[field])
+register_value_kind("seal_unit", lambda _read, unit: labels.unit_label(unit))
 
 
 @blueprint.get("")
-@oversees
+@requires_admin_or_auditor
 def index() -> ResponseReturnValue:
     """List the certificates. With `format=pem`, send our own."""
     if request.args.get("format") == "pem" and (certificate := _current_certificate()):

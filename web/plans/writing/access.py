@@ -21,8 +21,8 @@ from web.core.permissions.access_terms import (
     ExpectedResponse,
     Route,
     line,
-    under,
-    written_lines,
+    plan_action_lines,
+    under_heading,
 )
 
 
@@ -35,7 +35,7 @@ def _writer_rules(answer: ExpectedResponse = ExpectedResponse.YES) -> tuple[Acce
         )
         for plan, planners in writers.items()
     )
-    other_rules = written_lines(
+    other_rules = plan_action_lines(
         {AccessTarget.FINISHED_PLAN: PLANNERS},
         *(plan for plan in PLANS if plan not in writers),
         ends=ExpectedResponse.CONFLICT,
@@ -45,7 +45,7 @@ def _writer_rules(answer: ExpectedResponse = ExpectedResponse.YES) -> tuple[Acce
 
 _MISSING_OBJECT_RULES: Final = tuple(
     AccessLine(
-        rule.thing,
+        rule.target,
         {ExpectedResponse.FORBIDDEN: rule.answers.get(ExpectedResponse.FORBIDDEN, NOBODY)},
         ExpectedResponse.UNKNOWN,
     )
@@ -54,11 +54,11 @@ _MISSING_OBJECT_RULES: Final = tuple(
 """The rules for an action by a working copy's readers on an object that does not exist."""
 
 _IMAGE_LINES: Final = tuple(
-    line(rule.thing, rule.answers.get(ExpectedResponse.YES, NOBODY), ExpectedResponse.UNKNOWN)
+    line(rule.target, rule.answers.get(ExpectedResponse.YES, NOBODY), ExpectedResponse.UNKNOWN)
     for rule in WORKING_COPY_LINES
 )
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "plans",
     Route("GET", "writing.index", _l("The workspace in which a plan is written"), WORKING_COPY_LINES),
     Route("GET", "writing.part", _l("One part of a plan that is being written"), WORKING_COPY_LINES),

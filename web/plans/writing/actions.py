@@ -27,7 +27,7 @@ from workflows.plans.content.new_plan.default_chapters import begin_with_chapter
 from workflows.plans.content.objects.kinds import BODIES
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.storage.working_copy import uid_of, writing_parts
+from workflows.plans.content.storage.working_copy import derive_uid, edit_working_copy_or_share
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -56,10 +56,10 @@ def add(cycle: str, unit: str) -> Response:
     parent = form.get("parent") or None
     name = form_fields.normalize_input("name", form.get("name", ""))
     # The form's random `ticket` makes the UID the same for a repeated submission.
-    uid = uid_of(key, form.get("ticket"), kind, parent, name)
+    uid = derive_uid(key, form.get("ticket"), kind, parent, name)
 
     def add_once(uow: UnitOfWork) -> None:
-        with writing_parts(uow, key) as copy:
+        with edit_working_copy_or_share(uow, key) as copy:
             if kind is None:
                 raise ContentRefused("Expected a kind that is written here, but got another.", field="kind")
             if copy.find(uid) is None:
@@ -109,7 +109,7 @@ def seen(cycle: str, unit: str) -> Response:
     key = visible_plan_key(cycle, unit)
 
     def mark(uow: UnitOfWork) -> None:
-        with writing_parts(uow, key) as copy:
+        with edit_working_copy_or_share(uow, key) as copy:
             for uid in filter(copy.find, request.form.getlist("uid")):
                 copy.mark_seen(uid)
 

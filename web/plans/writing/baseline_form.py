@@ -10,7 +10,7 @@ from engine import UnitOfWork
 from web.core.record_forms import Button, EditForm, Parameter, Text
 from workflows.plans.content.baselines.catalogue import citation_key
 from workflows.plans.content.baselines.commands import lock_baseline
-from workflows.plans.content.commands import version_of
+from workflows.plans.content.commands import version_digest
 from workflows.plans.content.objects.values import Baseline
 
 
@@ -32,7 +32,7 @@ class BaselineForm(EditForm[Baseline | None]):
 
     @override
     def state_of(self, baseline: Baseline | None, /) -> object:
-        return version_of(baseline)
+        return version_digest(baseline)
 
     @override
     def lock(self, uow: UnitOfWork) -> Baseline | None:

@@ -30,7 +30,7 @@ from workflows.plans.content.baselines import choices, commands
 from workflows.plans.content.baselines.catalogue import CatalogueValue
 from workflows.plans.content.checks.cited_baselines import has_expired
 from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.storage.working_copy import uid_of
+from workflows.plans.content.storage.working_copy import derive_uid
 
 _PAGE_SIZE: Final = 20
 
@@ -62,11 +62,11 @@ def baseline(cycle: str, unit: str) -> ResponseReturnValue:
     parent = form.parent or None
 
     def save(uow: UnitOfWork) -> str:
-        uid = form.uid or uid_of(plan, form.ticket, parent, form.value)
+        uid = form.uid or derive_uid(plan, form.ticket, parent, form.value)
         if form.unlink:
             commands.unlink(uow, plan, uid)
         elif form.uid:
-            commands.take_baseline(uow, plan, uid, form.value, seen=form.seen)
+            commands.set_baseline_from_catalogue(uow, plan, uid, form.value, seen_version=form.seen)
         else:
             commands.add_indicator(uow, plan, uid, form.value, parent=parent)
         return uid
@@ -123,7 +123,7 @@ def _baseline_options(session: Session, unit: str, body: Indicator) -> _Baseline
     if measure is None or measure.catalogue not in catalogues:
         measures = choices.ranked_measures(session, catalogues, body, request.args.get("q", "")[:200])
         page = offset_page("page", len(measures), size=_PAGE_SIZE)
-        latest = choices.first_choices(session, page.slice(measures), area)
+        latest = choices.representative_values(session, page.slice(measures), area)
         return _BaselineOptions(
             "measures", page, choices.fit_values_to_indicators(session, [(body, value) for value in latest])
         )
@@ -136,7 +136,7 @@ def _baseline_options(session: Session, unit: str, body: Indicator) -> _Baseline
         page = offset_page("page", len(values), size=_PAGE_SIZE)
         return _BaselineOptions("periods", page, page.slice(values), list(by_formula))
     page = offset_page("page", len(series), size=_PAGE_SIZE)
-    latest = choices.latest_of(session, page.slice(series))
+    latest = choices.latest_values_in_order(session, page.slice(series))
     return _BaselineOptions(
         "series", page, choices.fit_values_to_indicators(session, [(body, value) for value in latest])
     )

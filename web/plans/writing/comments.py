@@ -44,7 +44,7 @@ def comments(cycle: str, unit: str) -> str:
         query = select(ContentComment).filter_by(document_id=space.document.id)
         query = query.where(content_comments.comment_visibility(actor.groups if share else None))
         if item := visible_objects.get(about):
-            commented_objects = [item] if isinstance(item.body, Section) else whole.within(about)
+            commented_objects = [item] if isinstance(item.body, Section) else whole.subtree(about)
             query = query.where(ContentComment.uid.in_([content_object.uid for content_object in commented_objects]))
         page = offset_page("page", read.session.scalar(select(func.count()).select_from(query.subquery())) or 0)
         order = (content_comments.IS_OPEN.desc(), ContentComment.id.desc())

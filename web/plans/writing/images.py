@@ -21,7 +21,7 @@ from web.plans.working_copy import reads_working_copy, resolve_plan_access
 from web.plans.writing.views import blueprint, visible_plan_key
 from workflows.core.files.errors import FileRefused, ImageRefused
 from workflows.core.files.reencoding import MAX_BYTES, MAX_PIXELS, reencode
-from workflows.plans.content.queries import whole_and_parts
+from workflows.plans.content.queries import load_full_and_assigned_content
 from workflows.plans.content.storage.images import (
     MAX_UPLOADED_BYTES,
     UPLOAD_RETENTION,
@@ -30,7 +30,7 @@ from workflows.plans.content.storage.images import (
     is_in_working_copy,
     register_store_finder,
 )
-from workflows.plans.content.storage.working_copy import writable_share
+from workflows.plans.content.storage.working_copy import get_writable_plan_and_share
 
 register_store_finder(lambda: composition().files if has_request_context() else None)
 
@@ -42,7 +42,7 @@ def upload_image(cycle: str, unit: str) -> Response:
     """Store an image for the editor, which then inserts it into a chapter."""
     key = visible_plan_key(cycle, unit)
     with reading() as read:
-        writable_share(read, key, actor=current_user.actor)
+        get_writable_plan_and_share(read, key, actor=current_user.actor)
     file = request.files.get("file")
     try:
         encoded = reencode(file.stream.read(MAX_BYTES + 1) if file is not None else b"")
@@ -90,7 +90,7 @@ def _may_see(read: Reading, cycle: str, unit: str, sha256: str) -> bool:
     """Return whether an image is in a working copy or an edition that the user may read."""
     document, has_parts = resolve_plan_access(read, cycle, unit)
     actor = current_user.actor
-    parts = whole_and_parts(read, document.plan_key, actor)[1].items if has_parts else None
+    parts = load_full_and_assigned_content(read, document.plan_key, actor)[1].items if has_parts else None
     if (has_parts or reads_working_copy(read, document)) and is_in_working_copy(
         read.session, document, sha256, actor, parts
     ):

@@ -61,7 +61,7 @@ def members(cycle: str, unit: str) -> str:
             plan_count=len(province_sources),
             cluster_project_uids=cluster_project_uids(space.content, offers_to(read.session, space.document)),
             # counts the amounts that could not be parsed
-            unread_of=search.unread,
+            unread_of=search.count_unreadable,
         )
 
 

@@ -17,7 +17,7 @@ from typing_extensions import override
 
 from engine import Task, UnitOfWork
 from web.core.composition import Reading, directory, reading
-from web.core.forms.page_forms import years_away
+from web.core.forms.page_forms import limit_years_from_today
 from web.core.record_forms import Choice, Day, EditForm, LongText, Parameter
 from web.core.task_forms.date_limits import TODAY
 from web.core.task_panels.slots import Contribution
@@ -25,18 +25,18 @@ from web.plans.checks.display import build_finding_views, is_own_plan
 from web.plans.working_copy import plan_to_write, plan_url_arguments
 from workflows.core.form_values import day, text
 from workflows.organization.assignees import PART_OF_A_PLAN
-from workflows.organization.geography import provinces_around
+from workflows.organization.geography import provinces_overlapping
 from workflows.organization.structure.offices import offices_by_name
 from workflows.plans.content.assignments.assign_parts import assign, assignable_offices
 from workflows.plans.content.assignments.submit_parts import find_part_submission
 from workflows.plans.content.ownership.assigned_parts import AssignedPart, assigned_parts
 from workflows.plans.content.projects.budget_totals import unread_amounts
-from workflows.plans.content.storage.working_copy import writable
+from workflows.plans.content.storage.working_copy import get_writable_plan
 from workflows.plans.editions.lifecycle import find_document, has_content
 from workflows.plans.editions.required_files import SENDING_STEPS, SendingStep
 from workflows.plans.models import Document
 
-_DUE_DATE_RANGE: Final = {"earliest": TODAY, "latest": years_away(2)}
+_DUE_DATE_RANGE: Final = {"earliest": TODAY, "latest": limit_years_from_today(2)}
 
 
 class AssignmentForm(EditForm[Mapping[str, object]]):
@@ -66,7 +66,7 @@ class AssignmentForm(EditForm[Mapping[str, object]]):
 
     @override
     def lock(self, uow: UnitOfWork) -> Mapping[str, object]:
-        document = writable(uow, self.plan_key, lock=True)
+        document = get_writable_plan(uow, self.plan_key, lock=True)
         return _assignment_terms(uow, assigned_parts(uow, document).get(self.uid))
 
     @override
@@ -82,7 +82,7 @@ class AssignmentForm(EditForm[Mapping[str, object]]):
 def _assignment_terms(read: Reading, assignment: AssignedPart | None) -> Mapping[str, object]:
     if assignment is None:
         return {"position": None, "due": None, "note": ""}
-    variables = read.instances.get(assignment.run).variables
+    variables = read.instances.get(assignment.instance_id).variables
     return {"position": assignment.position, "due": day(variables, "due"), "note": text(variables, "request")}
 
 
@@ -102,7 +102,7 @@ def submit_assignment_form(cycle: str, unit: str, uid: str) -> AssignmentForm | 
 def submission_comment(read: Reading, assignment: AssignedPart | None) -> str:
     """Return the comment with which an office submitted its part."""
     return (
-        (text(read.instances.get(assignment.run).variables, "comment") or "")
+        (text(read.instances.get(assignment.instance_id).variables, "comment") or "")
         if assignment and not assignment.task
         else ""
     )
@@ -120,17 +120,17 @@ def part_slots(read: Reading, task: Task) -> Contribution | None:
     context["request"] = text(task.variables, "request") or ""
     is_offered = task.ended_at is None and task.is_offered_to(current_user.person_id, current_user.actor.groups)
     if is_offered and (part := find_part_submission(read.session, task.instance_id)) is not None:
-        satang = sum(sum(part.whole.money(project_uid).values()) for project_uid in part.share.projects)
+        satang = sum(sum(part.plan_content.money(project_uid).values()) for project_uid in part.share.projects)
         context |= {
             "count": len(part.share.projects),
             "satang": satang,
-            "others": build_finding_views(read, part.whole, part.others),
+            "others": build_finding_views(read, part.plan_content, part.other_findings),
         }
         # The number of amounts that could not be parsed.
-        context["unread"] = sum(unread_amounts(part.whole, project_uid) for project_uid in part.share.projects)
-        context |= {"comments": part.comments, "comments_block": part.comments_block}
+        context["unread"] = sum(unread_amounts(part.plan_content, project_uid) for project_uid in part.share.projects)
+        context |= {"comments": part.open_comment_count, "comments_block": part.comments_block}
         context["comments_address"] = url_for("writing.comments", **plan_url_arguments(plan))
-        context["lines"] = build_finding_views(read, part.whole, part.blocking_findings)
+        context["lines"] = build_finding_views(read, part.plan_content, part.blocking_findings)
     return Contribution("writing/slots/part.html", context)
 
 
@@ -153,7 +153,9 @@ def open_parts_slots(read: Reading, task: Task) -> Contribution | None:
 
 def office_names(read: Reading, unit: str) -> list[str]:
     """Return the suggestions for an office field: the register's open offices, against which it is matched."""
-    offices = (office for code in provinces_around(unit) for office in offices_by_name(read.session, code).values())
+    offices = (
+        office for code in provinces_overlapping(unit) for office in offices_by_name(read.session, code).values()
+    )
     return [
         office.name_th for office in sorted(offices, key=lambda office: office.name_order) if office.closed_at is None
     ]

@@ -21,7 +21,7 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, directory, reading, transact
 from web.core.pagination import CursorPage, int_cursor
 from web.core.permissions.route_guards import signed_in
-from web.core.text.bulk_changes import step_title
+from web.core.text.bulk_changes import bulk_change_title
 from web.core.text.plan_content import KINDS
 from web.plans.editions.block_labels import titled_differences
 from web.plans.editions.object_descriptions import describe_as_lines, name_of
@@ -33,15 +33,15 @@ from workflows.core.richtext.blocks import Block
 from workflows.core.thai import shortened
 from workflows.plans.content.history import undo as content_undo
 from workflows.plans.content.history.budgets import budget_of
-from workflows.plans.content.history.change_units import body_of
+from workflows.plans.content.history.change_units import body_from_change_units
 from workflows.plans.content.history.own_changes import TouchedObject, own_steps
-from workflows.plans.content.objects.codec import plain
-from workflows.plans.content.objects.codec import read as read_value
+from workflows.plans.content.objects.codec import from_plain as read_value
+from workflows.plans.content.objects.codec import to_plain
 from workflows.plans.content.objects.kinds import Activity, Body
 from workflows.plans.content.objects.rows import item_from_entry
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.storage.working_copy import writable_share
+from workflows.plans.content.storage.working_copy import get_writable_plan_and_share
 
 _MAX_DIFF_LENGTH: Final = 3_000
 
@@ -63,15 +63,15 @@ def changes(cycle: str, unit: str) -> str:
     """List the user's own changes, newest first. `about` limits them to one object and its parts."""
     actor = current_user.actor
     with reading() as read:
-        writable_share(read, resolve_plan_access(read, cycle, unit)[0].plan_key, actor=actor)
+        get_writable_plan_and_share(read, resolve_plan_access(read, cycle, unit)[0].plan_key, actor=actor)
         space = load_workspace(read, cycle, unit, or_parts=True)
         whole = space.whole
         share = office_share(read, space)
-        visible_content = share.to_choose_from(whole) if share else whole
+        visible_content = share.visible_content(whole) if share else whole
         item = visible_content.items.get(request.args.get("about", ""))
-        about = [part.uid for part in visible_content.within(item.uid)] if item else None
+        about = [part.uid for part in visible_content.subtree(item.uid)] if item else None
         steps, earlier = own_steps(
-            read.session, space.document, actor, about=about, before=int_cursor("before") or None
+            read.session, space.document, actor, object_uids=about, before=int_cursor("before") or None
         )
         described_steps = [
             (step, [_describe_change(whole, visible_content, touched) for touched in step.touched[:5]])
@@ -82,7 +82,7 @@ def changes(cycle: str, unit: str) -> str:
             space=space,
             item=item,
             steps=described_steps,
-            step_title=step_title,
+            step_title=bulk_change_title,
             pagination=CursorPage("before", earlier),
         )
 
@@ -117,7 +117,7 @@ def undo(cycle: str, unit: str) -> Response:
 
 
 def _partial_undo_message(result: content_undo.PartlyUndone) -> str:
-    remaining = list({obstacle.uid: obstacle.item for obstacle in result.obstacles}.values())
+    remaining = list({obstacle.uid: obstacle.item for obstacle in result.conflicts}.values())
     names = [
         f"“{shortened(name_of(content_object), 60)}”" if content_object else _("a part that is no longer here")
         for content_object in remaining[:3]
@@ -138,9 +138,11 @@ def _render_undo_question(
 ) -> str:
     space = load_workspace(read, cycle, unit, or_parts=True)
     share = office_share(read, space)
-    visible_content = share.to_choose_from(space.whole) if share else space.whole
-    names = directory().names_of(read.session, {person for obstacle in question.obstacles for person in obstacle.by})
-    rows = [(obstacle, *_current_and_undone_text(visible_content, obstacle)) for obstacle in question.obstacles[:50]]
+    visible_content = share.visible_content(space.whole) if share else space.whole
+    names = directory().names_of(
+        read.session, {person for obstacle in question.conflicts for person in obstacle.editors}
+    )
+    rows = [(obstacle, *_current_and_undone_text(visible_content, obstacle)) for obstacle in question.conflicts[:50]]
     # The user either keeps the later changes or overwrites them.
     answers = {
         "sparing": question.answer(content_undo.KEEP_LATER),
@@ -166,7 +168,7 @@ def _describe_budget(content: Content, bodies: Sequence[Body]) -> str:
     lines: list[str] = []
     total = 0
     for body in bodies:
-        budget = body_of(body.kind, budget_of(plain(body)))
+        budget = body_from_change_units(body.kind, budget_of(to_plain(body)))
         if isinstance(budget, Activity):
             total += sum(amount.satang for amount in budget.money)
             if body.name != bodies[0].name:
@@ -179,7 +181,7 @@ def _describe_budget(content: Content, bodies: Sequence[Body]) -> str:
 def _describe_change(whole: Content, visible_content: Content, touched: TouchedObject) -> ChangeDescription:
     item = visible_content.items.get(touched.uid)
     url = content_address(whole, touched.uid) if item else ""
-    subject = item or (item_from_entry(touched.whole) if touched.whole else None)
+    subject = item or (item_from_entry(touched.snapshot) if touched.snapshot else None)
     if subject is None:
         return ChangeDescription(touched.action, _("a part that is no longer here"))
     name = f"{KINDS[subject.body.kind]}: {name_of(subject)}" if subject.body.name.strip() else name_of(subject)
@@ -199,8 +201,8 @@ def _differing_text(content: Content, kind: Kind, old: Mapping[str, Any], new: M
     if cells:
         old = {key: old[key] for key in old if key not in tables}
         new = {key: new[key] for key in new if key not in tables}
-    old_lines = describe_as_lines(content, body_of(kind, old)) if old else []
-    new_lines = describe_as_lines(content, body_of(kind, new)) if new else []
+    old_lines = describe_as_lines(content, body_from_change_units(kind, old)) if old else []
+    new_lines = describe_as_lines(content, body_from_change_units(kind, new)) if new else []
     shared_lines = set(old_lines) & set(new_lines)
     removed = [line for line in old_lines if line not in shared_lines]
     added = [line for line in new_lines if line not in shared_lines]

@@ -22,7 +22,7 @@ from workflows.plans.content.assignments.submit_parts import is_fixable_by_offic
 from workflows.plans.content.editing import form_fields
 from workflows.plans.content.new_plan.default_chapters import numbered_chapters
 from workflows.plans.content.objects.kinds import BODIES, Body, Issue, Project, Section, Target
-from workflows.plans.content.objects.linked_goals import links_chapter
+from workflows.plans.content.objects.linked_goals import find_alignment_chapter
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.ownership.assigned_parts import AssignedPart, assigned_parts
@@ -43,17 +43,21 @@ class WorkspaceView:
         # The user sees only the parts assigned to their office.
         self.is_office = space.content is not space.whole
         self.is_closed = space.document.state in FINAL_STATES
-        self.given = assigned_parts(read, space.document, to=current_user.actor.groups if self.is_office else None)
+        self.assignments = assigned_parts(
+            read, space.document, positions=current_user.actor.groups if self.is_office else None
+        )
         self.working_days = directory().day_counter(read.session, read.now)
         self.offices = directory().group_titles(
-            read.session, {assignment.position for assignment in self.given.values()}
+            read.session, {assignment.position for assignment in self.assignments.values()}
         )
-        self.sending = _find_submission_task(read, space.key) if space.may_write else None
+        self.submission_task = _find_submission_task(read, space.key) if space.may_write else None
 
     @property
     def may_undo(self) -> bool:
         """Whether the user may still edit any part of the plan."""
-        return self.space.may_write or (self.is_office and any(assignment.task for assignment in self.given.values()))
+        return self.space.may_write or (
+            self.is_office and any(assignment.task for assignment in self.assignments.values())
+        )
 
     def name_of(self, item: Item[Body]) -> str:
         """Return an item's name. An issue has its number in the whole plan, also for an office that sees one part."""
@@ -61,7 +65,7 @@ class WorkspaceView:
 
     def has_links_table(self, item: Item[Body]) -> bool:
         """Return whether the book prints the links to national plans in this chapter."""
-        return item.uid == links_chapter(self.space.whole)
+        return item.uid == find_alignment_chapter(self.space.whole)
 
     def is_written_here(self, item: Item[Body]) -> bool:
         """Return whether an object is edited in the writing workspace rather than on the project pages."""
@@ -70,10 +74,10 @@ class WorkspaceView:
     def path(self, item: Item[Body]) -> list[Item[Body]]:
         """Return an object's ancestors, starting from the top."""
         path = []
-        parent = self.content.above(item)
+        parent = self.content.parent_of(item)
         while parent is not None:
             path.append(parent)
-            parent = self.content.above(parent)
+            parent = self.content.parent_of(parent)
         return path[::-1]
 
     def may_change(self, item: Item[Body] | None) -> bool:
@@ -84,7 +88,7 @@ class WorkspaceView:
 
     def applicable_assignments(self, item: Item[Body]) -> list[AssignedPart]:
         """Return the assignments of an object and of its ancestors, the nearest first."""
-        return [self.given[part.uid] for part in (item, *self.path(item)[::-1]) if part.uid in self.given]
+        return [self.assignments[part.uid] for part in (item, *self.path(item)[::-1]) if part.uid in self.assignments]
 
     def parts(self, parent: Item[Body] | None, kind: Kind) -> list[Item[Body]]:
         """Return an object's children of one kind, or the top-level objects if `parent` is None."""
@@ -94,9 +98,9 @@ class WorkspaceView:
         """Return the kinds of object that can be added below an object."""
         return [kind for kind in form_fields.FIELDS_BY_KIND if item.body.kind in BODIES[kind].below]
 
-    def homes(self, item: Item[Body]) -> list[Item[Body]]:
+    def possible_parents(self, item: Item[Body]) -> list[Item[Body]]:
         """Return the other parents to which an object can be moved."""
-        excluded_uids = {item.parent, *(part.uid for part in self.content.within(item.uid))}
+        excluded_uids = {item.parent, *(part.uid for part in self.content.subtree(item.uid))}
         candidates = (parent for parent in self.content.non_project_objects if parent.body.kind in item.body.below)
         return [parent for parent in candidates if parent.uid not in excluded_uids and self.may_change(parent)]
 
@@ -106,7 +110,7 @@ class WorkspaceView:
 
     def on_page_of(self, item: Item[Body]) -> list[Item[Body]]:
         """Return an object together with the objects that are edited on its page."""
-        return self.content.within(item.uid) if isinstance(item.body, Issue | Target) else [item]
+        return self.content.subtree(item.uid) if isinstance(item.body, Issue | Target) else [item]
 
     def chapters(self) -> Iterator[tuple[str, Item[Section]]]:
         """Return the chapters in their order, each with its number."""
@@ -117,7 +121,7 @@ class WorkspaceView:
         """Whether the person may change the text of any chapter, or begin one."""
         return self.space.may_write or any(map(self.may_change, self.content.every(Section)))
 
-    def serving(self, item: Item[Body]) -> list[Item[Body]]:
+    def supporting_objects(self, item: Item[Body]) -> list[Item[Body]]:
         """Return the objects that link to an object as something that they support."""
         return [part for part in self.content.items.values() if any(link.uid == item.uid for link in part.body.links)]
 
@@ -127,12 +131,12 @@ class WorkspaceView:
         return len(self.content.every(Project)), sum(self.content.money().values())
 
     @cached_property
-    def to_look_at(self) -> list[Item[Body]]:
+    def unreviewed_objects(self) -> list[Item[Body]]:
         """The objects outside the projects that nobody has reviewed yet."""
         return [part for part in self.content.non_project_objects if part.unseen]
 
     @cached_property
-    def blocking(self) -> int:
+    def blocking_count(self) -> int:
         """The number of causes that block the submission of the plan."""
         return len({open_finding.finding.cause for open_finding in self._open_findings if open_finding.blocks})
 

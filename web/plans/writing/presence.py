@@ -25,7 +25,7 @@ from workflows.plans.content.editing.presence import (
     load_collaboration,
     note_presence,
 )
-from workflows.plans.content.objects.codec import clean
+from workflows.plans.content.objects.codec import clean_content_text
 from workflows.plans.content.ownership.office_shares import OfficeShare
 
 
@@ -62,7 +62,7 @@ def others_at(
 def present(cycle: str, unit: str) -> Response:
     """Record where the user is editing, or that they have left. Respond with where others are editing."""
     uid = request.form.get("uid", "")
-    spot = None if "left" in request.form else clean(request.form.get("spot", ""))
+    spot = None if "left" in request.form else clean_content_text(request.form.get("spot", ""))
     with reading() as read:
         space = load_workspace(read, cycle, unit, or_parts=True)
         share = office_share(read, space)
@@ -88,5 +88,5 @@ def office_share(read: Reading, space: Workspace) -> OfficeShare | None:
 def _read_activity(read: Reading, space: Workspace, *, is_office: bool) -> Collaboration:
     actor = current_user.actor
     return load_collaboration(
-        read.session, space.document.id, actor.id, read.now, office=actor.groups if is_office else None
+        read.session, space.document.id, actor.id, read.now, office_positions=actor.groups if is_office else None
     )

@@ -25,7 +25,7 @@ def remove_if_unchanged(uow: UnitOfWork, plan_key: str, uid: str) -> None:
         if name.startswith(_PART_REVISION_PREFIX)
     }
     commands.remove(
-        uow, plan_key, uid, revision=form.get("revision", 0, type=int), with_parts=True, below=part_revisions
+        uow, plan_key, uid, revision=form.get("revision", 0, type=int), with_parts=True, part_revisions=part_revisions
     )
 
 

@@ -36,12 +36,12 @@ from web.plans.writing.page import WorkspaceView
 from workflows.core.charts import Line, LineChart, Point
 from workflows.core.database.ids import MAX_ID
 from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.richtext.plain_text import as_lines
+from workflows.core.richtext.plain_text import blocks_to_lines
 from workflows.imports.readers.values.areas import names_within
-from workflows.organization.geography import provinces_around
+from workflows.organization.geography import provinces_overlapping
 from workflows.plans.content.annual.requests import basis_of
 from workflows.plans.content.baselines.listing import all_indicators
-from workflows.plans.content.checks.alignment import trees_of
+from workflows.plans.content.checks.alignment import load_reference_trees
 from workflows.plans.content.editing import chapter_text, form_fields, merging_save
 from workflows.plans.content.editing.form_fields import BLOCKS
 from workflows.plans.content.editing.merging_save import SaveOutcome
@@ -81,7 +81,7 @@ class PartForm:
     values: Mapping[str, str]
     # The original values as JSON.
     base: str
-    ticks: Sequence[LinkCheckbox]
+    link_checkboxes: Sequence[LinkCheckbox]
     clashes: Sequence[Clash[Any]]
 
     @property
@@ -92,7 +92,7 @@ class PartForm:
     @property
     def lines(self) -> str:
         """The text of a chapter as plain text, for a simple text field."""
-        return as_lines(self.blocks)
+        return blocks_to_lines(self.blocks)
 
     def years(self, row: str) -> list[tuple[str, int]]:
         """Return the fields of targets or of actual values, each with its year."""
@@ -132,7 +132,7 @@ def _build_form(
         prefix=prefix,
         values=values,
         base=dumps(base),
-        ticks=ticks,
+        link_checkboxes=ticks,
         clashes=conflict.clashes if conflict else (),
     )
 
@@ -179,7 +179,7 @@ def _link_checkboxes(content: Content, whole: Content, item: Item[Body]) -> list
 
 @blueprint.context_processor
 def _for_templates() -> dict[str, Any]:
-    helpers = {"KINDS": KINDS, "words": labels, "name_of": name_of, "differences": chapter_text.differences}
+    helpers = {"KINDS": KINDS, "words": labels, "name_of": name_of, "differences": chapter_text.diff_segments}
     return {**helpers, "Kind": Kind, "part_fields": form_fields, "ticket": new_uid()}
 
 
@@ -290,7 +290,7 @@ def part_page(
                 flash(_("This part has been removed, or is not given to your office."), "due")
             return redirect(content_address(content, uid), code=303)
         if assignment is None and workspace_view.space.may_write:
-            assignment = AssignmentForm(read, workspace_view.space.document, uid, workspace_view.given.get(uid))
+            assignment = AssignmentForm(read, workspace_view.space.document, uid, workspace_view.assignments.get(uid))
         page_objects = workspace_view.on_page_of(item)
         page = render_template(
             "writing/part.html",
@@ -300,16 +300,16 @@ def part_page(
             # the other editor's name
             rival=last_other_editor(read, workspace_view.space.key, uid) if conflict else "",
             short={child.uid: short_form(content, child) for child in page_objects[1:]},
-            findings=workspace_view.findings(content.within(uid) if isinstance(item.body, Section) else page_objects),
+            findings=workspace_view.findings(content.subtree(uid) if isinstance(item.body, Section) else page_objects),
             assignment=assignment,
-            submission_comment=submission_comment(read, workspace_view.given.get(uid)),
+            submission_comment=submission_comment(read, workspace_view.assignments.get(uid)),
             chart=chart_of(item.body) if isinstance(item.body, Indicator) else None,
             field_suggestions=_field_suggestions(read, workspace_view, item),
-            contained_offers=offers_in_projects(read.session, workspace_view.space.document, content.within(uid))
+            contained_offers=offers_in_projects(read.session, workspace_view.space.document, content.subtree(uid))
             if workspace_view.space.may_write
             else (),
             # the national and regional goals
-            nodes=trees_of(read.session, content).nodes if item.body.alignments else {},
+            nodes=load_reference_trees(read.session, content).nodes if item.body.alignments else {},
             top_level_indicators=workspace_view.parts(None, Kind.INDICATOR)
             if isinstance(item.body, Issue | Target)
             else [],
@@ -323,12 +323,12 @@ def _field_suggestions(read: Reading, workspace_view: WorkspaceView, item: Item[
     if not isinstance(item.body, Need | Indicator) or not workspace_view.may_change(item):
         return {}
     offices = office_names(read, unit)
-    return {"place": names_within(provinces_around(unit)), "owner": offices, "who_can_act": offices}
+    return {"place": names_within(provinces_overlapping(unit)), "owner": offices, "who_can_act": offices}
 
 
 def last_other_editor(read: Reading, key: str, uid: str) -> str:
     """Return the name of the last person, other than the user, who changed an object."""
-    person = last_writer(read, key, uid, but=current_user.person_id)
+    person = last_writer(read, key, uid, excluding=current_user.person_id)
     return directory().names_of(read.session, [person]).get(person, "") if person else ""
 
 

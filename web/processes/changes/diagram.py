@@ -50,7 +50,7 @@ class ChangeDescription:
     kind: ChangeKind
     element_id: str  # Empty if the change concerns the whole process or a file.
     text: str
-    near: str = ""  # A step that both versions have and from which a path leads to the change.
+    nearest_step_id: str = ""  # A step that both versions have and from which a path leads to the change.
 
 
 def describe_diagram_changes(
@@ -76,7 +76,7 @@ def _is_described_elsewhere(change: Change, before: VersionDescriber, after: Ver
         return match is not None
     if match["side"] != "outputs":
         return False
-    old_fields, new_fields = (version.answers(change.element_id).keys() for version in (before, after))
+    old_fields, new_fields = (version.field_labels_of_step(change.element_id).keys() for version in (before, after))
     # An output that passes on a form field has the expression `=<field key>`.
     added, removed = (
         {(match["name"], f"={name}") for name in names} for names in (new_fields - old_fields, old_fields - new_fields)
@@ -93,7 +93,7 @@ def _describe_mapping(change: Change, before: VersionDescriber, after: VersionDe
         return ""
     step = change.element_id
     name = match["name"]
-    label = after.answers(step).get(name) or before.answers(step).get(name) or name
+    label = after.field_labels_of_step(step).get(name) or before.field_labels_of_step(step).get(name) or name
     placeholders = {"step": after.name(step), "what": label}
     if change.before is None or change.after is None:
         message = str(_MAPPING_MESSAGES[match["side"] == "inputs", change.before is None]) % placeholders
@@ -177,7 +177,7 @@ def _change_text(change: Change, before: VersionDescriber, after: VersionDescrib
     message = str(_CHANGE_MESSAGES[change.kind, bool(change.target)]) % placeholders
     if change.kind is not ChangeKind.ADDED:
         return message
-    details = version.when(change.element_id) if change.target else version.task(element_id)
+    details = version.describe_path_condition(change.element_id) if change.target else version.task(element_id)
     return f"{message} · {details}" if details else message
 
 

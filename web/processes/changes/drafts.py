@@ -15,18 +15,20 @@ from engine import ChangeKind, DeploymentRejected, ElementKind, Touch, differenc
 from web.core.composition import Reading
 from web.processes.changes.diagram import ChangeDescription, describe_diagram_changes
 from web.processes.changes.versions import describe_file_changes
-from web.processes.text.diagrams import diagrams_in, names_in, used_at
+from web.processes.text.diagrams import diagrams_in, element_names_in, step_names_by_setting
 from web.processes.text.expressions.known_values import KnownValues
 from web.processes.text.forms import form_title
 from web.processes.text.versions import VersionDescriber
 
 Files = Mapping[str, bytes]
 MAX_LISTED_CHANGES: Final = 4
-_STEPS: Final = frozenset(map(str, ElementKind))
-_LABELLED_KINDS: Final = frozenset({*_STEPS, "sequenceFlow", "lane", "participant", "textAnnotation", "messageFlow"})
+_STEP_KINDS: Final = frozenset(map(str, ElementKind))
+_LABELLED_KINDS: Final = frozenset(
+    {*_STEP_KINDS, "sequenceFlow", "lane", "participant", "textAnnotation", "messageFlow"}
+)
 
 
-def changes_of(read: Reading, draft_id: int, before: Files, after: Files) -> list[ChangeDescription]:
+def describe_draft_changes(read: Reading, draft_id: int, before: Files, after: Files) -> list[ChangeDescription]:
     """Describe the changes between two states of a draft's files. A file on only one side was added or removed."""
     changed = [name for name in {**before, **after} if before.get(name) != after.get(name)]
     diagrams = [name for name in diagrams_in(changed) if name in before and name in after]
@@ -76,14 +78,14 @@ def _describe_drawing_changes(
 
     Steps that were only moved or otherwise touched are described only if there is no other change.
     """
-    names = names_in(files)
+    names = element_names_in(files)
     described_ids = {sentence.element_id for sentence in described}
     remaining = [part for part in touched if part.id not in described_ids and part.kind in _LABELLED_KINDS]
     changes = list(_describe_label_changes(remaining))
     if described or changes:
         return changes
     for part in remaining:
-        if part.kind in _STEPS and (name := names.get(part.id)):
+        if part.kind in _STEP_KINDS and (name := names.get(part.id)):
             if part.only_moved:
                 text = _("“%(name)s” was moved in the diagram", name=name)
             else:
@@ -108,4 +110,4 @@ def _describe_label_changes(touched: Sequence[Touch]) -> Iterator[ChangeDescript
 def _form_name(file: str, files: Files) -> str:
     """Return the display name of the form in a file, or an empty string if the file is not a form."""
     form = next((key for key, name in form_ids(files).items() if name == file), "")
-    return form_title(form, used_at(files, "form").get(form, ()))
+    return form_title(form, step_names_by_setting(files, "form").get(form, ()))

@@ -12,7 +12,7 @@ from web.processes.text.forms import input_fields_in
 from workflows.core.numbers import without_exponent
 
 
-def form_sentences(name: str, before: bytes, after: bytes) -> list[str]:
+def describe_form_changes(name: str, before: bytes, after: bytes) -> list[str]:
     """Describe the changes to a form's fields, or else say that its wording or validation has changed."""
     old, new = ({field.key: field for field in input_fields_in(content)} for content in (before, after))
     added = ", ".join(field.label or key for key, field in new.items() if key not in old)
@@ -31,12 +31,12 @@ def form_sentences(name: str, before: bytes, after: bytes) -> list[str]:
             placeholders = {"name": name, "field": field.label or key}
             messages += [
                 _("Form “%(name)s”, “%(field)s”: %(what)s", what=difference, **placeholders)
-                for difference in _differences(old[key], field)
+                for difference in _describe_field_changes(old[key], field)
             ]
     return messages or [_("Form “%(name)s” has different wording or validation", name=name)]
 
 
-def _differences(old: Field, new: Field) -> Iterator[str]:
+def _describe_field_changes(old: Field, new: Field) -> Iterator[str]:
     if old.label != new.label:
         yield _("was called “%(before)s”", before=old.label)
     if old.required != new.required:

@@ -13,8 +13,8 @@ from web.processes.text.expressions.known_values import KnownValuesByName
 from web.processes.text.tables.cells import describe_cells
 
 
-def table_sentences(
-    name: str, before: bytes | None, after: bytes | None, known: Callable[[str], KnownValuesByName]
+def describe_table_changes(
+    name: str, before: bytes | None, after: bytes | None, variables_for_decision: Callable[[str], KnownValuesByName]
 ) -> list[str]:
     """Describe the changes to the tables in a decision file. The content is None where the file does not exist.
 
@@ -31,7 +31,7 @@ def table_sentences(
         if key in old:
             messages += [
                 _("Table “%(name)s”: %(what)s", name=names[key], what=difference)
-                for difference in _differences(old[key], grid, known(key))
+                for difference in _differences(old[key], grid, variables_for_decision(key))
             ]
     return messages
 

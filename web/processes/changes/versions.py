@@ -10,8 +10,8 @@ from engine import Bundle, BundleFile, ChangeKind, differences
 from web.core.composition import Reading
 from web.core.text.notifications import MESSAGE_TEXTS
 from web.processes.changes.diagram import ChangeDescription, describe_diagram_changes
-from web.processes.changes.forms import form_sentences
-from web.processes.changes.tables import table_sentences
+from web.processes.changes.forms import describe_form_changes
+from web.processes.changes.tables import describe_table_changes
 from web.processes.text.expressions.known_values import KnownValuesByName
 from web.processes.text.versions import VersionDescriber
 
@@ -24,7 +24,7 @@ def changes_between(read: Reading, before: Bundle, after: Bundle) -> list[Change
     return [*diagram_changes, *_file_changes(before, after, old_version, new_version)]
 
 
-def marks_of(changes: Sequence[ChangeDescription]) -> dict[str, list[str]]:
+def changed_ids_by_kind(changes: Sequence[ChangeDescription]) -> dict[str, list[str]]:
     """Return the IDs of the changed elements, grouped by the kind of change."""
     ids_by_kind: dict[str, list[str]] = {}
     for change in changes:
@@ -34,16 +34,20 @@ def marks_of(changes: Sequence[ChangeDescription]) -> dict[str, list[str]]:
 
 
 def describe_file_changes(
-    file: str, form: str, before: bytes | None, after: bytes | None, known: Callable[[str], KnownValuesByName]
+    file: str,
+    form_title: str,
+    before: bytes | None,
+    after: bytes | None,
+    variables_for_decision: Callable[[str], KnownValuesByName],
 ) -> list[str]:
     """Describe the changes to a file that is not a diagram.
 
     Args:
         file: The name of the file.
-        form: The display name of the form in the file, or an empty string if it is not a form.
+        form_title: The display name of the form in the file, or an empty string if it is not a form.
         before: The old content, or None if the file is new.
         after: The new content, or None if the file was removed.
-        known: Returns the variables that are available to a decision, given its ID.
+        variables_for_decision: Returns the variables that are available to a decision, given its ID.
     """
     # A notification text is stored as `<message key>.<language>.txt`.
     message_key, _dot, language = file.removesuffix(".txt").partition(".")
@@ -52,13 +56,21 @@ def describe_file_changes(
         if after is None:
             return [_("Messages “%(about)s” use the shared template again", about=about)]
         return [_("Messages “%(about)s” were reworded", about=about)]
-    if file.lower().endswith(".dmn") and (table_changes := table_sentences(file, before, after, known)):
+    if file.lower().endswith(".dmn") and (
+        table_changes := describe_table_changes(file, before, after, variables_for_decision)
+    ):
         return table_changes
     if before is None:
-        return [_("Form “%(name)s” is new", name=form) if form else _("File “%(name)s” is new", name=file)]
+        return [_("Form “%(name)s” is new", name=form_title) if form_title else _("File “%(name)s” is new", name=file)]
     if after is None:
-        return [_("Form “%(name)s” is removed", name=form) if form else _("File “%(name)s” is removed", name=file)]
-    return form_sentences(form, before, after) if form else [_("File “%(name)s” is changed", name=file)]
+        return [
+            _("Form “%(name)s” is removed", name=form_title)
+            if form_title
+            else _("File “%(name)s” is removed", name=file)
+        ]
+    return (
+        describe_form_changes(form_title, before, after) if form_title else [_("File “%(name)s” is changed", name=file)]
+    )
 
 
 def _file_changes(

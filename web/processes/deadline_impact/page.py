@@ -21,7 +21,13 @@ from flask_babel import gettext as _
 from engine import Bundle, Problem, Severity, StuckProblem
 from web.core.composition import Reading
 from web.core.permissions.visibility import sight
-from web.processes.deadline_impact.verdicts import AttentionLevel, ImpactSummary, has_changed, not_calculable, summarise
+from web.processes.deadline_impact.verdicts import (
+    AttentionLevel,
+    ImpactSummary,
+    has_changed,
+    not_calculable,
+    summarise_comparison,
+)
 from workflows.deadlines.impact.impact import bundles_impact, draft_impact
 from workflows.deadlines.impact.results import (
     Basis,
@@ -33,9 +39,9 @@ from workflows.deadlines.impact.results import (
     StepDates,
 )
 
-_MARGIN: Final = 3
+_MARGIN_PERCENT: Final = 3
 _MAX_TICKS: Final = 3  # as many dates as fit on a phone
-_LABEL_MARGIN: Final = 12
+_LABEL_MARGIN_PERCENT: Final = 12
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,20 +54,20 @@ class TimelineAxis:
     def x(self, day: dt.date) -> float:
         """Return the position of a day as a percentage of the chart's width."""
         share = (day - self.first).days / max(1, (self.last - self.first).days)
-        return round(_MARGIN + share * (100 - 2 * _MARGIN), 2)
+        return round(_MARGIN_PERCENT + share * (100 - 2 * _MARGIN_PERCENT), 2)
 
     @property
     def ticks(self) -> list[dt.date]:
         """The days to label: first days of months, or any days if the range is too short for two of those."""
         days = (self.first + dt.timedelta(days=offset) for offset in range((self.last - self.first).days))
-        fitting = [day for day in days if _LABEL_MARGIN <= self.x(day) <= 100 - _LABEL_MARGIN]
+        fitting = [day for day in days if _LABEL_MARGIN_PERCENT <= self.x(day) <= 100 - _LABEL_MARGIN_PERCENT]
         months = [day for day in fitting if day.day == 1]
         chosen = months if len(months) > 1 else fitting
         return chosen[:: max(1, math.ceil(len(chosen) / _MAX_TICKS))]
 
 
 @dataclass(frozen=True, slots=True)
-class Point:
+class MilestonePoint:
     """The first day on which one version can reach a milestone. Without a deadline, there is no slack."""
 
     date: dt.date
@@ -77,8 +83,8 @@ class MilestoneRow:
     code: str
     name: str
     deadline: dt.date | None
-    before: Point | None
-    after: Point | None
+    before: MilestonePoint | None
+    after: MilestonePoint | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,8 +97,8 @@ class ComparisonView:
     unchanged: Sequence[MilestoneRow]
     axis: TimelineAxis
     path: CriticalPath
-    observed: int  # The number of steps whose duration comes from past cases.
-    steps: int
+    observed_step_count: int  # The number of steps whose duration comes from past cases.
+    step_count: int
     cases: int  # The smallest number of cases behind any observed duration.
 
     def highlight(self, process_id: str) -> dict[str, object]:
@@ -138,7 +144,7 @@ def impact_view(read: Reading, bundles: Sequence[Bundle], problems: Sequence[Pro
             ImpactSummary(AttentionLevel.WARNING, _("The deadline impact is unknown, because a case can get stuck."))
         )
     processes = [
-        ProcessView(process, [_comparison(comparison, process.start) for comparison in process.comparisons])
+        ProcessView(process, [_build_comparison_view(comparison, process.start) for comparison in process.comparisons])
         for process in impact.processes
     ]
     if not processes:
@@ -159,7 +165,7 @@ def deadline_warning(read: Reading, draft_id: int, problems: Sequence[Problem]) 
     """Return the editor's one-line verdict by due dates, if a draft without errors endangers a deadline."""
     if any(problem.severity is Severity.ERROR for problem in problems):
         return ""
-    summaries = (summarise(process.comparisons[0]) for process in draft_impact(read, draft_id).processes)
+    summaries = (summarise_comparison(process.comparisons[0]) for process in draft_impact(read, draft_id).processes)
     worst = max(summaries, key=lambda summary: summary.level, default=None)
     return f"{worst.text} {worst.advice}".strip() if worst and worst.level >= AttentionLevel.WARNING else ""
 
@@ -183,30 +189,32 @@ def _importance(comparison: ComparisonView) -> tuple[bool, bool, AttentionLevel]
     return level is not AttentionLevel.UNCHANGED, comparison.basis is Basis.DUE, level
 
 
-def _comparison(comparison: ScheduleComparison, start: dt.date) -> ComparisonView:
-    summary = summarise(comparison)
+def _build_comparison_view(comparison: ScheduleComparison, start: dt.date) -> ComparisonView:
+    summary = summarise_comparison(comparison)
     before = comparison.before
     after = comparison.after
-    end = MilestoneRow("end", _("End of the process"), None, Point(before.end) if before else None, Point(after.end))
-    rows = [_row(change) for change in comparison.milestones if has_changed(change)] or [end]
+    end = MilestoneRow(
+        "end", _("End of the process"), None, MilestonePoint(before.end) if before else None, MilestonePoint(after.end)
+    )
+    rows = [_build_milestone_row(change) for change in comparison.milestones if has_changed(change)] or [end]
     days = [start, *(row.deadline for row in rows if row.deadline)]
     days += [point.date for row in rows for point in (row.before, row.after) if point]
     return ComparisonView(
         basis=comparison.basis,
         summary=summary,
         rows=rows,
-        unchanged=[_row(change) for change in comparison.milestones if not has_changed(change)],
+        unchanged=[_build_milestone_row(change) for change in comparison.milestones if not has_changed(change)],
         axis=TimelineAxis(min(days), max(days)),
         path=(summary.milestone or after).path,
-        observed=sum(step.source is DurationSource.OBSERVED for step in after.steps),
-        steps=len(after.steps),
+        observed_step_count=sum(step.source is DurationSource.OBSERVED for step in after.steps),
+        step_count=len(after.steps),
         cases=comparison.cases,
     )
 
 
-def _row(change: MilestoneChange) -> MilestoneRow:
+def _build_milestone_row(change: MilestoneChange) -> MilestoneRow:
     old, new = (
-        Point(milestone.earliest, milestone.slack, milestone.missed, milestone.at_risk) if milestone else None
+        MilestonePoint(milestone.earliest, milestone.slack, milestone.missed, milestone.at_risk) if milestone else None
         for milestone in (change.before, change.after)
     )
     return MilestoneRow(change.code, change.name, change.deadline, old, new)

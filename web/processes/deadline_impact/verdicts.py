@@ -47,13 +47,15 @@ class ImpactSummary:
     advice: str = ""
 
 
-def summarise(comparison: ScheduleComparison) -> ImpactSummary:
+def summarise_comparison(comparison: ScheduleComparison) -> ImpactSummary:
     """Return the most serious effect of a draft. A delay that the version in force already has raises no alarm."""
     changed = [change for change in comparison.milestones if has_changed(change)]
     if missed := _main_milestone(
         change for change in changed if change.verdict in {MilestoneVerdict.NEWLY_MISSED, MilestoneVerdict.LATER}
     ):
-        return ImpactSummary(AttentionLevel.MISSED, _describe_missed(missed), missed.after, _days_that_fit(comparison))
+        return ImpactSummary(
+            AttentionLevel.MISSED, _describe_missed(missed), missed.after, _advise_on_duration(comparison)
+        )
     if skipped := _main_milestone(change for change in changed if change.after is None):
         text = _("With this draft, plans no longer reach “%(name)s”.", name=translated(skipped.name))
         return ImpactSummary(AttentionLevel.WARNING, text)
@@ -115,7 +117,7 @@ def _step_without_days(milestone: Milestone) -> str:
     return last.name if last.source is DurationSource.FIXED_DATE and not last.days else ""
 
 
-def _days_that_fit(comparison: ScheduleComparison) -> str:
+def _advise_on_duration(comparison: ScheduleComparison) -> str:
     """Return advice on how long a step may take, if it is the only new or longer step that causes the delay."""
     before = comparison.before
     if before is None or any(milestone.missed for milestone in before.milestones):

@@ -25,7 +25,7 @@ class DraftApprovers:
 
     names: Sequence[str]
     authors: Sequence[str]
-    only_looked: bool = False  # The current user is the last possible approver, unless they propose or edit it.
+    is_last_approver: bool = False  # The current user is the last possible approver, unless they propose or edit it.
     unit: str = NATION  # The unit in which administrators are appointed.
 
 
@@ -53,7 +53,7 @@ def find_draft_approvers(read: Reading, draft: Draft | None = None) -> DraftAppr
     return DraftApprovers(approver_names, author_names, is_last_approver)
 
 
-def adopt(uow: UnitOfWork, draft_id: int, revision: int, *, has_read: bool) -> Draft:
+def adopt_draft(uow: UnitOfWork, draft_id: int, revision: int, *, has_read: bool) -> Draft:
     """Let one author take responsibility for the whole draft, if nobody could otherwise approve it.
 
     Raises:

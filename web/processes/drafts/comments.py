@@ -27,7 +27,7 @@ from workflows.organization.roles import ADMINISTRATOR
 
 MAX_COMMENTS: Final = 200
 MAX_COMMENT_LENGTH: Final = 2000
-_OPEN: Final = (DraftState.EDITING, DraftState.PROPOSED)
+_OPEN_STATES: Final = (DraftState.EDITING, DraftState.PROPOSED)
 
 
 class CommentsOpen(Exception):
@@ -39,7 +39,7 @@ class _Refused(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Comments:
+class DraftComments:
     """The comments of a draft, those without an answer first, and the steps to which one can be pinned."""
 
     draft: Draft
@@ -56,16 +56,16 @@ class Comments:
     @property
     def is_open(self) -> bool:
         """Whether the draft still accepts comments and answers."""
-        return self.draft.state in _OPEN
+        return self.draft.state in _OPEN_STATES
 
 
-def comments_of(read: Reading, draft_id: int) -> Comments:
+def load_draft_comments(read: Reading, draft_id: int) -> DraftComments:
     """Return the comments of a draft."""
     rows = sorted(_load_comments(read, draft_id), key=lambda row: row.answered_at is not None)
     people = directory().names_of(
         read.session, {person_id for row in rows for person_id in (row.asked_by, row.answered_by) if person_id}
     )
-    return Comments(read.drafts.get(draft_id), rows, steps_by_file(read.drafts.files(draft_id)), people)
+    return DraftComments(read.drafts.get(draft_id), rows, steps_by_file(read.drafts.files(draft_id)), people)
 
 
 def require_answers(uow: UnitOfWork, draft_id: int) -> None:
@@ -109,7 +109,7 @@ def comment_on_draft(draft_id: int) -> Response | str | tuple[str, int]:
         else:
             _add_comment(uow, draft_id, step, text)
         uow.session.flush()  # The insert waits for a concurrent approval, so the check below sees its result.
-        if uow.drafts.get(draft_id).state not in _OPEN:
+        if uow.drafts.get(draft_id).state not in _OPEN_STATES:
             raise _Refused(_("This draft has been decided and is closed to comments."))
 
     try:
@@ -194,7 +194,7 @@ def _render_comments(draft_id: int, form_values: Mapping[str, str], error_messag
     page = "processes/_comments.html" if is_background_request() else "processes/comments.html"
     with reading() as read:
         return render_template(
-            page, comments=comments_of(read, draft_id), typed=form_values, comment_refused=error_message
+            page, comments=load_draft_comments(read, draft_id), typed=form_values, comment_refused=error_message
         )
 
 

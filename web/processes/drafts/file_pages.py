@@ -22,8 +22,8 @@ from web.processes.text.diagrams import diagrams_in
 Files = Mapping[str, bytes]
 # The new content by file name. None deletes the file.
 Changes = Mapping[str, bytes | None]
-_ATTEMPTS: Final = 3
-_ORIGIN: Final = ("step", "file", "editor")
+_SAVE_ATTEMPTS: Final = 3
+_ORIGIN_PARAMETERS: Final = ("step", "file", "editor")
 _MAX_ORIGIN_LENGTH: Final = 300
 
 
@@ -35,7 +35,9 @@ class StepReassigned(Exception):
     """A colleague has assigned another form or decision to the step. The message is for the user."""
 
 
-def with_steps(files: Files, setting: str, value: str, change: Callable[[DiagramSteps, str], None]) -> dict[str, bytes]:
+def change_steps_using(
+    files: Files, setting: str, value: str, change: Callable[[DiagramSteps, str], None]
+) -> dict[str, bytes]:
     """Apply `change` to every step that uses a form or decision, and return the diagrams that changed."""
     changed: dict[str, bytes] = {}
     for name in diagrams_in(files):
@@ -50,9 +52,9 @@ def with_steps(files: Files, setting: str, value: str, change: Callable[[Diagram
     return changed
 
 
-def assigned_to(files: Files, origin_params: Mapping[str, str], setting: str) -> str:
+def origin_step_setting(files: Files, origin_params: Mapping[str, str], setting: str) -> str:
     """Return the form or decision that is assigned to the step from which the user came, or an empty text."""
-    name = _diagram_of(files, origin_params)
+    name = _origin_diagram(files, origin_params)
     if "step" not in origin_params or name not in diagrams_in(files):
         return ""
     try:
@@ -62,7 +64,7 @@ def assigned_to(files: Files, origin_params: Mapping[str, str], setting: str) ->
     return next((step.settings.get(setting, "") for step in steps if step.id == origin_params["step"]), "")
 
 
-def _diagram_of(files: Files, origin_params: Mapping[str, str]) -> str:
+def _origin_diagram(files: Files, origin_params: Mapping[str, str]) -> str:
     return origin_params.get("file") or next(iter(diagrams_in(files)), "")
 
 
@@ -72,7 +74,7 @@ def assign_to_origin_step(files: Files, origin_params: Mapping[str, str], settin
     Raises:
         StepReassigned: Someone assigned a different form or decision after the page was opened.
     """
-    assigned = assigned_to(files, origin_params, setting)
+    assigned = origin_step_setting(files, origin_params, setting)
     if assigned and request.form.get("assigned", assigned) != assigned:
         raise StepReassigned(
             _(
@@ -80,7 +82,7 @@ def assign_to_origin_step(files: Files, origin_params: Mapping[str, str], settin
                 name=assigned,
             )
         )
-    name = _diagram_of(files, origin_params)
+    name = _origin_diagram(files, origin_params)
     step = origin_params.get("step", "")
     if not step or name not in diagrams_in(files):
         return {}
@@ -92,9 +94,9 @@ def assign_to_origin_step(files: Files, origin_params: Mapping[str, str], settin
     return {name: steps.written()}
 
 
-def origin() -> dict[str, Any]:
+def read_origin_params() -> dict[str, Any]:
     """Return the URL parameters that identify the step, diagram and editor from which the user came."""
-    return {name: value[:_MAX_ORIGIN_LENGTH] for name in _ORIGIN if (value := request.values.get(name, ""))}
+    return {name: value[:_MAX_ORIGIN_LENGTH] for name in _ORIGIN_PARAMETERS if (value := request.values.get(name, ""))}
 
 
 def is_background_request() -> bool:
@@ -113,7 +115,7 @@ def save_file_changes(
     draft_id: int,
     change: Callable[[Files], Changes],
     *,
-    goes_on: bool = False,
+    joins_previous_undo: bool = False,
     form: Form | None = None,
     revision: int | None = None,
 ) -> Draft:
@@ -122,7 +124,7 @@ def save_file_changes(
     Args:
         draft_id: The ID of the draft.
         change: Returns the changed files. It raises an error if the files are not as the user saw them.
-        goes_on: Whether this change is undone together with the previous one.
+        joins_previous_undo: Whether this change is undone together with the previous one.
         form: An edit form, which is merged with the present files before `change` reads it.
         revision: The revision that the user saw, if any later change has to be seen first.
 
@@ -139,9 +141,9 @@ def save_file_changes(
         if not changes:
             return draft
         expected = draft.revision if revision is None else revision
-        return uow.drafts.save(draft_id, changes, revision=expected, undoable=True, goes_on=goes_on)
+        return uow.drafts.save(draft_id, changes, revision=expected, undoable=True, goes_on=joins_previous_undo)
 
-    for _attempt in range(_ATTEMPTS - 1):
+    for _attempt in range(_SAVE_ATTEMPTS - 1):
         with suppress(DraftChanged):  # Someone else saved at the same moment, so retry with their files.
             return transact(save)
     return transact(save)

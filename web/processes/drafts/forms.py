@@ -13,7 +13,7 @@ from flask_babel import gettext as _
 from engine import Draft, DraftState
 from web.core.composition import Reading, evaluate
 from web.core.forms.confirm_questions import PageForm
-from web.core.forms.page_forms import years_away
+from web.core.forms.page_forms import limit_years_from_today
 from web.core.http.preferences import select_locale
 from web.core.task_forms import BoundForm, parse_form
 from web.core.task_forms.date_limits import TODAY
@@ -33,14 +33,20 @@ class ProposalDetails(TypedDict):
 
 
 def proposal_form(
-    read: Reading, typed: Mapping[str, list[str]] | None = None, *, grounds: bool = False, draft: Draft | None = None
+    read: Reading,
+    form_data: Mapping[str, list[str]] | None = None,
+    *,
+    ask_legal_grounds: bool = False,
+    draft: Draft | None = None,
 ) -> BoundForm:
     """Return the submitted form, or a new one filled from the draft's last proposal.
 
     With `ask_legal_grounds`, the form also asks for the legal change that allows the proposal.
     """
-    form = PageForm(_schema(select_locale(), grounds=grounds), evaluate=evaluate, today=bangkok_date(read.now))
-    return form.open(_last_proposal(read, draft) if draft else {}) if typed is None else form.submit({}, typed)
+    form = PageForm(
+        _schema(select_locale(), grounds=ask_legal_grounds), evaluate=evaluate, today=bangkok_date(read.now)
+    )
+    return form.open(_last_proposal(read, draft) if draft else {}) if form_data is None else form.submit({}, form_data)
 
 
 def _last_proposal(read: Reading, draft: Draft) -> dict[str, object]:
@@ -98,7 +104,10 @@ def _schema(_locale: str, *, grounds: bool) -> FormSchema:
             "key": "effective",
             "dateLabel": _("Effective date (leave empty to take effect on approval)"),
             # The limit is ten years ahead, and a date more than a year ahead needs confirmation.
-            "saanphaen": {"earliest": TODAY, "latest": [years_away(10), years_away(1, ask=True)]},
+            "saanphaen": {
+                "earliest": TODAY,
+                "latest": [limit_years_from_today(10), limit_years_from_today(1, ask=True)],
+            },
         },
         {
             "type": "textfield",

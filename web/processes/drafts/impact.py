@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from engine import Bundle, DiagramSteps, InstanceState, Process, ProcessDefinition
 from web.core.composition import Reading
 from web.processes.changes.diagram import ChangeDescription
-from web.processes.changes.versions import changes_between, marks_of
-from web.processes.text.choices import choices_of
+from web.processes.changes.versions import changed_ids_by_kind, changes_between
+from web.processes.text.choices import load_picker_choices
 from web.processes.text.expressions.known_values import KnownValues
 from web.processes.text.step_rows import StepRow, build_step_rows
 
@@ -30,14 +30,14 @@ class AffectedProcess:
     file: str  # The name of the diagram file in the draft.
     newest: ProcessDefinition | None
     changes: Sequence[ChangeDescription]
-    staying: Sequence[VersionUsage]  # Versions of this process whose running instances stay on them.
-    calling: Sequence[VersionUsage]  # Versions of other processes, which will call the new version.
+    versions_in_use: Sequence[VersionUsage]  # Versions of this process whose running instances stay on them.
+    calling_versions: Sequence[VersionUsage]  # Versions of other processes, which will call the new version.
     steps: Sequence[StepRow]  # All steps, for a new process that has no version to compare with.
 
     @property
     def marks(self) -> dict[str, list[str]]:
         """The IDs of the changed elements, grouped by the kind of change."""
-        return marks_of(self.changes)
+        return changed_ids_by_kind(self.changes)
 
 
 def affected_processes(read: Reading, bundles: Sequence[Bundle]) -> list[AffectedProcess]:
@@ -79,21 +79,21 @@ def _affected_process(
         file=bundle.file,
         newest=newest,
         changes=changes_between(read, read.deployments.bundle(newest.id), bundle) if newest is not None else (),
-        staying=[usage for usage, process in versions if process.id == key],
-        calling=[usage for usage, process in versions if _calls(process, key)],
-        steps=_steps(read, bundle) if newest is None else (),
+        versions_in_use=[usage for usage, process in versions if process.id == key],
+        calling_versions=[usage for usage, process in versions if _calls_latest_version(process, key)],
+        steps=_build_all_step_rows(read, bundle) if newest is None else (),
     )
 
 
-def _steps(read: Reading, bundle: Bundle) -> list[StepRow]:
+def _build_all_step_rows(read: Reading, bundle: Bundle) -> list[StepRow]:
     files = {name: file.content for name, file in bundle.files.items()}
     steps = [
         step for step in DiagramSteps(files[bundle.file], bundle.file).steps() if step.id in bundle.process.elements
     ]
-    return build_step_rows(steps, (), choices_of(read, files), KnownValues([bundle.process], files))
+    return build_step_rows(steps, (), load_picker_choices(read, files), KnownValues([bundle.process], files))
 
 
-def _calls(process: Process, key: str) -> bool:
+def _calls_latest_version(process: Process, key: str) -> bool:
     """Return whether a process calls the latest version of the process `key`."""
     calls = (element.call for element in process.elements.values() if process.id != key)
     return any(call is not None and call.binding == "latest" and call.process_id.text.strip() == key for call in calls)

@@ -62,23 +62,23 @@ _MISSING_INPUT_MESSAGES: Final[dict[str, LazyString]] = {
     "keep": _l("Nothing has changed yet: choose whose change is kept, and confirm what is undone."),
     "read": _l("Nothing has changed yet: confirm that you have read all changes of the draft."),
 }
-_WITHOUT: Final = _l("omits “%(step)s”")
-_BY_ANOTHER: Final = _l("gives “%(step)s” to another role or unit")
+_OMITS_STEP: Final = _l("omits “%(step)s”")
+_REASSIGNS_STEP: Final = _l("gives “%(step)s” to another role or unit")
 # Keyed by a finding's `how` fact, which says how the step was changed, or else by its validation rule.
 _VIOLATION_PHRASES: Final[dict[str, LazyString]] = {
-    "out": _WITHOUT,
-    "required_step_avoided": _WITHOUT,
-    "doer": _BY_ANOTHER,
-    "required_step_unit": _BY_ANOTHER,
+    "out": _OMITS_STEP,
+    "required_step_avoided": _OMITS_STEP,
+    "doer": _REASSIGNS_STEP,
+    "required_step_unit": _REASSIGNS_STEP,
     "required_step_moved": _l("moves “%(step)s” to another place"),
     "otherwise": _l("changes the nature of “%(step)s”"),
 }
-_WHEN_NEEDED: Final = _l("changes when “%(step)s” is needed")
+_CHANGES_CONDITION: Final = _l("changes when “%(step)s” is needed")
 
 
 def describe_violation(finding: DescribedProblem) -> str:
     """Return a phrase that describes what a draft does to a legally required step."""
-    phrase = _VIOLATION_PHRASES.get(finding.facts.get("how", finding.rule), _WHEN_NEEDED)
+    phrase = _VIOLATION_PHRASES.get(finding.facts.get("how", finding.rule), _CHANGES_CONDITION)
     return str(phrase) % {"step": translated(finding.facts["name"])}
 
 

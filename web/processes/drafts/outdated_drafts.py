@@ -15,9 +15,9 @@ from flask_babel import gettext as _
 from engine import Draft, InvalidArgument, Overtaken, ProcessDefinition, UnitOfWork, form_ids
 from web.core.composition import Reading
 from web.processes.changes.diagram import ChangeDescription
-from web.processes.changes.drafts import changes_of
+from web.processes.changes.drafts import describe_draft_changes
 from web.processes.changes.versions import changes_between
-from web.processes.text.diagrams import names_in, used_at
+from web.processes.text.diagrams import element_names_in, step_names_by_setting
 from web.processes.text.forms import form_title
 from workflows.simulation.test_runs.scenarios import inherit_scenarios
 
@@ -27,8 +27,8 @@ class NewerVersion:
     """The changes in a version that is newer than a draft's base, and their conflicts with the draft."""
 
     newer: ProcessDefinition
-    brought: Sequence[ChangeDescription]
-    same: Sequence[str]  # The names of the parts that both have changed.
+    newer_changes: Sequence[ChangeDescription]
+    conflicting_parts: Sequence[str]  # The names of the parts that both have changed.
     overwritten_changes: Sequence[ChangeDescription]  # The effect on the newer version if the draft wins the conflicts.
 
 
@@ -44,11 +44,11 @@ def describe_newer_version(read: Reading, draft_id: int) -> NewerVersion | None:
     newer_changes = changes_between(read, before, read.deployments.bundle(overtaken.newer.id))
     if not overtaken.clashes:
         return NewerVersion(overtaken.newer, newer_changes, (), ())
-    undone = changes_of(read, draft_id, overtaken.merged, overtaken.own_first)
+    undone = describe_draft_changes(read, draft_id, overtaken.merged, overtaken.own_first)
     return NewerVersion(overtaken.newer, newer_changes, _conflict_names(overtaken), undone)
 
 
-def catch_up(uow: UnitOfWork, draft_id: int, revision: int, answers: Mapping[str, str]) -> Draft:
+def update_outdated_draft(uow: UnitOfWork, draft_id: int, revision: int, answers: Mapping[str, str]) -> Draft:
     """Update a draft to the current version as the user chose, and record any undone changes in its history.
 
     The answer `keep` is "whole" to keep the draft without merging, or "own" to let the draft win the conflicts. The
@@ -65,14 +65,14 @@ def catch_up(uow: UnitOfWork, draft_id: int, revision: int, answers: Mapping[str
     if newer_version is not None and newer == str(newer_version.newer.id):
         note = _("version %(number)s", number=newer_version.newer.version)
         newer_id = newer_version.newer.id
-        if keep == "whole" or (keep == "own" and newer_version.same):
+        if keep == "whole" or (keep == "own" and newer_version.conflicting_parts):
             if not answers.get("undo"):
                 raise InvalidArgument("Expected a confirmation of what is undone, but there is none.", field="keep")
             lines = [
                 change.text
-                for change in (newer_version.brought if keep == "whole" else newer_version.overwritten_changes)
+                for change in (newer_version.newer_changes if keep == "whole" else newer_version.overwritten_changes)
             ]
-            note = "\n".join([note, *(lines or newer_version.same)])
+            note = "\n".join([note, *(lines or newer_version.conflicting_parts)])
     draft = uow.proposals.catch_up(draft_id, revision=revision, newer_id=newer_id, keep=keep, note=note)
     if keep != "whole":
         inherit_scenarios(uow, draft)
@@ -81,8 +81,11 @@ def catch_up(uow: UnitOfWork, draft_id: int, revision: int, answers: Mapping[str
 
 def _conflict_names(overtaken: Overtaken) -> list[str]:
     files = {**overtaken.merged, **overtaken.own_first}
-    names = names_in(overtaken.merged) | names_in(overtaken.own_first)
-    forms = {file: form_title(key, used_at(files, "form").get(key, ())) for key, file in form_ids(files).items()}
+    names = element_names_in(overtaken.merged) | element_names_in(overtaken.own_first)
+    forms = {
+        file: form_title(key, step_names_by_setting(files, "form").get(key, ()))
+        for key, file in form_ids(files).items()
+    }
     conflicts = [
         *(names[key] for key in overtaken.parts if names.get(key)),
         *(forms.get(file, file) for file in overtaken.whole_files),

@@ -27,24 +27,24 @@ from web.core.permissions.installation_scope import serves_one_province
 from web.core.task_forms import BoundForm
 from web.processes.deadline_impact.page import diagram_urls, impact_view
 from web.processes.drafts.approvers import DraftApprovers, find_draft_approvers
-from web.processes.drafts.comments import comments_of
+from web.processes.drafts.comments import load_draft_comments
 from web.processes.drafts.forms import proposal_form
 from web.processes.drafts.impact import AffectedProcess, VersionUsage, affected_processes, older_versions_in_use
 from web.processes.drafts.labels import EVENTS, STATES, describe_violation
 from web.processes.drafts.outdated_drafts import NewerVersion, describe_newer_version
-from web.processes.drafts.presence import editors_of
+from web.processes.drafts.presence import other_users_present
 from web.processes.drafts.step_notes import step_notes
-from web.processes.test_runs.scenario_labels import ScenarioRow, scenario_lines
+from web.processes.test_runs.scenario_labels import ScenarioRow, build_scenario_rows
 from web.processes.text.diagrams import diagrams_in
 from web.processes.text.findings import DescribedProblem, describe_problems
 from web.processes.text.grouped_findings import grouped_findings
-from web.processes.text.lanes import lanes_of
+from web.processes.text.lanes import analyse_lanes
 from web.processes.text.tables.decision_tables import describe_decisions
-from workflows.organization.assignees import PLANNING
+from workflows.organization.assignees import PLANNING_PROCESSES
 
 DRAFTS_PER_PAGE: Final = 50
-_WAITING: Final = (DraftState.PROPOSED, DraftState.APPROVED, DraftState.EDITING)
-_ORDER: Final = (*_WAITING, DraftState.DEPLOYED, DraftState.DISCARDED)
+_OPEN_STATES: Final = (DraftState.PROPOSED, DraftState.APPROVED, DraftState.EDITING)
+_STATE_ORDER: Final = (*_OPEN_STATES, DraftState.DEPLOYED, DraftState.DISCARDED)
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,7 +55,7 @@ class DraftPage:
     # The version from which the draft was started.
     base: ProcessDefinition | None
     deployed_versions: Sequence[ProcessDefinition]  # The versions that deploying the draft created.
-    left_behind: Sequence[VersionUsage]  # Older versions that still have running instances.
+    older_versions: Sequence[VersionUsage]  # Older versions that still have running instances.
     # People's names by person ID.
     names: dict[str, str]
     events: Sequence[DraftEvent]
@@ -64,27 +64,27 @@ class DraftPage:
     findings: Sequence[DescribedProblem]
     may_approve: bool
     approver: str  # The name of the current user.
-    second: DraftApprovers | None
+    possible_approvers: DraftApprovers | None
     grounds: str  # The legal change that the proposal cites.
     files: Sequence[str]
     form: BoundForm
-    touched: Sequence[AffectedProcess]  # The draft's processes. Empty once the draft is deployed.
+    affected: Sequence[AffectedProcess]  # The draft's processes. Empty once the draft is deployed.
     decisions: Sequence[WrittenDecision]
     scenarios: Sequence[ScenarioRow]
     restored_version: ProcessDefinition | None  # The earlier version that the draft restores unchanged.
-    meanwhile: NewerVersion | None  # The version deployed since the draft was started.
+    newer_version: NewerVersion | None  # The version deployed since the draft was started.
     is_update: bool  # Whether an upgrade created the draft from a shipped process.
 
     @property
-    def caught_up(self) -> list[DraftEvent]:
+    def merge_events(self) -> list[DraftEvent]:
         """The events in which the draft was updated to a newer version."""
         return [event for event in self.events if event.kind in {"merged", "undoes_newer"}]
 
     @property
-    def is_for_all(self) -> bool:
+    def affects_all_units(self) -> bool:
         """Whether the draft changes a planning process that all units use."""
-        keys = {self.draft.process_id, *(process.newest.key for process in self.touched if process.newest is not None)}
-        return not PLANNING.isdisjoint(keys) and not serves_one_province()
+        keys = {self.draft.process_id, *(process.newest.key for process in self.affected if process.newest is not None)}
+        return not PLANNING_PROCESSES.isdisjoint(keys) and not serves_one_province()
 
     @property
     def returned(self) -> DraftEvent | None:
@@ -98,33 +98,33 @@ class DraftPage:
         return bool(diagrams_in(self.files))
 
     @property
-    def refuses(self) -> bool:
+    def has_blocking_errors(self) -> bool:
         """Whether validation would reject the draft even if it cited a legal change."""
         return any(problem.refuses and not problem.needs_grounds for problem in self.problems)
 
     @property
-    def against_the_law(self) -> dict[str, DescribedProblem]:
+    def legal_violations(self) -> dict[str, DescribedProblem]:
         """The findings about legally required steps, by step name."""
         return {problem.facts["name"]: problem for problem in self.problems if problem.needs_grounds}
 
 
-def list_page(error_message: str = "") -> str:
+def render_draft_list(error_message: str = "") -> str:
     """Render the list of drafts. `error_message` explains why a new draft could not be started."""
     after = int_cursor("after", strict=True)
     show_all = request.args.get("all") == "1"
-    states = () if show_all else _WAITING
+    states = () if show_all else _OPEN_STATES
     with reading() as read:
         drafts = read.drafts.find(states=states, limit=DRAFTS_PER_PAGE + 1, after=after)
         page, pagination = cursor_page("after", drafts, DRAFTS_PER_PAGE, lambda draft: draft.id)
         names = directory().names_of(
             read.session, {person_id for draft in page for person_id in (draft.created_by, draft.changed_by)}
         )
-        page.sort(key=lambda draft: _ORDER.index(draft.state))
+        page.sort(key=lambda draft: _STATE_ORDER.index(draft.state))
         return render_template(
             "processes/drafts.html",
             refused=error_message,
             drafts=page,
-            editors=editors_of(read, [draft.id for draft in page]),
+            editors=other_users_present(read, [draft.id for draft in page]),
             names=names,
             states=STATES,
             pagination=pagination,
@@ -132,8 +132,8 @@ def list_page(error_message: str = "") -> str:
         )
 
 
-def draft_page(
-    read: Reading, draft_id: int, *, refused: str = "", note: str = "", form: BoundForm | None = None
+def render_draft_page(
+    read: Reading, draft_id: int, *, error_message: str = "", note: str = "", form: BoundForm | None = None
 ) -> str:
     """Render the page of a draft, with the error message and the user's input after a failed action."""
     draft = read.drafts.get(draft_id)
@@ -150,38 +150,39 @@ def draft_page(
         draft=draft,
         base=read.deployments.get(draft.base_id) if draft.base_id else None,
         deployed_versions=deployed_versions,
-        left_behind=older_versions_in_use(read, deployed_versions),
+        older_versions=older_versions_in_use(read, deployed_versions),
         names=names,
         events=events,
         problems=problems,
         findings=grouped_findings(read, validated, files) if draft.state is DraftState.EDITING else problems,
         may_approve=may_approve(*read.drafts.authors(draft_id)),
         approver=names.get(current_user.person_id, ""),
-        second=find_draft_approvers(read, draft),
+        possible_approvers=find_draft_approvers(read, draft),
         grounds=read.proposals.grounds(draft_id),
         files=sorted(files),
-        form=form or proposal_form(read, grounds=any(problem.needs_grounds for problem in problems), draft=draft),
-        touched=affected_processes(read, bundles) if draft.state is not DraftState.DEPLOYED else (),
+        form=form
+        or proposal_form(read, ask_legal_grounds=any(problem.needs_grounds for problem in problems), draft=draft),
+        affected=affected_processes(read, bundles) if draft.state is not DraftState.DEPLOYED else (),
         decisions=describe_decisions(processes, files),
-        scenarios=scenario_lines(read, draft_id),
+        scenarios=build_scenario_rows(read, draft_id),
         restored_version=read.proposals.goes_back_to(draft_id),
-        meanwhile=describe_newer_version(read, draft_id),
+        newer_version=describe_newer_version(read, draft_id),
         is_update=read.drafts.offered_release(draft_id) is not None,
     )
-    deadlines = impact_view(read, bundles, validated) if draft.state in _WAITING else None
+    deadlines = impact_view(read, bundles, validated) if draft.state in _OPEN_STATES else None
     return render_template(
         "processes/draft.html",
         deadlines=deadlines,
         deadline_diagrams=diagram_urls(read, deadlines, draft_id, bundles) if deadlines else {},
-        notes=step_notes(read, bundles) if page.touched else [],
-        comments=comments_of(read, draft_id),
+        notes=step_notes(read, bundles) if page.affected else [],
+        comments=load_draft_comments(read, draft_id),
         # The steps that are drawn in the lane of another role.
-        strays=lanes_of(processes)["strays"],
+        strays=analyse_lanes(processes)["strays"],
         page=page,
         states=STATES,
         events=EVENTS,
         law_words=describe_violation,
         form=page.form,
-        refused=refused,
+        refused=error_message,
         note=note,
     )

@@ -36,12 +36,12 @@ def present_at_draft(draft_id: int) -> str:
             uow.session.add(DraftPresence(**presence_key, seen_at=uow.now))
         else:
             presence.seen_at = uow.now
-        return editors_of(uow, [draft_id]).get(draft_id, [])
+        return other_users_present(uow, [draft_id]).get(draft_id, [])
 
     return render_template("processes/_present.html", names=transact(record_presence), draft_id=draft_id)
 
 
-def editors_of(read: Reading, draft_ids: Collection[int]) -> dict[int, list[str]]:
+def other_users_present(read: Reading, draft_ids: Collection[int]) -> dict[int, list[str]]:
     """Return the names of the other users who have each draft open."""
     rows = read.session.execute(
         select(DraftPresence.draft_id, DraftPresence.person_id)

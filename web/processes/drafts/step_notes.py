@@ -12,9 +12,9 @@ from engine import Bundle, Process
 from web.core.composition import Reading
 from web.core.text.translated_names import translated
 from web.processes.roles import describe_role_vacancies
-from workflows.organization.roles import is_added
+from workflows.organization.roles import is_custom_role
 from workflows.processes.deploy_rules.added_roles import roles_of
-from workflows.processes.deploy_rules.added_steps import Bypass, bypasses
+from workflows.processes.deploy_rules.added_steps import Bypass, find_bypasses
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,7 +25,7 @@ class StepNote:
     url: str = ""
 
 
-def step_notes(read: Reading, bundles: Iterable[Bundle], *, only: str = "") -> list[StepNote]:
+def step_notes(read: Reading, bundles: Iterable[Bundle], *, only_step_id: str = "") -> list[StepNote]:
     """Return the notes on all new steps, or on one step.
 
     Only roles that administrators added are checked for vacancies.
@@ -34,16 +34,16 @@ def step_notes(read: Reading, bundles: Iterable[Bundle], *, only: str = "") -> l
     roles = set[str]()
     for process in (bundle.process for bundle in bundles):
         deployed = read.deployments.find(process_id=process.id, limit=1)
-        for bypass in bypasses(process, read.deployments.process(deployed[0].id) if deployed else None):
-            if only in ("", bypass.step.id):
-                notes += map(StepNote, _sentences(bypass, process))
-        steps = (step for step in process.elements.values() if only in ("", step.id))
-        roles.update(role for step in steps for role in roles_of(step) if is_added(role))
+        for bypass in find_bypasses(process, read.deployments.process(deployed[0].id) if deployed else None):
+            if only_step_id in ("", bypass.step.id):
+                notes += map(StepNote, _describe_bypass(bypass, process))
+        steps = (step for step in process.elements.values() if only_step_id in ("", step.id))
+        roles.update(role for step in steps for role in roles_of(step) if is_custom_role(role))
     vacant = ((role, describe_role_vacancies(read, role)) for role in sorted(roles))
     return notes + [StepNote(message, url_for("processes.role", role=role)) for role, message in vacant if message]
 
 
-def _sentences(bypass: Bypass, process: Process) -> Iterator[str]:
+def _describe_bypass(bypass: Bypass, process: Process) -> Iterator[str]:
     """Describe the bypasses that may be intended. The validation results list the others."""
 
     def name(step: str) -> str:

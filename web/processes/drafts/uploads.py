@@ -23,7 +23,7 @@ MAX_FILES = 100
 class VersionUpload:
     """The files of a new version by name, and what is wrong with them."""
 
-    seen: int = 0  # The ID of the newest version of any process when the page was opened.
+    newest_seen_id: int = 0  # The ID of the newest version of any process when the page was opened.
     files: dict[str, bytes] = field(default_factory=dict)
     errors: list[FormError] = field(default_factory=list)
 
@@ -33,10 +33,10 @@ class VersionUpload:
         return {name: hashlib.sha256(content).hexdigest() for name, content in self.files.items()}
 
 
-def read_upload(uploaded_files: Iterable[FileStorage], *, seen: int, config: EngineConfig) -> VersionUpload:
+def read_upload(uploaded_files: Iterable[FileStorage], *, newest_seen_id: int, config: EngineConfig) -> VersionUpload:
     """Read uploaded files and unpack archives. An oversized file is read only far enough to fail validation."""
-    upload = VersionUpload(seen=seen)
-    for number, (name, content) in enumerate(_files(uploaded_files, upload, config.max_file_bytes)):
+    upload = VersionUpload(newest_seen_id=newest_seen_id)
+    for number, (name, content) in enumerate(_iter_uploaded_files(uploaded_files, upload, config.max_file_bytes)):
         if number >= MAX_FILES:
             upload.errors.append(_upload_error(_("Choose at most %(num)s files at once.", num=MAX_FILES)))
             break
@@ -60,7 +60,9 @@ def diagrams_for_editor(files: Mapping[str, bytes]) -> dict[str, bytes]:
     return {name: in_utf_8(with_layout(files[name], name), name) for name in diagrams_in(files)}
 
 
-def _files(uploaded_files: Iterable[FileStorage], upload: VersionUpload, max_bytes: int) -> Iterator[tuple[str, bytes]]:
+def _iter_uploaded_files(
+    uploaded_files: Iterable[FileStorage], upload: VersionUpload, max_bytes: int
+) -> Iterator[tuple[str, bytes]]:
     """Yield the name and content of each file, replacing an archive with the files in it."""
     for storage in uploaded_files:
         # Some browsers send a path, of which only the last part is the file's name.

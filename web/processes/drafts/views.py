@@ -40,24 +40,24 @@ from web.core.permissions.route_guards import requires_role
 from web.core.text.translated_names import translated
 from web.core.text.typed_text import validate_text_length
 from web.processes.blueprint import blueprint
-from web.processes.drafts.approvers import adopt
+from web.processes.drafts.approvers import adopt_draft
 from web.processes.drafts.comments import CommentsOpen, require_answers
 from web.processes.drafts.forms import proposal_details, proposal_form
 from web.processes.drafts.labels import refusal_message
-from web.processes.drafts.outdated_drafts import catch_up
-from web.processes.drafts.page import draft_page, list_page
+from web.processes.drafts.outdated_drafts import update_outdated_draft
+from web.processes.drafts.page import render_draft_list, render_draft_page
 from web.processes.drafts.uploads import diagrams_for_editor, read_upload
 from web.processes.drafts.whole_versions import APPROVED, PROPOSED
-from web.processes.test_runs.scenarios import ScenariosChanged, require_scenarios
+from web.processes.test_runs.scenarios import ScenariosChanged, ensure_scenarios_pass
 from web.processes.text.findings import describe_problems
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
 from workflows.simulation.test_runs.scenarios import inherit_scenarios
 
-_OPEN: Final = (DraftState.EDITING, DraftState.PROPOSED, DraftState.APPROVED)
+_OPEN_STATES: Final = (DraftState.EDITING, DraftState.PROPOSED, DraftState.APPROVED)
 _MAX_OTHER_DRAFTS: Final = 3
 
-_DIAGRAM: Final = """<?xml version="1.0" encoding="UTF-8"?>
+_EMPTY_DIAGRAM_XML: Final = """<?xml version="1.0" encoding="UTF-8"?>
 <bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN/20100524/MODEL" \
 xmlns:bpmndi="http://www.omg.org/spec/BPMN/20100524/DI" xmlns:dc="http://www.omg.org/spec/DD/20100524/DC" \
 xmlns:saanphaen="https://saanphaen.org/schema/1.0" xmlns:zeebe="http://camunda.org/schema/zeebe/1.0" \
@@ -96,7 +96,9 @@ def unused_draft_title(read: Reading, version: ProcessDefinition) -> str:
 
 def describe_other_drafts(read: Reading, draft: Draft) -> list[str]:
     """Return a message about each other open draft of the same process and its author, newest first."""
-    open_drafts = read.drafts.find(states=_OPEN, process_id=draft.process_id, limit=_MAX_OTHER_DRAFTS, after=draft.id)
+    open_drafts = read.drafts.find(
+        states=_OPEN_STATES, process_id=draft.process_id, limit=_MAX_OTHER_DRAFTS, after=draft.id
+    )
     others = open_drafts if draft.process_id else []
     names = directory().names_of(read.session, {other.created_by for other in others})
     return [
@@ -112,14 +114,14 @@ def describe_other_drafts(read: Reading, draft: Draft) -> list[str]:
 def new_diagram(name: str) -> dict[str, bytes]:
     """Return the files of a new process with this name and a random process ID."""
     key = f"process-{secrets.token_hex(4)}"
-    return {f"{key}.bpmn": _DIAGRAM.format(key=key, name=escape(name)).encode()}
+    return {f"{key}.bpmn": _EMPTY_DIAGRAM_XML.format(key=key, name=escape(name)).encode()}
 
 
 @blueprint.get("/processes/drafts")
 @requires_role(ADMINISTRATOR)
 def drafts() -> str:
     """List the drafts, starting with those that await approval."""
-    return list_page()
+    return render_draft_list()
 
 
 @blueprint.post("/processes/drafts")
@@ -131,16 +133,16 @@ def begin_draft() -> Response | tuple[str, int]:
     title = validate_text_length(request.form.get("title", "").strip(), MAX_TITLE_LENGTH)
 
     uploaded_files = [file for file in request.files.getlist("files") if file.filename]
-    upload = read_upload(uploaded_files, seen=0, config=composition().engine.config)
+    upload = read_upload(uploaded_files, newest_seen_id=0, config=composition().engine.config)
     if uploaded_files and upload.errors:
-        return list_page(upload.errors[0].message), 422
+        return render_draft_list(upload.errors[0].message), 422
     try:
         diagrams = diagrams_for_editor(upload.files)
     except DeploymentRejected as error:
-        return list_page(describe_problems(error.problems)[0].with_line), 422
+        return render_draft_list(describe_problems(error.problems)[0].message_with_line), 422
 
     if uploaded_files and not diagrams:
-        return list_page(str(_NO_DIAGRAM)), 422
+        return render_draft_list(str(_NO_DIAGRAM)), 422
 
     def begin(uow: UnitOfWork) -> Draft:
         if uploaded_files:
@@ -155,7 +157,7 @@ def begin_draft() -> Response | tuple[str, int]:
     try:
         draft = transact(begin)
     except (InvalidArgument, LimitExceeded):
-        return list_page(str(_NO_DIAGRAM)), 422
+        return render_draft_list(str(_NO_DIAGRAM)), 422
     with reading() as read:
         for message in describe_other_drafts(read, draft):
             # The category "due" displays the message as a warning.
@@ -168,7 +170,7 @@ def begin_draft() -> Response | tuple[str, int]:
 def draft(draft_id: int) -> str:
     """Show a draft with its validation results, history and available actions."""
     with reading() as read:
-        return draft_page(read, draft_id)
+        return render_draft_page(read, draft_id)
 
 
 @dataclass(frozen=True, slots=True)
@@ -177,7 +179,7 @@ class DraftAction:
 
     # Called with the unit of work, the draft's ID, the revision that the user saw, and their note.
     do: Callable[[UnitOfWork, int, int, str], Draft]
-    done: LazyString
+    success_message: LazyString
 
 
 DRAFT_ACTIONS: Final[dict[str, DraftAction]] = {
@@ -196,11 +198,13 @@ DRAFT_ACTIONS: Final[dict[str, DraftAction]] = {
         APPROVED,
     ),
     "merge": DraftAction(
-        lambda uow, draft_id, revision, _note: catch_up(uow, draft_id, revision, request.form),
+        lambda uow, draft_id, revision, _note: update_outdated_draft(uow, draft_id, revision, request.form),
         _l("The draft is now based on the version in force. Review the changes again."),
     ),
     "adopt": DraftAction(
-        lambda uow, draft_id, revision, _note: adopt(uow, draft_id, revision, has_read=bool(request.form.get("read"))),
+        lambda uow, draft_id, revision, _note: adopt_draft(
+            uow, draft_id, revision, has_read=bool(request.form.get("read"))
+        ),
         _l("You are now responsible for the whole draft. Propose it, and another administrator can approve it."),
     ),
     "discard": DraftAction(
@@ -228,7 +232,7 @@ def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
 
     try:
         if act == "approve":
-            require_scenarios(draft_id)
+            ensure_scenarios_pass(draft_id)
         transact(perform)
     except (DraftChanged, DraftNotEditable):
         return _redirect_after_conflict(draft_id)
@@ -241,8 +245,8 @@ def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
         ScenariosChanged,
     ) as error:
         with reading() as read:
-            return draft_page(read, draft_id, refused=refusal_message(error), note=note), 422
-    flash(str(DRAFT_ACTIONS[act].done), "done")
+            return render_draft_page(read, draft_id, error_message=refusal_message(error), note=note), 422
+    flash(str(DRAFT_ACTIONS[act].success_message), "done")
     return redirect(url_for("processes.draft", draft_id=draft_id), code=303)
 
 
@@ -254,18 +258,18 @@ def propose_draft(draft_id: int) -> Response | tuple[str, int]:
     with reading() as read:
         # A draft that alters a legally required step must cite the change of law that allows it.
         needs_grounds = any(problem.rule in NEED_GROUNDS for problem in read.drafts.problems(draft_id))
-        form = proposal_form(read, request.form.to_dict(flat=False), grounds=needs_grounds)
+        form = proposal_form(read, request.form.to_dict(flat=False), ask_legal_grounds=needs_grounds)
         if form.errors:
-            return draft_page(read, draft_id, form=form), 422
+            return render_draft_page(read, draft_id, form=form), 422
     details = proposal_details(form)
     try:
-        require_scenarios(draft_id)
+        ensure_scenarios_pass(draft_id)
         transact(lambda uow: uow.proposals.propose(draft_id, revision=revision, **details))
     except (DraftChanged, DraftNotEditable):
         return _redirect_after_conflict(draft_id)
     except (InvalidArgument, DeploymentRejected, ScenariosChanged) as error:
         with reading() as read:
-            return draft_page(read, draft_id, refused=refusal_message(error), form=form), 422
+            return render_draft_page(read, draft_id, error_message=refusal_message(error), form=form), 422
     flash(str(PROPOSED), "done")
     return redirect(url_for("processes.draft", draft_id=draft_id), code=303)
 

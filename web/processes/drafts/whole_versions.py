@@ -21,12 +21,12 @@ from web.core.permissions.visibility import sight
 from web.processes.deadline_impact.page import impact_view
 from web.processes.deadline_impact.verdicts import AttentionLevel
 from web.processes.drafts.approvers import approves_alone
-from web.processes.test_runs.scenarios import ScenariosChanged, require_scenarios
+from web.processes.test_runs.scenarios import ScenariosChanged, ensure_scenarios_pass
 from workflows.deadlines.impact.impact import meets_all_milestones
 
-_FOR_ANOTHER: Final = _l("Proposed. It is locked until a second person has reviewed it.")
-_FOR_ONESELF: Final = _l("Proposed. Check it, and approve it yourself at the end of this page.")
-PROPOSED: Final = LazyString(lambda: _FOR_ONESELF if approves_alone() else _FOR_ANOTHER)
+_PROPOSED_TO_SECOND_PERSON: Final = _l("Proposed. It is locked until a second person has reviewed it.")
+_PROPOSED_TO_SELF: Final = _l("Proposed. Check it, and approve it yourself at the end of this page.")
+PROPOSED: Final = LazyString(lambda: _PROPOSED_TO_SELF if approves_alone() else _PROPOSED_TO_SECOND_PERSON)
 APPROVED: Final = _l("Approved. Running cases stay on their version; new ones use this one from its effective date.")
 _STATE_MESSAGES: Final[dict[DraftState, LazyString]] = {
     DraftState.PROPOSED: PROPOSED,
@@ -49,7 +49,7 @@ def submit_version(propose: Callable[[UnitOfWork], Draft]) -> Draft:
     draft = transact(create_proposal)
     if draft.state is DraftState.PROPOSED:
         try:
-            require_scenarios(draft.id)
+            ensure_scenarios_pass(draft.id)
         except ScenariosChanged:
             # The category "due" displays the message as a warning.
             flash(

@@ -17,7 +17,7 @@ from engine import EventKind, with_layout
 from workflows.processes.definitions import building_block_files
 
 # The placeholders are the ID of the first step and the XML of the block's elements.
-_FILE: Final = (
+_FRAGMENT_TEMPLATE: Final = (
     '<bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN/20100524/MODEL"'
     ' xmlns:zeebe="http://camunda.org/schema/zeebe/1.0"><bpmn:process id="piece" isExecutable="true">'
     '<bpmn:startEvent id="start" /><bpmn:sequenceFlow id="begin" sourceRef="start" targetRef="{}" />{}'
@@ -37,7 +37,7 @@ class BuildingBlock:
 def _single_step_block(label: LazyString, step: str, element_xml: str) -> BuildingBlock:
     """Return a building block with one step and its outgoing flow."""
     onward = f'<bpmn:endEvent id="next" /><bpmn:sequenceFlow id="way" sourceRef="{step}" targetRef="next" />'
-    return BuildingBlock(label, _FILE.format(step, element_xml + onward).encode())
+    return BuildingBlock(label, _FRAGMENT_TEMPLATE.format(step, element_xml + onward).encode())
 
 
 def _shipped_block(name: str, label: LazyString) -> BuildingBlock:
@@ -46,7 +46,7 @@ def _shipped_block(name: str, label: LazyString) -> BuildingBlock:
     return BuildingBlock(label, diagram[1], dict(forms))
 
 
-_SHIPPED: Final = {
+_SHIPPED_BLOCK_LABELS: Final = {
     "committee-resolution": _l("Resolution of a committee"),
     "consultation-round": _l("Consultation, until every opinion is answered"),
     "statutory-period": _l("Waiting for a statutory period"),
@@ -54,7 +54,7 @@ _SHIPPED: Final = {
     "consolidate": _l("Consolidating what was sent"),
     "publication": _l("Signing and publishing"),
 }
-READY_BLOCKS: Final = {name: _shipped_block(name, label) for name, label in _SHIPPED.items()}
+READY_BLOCKS: Final = {name: _shipped_block(name, label) for name, label in _SHIPPED_BLOCK_LABELS.items()}
 """The blocks that need no further settings, keyed by the value that forms submit."""
 STEPS: Final[dict[str, BuildingBlock]] = {
     "task": _single_step_block(
@@ -102,7 +102,9 @@ STEPS: Final[dict[str, BuildingBlock]] = {
         '<bpmn:intermediateCatchEvent id="receive"><bpmn:messageEventDefinition id="received" />'
         "</bpmn:intermediateCatchEvent>",
     ),
-    "end": BuildingBlock(_l("The end of a path"), _FILE.format("end", '<bpmn:endEvent id="end" />').encode()),
+    "end": BuildingBlock(
+        _l("The end of a path"), _FRAGMENT_TEMPLATE.format("end", '<bpmn:endEvent id="end" />').encode()
+    ),
 }
 """The single steps, which the user must configure after inserting them."""
 BUILDING_BLOCKS: Final = (

@@ -22,7 +22,7 @@ The result is empty for an input that is not merged.
 """
 BASELINE_INPUT: Final = "began"
 """The hidden input with a page's baseline: each part's hash on the page and, if different, in the draft."""
-_EMPTY: Final = ("", "")
+_EMPTY_BASELINE: Final = ("", "")
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,89 +30,96 @@ class MergedInputs:
     """The result of merging submitted inputs with the draft's current values."""
 
     inputs: Inputs  # Conflicting parts have the submitted values.
-    clashes: frozenset[str]  # The parts that both users changed, to different values.
-    taken: frozenset[str]  # The parts that only the other user changed.
-    part: PartOfInput
+    conflicts: frozenset[str]  # The parts that both users changed, to different values.
+    changed_by_other: frozenset[str]  # The parts that only the other user changed.
+    part_of_input: PartOfInput
     # The hash of each submitted part, keyed by the hash of the part's name.
-    typed: Mapping[str, str]
+    submitted_hashes: Mapping[str, str]
     # Each part's earlier hash on the page and in the draft, keyed in the same way.
-    before: Mapping[str, tuple[str, str]]
+    baseline_hashes: Mapping[str, tuple[str, str]]
 
     def baseline_after_save(self, current: Inputs) -> str:
         """Return the new baseline for a page that stays open after a save, and so lacks the other user's changes."""
-        stored = _hash_parts(current, self.part) | {
-            _short_hash(part_name): self._baseline_of(part_name)[1] for part_name in self.taken
+        stored = _hash_parts(current, self.part_of_input) | {
+            _short_hash(part_name): self._baseline_of(part_name)[1] for part_name in self.changed_by_other
         }
         return _encode_baseline(
-            {key: (self.typed.get(key, ""), stored.get(key, "")) for key in {**self.typed, **stored}}
+            {
+                key: (self.submitted_hashes.get(key, ""), stored.get(key, ""))
+                for key in {**self.submitted_hashes, **stored}
+            }
         )
 
     def baseline_with_conflicts(self, current: Inputs) -> str:
         """Return the baseline for a page that is rendered again with its conflicts still unresolved."""
-        hashes = {key: (digest, digest) for key, digest in _hash_parts(current, self.part).items()}
+        hashes = {key: (digest, digest) for key, digest in _hash_parts(current, self.part_of_input).items()}
         return _encode_baseline(
-            hashes | {_short_hash(part_name): self._baseline_of(part_name) for part_name in self.clashes}
+            hashes | {_short_hash(part_name): self._baseline_of(part_name) for part_name in self.conflicts}
         )
 
     def _baseline_of(self, part: str) -> tuple[str, str]:
-        return self.before.get(_short_hash(part), _EMPTY)
+        return self.baseline_hashes.get(_short_hash(part), _EMPTY_BASELINE)
 
 
-def field_of(name: str) -> str:
+def field_key_of_input(name: str) -> str:
     """Return the key of the form field to which an input belongs. A field's inputs are named `v:<key>[:...]`."""
     return name.split(":")[1] if name.startswith("v:") else ""
 
 
-def inputs_of(form: BoundForm) -> Inputs:
+def displayed_inputs(form: BoundForm) -> Inputs:
     """Return the values that a form's inputs display."""
     return form.controls[0].shown if form.controls else {}
 
 
-def baseline_for(shown: Inputs, part: PartOfInput = field_of) -> str:
+def baseline_for(shown: Inputs, part: PartOfInput = field_key_of_input) -> str:
     """Return the baseline that a page submits to record its inputs' initial values."""
     return _encode_baseline({key: (digest, digest) for key, digest in _hash_parts(shown, part).items()})
 
 
-def merge_inputs(baseline: str, typed: Inputs, current: Inputs, part: PartOfInput = field_of) -> MergedInputs:
+def merge_inputs(
+    baseline: str, submitted: Inputs, current: Inputs, part: PartOfInput = field_key_of_input
+) -> MergedInputs:
     """Merge submitted inputs with the draft's current values, which replace every part that the user left alone."""
     entries = (entry.split(".") for entry in baseline.split())
     baseline_hashes = {fields[0]: (fields[1], fields[-1]) for fields in entries if len(fields) > 1}
-    submitted_hashes = _hash_parts(typed, part)
+    submitted_hashes = _hash_parts(submitted, part)
     current_hashes = _hash_parts(current, part)
     changed_here = set[str]()
     changed_in_draft = set[str]()
     identical = set[str]()
-    for part_name in {part(name) for name in (*typed, *current)} - {""}:
+    for part_name in {part(name) for name in (*submitted, *current)} - {""}:
         key = _short_hash(part_name)
         submitted_hash = submitted_hashes.get(key, "")
         current_hash = current_hashes.get(key, "")
-        page_baseline, draft_baseline = baseline_hashes.get(key, _EMPTY)
+        page_baseline, draft_baseline = baseline_hashes.get(key, _EMPTY_BASELINE)
         if submitted_hash != page_baseline:
             changed_here.add(part_name)
         if current_hash != draft_baseline:
             changed_in_draft.add(part_name)
         if submitted_hash == current_hash:
             identical.add(part_name)
-    inputs = {name: values for name, values in typed.items() if not part(name) or part(name) in changed_here}
+    inputs = {name: values for name, values in submitted.items() if not part(name) or part(name) in changed_here}
     inputs |= {name: values for name, values in current.items() if part(name) not in changed_here}
     conflicts = (changed_here & changed_in_draft) - identical
     changed_by_other = changed_in_draft - changed_here
     return MergedInputs(
         inputs=inputs,
-        clashes=frozenset(conflicts),
-        taken=frozenset(changed_by_other),
-        part=part,
-        typed=submitted_hashes,
-        before=baseline_hashes,
+        conflicts=frozenset(conflicts),
+        changed_by_other=frozenset(changed_by_other),
+        part_of_input=part,
+        submitted_hashes=submitted_hashes,
+        baseline_hashes=baseline_hashes,
     )
 
 
-def both_values(submitted: BoundForm, stored: BoundForm, fields: frozenset[str]) -> list[DifferentLine]:
+def compare_field_values(submitted: BoundForm, stored: BoundForm, fields: frozenset[str]) -> list[DifferentLine]:
     """Return the differing values of two states of a form, for the specified fields."""
 
     def labelled_values(form: BoundForm) -> list[tuple[str, str]]:
         controls = (
-            control for control in form.walk() if not control.field.scope and field_of(control.field.name) in fields
+            control
+            for control in form.walk()
+            if not control.field.scope and field_key_of_input(control.field.name) in fields
         )
         return told(BoundForm(form.schema, tuple(control for control in controls if not control.row)))
 

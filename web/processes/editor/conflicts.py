@@ -14,9 +14,9 @@ from web.core.http.request_limits import takes_files
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.changes.diagram import ChangeDescription
-from web.processes.changes.drafts import changes_of, summarise_changes
-from web.processes.changes.versions import marks_of
-from web.processes.editor.views import chosen_diagram, sent_files
+from web.processes.changes.drafts import describe_draft_changes, summarise_changes
+from web.processes.changes.versions import changed_ids_by_kind
+from web.processes.editor.views import read_submitted_files, requested_diagram_name
 from workflows.organization.roles import ADMINISTRATOR
 
 
@@ -30,7 +30,7 @@ class UserEdits:
     @property
     def marks(self) -> dict[str, list[str]]:
         """The IDs of the changed elements, grouped by the kind of change."""
-        return marks_of(self.changes)
+        return changed_ids_by_kind(self.changes)
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/meanwhile")
@@ -59,14 +59,16 @@ def tell_drawn(draft_id: int) -> Response:
 
 def _read_submitted_diagram(stored_files: Iterable[str]) -> tuple[str, bytes, bytes]:
     """Return the file name, the original content and the edited content of the diagram that the editor sent."""
-    _revision, files = sent_files()
+    _revision, files = read_submitted_files()
     before = request.files.get("before")
     if before is None:
         raise BadRequest
-    file = chosen_diagram(stored_files, request.form.get("file", ""))
+    file = requested_diagram_name(stored_files, request.form.get("file", ""))
     original = before.stream.read()
     return file, original, files.get(file, original)
 
 
 def _describe_edits(read: Reading, draft_id: int, file: str, before: bytes, after: bytes) -> UserEdits:
-    return UserEdits(changes_of(read, draft_id, {file: before}, {file: after}), after.decode("utf-8", "replace"))
+    return UserEdits(
+        describe_draft_changes(read, draft_id, {file: before}, {file: after}), after.decode("utf-8", "replace")
+    )

@@ -26,7 +26,7 @@ blueprint.add_app_template_global(is_of_a_file)
 @requires_role(ADMINISTRATOR)
 def draft_files(draft_id: int) -> str:
     """List the files of a draft with their validation results."""
-    return _page(draft_id)
+    return _render_files_page(draft_id)
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/files")
@@ -36,18 +36,18 @@ def change_draft_files(draft_id: int) -> Response | tuple[str, int]:
     """Remove one file, or upload files that replace those with the same names."""
     changes: Mapping[str, bytes | None] = {request.form.get("remove", ""): None}
     if "remove" not in request.form:
-        upload = read_upload(request.files.getlist("files"), seen=0, config=composition().engine.config)
+        upload = read_upload(request.files.getlist("files"), newest_seen_id=0, config=composition().engine.config)
         if upload.errors:
-            return _page(draft_id, upload.errors[0].message), 422
+            return _render_files_page(draft_id, upload.errors[0].message), 422
         try:
             changes = {**upload.files, **diagrams_for_editor(upload.files)}
         except DeploymentRejected as error:
-            return _page(draft_id, describe_problems(error.problems)[0].with_line), 422
+            return _render_files_page(draft_id, describe_problems(error.problems)[0].message_with_line), 422
     revision = request.form.get("revision", 0, type=int)
     try:
         transact(lambda uow: uow.drafts.save(draft_id, changes, revision=revision, undoable=True))
     except (InvalidArgument, LimitExceeded):
-        return _page(
+        return _render_files_page(
             draft_id,
             _("A draft needs a diagram or a decision, and can have at most 200 files, each within the size limit."),
         ), 422
@@ -55,11 +55,11 @@ def change_draft_files(draft_id: int) -> Response | tuple[str, int]:
     return redirect(url_for("processes.draft_files", draft_id=draft_id), code=303)
 
 
-def _page(draft_id: int, refused: str = "") -> str:
+def _render_files_page(draft_id: int, error_message: str = "") -> str:
     with reading() as read:
         draft = read.drafts.get(draft_id)
         files = read.drafts.files(draft_id)
         problems = grouped_findings(read, read.drafts.problems(draft_id), files)
         return render_template(
-            "processes/draft_files.html", draft=draft, files=files, problems=problems, refused=refused
+            "processes/draft_files.html", draft=draft, files=files, problems=problems, refused=error_message
         )

@@ -37,48 +37,48 @@ class Remedy:
     """A quick fix: an action of the editor's script, and its arguments."""
 
     action: FixAction
-    of: tuple[str, ...] = ()
+    arguments: tuple[str, ...] = ()
     # The key of the fact that names the element to fix, if it is not the finding's own element.
     at: str = ""
     # The key of the fact that names the setting concerned.
-    part: str = ""
-    then: tuple[str, ...] = ()  # The first of these fields that exists is opened afterwards.
-    other: Remedy | None = None  # An alternative fix that is offered as well.
+    setting_fact: str = ""
+    fields_to_open: tuple[str, ...] = ()  # The first of these fields that exists is opened afterwards.
+    alternative: Remedy | None = None  # An alternative fix that is offered as well.
 
 
-def _field(*fields: str, at: str = "") -> Remedy:
-    return Remedy(FixAction.FIELD, fields, at)
+def _field(*fields: str, element_fact: str = "") -> Remedy:
+    return Remedy(FixAction.FIELD, fields, element_fact)
 
 
 _CHANGE: Final = Remedy(FixAction.CHANGE)
 _REMOVE: Final = Remedy(FixAction.REMOVE)
 _REMOVE_FLOW: Final = Remedy(FixAction.REMOVE, at="flow")
-_CONNECT_ONWARD: Final = Remedy(FixAction.CONNECT, ("to",), other=Remedy(FixAction.DRAW, ("end",)))
-_CONNECT_INCOMING: Final = Remedy(FixAction.CONNECT, ("from",), other=_REMOVE)
+_CONNECT_ONWARD: Final = Remedy(FixAction.CONNECT, ("to",), alternative=Remedy(FixAction.DRAW, ("end",)))
+_CONNECT_INCOMING: Final = Remedy(FixAction.CONNECT, ("from",), alternative=_REMOVE)
 _FILES: Final = Remedy(FixAction.FILES)
-_CLEAN: Final = Remedy(FixAction.CLEAN, part="name")
+_CLEAN: Final = Remedy(FixAction.CLEAN, setting_fact="name")
 _MESSAGE: Final = _field("message")
-_KEY: Final = _field("message-key", "message")
+_CORRELATION_KEY: Final = _field("message-key", "message")
 _TIME: Final = _field("timerEventDefinitionValue", "wait-kind")
 _FORM: Final = _field("form")
 _CODE: Final = _field("errorCode", "escalationCode", "errorRef", "escalationRef")
-_SCRIPT: Final = Remedy(FixAction.MEND, ("script",), then=("scriptExpression",))
-_BY_PLACE: Final = Remedy(FixAction.FIELD, part="place")
+_SCRIPT: Final = Remedy(FixAction.MEND, ("script",), fields_to_open=("scriptExpression",))
+_OPEN_EXPRESSION_FIELD: Final = Remedy(FixAction.FIELD, setting_fact="place")
 _DRAW_OUTCOME_FLOW: Final = Remedy(FixAction.DRAW, ("outcome",))
 _REDIRECT_BYPASSES: Final = Remedy(FixAction.DRAW, ("gather",))
-_BY_ROW: Final = Remedy(FixAction.FIELD, part="row")
+_OPEN_ROLE_ROW: Final = Remedy(FixAction.FIELD, setting_fact="row")
 
 
-def _draw(name: str, *then: str, at: str = "") -> Remedy:
-    return Remedy(FixAction.DRAW, (name,), at, then=then)
+def _draw(name: str, *then: str, element_fact: str = "") -> Remedy:
+    return Remedy(FixAction.DRAW, (name,), element_fact, fields_to_open=then)
 
 
 def _clean(*parts: str) -> Remedy:
     return Remedy(FixAction.CLEAN, parts)
 
 
-def _fix(name: str, *, at: str = "") -> Remedy:
-    return Remedy(FixAction.MEND, (name,), at)
+def _fix(name: str, *, element_fact: str = "") -> Remedy:
+    return Remedy(FixAction.MEND, (name,), element_fact)
 
 
 REMEDIES: Final[Mapping[str, Remedy]] = {
@@ -118,17 +118,17 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "duplicate_id": _FILES,  # The editor reads only one of the two elements.
     "duplicate_process": _fix("id"),
     "missing_id": _FILES,  # The editor does not draw an element without an ID.
-    "bad_attribute": Remedy(FixAction.CLEAN, part="attribute"),
-    "dangling_reference": Remedy(FixAction.CLEAN, part="attribute"),
-    "empty_reference": Remedy(FixAction.CLEAN, part="attribute"),
+    "bad_attribute": Remedy(FixAction.CLEAN, setting_fact="attribute"),
+    "dangling_reference": Remedy(FixAction.CLEAN, setting_fact="attribute"),
+    "empty_reference": Remedy(FixAction.CLEAN, setting_fact="attribute"),
     "lane_reference": _fix("again"),
-    "lane_twice": _fix("lane", at="reference"),
+    "lane_twice": _fix("lane", element_fact="reference"),
     "flow_mismatch": _fix("ends"),
-    "doubled_setting": Remedy(FixAction.CLEAN, part="setting"),
+    "doubled_setting": Remedy(FixAction.CLEAN, setting_fact="setting"),
     "flow_between_pools": _REMOVE,
     "message_flow_inside": _REMOVE,
     "message_flow_end": _REMOVE,
-    "assumed_condition": _field("way", at="flow"),
+    "assumed_condition": _field("way", element_fact="flow"),
     "named_by_id": _field("work-type", "message"),
     "setting_without_effect": _CLEAN,
     "said_otherwise": _CLEAN,
@@ -137,7 +137,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "not_executable": _fix("executable"),
     "pool_not_executed": _fix("executable"),
     # Element types
-    "multiple_event": Remedy(FixAction.CLEAN, part="event"),
+    "multiple_event": Remedy(FixAction.CLEAN, setting_fact="event"),
     "event_position": _draw("ordinary"),
     "sub_process_start": _draw("ordinary"),
     "error_non_interrupting": _fix("interrupting"),
@@ -148,7 +148,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "listener": _clean("taskListeners", "executionListeners", "taskListener", "executionListener", "eventListener"),
     "foreign_script": _SCRIPT,
     "foreign_extension": _CLEAN,
-    "foreign_code": Remedy(FixAction.CLEAN, part="name", then=("work-type",)),
+    "foreign_code": Remedy(FixAction.CLEAN, setting_fact="name", fields_to_open=("work-type",)),
     "unknown_extension": _CLEAN,
     "misplaced_setting": _CLEAN,
     "embedded_form": _clean("userTaskForm"),
@@ -167,27 +167,27 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "gateway_idle": _draw("dissolve"),
     "gateway_direction": _clean("gatewayDirection"),
     "implicit_start": _CONNECT_INCOMING,
-    "start_with_incoming": _draw("past", at="flow"),
-    "start_passed": _draw("past", at="flow"),
-    "end_with_outgoing": _draw("onward", at="flow"),
-    "boundary_with_incoming": _draw("past", at="flow"),
+    "start_with_incoming": _draw("past", element_fact="flow"),
+    "start_passed": _draw("past", element_fact="flow"),
+    "end_with_outgoing": _draw("onward", element_fact="flow"),
+    "boundary_with_incoming": _draw("past", element_fact="flow"),
     "event_without_outgoing": _CONNECT_ONWARD,
     "boundary_host": _REMOVE,
     "flow_crosses": _REMOVE,
     "unreachable": _CONNECT_INCOMING,
     "cannot_end": _draw("way out"),
     "join_never_fires": _draw("merge"),
-    "condition_missing": _field("way", at="flow"),
+    "condition_missing": _field("way", element_fact="flow"),
     "condition_not_allowed": _fix("always"),
     "condition_ignored": _fix("always"),
     "activation_missing": _draw("merge"),
     "case_missing": _fix("otherwise"),
     "default_missing": _fix("otherwise"),
-    "default_with_condition": _fix("always", at="flow"),
+    "default_with_condition": _fix("always", element_fact="flow"),
     "default_not_outgoing": _clean("default"),
     "default_not_allowed": _clean("default"),
-    "event_gateway_successor": _draw("wait", "wait-kind", at="target"),
-    "event_gateway_shared": _fix("own way", at="target"),
+    "event_gateway_successor": _draw("wait", "wait-kind", element_fact="target"),
+    "event_gateway_shared": _fix("own way", element_fact="target"),
     "event_gateway_few": _draw("dissolve"),
     "event_gateway_one": _draw("dissolve"),
     "event_gateway_mixed": _draw("events"),
@@ -212,9 +212,9 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "message_missing": _MESSAGE,
     "message_name_missing": _field("message-name", "message"),
     "message_unsent": _MESSAGE,
-    "correlation_key_missing": _KEY,
-    "found_by_name": _KEY,
-    "start_key_unused": _KEY,
+    "correlation_key_missing": _CORRELATION_KEY,
+    "found_by_name": _CORRELATION_KEY,
+    "start_key_unused": _CORRELATION_KEY,
     "start_name_not_literal": _draw("literal", "message-name", "signalName"),
     "start_event_value": _FILES,  # This is found at deployment, when no editor is open.
     "starts_of_one_run": _draw("twin"),
@@ -242,7 +242,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
             "foreign_language",
             "mapping_target",
         ),
-        _BY_PLACE,
+        _OPEN_EXPRESSION_FIELD,
     ),
     "mapping_not_applied": _clean("ioMapping"),
     "work_missing": _field("work-type"),
@@ -262,9 +262,9 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "version_tag_missing": _clean("bindingType"),
     "version_missing": _clean("bindingType"),
     "multi_instance_source": _field("multiInstance-inputCollection"),
-    "multi_instance_pair": Remedy(FixAction.CLEAN, part="one"),
+    "multi_instance_pair": Remedy(FixAction.CLEAN, setting_fact="one"),
     "multi_instance_both": _clean("loopCardinality"),
-    "cardinality": Remedy(FixAction.CLEAN, ("loopCardinality",), then=("multiInstance-inputCollection",)),
+    "cardinality": Remedy(FixAction.CLEAN, ("loopCardinality",), fields_to_open=("multiInstance-inputCollection",)),
     "loop_endless": _field("more-0"),
     "behavior_event_missing": _clean("behavior"),
     "behavior_event": _clean("behavior"),
@@ -306,11 +306,11 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "result_shared": _FORM,
     "answer_may_be_blank": _FORM,
     "answers_not_collected": _field("multiInstance-outputCollection"),
-    "result_gone": _BY_PLACE,
+    "result_gone": _OPEN_EXPRESSION_FIELD,
     "answer_gone": _FORM,
     "way_stops": _CONNECT_ONWARD,
     "nobody_may_take_it": _field("role"),
-    "answer_without_role": _BY_ROW,
+    "answer_without_role": _OPEN_ROLE_ROW,
     "other_answer_without_role": _field("role-else", "role"),
     "unknown_handler": _field("work-type"),
     "similar_job_type": _field("work-type"),
@@ -365,7 +365,7 @@ def with_remedies(problems: Iterable[DescribedProblem]) -> list[dict[str, object
                 **asdict(problem),
                 "mark": problem.mark,
                 "button": _button(problem, remedy),
-                "other": _button(problem, remedy.other) if remedy.other else None,
+                "other": _button(problem, remedy.alternative) if remedy.alternative else None,
             }
         )
     return findings
@@ -374,23 +374,23 @@ def with_remedies(problems: Iterable[DescribedProblem]) -> list[dict[str, object
 def _button(problem: DescribedProblem, remedy: Remedy) -> dict[str, object]:
     """Return a quick-fix button for the editor, with its arguments taken from the finding's facts."""
     action = remedy.action
-    arguments = remedy.of
+    arguments = remedy.arguments
     facts = problem.facts
-    if remedy is _BY_PLACE:
+    if remedy is _OPEN_EXPRESSION_FIELD:
         place = facts.get("place", "")
         arguments = _FIELDS_BY_PLACE.get(place, ("name",))
         if mapping := _MAPPING.fullmatch(place):
             kind, target = mapping.groups()
             action = FixAction.MAPPING
             arguments = (kind, target, "source") if target else (kind, facts.get("text", ""), "target")
-    elif remedy is _BY_ROW:
+    elif remedy is _OPEN_ROLE_ROW:
         arguments = (f"role-{facts.get('row')}", "role")
     elif remedy is _REDIRECT_BYPASSES:
         arguments = (*arguments, *facts["flows"].split(", "))
     elif "join" in facts:
         arguments = (*arguments, facts["join"])
-    elif remedy.part:
-        setting = facts.get(remedy.part, "")
+    elif remedy.setting_fact:
+        setting = facts.get(remedy.setting_fact, "")
         arguments = (_SETTINGS.get(setting, setting),)
     elif remedy is _DRAW_OUTCOME_FLOW and "condition" not in facts:
         action = FixAction.NONE
@@ -399,7 +399,12 @@ def _button(problem: DescribedProblem, remedy: Remedy) -> dict[str, object]:
         # Draw a flow for an outcome that has none. Without a condition for it, open the task's form instead.
         flow_arguments = (*arguments, facts["stance"], facts["condition"], facts["name"])
         action = action if facts["condition"] else _FORM.action
-        arguments = flow_arguments if facts["condition"] else _FORM.of
+        arguments = flow_arguments if facts["condition"] else _FORM.arguments
     if problem.file.endswith((".dmn", ".form")):
         action = FixAction.FILES
-    return {"act": action, "of": arguments, "then": remedy.then, "at": facts.get(remedy.at) or problem.element_id}
+    return {
+        "act": action,
+        "of": arguments,
+        "then": remedy.fields_to_open,
+        "at": facts.get(remedy.at) or problem.element_id,
+    }

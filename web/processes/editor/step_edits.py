@@ -18,14 +18,14 @@ from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.drafts.step_notes import step_notes
 from web.processes.editor.steps.actions import REFUSALS
-from web.processes.editor.views import chosen_diagram, diagram_translations, sent_files
+from web.processes.editor.views import diagram_translations, read_submitted_files, requested_diagram_name
 from web.processes.roles import LEVELS, describe_role_error
-from web.processes.text.choices import choices_of
+from web.processes.text.choices import load_picker_choices
 from web.processes.text.expressions.diagram_values import CYCLE
 from workflows.core.calendar.durations import read_duration
-from workflows.organization.assignees import ACTION_PLAN, BOTH_LEVELS, PLANNING
+from workflows.organization.assignees import ACTION_PLAN, PLANNING_PROCESSES, PROCESSES_FOR_BOTH_LEVELS
 from workflows.organization.positions.role_names import RoleNameTaken
-from workflows.organization.roles import ADMINISTRATOR, WITHOUT_TASKS
+from workflows.organization.roles import ADMINISTRATOR, READ_ONLY_ROLES
 from workflows.organization.staffing.added_roles import RoleInvalid, add_role
 from workflows.processes.calendar_steps import ACTION_CALENDAR, CALENDAR, CalendarStep
 from workflows.processes.step_edits import (
@@ -36,10 +36,10 @@ from workflows.processes.step_edits import (
     NewStep,
     SelectedStep,
     StepEditRefused,
+    group_templates_by_level,
     insert_step,
     remove_step,
-    role_levels,
-    same_assignee,
+    selected_candidate_group,
 )
 
 # The option of the role list that creates a new role.
@@ -55,7 +55,7 @@ def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
     before = request.args.get("act") == "before"
     try:
         selected_step = SelectedStep(
-            files, chosen_diagram(files, request.args.get("file", "")), request.args.get("step", "")
+            files, requested_diagram_name(files, request.args.get("file", "")), request.args.get("step", "")
         )
         targets = selected_step.return_targets(before=before)
     except (ChangeRefused, DeploymentRejected) as error:
@@ -63,15 +63,15 @@ def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
     names = {
         key: translated(element.name) or _("an unnamed step") for key, element in selected_step.process.elements.items()
     }
-    levels = role_levels(selected_step)
+    levels = group_templates_by_level(selected_step)
     roles = [code for level in levels for code, role in current_role_names().roles.items() if role.level is level]
     html = render_template(
         "processes/_step_fields.html",
         before=before,
         selected=names[selected_step.step.id],
-        has_assignee=bool(same_assignee(selected_step)),
-        roles={code: role_display_name(code) for code in roles if code not in WITHOUT_TASKS},
-        is_for_provinces_and_clusters=selected_step.process.id in BOTH_LEVELS,
+        has_assignee=bool(selected_candidate_group(selected_step)),
+        roles={code: role_display_name(code) for code in roles if code not in READ_ONLY_ROLES},
+        is_for_provinces_and_clusters=selected_step.process.id in PROCESSES_FOR_BOTH_LEVELS,
         new_role=NEW_ROLE,
         levels={level: label for level, label in LEVELS.items() if level in levels},
         calendar_steps=_calendar_of(selected_step.process.id),
@@ -87,23 +87,25 @@ def step_dialog(draft_id: int) -> Response | tuple[Response, int]:
 @takes_files
 def edit_step(draft_id: int) -> Response | tuple[Response, int]:
     """Insert or remove a step in the diagram that was sent. Only a new role is stored here."""
-    _revision, edited_files = sent_files()
-    file = chosen_diagram(edited_files, request.form.get("file", ""))
+    _revision, edited_files = read_submitted_files()
+    file = requested_diagram_name(edited_files, request.form.get("file", ""))
     try:
-        edit = transact(lambda uow: _edit(uow, draft_id, edited_files, file))
+        edit = transact(lambda uow: _apply_requested_edit(uow, draft_id, edited_files, file))
     except (ChangeRefused, DeploymentRejected, DraftNotEditable, StepEditRefused, RoleInvalid, RoleNameTaken) as error:
         return _error_response(error)
     files = edit.files
     forms = edit.changes.keys() - {file}
     with reading() as read:
-        notes = step_notes(read, read.drafts.bundles(draft_id, instead=files), only=edit.step) if edit.step else []
+        notes = (
+            step_notes(read, read.drafts.bundles(draft_id, instead=files), only_step_id=edit.step) if edit.step else []
+        )
         removed = [translated(step.name) or _("an unnamed step") for step in edit.removed]
         return jsonify(
             xml=files[file].decode(),
             step=edit.step,
             added={name: files[name].decode() for name in forms if name in files},
             removed={name: edit.original[name].decode(errors="replace") for name in forms if name not in files},
-            choices=choices_of(read, files, read.drafts.get(draft_id).process_id),
+            choices=load_picker_choices(read, files, read.drafts.get(draft_id).process_id),
             levels={code: str(role.level) for code, role in current_role_names().roles.items()},
             translations=diagram_translations(files[file]),
             html=render_template("processes/_step_notes.html", notes=notes, removed=removed).strip(),
@@ -114,10 +116,10 @@ def _calendar_of(process_id: str) -> tuple[CalendarStep, ...]:
     """Return the calendar steps that a due date in this process can refer to."""
     if process_id == ACTION_PLAN:
         return ACTION_CALENDAR
-    return CALENDAR if process_id in PLANNING else ()
+    return CALENDAR if process_id in PLANNING_PROCESSES else ()
 
 
-def _edit(uow: UnitOfWork, draft_id: int, edited_files: Mapping[str, bytes], file: str) -> Edit:
+def _apply_requested_edit(uow: UnitOfWork, draft_id: int, edited_files: Mapping[str, bytes], file: str) -> Edit:
     if uow.drafts.get(draft_id).state is not DraftState.EDITING:
         raise DraftNotEditable
     form_data = request.form
@@ -132,7 +134,7 @@ def _edit(uow: UnitOfWork, draft_id: int, edited_files: Mapping[str, bytes], fil
     new_step = NewStep(
         name=form_data.get("name", ""),
         role=role,
-        due=_due(form_data),
+        due=_read_due_date(form_data),
         approval=form_data.get("kind") == "approval",
         return_to=form_data.get("return_to", ""),
     )
@@ -141,7 +143,7 @@ def _edit(uow: UnitOfWork, draft_id: int, edited_files: Mapping[str, bytes], fil
     return insert_step(files, file, new_step, before=before, after=after, names=current_role_names())
 
 
-def _due(form_data: Mapping[str, str]) -> str:
+def _read_due_date(form_data: Mapping[str, str]) -> str:
     """Return the submitted due date as `<kind>:<days>`, as a step of the planning cycle's calendar, or "" for none."""
     kind = form_data.get("due_kind", "")
     if not kind or kind.startswith(CYCLE):

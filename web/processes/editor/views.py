@@ -44,21 +44,21 @@ from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.deadline_impact.page import deadline_warning
 from web.processes.drafts.archives import pack_archive
-from web.processes.drafts.comments import comments_of, copy_comments
+from web.processes.drafts.comments import copy_comments, load_draft_comments
 from web.processes.editor.building_blocks import READY_BLOCKS, blocks_for_editor
 from web.processes.editor.function_help import describe_functions
 from web.processes.editor.quick_fixes import with_remedies
-from web.processes.text.choices import choices_of
-from web.processes.text.diagrams import diagrams_in, lane_names, names_in
+from web.processes.text.choices import load_picker_choices
+from web.processes.text.diagrams import diagrams_in, element_names_in, lane_names
 from web.processes.text.editor_labels import editor_translations
 from web.processes.text.expressions.editor_values import EditorValues
 from web.processes.text.expressions.known_values import known_values_of_draft
 from web.processes.text.fixed_steps import editor_contract
 from web.processes.text.grouped_findings import grouped_findings
-from web.processes.text.lanes import Lanes, lanes_of
+from web.processes.text.lanes import Lanes, analyse_lanes
 from web.processes.versions.exports import send_process_file
 from workflows.core.calendar.durations import UNITS
-from workflows.organization.assignees import BOTH_LEVELS, PLANNING
+from workflows.organization.assignees import PLANNING_PROCESSES, PROCESSES_FOR_BOTH_LEVELS
 from workflows.organization.positions.lane_roles import with_current_lane_names
 from workflows.organization.roles import ADMINISTRATOR, IN_PROVINCES
 from workflows.organization.translations.sources import source_texts
@@ -106,7 +106,11 @@ def save_merged(
         except DeploymentRejected as error:
             raise DraftChanged(revision=draft.revision) from error
         if merged.clashes and not winner:
-            names = names_in({file: content}) | names_in({file: stored_files[file]}) | names_in({file: before})
+            names = (
+                element_names_in({file: content})
+                | element_names_in({file: stored_files[file]})
+                | element_names_in({file: before})
+            )
             raise SameSteps(list(dict.fromkeys(names[key] for key in merged.clashes if key in names)))
         content = merged.content
     new_files = {name: file_content for name, file_content in files.items() if name not in stored_files}
@@ -121,7 +125,7 @@ def edit_draft(draft_id: int) -> str:
         draft = read.drafts.get(draft_id)
         files = read.drafts.files(draft_id)
         diagrams = diagrams_in(files)
-        file = chosen_diagram(files, request.args.get("file", ""))
+        file = requested_diagram_name(files, request.args.get("file", ""))
         problems = read.deployments.check_proposed(files)
         editor_settings = {
             "file": file,
@@ -130,11 +134,11 @@ def edit_draft(draft_id: int) -> str:
             "words": editor_translations(),
             "durations": UNITS,
             "functions": describe_functions(),
-            "choices": choices_of(read, files, draft.process_id),
+            "choices": load_picker_choices(read, files, draft.process_id),
             # The steps and settings that the editor must not change.
             "contract": editor_contract(read, draft.process_id or ""),
             # Whether provinces and clusters share the process.
-            "shared": draft.process_id in BOTH_LEVELS,
+            "shared": draft.process_id in PROCESSES_FOR_BOTH_LEVELS,
             "offices": {
                 "url": url_for("picking.search"),
                 # For each kind of office, a token that limits the office search to that kind.
@@ -150,7 +154,7 @@ def edit_draft(draft_id: int) -> str:
             "pages": {name: url_for(f"processes.draft_{name}", draft_id=draft_id) for name in _LINKED_PAGES},
             "problems": with_remedies(grouped_findings(read, problems, files)),
             "deadline": deadline_warning(read, draft_id, problems),
-            "lanes": _lanes(read, draft_id, files),
+            "lanes": _describe_lanes(read, draft_id, files),
             "stages": _stage_buttons(read, draft_id, file),
             "xml": with_current_lane_names(files[file], current_role_names()).decode("utf-8", "replace"),
         }
@@ -161,8 +165,8 @@ def edit_draft(draft_id: int) -> str:
             file=file,
             settings=editor_settings,
             pieces=READY_BLOCKS,
-            is_for_all=draft.process_id in PLANNING and not serves_one_province(),
-            comments=comments_of(read, draft_id),
+            is_for_all=draft.process_id in PLANNING_PROCESSES and not serves_one_province(),
+            comments=load_draft_comments(read, draft_id),
             base=read.deployments.get(draft.base_id) if draft.base_id else None,
         )
 
@@ -172,7 +176,7 @@ def edit_draft(draft_id: int) -> str:
 @takes_files
 def save_draft(draft_id: int) -> tuple[Response, int]:
     """Save the diagram, merged with others' changes. If both changed the same step, ask the user first."""
-    revision, files = sent_files()
+    revision, files = read_submitted_files()
     file = request.form.get("file", "")
     base_upload = request.files.get("before")
     before = base_upload.stream.read() if base_upload is not None else None
@@ -195,7 +199,7 @@ def save_draft(draft_id: int) -> tuple[Response, int]:
             uow.drafts.problems(draft_id),
             saved_files,
             known_values_of_draft(uow, draft_id).for_editor(),
-            _lanes(uow, draft_id, saved_files),
+            _describe_lanes(uow, draft_id, saved_files),
         )
 
     try:
@@ -230,7 +234,7 @@ def save_draft(draft_id: int) -> tuple[Response, int]:
 @takes_files
 def copy_draft(draft_id: int) -> tuple[Response, int]:
     """Save the user's diagram as a separate draft, after someone else has changed the original."""
-    _revision, changed = sent_files()
+    _revision, changed = read_submitted_files()
 
     def copy(uow: UnitOfWork) -> Draft:
         draft = uow.drafts.get(draft_id)
@@ -252,7 +256,7 @@ def draft_diagram(draft_id: int) -> Response:
     """Return a draft's diagram for display."""
     with reading() as read:
         files = read.drafts.files(draft_id)
-        name = chosen_diagram(files, request.args.get("file", ""))
+        name = requested_diagram_name(files, request.args.get("file", ""))
         diagram = files[name]
         with suppress(DeploymentRejected):  # Validation reports an unreadable diagram.
             diagram = in_utf_8(with_layout(diagram, name), name)
@@ -267,7 +271,7 @@ def draft_archive(draft_id: int) -> Response:
         return send_process_file(pack_archive(read.drafts.files(draft_id)), f"draft-{draft_id}.zip")
 
 
-def chosen_diagram(files: Iterable[str], requested_name: str = "") -> str:
+def requested_diagram_name(files: Iterable[str], requested_name: str = "") -> str:
     """Return the name of the requested diagram, by default the first. Respond with 404 if there is none."""
     diagrams = diagrams_in(files)
     if not diagrams or (requested_name and requested_name not in diagrams):
@@ -293,10 +297,10 @@ def _stage_buttons(read: Reading, draft_id: int, file: str) -> str:
     return render_template("processes/_stage_buttons.html", stages=stages)
 
 
-def _lanes(read: Reading, draft_id: int, files: Mapping[str, bytes]) -> Lanes:
+def _describe_lanes(read: Reading, draft_id: int, files: Mapping[str, bytes]) -> Lanes:
     """Return the role that owns each lane, and the steps that are in another role's lane."""
     diagrams = {name: with_current_lane_names(files[name], current_role_names()) for name in diagrams_in(files)}
-    return lanes_of(
+    return analyse_lanes(
         (bundle.process for bundle in read.drafts.bundles(draft_id, instead=diagrams)), lane_names(diagrams)
     )
 
@@ -310,12 +314,12 @@ def _conflict_details(read: Reading, draft: Draft) -> dict[str, object]:
         "revision": draft.revision,
         "state": str(draft.state),
         "title": title,
-        "by": changed_by(read, draft),
+        "by": last_editor_name(read, draft),
         "at": date_time(draft.changed_at),
     }
 
 
-def changed_by(read: Reading, draft: Draft) -> str:
+def last_editor_name(read: Reading, draft: Draft) -> str:
     """Return the name of a draft's last editor, or a phrase saying that it was the user in another window."""
     if _was_changed_by_current_user(draft):
         return str(_("You, in another window,"))
@@ -326,7 +330,7 @@ def _was_changed_by_current_user(draft: Draft) -> bool:
     return draft.changed_by == str(current_user.actor.id)
 
 
-def sent_files() -> tuple[int, dict[str, bytes]]:
+def read_submitted_files() -> tuple[int, dict[str, bytes]]:
     """Return the base revision and the files by name that the editor submitted.
 
     Raises:

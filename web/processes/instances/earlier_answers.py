@@ -31,13 +31,13 @@ from web.processes.text.expressions.instance_data import (
     known_values_of_bundle,
 )
 from web.processes.text.repairs import describe_applied_repair
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.organization.custom_cases import is_multi_instance_step
 from workflows.processes import definitions
 from workflows.processes.deploy_rules.lost_results import answers_in
 
 MAX_ENTRIES_SHOWN: Final = 50
-_DONE = "task_completed"
+_TASK_COMPLETED = "task_completed"
 _REPAIRED = "instance_repaired"
 
 
@@ -49,10 +49,10 @@ class EarlierStep:
     actor_name: str
     at: dt.datetime
     data: DescribedData
-    mark: str = ""  # A label for answers from an earlier round.
+    round_label: str = ""  # A label for answers from an earlier round.
 
 
-def earlier_slots(read: Reading, task: Task) -> Contribution | None:
+def earlier_answers_panel(read: Reading, task: Task) -> Contribution | None:
     """Return the panel of earlier answers for a user who may do the task or has done it.
 
     The shipped steps of a plan are left out, because they have their own panels.
@@ -62,12 +62,14 @@ def earlier_slots(read: Reading, task: Task) -> Contribution | None:
     if not is_involved:
         return None
     process = read.deployments.process(task.definition_id)
-    # `ORDER` lists the IDs of the shipped processes.
-    is_shipped = task.process_id in ORDER
+    # `PLANNING_CYCLE_PROCESSES` lists the IDs of the shipped processes.
+    is_shipped = task.process_id in PLANNING_CYCLE_PROCESSES
     if is_shipped and not added_steps(process):
         return None
     entries = read.history.latest(
-        task.instance_id, limit=MAX_ENTRIES_SHOWN + 1, kinds=(_DONE,) if is_shipped else (_DONE, _REPAIRED)
+        task.instance_id,
+        limit=MAX_ENTRIES_SHOWN + 1,
+        kinds=(_TASK_COMPLETED,) if is_shipped else (_TASK_COMPLETED, _REPAIRED),
     )
     earlier_entries = list(_entries_before_task(read, task, entries[:MAX_ENTRIES_SHOWN]))
     shown_entries = (entries_of_additions(process, task, earlier_entries) if is_shipped else earlier_entries)[::-1]
@@ -75,7 +77,7 @@ def earlier_slots(read: Reading, task: Task) -> Contribution | None:
         return None
     known_values = known_values_of_bundle(read.deployments.bundle(task.definition_id))
     names = element_names(process)
-    latest = {entry.element_id: entry for entry in entries[::-1] if entry.kind == _DONE}
+    latest = {entry.element_id: entry for entry in entries[::-1] if entry.kind == _TASK_COMPLETED}
     # Each person is shown under the name that they had at the time.
     people = directory().names_then(read.session, sorted({entry.actor for entry in shown_entries}))
     steps: list[EarlierStep] = []
@@ -85,7 +87,7 @@ def earlier_slots(read: Reading, task: Task) -> Contribution | None:
         answers = added_answers(process, entry) if is_shipped else entry.details.get("variables")
         if entry.kind == _REPAIRED:
             title = history_entry_label(entry.kind, entry.actor)
-            describe_value = InstanceValues(known_values.everywhere(), {}).describe
+            describe_value = InstanceValues(known_values.of_all_steps(), {}).describe
             repairs_line = LabelledValue(
                 _("Repairs made"), [describe_applied_repair(entry.details, names, describe_value)]
             )
@@ -94,12 +96,12 @@ def earlier_slots(read: Reading, task: Task) -> Contribution | None:
             title = names.get(entry.element_id or "", "")
             lines = list(
                 describe_instance_data(
-                    answers if isinstance(answers, Mapping) else {}, known_values.asked_at(entry.element_id)
+                    answers if isinstance(answers, Mapping) else {}, known_values.results_of_step(entry.element_id)
                 ).lines
             )
         section = steps
         round_label = ""
-        if entry.kind == _DONE and not is_multi_instance_step(process, entry.element_id or ""):
+        if entry.kind == _TASK_COMPLETED and not is_multi_instance_step(process, entry.element_id or ""):
             if latest[entry.element_id] is not entry:
                 section = replaced_steps
                 round_label = _("replaced since")
@@ -135,7 +137,7 @@ def _panel_title(last_entry: HistoryEntry | None, actor_name: str, names: Mappin
 
 def _entries_before_task(read: Reading, task: Task, entries: Sequence[HistoryEntry]) -> Iterator[HistoryEntry]:
     """Yield the repairs and the last answer of each task completed before `task` began, newest first."""
-    tasks = read.tasks.named({str(entry.details["task"]) for entry in entries if entry.kind == _DONE})
+    tasks = read.tasks.named({str(entry.details["task"]) for entry in entries if entry.kind == _TASK_COMPLETED})
     for entry in entries:
         if entry.kind == _REPAIRED:
             if task.ended_at is None or entry.at <= task.ended_at:

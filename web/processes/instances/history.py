@@ -19,9 +19,9 @@ from flask_babel import lazy_gettext as _l
 
 from engine import SYSTEM, HistoryEntry
 from web.core.composition import Reading, directory
-from web.core.display.instance_labels import KINDS
-from web.core.display.provenance import confirmation_warning_in, staff_provenance
-from web.core.display.skipped_tasks import label_skipped_entries, skipped_outcome
+from web.core.display.instance_labels import AUDIT_ENTRY_LABELS
+from web.core.display.provenance import confirmation_warning_in, describe_provenance_for_staff
+from web.core.display.skipped_tasks import label_skipped_entries, skipped_outcome_label
 from web.core.pagination import CursorPage, cursor_page
 from web.core.task_forms.process_variables import Excerpt, describe_variables
 from web.core.text import labels
@@ -30,13 +30,13 @@ from web.core.users.former_names import HistoricalNames
 from web.processes.repairs.values import InstanceValues
 from web.processes.text.expressions.instance_data import DescribedData, LabelledValue, describe_instance_data
 from web.processes.text.expressions.known_values import KnownValues
-from web.processes.text.repairs import describe_applied_repair, history_details
+from web.processes.text.repairs import describe_applied_repair, describe_repair_details
 from workflows.core.form_values import mapping
 from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.positions.capacities import split_capacity
 from workflows.plans.access.masked_variables import masked_variables
 from workflows.plans.queries.provenance import paper_record_ids_for_entries
-from workflows.plans.signing.document_evidence import DECIDED
+from workflows.plans.signing.document_evidence import EDITION_DECIDED
 
 _OMITTED_DETAILS: Final = frozenset(
     {"lines", "outcome", "comment", "reason", "task", "words", "job", "incident", "child"}
@@ -65,7 +65,7 @@ class HistoryRow:
     actor_name: str
     outcome: str
     comment: str
-    more: DescribedData
+    details: DescribedData
     # The entry's hash in the tamper-evident audit log.
     hash: str
     alike: str  # The title shared with rows that repeat this one for other offices.
@@ -83,13 +83,13 @@ class InstanceHistory:
 class _HistoryLookups:
     """The names for the IDs in a page of audit entries, loaded in bulk."""
 
-    steps: Mapping[str, str]
+    step_names: Mapping[str, str]
     former_names: HistoricalNames
-    people: Mapping[str, str]
-    offices: Mapping[str, str]
-    holders: Mapping[str, Sequence[str]]  # The groups that could claim a task, by task ID.
+    person_names: Mapping[str, str]
+    group_titles: Mapping[str, str]
+    candidate_groups_by_task: Mapping[str, Sequence[str]]  # The groups that could claim a task, by task ID.
     known_values: KnownValues
-    capacities: Mapping[str, str]
+    capacity_titles: Mapping[str, str]
     skipped: Mapping[tuple[str, int], str]  # Says who skipped a task, for each entry that ended a skipped task.
     describe_skip: Callable[[HistoryEntry], str]  # Says the same for an entry that attests or reports a decision.
 
@@ -118,20 +118,21 @@ def describe_history(
     )
     capacities = {entry.capacity for entry in page_entries if entry.actor != SYSTEM.id}
     lookups = _HistoryLookups(
-        steps=names,
+        step_names=names,
         former_names=former_names,
-        people={person: person_record.name for person, person_record in former_names.people.items()},
-        offices=directory().group_titles(read.session, groups) if groups else {},
-        holders=candidate_groups_by_task,
-        capacities={capacity: directory().capacity_title(read.session, capacity) for capacity in capacities},
+        person_names={person: person_record.name for person, person_record in former_names.people.items()},
+        group_titles=directory().group_titles(read.session, groups) if groups else {},
+        candidate_groups_by_task=candidate_groups_by_task,
+        capacity_titles={capacity: directory().capacity_title(read.session, capacity) for capacity in capacities},
         known_values=known_values,
         skipped=label_skipped_entries(read, page_entries),
-        describe_skip=partial(skipped_outcome, read),
+        describe_skip=partial(skipped_outcome_label, read),
     )
     rows = [_describe_entry(entry, lookups) for entry in page_entries]
     # For a decision that was made on paper and entered later, the record's origin replaces the actor's name.
     sources = (
-        staff_provenance(read, paper_id) for paper_id in paper_record_ids_for_entries(read.session, page_entries)
+        describe_provenance_for_staff(read, paper_id)
+        for paper_id in paper_record_ids_for_entries(read.session, page_entries)
     )
     rows = [
         replace(row, actor_name=source, alike="") if source else row for row, source in zip(rows, sources, strict=True)
@@ -152,14 +153,14 @@ def _add_confirmation_warning(read: Reading, row: HistoryRow, entry: HistoryEntr
 
 
 def _describe_entry(entry: HistoryEntry, lookups: _HistoryLookups) -> HistoryRow:
-    text = labels.history_entry_label(entry.kind, entry.actor, KINDS, reason=entry.details.get("reason"))
+    text = labels.history_entry_label(entry.kind, entry.actor, AUDIT_ENTRY_LABELS, reason=entry.details.get("reason"))
     text = lookups.skipped.get((entry.instance_id, entry.seq), text)
     subject = (
         _MANUAL_ACTION_DESCRIBERS[entry.kind](entry.details, lookups)
         if entry.kind in _MANUAL_ACTION_DESCRIBERS
         else _describe_step(entry, lookups)
     )
-    if entry.kind == DECIDED and entry.details.get("outcome") == DecisionOutcome.SKIPPED:
+    if entry.kind == EDITION_DECIDED and entry.details.get("outcome") == DecisionOutcome.SKIPPED:
         text = _("Papers at the time of a skip")
         subject = labels.label(labels.BODIES, str(entry.details.get("body")))
     # The reason is then an engine code, not a comment.
@@ -167,7 +168,7 @@ def _describe_entry(entry: HistoryEntry, lookups: _HistoryLookups) -> HistoryRow
     if entry.kind == "instance_cancelled" and labels.is_left_by_caller(reason := entry.details.get("reason")):
         text = labels.describe_instance_end("cancelled", str(reason))
         has_internal_reason = True
-    step = lookups.steps.get(entry.element_id or "", "")
+    step = lookups.step_names.get(entry.element_id or "", "")
     is_plain = "task" in entry.details and not any(entry.details.get(name) for name in ("outcome", "comment", "reason"))
     excerpt = Excerpt(_ENTRY_CHARACTERS)
     title = f"{text}: {subject}" if subject else text
@@ -189,7 +190,7 @@ def _describe_entry(entry: HistoryEntry, lookups: _HistoryLookups) -> HistoryRow
         ),
         outcome=outcome,
         comment=comment,
-        more=details,
+        details=details,
         hash=entry.hash,
         alike=f"{text}: {step}" if step and is_plain else "",
     )
@@ -200,17 +201,21 @@ def _describe_step(entry: HistoryEntry, lookups: _HistoryLookups) -> str:
 
     The offices distinguish parallel tasks that have the same name.
     """
-    step = lookups.steps.get(entry.element_id or "", entry.element_id or "")
-    groups = lookups.holders.get(str(entry.details.get("task")), ())
+    step = lookups.step_names.get(entry.element_id or "", entry.element_id or "")
+    groups = lookups.candidate_groups_by_task.get(str(entry.details.get("task")), ())
     offices = (
-        "" if split_capacity(entry.capacity)[0] in groups else ", ".join(lookups.offices[group] for group in groups)
+        ""
+        if split_capacity(entry.capacity)[0] in groups
+        else ", ".join(lookups.group_titles[group] for group in groups)
     )
     return " · ".join(part for part in (step, offices) if part)
 
 
 def _describe_details(entry: HistoryEntry, lookups: _HistoryLookups, excerpt: Excerpt) -> DescribedData:
     if entry.kind in _MANUAL_ACTION_DESCRIBERS:
-        labelled_texts = history_details(entry.details, lookups.steps, lookups.people, by=entry.actor)
+        labelled_texts = describe_repair_details(
+            entry.details, lookups.step_names, lookups.person_names, actor_id=entry.actor
+        )
         return DescribedData([LabelledValue(label, excerpt.texts(texts)) for label, texts in labelled_texts], [])
     values = {name: value for name, value in entry.details.items() if name not in _OMITTED_DETAILS and value}
     variables = values.pop("variables", None)
@@ -219,7 +224,9 @@ def _describe_details(entry: HistoryEntry, lookups: _HistoryLookups, excerpt: Ex
     if isinstance(variables, Mapping):
         variables = excerpt.variables(variables)
         data = describe_instance_data(
-            variables, lookups.known_values.asked_at(entry.element_id), lambda _name: lookups.describe_skip(entry)
+            variables,
+            lookups.known_values.results_of_step(entry.element_id),
+            lambda _name: lookups.describe_skip(entry),
         )
     lines = [
         LabelledValue(str(_LABELS[name]), _describe_value(value, lookups))
@@ -227,13 +234,13 @@ def _describe_details(entry: HistoryEntry, lookups: _HistoryLookups, excerpt: Ex
         if name in _LABELS
     ]
     unlabelled = describe_variables({name: value for name, value in values.items() if name not in _LABELS})
-    return DescribedData([*lines, *data.lines], [*unlabelled, *data.rest])
+    return DescribedData([*lines, *data.lines], [*unlabelled, *data.unlabelled])
 
 
 def _describe_value(value: object, lookups: _HistoryLookups) -> list[str]:
     if isinstance(value, dt.datetime):
         return [date_time(value)]
-    return [lookups.people.get(text) or lookups.offices.get(text) or text for text in _strings_in(value)]
+    return [lookups.person_names.get(text) or lookups.group_titles.get(text) or text for text in _strings_in(value)]
 
 
 def _strings_in(value: object) -> list[str]:
@@ -243,7 +250,7 @@ def _strings_in(value: object) -> list[str]:
 
 def _describe_repair(details: Mapping[str, Any], lookups: _HistoryLookups) -> str:
     return describe_applied_repair(
-        details, lookups.steps, InstanceValues(lookups.known_values.everywhere(), {}).describe
+        details, lookups.step_names, InstanceValues(lookups.known_values.of_all_steps(), {}).describe
     )
 
 
@@ -269,4 +276,4 @@ def _actor_name(entry: HistoryEntry, names: HistoricalNames) -> str:
 
 
 def _capacity_title(entry: HistoryEntry, lookups: _HistoryLookups) -> str:
-    return "" if entry.actor == SYSTEM.id else lookups.capacities[entry.capacity]
+    return "" if entry.actor == SYSTEM.id else lookups.capacity_titles[entry.capacity]

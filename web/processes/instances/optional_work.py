@@ -13,7 +13,7 @@ from web.core.forms.confirm_effects import Question, transact_with_what_follows
 from web.core.http.double_submit import submission_key
 from web.core.permissions.route_guards import opens, signed_in
 from web.processes.blueprint import blueprint
-from workflows.organization.authority import may_choose, may_perform
+from workflows.organization.authority import may_choose_optional_work, may_perform
 from workflows.plans.process.action_preview import own_cancelled_tasks
 
 
@@ -63,4 +63,4 @@ def _may_choose_work(instance_id: str) -> bool:
         except InstanceNotFound:
             return False
         process = read.deployments.process(instance.definition_id)
-    return may_choose(current_user.actor.groups, process, process.id, instance.variables)
+    return may_choose_optional_work(current_user.actor.groups, process, process.id, instance.variables)

@@ -36,20 +36,20 @@ from engine import (
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.display.diagrams import Step, find_instance_position, steps_of
 from web.core.display.instance_labels import JOB_KINDS, JOB_STATES, MAIN_HISTORY_KINDS, element_names, stuck_elements
-from web.core.display.skipped_tasks import skipped_value
+from web.core.display.skipped_tasks import skipped_variable_label
 from web.core.display.stages import LabelledStage, labelled_stages
 from web.core.forms.confirm_effects import Question, transact_with_what_follows
 from web.core.forms.repair_fields import reason_problem
-from web.core.http.double_submit import latest_history_number, was_done
+from web.core.http.double_submit import latest_history_number, was_just_done_by_user
 from web.core.http.downloads import download
 from web.core.pagination import int_cursor
 from web.core.permissions.approvals import request_repair_approval
-from web.core.permissions.route_guards import oversees, requires_role
+from web.core.permissions.route_guards import requires_admin_or_auditor, requires_role
 from web.core.task_panels.registry import TaskSubject
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.instances.history import InstanceHistory, describe_history
-from web.processes.tasks.assignees import holders_of
+from web.processes.tasks.assignees import describe_task_holders
 from web.processes.text.expressions.instance_data import DescribedData, instance_data, known_values_of_bundle
 from web.processes.text.instance_rows import InstanceRow, build_instance_rows
 from workflows.core.calendar import late_from
@@ -91,7 +91,7 @@ class InstancePage:
     jobs: Sequence[Job]
     incidents: Sequence[Incident]
     choices: Sequence[AdHocChoice]  # The ad-hoc sub-processes, with the steps that can be started.
-    seen: str  # The latest audit entry when the page was rendered.
+    latest_entry_number: str  # The latest audit entry when the page was rendered.
     history: InstanceHistory
     job_kinds: Mapping[str, LazyString]
     job_states: Mapping[str, LazyString]
@@ -139,15 +139,15 @@ INSTANCE_ACTIONS: Final[dict[str, InstanceAction]] = {
 
 
 @blueprint.get("/processes/runs/<instance_id>")
-@oversees
+@requires_admin_or_auditor
 def instance(instance_id: str) -> str:
     """Show the page of an instance."""
     with reading() as read:
-        return _render(read, instance_id)
+        return _render_instance_page(read, instance_id)
 
 
 @blueprint.get("/processes/runs/<instance_id>/data")
-@oversees
+@requires_admin_or_auditor
 def download_data(instance_id: str) -> Response:
     """Send an instance's complete variables, or with `entry` the complete details of one history entry."""
     number = int_cursor("entry", strict=True)
@@ -186,12 +186,12 @@ def act_on_instance(instance_id: str, act: str) -> str | tuple[str, int] | Respo
         except InstanceNotActive:
             # A form that was submitted twice is not an error.
             details = {"reason": reason} if action.needs_reason else {}
-            if not was_done(instance_id, action.kind, **details):
+            if not was_just_done_by_user(instance_id, action.kind, **details):
                 raise
         flash(str(action.success_message), "done")
         return redirect(url_for("processes.instance", instance_id=instance_id), code=303)
     with reading() as read:
-        return _render(read, instance_id, refused=act, reason=reason, problem=problem), 422
+        return _render_instance_page(read, instance_id, failed_action=act, reason=reason, problem=problem), 422
 
 
 def _confirmation_question(action: str, instance_id: str) -> Question:
@@ -202,12 +202,14 @@ def _confirmation_question(action: str, instance_id: str) -> Question:
     return Question(str(_("Pause this case?")), str(_("Pause")), back_url)
 
 
-def _render(read: Reading, instance_id: str, *, refused: str = "", reason: str = "", problem: str = "") -> str:
+def _render_instance_page(
+    read: Reading, instance_id: str, *, failed_action: str = "", reason: str = "", problem: str = ""
+) -> str:
     after = int_cursor("after") or 0
     lines = request.args.get("lines")
     page = build_page(read, instance_id, after=after, all_entries=lines == "all")
     return render_template(
-        "processes/run.html", page=page, now=read.now, refused=refused, reason=reason, problem=problem
+        "processes/run.html", page=page, now=read.now, refused=failed_action, reason=reason, problem=problem
     )
 
 
@@ -243,12 +245,14 @@ def build_page(read: Reading, instance_id: str, *, after: int, all_entries: bool
         done=progress.done,
         skipped=progress.skipped,
         here=progress.here,
-        data=instance_data(process_instance, known_values.everywhere(), partial(skipped_value, read, process_instance)),
+        data=instance_data(
+            process_instance, known_values.of_all_steps(), partial(skipped_variable_label, read, process_instance)
+        ),
         tasks=_open_tasks(read, instance_id),
         jobs=read.jobs.find(instance_id=instance_id, limit=MAX_SHOWN),
         incidents=incidents,
         choices=read.optional_work.choices(instance_id),
-        seen=latest_history_number(read, instance_id),
+        latest_entry_number=latest_history_number(read, instance_id),
         history=describe_history(
             read, entries, names, known_values, process_id=process_instance.process_id, limit=ENTRIES_PER_PAGE
         ),
@@ -272,7 +276,7 @@ def _load_history(read: Reading, instance_id: str, after: int, *, all_entries: b
 def _open_tasks(read: Reading, instance_id: str) -> list[tuple[Task, str, int | None, dt.datetime]]:
     count_days = directory().day_counter(read.session, read.now)
     tasks = read.tasks.find(TaskFilter(instance_id=instance_id), limit=MAX_SHOWN)
-    holders = holders_of(read, tasks)
+    holders = describe_task_holders(read, tasks)
     arrival_times = task_arrival_times(read.session, tasks)
     days = {
         task.id: count_days(late_from(task.due_at, arrival_times[task.id]), unit_of(task.candidate_groups))

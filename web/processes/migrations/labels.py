@@ -77,7 +77,7 @@ _DEADLINE_OBSTACLES: Final = frozenset(
     }
 )
 _ALREADY_DUE: Final = _l("%(time)s. This has passed, so the timeout takes effect immediately.")
-CHOICES: Final[Mapping[TimeChoice, LazyString]] = {
+DEADLINE_CHOICE_LABELS: Final[Mapping[TimeChoice, LazyString]] = {
     TimeChoice.KEEP: _l("Keep the date"),
     TimeChoice.REBASE: _l("New period, from the original start"),
     TimeChoice.RESTART: _l("New period, from today"),
@@ -97,7 +97,7 @@ _STARTS: Final = _l("continues at")
 _RESUMES: Final = _l("is stuck, and will try again at")
 
 
-class StepLine(NamedTuple):
+class StepOutlookGroup(NamedTuple):
     """The steps that have the same outlook for one plan."""
 
     code: str
@@ -105,9 +105,11 @@ class StepLine(NamedTuple):
     steps: list[str]
 
 
-def step_lines(verdict: MigrationVerdict, old: Mapping[str, str], new: Mapping[str, str]) -> list[StepLine]:
+def group_steps_by_outlook(
+    verdict: MigrationVerdict, old: Mapping[str, str], new: Mapping[str, str]
+) -> list[StepOutlookGroup]:
     """Group the steps that a migration changes by outlook; `old` and `new` are the step names of both versions."""
-    lines = {outlook: StepLine(outlook, str(label), []) for outlook, label in _OUTLOOKS.items()}
+    lines = {outlook: StepOutlookGroup(outlook, str(label), []) for outlook, label in _OUTLOOKS.items()}
     for change in verdict.changes:
         # The step is inside a called process, so the name of the calling step comes first.
         if change.calls:
@@ -122,11 +124,13 @@ def step_lines(verdict: MigrationVerdict, old: Mapping[str, str], new: Mapping[s
         else:
             template = "“%(step)s”"
         lines[change.outlook].steps.append(str(template) % {"step": name})
-    resumes = StepLine("resumes", str(_RESUMES), [f"“{new[step_id]}”" for step_id in verdict.resumes_at])
-    cancelled = StepLine(
+    resumes = StepOutlookGroup("resumes", str(_RESUMES), [f"“{new[step_id]}”" for step_id in verdict.resumes_at])
+    cancelled = StepOutlookGroup(
         "cancelled", str(_CANCELLED), [f"“{old[step_id]}”" for step_id, _target_id in verdict.redirected]
     )
-    starts = StepLine("starts", str(_STARTS), [f"“{new[target_id]}”" for _step_id, target_id in verdict.redirected])
+    starts = StepOutlookGroup(
+        "starts", str(_STARTS), [f"“{new[target_id]}”" for _step_id, target_id in verdict.redirected]
+    )
     return [line for line in (cancelled, starts, resumes, *lines.values()) if line.steps]
 
 

@@ -15,7 +15,7 @@ from engine import MigrationPromise, MigrationVerdict, Process
 from web.core.composition import Reading
 from web.core.display.instance_labels import element_names
 from web.processes.text.expressions.instance_data import known_values_of_bundle
-from workflows.organization.assignees import OFFICE
+from workflows.organization.assignees import OFFICE_VARIABLE
 from workflows.processes.deploy_rules.lost_results import StepResults, expressions_read, names_read
 
 
@@ -29,16 +29,16 @@ class MissingValueCheck:
             for element_id, _line, place, text in expressions_read(*_load_version(read, source))
         }
         supplied = StepResults(self._process, files)
-        self._supplied_by_step = supplied.outwards
+        self._supplied_by_step = supplied.exported_variables
         labels = {
-            value.name: value.label for value in known_values_of_bundle(read.deployments.bundle(target)).everywhere()
+            value.name: value.label for value in known_values_of_bundle(read.deployments.bundle(target)).of_all_steps()
         }
-        self._labels = {name: labels.get(name, name) for name in supplied.everywhere}
-        self._labels[OFFICE] = _("Office that owns the case")
+        self._labels = {name: labels.get(name, name) for name in supplied.supplier_by_variable}
+        self._labels[OFFICE_VARIABLE] = _("Office that owns the case")
         self._names = element_names(self._process)
         flows = self._process.flows
         # Pairs of a step ID and the name of a variable that the step reads.
-        self._needs = [
+        self._required_variables = [
             (flows[element_id].source if element_id in flows else element_id, name)
             for element_id, _line, place, text in expressions_read(self._process, files)
             if not place.startswith("output")
@@ -48,7 +48,7 @@ class MissingValueCheck:
 
     def describe_missing(self, read: Reading, verdict: MigrationVerdict) -> list[str]:
         """Describe the values that an instance would lack, if it can be migrated."""
-        if not (self._needs and verdict.moves):
+        if not (self._required_variables and verdict.moves):
             return []
         ahead = _reachable_steps(self._process, (place for _step, place in verdict.steps))
         supplied_later = {name for step in ahead for name in self._supplied_by_step[step]}
@@ -60,16 +60,16 @@ class MissingValueCheck:
                 step=self._names[step],
                 name=self._labels[name],
             )
-            for step, name in dict.fromkeys(self._needs)
+            for step, name in dict.fromkeys(self._required_variables)
             if step in ahead and name not in supplied_later and variables.get(name) is None
         ]
 
     def promise(self, verdict: MigrationVerdict) -> MigrationPromise:
         """Return the preview's promise, including the needed values that the case's later steps supply."""
-        if not self._needs:
+        if not self._required_variables:
             return verdict.promise
         ahead = _reachable_steps(self._process, (place for _step, place in verdict.steps))
-        needed = sorted({name for step, name in self._needs if step in ahead})
+        needed = sorted({name for step, name in self._required_variables if step in ahead})
         sources = {
             name: tuple(sorted(step for step in ahead if name in self._supplied_by_step[step])) for name in needed
         }

@@ -14,7 +14,7 @@ from web.core.display.instance_labels import element_names
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.drafts.impact import count_running_instances
-from web.processes.migrations.labels import StepLine, describe_obstacle, step_lines
+from web.processes.migrations.labels import StepOutlookGroup, describe_obstacle, group_steps_by_outlook
 from web.processes.text.instance_rows import InstanceRow, build_instance_rows
 from workflows.organization.roles import ADMINISTRATOR
 
@@ -27,9 +27,9 @@ _RUNNING_STATES: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
 class AffectedPlan:
     """A plan that could not be migrated, or whose steps a migration would change."""
 
-    run: InstanceRow
+    instance_row: InstanceRow
     reasons: Sequence[str]
-    steps: Sequence[StepLine]
+    steps: Sequence[StepOutlookGroup]
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,10 +37,10 @@ class PreviewBatch:
     """The totals of the preview so far, and the affected plans of the latest batch."""
 
     total: int
-    tried: int
+    checked_count: int
     count: int  # The number of plans that could not be migrated, in all batches so far.
     plans: Sequence[AffectedPlan]
-    next: str  # The URL of the next batch, or empty when all plans are checked.
+    next_url: str  # The URL of the next batch, or empty when all plans are checked.
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/held-back")
@@ -95,10 +95,12 @@ def _check_next_batch(read: Reading, draft: Draft) -> PreviewBatch:
             checked_count,
             sum(sum(count_running_instances(read, migration.process.id).values()) for migration in migrations),
         ),
-        tried=checked_count,
+        checked_count=checked_count,
         count=blocked_count,
         plans=affected_plans,
-        next=url_for("processes.held_back", draft_id=draft.id, **next_arguments) if query_index < len(queries) else "",
+        next_url=url_for("processes.held_back", draft_id=draft.id, **next_arguments)
+        if query_index < len(queries)
+        else "",
     )
 
 
@@ -112,5 +114,5 @@ def _describe_affected_plans(
         reasons = list(
             dict.fromkeys(describe_obstacle(obstacle, old_names, new_names) for obstacle in verdict.obstacles)
         )
-        plans.append(AffectedPlan(row, reasons, step_lines(verdict, old_names, new_names)))
+        plans.append(AffectedPlan(row, reasons, group_steps_by_outlook(verdict, old_names, new_names)))
     return plans

@@ -48,7 +48,7 @@ STATES: Final[dict[MigrationState, LazyString]] = {
 class MovedPlan:
     """The result for one plan. `reasons` explain why it was not migrated."""
 
-    run: InstanceRow
+    instance_row: InstanceRow
     state: MigrationState
     reasons: Sequence[str]
     can_preview: bool  # The plan was not migrated and still runs on the old version.
@@ -66,7 +66,7 @@ class MovedPage:
     plans: Sequence[MovedPlan]
     state: str  # The state by which the plans are filtered, or empty for all.
     pagination: CursorPage
-    others: Sequence[MigrationBatch]
+    other_batches: Sequence[MigrationBatch]
 
     @property
     def total(self) -> int:
@@ -74,17 +74,17 @@ class MovedPage:
         return sum(self.counts.values())
 
     @property
-    def done(self) -> int:
+    def processed_count(self) -> int:
         """The number of plans that have been processed."""
         return self.total - self.counts.get(MigrationState.WAITING, 0)
 
     @property
-    def staying(self) -> int:
+    def unchanged_count(self) -> int:
         """The number of plans that were left unchanged."""
         return self.counts.get(MigrationState.STAYS, 0)
 
     @property
-    def can_go_back(self) -> bool:
+    def can_undo(self) -> bool:
         """Whether the batch has migrations that can be undone together."""
         return self.batch.undoes is None and bool(self.counts.get(MigrationState.MOVED))
 
@@ -142,7 +142,7 @@ def _build_page(
         plans=_describe_plans(read, page_items, source, target),
         state=state,
         pagination=pagination,
-        others=[other for other in batches if other.id != batch.id],
+        other_batches=[other for other in batches if other.id != batch.id],
     )
 
 

@@ -38,24 +38,32 @@ from engine import (
     VersionGetsStuck,
 )
 from web.core.composition import Reading, reading, transact
-from web.core.display.instance_labels import element_names, picked_names
+from web.core.display.instance_labels import distinct_element_names, element_names
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.forms.repair_fields import reason_problem
 from web.core.http.double_submit import submission_key
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.drafts.impact import count_running_instances
-from web.processes.migrations.labels import CHOICES, StepLine, describe_deadline_changes, describe_obstacle, step_lines
+from web.processes.migrations.labels import (
+    DEADLINE_CHOICE_LABELS,
+    StepOutlookGroup,
+    describe_deadline_changes,
+    describe_obstacle,
+    group_steps_by_outlook,
+)
 from web.processes.migrations.missing_values import MissingValueCheck
 from web.processes.text.instance_rows import InstanceRow, build_instance_rows
 from workflows.organization.roles import ADMINISTRATOR
 
 MAX_INSTANCES_SHOWN: Final = 100
 VERSIONS_SHOWN: Final = 50
-_PLACE = "place:"
-_TIME = "time:"
-_PROMISE = "promise:"
-_UNPLACED: Final = frozenset({ObstacleCode.NO_PLACE, ObstacleCode.UNKNOWN_ELEMENT, ObstacleCode.KIND_CHANGED})
+_STEP_FIELD_PREFIX = "place:"
+_DEADLINE_FIELD_PREFIX = "time:"
+_PROMISE_FIELD_PREFIX = "promise:"
+_UNMAPPED_STEP_OBSTACLES: Final = frozenset(
+    {ObstacleCode.NO_PLACE, ObstacleCode.UNKNOWN_ELEMENT, ObstacleCode.KIND_CHANGED}
+)
 _RUNNING_STATES: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
 
 
@@ -69,7 +77,7 @@ class MigrationChoice:
     options: Mapping[str, str | LazyString]
 
     @property
-    def stays_put(self) -> bool:
+    def maps_to_same_name(self) -> bool:
         """Whether the step is mapped to a step of the same name, and so needs no attention."""
         return self.options.get(self.chosen) == self.name
 
@@ -78,12 +86,12 @@ class MigrationChoice:
 class PlanPreview:
     """Describes what the migration would do to one running plan."""
 
-    run: InstanceRow
-    moves: bool
+    instance_row: InstanceRow
+    can_migrate: bool
     reasons: Sequence[str] = ()
-    times: Sequence[str] = ()
-    steps: Sequence[StepLine] = ()
-    asks: bool = False  # Only unanswered questions prevent the migration.
+    deadline_changes: Sequence[str] = ()
+    steps: Sequence[StepOutlookGroup] = ()
+    needs_choice: bool = False  # Only unanswered questions prevent the migration.
     missing_values: Sequence[str] = ()  # The missing values that steps of the new version need.
     promise: str = ""  # what this preview says, which the confirmation sends back
 
@@ -95,22 +103,22 @@ class MigrationPage:
     source: ProcessDefinition
     target: ProcessDefinition | None
     versions: Sequence[ProcessDefinition]
-    places: Sequence[MigrationChoice] = ()
-    times: Sequence[MigrationChoice] = ()
+    step_choices: Sequence[MigrationChoice] = ()
+    deadline_choices: Sequence[MigrationChoice] = ()
     verdicts: Sequence[PlanPreview] = ()
-    rest: int = 0  # The number of plans on this version that are not shown.
-    seen: int = 0  # The ID of the latest batch. A resubmitted form has the same ID, so it counts once.
+    unlisted_count: int = 0  # The number of plans on this version that are not shown.
+    latest_batch_id: int = 0  # The ID of the latest batch. A resubmitted form has the same ID, so it counts once.
     suggested: Sequence[tuple[str, str]] = ()  # the preselected fields, which the confirmation must send too
 
     @property
-    def moving(self) -> int:
+    def migratable_count(self) -> int:
         """The number of plans that can be migrated."""
-        return sum(verdict.moves for verdict in self.verdicts)
+        return sum(verdict.can_migrate for verdict in self.verdicts)
 
     @property
-    def asking(self) -> int:
+    def undecided_count(self) -> int:
         """The number of plans that wait for the administrator's choice."""
-        return sum(verdict.asks for verdict in self.verdicts)
+        return sum(verdict.needs_choice for verdict in self.verdicts)
 
 
 @blueprint.get("/processes/<int:definition_id>/migrate")
@@ -212,14 +220,18 @@ def _build_plan(
     old = read.deployments.process(source.id)
     new = read.deployments.process(target.id)
     places = {
-        name.removeprefix(_PLACE): value or None
+        name.removeprefix(_STEP_FIELD_PREFIX): value or None
         for name, value in form.items()
-        if name.removeprefix(_PLACE) in old.elements and name.startswith(_PLACE) and value in {"", *new.elements}
+        if name.removeprefix(_STEP_FIELD_PREFIX) in old.elements
+        and name.startswith(_STEP_FIELD_PREFIX)
+        and value in {"", *new.elements}
     }
     times = {
-        name.removeprefix(_TIME): TimeChoice(value)
+        name.removeprefix(_DEADLINE_FIELD_PREFIX): TimeChoice(value)
         for name, value in form.items()
-        if name.startswith(_TIME) and name.removeprefix(_TIME) in new.elements and value in set(TimeChoice)
+        if name.startswith(_DEADLINE_FIELD_PREFIX)
+        and name.removeprefix(_DEADLINE_FIELD_PREFIX) in new.elements
+        and value in set(TimeChoice)
     }
     return read.migrations.propose(source.id, target.id).edited(places, times)
 
@@ -230,7 +242,7 @@ def _read_promises(
     """Return the previewed result of each chosen case. If the form has none, use a fresh preview."""
     promises = {}
     for instance_id in instance_ids:
-        if text := form.get(f"{_PROMISE}{instance_id}"):
+        if text := form.get(f"{_PROMISE_FIELD_PREFIX}{instance_id}"):
             try:
                 promises[instance_id] = MigrationPromise.from_text(text)
             except InvalidArgument:
@@ -245,7 +257,11 @@ def _read_promises(
 
 def _submitted_choices(form: MultiDict[str, str]) -> list[tuple[str, str]]:
     """Return the user's choices, which the next form must submit again."""
-    return [(name, value) for name, value in form.items() if name in ("to", "only") or name.startswith((_PLACE, _TIME))]
+    return [
+        (name, value)
+        for name, value in form.items()
+        if name in ("to", "only") or name.startswith((_STEP_FIELD_PREFIX, _DEADLINE_FIELD_PREFIX))
+    ]
 
 
 # Building the page
@@ -263,7 +279,9 @@ def _build_page(read: Reading, source: ProcessDefinition, form: MultiDict[str, s
     steps = list(_steps_to_map(plan, verdicts, form))
     successors = read.migrations.successors(source.id, target.id)
     destinations = read.migrations.suggested_destinations(plan, verdicts)
-    if suggested := {step: destination for step, destination in destinations.items() if f"{_PLACE}{step}" not in form}:
+    if suggested := {
+        step: destination for step, destination in destinations.items() if f"{_STEP_FIELD_PREFIX}{step}" not in form
+    }:
         plan = plan.edited(suggested)
         verdicts = [read.migrations.try_out(plan, instance.id) for instance in instances]
     old = read.deployments.process(source.id)
@@ -273,8 +291,8 @@ def _build_page(read: Reading, source: ProcessDefinition, form: MultiDict[str, s
         source=source,
         target=target,
         versions=others,
-        places=_step_choices((old, new), plan, steps, same=default_mapping, following=successors),
-        times=_deadline_choices(new, plan, verdicts, form),
+        step_choices=_step_choices((old, new), plan, steps, default_mapping=default_mapping, successors=successors),
+        deadline_choices=_deadline_choices(new, plan, verdicts, form),
         verdicts=_describe_verdicts(
             read,
             instances,
@@ -283,9 +301,9 @@ def _build_page(read: Reading, source: ProcessDefinition, form: MultiDict[str, s
             form,
             missing_values=MissingValueCheck(read, source.id, target.id),
         ),
-        rest=max(0, count_running_instances(read, source.key).get(source.id, 0) - len(instances)),
-        seen=next((batch.id for batch in read.migration_batches.find(source.id, limit=1)), 0),
-        suggested=[(f"{_PLACE}{step}", destination) for step, destination in suggested.items()],
+        unlisted_count=max(0, count_running_instances(read, source.key).get(source.id, 0) - len(instances)),
+        latest_batch_id=next((batch.id for batch in read.migration_batches.find(source.id, limit=1)), 0),
+        suggested=[(f"{_STEP_FIELD_PREFIX}{step}", destination) for step, destination in suggested.items()],
     )
 
 
@@ -308,26 +326,26 @@ def _step_choices(
     plan: MigrationPlan,
     steps: Iterable[str],
     *,
-    same: Mapping[str, str],
-    following: Mapping[str, str],
+    default_mapping: Mapping[str, str],
+    successors: Mapping[str, str],
 ) -> list[MigrationChoice]:
     """Return the choices for these steps. Only a removed step can go to another step that both versions have."""
     old, new = versions
-    names = picked_names(old)
-    targets = picked_names(new)
-    existing = set(same.values())
+    names = distinct_element_names(old)
+    targets = distinct_element_names(new)
+    existing = set(default_mapping.values())
     choices = []
     for step in (old.elements[step_id] for step_id in dict.fromkeys(steps) if step_id in old.elements):
         chosen = plan.elements.get(step.id, "")
         offered = {
             element.id: targets[element.id]
             for element in new.elements.values()
-            if element.id in (chosen, same.get(step.id), following.get(step.id))
+            if element.id in (chosen, default_mapping.get(step.id), successors.get(step.id))
             or (element.kind is step.kind and element.id not in existing)
-            or (element.kind is step.kind is ElementKind.USER_TASK and step.id not in same)
+            or (element.kind is step.kind is ElementKind.USER_TASK and step.id not in default_mapping)
         }
         options = {"": _("nowhere: do not migrate cases at this step"), **offered}
-        choices.append(MigrationChoice(f"{_PLACE}{step.id}", names[step.id], chosen, options))
+        choices.append(MigrationChoice(f"{_STEP_FIELD_PREFIX}{step.id}", names[step.id], chosen, options))
     return choices
 
 
@@ -335,10 +353,10 @@ def _steps_to_map(
     plan: MigrationPlan, verdicts: Iterable[MigrationVerdict], form: MultiDict[str, str]
 ) -> Iterator[str]:
     """Yield the steps that already have a choice, so that a refused one can be changed, and those where plans wait."""
-    yield from (name.removeprefix(_PLACE) for name in form if name.startswith(_PLACE))
+    yield from (name.removeprefix(_STEP_FIELD_PREFIX) for name in form if name.startswith(_STEP_FIELD_PREFIX))
     for verdict in verdicts:
         yield from (step for step, _place in verdict.steps if step in plan.elements)
-        yield from (obstacle.element_id for obstacle in verdict.obstacles if obstacle.code in _UNPLACED)
+        yield from (obstacle.element_id for obstacle in verdict.obstacles if obstacle.code in _UNMAPPED_STEP_OBSTACLES)
 
 
 def _deadline_choices(
@@ -351,11 +369,15 @@ def _deadline_choices(
         for obstacle in verdict.obstacles
         if obstacle.code is ObstacleCode.TIME_UNDECIDED
     }
-    element_ids |= dict.fromkeys(element_id for element_id in plan.times if f"{_TIME}{element_id}" in form)
+    element_ids |= dict.fromkeys(
+        element_id for element_id in plan.times if f"{_DEADLINE_FIELD_PREFIX}{element_id}" in form
+    )
     names = element_names(new)
-    options = {str(choice): label for choice, label in CHOICES.items()}
+    options = {str(choice): label for choice, label in DEADLINE_CHOICE_LABELS.items()}
     return [
-        MigrationChoice(f"{_TIME}{element_id}", names[element_id], str(plan.times.get(element_id, "")), options)
+        MigrationChoice(
+            f"{_DEADLINE_FIELD_PREFIX}{element_id}", names[element_id], str(plan.times.get(element_id, "")), options
+        )
         for element_id in element_ids
     ]
 
@@ -372,17 +394,19 @@ def _describe_verdicts(
     old, new = names
 
     def is_question(obstacle: Obstacle) -> bool:
-        is_unplaced = obstacle.code is ObstacleCode.NO_PLACE and f"{_PLACE}{obstacle.element_id}" not in form
+        is_unplaced = (
+            obstacle.code is ObstacleCode.NO_PLACE and f"{_STEP_FIELD_PREFIX}{obstacle.element_id}" not in form
+        )
         return is_unplaced or obstacle.code is ObstacleCode.TIME_UNDECIDED
 
     return [
         PlanPreview(
-            run=row,
-            moves=verdict.moves,
+            instance_row=row,
+            can_migrate=verdict.moves,
             reasons=list(dict.fromkeys(describe_obstacle(obstacle, old, new) for obstacle in verdict.obstacles)),
-            times=describe_deadline_changes(verdict.times, new),
-            steps=step_lines(verdict, old, new),
-            asks=not verdict.moves and all(map(is_question, verdict.obstacles)),
+            deadline_changes=describe_deadline_changes(verdict.times, new),
+            steps=group_steps_by_outlook(verdict, old, new),
+            needs_choice=not verdict.moves and all(map(is_question, verdict.obstacles)),
             missing_values=missing_values.describe_missing(read, verdict),
             promise=missing_values.promise(verdict).to_text() if verdict.moves else "",
         )

@@ -39,16 +39,16 @@ class InstanceRepairForm(TypedRepair):
     incident: int = 0
     # How to handle each step's deadline, by step ID.
     times: dict[str, TimeChoice] = field(default_factory=dict)
-    usual: TimeChoice | None = None  # The default for deadlines that have no choice of their own.
+    default_time_choice: TimeChoice | None = None  # The default for deadlines that have no choice of their own.
     skipped_answers: Mapping[str, object] = field(default_factory=dict)  # The answers to record for a skipped step.
     basis: str = ""  # The law or rule that allows a decision to be skipped.
-    leaves_out: bool = False  # The skipped step is a decision step.
+    skips_decision: bool = False  # The skipped step is a decision step.
 
     @classmethod
     def from_form_data(cls, form: MultiDict[str, str]) -> InstanceRepairForm:
         """Read a submitted form."""
         repair = cls()
-        repair.take(form)
+        repair.load_from_form(form)
         repair.act = RepairAct(form["act"]) if form.get("act") in set(RepairAct) else None
         repair.entry = repair.entry if repair.act is RepairAct.SET else ""
         repair.tokens = tuple(dict.fromkeys(form.getlist("token")))
@@ -56,7 +56,7 @@ class InstanceRepairForm(TypedRepair):
         repair.basis = form.get("basis", "").strip()
         if repair.act is RepairAct.LEAVE_OUT:
             repair.act = RepairAct.SKIP
-        repair.usual = TimeChoice(form["times"]) if form.get("times") in set(TimeChoice) else None
+        repair.default_time_choice = TimeChoice(form["times"]) if form.get("times") in set(TimeChoice) else None
         repair.incident = min(form.get("incident", 0, type=int), MAX_ID)
         repair.times = {
             name.removeprefix(TIME_FIELD_PREFIX): TimeChoice(value)
@@ -82,9 +82,9 @@ class InstanceRepairForm(TypedRepair):
         return repair
 
     def detect_skipped_decision(self, current_tokens: Iterable[Token], decision_steps: Collection[str]) -> None:
-        """Set `leaves_out` if the repair skips one of the `decision_steps`."""
+        """Set `skips_decision` if the repair skips one of the `decision_steps`."""
         chosen_steps = (token.element_id for token in current_tokens if token.id in self.tokens)
-        self.leaves_out = self.act is RepairAct.SKIP and any(step in decision_steps for step in chosen_steps)
+        self.skips_decision = self.act is RepairAct.SKIP and any(step in decision_steps for step in chosen_steps)
 
     def check(self) -> None:
         """Record an error for each missing or invalid input."""
@@ -96,9 +96,9 @@ class InstanceRepairForm(TypedRepair):
             self.refuse("to", _("Choose the step where it continues."))
         if self.act is RepairAct.SKIP and self.name:
             self.check_entry()
-        if self.leaves_out and not has_words(self.basis):
+        if self.skips_decision and not has_words(self.basis):
             self.refuse("basis", _("Write by which law or rule the case continues without this decision."))
-        if self.leaves_out and self.name:
+        if self.skips_decision and self.name:
             self.refuse("name", _("Only this step's decision makers can enter its data. Leave this empty."))
         if len(self.basis) > MAX_REASON_LENGTH:
             self.refuse("basis", _("The reason is longer than 1,000 characters: shorten it."))
@@ -120,7 +120,7 @@ class InstanceRepairForm(TypedRepair):
     def plan(self, instance_id: str, revision: int | None = None) -> RepairPlan:
         """Return the repair plan. Call this only after `check` has found no errors."""
         assert self.act is not None
-        if self.leaves_out:
+        if self.skips_decision:
             left_out = RepairStep(RepairAct.LEAVE_OUT, tuple(self.tokens), basis=self.basis)
             return RepairPlan(instance_id, (left_out,), self.times, revision)
         step = RepairStep(

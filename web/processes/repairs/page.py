@@ -26,23 +26,23 @@ from engine import (
 )
 from web.core.composition import Reading, composition
 from web.core.display.diagrams import InstancePosition, Step, find_instance_position, steps_of
-from web.core.display.instance_labels import describe_incident, element_names, picked_names, stuck_elements
+from web.core.display.instance_labels import describe_incident, distinct_element_names, element_names, stuck_elements
 from web.core.task_forms.process_variables import KIND_NAMES, Variable, describe_variables
 from web.core.text.formatting import date_time
-from web.processes.migrations.labels import CHOICES
+from web.processes.migrations.labels import DEADLINE_CHOICE_LABELS
 from web.processes.migrations.views import MigrationChoice
 from web.processes.repairs.forms import TIME_FIELD_PREFIX, InstanceRepairForm
 from web.processes.repairs.preview import MAX_SHOWN, RepairSummary, summarize_repair
 from web.processes.repairs.signatures import Signer, awaited_signers
 from web.processes.repairs.skipped_answers import SkippedStepForm, build_skipped_step_forms
 from web.processes.repairs.values import EditableValue, InstanceValues
-from web.processes.tasks.assignees import holders_of
+from web.processes.tasks.assignees import describe_task_holders
 from web.processes.text.repairs import REPAIR_ACTION_LABELS, describe_token_position
 from workflows.organization.safeguards.two_person_rule import is_exempt_from_approval
 from workflows.plans.access.masked_variables import masked_variables
-from workflows.plans.signing.decision_steps import BodiesDecide
+from workflows.plans.signing.decision_steps import ReservedDecisionSteps
 from workflows.processes.definitions import legal_bases
-from workflows.processes.deploy_rules.required_steps import lawful_steps
+from workflows.processes.deploy_rules.required_steps import legally_protected_steps
 from workflows.processes.repairs import needs_second_approver
 
 
@@ -52,7 +52,7 @@ class TokenOption:
 
     token: Token
     name: str  # The step and, for a multi-instance step, the item.
-    more: Sequence[str]  # The enclosing sub-process, who has the task, and since when.
+    details: Sequence[str]  # The enclosing sub-process, who has the task, and since when.
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,19 +63,19 @@ class RepairPage:
     title: str
     # The step names by ID.
     names: Mapping[str, str]
-    places: Mapping[str, Sequence[TokenOption]]
-    unsaid: Mapping[str, SkippedStepForm]
+    tokens_by_step: Mapping[str, Sequence[TokenOption]]
+    skipped_step_forms: Mapping[str, SkippedStepForm]
     steps: Sequence[Step]
     current_position: InstancePosition
     incidents: Sequence[tuple[Incident, str]]
     variables: Sequence[Variable]
     values: Sequence[EditableValue]
-    times: Sequence[MigrationChoice]
+    deadline_choices: Sequence[MigrationChoice]
     repair_description: RepairSummary | None
     revision: int
-    asks_second: bool
-    is_alone: bool  # No second administrator is available.
-    decided: Sequence[str]  # The names of the current steps that are decision steps.
+    needs_approval: bool
+    is_sole_administrator: bool  # No second administrator is available.
+    decision_step_names: Sequence[str]  # The names of the current steps that are decision steps.
     signers: Sequence[Signer]
 
 
@@ -88,11 +88,13 @@ def instance_title(read: Reading, instance: Instance) -> str:
     return instance.business_key or definition.name or definition.key
 
 
-def repair_page(read: Reading, instance_id: str, form: InstanceRepairForm, verdict: RepairVerdict | None = None) -> str:
+def render_repair_page(
+    read: Reading, instance_id: str, form: InstanceRepairForm, verdict: RepairVerdict | None = None
+) -> str:
     """Render the repair page with the user's input and, given a verdict, the preview."""
     instance = read.instances.get(instance_id)
     process = read.deployments.process(instance.definition_id)
-    names = picked_names(process)
+    names = distinct_element_names(process)
     tokens = read.instances.tokens(instance_id)
     incidents = read.incidents.find(instance_id=instance_id, limit=MAX_SHOWN)
     tasks = read.tasks.named([token.task for token in tokens if token.task])
@@ -100,23 +102,26 @@ def repair_page(read: Reading, instance_id: str, form: InstanceRepairForm, verdi
         instance=instance,
         title=instance_title(read, instance),
         names=names,
-        places=_group_by_step(_token_options(process, tokens, holders_of(read, list(tasks.values())), names)),
-        unsaid=forms_of_skippable_steps(read, instance_id, form),
+        tokens_by_step=_group_by_step(
+            _token_options(process, tokens, describe_task_holders(read, list(tasks.values())), names)
+        ),
+        skipped_step_forms=forms_of_skippable_steps(read, instance_id, form),
         steps=steps_of(read.deployments.xml(instance.definition_id), instance.process_id),
         current_position=find_instance_position(read, instance_id, late=stuck_elements(incidents)),
         incidents=_retryable_incidents(
             read.jobs.find(instance_id=instance_id, limit=MAX_SHOWN), incidents, tokens, names
         ),
         variables=describe_variables(masked_variables(instance.process_id, instance.variables)),
-        values=InstanceValues.of(read, instance).lines(read, form),
-        times=_deadline_choices(form, verdict, names),
+        values=InstanceValues.load(read, instance).lines(read, form),
+        deadline_choices=_deadline_choices(form, verdict, names),
         repair_description=summarize_repair(read, form.plan(instance_id), verdict) if verdict is not None else None,
         revision=verdict.revision if verdict is not None else 0,
-        asks_second=verdict is not None and needs_second_approver(read.session, form.plan(instance_id)),
-        is_alone=is_exempt_from_approval(read.session, current_user.person_id),
+        needs_approval=verdict is not None and needs_second_approver(read.session, form.plan(instance_id)),
+        is_sole_administrator=is_exempt_from_approval(read.session, current_user.person_id),
         signers=awaited_signers(read, instance_id),
-        decided=[
-            names[step] for step in sorted(deciding_steps(read, instance_id) & {token.element_id for token in tokens})
+        decision_step_names=[
+            names[step]
+            for step in sorted(decision_step_ids(read, instance_id) & {token.element_id for token in tokens})
         ],
     )
     previewed_key = form.preview_key(instance_id) if verdict is not None else ""
@@ -126,7 +131,7 @@ def repair_page(read: Reading, instance_id: str, form: InstanceRepairForm, verdi
         typed=form,
         action_labels=REPAIR_ACTION_LABELS,
         kinds=KIND_NAMES,
-        time_choices=CHOICES,
+        time_choices=DEADLINE_CHOICE_LABELS,
         previewed_key=previewed_key,
         now=read.now,
         legal_bases=legal_bases(),
@@ -183,7 +188,7 @@ def forms_of_skippable_steps(
 ) -> dict[str, SkippedStepForm]:
     """Return the answer forms for skipping an instance's current steps, except decision steps."""
     instance = read.instances.get(instance_id)
-    decision_steps = deciding_steps(read, instance_id)
+    decision_steps = decision_step_ids(read, instance_id)
     tokens = [
         token
         for token in read.instances.tokens(instance_id)
@@ -195,13 +200,13 @@ def forms_of_skippable_steps(
     )
 
 
-def deciding_steps(read: Reading, instance_id: str) -> frozenset[str]:
+def decision_step_ids(read: Reading, instance_id: str) -> frozenset[str]:
     """Return the IDs of the decision steps in an instance's version."""
     process = read.deployments.process(read.instances.get(instance_id).definition_id)
-    return BodiesDecide(lawful_steps).tasks(process).union(read.repairs.deciding_calls(instance_id))
+    return ReservedDecisionSteps(legally_protected_steps).tasks(process).union(read.repairs.deciding_calls(instance_id))
 
 
-def undecided_times(verdict: RepairVerdict) -> list[str]:
+def steps_with_undecided_deadline(verdict: RepairVerdict) -> list[str]:
     """Return the steps for which the user has not yet chosen whether the deadline restarts."""
     return [obstacle.element_id for obstacle in verdict.obstacles if obstacle.code is ObstacleCode.TIME_UNDECIDED]
 
@@ -212,8 +217,8 @@ def _deadline_choices(
     """Return a choice for each deadline that the repair would restart."""
     steps = dict.fromkeys(form.times)
     if verdict is not None:
-        steps = dict.fromkeys([*(step for step in steps if step in names), *undecided_times(verdict)])
-    options = {str(choice): label for choice, label in CHOICES.items()}
+        steps = dict.fromkeys([*(step for step in steps if step in names), *steps_with_undecided_deadline(verdict)])
+    options = {str(choice): label for choice, label in DEADLINE_CHOICE_LABELS.items()}
     return [
         MigrationChoice(f"{TIME_FIELD_PREFIX}{step}", names[step], str(form.times.get(step, "")), options)
         for step in steps

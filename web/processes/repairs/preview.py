@@ -46,7 +46,7 @@ from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.roles import split_group
 from workflows.plans.editions.lifecycle import find_document, get_document
 from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.paper_records.external_decisions import bodies_ahead
+from workflows.plans.paper_records.external_decisions import remaining_review_bodies
 from workflows.plans.queries.registers import DecisionView, decisions_of, latest_valid_decision
 from workflows.plans.rules.paper_source import RECORD_LETTER
 
@@ -67,16 +67,16 @@ class RepairSummary:
     ended: Sequence[str]
     # The tasks and other waits that the repair starts.
     opened: Sequence[str]
-    times: Sequence[str]
+    deadline_changes: Sequence[str]
     data: Sequence[str]
-    ends: bool  # The whole plan ends, not only a process that it has called.
-    stays: Sequence[str] = ()  # What was derived from a corrected value and does not change.
-    unsigned: Sequence[str] = ()  # Warnings about what the unit would submit without a signature.
+    ends_plan: bool  # The whole plan ends, not only a process that it has called.
+    derived_state_warnings: Sequence[str] = ()  # What was derived from a corrected value and does not change.
+    unsigned_warnings: Sequence[str] = ()  # Warnings about what the unit would submit without a signature.
     signers: Sequence[Signer] = ()  # The signers whom the repair would bypass.
-    at_stake: Sequence[str] = ()  # Warnings about the tasks that end.
+    task_warnings: Sequence[str] = ()  # Warnings about the tasks that end.
 
 
-def preview(plan: RepairPlan) -> RepairVerdict:
+def preview_repair_plan(plan: RepairPlan) -> RepairVerdict:
     """Calculate the effects of a repair. Permissions are checked only when the repair is applied."""
     return composition().engine.preview_repair(plan)
 
@@ -98,7 +98,7 @@ def summarize_repair(read: Reading, plan: RepairPlan, verdict: RepairVerdict) ->
     )
     finishes = not verdict.obstacles and str(verdict.state) in {"completed", "cancelled"}
     ends = finishes and _is_whole_plan(read, instance)
-    follows = [_describe_continuation(instance, leaves_out=skips_decision)] if finishes and not ends else []
+    follows = [_describe_continuation(instance, skips_decision=skips_decision)] if finishes and not ends else []
 
     def describe_wait(waiting: Waiting, due: dt.datetime | None) -> str:
         return " · ".join(
@@ -120,21 +120,23 @@ def summarize_repair(read: Reading, plan: RepairPlan, verdict: RepairVerdict) ->
             for waiting in verdict.opened
         ]
         + follows,
-        times=describe_deadline_changes(verdict.times, names),
+        deadline_changes=describe_deadline_changes(verdict.times, names),
         data=[message for step in plan.steps for message in _describe_data_changes(read, instance, step, verdict)],
-        ends=ends,
-        stays=correction_warnings(read, plan),
-        unsigned=describe_unsigned_submission(read, instance, {waiting.element_id for waiting in verdict.ended})
+        ends_plan=ends,
+        derived_state_warnings=correction_warnings(read, plan),
+        unsigned_warnings=describe_unsigned_submission(
+            read, instance, {waiting.element_id for waiting in verdict.ended}
+        )
         if skips_decision
         else (),
         signers=awaited_signers(read, instance.id) if bypasses_decision else (),
-        at_stake=[*skipped_decisions, *describe_claims(read, tasks)],
+        task_warnings=[*skipped_decisions, *describe_claims(read, tasks)],
     )
 
 
-def _describe_continuation(instance: Instance, *, leaves_out: bool) -> str:
+def _describe_continuation(instance: Instance, *, skips_decision: bool) -> str:
     """Describe what follows the end of a called process. The verdict covers only the repaired instance."""
-    if leaves_out and instance.process_id == RECORD_LETTER[0]:
+    if skips_decision and instance.process_id == RECORD_LETTER[0]:
         return str(_("The planners get the task to announce the plan."))
     return str(_("This part is finished, and the process that started it continues."))
 
@@ -166,14 +168,14 @@ def _describe_data_changes(read: Reading, instance: Instance, step: RepairStep, 
     """Describe the data that a repair step changes. A skipped step's answers use the labels of its form."""
     if not step.variables:
         return []
-    values = InstanceValues.of(read, instance)
+    values = InstanceValues.load(read, instance)
     if step.act is not RepairAct.SKIP:
         return values.changes(step.variables)
     skipped = next((waiting.element_id for waiting in verdict.ended), None)
     answers = describe_instance_data(
-        step.variables, known_values_of_bundle(read.deployments.bundle(instance.definition_id)).asked_at(skipped)
+        step.variables, known_values_of_bundle(read.deployments.bundle(instance.definition_id)).results_of_step(skipped)
     )
-    unlabelled = {variable.name: step.variables[variable.name] for variable in answers.rest}
+    unlabelled = {variable.name: step.variables[variable.name] for variable in answers.unlabelled}
     return [*(f"{line.label}: {', '.join(line.texts)}" for line in answers.lines), *values.changes(unlabelled)]
 
 
@@ -198,7 +200,7 @@ def describe_skipped_decision(read: Reading, task: Task) -> Iterator[str]:
     """
     # This step records the letter with the result of the national review, so it stands for several bodies.
     if (task.process_id, task.element_id) == RECORD_LETTER:
-        ahead = bodies_ahead(get_document(read.session, task.business_key or ""))
+        ahead = remaining_review_bodies(get_document(read.session, task.business_key or ""))
         names = ", ".join(labels.label(labels.BODIES, body) for body in ahead)
         yield _("The review of each of these bodies is recorded as skipped: %(bodies)s", bodies=names)
         return

@@ -20,16 +20,16 @@ from werkzeug.wrappers import Response
 from engine import ObstacleCode, RepairRefused, UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.display.instance_labels import element_names
-from web.core.forms.change_commands import ACTION_LABELS, presents, value_kind
+from web.core.forms.change_commands import ACTION_LABELS, register_change_command, register_value_kind
 from web.core.forms.repair_fields import MAX_REASON_LENGTH, reason_problem
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions.approvals import may_approve_repair
-from web.core.permissions.route_guards import opens, oversees, requires_role
+from web.core.permissions.route_guards import opens, requires_admin_or_auditor, requires_role
 from web.core.record_forms import Checklist, EditForm, LongText
 from web.core.record_forms.field_set import Submission
 from web.processes.blueprint import blueprint
 from web.processes.repairs.page import instance_title
-from web.processes.repairs.preview import RepairSummary, preview, summarize_repair
+from web.processes.repairs.preview import RepairSummary, preview_repair_plan, summarize_repair
 from web.processes.repairs.values import InstanceValues
 from web.processes.text.repairs import describe_repair_obstacle, describe_repair_plan
 from workflows.organization.approvals.lifecycle import RequestAnswered
@@ -49,8 +49,8 @@ from workflows.processes.repairs import (
     RepairRequested,
     approve_request,
     close_request,
-    request_of,
-    requests,
+    get_repair_request,
+    list_repair_requests,
     with_current_state,
 )
 
@@ -58,8 +58,10 @@ REQUESTS_PER_PAGE: Final = 25
 RULES_SHOWN: Final = 10
 
 # Register the title and the value labels with which the approval pages show a change of the rule.
-presents(ChangeApprovalRule, title=lambda _read, _command: str(ACTION_LABELS["lower_rule"]))
-value_kind("approval", lambda _read, code: _("Two-person approval") if code == "two" else _("No approval needed"))
+register_change_command(ChangeApprovalRule, title=lambda _read, _command: str(ACTION_LABELS["lower_rule"]))
+register_value_kind(
+    "approval", lambda _read, code: _("Two-person approval") if code == "two" else _("No approval needed")
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,7 +70,7 @@ class RepairRequestRow:
 
     request: RepairRequested
     title: str
-    does: Sequence[str]
+    descriptions: Sequence[str]
 
 
 class ApprovalRuleForm(EditForm[frozenset[str]]):
@@ -107,7 +109,7 @@ class ApprovalRuleForm(EditForm[frozenset[str]]):
 
 
 @blueprint.get("/processes/repairs")
-@oversees
+@requires_admin_or_auditor
 def repair_requests() -> str:
     """List the repair requests, newest first, with the two-person approval settings."""
     with reading() as read:
@@ -138,7 +140,7 @@ def _from_stored_form(_read: Reading, stored_form: StoredForm) -> ChangeApproval
 
 
 @blueprint.get("/processes/repairs/<int:request_id>")
-@oversees
+@requires_admin_or_auditor
 def repair_request(request_id: int) -> str:
     """Show a request: who asks for what and why, and what would happen now."""
     return _render_request(request_id)
@@ -151,7 +153,7 @@ def answer_repair_request(request_id: int, answer: str) -> Response | tuple[str,
     state = RequestState(answer)
     note = request.form.get("note", "").strip()
     with reading() as read:
-        requested_repair = request_of(read.session, request_id)
+        requested_repair = get_repair_request(read.session, request_id)
         may_approve = may_approve_repair(read, requested_repair.asked_by)
     if state is RequestState.REFUSED and (problem := reason_problem(note)):
         return _render_request(request_id, note=note, problem=problem), 422
@@ -181,7 +183,7 @@ def _approve(requested_repair: RepairRequested) -> Response | tuple[str, int]:
     try:
         transact(lambda uow: approve_request(uow, requested_repair.id, revision=revision))
     except RepairRefused:
-        verdict = preview(requested_repair.plan)
+        verdict = preview_repair_plan(requested_repair.plan)
         if verdict.possible or ObstacleCode.SUSPENDED in {obstacle.code for obstacle in verdict.obstacles}:
             problem = _("The case has moved on since you looked. This is what would happen now.")
             return _render_request(requested_repair.id, problem=problem if verdict.possible else ""), 409
@@ -200,7 +202,7 @@ def _approve(requested_repair: RepairRequested) -> Response | tuple[str, int]:
 def _render_list(read: Reading, form: ApprovalRuleForm) -> str:
     before = int_cursor("before", strict=True)
     show_all = request.args.get("all") == "1"
-    repairs = requests(read.session, waiting=not show_all, limit=REQUESTS_PER_PAGE + 1, before=before)
+    repairs = list_repair_requests(read.session, waiting=not show_all, limit=REQUESTS_PER_PAGE + 1, before=before)
     page_repairs, pagination = cursor_page("before", repairs, REQUESTS_PER_PAGE, lambda repair: repair.id)
     saved_rules = saved_rule_versions(read.session, limit=RULES_SHOWN)
     is_sole_administrator = is_only_administrator(read.session, current_user.person_id, read.now)
@@ -227,9 +229,9 @@ def _render_list(read: Reading, form: ApprovalRuleForm) -> str:
 
 def _render_request(request_id: int, *, note: str = "", problem: str = "") -> str:
     with reading() as read:
-        requested_repair = request_of(read.session, request_id)
+        requested_repair = get_repair_request(read.session, request_id)
     verdict = (
-        preview(requested_repair.plan)
+        preview_repair_plan(requested_repair.plan)
         if requested_repair.is_waiting and opens("processes.answer_repair_request")
         else None
     )
@@ -261,7 +263,7 @@ def _describe_request(read: Reading, requested_repair: RepairRequested) -> Repai
     title = instance_title(read, read.instances.get(requested_repair.instance_id))
 
     def describe_values(values: Mapping[str, object]) -> str:
-        return InstanceValues.of(read, read.instances.get(requested_repair.instance_id)).describe(values)
+        return InstanceValues.load(read, read.instances.get(requested_repair.instance_id)).describe(values)
 
     return RepairRequestRow(
         with_current_state(read, requested_repair),

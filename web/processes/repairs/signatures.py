@@ -21,7 +21,12 @@ from workflows.organization.bodies import SIGNERS
 from workflows.organization.roles import split_group
 from workflows.organization.staffing.rules import POLICY
 from workflows.plans.editions.lifecycle import find_document, find_edition
-from workflows.plans.editions.required_files import SIGNING, SIGNINGS, missing_at, signing_of
+from workflows.plans.editions.required_files import (
+    SIGN_SUBMISSION_STEP,
+    SIGNING_STEP_IDS,
+    missing_files_at_step,
+    signing_step_for,
+)
 from workflows.plans.handover.seal_on_send import last_submitted_number
 
 _MAX_TASKS: Final = 100
@@ -44,7 +49,7 @@ def awaited_signers(read: Reading, instance_id: str) -> list[Signer]:
     groups = {group for task in tasks for group in task.candidate_groups if split_group(group)[0] in SIGNERS}
     if not groups:
         return []
-    may_delegate = POLICY.staffing(read.session, current_user.actor, read.now, delegating=True)
+    may_delegate = POLICY.staffing_predicate(read.session, current_user.actor, read.now, delegating=True)
     return [
         Signer(title, url_for("staffing.show", position=group, order=1, _anchor="order") if may_delegate(group) else "")
         for group, title in sorted(directory().group_titles(read.session, groups).items())
@@ -56,15 +61,17 @@ def describe_unsigned_submission(read: Reading, instance: Instance, skipped: Col
 
     The list is empty if none of the steps submits a plan.
     """
-    document = None if SIGNINGS.isdisjoint(skipped) else find_document(read.session, instance.business_key or "")
+    document = (
+        None if SIGNING_STEP_IDS.isdisjoint(skipped) else find_document(read.session, instance.business_key or "")
+    )
     if document is None:
         return []
-    number = last_submitted_number(read.session, document) if SIGNING in skipped else None
+    number = last_submitted_number(read.session, document) if SIGN_SUBMISSION_STEP in skipped else None
     if number is None:
         return [_("It goes to the national level immediately, unsigned and without a letter of submission.")]
     edition = find_edition(read.session, document, number)
     # The files that the plan's signing step requires and that the edition lacks.
-    missing = missing_at(read.session, signing_of(document), document, edition)
+    missing = missing_files_at_step(read.session, signing_step_for(document), document, edition)
     names = labels.file_roles(missing, document.level)
     return [
         _(

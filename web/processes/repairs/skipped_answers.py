@@ -40,16 +40,16 @@ class SkippedStepForm:
     values_by_flow: Mapping[str, Values]  # The values that make the instance take each path, by sequence flow ID.
 
     @property
-    def deciding(self) -> list[Control]:
+    def path_controls(self) -> list[Control]:
         """The select fields, on which the next path may depend, or all fields if there are none."""
         return [control for control in self.form.controls if control.field.type is FieldType.SELECT] or list(
             self.form.controls
         )
 
     @property
-    def rest(self) -> list[Control]:
-        """The fields that are not in `deciding`."""
-        deciding = self.deciding
+    def other_controls(self) -> list[Control]:
+        """The fields that are not in `path_controls`."""
+        deciding = self.path_controls
         return [control for control in self.form.controls if control not in deciding]
 
     @property

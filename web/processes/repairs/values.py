@@ -17,7 +17,7 @@ from flask_babel import gettext as _
 
 from engine import Instance, Process
 from web.core.composition import Reading, evaluate
-from web.core.forms.page_forms import A_LIFETIME
+from web.core.forms.page_forms import WIDE_DATE_LIMITS
 from web.core.forms.repair_fields import EntryError, TypedRepair
 from web.core.task_forms import Control, Field, FieldType, Option, TaskForm
 from web.core.task_forms.date_limits import read_limits
@@ -25,17 +25,17 @@ from web.core.task_forms.schema import FormSchema
 from web.core.text.formatting import bangkok_date
 from web.processes.text.expressions.instance_data import format_known_value, known_values_of_bundle
 from web.processes.text.expressions.known_values import KnownValue, is_cycle_value
-from workflows.organization.assignees import OFFICE, UNIT
+from workflows.organization.assignees import OFFICE_VARIABLE, UNIT_VARIABLE
 from workflows.organization.custom_cases import is_custom_case, offices_for
 from workflows.organization.roles import ADMIN
 from workflows.plans.access.masked_variables import masked_variables
-from workflows.plans.signing.decision_steps import BodiesDecide
+from workflows.plans.signing.decision_steps import ReservedDecisionSteps
 
 Values = Mapping[str, object]
 _FIRST_FIELD_INDEX: Final = 1_000_000  # so that no field of a step has the same id on the page
-_NEW: Final = "new:"
+_NEW_VALUE_PREFIX: Final = "new:"
 _MAX_TEXT_LENGTH: Final = 200
-_TYPES: Final = {
+_FIELD_TYPE_BY_KIND: Final = {
     "text": FieldType.TEXTAREA,
     "number": FieldType.NUMBER,
     "yes-no": FieldType.RADIO,
@@ -44,7 +44,7 @@ _TYPES: Final = {
     "date": FieldType.DATETIME,
     "datetime": FieldType.DATETIME,
 }
-_KINDS: Final[tuple[tuple[type | tuple[type, ...], str], ...]] = (
+_KIND_BY_PYTHON_TYPE: Final[tuple[tuple[type | tuple[type, ...], str], ...]] = (
     (bool, "yes-no"),
     (str, "text"),
     ((int, float, Decimal), "number"),
@@ -61,7 +61,7 @@ class EditableValue:
     label: str
     now: str
     control: Control
-    is_usual: bool  # The instance has the value, and a form has a label for it.
+    is_present_and_labelled: bool  # The instance has the value, and a form has a label for it.
 
 
 class InstanceValues:
@@ -77,19 +77,19 @@ class InstanceValues:
         self._process_id = process_id
         # Variables that only a body writes, or that it decides on. They are shown but cannot be edited.
         self._protected_names = protected_names
-        self._known = {value.name: value for value in known_values}
+        self._known_by_path = {value.name: value for value in known_values}
         self._variables = variables
-        self._present = dict(self._flatten(variables))
+        self._current_by_path = dict(self._flatten(variables))
 
     @classmethod
-    def of(cls, read: Reading, instance: Instance) -> InstanceValues:
+    def load(cls, read: Reading, instance: Instance) -> InstanceValues:
         """Load the current values of an instance."""
         process = read.deployments.process(instance.definition_id)
-        bodies = BodiesDecide()
+        bodies = ReservedDecisionSteps()
         protected_names = {
             name for names in (*bodies.steps(process).values(), bodies.subjects(process)) for name in names
         }
-        known_values = known_values_of_bundle(read.deployments.bundle(instance.definition_id)).everywhere()
+        known_values = known_values_of_bundle(read.deployments.bundle(instance.definition_id)).of_all_steps()
         if is_custom_case(instance.process_id, instance.business_key):  # A case has no planning cycle.
             known_values = tuple(
                 known_value
@@ -105,16 +105,18 @@ class InstanceValues:
 
     def label(self, path: str) -> str:
         """Return the label of a value, or its path if no form labels it."""
-        return self._known[path].label if path in self._known else path
+        return self._known_by_path[path].label if path in self._known_by_path else path
 
     def lines(self, read: Reading, repair: TypedRepair) -> list[EditableValue]:
         """Return all values that have a control. The selected value's control holds the user's input."""
         editable = []
         for path, form in self._forms(read):
-            current = self._masked(self._present.get(path))
+            current = self._masked(self._current_by_path.get(path))
             is_typed = path == repair.entry and repair.answers is not None
-            bound = form.submit({}, repair.answers or {}) if is_typed else form.open({_NEW + path: current})
-            is_usual = (current is not None or path == OFFICE) and self.label(path) != path
+            bound = (
+                form.submit({}, repair.answers or {}) if is_typed else form.open({_NEW_VALUE_PREFIX + path: current})
+            )
+            is_usual = (current is not None or path == OFFICE_VARIABLE) and self.label(path) != path
             editable.append(
                 EditableValue(path, self.label(path), self._format_value(path, current), bound.controls[0], is_usual)
             )
@@ -131,7 +133,9 @@ class InstanceValues:
             return
         bound = form.submit({}, typed.answers or {})
         typed.errors += [EntryError(error.html_id, error.message) for error in bound.errors]
-        typed.picked = _with_value_at(self._variables, typed.entry.split("."), bound.values.get(_NEW + typed.entry))
+        typed.picked = _with_value_at(
+            self._variables, typed.entry.split("."), bound.values.get(_NEW_VALUE_PREFIX + typed.entry)
+        )
 
     def are_unprotected(self, variables: Values) -> bool:
         """Return whether none of the variables holds a body's decision or the subject of a decision."""
@@ -139,7 +143,9 @@ class InstanceValues:
 
     def pick(self, read: Reading, repair: TypedRepair, requested_values: Values | None = None) -> None:
         """Select the value that a link names or that an earlier request changes, if it is editable."""
-        changed = [path for path, value in self._flatten(requested_values or {}) if value != self._present.get(path)]
+        changed = [
+            path for path, value in self._flatten(requested_values or {}) if value != self._current_by_path.get(path)
+        ]
         selected_path = next(iter(changed), repair.name)
         if (
             repair.answers is None
@@ -152,14 +158,18 @@ class InstanceValues:
     def changes(self, variables: Values) -> list[str]:
         """Describe each value that a repair changes, beside its current value."""
         parts = dict(self._flatten(variables))
-        removed = {path: None for path in self._present if path.partition(".")[0] in variables and path not in parts}
+        removed = {
+            path: None for path in self._current_by_path if path.partition(".")[0] in variables and path not in parts
+        }
         # The default `...` differs from every value, so a new path always counts as changed.
-        changed = {path: value for path, value in (parts | removed).items() if value != self._present.get(path, ...)}
+        changed = {
+            path: value for path, value in (parts | removed).items() if value != self._current_by_path.get(path, ...)
+        }
         descriptions: list[str] = []
         for path, value in (changed or parts).items():
             facts = {"name": self.label(path), "after": self._format_value(path, value)}
-            if path in self._present:
-                before = self._format_value(path, self._present[path])
+            if path in self._current_by_path:
+                before = self._format_value(path, self._current_by_path[path])
                 descriptions.append(_("%(name)s: %(after)s instead of %(before)s", before=before, **facts))
             else:
                 descriptions.append(_("%(name)s: %(after)s. The case has no such entry yet.", **facts))
@@ -178,7 +188,7 @@ class InstanceValues:
             if (
                 isinstance(value, Mapping)
                 and value
-                and any(known_path.startswith(f"{path}.") for known_path in self._known)
+                and any(known_path.startswith(f"{path}.") for known_path in self._known_by_path)
             ):
                 yield from self._flatten(value, f"{path}.")
             else:
@@ -188,7 +198,7 @@ class InstanceValues:
         return masked_variables(self._process_id, {"value": value})["value"]
 
     def _format_value(self, path: str, value: object) -> str:
-        known_value = self._known.get(path, KnownValue(path, path))
+        known_value = self._known_by_path.get(path, KnownValue(path, path))
         text = ", ".join(format_known_value(self._masked(value), known_value))
         short = text if len(text) <= _MAX_TEXT_LENGTH else f"{text[:_MAX_TEXT_LENGTH]}…"
         if not text:
@@ -197,23 +207,25 @@ class InstanceValues:
 
     def _forms(self, read: Reading) -> Iterator[tuple[str, TaskForm]]:
         """Yield the path of each editable value, with a one-field form for it."""
-        for number, path in enumerate(dict.fromkeys((*self._known, *self._present)), start=_FIRST_FIELD_INDEX):
+        for number, path in enumerate(
+            dict.fromkeys((*self._known_by_path, *self._current_by_path)), start=_FIRST_FIELD_INDEX
+        ):
             if path.partition(".")[0] in self._protected_names:
                 continue
-            known_value = self._known.get(path, KnownValue(path, path))
-            current = self._present.get(path)
+            known_value = self._known_by_path.get(path, KnownValue(path, path))
+            current = self._current_by_path.get(path)
             kind: str = known_value.kind
-            if kind not in _TYPES:
-                kind = next((name for types, name in _KINDS if isinstance(current, types)), "")
+            if kind not in _FIELD_TYPE_BY_KIND:
+                kind = next((name for types, name in _KIND_BY_PYTHON_TYPE if isinstance(current, types)), "")
             if kind and (known_value.choices or kind not in ("choice", "choices")):
                 field = Field(
                     index=number,
-                    type=_TYPES[kind],
-                    key=_NEW + path,
+                    type=_FIELD_TYPE_BY_KIND[kind],
+                    key=_NEW_VALUE_PREFIX + path,
                     label=known_value.label,
                     required=True,
                     subtype="datetime" if kind == "datetime" else "date",
-                    limits=read_limits(A_LIFETIME) if _TYPES[kind] is FieldType.DATETIME else (),
+                    limits=read_limits(WIDE_DATE_LIMITS) if _FIELD_TYPE_BY_KIND[kind] is FieldType.DATETIME else (),
                     options=_options(kind, known_value.choices),
                 )
                 yield (
@@ -224,10 +236,10 @@ class InstanceValues:
 
 def _owning_office_value(read: Reading, process: Process, instance: Instance) -> Iterator[KnownValue]:
     """Yield a case's owning office as a choice of its province's offices, if any step is for that office."""
-    offices = offices_for(read.session, process, [ADMIN], str(instance.variables.get(UNIT)))
+    offices = offices_for(read.session, process, [ADMIN], str(instance.variables.get(UNIT_VARIABLE)))
     if offices is not None:
         choices = tuple((office.code, office.name_th) for office in offices)
-        yield KnownValue(OFFICE, _("Office that owns the case"), "choice" if choices else "text", choices)
+        yield KnownValue(OFFICE_VARIABLE, _("Office that owns the case"), "choice" if choices else "text", choices)
 
 
 def _options(kind: str, choices: Iterable[tuple[str, str]]) -> tuple[Option, ...]:

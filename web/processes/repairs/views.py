@@ -21,18 +21,23 @@ from engine import (
 )
 from web.core.composition import reading, transact
 from web.core.forms.repair_fields import MAX_NAME_LENGTH
-from web.core.http.double_submit import was_done
+from web.core.http.double_submit import was_just_done_by_user
 from web.core.permissions.approvals import request_repair_approval
 from web.core.permissions.route_guards import requires_role
 from web.core.task_forms.process_variables import describe_variables
 from web.processes.blueprint import blueprint
 from web.processes.repairs.forms import ACTIONS_ENDING_STEPS, InstanceRepairForm
-from web.processes.repairs.page import deciding_steps, forms_of_skippable_steps, repair_page, undecided_times
-from web.processes.repairs.preview import correction_warnings, preview
+from web.processes.repairs.page import (
+    decision_step_ids,
+    forms_of_skippable_steps,
+    render_repair_page,
+    steps_with_undecided_deadline,
+)
+from web.processes.repairs.preview import correction_warnings, preview_repair_plan
 from web.processes.repairs.values import InstanceValues
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.plans.access.masked_variables import masked_variables
-from workflows.processes.repairs import needs_second_approver, request_of
+from workflows.processes.repairs import get_repair_request, needs_second_approver
 from workflows.processes.repairs.task_reassignment import offer_unassignable_tasks
 
 
@@ -47,16 +52,16 @@ def repair(instance_id: str) -> str:
         if missing_name := request.args.get("value", "")[:MAX_NAME_LENGTH]:
             form.act = RepairAct.SET
             form.name = missing_name
-            InstanceValues.of(read, read.instances.get(instance_id)).pick(read, form)
+            InstanceValues.load(read, read.instances.get(instance_id)).pick(read, form)
         if earlier_request_id is not None:
             tokens = read.instances.tokens(instance_id)
-            earlier_request = request_of(read.session, earlier_request_id)
+            earlier_request = get_repair_request(read.session, earlier_request_id)
             form = InstanceRepairForm.from_request(earlier_request, tokens)
             if form.act is RepairAct.SET:
-                InstanceValues.of(read, read.instances.get(instance_id)).pick(
+                InstanceValues.load(read, read.instances.get(instance_id)).pick(
                     read, form, earlier_request.plan.steps[0].variables
                 )
-            form.detect_skipped_decision(tokens, deciding_steps(read, instance_id))
+            form.detect_skipped_decision(tokens, decision_step_ids(read, instance_id))
         # An earlier answer for which no step form has a field goes into the free name-and-value input.
         if form.skipped_answers:
             field_names = {
@@ -66,10 +71,10 @@ def repair(instance_id: str) -> str:
             }
             form.name = next((name for name in form.skipped_answers if name not in field_names), "")
         instance = read.instances.get(instance_id)
-        form.fill_in(
+        form.prefill_value(
             describe_variables(masked_variables(instance.process_id, {**instance.variables, **form.skipped_answers}))
         )
-        return repair_page(read, instance_id, form)
+        return render_repair_page(read, instance_id, form)
 
 
 @blueprint.post("/processes/runs/<instance_id>/repair")
@@ -79,16 +84,18 @@ def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:
     form = InstanceRepairForm.from_form_data(request.form)
     is_confirmed = request.form.get("do") == "repair"
     with reading() as read:
-        form.detect_skipped_decision(read.instances.tokens(instance_id), deciding_steps(read, instance_id))
+        form.detect_skipped_decision(read.instances.tokens(instance_id), decision_step_ids(read, instance_id))
         form.check()
         if form.act is RepairAct.SET:
-            InstanceValues.of(read, read.instances.get(instance_id)).check(read, form)
+            InstanceValues.load(read, read.instances.get(instance_id)).check(read, form)
         form.answer(forms_of_skippable_steps(read, instance_id, form, only_chosen=True))
         if form.errors:
-            return repair_page(read, instance_id, form), 422
+            return render_repair_page(read, instance_id, form), 422
     # Apply the user's default choice to every deadline that has no choice of its own.
-    if form.usual is not None and form.act in ACTIONS_ENDING_STEPS:
-        form.times |= dict.fromkeys(undecided_times(preview(form.plan(instance_id))), form.usual)
+    if form.default_time_choice is not None and form.act in ACTIONS_ENDING_STEPS:
+        form.times |= dict.fromkeys(
+            steps_with_undecided_deadline(preview_repair_plan(form.plan(instance_id))), form.default_time_choice
+        )
     plan = form.plan(instance_id, request.form.get("revision", type=int))
     if is_confirmed:
         form.check_reason()
@@ -121,8 +128,8 @@ def _was_already_applied(plan: RepairPlan, reason: str) -> bool:
     """Return whether this repair was applied after its page was rendered, by a repeated submission."""
     (step,) = plan.steps
     if step.act is RepairAct.END:
-        return was_done(plan.instance_id, "instance_cancelled", reason=reason)
-    if not was_done(plan.instance_id, "instance_repaired", reason=reason):
+        return was_just_done_by_user(plan.instance_id, "instance_cancelled", reason=reason)
+    if not was_just_done_by_user(plan.instance_id, "instance_repaired", reason=reason):
         return False
     with reading() as read:
         (latest,) = read.history.latest(plan.instance_id, limit=1, kinds=("instance_repaired",))
@@ -138,12 +145,12 @@ def _render_preview(
 
     `changed` means that the input differs from the last preview. `refused` is the verdict of a failed attempt.
     """
-    verdict = preview(form.plan(instance_id))
+    verdict = preview_repair_plan(form.plan(instance_id))
     if refused is not None and verdict.possible:
         flash(_("The case has moved on since you looked. This is what would happen now."), "due")
     elif changed:
         flash(_("Your selection has changed. Preview the repair again, then apply it."), "due")
     with reading() as read:
-        page = repair_page(read, instance_id, form, verdict)
+        page = render_repair_page(read, instance_id, form, verdict)
     is_valid = verdict.possible and not form.errors and not changed and refused is None
     return page if is_valid else (page, 422)

@@ -19,7 +19,7 @@ from web.core.permissions.access_terms import (
     Route,
     page_lines,
     task_lines,
-    under,
+    under_heading,
 )
 
 _READ_TASK: Final = task_lines(
@@ -30,7 +30,7 @@ _READ_TASK: Final = task_lines(
     finished=ExpectedResponse.YES,
 )
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "tasks",
     Route("GET", "tasks.home", _l("Home page"), page_lines(SIGNED_IN)),
     Route("GET", "tasks.inbox", _l("Your task lists"), page_lines(SIGNED_IN)),

@@ -20,7 +20,7 @@ from web.core.composition import unit_of_work
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
 from web.processes.tasks.form_drafts import store
-from web.processes.tasks.return_url import to_task
+from web.processes.tasks.return_url import redirect_to_task
 from web.processes.tasks.views import blueprint, show
 from workflows.core.form_values import rows, text
 from workflows.plans.errors import AgendasChanged
@@ -44,9 +44,9 @@ def unite(task_id: str) -> tuple[str, int] | Response:
         conflict_message = _("Nothing was combined: a task has ended, a colleague has it, or the review is paused.")
         flash(conflict_message if other_ids else _("Tick the plans that belong in this task."), "due")
         return show(task_id), 409
-    count = len(agendas.plans_of(combined_task))
+    count = len(agendas.agenda_plan_keys(combined_task))
     flash(ngettext("This task has %(num)d plan now.", "This task has %(num)d plans now.", count), "done")
-    return to_task(combined_task.id, tab=TaskList.TO_DO)
+    return redirect_to_task(combined_task.id, tab=TaskList.TO_DO)
 
 
 def _move_drafts(uow: UnitOfWork, source_tasks: Sequence[Task], combined_task: Task) -> None:
@@ -54,7 +54,7 @@ def _move_drafts(uow: UnitOfWork, source_tasks: Sequence[Task], combined_task: T
 
     Fields outside the rows, such as the meeting's number and date, come from the first task that has them.
     """
-    row_indexes = {key: index for index, key in enumerate(agendas.plans_of(combined_task))}
+    row_indexes = {key: index for index, key in enumerate(agendas.agenda_plan_keys(combined_task))}
     answers: dict[str, list[str]] = {}
     author_id = current_user.person_id
     for source_task in reversed(source_tasks):

@@ -15,15 +15,15 @@ from flask_babel import ngettext
 from engine import Task, TaskFilter, TaskState
 from web.core.composition import Reading, directory
 from web.core.display.skipped_tasks import skipped_tasks
-from web.core.permissions.partner_masking import an_invited_office, hides_opinion_author
+from web.core.permissions.partner_masking import hidden_office_label, hides_opinion_author
 from web.core.text.template_texts import language
 from web.core.users.current_user import SignedIn
 from workflows.organization.delegation.absences import substitutes_of_absent
-from workflows.organization.positions.acting_orders import signing_kind
+from workflows.organization.positions.acting_orders import displayed_acting_kind
 from workflows.organization.positions.capacities import filter_filled_positions, holders_of_any
 from workflows.organization.positions.titles import acting_title
 from workflows.organization.roles import ROLES, split_group
-from workflows.organization.safeguards.barred_signers import barred_among
+from workflows.organization.safeguards.barred_signers import find_barred_signers
 
 MAX_NAMED: Final = 3
 """The maximum number of positions, or of following tasks, that a message names."""
@@ -36,7 +36,7 @@ class AssigneeLabel(NamedTuple):
     is_hidden: bool = False  # The assignee is masked for this reader.
 
 
-def holders_of(read: Reading, tasks: Sequence[Task], *, reader: SignedIn | None = None) -> dict[str, str]:
+def describe_task_holders(read: Reading, tasks: Sequence[Task], *, reader: SignedIn | None = None) -> dict[str, str]:
     """Describe who has each task, by task ID. All names are loaded together.
 
     Args:
@@ -56,20 +56,20 @@ def assignee_labels(read: Reading, tasks: Sequence[Task], *, reader: SignedIn | 
     staffed = _without_vacant_positions(read, offered)
     names = directory().names_of(read.session, people) if people else {}
     groups = {group for positions in staffed.values() for group in positions[:MAX_NAMED]}
-    titles = _titles(read, groups) if groups else {}
+    titles = _position_titles(read, groups) if groups else {}
     labels = {
         task.id: _describe_assignee(task, reader_id, names, abbreviate_positions(staffed.get(task.id, ()), titles))
         for task in tasks
     }
     hidden = {task.id for task in tasks if reader and task.ended_at is None and hides_opinion_author(task)}
-    labels |= {task_id: an_invited_office() for task_id in hidden} | skipped_tasks(read, tasks)
+    labels |= {task_id: hidden_office_label() for task_id in hidden} | skipped_tasks(read, tasks)
     return {task_id: AssigneeLabel(label, is_hidden=task_id in hidden) for task_id, label in labels.items()}
 
 
 def describe_candidate_positions(read: Reading, positions: Sequence[str]) -> str:
     """Name the positions whose holders could claim a task or, if all are vacant, name them as vacant."""
     (staffed,) = _without_vacant_positions(read, {"": positions}).values()
-    return ", ".join(abbreviate_positions(staffed, _titles(read, staffed[:MAX_NAMED])))
+    return ", ".join(abbreviate_positions(staffed, _position_titles(read, staffed[:MAX_NAMED])))
 
 
 def prefetch_positions(read: Reading, positions: Collection[str]) -> None:
@@ -85,7 +85,7 @@ def prefetch_positions(read: Reading, positions: Collection[str]) -> None:
 
 def _has_single_holder(position: str) -> bool:
     role = ROLES.get(split_group(position)[0])
-    return role is not None and role.sole
+    return role is not None and role.has_single_holder
 
 
 def describe_awaited_position(read: Reading, position: str, tasks: Sequence[Task]) -> str:
@@ -101,10 +101,10 @@ def describe_awaited_position(read: Reading, position: str, tasks: Sequence[Task
         return describe_candidate_positions(read, [position])
     assignees = {task.assignee for task in tasks if task.assignee and position in task.candidate_groups}
     # Substitutes who are not allowed to sign for this position are not named.
-    barred = barred_among(read.session, position, {holder.person for holder in present})
+    barred = find_barred_signers(read.session, position, {holder.person for holder in present})
     title = directory().group_title(read.session, position)
     acting = [
-        f"{holder.name} {acting_title(signing_kind(holder.kind, position), title, language=language())}"
+        f"{holder.name} {acting_title(displayed_acting_kind(holder.kind, position), title, language=language())}"
         for holder in present
         if holder.kind and holder.person not in barred and (not assignees or holder.person in assignees)
     ]
@@ -121,7 +121,7 @@ def _without_vacant_positions(read: Reading, offered: Mapping[str, Sequence[str]
     }
 
 
-def _titles(read: Reading, positions: Collection[str]) -> dict[str, str]:
+def _position_titles(read: Reading, positions: Collection[str]) -> dict[str, str]:
     """Return the titles of positions, with vacant ones marked as such."""
     staffed = filter_filled_positions(read.session, positions, read.now)
     titles = directory().group_titles(read.session, positions)

@@ -17,7 +17,11 @@ from web.processes.tasks.form_drafts import store
 from web.processes.tasks.form_drafts.merging import merge_base_of
 from web.processes.tasks.form_drafts.others_drafts import is_others_decision_draft
 from web.processes.tasks.form_drafts.rows import identify_answered_rows
-from web.processes.tasks.form_drafts.unsent_answers import describe_task_end, keep_unsent, was_submitted_with_task
+from web.processes.tasks.form_drafts.unsent_answers import (
+    describe_task_end,
+    save_unsent_answers,
+    was_submitted_with_task,
+)
 from web.processes.tasks.page import read_form
 from web.processes.tasks.views import blueprint
 from workflows.processes.claiming import claim_for_work
@@ -71,7 +75,7 @@ def draft(task_id: str) -> Response:
                 saved = store.save_draft(
                     uow.session,
                     task_id,
-                    merge.typed,
+                    merge.merged_answers,
                     person_id=person,
                     version=version,
                     force=True,
@@ -82,7 +86,7 @@ def draft(task_id: str) -> Response:
             abort(413)
         hidden = bound.hidden_boxes
         now = uow.now
-    unseen_merge = merge if merge is not None and merge.brings_news else None
+    unseen_merge = merge if merge is not None and merge.has_unseen_answers else None
     # `joined` is a merge whose answers the page does not show yet, and `base` is the base for the next merge.
     state = {"draft": saved, "joined": unseen_merge, "base": merge_base_of(answers), "claimed": not was_mine}
     response = make_response(render_template("tasks/_draft_state.html", now=now, task=task, **state))
@@ -110,7 +114,7 @@ def _save_after_task_ended(uow: UnitOfWork, task: Task) -> Response:
     if form is None or was_submitted_with_task(uow, task, form, answers):
         return make_response("")
     try:
-        is_saved = keep_unsent(uow, task, answers, 0)
+        is_saved = save_unsent_answers(uow, task, answers, 0)
     except store.DraftTooLarge:
         abort(413)
     state = {"is_saved": is_saved, "can_send": composition().panels.fallback(uow, task)}

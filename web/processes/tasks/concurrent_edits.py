@@ -14,7 +14,7 @@ from web.core.composition import Reading, composition, directory
 from web.core.task_forms import DifferentLine, TaskForm, differing
 from web.processes.tasks.form_drafts.merging import merge_answers
 from web.processes.tasks.form_drafts.store import Draft, DraftAnswers
-from web.processes.tasks.page import describe_typed
+from web.processes.tasks.page import describe_form_inputs
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,9 +24,9 @@ class DraftMerge:
     other_author_name: str
     at: dt.datetime
     version: int  # The version of the stored draft.
-    typed: DraftAnswers
+    merged_answers: DraftAnswers
     lines: list[DifferentLine]
-    brings_news: bool  # The merge has answers that the page does not show.
+    has_unseen_answers: bool  # The merge has answers that the page does not show.
 
 
 def merge_with_stored_draft(
@@ -39,7 +39,7 @@ def merge_with_stored_draft(
         merge_answers(base, answers, stored_draft.typed, mine_wins=wins) for wins in (True, False)
     )
     submitted_texts, my_texts, their_texts = (
-        describe_typed(form, variables, variant) for variant in (answers, preferring_mine, preferring_theirs)
+        describe_form_inputs(form, variables, variant) for variant in (answers, preferring_mine, preferring_theirs)
     )
     if stored_draft.person_id == current_user.person_id:
         author = str(_("Another of your windows"))
@@ -51,7 +51,7 @@ def merge_with_stored_draft(
         other_author_name=author,
         at=stored_draft.updated_at,
         version=stored_draft.version,
-        typed=merged_answers,
+        merged_answers=merged_answers,
         lines=conflicts,
-        brings_news=merged_texts != submitted_texts,
+        has_unseen_answers=merged_texts != submitted_texts,
     )

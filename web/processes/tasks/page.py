@@ -22,10 +22,10 @@ from web.core.composition import Reading, composition, directory, evaluate
 from web.core.display.acting_orders import describe_acting_assignee
 from web.core.display.diagrams import Step, steps_of
 from web.core.forms import people_picker
-from web.core.forms.form_dates import days_of_task
+from web.core.forms.form_dates import task_reference_dates
 from web.core.help.task_guides import guide_url
 from web.core.http.submitted_forms import rejected_input_for
-from web.core.permissions.partner_masking import an_invited_office, is_anothers_opinion, partner_mask_for
+from web.core.permissions.partner_masking import hidden_office_label, is_anothers_opinion, partner_mask_for
 from web.core.task_forms import BoundForm, FormSchemaError, Option, TaskForm, parse_form, told
 from web.core.task_forms.record_search import Lookup
 from web.core.task_forms.translation import translated_form
@@ -33,22 +33,22 @@ from web.core.task_panels.registry import TaskSubject
 from web.core.task_panels.slots import Contribution, Slots, fill_slots
 from web.core.text.formatting import bangkok_date
 from web.core.users.current_user import Capacity, SignedIn
-from web.processes.tasks.assignees import holders_of
+from web.processes.tasks.assignees import describe_task_holders
 from web.processes.tasks.form_drafts.merging import merge_base_of_form
 from web.processes.tasks.form_drafts.others_drafts import OthersDraft, describe_others_draft, is_others_decision_draft
 from web.processes.tasks.form_drafts.rows import EarlierDraft, earlier_draft, restore_row_answers, unrestored_row_names
 from web.processes.tasks.form_drafts.store import Draft, find_draft
 from web.processes.tasks.form_drafts.unsent_answers import is_unsent, submitted_variables, unrecorded_answers
-from web.processes.tasks.page_sections.answers import Answers, answers_of
+from web.processes.tasks.page_sections.answers import Answers, describe_form_answers
 from web.processes.tasks.page_sections.case_numbers import case_numbers_of
-from web.processes.tasks.page_sections.handover_forms import for_handover
+from web.processes.tasks.page_sections.handover_forms import adapt_handover_form
 from web.processes.tasks.page_sections.history_and_diagram import history_and_diagram_slots
 from web.processes.tasks.page_sections.newer_drafts import NewerDraft, newer_draft_for_task, with_new_editions
-from web.processes.tasks.page_sections.older_forms import schema_of
+from web.processes.tasks.page_sections.older_forms import upgraded_form_schema
 from web.processes.tasks.page_sections.other_signers import describe_other_signers, own_work_elsewhere, own_work_warning
 from web.processes.tasks.page_sections.panel_answers import without_others_comments, without_parallel_answers
 from web.processes.tasks.page_sections.recorded_decisions import RecordedInTask, decisions_recorded_by
-from web.processes.tasks.page_sections.required_files import EditionCheck, check_task_edition, edition_choice
+from web.processes.tasks.page_sections.required_files import EditionCheck, check_task_edition, find_edition_control
 from web.processes.tasks.page_sections.substance_question import with_substance_question
 from web.processes.tasks.page_sections.withdrawn import advice_after_skip, why_withdrawn
 from workflows.core.calendar import late_from
@@ -58,11 +58,11 @@ from workflows.deadlines.due_dates.queries import task_arrival_times
 from workflows.organization.authority import OwnWork
 from workflows.organization.positions.capacities import Holder, holders_of_any
 from workflows.organization.roles import unit_of
-from workflows.plans.access.edition_access import Reader, reader_of
+from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.access.masked_variables import masked_variables
 from workflows.plans.access.partner_masking import PartnerMask
 from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.editions.required_files import MINUTES
+from workflows.plans.editions.required_files import HOLD_MEETING_STEP
 from workflows.plans.handover.shown_content import (
     ShownEdition,
     editions_shown_by_task,
@@ -92,7 +92,7 @@ class TaskPageView:
         self._read = read
         self._user = user
         self._bound = bound
-        self._chosen = chosen
+        self._preselected_records = chosen
         self._is_candidate = task.is_offered_to(user.person_id, user.actor.groups) or task.assignee == user.person_id
         self.task = task
         self.now = read.now
@@ -106,12 +106,12 @@ class TaskPageView:
         self.slots = Slots()
         # The views set the next four attributes after a submission that did not complete the task. This one is the
         # submitted page's merge base, which lacks another window's changes.
-        self.sent_base: str | None = None
+        self.submitted_merge_base: str | None = None
         # The submitted page's token of the editions shown. It is kept until the user is told of a change.
-        self.looked_at = ""
+        self.submitted_editions_token = ""
         # The message that somebody else has claimed or completed the task.
         self.conflict = ""
-        self.in_the_way: Sequence[str] = ()  # Why the task was not completed.
+        self.blocking_messages: Sequence[str] = ()  # Why the task was not completed.
 
     def contributions(self, detail: str | None = None) -> list[Contribution]:
         """Return the contributions to the slots of the whole page, or of one detail section."""
@@ -166,14 +166,18 @@ class TaskPageView:
         return self.is_mine
 
     @lazy_property
-    def seat(self) -> Capacity | None:
+    def other_position(self) -> Capacity | None:
         """The other position in which the user may do the task."""
         return _other_position(self._user, self.task, self._refusal)
 
     @lazy_property
-    def refused(self) -> str:
+    def refusal_text(self) -> str:
         """The message that explains why the user may not do their task now."""
-        return _explain_refusal(self._read, self.task, self._refusal, self.seat) if self._refusal is not None else ""
+        return (
+            _explain_refusal(self._read, self.task, self._refusal, self.other_position)
+            if self._refusal is not None
+            else ""
+        )
 
     @lazy_property
     def _drafts(self) -> tuple[Draft | None, OthersDraft | None]:
@@ -209,10 +213,10 @@ class TaskPageView:
         )
 
     @lazy_property
-    def earlier(self) -> EarlierDraft | None:
+    def withdrawn_task_draft(self) -> EarlierDraft | None:
         """The user's draft from a withdrawn task, with the rows that could not be restored."""
         if self._earlier is not None and self.form is not None:
-            self._earlier.left = unrestored_row_names(self.form, self._earlier)
+            self._earlier.unrestored_names = unrestored_row_names(self.form, self._earlier)
         return self._earlier
 
     @lazy_property
@@ -224,7 +228,9 @@ class TaskPageView:
         # A partner does not see the form of another office's task, because it contains names.
         if form is None and self.is_open and (self._is_candidate or self._mask is None):
             try:
-                form = _open_form(read, task, self.draft, self._chosen, self._earlier, masked=not self._is_candidate)
+                form = _open_form(
+                    read, task, self.draft, self._preselected_records, self._earlier, masked=not self._is_candidate
+                )
             except FormSchemaError:
                 log.exception("form_unreadable", form_id=task.form_id, definition_id=task.definition_id)
                 return None, True
@@ -269,13 +275,13 @@ class TaskPageView:
     @lazy_property
     def holder(self) -> str:
         """A description of who has the task."""
-        return holders_of(self._read, [self.task], reader=self._user)[self.task.id]
+        return describe_task_holders(self._read, [self.task], reader=self._user)[self.task.id]
 
     @lazy_property
     def completed_by(self) -> str:
         """The name of the person who completed the task."""
         if self._hides_author:
-            return an_invited_office()
+            return hidden_office_label()
         person = self.task.completed_by
         return directory().names_then(self._read.session, [person] if person else []).at(person, self.task.ended_at)
 
@@ -285,7 +291,7 @@ class TaskPageView:
         return holders_of_any(self._read.session, self.task.candidate_groups, self.now) if self.is_open else []
 
     @lazy_property
-    def acting(self) -> str:
+    def acting_description(self) -> str:
         """The acting order under which the assignee acts, or whom they substitute for."""
         return (
             describe_acting_assignee(self._read, self.task, self._position_holders)
@@ -294,16 +300,16 @@ class TaskPageView:
         )
 
     @lazy_property
-    def is_alone(self) -> bool:
+    def is_only_candidate(self) -> bool:
         """Whether nobody else may do the task."""
         return {*self.task.candidate_users, *(holder.person for holder in self._position_holders)} <= {
             self._user.person_id
         }
 
     @lazy_property
-    def handing(self) -> Lookup | None:
+    def colleague_lookup(self) -> Lookup | None:
         """The colleagues to whom the user can give the task."""
-        return Lookup(colleagues(self._read, self.task, self._user)) if self.can_act else None
+        return Lookup(reassignment_candidates(self._read, self.task, self._user)) if self.can_act else None
 
     @lazy_property
     def is_paused(self) -> bool:
@@ -313,7 +319,7 @@ class TaskPageView:
     @lazy_property
     def step(self) -> Step | None:
         """The task's step in its diagram."""
-        return _step(self._read, self.task)
+        return _find_diagram_step(self._read, self.task)
 
     @lazy_property
     def guide_url(self) -> str:
@@ -321,24 +327,24 @@ class TaskPageView:
         return guide_url(self.task.process_id, self.task.element_id)
 
     @lazy_property
-    def shown(self) -> tuple[ShownEdition, ...]:
+    def decided_editions(self) -> tuple[ShownEdition, ...]:
         """The editions on which the task decides."""
         return editions_shown_by_task(self._read.session, self.task) if self.is_open else ()
 
     @lazy_property
     def _submits_edition(self) -> bool:
         """Whether the user chooses and submits an edition in this task."""
-        return self.can_act and not self.shown and edition_choice(self.form) is not None
+        return self.can_act and not self.decided_editions and find_edition_control(self.form) is not None
 
     @lazy_property
-    def offered(self) -> tuple[ShownEdition, ...]:
+    def submittable_editions(self) -> tuple[ShownEdition, ...]:
         """The editions from which the user chooses one to submit."""
         return selectable_editions(self._read.session, self.task.business_key or "") if self._submits_edition else ()
 
     @lazy_property
-    def newer(self) -> NewerDraft | None:
+    def newer_draft(self) -> NewerDraft | None:
         """A draft that is newer than the edition on which the task decides."""
-        return newer_draft_for_task(self._read, self.task, self.shown) if self.can_act else None
+        return newer_draft_for_task(self._read, self.task, self.decided_editions) if self.can_act else None
 
     @lazy_property
     def unmet_requirements(self) -> EditionCheck | None:
@@ -346,7 +352,7 @@ class TaskPageView:
         return check_task_edition(self._read, self.task, self.form) if self.can_act else None
 
     @lazy_property
-    def will_not_sign(self) -> str:
+    def own_work_notice(self) -> str:
         """The warning that the user cannot sign, in another position, what they submit here."""
         return own_work_warning(self._read, self.task, self._user) if self._submits_edition else ""
 
@@ -356,30 +362,30 @@ class TaskPageView:
         return _can_reopen(self._read, self._user, self.task)
 
     @lazy_property
-    def recorded(self) -> RecordedInTask | None:
+    def recorded_decisions(self) -> RecordedInTask | None:
         """The decisions that a body has recorded in the task."""
         return decisions_recorded_by(self._read, self._user, self.task) if self._is_candidate else None
 
     @lazy_property
     def answers(self) -> Answers | None:
         """The completed task's answers, which its candidates and the plan's unit may read."""
-        if self.recorded or not (self._is_candidate or _may_read_answers(self._read, self._user, self.task)):
+        if self.recorded_decisions or not (self._is_candidate or _may_read_answers(self._read, self._user, self.task)):
             return None
         return _load_answers(self._read, self.task, masked=not self._is_candidate)
 
     @lazy_property
-    def minutes(self) -> Task | None:
+    def reopenable_minutes_task(self) -> Task | None:
         """The task that recorded the consultation's minutes before this one, while the user can reopen it."""
         return _minutes_to_correct(self._read, self._user, self.task) if self.is_open and self._is_candidate else None
 
     @lazy_property
-    def withdrawn(self) -> str:
+    def withdrawal_explanation(self) -> str:
         """Why the task is no longer needed."""
         explanation = why_withdrawn(self._read, self.task)
         return self._mask.mask_text(explanation) if explanation and self._mask else explanation
 
     @lazy_property
-    def recourse(self) -> Sequence[str]:
+    def skip_advice(self) -> Sequence[str]:
         """Advice for the user if the task was skipped."""
         return advice_after_skip(self._read, self.task)
 
@@ -389,17 +395,19 @@ class TaskPageView:
         return case_numbers_of(self._read, [self.task]).get(self.task.id, "")
 
     @property
-    def mark(self) -> str:
+    def editions_token(self) -> str:
         """A token that identifies the editions shown, so that exactly these are decided on or submitted."""
-        newer_draft_marks = [self.newer.mark] if self.newer else []
-        if self.looked_at:
-            return with_new_editions(self.looked_at, self.offered)
-        return " ".join([serialise_shown_editions(self.shown or self.offered), *newer_draft_marks])
+        newer_draft_marks = [self.newer_draft.mark] if self.newer_draft else []
+        if self.submitted_editions_token:
+            return with_new_editions(self.submitted_editions_token, self.submittable_editions)
+        return " ".join(
+            [serialise_shown_editions(self.decided_editions or self.submittable_editions), *newer_draft_marks]
+        )
 
     @property
     def draft_base(self) -> str:
         """The merge base: hashes of the page's initial answers, which later reveal what the user changed."""
-        return merge_base_of_form(self.form) if self.sent_base is None else self.sent_base
+        return merge_base_of_form(self.form) if self.submitted_merge_base is None else self.submitted_merge_base
 
 
 def read_form(read: Reading, task: Task, *, for_page: bool = True) -> TaskForm | None:
@@ -413,8 +421,10 @@ def read_form(read: Reading, task: Task, *, for_page: bool = True) -> TaskForm |
     """
     if not task.form_id:
         return None
-    schema = translated_form(schema_of(task.form_id, read.deployments.form(task.definition_id, task.form_id)))
-    schema = for_handover(read, task, schema, for_page=for_page)
+    schema = translated_form(
+        upgraded_form_schema(task.form_id, read.deployments.form(task.definition_id, task.form_id))
+    )
+    schema = adapt_handover_form(read, task, schema, for_page=for_page)
     panels = composition().panels
     return TaskForm(
         with_substance_question(schema) if for_page else schema,
@@ -422,7 +432,7 @@ def read_form(read: Reading, task: Task, *, for_page: bool = True) -> TaskForm |
         today=bangkok_date(read.now),
         references=lambda kind: panels.references(read, task, kind),
         widgets=lambda kind: panels.widget(read, task, kind),
-        days=days_of_task(read, task),
+        days=task_reference_dates(read, task),
     )
 
 
@@ -477,7 +487,7 @@ def _may_read_answers(read: Reading, user: SignedIn, task: Task) -> bool:
     if task.completed_by in {None, user.person_id}:
         return task.completed_by is not None
     document = find_document(read.session, task.business_key or "")
-    return document is not None and reader_of(user.actor.capacity, document) is Reader.OWN
+    return document is not None and classify_reader(user.actor.capacity, document) is Reader.OWN
 
 
 def _load_answers(read: Reading, task: Task, *, masked: bool) -> Answers | None:
@@ -486,7 +496,7 @@ def _load_answers(read: Reading, task: Task, *, masked: bool) -> Answers | None:
     variables = {**task.variables, **(submitted or {})}
     if not form:
         return None
-    return answers_of(form.answered(masked_variables(task.process_id, variables) if masked else variables))
+    return describe_form_answers(form.answered(masked_variables(task.process_id, variables) if masked else variables))
 
 
 def _unsent_answers(read: Reading, task: Task, draft: Draft) -> list[tuple[str, str]]:
@@ -510,7 +520,7 @@ def _can_reopen(read: Reading, user: SignedIn, task: Task) -> bool:
 
 def _minutes_to_correct(read: Reading, user: SignedIn, task: Task) -> Task | None:
     """Return the consultation's completed minutes task if the user completed it and can still reopen it."""
-    process_id, element_id = MINUTES
+    process_id, element_id = HOLD_MEETING_STEP
     plan = find_document(read.session, task.business_key or "") if task.process_id == process_id else None
     steps = STEPS.of(read.session, plan.id) if plan else ()
     if not any(step.element_id == element_id and step.actor == user.person_id for step in steps):
@@ -520,7 +530,7 @@ def _minutes_to_correct(read: Reading, user: SignedIn, task: Task) -> Task | Non
     return next((minutes for minutes in latest if _can_reopen(read, user, minutes)), None)
 
 
-def colleagues(read: Reading, task: Task, user: SignedIn) -> people_picker.People:
+def reassignment_candidates(read: Reading, task: Task, user: SignedIn) -> people_picker.People:
     """Return the people to whom the user may reassign a task."""
     return people_picker.people_in(read, task.candidate_groups, persons=task.candidate_users, without=[user.person_id])
 
@@ -546,7 +556,9 @@ def _other_position(user: SignedIn, task: Task, error: EngineError | None) -> Ca
     return next((capacity for capacity in user.capacities if task.is_offered_to(user.person_id, capacity.groups)), None)
 
 
-def describe_typed(form: TaskForm, variables: Mapping[str, object], inputs: FormInputs | None) -> list[tuple[str, str]]:
+def describe_form_inputs(
+    form: TaskForm, variables: Mapping[str, object], inputs: FormInputs | None
+) -> list[tuple[str, str]]:
     """Return the input as pairs of label and text, for display and comparison."""
     return told(form.open(variables, inputs))
 
@@ -599,6 +611,6 @@ def _empty_form() -> BoundForm:
     return BoundForm(parse_form('{"id": "", "components": []}'), ())
 
 
-def _step(read: Reading, task: Task) -> Step | None:
+def _find_diagram_step(read: Reading, task: Task) -> Step | None:
     steps = steps_of(read.deployments.xml(task.definition_id), task.process_id)
     return next((step for step in steps if step.element_id == task.element_id), None)

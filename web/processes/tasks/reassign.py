@@ -13,12 +13,12 @@ from werkzeug.wrappers import Response
 
 from engine import NotAuthorized, Task, TaskNotActive
 from web.core.composition import Reading, composition, directory, reading, unit_of_work
-from web.core.http.double_submit import was_done
+from web.core.http.double_submit import was_just_done_by_user
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
 from web.core.task_forms.record_search import Lookup, look_up
 from web.core.text.typed_text import validate_text_length
-from web.processes.tasks.page import colleagues
+from web.processes.tasks.page import reassignment_candidates
 from web.processes.tasks.views import blueprint
 
 log = structlog.get_logger("web.tasks")
@@ -50,18 +50,18 @@ def hand_over(task_id: str) -> str | tuple[str, int] | Response:
                 # Only colleagues are offered, but one may have left since.
                 if colleague and lookup.chosen is None:
                     log.warning("access_denied", endpoint=request.endpoint, code="no_colleague", task_id=task_id)
-                return _render_page(task, lookup, reason=reason, sent=not lookup.searched), 422
+                return _render_page(task, lookup, reason=reason, was_submitted=not lookup.searched), 422
             if read.tasks.refusal("assign", task, current_user.actor, assignee=lookup.chosen.code) is not None:
                 error_message = _("%(name)s may not do this task. Choose another colleague.", name=lookup.chosen.label)
                 return _render_page(
-                    task, replace(lookup, chosen=None, wrong=error_message), reason=reason, sent=True
+                    task, replace(lookup, chosen=None, wrong=error_message), reason=reason, was_submitted=True
                 ), 422
         with unit_of_work() as uow:
             uow.tasks.assign(task_id, lookup.chosen.code, reason=reason)
         name = lookup.chosen.label
     except NotAuthorized:
         # A repeated submission is refused, because the task now belongs to the colleague. That is not an error.
-        if not was_done(instance_id, "task_assigned", task=task_id, assignee=colleague, reason=reason):
+        if not was_just_done_by_user(instance_id, "task_assigned", task=task_id, assignee=colleague, reason=reason):
             raise
         with reading() as read:
             name = directory().names_of(read.session, [colleague]).get(colleague, "")
@@ -85,12 +85,15 @@ def _reassignable_task(read: Reading, task_id: str) -> Task:
 
 def _look_up_colleague(read: Reading, task: Task) -> Lookup:
     return look_up(
-        colleagues(read, task, current_user), "colleague", request.form.to_dict(flat=False), label=_("Colleague")
+        reassignment_candidates(read, task, current_user),
+        "colleague",
+        request.form.to_dict(flat=False),
+        label=_("Colleague"),
     )
 
 
-def _render_page(task: Task, lookup: Lookup, *, reason: str = "", sent: bool = False) -> str:
+def _render_page(task: Task, lookup: Lookup, *, reason: str = "", was_submitted: bool = False) -> str:
     has_no_colleagues = not lookup.text and not lookup.chosen and not lookup.hits.options
     return render_template(
-        "tasks/hand_over.html", task=task, found=lookup, reason=reason, sent=sent, alone=has_no_colleagues
+        "tasks/hand_over.html", task=task, found=lookup, reason=reason, sent=was_submitted, alone=has_no_colleagues
     )

@@ -13,7 +13,7 @@ from engine import (
 )
 
 
-def to_task(task_id: str, tab: TaskList | None = None) -> AnyResponse:
+def redirect_to_task(task_id: str, tab: TaskList | None = None) -> AnyResponse:
     """Redirect to a task, either beside the list from which the form was submitted or as a full page."""
     back = list_from_form()
     if back.pop("pane", None):

@@ -23,7 +23,7 @@ from engine import (
 )
 from web.core.composition import Reading, composition, directory, present_user, reading, unit_of_work
 from web.core.forms.change_commands import ACTION_LABELS
-from web.core.http.double_submit import was_done
+from web.core.http.double_submit import was_just_done_by_user
 from web.core.permissions.approvals import waiting_change_requests, waiting_proposals, waiting_repairs
 from web.core.permissions.route_guards import opens, signed_in
 from web.core.permissions.visibility import readable_task, visible_task
@@ -44,7 +44,7 @@ from web.processes.tasks.page import (
     build_detail,
     build_page,
 )
-from web.processes.tasks.return_url import list_from_query, to_task
+from web.processes.tasks.return_url import list_from_query, redirect_to_task
 from workflows.organization.authority import administers
 from workflows.plans.queries import any_cycle
 
@@ -84,7 +84,7 @@ def inbox() -> str:
             criteria,
             panels=composition().panels,
             count_days=count_days,
-            holders=lambda tasks: assignee_labels(read, tasks, reader=present_user()),
+            describe_assignees=lambda tasks: assignee_labels(read, tasks, reader=present_user()),
         )
         awaited_inputs = [] if listing.searched else owed_inputs(read, current_user)
         submitted_plans = [] if listing.searched else find_submitted_plans(read, current_user)
@@ -159,7 +159,7 @@ def show(task_id: str) -> str:
         page = build_page(
             read, present_user(), task, back=list_from_query(query), chosen=_preselected_records(query), opened=opened
         )
-        return _render(read, page)
+        return _render_task(read, page)
 
 
 @blueprint.post("/tasks/<task_id>/claim")
@@ -170,7 +170,7 @@ def claim(task_id: str) -> AnyResponse:
         visible_task(uow, current_user, task_id)
         uow.tasks.claim(task_id)
     flash(_("You have claimed the task."), "done")
-    return to_task(task_id, tab=TaskList.TO_DO)
+    return redirect_to_task(task_id, tab=TaskList.TO_DO)
 
 
 @blueprint.post("/tasks/<task_id>/release")
@@ -183,7 +183,7 @@ def release(task_id: str) -> AnyResponse:
         with unit_of_work() as uow:
             uow.tasks.release(task_id)
     except StateConflict:
-        if not was_done(instance_id, "task_released", task=task_id):
+        if not was_just_done_by_user(instance_id, "task_released", task=task_id):
             raise
     flash(_("The task has been released for others to claim. Your draft stays with it."), "done")
     return redirect(url_for("tasks.inbox"), code=303)
@@ -208,7 +208,7 @@ def _build_task_pane(read: Reading, task_id: str, criteria: InboxCriteria) -> Ta
     return build_page(read, current_user, task, back={"pane": "1", **criteria.query()})
 
 
-def _render(read: Reading, page: TaskPageView) -> str:
+def _render_task(read: Reading, page: TaskPageView) -> str:
     draft = page.draft
     author = ""
     if draft and draft.person_id != current_user.person_id:

@@ -15,7 +15,7 @@ from web.core.composition import Reading, directory, present_user
 from web.core.users.current_user import Capacity
 from web.processes.tasks.inbox_page.other_positions import position_for
 from workflows.processes.bindings.binding import Binding, Record
-from workflows.processes.bindings.waiting import AddedDecision, OpenStep, Waiting, added_decisions, waiting_of
+from workflows.processes.bindings.waiting import AddedDecision, OpenStep, Waiting, added_decisions, load_waiting_states
 from workflows.processes.claiming import can_work_on
 
 
@@ -53,18 +53,18 @@ def waiting_block(read: Reading, binding: Binding[Record], record: Record) -> Wa
 
 def waiting_blocks(read: Reading, binding: Binding[Record], records: Sequence[Record]) -> list[WaitingBlock]:
     """Return the blocks for a list of records, in their order."""
-    cases = waiting_of(read, binding, records)
+    cases = load_waiting_states(read, binding, records)
     tasks = [step.task for case in cases for step in case.steps if step.task]
     groups = {group for task in tasks for group in task.candidate_groups}
     titles = directory().group_titles(read.session, groups) if groups else {}
-    names = directory().names_of(read.session, {person for task in tasks for person in _people(task)})
+    names = directory().names_of(read.session, {person for task in tasks for person in _assignee_or_candidates(task)})
     actor = present_user().actor
 
     def describe_step(step: OpenStep) -> OpenStepRow:
         if step.task is None:
             return OpenStepRow(step, "", can_work=False)
         can_work = step.is_for(actor) and can_work_on(read, step.task, actor)
-        return OpenStepRow(step, _holder(step.task, names, titles), can_work)
+        return OpenStepRow(step, _describe_holder(step.task, names, titles), can_work)
 
     return [
         WaitingBlock(case, sorted(map(describe_step, case.steps), key=lambda row: not row.can_work), read.now)
@@ -72,12 +72,12 @@ def waiting_blocks(read: Reading, binding: Binding[Record], records: Sequence[Re
     ]
 
 
-def _people(task: Task) -> Sequence[str]:
+def _assignee_or_candidates(task: Task) -> Sequence[str]:
     return [task.assignee] if task.assignee else task.candidate_users
 
 
-def _holder(task: Task, names: Mapping[str, str], titles: Mapping[str, str]) -> str:
+def _describe_holder(task: Task, names: Mapping[str, str], titles: Mapping[str, str]) -> str:
     """Return the person who has claimed a task, or else those to whom it is offered."""
-    people = [names[person] for person in _people(task) if person in names]
+    people = [names[person] for person in _assignee_or_candidates(task) if person in names]
     positions = [] if task.assignee and people else [titles[group] for group in task.candidate_groups]
     return ", ".join([*people, *positions])

@@ -15,27 +15,27 @@ from typing import Any, Final
 from flask_babel import gettext as _
 
 from engine import Task
-from web.core.composition import Reading, evaluate, typed_feel
+from web.core.composition import Reading, evaluate, evaluate_typed_feel
 from web.core.forms.page_forms import (
     add_error,
     choice_field,
     choices,
     date_field,
+    limit_years_from_today,
     page_form,
     schema,
     text_field,
-    years_away,
 )
 from web.core.http.preferences import select_locale
-from web.core.permissions.installation_scope import served_choices
+from web.core.permissions.installation_scope import served_area_choices
 from web.core.task_forms import BoundForm, Control, Field, FieldType, FormSchemaError, Option, TaskForm, parse_form
-from web.core.task_forms.binding import BLANK
+from web.core.task_forms.binding import TEMPLATE_ROW_ID
 from web.core.task_forms.checks import SURE
 from web.core.task_forms.date_limits import TODAY
 from web.core.task_forms.process_variables import KIND_NAMES, UnreadableValue, describe_variables, read_value
 from web.core.task_forms.schema import FormSchema
 from web.core.task_forms.translation import translated_form
-from web.core.task_forms.values import show_value
+from web.core.task_forms.values import value_to_inputs
 from web.core.text.formatting import bangkok_date
 from web.core.text.translated_names import translated
 from workflows.core.calendar import BANGKOK
@@ -56,7 +56,7 @@ _NEW_ROW_ID: Final = "n0"
 # -- Starting a test run --
 
 
-def begin_form(read: Reading, earlier_script: Script | None, inputs: FormInputs | None = None) -> BoundForm:
+def trial_start_form(read: Reading, earlier_script: Script | None, inputs: FormInputs | None = None) -> BoundForm:
     """Return the start form of a test run, prefilled from an earlier run or bound to submitted input."""
     form = page_form(read, _start_schema(select_locale()))
     offered = _start_choices(read)
@@ -85,18 +85,22 @@ def read_start_form(read: Reading, bound: BoundForm) -> tuple[dt.date, dict[str,
 
 def _start_choices(read: Reading) -> dict[str, object]:
     cycle_names = [(cycle.code, translated(cycle.name)) for cycle in cycles(read.session)]
-    return {"units": choices(served_choices(clusters_too=True)), "cycles": choices(cycle_names)}
+    return {"units": choices(served_area_choices(clusters_too=True)), "cycles": choices(cycle_names)}
 
 
 def _first_province() -> str:
-    return next(code for code, _name in served_choices() if code.startswith("TH-"))
+    return next(code for code, _name in served_area_choices() if code.startswith("TH-"))
 
 
 @cache
 def _start_schema(_locale: str) -> FormSchema:
     return schema(
         "trial",
-        date_field("day", _("The process starts on"), within={"earliest": years_away(-10), "latest": years_away(10)}),
+        date_field(
+            "day",
+            _("The process starts on"),
+            within={"earliest": limit_years_from_today(-10), "latest": limit_years_from_today(10)},
+        ),
         choice_field("unit", _("Province or cluster"), valuesKey="units"),
         choice_field(
             "cycle",
@@ -117,7 +121,7 @@ def message_form(read: Reading, values: Mapping[str, object], inputs: FormInputs
     return _data_form(read, str(_("Message data")), values, inputs)
 
 
-def system_form(read: Reading, values: Mapping[str, object], inputs: FormInputs | None = None) -> BoundForm:
+def automatic_step_form(read: Reading, values: Mapping[str, object], inputs: FormInputs | None = None) -> BoundForm:
     """Return the form for the data that an automatic step returns."""
     return _data_form(read, str(_("Response data")), values, inputs)
 
@@ -136,7 +140,7 @@ def read_variable_rows(bound: BoundForm) -> dict[str, object]:
     rows: Any = bound.values.get("data") or ()
     for row in rows:
         try:
-            variables[row["name"]] = read_value(row["kind"], row["value"] or "", typed_feel)
+            variables[row["name"]] = read_value(row["kind"], row["value"] or "", evaluate_typed_feel)
         except UnreadableValue as error:
             add_error(bound, "data", f"{row['name']}: {error}")
     return variables
@@ -169,7 +173,7 @@ def _data_list(label: str) -> dict[str, object]:
 # -- Advancing time --
 
 
-def day_form(trial_run: Trial, inputs: FormInputs | None = None) -> BoundForm:
+def advance_time_form(trial_run: Trial, inputs: FormInputs | None = None) -> BoundForm:
     """Return the form that asks for the date to advance to."""
     form = TaskForm(_day_schema(select_locale()), evaluate=evaluate, today=bangkok_date(trial_run.now))
     return form.open({}) if inputs is None else form.submit({}, inputs)
@@ -177,7 +181,7 @@ def day_form(trial_run: Trial, inputs: FormInputs | None = None) -> BoundForm:
 
 @cache
 def _day_schema(_locale: str) -> FormSchema:
-    within = {"earliest": TODAY, "latest": years_away(10)}  # "Today" is the test run's simulated date.
+    within = {"earliest": TODAY, "latest": limit_years_from_today(10)}  # "Today" is the test run's simulated date.
     return schema("trial-day", date_field("day", _("Advance to this date"), within=within))
 
 
@@ -237,7 +241,7 @@ def _example_inputs(control: Control, today: dt.date) -> dict[str, list[str]]:
     if field.type is FieldType.LIST:
         row = control.blank.children if control.blank is not None else ()
         inputs = {
-            name.replace(BLANK, _NEW_ROW_ID): texts
+            name.replace(TEMPLATE_ROW_ID, _NEW_ROW_ID): texts
             for child in row
             for name, texts in _example_inputs(child, today).items()
         }
@@ -245,7 +249,7 @@ def _example_inputs(control: Control, today: dt.date) -> dict[str, list[str]]:
     if control.options:
         return {field.name: [control.options[0].code]}
     if field.type is FieldType.DATETIME:
-        return show_value(field, dt.datetime.combine(control.nearest or today, dt.time(9), BANGKOK))
+        return value_to_inputs(field, dt.datetime.combine(control.nearest or today, dt.time(9), BANGKOK))
     return {field.name: [_example_text(field)]}
 
 

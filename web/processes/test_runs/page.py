@@ -26,8 +26,8 @@ from web.core.text import labels
 from web.core.text.escalation import describe_audience, describe_timing
 from web.core.text.formatting import weekday_date
 from web.core.text.labels import PROCESS_MESSAGES, label
-from web.processes.tasks.assignees import holders_of
-from web.processes.test_runs.forms import day_form
+from web.processes.tasks.assignees import describe_task_holders
+from web.processes.test_runs.forms import advance_time_form
 from web.processes.text.expressions.instance_data import DescribedData, describe_instance_data
 from web.processes.text.expressions.known_values import KnownValues
 from workflows.core.calendar import day_of
@@ -36,11 +36,11 @@ from workflows.organization.roles import unit_of
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.simulation.test_runs.reminders import reminders
 from workflows.simulation.test_runs.runner import AppliedMove, MoveRefused, RefusalReason, Trial
-from workflows.simulation.test_runs.script import LastDay, MessageMove, OptionalStepMove, TaskAnswer
+from workflows.simulation.test_runs.script import AdvanceToLastDay, MessageMove, OptionalStepMove, TaskAnswer
 from workflows.simulation.test_runs.storage import StoredTrialRun
 
 MAX_MESSAGES_SHOWN: Final = 100
-HINDRANCES: Final[dict[RefusalReason, LazyString]] = {
+REFUSAL_MESSAGES: Final[dict[RefusalReason, LazyString]] = {
     RefusalReason.NO_TASK: _l("This task is no longer open."),
     RefusalReason.NO_RECEIVER: _l("Nothing is waiting for this message any more."),
     RefusalReason.PAST: _l("Time only moves forward: choose a later day, or go back a step."),
@@ -99,22 +99,22 @@ class TrialPage:
 
     draft: Draft
     now: dt.datetime
-    run: Instance | None
+    instance: Instance | None
     is_over: bool
     is_changed: bool  # The draft was edited after the test run began.
     current_position: InstancePosition
     steps: Sequence[Step]
     tasks: Sequence[TrialTaskRow]
     choices: Sequence[AdHocChoice]  # The optional work that can be started.
-    system: Sequence[AutomaticStepRow]
+    automatic_steps: Sequence[AutomaticStepRow]
     # The messages for which the process is waiting.
     awaited: Sequence[Awaited]
-    troubles: Sequence[tuple[str, str]]  # Each incident's step and error.
+    incident_rows: Sequence[tuple[str, str]]  # Each incident's step and error.
     # The next time to which the test run can advance.
     next_moment: dt.datetime | None
     outgoing_messages: Sequence[OutgoingMessage]
-    done: Sequence[MoveRow]
-    lost: int  # The number of moves that could not be replayed.
+    applied_moves: Sequence[MoveRow]
+    unreplayed_count: int  # The number of moves that could not be replayed.
     # Why a move could not be made.
     refused: str
     day: BoundForm
@@ -124,7 +124,7 @@ def trial_page(
     read: Reading, draft: Draft, stored_run: StoredTrialRun, trial_run: Trial, *, day: BoundForm | None = None
 ) -> TrialPage:
     """Describe the state of a test run. `read` reads the installation's database, not the test run's."""
-    instance = trial_run.run
+    instance = trial_run.instance
     incidents = trial_run.incidents
     progress = InstancePosition([], frozenset(), [], {})
     steps: Sequence[Step] = ()
@@ -133,49 +133,49 @@ def trial_page(
             progress = find_instance_position(trial_read, instance.id, late=stuck_elements(incidents))
             steps = steps_of(trial_read.deployments.xml(instance.definition_id), instance.process_id)
     names = {element: name for process in trial_run.processes for element, name in element_names(process).items()}
-    known_values = KnownValues(trial_run.processes, read.drafts.files(draft.id), all_asked=True).everywhere()
+    known_values = KnownValues(trial_run.processes, read.drafts.files(draft.id), include_all_fields=True).of_all_steps()
     waiting = trial_run.tasks
-    next_move = trial_run.next_move
-    holders = holders_of(read, [task for _answer, task in waiting])
+    next_move = trial_run.next_clock_move
+    holders = describe_task_holders(read, [task for _answer, task in waiting])
     return TrialPage(
         draft=draft,
         now=trial_run.now,
-        run=instance,
+        instance=instance,
         is_over=trial_run.is_over,
         is_changed=read.drafts.is_edited_since(draft.id, stored_run.revision),
         current_position=progress,
         steps=steps,
         tasks=[_task_row(read, trial_run, answer, task, holders[task.id]) for answer, task in waiting],
         choices=[choice for _instance, choice in trial_run.choices],
-        system=[
+        automatic_steps=[
             AutomaticStepRow(
                 element,
                 names.get(element, element),
                 describe_instance_data(values, known_values),
                 element in stored_run.script.answers,
             )
-            for element, values in trial_run.answered.items()
+            for element, values in trial_run.stub_results.items()
         ],
-        awaited=trial_run.awaited,
-        troubles=[
+        awaited=trial_run.awaited_events,
+        incident_rows=[
             (names.get(incident.element_id or "", incident.element_id or ""), describe_incident(incident))
             for incident in incidents
         ],
         next_moment=next_move[0] if next_move else None,
         outgoing_messages=outgoing_messages(read, trial_run)[-MAX_MESSAGES_SHOWN:],
-        done=[_move_row(applied) for applied in trial_run.done],
-        lost=len(stored_run.script.moves) - len(trial_run.done),
+        applied_moves=[_move_row(applied) for applied in trial_run.applied_moves],
+        unreplayed_count=len(stored_run.script.moves) - len(trial_run.applied_moves),
         refused=explain_refused_move(trial_run.refused) if trial_run.refused else "",
-        day=day or day_form(trial_run),
+        day=day or advance_time_form(trial_run),
     )
 
 
-def key_of(answer: TaskAnswer) -> str:
+def task_url_key(answer: TaskAnswer) -> str:
     """Return the key that identifies an open task in a URL. `place` distinguishes several tasks of one step."""
     return f"{answer.place}:{answer.element_id}"
 
 
-def read_key(text: str) -> TaskAnswer:
+def parse_task_url_key(text: str) -> TaskAnswer:
     """Return an empty answer for the task that a key identifies."""
     place, _separator, element = text.partition(":")
     return TaskAnswer(element_id=element, place=int(place) if place.isdecimal() and len(place) <= len("999") else 0)
@@ -183,7 +183,7 @@ def read_key(text: str) -> TaskAnswer:
 
 def explain_refused_move(refused: MoveRefused) -> str:
     """Explain why a move cannot be made."""
-    return str(INCIDENT_MESSAGES.get(refused.code, HINDRANCES[refused.why]))
+    return str(INCIDENT_MESSAGES.get(refused.code, REFUSAL_MESSAGES[refused.why]))
 
 
 def outgoing_messages(read: Reading, trial_run: Trial) -> list[OutgoingMessage]:
@@ -195,7 +195,7 @@ def outgoing_messages(read: Reading, trial_run: Trial) -> list[OutgoingMessage]:
             recipients = ", ".join(describe_audience(audience) for audience in reminder.audiences)
             text = _("Reminder of “%(task)s”, %(when)s", task=reminder.task, when=describe_timing(reminder.days))
             messages.append(OutgoingMessage(reminder.at, str(text), recipients))
-    for message in trial_run.sent:
+    for message in trial_run.sent_messages:
         text = _("Message “%(name)s”", name=label(PROCESS_MESSAGES, message.name))
         messages.append(
             OutgoingMessage(message.at, str(text), str(_("another process (%(key)s)", key=message.correlation_key)))
@@ -205,7 +205,7 @@ def outgoing_messages(read: Reading, trial_run: Trial) -> list[OutgoingMessage]:
 
 def _task_row(read: Reading, trial_run: Trial, answer: TaskAnswer, task: Task, holder: str) -> TrialTaskRow:
     return TrialTaskRow(
-        key=key_of(answer),
+        key=task_url_key(answer),
         task=task,
         holder=holder,
         working_days=directory().day_counter(read.session, trial_run.now)(task.due_at),
@@ -241,6 +241,6 @@ def _move_row(applied: AppliedMove) -> MoveRow:
         return MoveRow(applied.at, str(_("“%(step)s” is done", step=applied.step)), "")
     if isinstance(move, OptionalStepMove):
         return MoveRow(applied.at, str(_("“%(step)s” was started by choice", step=applied.step)), "")
-    if isinstance(move, LastDay):
+    if isinstance(move, AdvanceToLastDay):
         return MoveRow(applied.at, str(_("Time advanced to the last day of “%(step)s”", step=applied.step)), "")
     return MoveRow(applied.at, str(_("Time advanced to %(day)s", day=weekday_date(move.until))), "")

@@ -43,14 +43,14 @@ class ScenarioRow:
     version: str
 
 
-def scenario_lines(read: Reading, draft_id: int) -> list[ScenarioRow]:
+def build_scenario_rows(read: Reading, draft_id: int) -> list[ScenarioRow]:
     """Return the scenarios of a draft."""
     scenarios = scenarios_of(read.session, draft_id)
     files_hash = hash_files(read.drafts.files(draft_id)) if scenarios else ""
     return [_scenario_row(scenario, is_played=scenario.played_with == files_hash) for scenario in scenarios]
 
 
-def undone_lines(read: Reading, definition_id: int) -> list[ScenarioRow]:
+def scenarios_undone_by_rollback(read: Reading, definition_id: int) -> list[ScenarioRow]:
     """Return the scenarios that no longer apply after reverting to a version."""
     return [_scenario_row(scenario, is_played=True) for scenario in scenarios_changed_by_rollback(read, definition_id)]
 
@@ -76,10 +76,10 @@ def difference_sentences(differences: Sequence[OutcomeDifference]) -> list[str]:
     step_lists = [
         str(_STEP_LIST_MESSAGES[kind]) % {"steps": ", ".join(names)} for kind, names in steps.items() if names
     ]
-    return [*map(_sentence, ends), *step_lists, *map(_sentence, rest)]
+    return [*map(_describe_difference, ends), *step_lists, *map(_describe_difference, rest)]
 
 
-def _sentence(difference: OutcomeDifference) -> str:
+def _describe_difference(difference: OutcomeDifference) -> str:
     if difference.difference_kind is DifferenceKind.UNDONE:
         number = difference.count
         return str(ngettext("%(num)d step cannot be done any more", "%(num)d steps cannot be done any more", number))

@@ -41,7 +41,7 @@ class ScenariosChanged(Exception):
     """Expected each scenario to come to what was accepted, but some come to something else."""
 
 
-def require_scenarios(draft_id: int) -> None:
+def ensure_scenarios_pass(draft_id: int) -> None:
     """Replay a draft's scenarios with its current files.
 
     Raises:
@@ -82,14 +82,14 @@ def keep_scenario(draft_id: int) -> Response:
         try:
             with play_script(environment_for_draft(read, draft_id), stored_run.script) as trial_run:
                 # Keep only the moves that could be replayed.
-                script = stored_run.script.upto(len(trial_run.done))
+                script = stored_run.script.truncated(len(trial_run.applied_moves))
                 outcome = outcome_of(trial_run, script)
         except DeploymentRejected:
             return back
     try:
         is_saved = transact(
             lambda uow: save_scenario(
-                uow.session, draft_id, name, script, outcome, files=files_hash, by=person, now=uow.now
+                uow.session, draft_id, name, script, outcome, files_hash=files_hash, person_id=person, now=uow.now
             )
         )
     except ScenarioNameTaken as error:
@@ -118,7 +118,9 @@ def act_on_scenarios(draft_id: int, act: str) -> Response:
     elif chosen is not None and act == "accept":
         seen_version = request.form.get("seen")
         if not transact(
-            lambda uow: accept_outcome(uow.session, draft_id, scenario_id, by=person, now=uow.now, seen=seen_version)
+            lambda uow: accept_outcome(
+                uow.session, draft_id, scenario_id, person_id=person, now=uow.now, seen_version=seen_version
+            )
         ):
             flash(_("Somebody has changed some of this in the meantime. Review it again, then save."), "late")
     elif chosen is not None and act == "remove":
@@ -133,7 +135,7 @@ def act_on_scenarios(draft_id: int, act: str) -> Response:
 
 def _replay_and_report(draft_id: int) -> None:
     try:
-        require_scenarios(draft_id)
+        ensure_scenarios_pass(draft_id)
     except ScenariosChanged:
         flash(_("Some scenarios give different results. The changes are shown below."), "due")
     except DeploymentRejected:

@@ -20,7 +20,7 @@ from web.core.display.instance_labels import element_names
 from web.core.permissions.route_guards import requires_role
 from web.core.task_forms import BoundForm
 from web.processes.blueprint import blueprint
-from web.processes.test_runs.forms import read_variable_rows, system_form
+from web.processes.test_runs.forms import automatic_step_form, read_variable_rows
 from web.processes.test_runs.views import find_unchanged_trial_run, redirect_to_changed_trial_run
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.simulation.test_runs.environment import environment_for_draft
@@ -40,7 +40,7 @@ def system_answer(draft_id: int, element_id: str) -> str | Response:
         step_result = _replay_step_result(read, stored_run, element_id) if stored_run is not None else None
         if stored_run is None or step_result is None:
             return _redirect_to_trial_run(draft_id)
-        return _render_page(stored_run, element_id, step_result[0], system_form(read, step_result[1]))
+        return _render_page(stored_run, element_id, step_result[0], automatic_step_form(read, step_result[1]))
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/try/system/<element_id>")
@@ -56,7 +56,7 @@ def choose_system_answer(draft_id: int, element_id: str) -> str | Response | tup
         if request.form.get("usual"):
             answers.pop(element_id, None)
         else:
-            form = system_form(read, {}, request.form.to_dict(flat=False))
+            form = automatic_step_form(read, {}, request.form.to_dict(flat=False))
             values = {} if form.errors else read_variable_rows(form)
             if form.errors:
                 step_result = _replay_step_result(read, stored_run, element_id)
@@ -69,7 +69,7 @@ def choose_system_answer(draft_id: int, element_id: str) -> str | Response | tup
 
 
 def _render_page(stored_run: StoredTrialRun, element_id: str, name: str, form: BoundForm) -> str:
-    context = {"draft_id": stored_run.draft_id, "mark": stored_run.mark, "element_id": element_id, "name": name}
+    context = {"draft_id": stored_run.draft_id, "mark": stored_run.script_hash, "element_id": element_id, "name": name}
     return render_template("processes/try_system.html", form=form, **context)
 
 
@@ -79,14 +79,14 @@ def _replay_step_result(
     """Return a step's name and result, or None if the test run has not reached the step."""
     try:
         with play_script(environment_for_draft(read, stored_run.draft_id), stored_run.script) as trial_run:
-            return _step_result(trial_run, element_id) if element_id in trial_run.answered else None
+            return _step_result(trial_run, element_id) if element_id in trial_run.stub_results else None
     except DeploymentRejected:
         return None
 
 
 def _step_result(trial_run: Trial, element_id: str) -> tuple[str, Mapping[str, object]]:
     """Return a step's name and result. For an empty result, list the variables that its outputs read."""
-    result = trial_run.answered[element_id]
+    result = trial_run.stub_results[element_id]
     process = next(process for process in trial_run.processes if element_id in process.elements)
     matches = (_NAME.search(mapping.source.text) for mapping in process.elements[element_id].outputs)
     return element_names(process)[element_id], result or {match[0]: None for match in matches if match}

@@ -26,24 +26,24 @@ from web.core.permissions.route_guards import requires_role
 from web.core.task_forms import BoundForm
 from web.core.text.formatting import bangkok_date
 from web.processes.blueprint import blueprint
-from web.processes.tasks.assignees import holders_of
+from web.processes.tasks.assignees import describe_task_holders
 from web.processes.test_runs.forms import (
-    begin_form,
-    day_form,
+    advance_time_form,
     message_form,
     read_start_form,
     read_variable_rows,
     submit_with_examples,
     task_form,
+    trial_start_form,
 )
-from web.processes.test_runs.page import explain_refused_move, key_of, read_key, trial_page
+from web.processes.test_runs.page import explain_refused_move, parse_task_url_key, task_url_key, trial_page
 from workflows.core.calendar import OFFICE_OPENS, moment_of
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.simulation.test_runs.environment import environment_for_draft
 from workflows.simulation.test_runs.runner import MAX_MOVES, MoveRefused, RefusalReason, Trial, noon_of, play_script
 from workflows.simulation.test_runs.script import (
     AdvanceClock,
-    LastDay,
+    AdvanceToLastDay,
     MessageMove,
     Move,
     OptionalStepMove,
@@ -76,14 +76,14 @@ def _next_automatic_move(trial_run: Trial) -> Move | None:
     if waiting := trial_run.tasks:
         answer, task = min(waiting, key=lambda answer_and_task: answer_and_task[1].due_at or trial_run.now)
         if task.due_at is not None and noon_of(task.due_at) > trial_run.now:
-            return LastDay(element_id=answer.element_id, place=answer.place)
+            return AdvanceToLastDay(element_id=answer.element_id, place=answer.place)
         return _answer_with_examples(trial_run, answer)
-    if expected := trial_run.expected:
+    if expected := trial_run.blocking_events:
         first = expected[0]
         values = MESSAGES.get(first.name, {})
         return MessageMove(name=first.name, key=first.correlation_key, values=values, signal=first.kind == "signal")
     # `next_move` is the next time at which something happens, with the move that advances to it.
-    following = trial_run.next_move
+    following = trial_run.next_clock_move
     return following[1] if following else None
 
 
@@ -104,7 +104,7 @@ def try_draft(draft_id: int) -> ViewResponse:
         draft = read.drafts.get(draft_id)
         stored_run = find_trial(read.session, draft_id, current_user.person_id)
         if stored_run is None or request.args.get("begin"):
-            form = begin_form(read, stored_run.script if stored_run else None)
+            form = trial_start_form(read, stored_run.script if stored_run else None)
             return render_template("processes/try_begin.html", draft=draft, form=form)
         try:
             with play_script(environment_for_draft(read, draft_id), stored_run.script) as trial_run:
@@ -113,7 +113,7 @@ def try_draft(draft_id: int) -> ViewResponse:
                 if "message" in request.args:
                     return _show_message(read, trial_run, stored_run)
                 page = trial_page(read, draft, stored_run, trial_run)
-                return render_template("processes/try.html", page=page, mark=stored_run.mark)
+                return render_template("processes/try.html", page=page, mark=stored_run.script_hash)
         except MoveRefused as refused:
             flash(explain_refused_move(refused), "due")
             return _redirect_to_trial_run(draft_id)
@@ -127,7 +127,7 @@ def begin_draft_trial(draft_id: int) -> ViewResponse:
     """Start a test run with the chosen date and data, replacing the previous one."""
     with reading() as read:
         draft = read.drafts.get(draft_id)
-        form = begin_form(read, None, request.form.to_dict(flat=False))
+        form = trial_start_form(read, None, request.form.to_dict(flat=False))
         script = None if form.errors else _initial_script(read, form)
         if script is None or form.errors:
             return render_template("processes/try_begin.html", draft=draft, form=form), 422
@@ -147,9 +147,9 @@ def play_trial(draft_id: int, act: str) -> ViewResponse:
             return redirect_to_changed_trial_run(draft_id)
         try:
             with play_script(environment_for_draft(read, draft_id), stored_run.script) as trial_run:
-                moves_before = len(trial_run.done)
+                moves_before = len(trial_run.applied_moves)
                 error_page = _perform(TRIAL_ACTIONS[act], read, trial_run, stored_run)
-                moves = tuple(played_move.move for played_move in trial_run.done)
+                moves = tuple(played_move.move for played_move in trial_run.applied_moves)
         except DeploymentRejected:
             return _redirect_to_draft_errors(draft_id)
     if error_page is not None:
@@ -168,7 +168,7 @@ def turn_trial_back(draft_id: int) -> ViewResponse:
         stored_run = find_unchanged_trial_run(read, draft_id)
     if stored_run is None:
         return redirect_to_changed_trial_run(draft_id)
-    return _save_script(draft_id, stored_run, stored_run.script.upto(request.form.get("moves", 0, type=int)))
+    return _save_script(draft_id, stored_run, stored_run.script.truncated(request.form.get("moves", 0, type=int)))
 
 
 def _initial_script(read: Reading, form: BoundForm) -> Script:
@@ -189,7 +189,7 @@ def _perform(action: TrialAction, read: Reading, trial_run: Trial, stored_run: S
 
 
 def _complete_task(read: Reading, trial_run: Trial, stored_run: StoredTrialRun) -> str | None:
-    answer = read_key(request.form.get("task", ""))
+    answer = parse_task_url_key(request.form.get("task", ""))
     task = trial_run.task(answer)
     form = task_form(trial_run, task)
     inputs = form.keep_declared(request.form.to_dict(flat=False))
@@ -206,15 +206,15 @@ def _complete_task(read: Reading, trial_run: Trial, stored_run: StoredTrialRun) 
 
 def _advance_time(read: Reading, trial_run: Trial, stored_run: StoredTrialRun) -> str | None:
     if request.form.get("next"):
-        following = trial_run.next_move
+        following = trial_run.next_clock_move
         if following is None:
             raise MoveRefused(RefusalReason.PAST)
         trial_run.do(following[1])
         return None
-    form = day_form(trial_run, request.form.to_dict(flat=False))
+    form = advance_time_form(trial_run, request.form.to_dict(flat=False))
     if form.errors:
         page = trial_page(read, read.drafts.get(stored_run.draft_id), stored_run, trial_run, day=form)
-        return render_template("processes/try.html", page=page, mark=stored_run.mark)
+        return render_template("processes/try.html", page=page, mark=stored_run.script_hash)
     day = form.values["day"]
     assert isinstance(day, dt.date)
     trial_run.do(AdvanceClock(until=moment_of(day, OFFICE_OPENS)))
@@ -254,7 +254,7 @@ TRIAL_ACTIONS: Final[dict[str, TrialAction]] = {
 
 def _show_task(read: Reading, trial_run: Trial, stored_run: StoredTrialRun, bound: BoundForm | None = None) -> str:
     """Show a task as its assignee would see it."""
-    answer = read_key(request.values.get("task", ""))
+    answer = parse_task_url_key(request.values.get("task", ""))
     task = trial_run.task(answer)
     form = bound or task_form(trial_run, task).open(task.variables)
     has_conditional_fields = bool(form.hidden_boxes)
@@ -265,12 +265,12 @@ def _show_task(read: Reading, trial_run: Trial, stored_run: StoredTrialRun, boun
         "processes/try_task.html",
         draft_id=stored_run.draft_id,
         task=task,
-        key=key_of(answer),
-        holder=holders_of(read, [task])[task.id],
+        key=task_url_key(answer),
+        holder=describe_task_holders(read, [task])[task.id],
         now=trial_run.now,
         form=form,
         has_conditional_fields=has_conditional_fields,
-        mark=stored_run.mark,
+        mark=stored_run.script_hash,
     )
 
 
@@ -283,7 +283,7 @@ def _show_message(read: Reading, trial_run: Trial, stored_run: StoredTrialRun, b
         awaited=awaited,
         now=trial_run.now,
         form=bound or message_form(read, MESSAGES.get(awaited.name, {})),
-        mark=stored_run.mark,
+        mark=stored_run.script_hash,
     )
 
 
@@ -291,7 +291,8 @@ def _requested_message(trial_run: Trial) -> Awaited:
     """Return the awaited message that the request names."""
     name_and_key = (request.values.get("message", ""), request.values.get("key", ""))
     message = next(
-        (awaited for awaited in trial_run.awaited if (awaited.name, awaited.correlation_key) == name_and_key), None
+        (awaited for awaited in trial_run.awaited_events if (awaited.name, awaited.correlation_key) == name_and_key),
+        None,
     )
     if message is None:
         raise MoveRefused(RefusalReason.NO_RECEIVER)
@@ -305,7 +306,7 @@ def find_unchanged_trial_run(read: Reading, draft_id: int) -> StoredTrialRun | N
     """Return the test run that the submitted page showed, or None if it has changed since."""
     read.drafts.get(draft_id)  # An unknown draft gives the same error as on other pages.
     stored_run = find_trial(read.session, draft_id, current_user.person_id)
-    return stored_run if stored_run is not None and stored_run.mark == request.form.get("mark") else None
+    return stored_run if stored_run is not None and stored_run.script_hash == request.form.get("mark") else None
 
 
 def _save_script(draft_id: int, stored_run: StoredTrialRun, script: Script) -> Response:

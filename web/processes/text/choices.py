@@ -15,15 +15,15 @@ from web.core.text.areas import area_choices
 from web.core.text.escalation import current_role_names, role_display_name
 from web.core.text.labels import PROCESS_MESSAGES, label
 from web.core.text.translated_names import translated
-from web.processes.text.diagrams import used_at
-from web.processes.text.named_offices import note_offices
-from workflows.core.process_ids import ORDER, SHIPPED
+from web.processes.text.diagrams import step_names_by_setting
+from web.processes.text.named_offices import load_office_names
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES, SHIPPED
 from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalation_policies
 from workflows.deadlines.due_dates.listener import BASIS
 from workflows.install import known_work
-from workflows.organization.assignees import FEATURE_PROCESSES, OFFICE
+from workflows.organization.assignees import FEATURE_PROCESSES, OFFICE_VARIABLE
 from workflows.organization.geography import clusters, provinces, regions
-from workflows.organization.roles import IN_PROVINCES, WITHOUT_TASKS, UnitKind, find_role, role_of
+from workflows.organization.roles import IN_PROVINCES, READ_ONLY_ROLES, UnitKind, find_role, role_of
 from workflows.processes.calendar_steps import EVERY_STEP
 from workflows.processes.definitions import legal_bases, messages
 
@@ -93,15 +93,15 @@ Choices = dict[str, list[PickerOption]]
 """The options of all pickers, by picker name. Units are listed by kind, for example `unit-province`."""
 
 
-def choices_of(read: Reading, files: Mapping[str, bytes], process_id: str | None = None) -> Choices:
+def load_picker_choices(read: Reading, files: Mapping[str, bytes], process_id: str | None = None) -> Choices:
     """Return the options of every picker for a draft with these files."""
     deployed = read.deployments.find(latest_only=True, limit=MAX_CHOICES)
     # The other shipped processes need a record of their feature, which a call activity cannot give them.
-    callees = [version for version in deployed if version.key in ORDER or version.key not in SHIPPED]
+    callees = [version for version in deployed if version.key in PLANNING_CYCLE_PROCESSES or version.key not in SHIPPED]
     return {
         "roles": _roles(process_id),
         **_units(),
-        "offices": [_choice(code, name) for code, name in note_offices(read, files).items()],
+        "offices": [_choice(code, name) for code, name in load_office_names(read, files).items()],
         "forms": _forms(files),
         "work": [_choice(kind, str(SERVICE_TASK_LABELS.get(kind, kind))) for kind in known_work()],
         "steps": [_choice(step.code, translated(step.name)) for step in EVERY_STEP],
@@ -118,7 +118,7 @@ def choices_of(read: Reading, files: Mapping[str, bytes], process_id: str | None
     }
 
 
-def level_of(role: str) -> str:
+def unit_kind_of_role(role: str) -> str:
     """Return the kind of unit that has a role, or an empty string for an unknown role."""
     return str(role_of(role).level) if find_role(role) is not None else ""
 
@@ -130,7 +130,7 @@ def _roles(process_id: str | None) -> list[PickerOption]:
     return [
         _choice(code, role_display_name(code))
         for code, role in roles
-        if code not in WITHOUT_TASKS and role.level in levels
+        if code not in READ_ONLY_ROLES and role.level in levels
     ]
 
 
@@ -141,13 +141,15 @@ def _units() -> Choices:
     units_by_kind = {
         f"unit-{kind}": [_choice(code, name) for code, name in areas if code in codes] for kind, codes in kinds.items()
     }
-    units_by_kind |= {f"unit-{kind}": [_choice(OFFICE, _("Office that owns the case"))] for kind in IN_PROVINCES}
+    units_by_kind |= {
+        f"unit-{kind}": [_choice(OFFICE_VARIABLE, _("Office that owns the case"))] for kind in IN_PROVINCES
+    }
     return {f"unit-{UnitKind.NATION}": [_choice(*areas[0])], **units_by_kind}
 
 
 def _forms(files: Mapping[str, bytes]) -> list[PickerOption]:
     """Return the forms, labelled with the steps that use them, because users know those and not the IDs."""
-    used = used_at(files, "form")
+    used = step_names_by_setting(files, "form")
     return [_choice(form, " · ".join([*used.get(form, ()), form])) for form in sorted(form_ids(files))]
 
 
@@ -156,7 +158,9 @@ def _laws(read: Reading, deployed: Sequence[ProcessDefinition], files: Mapping[s
     elements = (
         element for definition in deployed for element in read.deployments.process(definition.id).elements.values()
     )
-    laws = {element.properties.get(BASIS, "") for element in elements}.union(legal_bases(), used_at(files, "law"))
+    laws = {element.properties.get(BASIS, "") for element in elements}.union(
+        legal_bases(), step_names_by_setting(files, "law")
+    )
     return [_choice(law, translated(law)) for law in sorted(laws - {""})]
 
 

@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 
 from engine import DeploymentRejected, DiagramSteps, ElementKind
 from web.core.text.translated_names import translated
-from web.processes.text.step_names import names_of
+from web.processes.text.step_names import step_and_path_names
 from workflows.processes.definitions import TABLES
 
 DIAGRAM_SUFFIXES: Final = (".bpmn", ".xml")
@@ -21,11 +21,13 @@ def diagrams_in(files: Iterable[str]) -> list[str]:
     return [name for name in files if name.lower().endswith(DIAGRAM_SUFFIXES)]
 
 
-def names_in(files: Mapping[str, bytes]) -> dict[str, str]:
+def element_names_in(files: Mapping[str, bytes]) -> dict[str, str]:
     """Return the display names of the processes, steps and paths in all readable diagrams, by ID."""
     names: dict[str, str] = {}
     for diagram in _readable_diagrams(files):
-        names |= {key: translated(name) for key, name in diagram.processes().items()} | names_of(diagram.steps())
+        names |= {key: translated(name) for key, name in diagram.processes().items()} | step_and_path_names(
+            diagram.steps()
+        )
     return names
 
 
@@ -35,7 +37,7 @@ def steps_by_file(files: Mapping[str, bytes]) -> dict[str, tuple[str, str]]:
     for file in diagrams_in(files):
         for diagram in _readable_diagrams({file: files[file]}):
             steps = diagram.steps()
-            names = names_of(steps)
+            names = step_and_path_names(steps)
             files_and_names |= {step.id: (file, names[step.id]) for step in steps}
     return files_and_names
 
@@ -55,12 +57,12 @@ def lane_names(files: Mapping[str, bytes]) -> list[str]:
     return [name for diagram in _readable_diagrams(files) for name in diagram.lanes().values()]
 
 
-def used_at(files: Mapping[str, bytes], setting: str) -> dict[str, list[str]]:
+def step_names_by_setting(files: Mapping[str, bytes], setting: str) -> dict[str, list[str]]:
     """Return the names of the steps that use each form (`form`) or decision (`decision`) of a draft."""
     step_names: dict[str, list[str]] = {}
     for diagram in _readable_diagrams(files):
         steps = diagram.steps()
-        names = names_of(steps)
+        names = step_and_path_names(steps)
         for step in steps:
             if used := step.settings.get(setting):
                 step_names.setdefault(used, []).append(names[step.id])

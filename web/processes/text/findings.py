@@ -23,7 +23,7 @@ from web.core.http.double_submit import submission_key
 from web.core.text.escalation import role_display_name
 from web.core.text.template_texts import language
 from web.core.text.translated_names import translated
-from web.processes.text.diagrams import names_in
+from web.processes.text.diagrams import element_names_in
 from web.processes.text.parser_reasons import translate_parser_reason
 from workflows.core.numbers import without_exponent
 from workflows.organization.translations.catalogue import has_thai
@@ -129,7 +129,7 @@ _VALIDATOR_PHRASES: Final[dict[str, LazyString]] = {
 _VERBATIM: Final = frozenset({"allowed", "form", "function", "handler", "id", "key", "role", "text", "unit", "value"})
 """Facts that quote a file, where the reader has to find or type them. Any other fact is translated if it is a name."""
 # Facts that are never one of the validator's own phrases.
-_FREE_FACTS: Final = _VERBATIM | {"name", "reference", "process", "law", "outcomes"}
+_NON_PHRASE_FACTS: Final = _VERBATIM | {"name", "reference", "process", "law", "outcomes"}
 
 _ELEMENT_ID_FACTS: Final = frozenset(
     {
@@ -226,7 +226,7 @@ class DescribedProblem:
         return self.rule in NEED_GROUNDS
 
     @property
-    def with_line(self) -> str:
+    def message_with_line(self) -> str:
         """The message with its line number, for display on its own."""
         return f"{self.message} ({_('line %(number)s', number=self.line)})" if self.line else self.message
 
@@ -241,7 +241,7 @@ def describe_problems(problems: Iterable[Problem], files: Mapping[str, bytes] | 
 
     If the checked files are passed, processes and steps appear with their names instead of their generated IDs.
     """
-    names = names_in(files or {})
+    names = element_names_in(files or {})
     descriptions = [describe_problem(problem, names) for problem in problems]
     return sorted(descriptions, key=lambda problem: (not problem.refuses, problem.file, problem.line or 0))
 
@@ -263,7 +263,7 @@ def _format_fact(name: str, value: str, names: Mapping[str, str]) -> str:
         return role_display_name(value)
     if name not in _VERBATIM and has_thai(value):
         value = _QUOTED.sub(lambda quoted: f"`{translated(quoted[1])}`", translated(value))
-    return value if name in _FREE_FACTS else _translate_phrase(name, value)
+    return value if name in _NON_PHRASE_FACTS else _translate_phrase(name, value)
 
 
 def _translate_phrase(name: str, value: str) -> str:

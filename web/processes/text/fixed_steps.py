@@ -17,7 +17,7 @@ from web.core.text.template_texts import language
 from web.core.text.translated_names import translated
 from workflows.install import CONTRACTS
 from workflows.processes.contracts import Action, Contract, NotFollowedBy, Reason, Required, Requirement
-from workflows.processes.deploy_rules.required_steps import laws_of
+from workflows.processes.deploy_rules.required_steps import laws_by_step
 
 if TYPE_CHECKING:
     from engine import Process
@@ -133,7 +133,7 @@ def _localized_reason(reason: Reason) -> str:
 def _law_notes(read: Reading, process_id: str) -> dict[str, FixedNote]:
     """Return a note for each step that the law requires in the version in force."""
     in_force = read.deployments.find(process_id=process_id, limit=1) if process_id else ()
-    laws = laws_of(read.deployments.process(in_force[0].id)) if in_force else {}
+    laws = laws_by_step(read.deployments.process(in_force[0].id)) if in_force else {}
     return {
         step: FixedNote(
             what=_("The law requires this step: %(law)s.", law=translated(law)), why=describe_legal_requirement()

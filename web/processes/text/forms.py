@@ -17,7 +17,7 @@ def form_title(form_id: str, steps: Iterable[str]) -> str:
     return (", ".join(steps) if _TECHNICAL_ID.fullmatch(form_id) else "") or form_id
 
 
-def labels_in(content: bytes) -> dict[str, str]:
+def field_labels_by_key(content: bytes) -> dict[str, str]:
     """Return the labels of a form's fields by the names of their answers."""
     return {field.key: translated(field.label) or field.key for field in input_fields_in(content)}
 

@@ -15,7 +15,7 @@ from flask_babel import gettext as _
 from engine import NotFound, Problem, ProblemGroup, group_by_cause
 from web.core.composition import Reading
 from web.core.text.translated_names import translated
-from web.processes.text.diagrams import empty_diagrams, names_in
+from web.processes.text.diagrams import element_names_in, empty_diagrams
 from web.processes.text.findings import DescribedProblem, describe_problem
 from workflows.processes.deploy_rules.lost_results import RESULT_GONE
 from workflows.processes.deploy_rules.required_steps import REQUIRED_STEP_GONE
@@ -38,8 +38,8 @@ def grouped_findings(read: Reading, problems: Sequence[Problem], files: Mapping[
     empty = empty_diagrams({name: content for name, content in files.items() if name in unfinished})
     problems = [problem for problem in problems if problem.file not in empty or problem.rule not in _NOT_DRAWN_YET]
     groups = group_by_cause(problems, files, check=read.deployments.check_proposed, previous=in_force)
-    names = names_in(files) if groups else {}
-    findings = [_finding(group, names) for group in groups]
+    names = element_names_in(files) if groups else {}
+    findings = [_describe_group(group, names) for group in groups]
     findings.sort(key=lambda finding: (not finding.refuses, finding.file, finding.line or 0))
     return [*map(_first_step_hint, empty), *findings]
 
@@ -61,7 +61,7 @@ def _first_step_hint(file: str) -> DescribedProblem:
     )
 
 
-def _finding(group: ProblemGroup, names: Mapping[str, str]) -> DescribedProblem:
+def _describe_group(group: ProblemGroup, names: Mapping[str, str]) -> DescribedProblem:
     """Lead with the problem that is best fixed first. The finding blocks the draft if any of its problems does."""
 
     def rank(problem: DescribedProblem) -> tuple[bool, ...]:
@@ -84,11 +84,15 @@ def _finding(group: ProblemGroup, names: Mapping[str, str]) -> DescribedProblem:
     lines = (f"{problem.place}: {problem.message}" if problem.place else problem.message for problem in others)
     refuses = any(problem.refuses for problem in problems)
     return replace(
-        first, refuses=refuses, cause=_cause(group, names), consequences=tuple(lines), deleted_flow=group.deleted_flow
+        first,
+        refuses=refuses,
+        cause=_describe_cause(group, names),
+        consequences=tuple(lines),
+        deleted_flow=group.deleted_flow,
     )
 
 
-def _cause(group: ProblemGroup, names: Mapping[str, str]) -> str:
+def _describe_cause(group: ProblemGroup, names: Mapping[str, str]) -> str:
     if group.deleted_flow:
         source, target = (names.get(key, key) for key in group.deleted_flow)
         return str(_("The flow from “%(source)s” to “%(target)s” was deleted.", source=source, target=target))

@@ -13,7 +13,7 @@ from web.core.text.escalation import current_role_names, lane_words, role_displa
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.text.choices import Choices, PickerOption
-from web.processes.text.expressions.diagram_values import read_assignee, usual_unit, write_assignee
+from web.processes.text.expressions.diagram_values import default_unit_of_role, read_assignee, write_assignee
 from workflows.organization.positions.lane_roles import role_named
 from workflows.organization.roles import find_role
 
@@ -42,7 +42,7 @@ class Lanes(TypedDict):
     strays: list[MisplacedStep]
 
 
-def lanes_of(processes: Iterable[Process], names: Iterable[str] = ()) -> Lanes:
+def analyse_lanes(processes: Iterable[Process], names: Iterable[str] = ()) -> Lanes:
     """Return each lane's owner: the role that it is named after, or else the role with most of its steps.
 
     `names` adds lanes that may have no steps.
@@ -112,7 +112,7 @@ def _lane_owner(lane: str, assignees: list[tuple[str, str]]) -> LaneOwner | None
     )
     if not role:
         return None
-    default_unit = usual_unit(role)
+    default_unit = default_unit_of_role(role)
     unit = next((unit for (code, unit), _count in Counter(assignees).most_common() if code == role), default_unit)
     return {"role": role, "who": write_assignee(role, unit)}
 

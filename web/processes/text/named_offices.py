@@ -15,7 +15,7 @@ from workflows.organization.units import unit_names
 _OFFICE: Final = re.compile(rb"@(TH-\d+-[A-Za-z0-9_-]+)")
 
 
-def note_offices(read: Reading, files: Mapping[str, bytes]) -> dict[str, str]:
+def load_office_names(read: Reading, files: Mapping[str, bytes]) -> dict[str, str]:
     """Return the names of the offices in these files by code, and cache them for `office_or_area_name`."""
     diagrams = (content for name, content in files.items() if name.endswith(".bpmn"))
     codes = {code.decode() for content in diagrams for code in _OFFICE.findall(content)}

@@ -87,7 +87,7 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
 }
 _PRECONDITION_CODES: Final = {error.__name__: error.code for error in (EffectsMissing, OpinionsUnanswered, WindowOpen)}
 """The codes of precondition errors, by the class name with which a failed job's message begins."""
-_KINDS: Final[dict[str, LazyString]] = {
+_WAIT_KIND_LABELS: Final[dict[str, LazyString]] = {
     "user_task": _l("task"),
     "job": _l("automatic step"),
     "timer": _l("waiting for a time"),
@@ -120,7 +120,7 @@ def describe_token_position(element_id: str, items: Iterable[str], names: Names)
 
 def describe_waiting(kind: str, place: str, due: dt.datetime | None) -> str:
     """Describe what an instance waits for at a step, with the due date if there is one."""
-    description = f"{place} ({label(_KINDS, kind)})"
+    description = f"{place} ({label(_WAIT_KIND_LABELS, kind)})"
     return str(_("%(what)s, due on %(date)s", what=description, date=short_date(due))) if due else description
 
 
@@ -169,13 +169,13 @@ def describe_applied_repair(details: Mapping[str, Any], names: Names, describe_v
     )
 
 
-def history_details(
-    details: Mapping[str, Any], names: Names, people: Names, *, by: str
+def describe_repair_details(
+    details: Mapping[str, Any], names: Names, people: Names, *, actor_id: str
 ) -> Iterator[tuple[str, list[str]]]:
     """Yield the labelled details of a repair: who requested and approved it, and what ended and began."""
     if asked_by := details.get("asked_by"):
         yield str(_("Requested by")), [people.get(asked_by, asked_by)]
-        approval = _("Done alone, without a second person") if details.get("alone") else people.get(by, by)
+        approval = _("Done alone, without a second person") if details.get("alone") else people.get(actor_id, actor_id)
         yield str(_("Approved by")), [str(approval)]
     for title, waits in ((_("Ended"), details.get("before", ())), (_("Created"), details.get("after", ()))):
         if waits:

@@ -45,12 +45,12 @@ KINDS: Final = {
 }
 
 
-def name_of(step: Step) -> str:
+def step_name_or_kind(step: Step) -> str:
     """Return a step's name, or its kind if it has no name."""
-    return translated(step.name) or kind_of(step)
+    return translated(step.name) or step_kind_label(step)
 
 
-def kind_of(step: Step) -> str:
+def step_kind_label(step: Step) -> str:
     """Return a step's kind as the editor's menus name it."""
     text = KINDS.get(step.kind, "")
     if step.kind in _EVENTS:
@@ -66,7 +66,7 @@ def element_kind_label(kind: str) -> str:
     return str(_(labels[ElementKind(kind)]))
 
 
-def names_of(steps: Sequence[Step]) -> dict[str, str]:
+def step_and_path_names(steps: Sequence[Step]) -> dict[str, str]:
     """Return the display name of each step and each path, by ID."""
     predecessors: dict[str, list[str]] = {}
     for step in steps:
@@ -76,7 +76,7 @@ def names_of(steps: Sequence[Step]) -> dict[str, str]:
         {
             step.id: DiagramStep(
                 name=translated(step.name),
-                kind=kind_of(step),
+                kind=step_kind_label(step),
                 host=step.attached_to,
                 scope=step.scope,
                 before=predecessors.get(step.id, ()),

@@ -32,9 +32,9 @@ class StepOrder:
                 self._before[name] = bits
                 changed = changed or bits != old_bits
 
-    def before(self, step: str, *, but: Iterable[str] = ()) -> int:
+    def before(self, step: str, *, excluding: Iterable[str] = ()) -> int:
         """Return the bit set of the steps that may precede `step`, without itself and those in `excluding`."""
-        return self._before[step] & ~sum(self._bits[excluded] for excluded in {step, *but})
+        return self._before[step] & ~sum(self._bits[excluded] for excluded in {step, *excluding})
 
 
 def _topological_order(predecessors: dict[str, list[str]]) -> list[str]:

@@ -18,7 +18,7 @@ from web.processes.text.expressions.condition_form import describe_condition
 from web.processes.text.expressions.known_values import KnownValues
 from web.processes.text.expressions.result_roles import read_by_result
 from web.processes.text.findings import DescribedProblem
-from web.processes.text.step_names import KINDS, kind_of, name_of
+from web.processes.text.step_names import KINDS, step_kind_label, step_name_or_kind
 from web.processes.text.versions import describe_assignment_by_result, describe_setting_value
 
 _SETTING_LABELS: Final = {
@@ -74,7 +74,7 @@ class StepRow:
     kind: str
     inside: str  # the sub-process that it is in
     # The step to which a boundary event is attached.
-    hangs_at: str
+    host_name: str
     # The label and description of each setting.
     facts: Sequence[tuple[str, str]]
     outgoing_paths: Sequence[PathRow]
@@ -85,7 +85,7 @@ def build_step_rows(
     steps: Sequence[Step], problems: Sequence[DescribedProblem], choices: Choices, known_values: KnownValues
 ) -> list[StepRow]:
     """Return a numbered row for each step. A finding about a path is listed at the path's source."""
-    names = {step.id: f"{number}. {name_of(step)}" for number, step in enumerate(steps, start=1)}
+    names = {step.id: f"{number}. {step_name_or_kind(step)}" for number, step in enumerate(steps, start=1)}
     owners = {path.id: step.id for step in steps for path in step.ways}
     problems_by_step: dict[str, list[DescribedProblem]] = {}
     for problem in problems:
@@ -94,10 +94,10 @@ def build_step_rows(
         StepRow(
             number=number,
             step=step,
-            name=name_of(step),
-            kind=kind_of(step),
+            name=step_name_or_kind(step),
+            kind=step_kind_label(step),
             inside=names.get(step.scope, ""),
-            hangs_at=names.get(step.attached_to, ""),
+            host_name=names.get(step.attached_to, ""),
             facts=[
                 (_(_SETTING_LABELS[name]), _describe_setting(name, value, choices, known_values))
                 for name, value in step.settings.items()
@@ -118,7 +118,7 @@ def build_step_rows(
     ]
 
 
-def places_after(row: StepRow) -> list[PickerOption]:
+def insertion_points_after(row: StepRow) -> list[PickerOption]:
     """Return where a step can be inserted after this one: on each outgoing path, or on a new path."""
     places: list[PickerOption] = [
         {"value": path.path.id, "label": _("before “%(step)s”", step=path.target)} for path in row.outgoing_paths
@@ -128,7 +128,7 @@ def places_after(row: StepRow) -> list[PickerOption]:
     return places
 
 
-def places_before(row: StepRow, rows: Sequence[StepRow]) -> list[PickerOption]:
+def insertion_points_before(row: StepRow, rows: Sequence[StepRow]) -> list[PickerOption]:
     """Return the insertion point before a step. It has none if no path leads to it or it joins several."""
     incoming_count = sum(path.target == row.step.id for other in rows for path in other.step.ways)
     if not incoming_count or (incoming_count > 1 and row.step.kind in _JOINING):
@@ -136,7 +136,7 @@ def places_before(row: StepRow, rows: Sequence[StepRow]) -> list[PickerOption]:
     return [{"value": BEFORE_PREFIX + row.step.id, "label": _("before this step, on all incoming paths except loops")}]
 
 
-def places_for(row: StepRow, rows: Sequence[StepRow]) -> list[PickerOption]:
+def move_destinations(row: StepRow, rows: Sequence[StepRow]) -> list[PickerOption]:
     """Return where a step can be moved: onto a path between two other steps, or onto a new path."""
     places: list[PickerOption] = []
     for other in rows:
@@ -163,7 +163,7 @@ def _describe_setting(name: str, value: str, choices: Choices, known_values: Kno
         suffix = ngettext("and %(num)d more field", "and %(num)d more fields", remaining) if remaining > 0 else ""
         return f"{', '.join(field_labels[:_MAX_FIELDS_NAMED])} {suffix}".strip()
     if name == "role" and (assignment := read_by_result(value)) is not None:
-        return describe_assignment_by_result(assignment, known_values.everywhere())
+        return describe_assignment_by_result(assignment, known_values.of_all_steps())
     pickers: Mapping[str, str] = {"process": "processes", "decision": "decisions", "message": "messages", "law": "laws"}
     labels = {choice["value"]: choice["label"] for choice in choices.get(pickers.get(name, ""), ())}
     return labels.get(value) or describe_setting_value(value)

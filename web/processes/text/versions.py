@@ -22,17 +22,17 @@ from web.core.text.labels import PROCESS_MESSAGES, describe_cycle_date
 from web.core.text.translated_names import translated
 from web.processes.text.choices import CORRELATION_KEY_LABELS, SERVICE_TASK_LABELS
 from web.processes.text.decisions import decisions_in
-from web.processes.text.diagrams import names_in
+from web.processes.text.diagrams import element_names_in
 from web.processes.text.expressions.condition_form import describe_condition, quoted_expression
 from web.processes.text.expressions.diagram_values import CYCLE, OTHER, Due, read_assignee, read_due, read_wait
 from web.processes.text.expressions.known_values import KnownValue, KnownValues, KnownValuesByName
-from web.processes.text.expressions.result_roles import AssignmentByResult, answers_of, read_by_result
-from web.processes.text.forms import form_title, labels_in
-from web.processes.text.named_offices import note_offices, office_or_area_name
+from web.processes.text.expressions.result_roles import AssignmentByResult, answer_labels_of, read_by_result
+from web.processes.text.forms import field_labels_by_key, form_title
+from web.processes.text.named_offices import load_office_names, office_or_area_name
 from web.processes.text.step_names import element_kind_label
 from web.processes.text.step_order import steps_before
 from workflows.install import CONTRACTS
-from workflows.organization.assignees import OFFICE, role_at_level
+from workflows.organization.assignees import OFFICE_VARIABLE, role_at_level
 from workflows.organization.roles import UnitKind, find_role
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 from workflows.processes.contracts import ACTION
@@ -84,8 +84,8 @@ class VersionDescriber:
         self._process = bundle.process
         self._files = files
         self._known_values = KnownValues([bundle.process], files)
-        note_offices(read, self._files)
-        self._names = names_in(files)
+        load_office_names(read, self._files)
+        self._names = element_names_in(files)
 
     def name(self, element_id: str) -> str:
         """Return the display name of a step, a path or the process."""
@@ -104,12 +104,12 @@ class VersionDescriber:
         ]
         return form_title(form_id, map(self.name, step_ids))
 
-    def answers(self, element_id: str) -> dict[str, str]:
+    def field_labels_of_step(self, element_id: str) -> dict[str, str]:
         """Return the labels of the fields in a step's form, by variable name."""
         element = self._process.elements.get(element_id)
         form_id = element.user_task.form_id if element is not None and element.user_task is not None else None
         file = form_ids(self._files).get(form_id or "")
-        return labels_in(self._files[file]) if file else {}
+        return field_labels_by_key(self._files[file]) if file else {}
 
     def nearest_shared_step(self, element_id: str, other: VersionDescriber) -> str:
         """Return the nearest step, at or before this one, that the other version also has, or ""."""
@@ -172,7 +172,7 @@ class VersionDescriber:
         source = self.nearest_shared_step(new, other)
         return target in other._successors(source) and target not in self._successors(source)
 
-    def when(self, flow_id: str) -> str:
+    def describe_path_condition(self, flow_id: str) -> str:
         """Describe when a path is taken. The result is empty if it has no condition."""
         flow = self._process.flows[flow_id]
         if self._process.elements[flow.source].default_flow == flow_id:
@@ -190,15 +190,15 @@ class VersionDescriber:
         """Return the values that are available to a decision, by name."""
         return {value.name: value for value in self._known_values.before_decision(decision_id)}
 
-    def value(self, fact: str, text: str | None, element_id: str) -> str:
+    def value(self, setting: str, text: str | None, element_id: str) -> str:
         """Describe the value of a setting of a step, or of a path that leaves the step."""
         if not text:
             return str(_("nothing"))
-        if _CONDITIONS.fullmatch(fact):
+        if _CONDITIONS.fullmatch(setting):
             return describe_condition(text, self._known_values.at(element_id))
         if (assignment := read_by_result(text)) is not None:
-            return describe_assignment_by_result(assignment, self._known_values.everywhere())
-        named = self._action(text) if fact == f"properties.{ACTION}" else self._referenced_name(fact, text)
+            return describe_assignment_by_result(assignment, self._known_values.of_all_steps())
+        named = self._action_title(text) if setting == f"properties.{ACTION}" else self._referenced_name(setting, text)
         return named or describe_setting_value(text)
 
     def _referenced_name(self, setting: str, text: str) -> str:
@@ -217,7 +217,7 @@ class VersionDescriber:
             return (translated(called[0].name)) if called else ""
         return str(translated(CALENDAR_NAMES.get(text, ""))) if setting == "properties.saanphaen:stage" else ""
 
-    def _action(self, name: str) -> str:
+    def _action_title(self, name: str) -> str:
         """Return the quoted title of a built-in action of a shipped process, or "" if there is no such action."""
         contract = CONTRACTS.get(self._process.id)
         action = contract.named(name) if contract else None
@@ -252,7 +252,7 @@ def describe_assignment_by_result(assignment: AssignmentByResult, known_values: 
         (candidate for candidate in known_values if candidate.name == assignment.value),
         KnownValue(assignment.value, assignment.value),
     )
-    answers = answers_of(value)
+    answers = answer_labels_of(value)
     nobody = _("nothing")
     pairs = [
         (answers.get(answer, answer).strip(), _describe_assignee(assignee) or nobody)
@@ -310,7 +310,7 @@ def _describe_assignee(text: str) -> str:
     if role is None:
         return ""
     name = role_display_name(role.code)
-    if assignee and assignee[1] == OFFICE:
+    if assignee and assignee[1] == OFFICE_VARIABLE:
         return f"{name} ({_('Office that owns the case')})"
     if assignee and assignee[1] and role.level is not UnitKind.NATION:
         return f"{name} ({office_or_area_name(assignee[1])})"

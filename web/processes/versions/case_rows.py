@@ -10,7 +10,7 @@ from engine import Incident, WaitingInstance
 from web.core.composition import Reading, directory
 from web.core.display.instance_labels import describe_incident
 from web.core.text.translated_names import translated
-from web.processes.tasks.assignees import holders_of
+from web.processes.tasks.assignees import describe_task_holders
 from web.processes.text.instance_rows import InstanceRow, build_instance_rows
 from workflows.core.calendar import late_from
 from workflows.deadlines.due_dates.queries import task_arrival_times
@@ -38,7 +38,7 @@ class CaseRow:
 def case_rows(read: Reading, cases: Sequence[WaitingInstance], step_names: Mapping[str, str]) -> list[CaseRow]:
     """Add the subject, assignee and due date to each case."""
     tasks = read.tasks.named([case.task_id for case in cases if case.task_id])
-    holders = holders_of(read, list(tasks.values()))
+    holders = describe_task_holders(read, list(tasks.values()))
     received = task_arrival_times(read.session, list(tasks.values()))
     count_days = directory().day_counter(read.session, read.now)
     rows = []

@@ -8,15 +8,15 @@ from flask import abort, render_template, request
 
 from engine import ProcessDefinition
 from web.core.composition import Reading, reading
-from web.core.permissions.route_guards import oversees
+from web.core.permissions.route_guards import requires_admin_or_auditor
 from web.processes.blueprint import blueprint
-from web.processes.changes.versions import changes_between, marks_of
+from web.processes.changes.versions import changed_ids_by_kind, changes_between
 
 VERSIONS_TO_CHOOSE: Final = 100
 
 
 @blueprint.get("/processes/<int:definition_id>/compare")
-@oversees
+@requires_admin_or_auditor
 def compare(definition_id: int) -> str:
     """Show how a version differs from another, which by default is the version before it."""
     with reading() as read:
@@ -30,7 +30,7 @@ def compare(definition_id: int) -> str:
             before=before,
             after=after,
             changes=changes,
-            marks=marks_of(changes),
+            marks=changed_ids_by_kind(changes),
             versions=read.deployments.find(process_id=definition.key, limit=VERSIONS_TO_CHOOSE),
         )
 

@@ -35,7 +35,7 @@ _MAX_CONCURRENT_VERSIONS = 20
 def deploy() -> str:
     """Ask for the files of a new version."""
     with reading() as read:
-        return _render_page(read, VersionUpload(seen=_newest_definition_id(read)), proposal_form(read))
+        return _render_page(read, VersionUpload(newest_seen_id=_newest_definition_id(read)), proposal_form(read))
 
 
 @blueprint.post("/processes/deploy")
@@ -45,13 +45,15 @@ def deploy_submit() -> tuple[str, int] | Response:
     """Propose the uploaded files, or report everything that prevents it. A repeated upload counts once."""
     # The ID of the newest version when the page was opened, with which concurrent deployments are detected.
     seen_version_id = request.form.get("seen", type=int)
-    upload = read_upload(request.files.getlist("files"), seen=seen_version_id or 0, config=composition().engine.config)
+    upload = read_upload(
+        request.files.getlist("files"), newest_seen_id=seen_version_id or 0, config=composition().engine.config
+    )
     with reading() as read:
         problems = [] if upload.errors else read.deployments.check_proposed(upload.files)
         # A version that alters a legally required step must cite its grounds: the change of law that allows it.
         needs_grounds = any(problem.rule in NEED_GROUNDS for problem in problems)
         grounds = needs_grounds or bool(upload.errors and request.form.get("grounds"))
-        form = proposal_form(read, request.form.to_dict(flat=False), grounds=grounds)
+        form = proposal_form(read, request.form.to_dict(flat=False), ask_legal_grounds=grounds)
         if upload.errors or form.errors:
             is_refused = any(problem.severity is Severity.ERROR for problem in problems)
             return _render_page(
@@ -107,7 +109,7 @@ def _concurrent_deployments(read: Reading, draft: Draft, upload: VersionUpload) 
         version
         for bundle in read.drafts.bundles(draft.id)
         for version in read.deployments.find(process_id=bundle.process.id, limit=_MAX_CONCURRENT_VERSIONS)
-        if version.id > upload.seen
+        if version.id > upload.newest_seen_id
         and version.deployment_id != draft.deployment_id
         and version.author != current_user.person_id
     ]

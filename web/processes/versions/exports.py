@@ -6,14 +6,14 @@ from flask import Response
 
 from web.core.composition import reading
 from web.core.http.downloads import download
-from web.core.permissions.route_guards import oversees
+from web.core.permissions.route_guards import requires_admin_or_auditor
 from web.core.text.escalation import diagram_for_reader
 from web.processes.blueprint import blueprint
 from web.processes.drafts.archives import pack_archive
 
 
 @blueprint.get("/processes/<int:definition_id>/diagram.bpmn")
-@oversees
+@requires_admin_or_auditor
 def diagram(definition_id: int) -> Response:
     """Send a version's diagram for display, with an automatic layout if its file has none."""
     with reading() as read:
@@ -22,7 +22,7 @@ def diagram(definition_id: int) -> Response:
 
 
 @blueprint.get("/processes/<int:definition_id>/files/<path:name>")
-@oversees
+@requires_admin_or_auditor
 def file(definition_id: int, name: str) -> Response:
     """Send a file of a version's bundle, as it was deployed."""
     with reading() as read:
@@ -30,7 +30,7 @@ def file(definition_id: int, name: str) -> Response:
 
 
 @blueprint.get("/processes/<int:definition_id>/version.zip")
-@oversees
+@requires_admin_or_auditor
 def archive(definition_id: int) -> Response:
     """Send a ZIP archive of a version's diagram, forms, decisions and texts."""
     with reading() as read:

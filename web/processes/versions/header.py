@@ -8,7 +8,7 @@ from typing import Final
 
 from engine import InstanceState, ProcessDefinition
 from web.core.composition import Reading
-from web.processes.start import startable
+from web.processes.start import find_startable_process
 
 _VERSIONS_IN_MENU: Final = 20
 
@@ -31,5 +31,8 @@ def read_header(read: Reading, definition: ProcessDefinition) -> VersionHeader:
         for definition_id, count in read.instances.count_by_version(definition.key).items()
     }
     return VersionHeader(
-        definition, versions, running, definition.id == versions[0].id and bool(startable(read, definition))
+        definition,
+        versions,
+        running,
+        definition.id == versions[0].id and bool(find_startable_process(read, definition)),
     )

@@ -66,9 +66,11 @@ class FormRow:
 class VersionPage:
     """Everything that the page of a version shows."""
 
-    line: VersionRow
+    version_row: VersionRow
     newest: ProcessDefinition
-    back: ProcessDefinition | None  # The version that can be restored: this one, or the one before the newest.
+    restorable_version: (
+        ProcessDefinition | None
+    )  # The version that can be restored: this one, or the one before the newest.
     forms: Sequence[FormRow]
     decisions: Sequence[WrittenDecision]
     files: Sequence[str]
@@ -77,9 +79,9 @@ class VersionPage:
     instances_page: CursorPage
     versions: Sequence[VersionRow]
     versions_page: CursorPage
-    has_moved: bool  # Plans have been migrated from this version to another.
+    has_migrations: bool  # Plans have been migrated from this version to another.
     scenarios: Sequence[str]  # The scenarios that the version passed before it came into force.
-    coming: Sequence[Draft]  # Changes that are proposed, or approved for a later day.
+    upcoming_drafts: Sequence[Draft]  # Changes that are proposed, or approved for a later day.
 
 
 def show_history(read: Reading, definition_id: int, *, problem: str = "", reason: str = "") -> str:
@@ -91,7 +93,7 @@ def show_history(read: Reading, definition_id: int, *, problem: str = "", reason
         instances_after=request.args.get("after"),
         versions_after=int_cursor("versions_after"),
     )
-    approvers = find_draft_approvers(read) if page.back else None
+    approvers = find_draft_approvers(read) if page.restorable_version else None
     return render_template(
         "processes/history.html",
         page=page,
@@ -99,7 +101,7 @@ def show_history(read: Reading, definition_id: int, *, problem: str = "", reason
         problem=problem,
         reason=reason,
         approvers=approvers,
-        header=read_header(read, page.line.definition),
+        header=read_header(read, page.version_row.definition),
     )
 
 
@@ -165,9 +167,9 @@ def _version_page(
     versions, versions_page = cursor_page("versions_after", versions, VERSIONS_PER_PAGE, lambda version: version.id)
     row = build_version_rows(read, [definition])[0]
     return VersionPage(
-        line=row,
+        version_row=row,
         newest=newest,
-        back=_restorable_version(read, definition, newest),
+        restorable_version=_restorable_version(read, definition, newest),
         forms=list(_form_rows(read, definition, process)),
         decisions=describe_decisions([process], contents),
         files=list(contents),
@@ -177,8 +179,8 @@ def _version_page(
         versions=build_version_rows(read, versions),
         versions_page=versions_page,
         scenarios=[scenario.name for scenario in scenarios_of(read.session, row.draft_id)] if row.draft_id else (),
-        has_moved=bool(read.migration_batches.find(definition.id, limit=1)),
-        coming=read.drafts.find(states=UPCOMING_STATES, process_id=definition.key),
+        has_migrations=bool(read.migration_batches.find(definition.id, limit=1)),
+        upcoming_drafts=read.drafts.find(states=UPCOMING_STATES, process_id=definition.key),
     )
 
 

@@ -19,7 +19,7 @@ from web.processes.changes.versions import changes_between
 from web.processes.deadline_impact.page import impact_view
 from web.processes.drafts.approvers import find_draft_approvers
 from web.processes.drafts.whole_versions import submit_version
-from web.processes.test_runs.scenario_labels import undone_lines
+from web.processes.test_runs.scenario_labels import scenarios_undone_by_rollback
 from web.processes.text.findings import describe_problems
 from web.processes.versions.page import show_history
 from workflows.organization.roles import ADMINISTRATOR
@@ -40,7 +40,7 @@ def undone(definition_id: int) -> str:
         files = read.deployments.files(definition_id)
         problems = describe_problems(read.deployments.check_proposed(files, goes_back=True), files)
         try:
-            scenarios = undone_lines(read, definition_id)
+            scenarios = scenarios_undone_by_rollback(read, definition_id)
         except DeploymentRejected:  # Submitting the form reports this error.
             scenarios = []
         return render_template(

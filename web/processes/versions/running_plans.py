@@ -8,7 +8,7 @@ from flask import abort, make_response, redirect, render_template, request, url_
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading
-from web.core.permissions.route_guards import background, oversees
+from web.core.permissions.route_guards import background, requires_admin_or_auditor
 from web.processes.blueprint import blueprint
 from web.processes.versions.header import read_header
 from web.processes.versions.stage_page import FILTERS, StagedDiagram, StagePage
@@ -17,7 +17,7 @@ _HISTORY_PARAMETERS: Final = ("state", "after", "versions_after")
 
 
 @blueprint.get("/processes/<int:definition_id>")
-@oversees
+@requires_admin_or_auditor
 def version(definition_id: int) -> str | Response:
     """Show the stages of a version, and one stage beside its cases."""
     history: dict[str, Any] = {name: request.args[name] for name in _HISTORY_PARAMETERS if name in request.args}
@@ -25,12 +25,12 @@ def version(definition_id: int) -> str | Response:
         return redirect(url_for("processes.history", definition_id=definition_id, **history), code=303)
     with reading() as read:
         page = StagePage(read, definition_id, request.args)
-        header = read_header(read, page.own.definition)
+        header = read_header(read, page.main_diagram.definition)
         return render_template("processes/version.html", page=page, header=header, now=read.now)
 
 
 @blueprint.get("/processes/<int:definition_id>/standing")
-@oversees
+@requires_admin_or_auditor
 @background
 def standing(definition_id: int) -> Response:
     """Answer the page's poll with the current counts and cases, or with 204 if they are unchanged."""
@@ -42,7 +42,7 @@ def standing(definition_id: int) -> Response:
 
 
 @blueprint.get("/processes/<int:definition_id>/steps/<element_id>")
-@oversees
+@requires_admin_or_auditor
 def plans_at_step(definition_id: int, element_id: str) -> Response:
     """Redirect to the stage of a step, with the cases at that step."""
     only = request.args.get("only", "")

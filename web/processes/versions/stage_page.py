@@ -21,7 +21,7 @@ from web.core.pagination import offset_page
 from web.core.text.translated_names import translated
 from web.processes.text.instance_rows import INSTANCES_PER_PAGE
 from web.processes.versions.case_rows import case_rows
-from workflows.processes.stages.calls import called_processes, sole_call
+from workflows.processes.stages.calls import called_processes, sole_call_activity
 
 FILTERS: Final = ("", "late", "stuck")
 _NO_CASES: Final = StepCount(0, 0, 0)
@@ -65,33 +65,33 @@ class StagePage:
     """
 
     def __init__(self, read: Reading, definition_id: int, query: Mapping[str, str]) -> None:
-        self.own = StagedDiagram(read, read.deployments.get(definition_id))
-        self.called = {
+        self.main_diagram = StagedDiagram(read, read.deployments.get(definition_id))
+        self.called_diagrams = {
             element_id: StagedDiagram(read, newest)
-            for element_id, key in called_processes(self.own.process).items()
+            for element_id, key in called_processes(self.main_diagram.process).items()
             for newest in read.deployments.find(process_id=key, limit=1)
         }
         self._overview = read.standings.overview(definition_id)
         self.total = self._overview.total()
-        self.counts = self._overview.count(self.own.stage_codes)
-        self.stage = self._selected(query.get("stage", ""))
+        self.counts = self._overview.count(self.main_diagram.stage_codes)
+        self.stage = self._select_stage(query.get("stage", ""))
         call = query.get("call", self.sole_call(self.stage))
-        self.call = call if call in self.called and call in self.stage.stage.elements else ""
-        self.shown = self.called.get(self.call, self.own)
+        self.call = call if call in self.called_diagrams and call in self.stage.stage.elements else ""
+        self.shown_diagram = self.called_diagrams.get(self.call, self.main_diagram)
         self._shown_overview = read.standings.overview(definition_id, inside=self.call) if self.call else self._overview
-        self.called_counts = self._shown_overview.count(self.shown.stage_codes) if self.call else {}
-        self.step_counts = self._shown_overview.count({key: key for key in self.shown.names})
+        self.called_counts = self._shown_overview.count(self.shown_diagram.stage_codes) if self.call else {}
+        self.step_counts = self._shown_overview.count({key: key for key in self.shown_diagram.names})
         self.step = query.get("step", "")
         self.only = query.get("only", "")
         self.lists_all = query.get("cases") == "all" and not self.step
-        if self.only not in FILTERS or (self.step and self.step not in self.shown.names):
+        if self.only not in FILTERS or (self.step and self.step not in self.shown_diagram.names):
             abort(404)
         self._list_cases(read)
 
     def sole_call(self, stage: LabelledStage) -> str:
         """Return the call activity whose diagram represents a stage, if it has one whose process is deployed."""
-        call = sole_call(self.own.process, stage.stage) or ""
-        return call if call in self.called else ""
+        call = sole_call_activity(self.main_diagram.process, stage.stage) or ""
+        return call if call in self.called_diagrams else ""
 
     def url(self, endpoint: str = "processes.version", **changes: Any) -> str:
         """Return the URL of this page with some parameters changed."""
@@ -102,7 +102,7 @@ class StagePage:
             "only": self.only or None,
             "cases": "all" if self.lists_all else None,
         }
-        return url_for(endpoint, definition_id=self.own.definition.id, **(query | changes))
+        return url_for(endpoint, definition_id=self.main_diagram.definition.id, **(query | changes))
 
     @property
     def tokens(self) -> list[dict[str, object]]:
@@ -111,7 +111,7 @@ class StagePage:
         return [
             {"element": key, "late": bool(count.late or count.stuck), "badges": self._badges(key, count)}
             for key, count in counts
-            if count.stuck or self.shown.process.elements[key].kind not in _LISTENERS
+            if count.stuck or self.shown_diagram.process.elements[key].kind not in _LISTENERS
         ]
 
     @property
@@ -121,9 +121,9 @@ class StagePage:
         state = (self.total, sorted(self.counts.items()), sorted(self.step_counts.items()), rows)
         return hashlib.sha256(repr(state).encode()).hexdigest()[:16]
 
-    def _selected(self, code: str) -> LabelledStage:
+    def _select_stage(self, code: str) -> LabelledStage:
         """Return the requested stage, or else the one that most needs attention."""
-        stages = [stage for stage in self.own.stages if code in {"", stage.code}]
+        stages = [stage for stage in self.main_diagram.stages if code in {"", stage.code}]
         if not stages:
             abort(404)
 
@@ -153,10 +153,10 @@ class StagePage:
             limit=INSTANCES_PER_PAGE,
             offset=self.pagination.offset,
         )
-        self.rows = case_rows(read, cases, (self.shown if self.step else self.own).names)
+        self.rows = case_rows(read, cases, (self.shown_diagram if self.step else self.main_diagram).names)
 
     def _badges(self, element_id: str, count: StepCount) -> list[dict[str, str]]:
-        stage = self.stage.code if self.call else self.own.stage_codes[element_id]
+        stage = self.stage.code if self.call else self.main_diagram.stage_codes[element_id]
         badges = (
             ("", count.runs, ngettext("%(num)d running", "%(num)d running", count.runs)),
             ("late", count.late, ngettext("%(num)d late", "%(num)d late", count.late)),
@@ -166,7 +166,7 @@ class StagePage:
             {
                 "kind": kind,
                 "text": text if kind else str(number),
-                "title": f"{self.shown.names[element_id]}: {text}",
+                "title": f"{self.shown_diagram.names[element_id]}: {text}",
                 "url": self.url(stage=stage, call=self.call, step=element_id, only=kind or None, cases=None),
             }
             for kind, number, text in badges

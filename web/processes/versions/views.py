@@ -18,7 +18,7 @@ from engine import InstanceState, ProcessDefinition
 from web.core.composition import Reading, reading
 from web.core.pagination import CursorPage, cursor_page, int_cursor
 from web.core.permissions.approvals import waiting_proposals
-from web.core.permissions.route_guards import oversees
+from web.core.permissions.route_guards import requires_admin_or_auditor
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.versions.page import VersionRow, build_version_rows, show_history
@@ -114,7 +114,7 @@ def _process_rows(
 
 
 @blueprint.get("/processes")
-@oversees
+@requires_admin_or_auditor
 def index() -> str:
     """List the deployed processes by area."""
     after = int_cursor("after", strict=True)
@@ -124,7 +124,7 @@ def index() -> str:
 
 
 @blueprint.get("/processes/<int:definition_id>/history")
-@oversees
+@requires_admin_or_auditor
 def history(definition_id: int) -> str:
     """Show the cases and files of a version, and the other versions."""
     with reading() as read:

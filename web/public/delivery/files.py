@@ -18,7 +18,7 @@ from web.core.composition import reading
 from web.core.http.downloads import download, download_sheet
 from web.core.permissions.route_guards import public
 from web.public.blueprint import blueprint, cacheable_response
-from web.public.delivery.views import YEAR, requested_release
+from web.public.delivery.views import YEAR_PATH, requested_release
 from web.public.output_masking import masked
 from workflows.budget.ledger.breakdown import MAIN_PARTS, PARTS, BudgetBreakdown
 from workflows.budget.ledger.states import ProjectState
@@ -35,7 +35,7 @@ _LAST_COLUMNS: Final = ("returned_baht", "lapsed_baht", "project_status")  # The
 _Row = dict[str, Any]
 
 
-@blueprint.get(f"{YEAR}/<any(projects, districts):table>.csv")
+@blueprint.get(f"{YEAR_PATH}/<any(projects, districts):table>.csv")
 @public
 def delivery_csv(unit: str, fiscal_year: int, table: str) -> Response:
     """Send a row for each activity or each district. Either table adds up to the year's total."""
@@ -51,7 +51,7 @@ def delivery_csv(unit: str, fiscal_year: int, table: str) -> Response:
     )
 
 
-@blueprint.get(f"{YEAR}.json")
+@blueprint.get(f"{YEAR_PATH}.json")
 @public
 def delivery_json(unit: str, fiscal_year: int) -> Response:
     """Send the total, the districts and the projects."""

@@ -20,25 +20,25 @@ from web.plans.attachments.images import send_image
 from web.public.blueprint import CACHE_SECONDS, blueprint, cacheable_response
 from web.public.output_masking import masked
 from web.public.paging import paginate_by_length
-from web.public.support.queries import support_of
-from workflows.budget.monitoring.releases.queries import ReleasedYear, find_released, released_years
+from web.public.support.queries import public_partner_support
+from workflows.budget.monitoring.releases.queries import ReleasedYear, find_published_year, released_years
 from workflows.budget.monitoring.releases.snapshot import ReleasedProject
 from workflows.budget.monitoring.visits.queries import approved_photo, approved_photos
 from workflows.core.short_names import short_names
 from workflows.participation.opinions.public_queries import public_unit
-from workflows.plans.content.objects.name_matching import key_of
+from workflows.plans.content.objects.name_matching import matching_key
 
-YEAR: Final = "/<unit>/delivery/<int:fiscal_year>"
+YEAR_PATH: Final = "/<unit>/delivery/<int:fiscal_year>"
 _MAX_SEARCH_LENGTH: Final = 100
 _PHOTOS_PER_PAGE: Final = 6
 
 
 def requested_release(session: Session, unit: str, fiscal_year: int) -> ReleasedYear:
     """Return a released year, or respond with 404."""
-    return find_released(session, public_unit(session, unit).code, fiscal_year) or abort(404)
+    return find_published_year(session, public_unit(session, unit).code, fiscal_year) or abort(404)
 
 
-@blueprint.get(YEAR, strict_slashes=False)
+@blueprint.get(YEAR_PATH, strict_slashes=False)
 @public
 def delivery(unit: str, fiscal_year: int) -> Response:
     """Show the projects of all districts or of one, followed by their money."""
@@ -47,7 +47,7 @@ def delivery(unit: str, fiscal_year: int) -> Response:
         districts = release.snapshot.districts
         district = requested if (requested := request.args.get("district", "")) in districts else ""
         search_text = clean_text(request.args.get("q", ""))[:_MAX_SEARCH_LENGTH]
-        terms = [key_of(word) for word in search_text.split()]
+        terms = [matching_key(word) for word in search_text.split()]
         projects = [project for project in release.snapshot.projects if not district or district in project.districts]
         matches = [project for project in projects if _matches(project, terms)] if terms else projects
         page = render_template(
@@ -65,7 +65,7 @@ def delivery(unit: str, fiscal_year: int) -> Response:
         return cacheable_response(page)
 
 
-@blueprint.get(f"{YEAR}/projects/<int:project_id>")
+@blueprint.get(f"{YEAR_PATH}/projects/<int:project_id>")
 @public
 def delivery_project(unit: str, fiscal_year: int, project_id: int) -> Response:
     """Show a released project with the photographs that are approved now."""
@@ -80,13 +80,13 @@ def delivery_project(unit: str, fiscal_year: int, project_id: int) -> Response:
             project=project,
             heading=_short_names(list(release.snapshot.projects))[project.id],
             photos=photos,
-            support=support_of(read.session, release.unit, project.uid),
+            support=public_partner_support(read.session, release.unit, project.uid),
             page=offset_page("page", len(photos), size=_PHOTOS_PER_PAGE),
         )
         return cacheable_response(page)
 
 
-@blueprint.get(f"{YEAR}/photos/<int:photo_id>")
+@blueprint.get(f"{YEAR_PATH}/photos/<int:photo_id>")
 @public
 def delivery_photo(unit: str, fiscal_year: int, photo_id: int) -> AnyResponse:
     """Serve an approved photograph of a released project."""
@@ -112,5 +112,5 @@ def _matches(project: ReleasedProject, terms: list[str]) -> bool:
         project.owner,
         *(f"{activity.name} {district_name(activity.district)}" for activity in project.activities),
     )
-    text = " ".join(map(key_of, texts))
+    text = " ".join(map(matching_key, texts))
     return all(term in text for term in terms)

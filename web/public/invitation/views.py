@@ -21,7 +21,7 @@ from web.public.forms import Form
 from web.public.invitation.closed import link_closed
 from workflows.participation.invitations import replies
 from workflows.participation.invitations.errors import InvalidEntry, MeetingClosed, TooManyComments
-from workflows.participation.invitations.queries import is_open
+from workflows.participation.invitations.queries import is_meeting_open
 from workflows.participation.opinions.public_queries import as_public
 from workflows.participation.opinions.rounds import round_of
 from workflows.plans.queries.letters import invitation_of
@@ -54,7 +54,7 @@ def answer_invitation(code: str) -> Response:
 
     def save(uow: UnitOfWork) -> bool:
         nonlocal has_newer_reply
-        invitee = replies.open_link(uow.session, code, composition().settings.secret_key, uow.now)
+        invitee = replies.invitee_of_valid_link(uow.session, code, composition().settings.secret_key, uow.now)
         if invitee and (values.answer or "comment" not in submitted):
             has_newer_reply = replies.change_reply(uow.session, invitee, values, shown)
         if invitee and text:
@@ -80,7 +80,7 @@ def _render_invitation(
 ) -> Response:
     settings = composition().settings
     with reading() as read:
-        invitee = replies.open_link(read.session, code, settings.secret_key, read.now)
+        invitee = replies.invitee_of_valid_link(read.session, code, settings.secret_key, read.now)
         if invitee is None:
             return link_closed()
         round_ = round_of(read.session, invitee.invitation.consultation_id)
@@ -91,7 +91,7 @@ def _render_invitation(
             invitee=invitee,
             code=code,
             meeting_details=invitation_of(read, round_.consultation),
-            is_open=is_open(read.session, round_),
+            is_open=is_meeting_open(read.session, round_),
             comments=replies.comments_of(read.session, invitee),
             qr=qr_code_svg(personal_url(invitee)),
             words=labels,

@@ -29,7 +29,7 @@ class Support(NamedTuple):
     page: Page
 
 
-def support_of(session: Session, unit: str, uid: str | None = None) -> Support:
+def public_partner_support(session: Session, unit: str, uid: str | None = None) -> Support:
     """Return what partners have publicly promised to a project, or else to the whole unit."""
     condition = in_signed_agreement(unit, None if uid is None else [uid], public=True)
     totals = totals_of(session, condition)

@@ -25,12 +25,12 @@ from web.organization.accounts.credentials.lockout import network_of
 from web.public.blueprint import blueprint, cacheable_response, private_response
 from web.public.form_tokens import TicketCheck, TicketIssuer
 from web.public.forms import Form
-from web.public.support.queries import support_of
-from workflows.budget.monitoring.releases.queries import released_name
+from web.public.support.queries import public_partner_support
+from workflows.budget.monitoring.releases.queries import published_project_name
 from workflows.core.calendar import day_of
 from workflows.core.money import MAX_SATANG
 from workflows.core.thai import tidy
-from workflows.imports.readers.values.amounts import typed_money
+from workflows.imports.readers.values.amounts import parse_typed_money
 from workflows.imports.readers.values.emails import find_addresses
 from workflows.organization.models import Unit
 from workflows.participation.opinions.intake.rate_limits import Doubt, SubmissionSource
@@ -51,7 +51,7 @@ def support(unit: str) -> Response:
     """List what partners have promised and delivered to a unit."""
     with reading() as read:
         owner = public_unit(read.session, unit)
-        unit_support = support_of(read.session, owner.code)
+        unit_support = public_partner_support(read.session, owner.code)
         return cacheable_response(render_template("public/support/index.html", unit=owner, support=unit_support))
 
 
@@ -84,7 +84,9 @@ def offer_support(unit: str, about: str) -> Response:
 
 def _project(session: Session, unit: str, uid: str) -> tuple[Unit, str]:
     owner = public_unit(session, unit)
-    return owner, released_name(session, owner.code, uid) or approved_project(session, owner, uid) or abort(404)
+    return owner, published_project_name(session, owner.code, uid) or approved_project(session, owner, uid) or abort(
+        404
+    )
 
 
 def _render_project(unit: str, uid: str, form: Form) -> str:
@@ -97,7 +99,7 @@ def _render_project(unit: str, uid: str, form: Form) -> str:
             unit=owner,
             name=name,
             errors=form.errors,
-            support=support_of(read.session, owner.code, uid),
+            support=public_partner_support(read.session, owner.code, uid),
             retention_days=composition().settings.keep_contacts.days,
             ticket=ticket_check.ticket or tickets.new(read.now, is_open=True),
             reference=reference if re.fullmatch("[0-9A-F]{8}", reference) else "",
@@ -116,7 +118,7 @@ def _read_offer_fields(form: Form) -> dict[str, str | int]:
         form.errors["contact"] = _("Enter a telephone number or an email address, in at most 200 characters.")
     if not (text := form.text()):
         form.errors["text"] = _("Describe what you can offer.")
-    amount = typed_money(amount_text or "0") if len(amount_text) <= _MAX_LINE_LENGTH else None
+    amount = parse_typed_money(amount_text or "0") if len(amount_text) <= _MAX_LINE_LENGTH else None
     if amount is None or not 0 <= amount <= MAX_SATANG:
         form.errors["amount"] = str(ERROR_MESSAGES[InvalidAmount.code])
     return {"organisation": organisation, "contact": contact, "text": text, "amount": amount or 0}
@@ -131,7 +133,7 @@ def _store(uow: UnitOfWork, values: dict[str, str | int]) -> str:
     tickets, ticket_check = _check_ticket(uow.now)
 
     def daily_hash(purpose: str, *facts: str | int) -> str:
-        return tickets.mark(purpose, str(day_of(uow.now)), *facts)[:16].hex()
+        return tickets.keyed_hash(purpose, str(day_of(uow.now)), *facts)[:16].hex()
 
     network = network_of(request.remote_addr or "")
     sender = daily_hash("sender", network, request.user_agent.string)

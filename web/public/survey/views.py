@@ -28,7 +28,7 @@ from web.core.text.typed_text import too_long_message
 from web.public.blueprint import blueprint, private_response
 from web.public.form_tokens import TicketCheck, TicketIssuer
 from web.public.invitation.closed import link_closed
-from web.public.opinion_form import grace_of, source_of
+from web.public.opinion_form import grace_period_of, submission_source
 from web.public.output_masking import masked, public_on_purpose
 from workflows.core.thai import tidy
 from workflows.participation.opinions.intake.rate_limits import Doubt
@@ -39,7 +39,7 @@ from workflows.participation.surveys.invitees import find_invitee, send_invited_
 from workflows.participation.surveys.models import Survey, SurveyInvitee
 from workflows.participation.surveys.queries import districts_of, get_survey
 from workflows.participation.surveys.questions import (
-    MAX_ANSWER,
+    MAX_ANSWER_LENGTH,
     MAX_QUESTIONS,
     OTHER,
     OTHER_LABEL,
@@ -114,12 +114,17 @@ def _receive(uow: UnitOfWork, survey: Survey, invitee: SurveyInvitee | None, con
         return _render_survey(uow, survey, invitee, errors, HTTPStatus.UNPROCESSABLE_ENTITY)
     try:
         if invitee:
-            send_invited_reply(uow, survey, invitee, reply, grace_of(ticket_check))
+            send_invited_reply(uow, survey, invitee, reply, grace_period_of(ticket_check))
         else:
-            reply = replace(reply, key=tickets.mark("once", ticket_check.nonce, ascii(reply))[:16].hex())
+            reply = replace(reply, key=tickets.keyed_hash("once", ticket_check.nonce, ascii(reply))[:16].hex())
             has_ticket = ticket_check.doubt is not Doubt.NO_FORM
             send_reply(
-                uow, survey, reply, source_of(tickets, uow.now), has_ticket=has_ticket, grace=grace_of(ticket_check)
+                uow,
+                survey,
+                reply,
+                submission_source(tickets, uow.now),
+                has_ticket=has_ticket,
+                grace=grace_period_of(ticket_check),
             )
     except SurveyClosed:
         errors = {"content": _("This survey has closed, so your answers were not recorded.")}
@@ -184,8 +189,8 @@ def read_reply(survey: Survey) -> tuple[NewReply, dict[str, str]]:
             chosen.update(form.getlist(name))
             if text:
                 chosen.add("")
-        if len(text) > MAX_ANSWER:
-            errors[name] = too_long_message(len(text), MAX_ANSWER)
+        if len(text) > MAX_ANSWER_LENGTH:
+            errors[name] = too_long_message(len(text), MAX_ANSWER_LENGTH)
         elif not chosen <= numbers.keys() or ("" in chosen and not question.has_other):
             errors[name] = _("This question has changed. Answer it again.")
         elif len(chosen) > 1 and question.kind is not QuestionKind.MULTIPLE:

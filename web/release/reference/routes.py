@@ -32,7 +32,7 @@ def _rows(route: Route, urls: Map) -> Iterator[tuple[str, ...]]:
     for rule in urls.iter_rules(route.endpoint):
         if route.method in (rule.methods or ()):
             path = re.sub(r"<(?:[^>]*:)?(\w+)>", r"{\1}", rule.rule)
-            yield code(path), route.method, str(route.does), "Yes" if needs_sign_in else "No"
+            yield code(path), route.method, str(route.description), "Yes" if needs_sign_in else "No"
 
 
 def _url_map() -> Map:

@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING
 from web.processes.text.fixed_steps import describe_requirement
 from workflows.core.process_ids import PROCESSES_BY_AREA
 from workflows.install import CONTRACTS
-from workflows.organization.translations.catalogue import SHIPPED
+from workflows.organization.translations.catalogue import SHIPPED_CATALOGUE
 from workflows.processes.contracts import Contract, shipped_process
-from workflows.processes.definitions import required_by
+from workflows.processes.definitions import legally_required_steps
 
 if TYPE_CHECKING:
     from engine import Element, Process
@@ -37,7 +37,7 @@ def _section(process_id: str) -> str:
 
 
 def _rows(contract: Contract, process: Process) -> Iterator[str]:
-    laws = required_by(process.id)
+    laws = legally_required_steps(process.id)
     for step in process.elements.values():
         action = contract.action_at(process, step.id)
         fixed = [f"**Required by law:** {_english(laws[step.id])}."] if step.id in laws else []
@@ -55,5 +55,5 @@ def _name(step: Element) -> str:
 
 def _english(text: str) -> str:
     line = " ".join(text.split())
-    # `SHIPPED` holds the built-in English translations of Thai names.
-    return SHIPPED.find(line) or line
+    # `SHIPPED_CATALOGUE` holds the built-in English translations of Thai names.
+    return SHIPPED_CATALOGUE.find(line) or line

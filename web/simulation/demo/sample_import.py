@@ -11,7 +11,7 @@ from workflows.imports.readers.sheets import CellRange, OpenedFile, Sheet, Sheet
 from workflows.imports.reading import read_table
 from workflows.imports.store import add_import
 from workflows.plans.content.imports.lines import ListKind
-from workflows.plans.content.objects.rows import frame_of
+from workflows.plans.content.objects.rows import load_plan_frame
 from workflows.plans.editions.lifecycle import find_document
 from workflows.simulation.demo.build import CYCLE
 from workflows.simulation.replay.people import office_holder
@@ -35,5 +35,5 @@ def add_sample_import(engine: ProcessEngine) -> None:
     with engine.unit_of_work(planner.actor) as uow:
         plan = find_document(uow.session, f"{CYCLE}/{_PROVINCE}")
         assert plan is not None
-        parsed = read_table(uow.session, ListReader(frame_of(uow.session, plan), ListKind.PROJECTS), opened, {})
+        parsed = read_table(uow.session, ListReader(load_plan_frame(uow.session, plan), ListKind.PROJECTS), opened, {})
         add_import(uow, ImportKind.CONTENT, str(plan.id), "โครงการเพิ่มเติม.xlsx", parsed)

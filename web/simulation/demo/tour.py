@@ -84,7 +84,7 @@ def _planning_stops(read: Reading) -> Iterator[Stop]:
 
 
 def _budget_stops(read: Reading) -> Iterator[Stop]:
-    document_id = read.session.scalar(select(Document.id).filter_by(plan_key=action_plan.KEY))
+    document_id = read.session.scalar(select(Document.id).filter_by(plan_key=action_plan.ACTION_PLAN_KEY))
     if document_id is None:  # Demo data from an earlier release has neither an action plan nor a budget year.
         return
     yield Stop(

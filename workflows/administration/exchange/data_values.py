@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from engine import UnitOfWork
-from workflows.administration.exchange.queries import measure_of
+from workflows.administration.exchange.queries import get_readable_measure
 from workflows.administration.exchange.submissions import InvalidSubmission, Submission
 from workflows.administration.service_accounts.authentication import Caller
 from workflows.core.calendar import day_of
@@ -25,7 +25,7 @@ from workflows.data import recording
 from workflows.data.errors import InvalidPeriod, MeasureNotFound, PeriodMismatch
 from workflows.data.models import Measure, Series
 from workflows.data.observations import Changes, Observation, ObservationOrigin, RecordingOutcome
-from workflows.data.periods import is_fiscal, period_containing, require_fit
+from workflows.data.periods import is_fiscal, period_containing, require_period_kind
 from workflows.data.states import Channel, Status
 from workflows.data.versions import lock_catalogue, source_key
 from workflows.organization.approvals.models import ApprovalRequest
@@ -88,9 +88,9 @@ class SubmitValues(Submission):
         for index, entry in enumerate(self.entries):
             try:
                 if entry.measure_id not in measures:
-                    measures[entry.measure_id] = measure_of(uow.session, caller, entry.measure_id)
+                    measures[entry.measure_id] = get_readable_measure(uow.session, caller, entry.measure_id)
                 kind = entry.period_kind(uow.session)
-                require_fit(entry.period, kind)
+                require_period_kind(entry.period, kind)
             except MeasureNotFound as error:
                 raise MeasureNotFound(f"entries.{index}: {error.message}", **error.facts) from error
             except (InvalidPeriod, PeriodMismatch) as error:

@@ -73,7 +73,7 @@ class SubmitProgress(Submission):
     @override
     def validate(self, uow: UnitOfWork, caller: Caller, skipped: Collection[int]) -> str:
         access = budget_access(caller)
-        year = readable_year(uow.session, self.year_id, access, whole=False)
+        year = readable_year(uow.session, self.year_id, access, require_full_access=False)
         if not first_day(year) <= self.as_of <= day_of(uow.now):
             raise InvalidSubmission("asOf: State a day between the start of the fiscal year and today.")
         unreported = {

@@ -18,42 +18,49 @@ from workflows.administration.service_accounts.authentication import Caller
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.data.errors import MeasureNotFound
 from workflows.data.models import Measure
-from workflows.deadlines.overview.visibility import Extent, extent_of, home_of
+from workflows.deadlines.overview.visibility import VisibleUnits, board_unit_of, find_visible_units
 from workflows.deadlines.overview.worklist import WorkItem
 from workflows.organization.geography import province_of, regions
 from workflows.organization.roles import group
-from workflows.plans.access.edition_access import SPEAKER_NAME_READERS, find_readable_editions, may_read_file, reader_of
+from workflows.plans.access.edition_access import (
+    SPEAKER_NAME_READERS,
+    classify_reader,
+    find_readable_editions,
+    may_read_file,
+)
 from workflows.plans.access.visibility import Sight
 from workflows.plans.content.projects.project_search import SearchSource, get_search_scope
-from workflows.plans.content.storage.sealing import contents_of
-from workflows.plans.editions.required_files import OPINING
+from workflows.plans.content.storage.sealing import editions_with_content
+from workflows.plans.editions.required_files import GIVE_OPINION_STEP
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Cycle, CycleUnit, Document, Edition, PlanFile
 from workflows.plans.states import EditionState
 
 
-def plans_of(caller: Caller) -> Select[Document]:
+def readable_plans_query(caller: Caller) -> Select[Document]:
     """Return the query for the account's plans, joined with their cycles."""
     is_plan_unit = (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit)
     query = select(Document).join(Cycle, Cycle.id == Document.cycle_id).join(CycleUnit, is_plan_unit)
     return query.where(_plan_visibility(caller).of_units())
 
 
-def plan_of(session: Session, caller: Caller, plan_id: int) -> Document:
+def get_readable_plan(session: Session, caller: Caller, plan_id: int) -> Document:
     """Return a plan. Raise `PlanNotFound` both if it does not exist and if it belongs to another unit."""
-    if (document := session.scalar(plans_of(caller).where(Document.id == plan_id))) is None:
+    if (document := session.scalar(readable_plans_query(caller).where(Document.id == plan_id))) is None:
         raise PlanNotFound(f"This account can read no plan with the id {plan_id}.")
     return document
 
 
-def editions_of(session: Session, caller: Caller, document: Document) -> dict[int, tuple[Edition, PlanFile | None]]:
+def readable_sealed_editions(
+    session: Session, caller: Caller, document: Document
+) -> dict[int, tuple[Edition, PlanFile | None]]:
     """Return the readable sealed editions of a visible plan by number, each with its content file if it has one."""
-    reader = reader_of(_equivalent_position(caller), document)
+    reader = classify_reader(_equivalent_position(caller), document)
     # An account has no open tasks that give access to more editions, so the callback returns an empty tuple.
     edition_ids = find_readable_editions(session, document, reader, tuple).editions
     files = {
         edition.id: file
-        for edition, file in contents_of(session, document)
+        for edition, file in editions_with_content(session, document)
         if may_read_file(reader, file.role, withheld=file.withheld)
     }
     sealed_query = (
@@ -67,13 +74,13 @@ def searchable_editions(session: Session, caller: Caller, cycle: str) -> dict[st
     return get_search_scope(session, _plan_visibility(caller), _equivalent_position(caller), cycle=cycle).sources
 
 
-def deadlines_of(session: Session, caller: Caller, now: dt.datetime, unit: str = "") -> Extent:
+def readable_deadline_units(session: Session, caller: Caller, now: dt.datetime, unit: str = "") -> VisibleUnits:
     """Return the units whose deadlines the account reads, optionally only one of them with its offices."""
-    if home_of(unit) != unit:  # Filtering by office would reveal what `masked_deadline` hides.
+    if board_unit_of(unit) != unit:  # Filtering by office would reveal what `masked_deadline` hides.
         raise InvalidArgument("unit: Name a province or cluster. Its offices are included.")
     if _is_office(caller):
-        return Extent((), frozenset({caller.unit} if unit in {"", home_of(caller.unit)} else ()))
-    return extent_of(session, _plan_visibility(caller), now).cut(unit=unit)
+        return VisibleUnits((), frozenset({caller.unit} if unit in {"", board_unit_of(caller.unit)} else ()))
+    return find_visible_units(session, _plan_visibility(caller), now).narrow_to(unit=unit)
 
 
 def masked_deadline(caller: Caller, work_item: WorkItem) -> WorkItem:
@@ -81,10 +88,12 @@ def masked_deadline(caller: Caller, work_item: WorkItem) -> WorkItem:
 
     A partner is an organisation that contributes to the plan or is consulted on it.
     """
-    if (work_item.process_id, work_item.element_id) != OPINING or work_item.unit == caller.unit:
+    if (work_item.process_id, work_item.element_id) != GIVE_OPINION_STEP or work_item.unit == caller.unit:
         return work_item
     # The business key is `cycle/unit`. Access depends on the plan's unit, not on the office that has the task.
-    reader = reader_of(_equivalent_position(caller), replace(work_item, unit=work_item.business_key.partition("/")[2]))
+    reader = classify_reader(
+        _equivalent_position(caller), replace(work_item, unit=work_item.business_key.partition("/")[2])
+    )
     return work_item if reader in SPEAKER_NAME_READERS else replace(work_item, unit=work_item.home)
 
 
@@ -93,7 +102,7 @@ def budget_access(caller: Caller) -> BudgetAccess:
     return BudgetAccess(frozenset({_equivalent_position(caller)}))
 
 
-def measures_of(caller: Caller) -> ColumnElement[bool]:
+def readable_measures_condition(caller: Caller) -> ColumnElement[bool]:
     """Return the SQL condition for the measures that the account can read.
 
     As in the web interface, a cluster cannot read a province's catalogue.
@@ -102,9 +111,11 @@ def measures_of(caller: Caller) -> ColumnElement[bool]:
     return is_visible & Measure.archived_at.is_(None)
 
 
-def measure_of(session: Session, caller: Caller, measure_id: int) -> Measure:
+def get_readable_measure(session: Session, caller: Caller, measure_id: int) -> Measure:
     """Return a measure, or raise `MeasureNotFound`."""
-    if (measure := session.scalar(select(Measure).where(measures_of(caller), Measure.id == measure_id))) is None:
+    if (
+        measure := session.scalar(select(Measure).where(readable_measures_condition(caller), Measure.id == measure_id))
+    ) is None:
         raise MeasureNotFound(f"This account can read no measure with the id {measure_id}.", measure_id=measure_id)
     return measure
 

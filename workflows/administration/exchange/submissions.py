@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from engine import Actor, UnitOfWork
-from workflows.administration.service_accounts.authentication import Caller, caller_of
+from workflows.administration.service_accounts.authentication import Caller, require_caller
 from workflows.core.errors import DomainError
 from workflows.organization.approvals import requests
 from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command, command_of
@@ -72,7 +72,7 @@ class Submission(Command):
 
     @override
     def check(self, uow: UnitOfWork) -> ApprovalTarget:
-        caller = caller_of(uow.session, uow.actor, uow.now)
+        caller = require_caller(uow.session, uow.actor, uow.now)
         caller.require("submit")
         if not 0 < len(self.entries) <= MAX_ENTRIES:
             raise InvalidSubmission(f"Send between 1 and {MAX_ENTRIES} entries.")
@@ -105,7 +105,7 @@ def submit(uow: UnitOfWork, submission: Submission) -> ApprovalRequest:
     return requests.submit(uow, submission)
 
 
-def submission_of(session: Session, caller: Caller, number: int) -> ApprovalRequest:
+def get_own_submission(session: Session, caller: Caller, number: int) -> ApprovalRequest:
     """Return one of the account's own submissions, or raise `RequestNotFound`."""
     request = session.get(ApprovalRequest, number)
     if request is None or request.asked_by != caller.actor.id:

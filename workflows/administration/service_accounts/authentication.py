@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, NotAuthorized
 from workflows.administration.service_accounts.models import ServiceAccount
-from workflows.organization.geography import NATION, clusters, province_of, provinces_around
+from workflows.organization.geography import NATION, clusters, province_of, provinces_overlapping
 from workflows.organization.models import Unit
 
 SCOPES: Final = ("read", "start", "jobs", "messages", "tasks", "operate", "deploy", "plans", "submit")
@@ -75,7 +75,7 @@ def account_id_of(actor_id: str) -> int | None:
     return int(digits) if is_service(actor_id) and digits.isdecimal() and not digits[18:] else None
 
 
-def hash_of(token: str) -> str:
+def hash_service_token(token: str) -> str:
     """Return the stored form of a token. A token has 256 random bits, so it needs no slow hash."""
     return hashlib.sha256(token.encode(errors="replace")).hexdigest()
 
@@ -86,7 +86,7 @@ def find_caller(session: Session, token_hash: str, at: dt.datetime) -> Caller | 
     return _caller_from_row(row) if row else None
 
 
-def caller_of(session: Session, actor: Actor, at: dt.datetime) -> Caller:
+def require_caller(session: Session, actor: Actor, at: dt.datetime) -> Caller:
     """Return an actor's account, or raise `NotAuthorized` if it is unknown, expired or revoked."""
     row = session.connection().execute(_BY_ID, {"id": account_id_of(actor.id), "at": at}).first()
     if row is None:
@@ -94,21 +94,21 @@ def caller_of(session: Session, actor: Actor, at: dt.datetime) -> Caller:
     return _caller_from_row(row)
 
 
-def units_of(session: Session, caller: Caller) -> frozenset[str] | None:
+def units_visible_to_caller(session: Session, caller: Caller) -> frozenset[str] | None:
     """Return the account's unit and all units below it, or None if it sees everything."""
     if caller.is_national:
         return None
     areas = {caller.unit}
     # The account's unit is above the provinces: a cluster or a region.
     if province_of(caller.unit) is None:
-        areas.update(provinces_around(caller.unit))
+        areas.update(provinces_overlapping(caller.unit))
         areas.update(code for code, cluster in clusters().items() if cluster.region == caller.unit)
     return frozenset(session.scalars(select(Unit.code).where(or_(Unit.code.in_(areas), Unit.parent.in_(areas)))))
 
 
 def can_see_unit(session: Session, caller: Caller, unit: str | None) -> bool:
     """Return whether an account sees a unit's records. Only national accounts see records without a unit."""
-    return unit == caller.unit or (units := units_of(session, caller)) is None or unit in units
+    return unit == caller.unit or (units := units_visible_to_caller(session, caller)) is None or unit in units
 
 
 def _caller_from_row(row: Row[Any]) -> Caller:

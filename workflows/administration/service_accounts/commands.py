@@ -14,9 +14,13 @@ from typing import TYPE_CHECKING, ClassVar, Final
 from typing_extensions import override
 
 from engine import SYSTEM, NotAuthorized, NotFound, StateConflict
-from workflows.administration.service_accounts.authentication import SCOPES, TOKEN_PREFIX, hash_of
+from workflows.administration.service_accounts.authentication import SCOPES, TOKEN_PREFIX, hash_service_token
 from workflows.administration.service_accounts.models import ServiceAccount
-from workflows.administration.service_accounts.queries import OPERATOR_PREFIX, find_active_account, state_of
+from workflows.administration.service_accounts.queries import (
+    OPERATOR_PREFIX,
+    find_active_account,
+    service_account_state,
+)
 from workflows.core.calendar import day_of, moment_of
 from workflows.core.job_types import is_built_in
 from workflows.organization.approvals import changes
@@ -124,12 +128,12 @@ def add_as_operator(uow: UnitOfWork, command: AddServiceAccount, *, operator: st
 def issue_token(uow: UnitOfWork, account_id: int) -> str:
     """Give the administrator who requested an account its token. This works once, and only a hash is stored."""
     account = _lock_account(uow, account_id)
-    if state_of(account, uow.now) != "no_token":
+    if service_account_state(account, uow.now) != "no_token":
         raise StateConflict("This account's token cannot be issued any more. Create another account.")
     if account.created_by != uow.actor.id:
         raise NotAuthorized("Only the administrator who requested an account gets its token.")
     token = TOKEN_PREFIX + secrets.token_hex(32)
-    account.token_hash = hash_of(token)
+    account.token_hash = hash_service_token(token)
     return token
 
 

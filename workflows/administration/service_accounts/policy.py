@@ -22,14 +22,14 @@ from workflows.administration.service_accounts.authentication import (
     ACTOR_PREFIX,
     Caller,
     account_id_of,
-    caller_of,
     can_see_unit,
     is_service,
-    units_of,
+    require_caller,
+    units_visible_to_caller,
 )
 from workflows.administration.service_accounts.models import ServiceAccount
 from workflows.administration.service_accounts.statutory_processes import STATUTORY, is_statutory
-from workflows.organization.assignees import OFFICE, UNIT, first_positions
+from workflows.organization.assignees import OFFICE_VARIABLE, UNIT_VARIABLE, first_positions
 from workflows.organization.authority import HEADS, Authority
 from workflows.organization.bodies import DecisionBody
 from workflows.organization.geography import NATION, containing_units
@@ -37,15 +37,15 @@ from workflows.organization.models import Unit
 from workflows.organization.positions.capacities import Directory
 from workflows.organization.roles import split_group
 from workflows.organization.structure.tenants import unit_of_instance
-from workflows.plans.signing.decision_steps import BodiesDecide
-from workflows.processes.deploy_rules.required_steps import lawful_steps
+from workflows.plans.signing.decision_steps import ReservedDecisionSteps
+from workflows.processes.deploy_rules.required_steps import legally_protected_steps
 
 if TYPE_CHECKING:
     from engine import CommandTarget
 
 __all__ = ["STATUTORY", "TENANCY", "ServiceAuthority", "is_statutory"]
 
-_SCOPE_OF: Final = {
+_REQUIRED_SCOPE_BY_ACTION: Final = {
     "start": "start",
     "deploy": "deploy",
     **dict.fromkeys(("fetch_jobs", "finish_job", "fail_job", "throw_error"), "jobs"),
@@ -54,7 +54,7 @@ _SCOPE_OF: Final = {
     **dict.fromkeys(("cancel", "set_variables", "retry_incident"), "operate"),
 }
 _DECIDING_ROLES: Final = frozenset({*HEADS, "deputy_governor", *map(str, DecisionBody)})
-_RESERVED: Final = BodiesDecide(lawful_steps)
+_RESERVED_STEP_RULES: Final = ReservedDecisionSteps(legally_protected_steps)
 
 
 def task_refusal(
@@ -108,10 +108,10 @@ class ServiceAuthority(Authority):
     def check(self, session: Session, act: str, actor: Actor, at: dt.datetime, instance: Instance | None) -> None:
         if not is_service(actor.id):
             super().check(session, act, actor, at, instance)
-        elif act not in _SCOPE_OF or (_SCOPE_OF[act] == "operate" and instance is None):
+        elif act not in _REQUIRED_SCOPE_BY_ACTION or (_REQUIRED_SCOPE_BY_ACTION[act] == "operate" and instance is None):
             raise NotAuthorized(f"No service account may do this ({act}). A person must do it on the pages.", act=act)
         else:
-            caller_of(session, actor, at).require(_SCOPE_OF[act])
+            require_caller(session, actor, at).require(_REQUIRED_SCOPE_BY_ACTION[act])
 
     @override
     def check_task(
@@ -129,7 +129,7 @@ class ServiceAuthority(Authority):
         units = {split_group(position)[1] for position in positions}
         if roles & _DECIDING_ROLES:
             raise DecidedByOthers("This task belongs to a head or a committee, so a person must do it on the pages.")
-        caller = caller_of(session, actor, at)
+        caller = require_caller(session, actor, at)
         if units and not any(can_see_unit(session, caller, unit) for unit in units):
             raise NotAuthorized(
                 f"This task belongs to the unit {min(units)}, whose staff can do it on the pages.", act=act
@@ -143,8 +143,8 @@ class ServiceAuthority(Authority):
 
     def check_target(self, session: Session, act: str, actor: Actor, at: dt.datetime, target: CommandTarget) -> None:
         """Keep an account within its units and lists, and away from statutory work (engine.TargetPolicy)."""
-        caller = caller_of(session, actor, at)
-        scope = _SCOPE_OF[act]
+        caller = require_caller(session, actor, at)
+        scope = _REQUIRED_SCOPE_BY_ACTION[act]
         if scope == "deploy":
             _check_deployment(caller, target)
             return
@@ -177,7 +177,7 @@ def _check_units(session: Session, caller: Caller, target: CommandTarget) -> Non
         return
     # None stands for "all tenants", which is never among the account's units.
     other_units = {None} if target.tenants is None else set(target.tenants) - {caller.unit}
-    if other_units and other_units.difference(units_of(session, caller) or ()):
+    if other_units and other_units.difference(units_visible_to_caller(session, caller) or ()):
         raise NotFound("The account's unit and the units below it have no such record.")
     for name, code in _unit_variables(target.variables):
         is_unit = session.get(Unit, code) is not None
@@ -195,7 +195,7 @@ def _check_first_task(session: Session, target: CommandTarget) -> None:
 
 
 def _unit_variables(variables: Mapping[str, object]) -> list[tuple[str, str]]:
-    return [(name, code) for name in (UNIT, OFFICE) if isinstance(code := variables.get(name), str)]
+    return [(name, code) for name in (UNIT_VARIABLE, OFFICE_VARIABLE) if isinstance(code := variables.get(name), str)]
 
 
 def _check_job(caller: Caller, action: str, target: CommandTarget) -> None:
@@ -226,14 +226,20 @@ def _check_deployment(caller: Caller, target: CommandTarget) -> None:
         raise NotAuthorized("All units share the deployed processes, so only an account of the unit TH may deploy.")
     process_ids = {process.id for process in target.processes}
     _check_listed(caller.processes, process_ids, "process")
-    in_use = list(statutory_processes.with_called(target.versions(STATUTORY), target.versions))
-    events = statutory_processes.names_in(name for process in in_use for name in statutory_processes.events_of(process))
+    in_use = list(statutory_processes.with_called_processes(target.versions(STATUTORY), target.versions))
+    events = statutory_processes.literal_names_in(
+        name for process in in_use for name in statutory_processes.event_name_expressions(process)
+    )
     _check_processes(
         [*target.processes, *target.versions(process_ids)], target, events | statutory_processes.shipped_events()
     )
-    called = statutory_processes.names_in(call for process in in_use for call in statutory_processes.calls_of(process))
+    called = statutory_processes.literal_names_in(
+        call for process in in_use for call in statutory_processes.called_process_expressions(process)
+    )
     elements = (element for process in in_use for element in process.elements.values())
-    tables = statutory_processes.names_in(element.decision.decision_id for element in elements if element.decision)
+    tables = statutory_processes.literal_names_in(
+        element.decision.decision_id for element in elements if element.decision
+    )
     decisions = {
         decision_id
         for decision_id in target.decisions
@@ -252,7 +258,7 @@ def _approved_receivers(session: Session, target: CommandTarget) -> Iterator[Pro
         version.key.not_in(STATUTORY), ~version.author.startswith(ACTOR_PREFIX)
     )
     for process in target.versions(session.scalars(custom_keys_query.distinct()).all()):
-        if target.name in statutory_processes.names_in(statutory_processes.events_of(process)):
+        if target.name in statutory_processes.literal_names_in(statutory_processes.event_name_expressions(process)):
             yield process
 
 
@@ -263,7 +269,7 @@ def _check_processes(processes: Iterable[Process], target: CommandTarget, events
 
 def _statutory_refusal(processes: Iterable[Process], target: CommandTarget, events: Collection[str]) -> str:
     """Return how the processes or the business key could affect statutory work, or an empty string."""
-    for process in statutory_processes.with_called(processes, target.versions):
+    for process in statutory_processes.with_called_processes(processes, target.versions):
         if refusal := statutory_processes.process_refusal(process, events, isolated=target.isolated):
             return refusal
     # A call activity passes the variable `business_key` to the called process as its key.
@@ -274,7 +280,7 @@ def _statutory_refusal(processes: Iterable[Process], target: CommandTarget, even
 
 def _reserved_steps(process: Process) -> set[str]:
     """Return the IDs of the steps that a body decides or that the law requires."""
-    return {*_RESERVED.steps(process), *_RESERVED.required(process)}
+    return {*_RESERVED_STEP_RULES.steps(process), *_RESERVED_STEP_RULES.required(process)}
 
 
 def _check_listed(allowed: frozenset[str], names: Iterable[str], kind: str) -> None:

@@ -28,7 +28,7 @@ def find_active_account(session: Session, name: str, at: dt.datetime) -> Service
     return session.scalar(query.where(ServiceAccount.expires_at > at))
 
 
-def state_of(account: ServiceAccount, at: dt.datetime) -> str:
+def service_account_state(account: ServiceAccount, at: dt.datetime) -> str:
     """Return `revoked`, `expired`, `no_token` or `active`."""
     if account.revoked_at:
         return "revoked"
@@ -37,6 +37,6 @@ def state_of(account: ServiceAccount, at: dt.datetime) -> str:
     return "active" if account.token_hash else "no_token"
 
 
-def last_day_of(account: ServiceAccount) -> dt.date:
+def last_valid_day(account: ServiceAccount) -> dt.date:
     """Return the last day on which an account works."""
     return day_of(account.expires_at - dt.timedelta(seconds=1))

@@ -44,13 +44,13 @@ def shipped_events() -> frozenset[str]:
     return frozenset(str(node.get("name")) for node in nodes)
 
 
-def with_called(processes: Iterable[Process], versions: Versions) -> Iterator[Process]:
+def with_called_processes(processes: Iterable[Process], versions: Versions) -> Iterator[Process]:
     """Yield these processes, and then every version of those that they call, directly or indirectly."""
     level = list(processes)
     seen = set[str]()
     while level:
         yield from level
-        called = names_in(call for process in level for call in calls_of(process)) - seen
+        called = literal_names_in(call for process in level for call in called_process_expressions(process)) - seen
         seen |= called
         level = list(versions(called)) if called else []
 
@@ -102,13 +102,13 @@ def process_refusal(process: Process, events: Collection[str], *, isolated: bool
             return (
                 f"{subject} can compute a built-in job type. Begin the type with your own text, as in `{suggestion}`."
             )
-    for name in events_of(process):
+    for name in event_name_expressions(process):
         prefix, is_whole = _fixed_prefix(name)
         if any(event_name == prefix if is_whole else event_name.startswith(prefix) for event_name in events):
             remedy = "Rename it" if is_whole else 'Begin the name with your own text, as in `="order-" + id`'
             return f"{subject} has the message or signal {name.text!r}, which can match a statutory one. {remedy}."
-    for call in calls_of(process):
-        if names_in([call]) & STATUTORY or not (isolated or _fixed_prefix(call)[1]):
+    for call in called_process_expressions(process):
+        if literal_names_in([call]) & STATUTORY or not (isolated or _fixed_prefix(call)[1]):
             return f"{subject} can call a statutory process ({call.text!r}). Call one of your own by its ID instead."
     return ""
 
@@ -121,12 +121,12 @@ def _fixed_prefix(name: Expression) -> tuple[str, bool]:
     return (match[1].strip(), not match[2]) if match else ("", False)
 
 
-def calls_of(process: Process) -> list[Expression]:
+def called_process_expressions(process: Process) -> list[Expression]:
     """Return the expressions that give the IDs of the processes that a process calls."""
     return [element.call.process_id for element in process.elements.values() if element.call]
 
 
-def events_of(process: Process) -> Iterator[Expression]:
+def event_name_expressions(process: Process) -> Iterator[Expression]:
     """Yield the names of the messages and signals that a process sends or receives."""
     for element in process.elements.values():
         events = list(element.events)
@@ -136,7 +136,7 @@ def events_of(process: Process) -> Iterator[Expression]:
         yield from (event.name for event in events if event.kind == EventKind.SIGNAL and event.name)
 
 
-def names_in(expressions: Iterable[Expression]) -> set[str]:
+def literal_names_in(expressions: Iterable[Expression]) -> set[str]:
     """Return the fixed names, and the strings from which FEEL expressions choose one."""
     names: set[str] = set()
     for expression in expressions:

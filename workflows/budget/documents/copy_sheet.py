@@ -15,11 +15,11 @@ from sqlalchemy.orm import Session
 
 from workflows.budget.ledger.balances import BudgetPosition, load_year_position
 from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
-from workflows.budget.ledger.projects_from_plan import brief_of
+from workflows.budget.ledger.projects_from_plan import load_project_brief
 from workflows.budget.ledger.states import ProjectState
 from workflows.core.money import to_fixed_baht
 from workflows.core.spreadsheets import ExportSheet, as_workbook
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.documents.rendering.fields import PROJECT, FieldSubject
 from workflows.plans.documents.rendering.style import Digits, DocumentStyle
@@ -70,10 +70,10 @@ def build_copy_entries(session: Session, year: BudgetYear, projects: Sequence[Ye
             "รหัส e-Budgeting": project.codes.get("ebudgeting"),
             "รหัส eMENSCR": project.codes.get("emenscr"),
         }
-        if content := brief_of(project):
+        if content := load_project_brief(project):
             subject = FieldSubject(ContentFormatter(content, style, ""), item=content.every(Project)[0])
             fields |= {name: PROJECT[name](subject) for name in _BRIEF_FIELDS}
-        fields["พื้นที่"] = fields["พื้นที่"] or full_name(project.district)
+        fields["พื้นที่"] = fields["พื้นที่"] or thai_area_name(project.district)
         entries[project.id] = CopyEntry(fields, [])
     active = select(YearActivity).filter_by(year_id=year.id, state=ProjectState.ACTIVE).order_by(YearActivity.position)
     for activity in session.scalars(active.where(YearActivity.project_id.in_(entries))):

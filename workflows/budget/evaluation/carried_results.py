@@ -16,7 +16,7 @@ from workflows.budget.monitoring.indicators import indicators_of_plans
 from workflows.budget.monitoring.project_status import ProjectStatus
 from workflows.core.fiscal_years import fiscal_year
 from workflows.plans.content.baselines.commands import LatestValue
-from workflows.plans.content.objects.project_names import works_named
+from workflows.plans.content.objects.project_names import infer_kind_of_work
 from workflows.plans.content.objects.rule_facts import Works
 from workflows.plans.content.objects.values import Baseline
 from workflows.plans.models import Cycle, Document
@@ -48,7 +48,7 @@ def is_finished_one_off(project: ProjectResult) -> bool:
         return True
     stages = [year.result for year in project.years if year.fiscal_year in project.planned_years]
     is_complete = not project.unlisted_years and all(result in _FINISHED for result in (project.result, *stages))
-    return is_complete and works_named(project.name) in _ONE_OFF_WORKS
+    return is_complete and infer_kind_of_work(project.name) in _ONE_OFF_WORKS
 
 
 def is_contracted_one_off(project: ProjectResult, first_year: int) -> bool:

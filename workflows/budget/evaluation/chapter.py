@@ -22,7 +22,7 @@ from workflows.budget.ledger.breakdown import BudgetBreakdown
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.monitoring.project_status import ProjectStatus
 from workflows.budget.monitoring.releases.preview import build_snapshot
-from workflows.budget.monitoring.releases.queries import current_release, snapshot_of
+from workflows.budget.monitoring.releases.queries import current_release, load_release_snapshot
 from workflows.budget.monitoring.releases.snapshot import ReleaseSnapshot
 from workflows.core.fiscal_years import buddhist_year
 from workflows.core.money import format_baht
@@ -63,11 +63,11 @@ _AMOUNT_LABELS: Final = {"planned": "วงเงินตามแผน", "bud
 _LEDGER_AMOUNTS: Final = ("budget", "paid", "committed")
 
 
-def result_lines(session: Session, document: Document, today: dt.date) -> list[ResultParagraph]:
+def build_results_chapter(session: Session, document: Document, today: dt.date) -> list[ResultParagraph]:
     """Return a heading and the results by issue, or nothing if no result is recorded at all."""
     if (scope := previous_scope(session, document)) is None:
         return []
-    figures = evaluation_figures(session, scope, today, latest=True)
+    figures = evaluation_figures(session, scope, today, ignore_interim=True)
     judgements = judgements_by_issue(
         (note for note in evaluation_notes(session, scope) if note.evaluation.concluded_on), figures
     )
@@ -117,7 +117,7 @@ def _is_released(session: Session, year: YearResult, today: dt.date) -> bool:
         return True
     if (release := current_release(session, year.year_id)) is None:
         return False
-    public = snapshot_of(session, release)
+    public = load_release_snapshot(session, release)
     # The figures of a concluded evaluation can be older than the ledger, so both are compared.
     if any(year.money.get(name, 0) != (getattr(public.total, name) or 0) for name in ("budget", "paid")):
         return False

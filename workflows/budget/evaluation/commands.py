@@ -23,7 +23,7 @@ from workflows.budget.ledger.command_support import MAX_TEXT
 from workflows.budget.ledger.errors import BudgetNotFound
 from workflows.budget.ledger.follow_up import EVALUATE, YEAR, lock_year_process
 from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.permissions import access_of
+from workflows.budget.ledger.permissions import budget_access_of
 from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
 from workflows.core.database.handler_context import ActorContext
@@ -32,22 +32,24 @@ from workflows.organization.models import Unit
 from workflows.processes.bindings.binding import ActionEffects
 
 
-def save_judgement(uow: Context, scope: EvaluationScope, issue: str, text: str, *, seen: int = 0) -> None:
+def save_judgement(uow: Context, scope: EvaluationScope, issue: str, text: str, *, seen_revision: int = 0) -> None:
     """Save the judgement of an issue, or the `OVERALL` one.
 
     `seen_revision` is the revision that the writer started from, or 0 for a new note.
     """
-    _save_note(uow, scope, EvaluationNote(is_lesson=False, key=issue, about=issue, text=text), seen)
+    _save_note(uow, scope, EvaluationNote(is_lesson=False, key=issue, about=issue, text=text), seen_revision)
 
 
-def save_lesson(uow: Context, scope: EvaluationScope, key: str, about: str, text: str, *, seen: int = 0) -> int:
+def save_lesson(
+    uow: Context, scope: EvaluationScope, key: str, about: str, text: str, *, seen_revision: int = 0
+) -> int:
     """Add or change a lesson and return its id. An empty text removes it.
 
     The caller chooses the key, so that a form that is sent twice adds one lesson.
     """
     if not re.fullmatch(r"[\w-]{1,64}", key):
         raise EvaluationChanged
-    return _save_note(uow, scope, EvaluationNote(is_lesson=True, key=key, about=about, text=text), seen)
+    return _save_note(uow, scope, EvaluationNote(is_lesson=True, key=key, about=about, text=text), seen_revision)
 
 
 def lock_note(uow: Context, scope: EvaluationScope, key: str, *, is_lesson: bool) -> EvaluationNote | None:
@@ -144,13 +146,13 @@ def _subject_name(uow: Context, scope: EvaluationScope, note: EvaluationNote) ->
 def _freeze_figures(uow: Context, scope: EvaluationScope, evaluation: Evaluation) -> None:
     """Store today's figures, unless the evaluation was already concluded after its period had ended."""
     if evaluation.concluded_on is None or not scope.is_over(evaluation.concluded_on):
-        evaluation.figures = dump_payload(evaluation_figures(uow.session, scope, day_of(uow.now), latest=True))
+        evaluation.figures = dump_payload(evaluation_figures(uow.session, scope, day_of(uow.now), ignore_interim=True))
         evaluation.concluded_on = day_of(uow.now)
         save_revision(uow, evaluation)
 
 
 def _authorize_and_lock(uow: Context, scope: EvaluationScope) -> Evaluation:
-    access_of(uow).require_write(scope.unit)
+    budget_access_of(uow).require_write(scope.unit)
     if scope not in evaluation_scopes(uow.session, scope.unit):
         raise BudgetNotFound
     return _lock_evaluation(uow, scope)

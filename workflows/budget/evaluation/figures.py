@@ -120,7 +120,7 @@ class ProjectYear:
     expected_end: dt.date | None = None  # Set only while the work is in progress.
     finished_on: dt.date | None = None
     stop_reason: str = ""
-    status: ProjectStatus | None = None  # Missing in older stored figures, where `read_frozen` fills it in.
+    status: ProjectStatus | None = None  # Missing in older stored figures, where `load_frozen_figures` fills it in.
 
 
 @dataclass(slots=True)
@@ -232,13 +232,13 @@ class EvaluationFigures:
         return rest if any(rest.values()) else {}
 
 
-def amounts_of(breakdown: BudgetBreakdown) -> Money:
+def breakdown_to_amounts(breakdown: BudgetBreakdown) -> Money:
     """Return the known amounts of a breakdown."""
     amounts = {"budget": breakdown.budget, **breakdown.parts}
     return {name: satang for name, satang in amounts.items() if satang is not None}
 
 
-def breakdown_from(money: Money) -> BudgetBreakdown:
+def amounts_to_breakdown(money: Money) -> BudgetBreakdown:
     """Return the breakdown that stored amounts describe."""
     return BudgetBreakdown(**{part.name: money[part.name] for part in fields(BudgetBreakdown) if part.name in money})
 

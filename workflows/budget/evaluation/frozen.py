@@ -13,7 +13,7 @@ from workflows.budget.evaluation.figures import (
     DeliveryResult,
     EvaluationFigures,
     ProjectYear,
-    breakdown_from,
+    amounts_to_breakdown,
 )
 from workflows.budget.ledger.breakdown import BudgetBreakdown
 from workflows.budget.ledger.models import YearProject
@@ -22,12 +22,12 @@ from workflows.budget.monitoring.project_status import ProjectStatus, decide_sta
 from workflows.core.database.payloads import load_payload
 
 
-def read_frozen(session: Session, stored: str) -> EvaluationFigures:
+def load_frozen_figures(session: Session, stored: str) -> EvaluationFigures:
     """Return stored figures in which every project year has a status, and the parts add up to each budget."""
     figures = load_payload(stored, EvaluationFigures)
     for money in [*(year.money for year in figures.years), *(project.money for project in figures.projects)]:
         money.pop("unreported", None)
-        if unreported := breakdown_from(money).unreported:
+        if unreported := amounts_to_breakdown(money).unreported:
             money["unreported"] = unreported
     without_status = [(project, year) for project in figures.projects for year in project.years if year.status is None]
     if without_status:
@@ -35,7 +35,7 @@ def read_frozen(session: Session, stored: str) -> EvaluationFigures:
         states = {project.id: project.state for project in session.scalars(query)}
         for project, year in without_status:
             year.status = _derive_status(
-                year, breakdown_from(project.money), states.get(year.project_id, ProjectState.ACTIVE)
+                year, amounts_to_breakdown(project.money), states.get(year.project_id, ProjectState.ACTIVE)
             )
     return figures
 

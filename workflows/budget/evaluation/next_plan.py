@@ -13,7 +13,7 @@ from workflows.budget.evaluation.commands import save_revision, validate_text
 from workflows.budget.evaluation.errors import EvaluationChanged
 from workflows.budget.evaluation.models import Evaluation, EvaluationNote, LessonAnswer
 from workflows.budget.evaluation.scopes import PLAN_YEARS
-from workflows.plans.content.storage.working_copy import writable
+from workflows.plans.content.storage.working_copy import get_writable_plan
 from workflows.plans.models import Cycle, Document
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from workflows.plans.states import FINAL_STATES, DocumentState
@@ -77,16 +77,16 @@ def lessons_for(session: Session, plan_key: str) -> list[OfferedLesson]:
     return [OfferedLesson(*row) for row in session.execute(_offered_lessons_query(), {"plan": plan_key})]
 
 
-def open_lessons(session: Session, plan_key: str) -> int:
+def count_open_lessons(session: Session, plan_key: str) -> int:
     """Count the lessons that a plan has not answered."""
     return sum(offer.is_open for offer in lessons_for(session, plan_key))
 
 
 def answer_lesson(
-    uow: UnitOfWork, plan_key: str, lesson_id: int, *, used: bool, reason: str = "", seen: int | None = None
+    uow: UnitOfWork, plan_key: str, lesson_id: int, *, used: bool, reason: str = "", seen_version: int | None = None
 ) -> None:
     """Use a lesson, or decline it with a reason. `seen_version` is the `version` that the plan's writer saw."""
-    document = writable(uow, plan_key, lock=True)
+    document = get_writable_plan(uow, plan_key, lock=True)
     offered = next((offer for offer in lessons_for(uow.session, plan_key) if offer.lesson.id == lesson_id), None)
     if offered is None or not offered.is_pending:
         raise EvaluationChanged
@@ -94,7 +94,7 @@ def answer_lesson(
     answer = offered.answer or LessonAnswer(note_id=lesson_id, document_id=document.id)
     if (answer.lesson, answer.used, answer.reason) == values:
         return
-    if seen not in {None, offered.version}:
+    if seen_version not in {None, offered.version}:
         raise EvaluationChanged
     answer.lesson, answer.used, answer.reason = values
     save_revision(uow, answer)

@@ -26,15 +26,15 @@ from workflows.budget.monitoring.indicators import (
 )
 from workflows.core.fiscal_years import to_buddhist_year, to_common_year
 from workflows.core.thai import canonical
-from workflows.plans.content.linking.issues import with_issues
-from workflows.plans.content.objects.issue_numbers import label_of, without_number
+from workflows.plans.content.linking.issues import with_derived_issues
+from workflows.plans.content.objects.issue_numbers import item_label, without_number
 from workflows.plans.content.objects.kinds import Indicator, Issue, Project
-from workflows.plans.content.objects.name_matching import key_of
-from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.name_matching import matching_key
+from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.projects.project_issues import issues_of
-from workflows.plans.content.storage.sealing import contents_of, sealed_bytes
-from workflows.plans.content.storage.working_copy import uid_of
+from workflows.plans.content.storage.sealing import editions_with_content, sealed_bytes
+from workflows.plans.content.storage.working_copy import derive_uid
 from workflows.plans.models import Cycle, Document
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from workflows.plans.states import DocumentState, EditionState
@@ -57,7 +57,7 @@ class PlanOutline:
         if (issue := self.issues.get(uid) or self._issue_names.get(title)) is None:
             key = uid
             if not key:
-                key = uid_of(normalized_name) if normalized_name else NO_ISSUE
+                key = derive_uid(normalized_name) if normalized_name else NO_ISSUE
             issue = IssueResult(key, name)
             self.issues[issue.key] = self._issue_names[title] = issue
         return issue
@@ -85,13 +85,13 @@ class PlanOutline:
         Each project of the outline accounts for only one project of the same name.
         """
         name_counts = Counter(
-            key_of(project.name) for uid, project in self.projects.items() if uid not in revision.items
+            matching_key(project.name) for uid, project in self.projects.items() if uid not in revision.items
         )
         missing = []
         for item in revision.every(Project):
             if item.uid in self.projects:
                 continue
-            if name_counts and name_counts[key := key_of(item.body.name)]:
+            if name_counts and name_counts[key := matching_key(item.body.name)]:
                 name_counts[key] -= 1
             else:
                 missing.append(item)
@@ -107,22 +107,24 @@ def read_plans(
     indicators = indicators_of_plans(session, plans, scope.last) if plans and with_indicators else {}
     seen: set[str] = set()
     for plan in plans:
-        sealed = [file for edition, file in contents_of(session, plan) if edition.state != EditionState.DRAFT]
+        sealed = [file for edition, file in editions_with_content(session, plan) if edition.state != EditionState.DRAFT]
         if not sealed:
             continue
-        content = with_issues(from_file(sealed_bytes(session, sealed[-1].sha256)))
+        content = with_derived_issues(content_from_file(sealed_bytes(session, sealed[-1].sha256)))
         # The newest revision is read first, so whatever an older one adds has since been removed from the plan.
         removed = bool(outline.issues)
         for issue in content.every(Issue):
-            outline.issue(issue.uid, label_of(content, issue))
+            outline.issue(issue.uid, item_label(content, issue))
         for row in indicators.get(plan.id, ()):
-            if seen.isdisjoint((row.uid, _normalize_name(row.body.called))):
+            if seen.isdisjoint((row.uid, _normalize_name(row.body.display_name))):
                 # Years that are still to come must not make a recent value look outdated.
                 status = replace(row, year=min(row.year, to_common_year(current_year)))
                 outline.issue(row.issue_uid, row.issue_name).indicators.append(
                     _indicator_result(status, scope, removed=removed)
                 )
-        seen.update(key for row in indicators.get(plan.id, ()) for key in (row.uid, _normalize_name(row.body.called)))
+        seen.update(
+            key for row in indicators.get(plan.id, ()) for key in (row.uid, _normalize_name(row.body.display_name))
+        )
         for item in outline.missing_projects(content):
             first_issue = next(iter(issues_of(content, item)), "")
             if isinstance(first_issue, str):
@@ -130,7 +132,7 @@ def read_plans(
                 name = first_issue
             else:
                 uid = first_issue.uid
-                name = label_of(content, first_issue)
+                name = item_label(content, first_issue)
             outline.add(_project_result(content, item, scope, current_year, removed=removed), outline.issue(uid, name))
         if not removed:
             outline.latest_uids = set(outline.projects)
@@ -160,7 +162,7 @@ def _project_result(
     project = ProjectResult(item.uid, item.body.name, planned_years=years, removed=removed)
     if years and not removed:
         project.money["planned"] = sum(planned_by_year[year] for year in years)
-    for part in content.within(item.uid):
+    for part in content.subtree(item.uid):
         if isinstance(body := part.body, Indicator):
             values = (year_value for year_value in body.values if to_buddhist_year(year_value.year) <= scope.last)
             actuals = sorted(
@@ -183,7 +185,7 @@ def _indicator_result(status: IndicatorStatus, scope: EvaluationScope, *, remove
     ]
     missing = IndicatorState.NOT_YEARLY if status.shorter_series_id else IndicatorState.NO_ACTUAL
     state = status.state if any(measured.actual is not None for measured in values) else missing
-    return IndicatorResult(status.uid, status.body.called, status.body.unit, state, values, removed)
+    return IndicatorResult(status.uid, status.body.display_name, status.body.unit, state, values, removed)
 
 
 def _normalize_name(name: str) -> str:

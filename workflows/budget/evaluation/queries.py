@@ -27,25 +27,25 @@ from workflows.budget.evaluation.figures import (
     ProjectResult,
     ProjectYear,
     YearResult,
-    amounts_of,
+    breakdown_to_amounts,
     sum_money,
 )
-from workflows.budget.evaluation.frozen import read_frozen
+from workflows.budget.evaluation.frozen import load_frozen_figures
 from workflows.budget.evaluation.models import Evaluation, EvaluationNote
 from workflows.budget.evaluation.planned_results import PlanOutline, read_plans
 from workflows.budget.evaluation.scopes import EvaluationScope, budget_years_in_scope
 from workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_positions
-from workflows.budget.ledger.breakdown import breakdown_of
+from workflows.budget.ledger.breakdown import budget_breakdown
 from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.states import ProjectState
-from workflows.budget.monitoring.project_status import ProjectStatus, status_of
+from workflows.budget.monitoring.project_status import ProjectStatus, determine_project_status
 from workflows.budget.monitoring.reports.models import ProgressReport
 from workflows.budget.monitoring.reports.states import Milestone
 from workflows.budget.monitoring.reports.status import REPORT_ORDER, ReportedStatus, reported_statuses, reports_in_force
 from workflows.budget.monitoring.visits.checks import load_completion_checks
 from workflows.core.fiscal_years import fiscal_year
 from workflows.plans.content.objects.issue_numbers import without_number
-from workflows.plans.content.objects.name_matching import key_of
+from workflows.plans.content.objects.name_matching import matching_key
 
 _RESULT_BY_STATUS: Final = {
     ProjectStatus.LATE: DeliveryResult.LATE,
@@ -84,15 +84,15 @@ def find_evaluation(session: Session, scope: EvaluationScope) -> Evaluation | No
 
 
 def evaluation_figures(
-    session: Session, scope: EvaluationScope, today: dt.date, *, latest: bool = False
+    session: Session, scope: EvaluationScope, today: dt.date, *, ignore_interim: bool = False
 ) -> EvaluationFigures:
     """Return the frozen figures of a concluded evaluation, or else the current figures.
 
     With `ignore_interim`, figures that were frozen before the period ended are ignored.
     """
     evaluation = find_evaluation(session, scope)
-    if evaluation and evaluation.concluded_on and (scope.is_over(evaluation.concluded_on) or not latest):
-        return with_checks(session, read_frozen(session, evaluation.figures or ""), today)
+    if evaluation and evaluation.concluded_on and (scope.is_over(evaluation.concluded_on) or not ignore_interim):
+        return add_completion_checks(session, load_frozen_figures(session, evaluation.figures or ""), today)
     figures = gather_figures(session, scope, today)
     judged_names = {
         note.about: note.about_name
@@ -156,7 +156,7 @@ def gather_figures(session: Session, scope: EvaluationScope, today: dt.date) -> 
     figures = EvaluationFigures(
         today, has_plan, list(years.values()), sorted(issues, key=lambda issue: issue.key == NO_ISSUE)
     )
-    return with_checks(session, figures, today, statuses)
+    return add_completion_checks(session, figures, today, statuses)
 
 
 def planned_project_results(
@@ -187,10 +187,12 @@ def _relevant_years(
 ) -> dict[int, int]:
     """Return the recorded years for which these projects are planned, or which may list them."""
     planned = {year for project in projects.values() for year in project.planned_years or scope.years}
-    names = {key_of(project.name) for project in projects.values()}
+    names = {matching_key(project.name) for project in projects.values()}
     irrelevant_ids = {year_id for year_id, year in fiscal_years_by_id.items() if year not in planned}
     rows = select(YearProject.year_id, YearProject.uid, YearProject.name).where(YearProject.year_id.in_(irrelevant_ids))
-    irrelevant_ids -= {row.year_id for row in session.execute(rows) if row.uid in projects or key_of(row.name) in names}
+    irrelevant_ids -= {
+        row.year_id for row in session.execute(rows) if row.uid in projects or matching_key(row.name) in names
+    }
     return {year_id: year for year_id, year in fiscal_years_by_id.items() if year_id not in irrelevant_ids}
 
 
@@ -223,7 +225,7 @@ def _add_results(
                 ProjectResult(row.uid, row.name), outline.issue(row.issue_uid, row.issue_name)
             )
             progress = statuses.get(row.id)
-            status = status_of(row, ledger, progress)
+            status = determine_project_status(row, ledger, progress)
             result = _year_result(status, progress, year)
             result = DeliveryResult.NOT_DUE if result.is_gap and year > current_year else result
             project_year = _project_year(row, year, result, progress)
@@ -240,7 +242,7 @@ def _add_results(
     return years
 
 
-def with_checks(
+def add_completion_checks(
     session: Session, figures: EvaluationFigures, today: dt.date, statuses: Mapping[int, ReportedStatus] | None = None
 ) -> EvaluationFigures:
     """Add the checks after completion that are done or due.
@@ -296,7 +298,7 @@ def _is_evaluated(row: YearProject, ledger: YearPosition, statuses: Collection[i
 
 def _position_money(ledger: YearPosition, position: BudgetPosition) -> Money:
     carried = {"carried": position.carried} if position.carried else {}
-    return amounts_of(breakdown_of(ledger, position)) | carried
+    return breakdown_to_amounts(budget_breakdown(ledger, position)) | carried
 
 
 def _year_result(status: ProjectStatus, progress: ReportedStatus | None, year: int) -> DeliveryResult:

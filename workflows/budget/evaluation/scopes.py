@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from workflows.budget.ledger.lines import year_is_in_use
 from workflows.budget.ledger.models import BudgetYear
 from workflows.core.fiscal_years import fiscal_year
-from workflows.plans.handover.file_copies import announced_last
+from workflows.plans.handover.file_copies import last_announced_edition
 from workflows.plans.models import Cycle, Document
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from workflows.plans.states import DocumentState
@@ -74,7 +74,7 @@ def previous_scope(session: Session, document: Document) -> EvaluationScope | No
     """
     if document.is_action_plan or document.is_registered:
         return None
-    if last_announced := announced_last(session, document):
+    if last_announced := last_announced_edition(session, document):
         cycle = session.get_one(Cycle, session.get_one(Document, last_announced.document_id).cycle_id)
         return _periods(document.unit, cycle)[0]
     cycle = session.get_one(Cycle, document.cycle_id)

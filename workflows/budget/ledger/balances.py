@@ -41,11 +41,11 @@ STAGES: Final[Mapping[str, str]] = {
     StatementKind.ACT: "act",
     StatementKind.ALLOTMENT: "allotted",
 }
-BASES: Final = (StatementKind.REGISTERED, StatementKind.ACT, StatementKind.ALLOTMENT)
+BASIS_KINDS: Final = (StatementKind.REGISTERED, StatementKind.ACT, StatementKind.ALLOTMENT)
 """The statements on which the current budget can be based, in order of preference."""
 
 TRANSFERS: Final = (MovementKind.TRANSFER, MovementKind.RELEASE)
-MARKS: Final[Mapping[str, str]] = {
+YEAR_END_FIELD_BY_MOVEMENT: Final[Mapping[str, str]] = {
     MovementKind.CARRY_OVER: "carried",
     MovementKind.LAPSE: "lapsed",
     MovementKind.CONTRACT_LAPSE: "lapsed",
@@ -168,7 +168,7 @@ class YearPosition:
         """Return the date of some activities' oldest spending figure."""
         return min((self.figures[key].as_of for key in activity_ids if key in self.figures), default=None)
 
-    def of(self, activity_id: int | None) -> BudgetPosition:
+    def activity_or_pool(self, activity_id: int | None) -> BudgetPosition:
         """Return the position of an activity, or of the pool for None."""
         return self.pool if activity_id is None else self.activities[activity_id]
 
@@ -207,7 +207,7 @@ def load_year_positions(session: Session, year_ids: Collection[int]) -> dict[int
         .group_by(*group_columns)
     )
     for year_id, activity_id, amount in session.execute(reserved_totals):
-        years[year_id].of(activity_id).reserved = int(amount)
+        years[year_id].activity_or_pool(activity_id).reserved = int(amount)
     transfers = defaultdict(list)
     for move in session.scalars(select(Movement).where(Movement.year_id.in_(year_ids)).order_by(Movement.id)):
         _apply_movement(years[move.year_id], move)
@@ -224,7 +224,7 @@ def load_year_positions(session: Session, year_ids: Collection[int]) -> dict[int
         _set_unknown_contracts(year)
         year.total = sum_positions([*year.activities.values(), year.pool, year.unassigned])
         for project_id, activity_ids in year.project_activities.items():
-            year.projects[project_id] = sum_positions(map(year.of, activity_ids))
+            year.projects[project_id] = sum_positions(map(year.activity_or_pool, activity_ids))
     return years
 
 
@@ -235,9 +235,9 @@ def _add_amount(position: BudgetPosition, name: str, amount: int | None) -> None
 
 def _apply_movement(year: YearPosition, move: Movement) -> None:
     """Apply a movement to the year-end and leftover amounts. `_apply_basis` applies transfers to budgets."""
-    source = year.of(move.source_id)
-    if move.kind in MARKS:
-        _add_amount(source, MARKS[move.kind], move.amount)
+    source = year.activity_or_pool(move.source_id)
+    if move.kind in YEAR_END_FIELD_BY_MOVEMENT:
+        _add_amount(source, YEAR_END_FIELD_BY_MOVEMENT[move.kind], move.amount)
         source.lapsed_contract += move.amount if move.kind == MovementKind.CONTRACT_LAPSE else 0
     elif move.kind == MovementKind.EXTENSION:
         year.extended_until = move.until
@@ -285,11 +285,11 @@ def _distribute_statement(year: YearPosition, kind: str, field_name: str) -> Non
 
 
 def _set_budget(year: YearPosition, transfers: Sequence[Movement]) -> None:
-    """Set the budgets from the first statement in `BASES` that covers the reserved and moved money.
+    """Set the budgets from the first statement in `BASIS_KINDS` that covers the reserved and moved money.
 
     An act that is recorded late may not cover that money until its lines have been matched with activities.
     """
-    bases: list[LedgerStatement | None] = [year.statements[kind] for kind in BASES if kind in year.statements]
+    bases: list[LedgerStatement | None] = [year.statements[kind] for kind in BASIS_KINDS if kind in year.statements]
     for basis in bases or [None]:
         _apply_basis(year, basis, transfers)
         missing: Counter[int | None] = Counter()
@@ -321,7 +321,7 @@ def _apply_basis(year: YearPosition, basis: LedgerStatement | None, transfers: S
         year.dates["budget"] = max(move.effective_on, year.dates.get("budget", dt.date.min))
         for activity_id, amount in ((move.source_id, -move.amount), (move.target_id, move.amount)):
             if not included:
-                _add_amount(year.of(activity_id), "budget", amount)
+                _add_amount(year.activity_or_pool(activity_id), "budget", amount)
             elif activity_id is None:  # a statement shows the pool as money without an activity
                 _add_amount(year.pool, "budget", amount)
                 _add_amount(year.unassigned, "budget", -amount)
@@ -340,7 +340,7 @@ def _deduct_unused(year: YearPosition, freed: Sequence[Movement]) -> None:
         freed_by_activity[move.source_id] += move.amount
     for activity_id, amount in freed_by_activity.items():
         if (deduction := min(amount, -(year.unassigned.budget or 0))) > 0:
-            _add_amount(year.of(activity_id), "budget", -deduction)
+            _add_amount(year.activity_or_pool(activity_id), "budget", -deduction)
             _add_amount(year.unassigned, "budget", deduction)
 
 

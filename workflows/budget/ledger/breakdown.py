@@ -49,7 +49,7 @@ class BudgetBreakdown:
         return {name: getattr(self, name) for name in PARTS if name in MAIN_PARTS or getattr(self, name)}
 
     @property
-    def shares(self) -> dict[str, Decimal]:
+    def bar_percentages(self) -> dict[str, Decimal]:
         """The percentage of a bar chart that each positive part fills. The sum is 100 even after overspending."""
         positive = {name: satang for name, satang in self.parts.items() if satang and satang > 0}
         whole = sum(positive.values())
@@ -63,7 +63,7 @@ class BudgetBreakdown:
         return Decimal(satang) * 100 / self.budget
 
 
-def breakdown_of(ledger: YearPosition, position: BudgetPosition | None = None) -> BudgetBreakdown:
+def budget_breakdown(ledger: YearPosition, position: BudgetPosition | None = None) -> BudgetBreakdown:
     """Return the breakdown of a whole year, or of the balances (`position`) of one part of it.
 
     A source that states only payments says nothing about contracts, so the rest of the budget is then unreported.
@@ -82,7 +82,7 @@ def breakdown_of(ledger: YearPosition, position: BudgetPosition | None = None) -
 def project_breakdown(ledger: YearPosition, project_id: int) -> BudgetBreakdown:
     """Return a project's breakdown. It is empty if the project has no activities."""
     position = ledger.projects.get(project_id)
-    return breakdown_of(ledger, position) if position else BudgetBreakdown()
+    return budget_breakdown(ledger, position) if position else BudgetBreakdown()
 
 
 def sum_breakdowns(breakdowns: Iterable[BudgetBreakdown]) -> BudgetBreakdown:

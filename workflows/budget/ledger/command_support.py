@@ -9,7 +9,7 @@ from typing import Final
 from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.errors import BudgetNotFound, FundsInUse, InvalidEntry
 from workflows.budget.ledger.models import BudgetYear, YearActivity, YearEvent
-from workflows.budget.ledger.permissions import access_of
+from workflows.budget.ledger.permissions import budget_access_of
 from workflows.budget.ledger.states import LedgerAction
 from workflows.core.database.command_context import Context
 from workflows.core.money import MAX_SATANG
@@ -29,7 +29,7 @@ def lock_year(uow: Context, year_id: int) -> BudgetYear:
 def writable_year(uow: Context, year_id: int) -> BudgetYear:
     """Lock and return a year, or raise `NotAuthorized` if the actor may not write to its ledger."""
     year = lock_year(uow, year_id)
-    access_of(uow).require_write(year.unit)
+    budget_access_of(uow).require_write(year.unit)
     return year
 
 

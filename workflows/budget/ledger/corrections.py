@@ -11,11 +11,11 @@ from engine import UnitOfWork
 from workflows.budget.ledger.command_support import checked_text, log_year_event, writable_year
 from workflows.budget.ledger.errors import BudgetChanged, InvalidEntry
 from workflows.budget.ledger.models import YearProject
-from workflows.budget.ledger.permissions import access_of, readable_project
+from workflows.budget.ledger.permissions import budget_access_of, readable_project
 from workflows.budget.ledger.states import LedgerAction
 from workflows.data.measures import possible_owners
-from workflows.imports.readers.values.areas import full_name
-from workflows.organization.geography import provinces_around
+from workflows.imports.readers.values.areas import thai_area_name
+from workflows.organization.geography import provinces_overlapping
 from workflows.organization.structure.districts import districts_of
 
 
@@ -31,11 +31,11 @@ class ProjectDetails:
 
 def possible_districts(unit: str) -> dict[str, str]:
     """Return the names of a unit's districts by code."""
-    offices = (office for province in provinces_around(unit) for office in districts_of(province))
-    return {code: full_name(code) for code in (office.code.rpartition("-")[2] for office in offices)}
+    offices = (office for province in provinces_overlapping(unit) for office in districts_of(province))
+    return {code: thai_area_name(code) for code in (office.code.rpartition("-")[2] for office in offices)}
 
 
-def issues_in(session: Session, year_id: int) -> dict[str, str]:
+def issue_uids_by_name(session: Session, year_id: int) -> dict[str, str]:
     """Return the uids of the issues that a year's projects serve, by name."""
     query = select(YearProject.issue_name, YearProject.issue_uid).where(YearProject.year_id == year_id).distinct()
     return {name: uid for name, uid in sorted(session.execute(query)) if name}
@@ -47,7 +47,7 @@ def correct_project(
     """Save corrected details. Later submissions of the action plan do not overwrite them."""
     session = uow.session
     year = writable_year(uow, year_id)
-    project = readable_project(session, year, project_id, access_of(uow))
+    project = readable_project(session, year, project_id, budget_access_of(uow))
     session.refresh(project)
     for text in (details.issue_name, *details.codes.values()):
         checked_text(text, "details")
@@ -63,7 +63,7 @@ def correct_project(
     if "owner" in changes:
         changes["owner_name"] = owners.get(details.owner, "")
     if "issue_name" in changes:
-        changes["issue_uid"] = issues_in(session, year_id).get(details.issue_name, "")
+        changes["issue_uid"] = issue_uids_by_name(session, year_id).get(details.issue_name, "")
     before = _details_for_log(project)
     for name, value in changes.items():
         setattr(project, name, value)
@@ -77,4 +77,4 @@ def correct_project(
 
 def _details_for_log(project: YearProject) -> tuple[str, ...]:
     codes = ", ".join(f"{scheme} {code}" for scheme, code in sorted(project.codes.items()))
-    return project.owner_name, project.issue_name, full_name(project.district), codes
+    return project.owner_name, project.issue_name, thai_area_name(project.district), codes

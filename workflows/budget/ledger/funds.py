@@ -130,7 +130,7 @@ def append_moves(
             )
 
 
-def last_transfer(session: Session, year_id: int, until: dt.date = dt.date.max) -> int:
+def last_transfer_id(session: Session, year_id: int, until: dt.date = dt.date.max) -> int:
     """Return the id of the last transfer that took effect up to a day, or 0 if there is none."""
     query = select(func.max(Movement.id)).where(Movement.year_id == year_id, Movement.kind == MovementKind.TRANSFER)
     return session.scalar(query.where(Movement.effective_on <= until)) or 0
@@ -140,7 +140,7 @@ def _require_available_funds(uow: Context, position: YearPosition, needed: Mappi
     for activity_id, amount in needed.items():
         if activity_id is not None and activity_id not in position.activities:
             raise BudgetNotFound(activity_id=activity_id)
-        source = position.of(activity_id)
+        source = position.activity_or_pool(activity_id)
         # Negative (reversed) payments raise `available`, but must not add budget.
         unspent = (source.budget or 0) - source.reserved - source.lapsed - source.returned
         available = max(0, min(source.available or 0, unspent))

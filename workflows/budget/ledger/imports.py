@@ -19,11 +19,11 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from workflows.budget.ledger.command_support import writable_year
-from workflows.budget.ledger.funds import last_transfer
-from workflows.budget.ledger.lines import current_statements, lines_of, statement_is_valid
+from workflows.budget.ledger.funds import last_transfer_id
+from workflows.budget.ledger.lines import current_statements, load_statement_lines, statement_is_valid
 from workflows.budget.ledger.matching.pairing import assign_pairing_keys
 from workflows.budget.ledger.models import LedgerStatement
-from workflows.budget.ledger.statements import NewLine, NewStatement, duplicate_of, record_statement
+from workflows.budget.ledger.statements import NewLine, NewStatement, find_duplicate_statement, record_statement
 from workflows.budget.ledger.states import Expense, StatementKind
 from workflows.budget.readers.budget.reader import BudgetLine, read_budget
 from workflows.core.fiscal_years import to_common_year
@@ -90,7 +90,7 @@ def mask_except_codes(opened: OpenedFile, kind: TableKind) -> OpenedFile:
         codes = [
             (row.number, column_index)
             for table in tables
-            for column_index in table.of_field(CODE)
+            for column_index in table.columns_with_field(CODE)
             for row in table.rows
         ]
         sheets.append(with_values(masked, values_at(sheet, codes)))
@@ -127,7 +127,7 @@ def related_statements(session: Session, year_id: int, stage: StatementKind) -> 
 
 def paired_lines(session: Session, stored: StoredImport, statements: Sequence[LedgerStatement]) -> list[NewLine]:
     """Return the file's lines with the keys through which they inherit confirmed shares."""
-    earlier = ([assigned.line for assigned in lines_of(session, statement)] for statement in statements)
+    earlier = ([assigned.line for assigned in load_statement_lines(session, statement)] for statement in statements)
     return assign_pairing_keys([_new_line(line) for line in load_budget_file(stored).lines], earlier)
 
 
@@ -144,8 +144,8 @@ def apply_statement(
     lines = paired_lines(session, stored, related)
     new_statement = NewStatement(stage, as_of, lines, reference, stored.name, stored.sha256 or "")
     if stage is StatementKind.ALLOTMENT and includes_transfers:
-        new_statement = replace(new_statement, last_movement=last_transfer(session, year_id, as_of))
-    if stage is not StatementKind.ALLOTMENT and not duplicate_of(session, year_id, new_statement):
+        new_statement = replace(new_statement, last_movement=last_transfer_id(session, year_id, as_of))
+    if stage is not StatementKind.ALLOTMENT and not find_duplicate_statement(session, year_id, new_statement):
         new_statement = replace(
             new_statement, supersedes_id=next((earlier.id for earlier in related if earlier.kind == stage), None)
         )

@@ -93,7 +93,7 @@ def current_statements(session: Session, year_ids: Collection[int]) -> dict[int,
     return statements
 
 
-def lines_of(session: Session, statement: LedgerStatement) -> list[AssignedLine]:
+def load_statement_lines(session: Session, statement: LedgerStatement) -> list[AssignedLine]:
     """Return the lines of a statement in their order."""
     return assigned_lines(session, [statement])[statement.id]
 

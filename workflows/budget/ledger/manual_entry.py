@@ -57,7 +57,7 @@ class LargeAmount:
 
 
 def large_amounts(
-    session: Session, year_id: int, rows: Sequence[EntryRow], lines: Sequence[NewLine], *, adds: bool
+    session: Session, year_id: int, rows: Sequence[EntryRow], lines: Sequence[NewLine], *, is_additive: bool
 ) -> list[LargeAmount]:
     """Return the typed lines that far exceed what is known, or else a total of more than twice the year's budget.
 
@@ -73,7 +73,7 @@ def large_amounts(
         if exceeds_year or is_implausible(line.amount, reference or budget):
             suspicious.append(LargeAmount(line.text, line.amount, reference or budget))
     recorded = sum(row.recorded or 0 for row in rows)
-    total = sum(line.amount for line in lines) + (recorded if adds else 0)
+    total = sum(line.amount for line in lines) + (recorded if is_additive else 0)
     if not suspicious and budget and total > max(2 * budget, recorded):
         suspicious.append(LargeAmount("", total, budget))
     return suspicious

@@ -21,9 +21,9 @@ from workflows.budget.ledger.states import ProjectState
 from workflows.core.calendar import day_of
 from workflows.plans.content.models import SealedProject
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.name_matching import key_of
+from workflows.plans.content.objects.name_matching import matching_key
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
 from workflows.plans.registration.models import Registration
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
@@ -62,19 +62,19 @@ class LedgerEntry(NamedTuple):
 def match_projects(ledger_names: Mapping[str, str], plan_names: Mapping[str, str]) -> dict[str, str]:
     """Map the uids of one year's projects to their uids in a plan. Both arguments hold names by uid."""
     matches = {uid: uid for uid in ledger_names if uid in plan_names}
-    keys = {uid: key_of(name) for uid, name in ledger_names.items() if uid not in matches}
+    keys = {uid: matching_key(name) for uid, name in ledger_names.items() if uid not in matches}
     if not keys:
         return matches
     counts = Counter(keys.values())
     plan_uids_by_name = defaultdict(list)
     for uid in plan_names.keys() - matches.keys():
-        plan_uids_by_name[key_of(plan_names[uid])].append(uid)
+        plan_uids_by_name[matching_key(plan_names[uid])].append(uid)
     return matches | {
         uid: plan_uids_by_name[key][0] for uid, key in keys.items() if counts[key] == len(plan_uids_by_name[key]) == 1
     }
 
 
-def origin_of(session: Session, project: YearProject) -> ProjectOrigin:
+def find_project_origin(session: Session, project: YearProject) -> ProjectOrigin:
     """Return the plans that contain a project, in at most four queries. The caller checks their visibility."""
     year = session.get_one(BudgetYear, project.year_id)
     has_project = select(SealedProject.uid).filter_by(sha256=PlanFile.sha256, uid=project.uid).exists()
@@ -148,7 +148,7 @@ def ledger_entries(
         years[fiscal_year].append(project)
     if not years:
         return {}
-    planned = {item.uid: item.body.name for item in (content or content_of(session, document)).every(Project)}
+    planned = {item.uid: item.body.name for item in (content or get_working_content(session, document)).every(Project)}
     reads_all = access.may_read(document.unit)
     entries = defaultdict(list)
     for fiscal_year, projects in years.items():

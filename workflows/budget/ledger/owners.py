@@ -20,25 +20,30 @@ from workflows.budget.ledger.projects_from_plan import project_row
 from workflows.budget.ledger.states import LedgerAction, ProjectState
 from workflows.budget.ledger.years import ProjectRow
 from workflows.core.database.command_context import Context
-from workflows.organization.geography import provinces_around
+from workflows.organization.geography import provinces_overlapping
 from workflows.organization.models import Unit
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.office_names import read_office
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.linking.issues import find_issue
-from workflows.plans.content.linking.office_codes import changed_codes
+from workflows.plans.content.linking.office_codes import changed_office_codes
 from workflows.plans.content.linking.source_editions import source_for_year
-from workflows.plans.content.objects.issue_numbers import label_of
+from workflows.plans.content.objects.issue_numbers import item_label
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content
 
 
 def is_own_office(name: str, unit: str) -> bool:
     """Return whether a name refers to the province's or cluster's own office, for which the planners act."""
-    office = read_office(name, min(provinces_around(unit)))
+    office = read_office(name, min(provinces_overlapping(unit)))
     if office.kind is UnitKind.CLUSTER:
         return office.key == unit
-    return bool(name) and office.kind is UnitKind.PROVINCE and not office.elsewhere and unit in provinces_around(unit)
+    return (
+        bool(name)
+        and office.kind is UnitKind.PROVINCE
+        and not office.other_province
+        and unit in provinces_overlapping(unit)
+    )
 
 
 def count_owned_projects(session: Session, office: str) -> int:
@@ -96,7 +101,7 @@ def _match_owners(uow: Context, year_id: int) -> None:
     )
     rows = session.execute(named.with_only_columns(YearProject.owner_name, YearProject.owner, YearProject.corrected))
     links = {(name, code) for name, code, corrected in rows if "owner" not in corrected}
-    if not links or not (codes := changed_codes(session, session.get_one(BudgetYear, year_id).unit, links)):
+    if not links or not (codes := changed_office_codes(session, session.get_one(BudgetYear, year_id).unit, links)):
         return
     lock_year(uow, year_id)
     for project in session.scalars(named.execution_options(populate_existing=True)).all():
@@ -133,7 +138,7 @@ def _match_plan(uow: Context, year_id: int, *, is_superseded: bool) -> None:
             and not project.issue_uid
             and (issue := find_issue(content, project.issue_name))
         ):
-            _set_issue(uow, project, issue.uid, label_of(content, issue))
+            _set_issue(uow, project, issue.uid, item_label(content, issue))
         if "owner_name" in outdated or not (project.owner or project.owner_name or "owner" in project.corrected):
             _copy_owner_from_plan(uow, project, row)
     session.flush()

@@ -44,12 +44,14 @@ class BudgetAccess(PlanningOfficeAccess):
         return (YearProject.year_id == year.id) & readable
 
 
-def access_of(uow: Context, actor: Actor | None = None) -> BudgetAccess:
+def budget_access_of(uow: Context, actor: Actor | None = None) -> BudgetAccess:
     """Return the budget permissions of the actor's current position."""
     return BudgetAccess.of(uow.session, actor or uow.actor, uow.now)
 
 
-def readable_year(session: Session, year_id: int, access: BudgetAccess, *, whole: bool = True) -> BudgetYear:
+def readable_year(
+    session: Session, year_id: int, access: BudgetAccess, *, require_full_access: bool = True
+) -> BudgetYear:
     """Return a year that the user may read, or raise `BudgetNotFound`.
 
     Without `require_full_access`, owning one of its projects is enough.
@@ -57,7 +59,11 @@ def readable_year(session: Session, year_id: int, access: BudgetAccess, *, whole
     year = session.get(BudgetYear, year_id) if is_valid_id(year_id) else None
     if year and access.may_read(year.unit):
         return year
-    if year and not whole and session.scalar(select(YearProject.id).where(access.projects(year)).limit(1)):
+    if (
+        year
+        and not require_full_access
+        and session.scalar(select(YearProject.id).where(access.projects(year)).limit(1))
+    ):
         return year
     raise BudgetNotFound(year_id=year_id)
 

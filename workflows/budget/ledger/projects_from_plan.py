@@ -13,14 +13,14 @@ from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
 from workflows.core.database.handler_context import ActorContext
 from workflows.plans.content.annual.requests import request_of, requested_by_activity
-from workflows.plans.content.linking.offices import with_offices
-from workflows.plans.content.objects.issue_numbers import label_of
+from workflows.plans.content.linking.offices import with_linked_offices
+from workflows.plans.content.objects.issue_numbers import item_label
 from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.rows import file_of_items, from_file, read_file
+from workflows.plans.content.objects.rows import content_from_file, file_of_items, read_file
 from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.projects.lead_offices import leads_of, office_name
+from workflows.plans.content.projects.lead_offices import office_name, project_lead_offices
 from workflows.plans.content.projects.project_issues import issues_of
-from workflows.plans.content.storage.sealing import bytes_of, file_of
+from workflows.plans.content.storage.sealing import find_content_file, read_content_bytes
 from workflows.plans.models import Cycle, Document, Edition
 
 
@@ -28,8 +28,10 @@ def open_from_edition(uow: Context, document: Document, edition_number: int) -> 
     """Open or refresh the budget year of a submitted action plan. The actor is the system, not the signer."""
     session = uow.session
     edition = session.scalars(select(Edition).filter_by(document_id=document.id, number=edition_number)).one()
-    file = file_of(session, edition)
-    rows = project_rows(with_offices(session, from_file(bytes_of(session, file)))) if file else []
+    file = find_content_file(session, edition)
+    rows = (
+        project_rows(with_linked_offices(session, content_from_file(read_content_bytes(session, file)))) if file else []
+    )
     fiscal_year = session.get_one(Cycle, document.cycle_id).fiscal_year
     year = open_year(ActorContext(session, SYSTEM, uow.now), document.unit, fiscal_year, rows)
     if year.edition_number not in (None, edition_number):  # Screening results belong to one edition.
@@ -61,17 +63,17 @@ def project_row(content: Content, project: Item[Project]) -> ProjectRow:
     activities = content.parts(project.uid, Activity)
     amounts = requested_by_activity(content, project)
     issue = next(iter(issues_of(content, project)), "")
-    lead = next(iter(leads_of(body, activities)), None)
+    lead = next(iter(project_lead_offices(body, activities)), None)
     places = [*body.places, *(place for activity in activities for place in activity.body.places)]
     # The first four digits of an area code identify the district.
     districts = {place.area[:4] for place in places if place.area and place.area.isdigit()}
-    parts = [replace(project, parent=None), *content.within(project.uid)[1:]]
+    parts = [replace(project, parent=None), *content.subtree(project.uid)[1:]]
     return ProjectRow(
         project.uid,
         body.name,
         [ActivityRow(activity.uid, activity.body.name, amounts[activity.uid]) for activity in activities],
         issue_uid="" if isinstance(issue, str) else issue.uid,
-        issue_name=label_of(content, issue),
+        issue_name=item_label(content, issue),
         owner=(lead.unit or "") if lead else "",
         owner_name=office_name(lead) if lead else "",
         district=districts.pop() if len(districts) == 1 else "",
@@ -83,6 +85,6 @@ def project_row(content: Content, project: Item[Project]) -> ProjectRow:
     )
 
 
-def brief_of(project: YearProject) -> Content | None:
+def load_project_brief(project: YearProject) -> Content | None:
     """Return a project with its activities and indicators, or None if it has no brief."""
     return read_file(project.brief.encode()) if project.brief else None

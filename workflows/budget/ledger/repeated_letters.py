@@ -45,7 +45,7 @@ class _Letter:
     versions: list[Amounts]  # The amounts as entered, and after each correction.
     former_keys: set[str] = field(default_factory=set)
     is_withdrawn: bool = False
-    is_settled: bool = False  # True if the entry cannot be a repeat, as when a file has replaced the totals.
+    is_never_repeat: bool = False  # True if the entry cannot be a repeat, as when a file has replaced the totals.
 
     @property
     def amounts(self) -> Amounts:
@@ -149,7 +149,7 @@ def _older_files(not_withdrawn: Sequence[LedgerStatement], counted: Sequence[Led
     """Return the files that were imported out of order. The totals of a file with a later date include them."""
     newest = max((statement.as_of for statement in counted if _is_file(statement)), default=dt.date.min)
     return [
-        _Letter(statement, letter_number_key(statement.reference), [{}], is_settled=True)
+        _Letter(statement, letter_number_key(statement.reference), [{}], is_never_repeat=True)
         for statement in not_withdrawn
         if _is_file(statement) and statement.as_of < newest and statement not in counted
     ]
@@ -160,9 +160,9 @@ def _add_letter(letters: list[_Letter], statement: LedgerStatement, change: Amou
     if _is_file(statement):  # A file replaces all totals.
         letters[:] = [earlier for earlier in letters if not earlier.is_withdrawn]
         for covered_letter in (*letters, letter):
-            covered_letter.is_settled = True
+            covered_letter.is_never_repeat = True
     else:
-        letter.is_settled = _remove_cancelled_group(_removable_groups(letters), change)
+        letter.is_never_repeat = _remove_cancelled_group(_removable_groups(letters), change)
     letters.append(letter)
 
 
@@ -221,7 +221,7 @@ def _find_repeats(letters: Sequence[_Letter]) -> dict[_Letter, _Letter]:
     repeats = {}
     for position, letter in enumerate(letters):
         matches = [earlier for earlier in letters[:position] if earlier.is_repeated_by(letter.key, letter.amounts)]
-        if matches and letter.amounts and not letter.is_settled:
+        if matches and letter.amounts and not letter.is_never_repeat:
             repeats[letter] = next((earlier for earlier in matches if _is_exact_repeat(letter, earlier)), matches[0])
     return repeats
 

@@ -85,7 +85,7 @@ class RecordedStatement(NamedTuple):
     created: bool
 
 
-def duplicate_of(session: Session, year_id: int, new: NewStatement) -> LedgerStatement | None:
+def find_duplicate_statement(session: Session, year_id: int, new: NewStatement) -> LedgerStatement | None:
     """Return the valid statement with the same content, if any. For a bill or an act, the date is ignored."""
     query = select(LedgerStatement).where(
         LedgerStatement.year_id == year_id, LedgerStatement.kind == new.kind, statement_is_valid()
@@ -109,7 +109,7 @@ def record_statement(uow: UnitOfWork, year_id: int, new: NewStatement) -> Record
     session = uow.session
     year = writable_year(uow, year_id)
     total = _checked_total(new)
-    if duplicate := duplicate_of(session, year_id, new):
+    if duplicate := find_duplicate_statement(session, year_id, new):
         return RecordedStatement(duplicate, created=False)
     superseded_kind = select(LedgerStatement.kind).where(
         LedgerStatement.year_id == year_id, LedgerStatement.id == new.supersedes_id, statement_is_valid()
@@ -138,7 +138,7 @@ def record_statement(uow: UnitOfWork, year_id: int, new: NewStatement) -> Record
     return RecordedStatement(statement, created=True)
 
 
-def statement_of(session: Session, year_id: int, statement_id: int) -> LedgerStatement:
+def get_ledger_statement(session: Session, year_id: int, statement_id: int) -> LedgerStatement:
     """Return a statement of a year, or raise `BudgetNotFound`."""
     statement = session.get(LedgerStatement, statement_id) if is_valid_id(statement_id) else None
     if statement is None or statement.year_id != year_id:
@@ -149,7 +149,7 @@ def statement_of(session: Session, year_id: int, statement_id: int) -> LedgerSta
 def withdraw_statement(uow: UnitOfWork, year_id: int, statement_id: int, reason: str) -> None:
     """Mark a statement as recorded in error, so that the previous one counts again. Repeating this changes nothing."""
     writable_year(uow, year_id)
-    statement = statement_of(uow.session, year_id, statement_id)
+    statement = get_ledger_statement(uow.session, year_id, statement_id)
     reason = checked_text(reason, "reason", required=True)
     if uow.session.scalar(select(Withdrawal.id).where(Withdrawal.statement_id == statement_id)):
         return

@@ -15,7 +15,7 @@ from workflows.budget.ledger import follow_up
 from workflows.budget.ledger.command_support import check_amount, lock_year, log_year_event
 from workflows.budget.ledger.errors import InvalidEntry
 from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
-from workflows.budget.ledger.permissions import access_of
+from workflows.budget.ledger.permissions import budget_access_of
 from workflows.budget.ledger.plan_values import fields_from_plan, set_fields_from_plan
 from workflows.budget.ledger.states import LedgerAction, ProjectState, ScreeningOutcome
 from workflows.core.database.command_context import Context
@@ -77,7 +77,7 @@ def open_year(uow: Context, unit: str, fiscal_year: int, rows: Sequence[ProjectR
     """Open a year with these projects, or refresh it. Absent projects are marked as dropped and keep their money."""
     if unit not in provinces() and unit not in clusters():
         raise InvalidEntry(field="unit")
-    access_of(uow).require_write(unit)
+    budget_access_of(uow).require_write(unit)
     if fiscal_year not in FISCAL_YEARS:
         raise InvalidEntry(field="fiscal_year")
     session = uow.session

@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from workflows.budget.ledger.command_support import checked_text
 from workflows.budget.ledger.errors import BudgetNotFound, InvalidEntry
-from workflows.budget.ledger.permissions import access_of
+from workflows.budget.ledger.permissions import budget_access_of
 from workflows.budget.monitoring.indicators import (
     IndicatorPoint,
     IndicatorStatus,
@@ -77,7 +77,7 @@ def find_indicator(session: Session, unit: str, fiscal_year: int, uid: str) -> I
     return None
 
 
-def open_years(context: Context, indicator: IndicatorStatus) -> range:
+def recordable_years(context: Context, indicator: IndicatorStatus) -> range:
     """Return the years that can have an actual value, newest first. The year before the plan gives a baseline."""
     return range(min(indicator.year, common_fiscal_year(day_of(context.now))), indicator.first_year - 2, -1)
 
@@ -90,11 +90,11 @@ def record_actual(
     Raises:
         UnconfirmedJump: The value differs more than tenfold from a stored one, and `confirmed` is false.
     """
-    access_of(uow).require_write(unit)
+    budget_access_of(uow).require_write(unit)
     indicator = find_indicator(uow.session, unit, fiscal_year, uid)
     if indicator is None:
         raise BudgetNotFound(uid=uid)
-    if point.year not in open_years(uow, indicator):
+    if point.year not in recordable_years(uow, indicator):
         raise InvalidEntry(field="year")
     is_in_unit_catalogue = (
         indicator.measure_id is not None and uow.session.get_one(Measure, indicator.measure_id).catalogue == unit

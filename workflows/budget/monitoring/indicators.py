@@ -19,7 +19,7 @@ from sqlalchemy.orm import Session
 
 from engine import Cache
 from workflows.core.fiscal_years import to_common_year
-from workflows.data.calculations.queries import figures_of
+from workflows.data.calculations.queries import calculate_figures
 from workflows.data.measures import name_key
 from workflows.data.models import Batch, Measure, MeasureName, Series, SeriesValue, is_current
 from workflows.data.periods import YEARLY
@@ -28,7 +28,7 @@ from workflows.data.releases.queries import find_release
 from workflows.data.states import Status
 from workflows.plans.content.baselines.catalogue import catalogues_for, formula_of
 from workflows.plans.content.linking.issues import placed_under_issue
-from workflows.plans.content.objects.issue_numbers import label_of
+from workflows.plans.content.objects.issue_numbers import item_label
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.plans.content.objects.rows import item_from_entry, split_entries
 from workflows.plans.content.objects.tree import Content
@@ -111,7 +111,7 @@ class IndicatorStatus:
         return earlier[-1] if earlier else next(iter(self.actuals), None)
 
     @property
-    def sign(self) -> int:
+    def direction_sign(self) -> int:
         """1 if higher is better, -1 if lower is better, or 0 if unknown.
 
         If neither the plan nor the catalogue states a direction, the trend of the targets decides.
@@ -136,7 +136,7 @@ class IndicatorStatus:
     def needed_pace(self) -> Decimal | None:
         """The yearly change from `actual` to the final target. It is 0 once that target is reached."""
         pace = _pace(self.actual, self.final_target)
-        return Decimal(0) if pace and pace * self.sign < 0 else pace
+        return Decimal(0) if pace and pace * self.direction_sign < 0 else pace
 
     @cached_property
     def state(self) -> IndicatorState:
@@ -148,14 +148,14 @@ class IndicatorStatus:
             return missing if target else IndicatorState.NO_TARGET
         if min(self.year, max(self.targets)) - actual.year > _MAX_AGE_YEARS:
             return IndicatorState.OUTDATED
-        if not self.sign and actual.value != target.value:
+        if not self.direction_sign and actual.value != target.value:
             return IndicatorState.NO_DIRECTION
         lead = actual.value - target.value
-        if lead * self.sign < 0 and (needed := _pace(actual, target)) is not None:
+        if lead * self.direction_sign < 0 and (needed := _pace(actual, target)) is not None:
             if self.achieved_pace is None:
                 return IndicatorState.NO_BASELINE
             lead = self.achieved_pace - needed
-        return IndicatorState.BEHIND if lead * self.sign < 0 else IndicatorState.ON_TRACK
+        return IndicatorState.BEHIND if lead * self.direction_sign < 0 else IndicatorState.ON_TRACK
 
     @property
     def off_pace(self) -> bool:
@@ -164,7 +164,7 @@ class IndicatorStatus:
         needed = self.needed_pace
         if self.state != IndicatorState.BEHIND or achieved is None or needed is None:
             return False
-        return (achieved - needed) * self.sign < 0
+        return (achieved - needed) * self.direction_sign < 0
 
 
 class PlanIndicators(NamedTuple):
@@ -296,14 +296,14 @@ def _parse_indicators(content: bytes) -> list[_PlannedIndicator]:
         ancestor = items.get(placed_under_issue(item).parent or "")
         while ancestor and ancestor.body.kind != Kind.ISSUE:
             ancestor = items.get(ancestor.parent or "")
-        issue = (ancestor.uid, label_of(outline, ancestor)) if ancestor else ("", "")
+        issue = (ancestor.uid, item_label(outline, ancestor)) if ancestor else ("", "")
         indicators.append(_PlannedIndicator(item.uid, body, *issue, name_key(catalogue_name(body), body.unit)))
     return indicators
 
 
 def catalogue_name(body: Indicator) -> str:
     """Return the catalogue name of an unlinked indicator. The name includes its place if that has no area code."""
-    return body.called if body.place and not body.place.area else body.name
+    return body.display_name if body.place and not body.place.area else body.name
 
 
 def catalogue_area(body: Indicator, unit: str) -> str:
@@ -357,7 +357,7 @@ def _calculated_values(
         for row in rows
         if (link := row.body.measure) and link.catalogue in catalogues_for(plan.unit) and (formula := formula_of(link))
     }
-    figures = figures_of(session, set(formulas.values()), released=released)
+    figures = calculate_figures(session, set(formulas.values()), released=released)
     return {
         key: [
             IndicatorPoint(int(figure.year), figure.number, figure.source, figure.provisional)

@@ -15,7 +15,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.budget.ledger.balances import YearPosition, load_year_positions
-from workflows.budget.ledger.breakdown import BudgetBreakdown, breakdown_of
+from workflows.budget.ledger.breakdown import BudgetBreakdown, budget_breakdown
 from workflows.budget.ledger.errors import BudgetNotFound
 from workflows.budget.ledger.follow_up import carry_over_limits, last_day
 from workflows.budget.ledger.lines import year_is_in_use
@@ -143,7 +143,7 @@ def years_with_data(session: Session, units: Sequence[str]) -> set[int]:
     return set(session.scalars(years.union(reports.where(SpendingReport.scope.in_([*units, NATION])))))
 
 
-def overviews_of(
+def load_monitoring_overviews(
     session: Session, access: BudgetAccess, units: Sequence[str], fiscal_year: int, today: dt.date, *, scope: str = ""
 ) -> list[MonitoringOverview]:
     """Return an overview for each unit. The national report that `scope` sees is preferred, so that dates agree.
@@ -158,7 +158,10 @@ def overviews_of(
     shared = reports.get(scope) if scope else None
     overviews = {
         unit: MonitoringOverview(
-            unit, fiscal_year, control_money(shared, unit) or control_money(reports.get(unit), unit), plans.get(unit)
+            unit,
+            fiscal_year,
+            money_from_national_report(shared, unit) or money_from_national_report(reports.get(unit), unit),
+            plans.get(unit),
         )
         for unit in units
     }
@@ -173,7 +176,7 @@ def overviews_of(
     for year in years:
         overview = by_year_id[year.id]
         position = positions[year.id]
-        overview.own = own_money(position)
+        overview.own = money_from_ledger(position)
         overview.carry_over = _carry_over(year, position)
         overview.awaits_year_end = today > last_day(year) and position.basis is not None and not position.settled
         overview.is_settled = today > last_day(year) and position.settled
@@ -188,7 +191,7 @@ def overviews_of(
     return list(overviews.values())
 
 
-def control_money(report: NationalReport | None, unit: str) -> UnitMoney | None:
+def money_from_national_report(report: NationalReport | None, unit: str) -> UnitMoney | None:
     """Return a unit's money according to a report of the Comptroller General."""
     if report is None or (figures := report.units.get(unit)) is None:
         return None
@@ -197,13 +200,13 @@ def control_money(report: NationalReport | None, unit: str) -> UnitMoney | None:
     )
 
 
-def own_money(position: YearPosition) -> UnitMoney | None:
+def money_from_ledger(position: YearPosition) -> UnitMoney | None:
     """Return a unit's money according to its own ledger."""
     dates = position.dates
     if (day := dates.get("paid") or dates.get("committed") or dates.get("budget")) is None:
         return None
     return UnitMoney(
-        **asdict(breakdown_of(position)),
+        **asdict(budget_breakdown(position)),
         as_of=day,
         days=position.spending_days,
         without_source=position.total.unreported,

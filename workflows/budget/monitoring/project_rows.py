@@ -14,10 +14,10 @@ from workflows.budget.ledger.balances import BudgetPosition, YearPosition
 from workflows.budget.ledger.breakdown import BudgetBreakdown, project_breakdown
 from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.states import ProjectState
-from workflows.budget.monitoring.project_status import ProjectStatus, status_of
+from workflows.budget.monitoring.project_status import ProjectStatus, determine_project_status
 from workflows.budget.monitoring.reports.status import COMPLETE, ReportedStatus
 from workflows.core.thai import canonical
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 
 _URGENCY: Final = {status: index for index, status in enumerate(ProjectStatus)}
 
@@ -37,7 +37,7 @@ class ProjectSummary:
         """Return the row of a project."""
         position = ledger.projects.get(project.id, BudgetPosition())
         money = project_breakdown(ledger, project.id)
-        return cls(project, position, money, progress, status_of(project, ledger, progress))
+        return cls(project, position, money, progress, determine_project_status(project, ledger, progress))
 
     @property
     def percent(self) -> int | None:
@@ -64,7 +64,7 @@ class ProjectSummary:
     def matches(self, query: str) -> bool:
         """Return whether each word of a query occurs in the project's name, codes, office, issue or district."""
         project = self.project
-        texts = (project.name, project.code, project.owner_name, project.issue_name, full_name(project.district))
+        texts = (project.name, project.code, project.owner_name, project.issue_name, thai_area_name(project.district))
         searched = canonical(" ".join((*texts, *project.codes.values()))).casefold()
         return all(word in searched for word in canonical(query).casefold().split())
 

@@ -64,7 +64,9 @@ class ReportedProgress(Protocol):
         """Whether the expected end has passed since the last report."""
 
 
-def status_of(project: YearProject, ledger: YearPosition, progress: ReportedProgress | None) -> ProjectStatus:
+def determine_project_status(
+    project: YearProject, ledger: YearPosition, progress: ReportedProgress | None
+) -> ProjectStatus:
     """Return the status of a project in the ledger."""
     if project.administration:
         return ProjectStatus.ADMINISTRATION

@@ -21,7 +21,7 @@ from workflows.budget.ledger.statements import withdraw_statement
 from workflows.budget.ledger.years import load_project_row, open_year
 from workflows.budget.monitoring.progress_sheet.imports import SheetRecord, lock_scope, split_scope
 from workflows.budget.monitoring.progress_sheet.matching import RowTargets
-from workflows.budget.monitoring.releases.commands import withdraw_year
+from workflows.budget.monitoring.releases.commands import unpublish_year_progress
 from workflows.budget.monitoring.reports.models import ProgressReport
 from workflows.budget.monitoring.reports.recording import withdraw_reports
 from workflows.budget.monitoring.reports.status import reports_in_force
@@ -93,5 +93,5 @@ class UndoProgressImport(UndoByWithdrawal):
             )
             stop_if_unused(uow, year, UNDO_REASON)
             if not uow.session.scalar(select(BudgetYear.id).filter_by(id=year.id).where(year_is_in_use())):
-                withdraw_year(uow, year.id)
+                unpublish_year_progress(uow, year.id)
         withdraw_reports(uow, record.year_id, record.reports)

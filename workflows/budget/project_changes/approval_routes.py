@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 
 from workflows.budget.ledger.states import ScreeningOutcome
 from workflows.budget.project_changes.errors import NoAuthorityRule
-from workflows.budget.project_changes.projects import level_of
+from workflows.budget.project_changes.projects import unit_level
 from workflows.budget.project_changes.values import (
     BODIES,
     Case,
@@ -24,7 +24,7 @@ from workflows.budget.project_changes.values import (
 from workflows.organization.assignees import PROJECT_CHANGE
 from workflows.organization.roles import position_for_unit
 from workflows.organization.structure.installation_scope import planner_of
-from workflows.processes.decision_tables.evaluation import compiled, latest_version, table
+from workflows.processes.decision_tables.evaluation import compile_decision_table, latest_version, load_decision_table
 from workflows.processes.definitions import bundle
 
 _TABLE: Final = "saanphaen-change-authority"
@@ -32,7 +32,7 @@ _TABLE: Final = "saanphaen-change-authority"
 _BODY_COUNTS: Final = {"committee": 1, "regional": 2, "national": 3}
 
 
-def cases_of(proposal: ProjectChangeProposal) -> set[Case]:
+def classify_change(proposal: ProjectChangeProposal) -> set[Case]:
     """Return every case that applies. Taking all of a project's money counts as cancelling it."""
     # A compensation adds its own project last, and that project counts only as `Case.LAPSE`.
     differences = proposal.projects[:-1] if proposal.compensation else proposal.projects
@@ -60,17 +60,17 @@ def _is_outside_plan(difference: ProjectDifference) -> bool:
 
 def table_inputs(unit: str, case: Case, amount: int) -> dict[str, object]:
     """Return the inputs of the decision table."""
-    return {"change_case": int(case), "amount": amount, "level": level_of(unit)}
+    return {"change_case": int(case), "amount": amount, "level": unit_level(unit)}
 
 
-def route_of(
+def approval_route_for(
     session: Session, unit: str, cases: Collection[Case], amount: int
 ) -> tuple[Case, tuple[ProjectChangeStep, ...]]:
     """Return the case that needs the highest body, with all its steps."""
     if latest_version(session, PROJECT_CHANGE):
-        rules = table(session, _TABLE)
+        rules = load_decision_table(session, _TABLE)
     else:
-        rules = compiled(_TABLE, bundle(PROJECT_CHANGE)[f"{_TABLE}.dmn"])
+        rules = compile_decision_table(_TABLE, bundle(PROJECT_CHANGE)[f"{_TABLE}.dmn"])
     answers = []
     for case in cases:
         rows = rules.rows(table_inputs(unit, case, amount))
@@ -81,13 +81,15 @@ def route_of(
     return case, (ProjectChangeStep.OPINION, *BODIES[:count], ProjectChangeStep.TRANSFER)
 
 
-def authority_of(route: Collection[ProjectChangeStep]) -> str:
+def highest_authority(route: Collection[ProjectChangeStep]) -> str:
     """Return the decision table's name for the highest body of a route."""
     count = sum(body in route for body in BODIES)
     return next(name for name, bodies in _BODY_COUNTS.items() if bodies == count)
 
 
-def position_for(step: ProjectChangeStep, unit: str) -> str:
+def position_for_change_step(step: ProjectChangeStep, unit: str) -> str:
     """Return the position that may record a step, regardless of the assignment in the diagram."""
-    roles = dict(zip(BODIES, (f"{level_of(unit)}_committee", "regional_subcommittee", "policy_committee"), strict=True))
+    roles = dict(
+        zip(BODIES, (f"{unit_level(unit)}_committee", "regional_subcommittee", "policy_committee"), strict=True)
+    )
     return (position_for_unit(roles[step], unit) or "") if step in roles else planner_of(unit)

@@ -12,14 +12,14 @@ from engine import NotAuthorized, UnitOfWork
 from workflows.budget.ledger.command_support import checked_text, lock_year
 from workflows.budget.ledger.errors import BudgetNotFound
 from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.permissions import BudgetAccess, access_of
+from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
 from workflows.budget.project_changes import funding
-from workflows.budget.project_changes.approval_routes import authority_of, position_for, table_inputs
+from workflows.budget.project_changes.approval_routes import highest_authority, position_for_change_step, table_inputs
 from workflows.budget.project_changes.decisions import CHANGE
 from workflows.budget.project_changes.errors import ChangeClosed, FormOutdated
 from workflows.budget.project_changes.models import ChangedProject, ProjectChange
-from workflows.budget.project_changes.notifications import subject_of
-from workflows.budget.project_changes.proposals import ChangeRequest, propose, requester_of
+from workflows.budget.project_changes.notifications import change_title
+from workflows.budget.project_changes.proposals import ChangeRequest, build_change_proposal, requesting_position
 from workflows.budget.project_changes.queries import readable_change
 from workflows.budget.project_changes.values import BODIES, ChangeState, digest
 from workflows.core.database.payloads import dump_payload
@@ -28,13 +28,13 @@ from workflows.organization.roles import split_group
 from workflows.organization.structure.installation_scope import is_external, planner_of
 
 
-def may_manage(change: ProjectChange, year: BudgetYear, access: BudgetAccess) -> bool:
+def may_manage_change(change: ProjectChange, year: BudgetYear, access: BudgetAccess) -> bool:
     """Return whether a user may withdraw a change or send it again."""
     return access.may_write(year.unit) or change.requester in access.groups
 
 
 def send_change(
-    uow: UnitOfWork, request: ChangeRequest, *, shown: str = "", replaces: int | None = None
+    uow: UnitOfWork, request: ChangeRequest, *, preview_digest: str = "", replaces: int | None = None
 ) -> ProjectChange:
     """Store a request with its hash, reserve its funds and start its process.
 
@@ -42,7 +42,7 @@ def send_change(
     one corrects.
     """
     session = uow.session
-    access = access_of(uow)
+    access = budget_access_of(uow)
     if replaces:
         earlier = _lock_managed_change(uow, replaces)
         if earlier.year_id != request.year_id or earlier.state == ChangeState.PENDING:
@@ -52,12 +52,12 @@ def send_change(
     actor_pending = select(ProjectChange).filter_by(
         year_id=year.id, recorded_by=uow.actor.id, state=ChangeState.PENDING
     )
-    if duplicate := session.scalar(actor_pending.filter_by(sha256=shown)):
+    if duplicate := session.scalar(actor_pending.filter_by(sha256=preview_digest)):
         return duplicate
-    proposal = propose(session, access, request)
-    if shown and shown != digest(proposal):
+    proposal = build_change_proposal(session, access, request)
+    if preview_digest and preview_digest != digest(proposal):
         raise FormOutdated
-    funding.hold_contract(uow, year, proposal)
+    funding.lock_compensated_contract(uow, year, proposal)
     last_number = session.scalar(select(func.max(ProjectChange.number)).where(ProjectChange.year_id == year.id))
     change = ProjectChange(
         year_id=year.id,
@@ -66,7 +66,7 @@ def send_change(
         sha256=digest(proposal),
         state=ChangeState.PENDING,
         instance_id="",
-        requester=requester_of(year, access),
+        requester=requesting_position(year, access),
         recorded_by=uow.actor.id,
         recorded_at=uow.now,
     )
@@ -91,9 +91,9 @@ def withdraw_change(uow: UnitOfWork, change_id: int, reason: str) -> None:
 
 def _lock_managed_change(uow: UnitOfWork, change_id: int) -> ProjectChange:
     """Check that the actor may manage a change, lock its instance and its year, and return it."""
-    access = access_of(uow)
+    access = budget_access_of(uow)
     change, year = readable_change(uow.session, change_id, access)
-    if not may_manage(change, year, access):
+    if not may_manage_change(change, year, access):
         raise NotAuthorized("Only the planning office or the requester may do this.", act="change_project")
     uow.instances.hold(change.instance_id)
     lock_year(uow, year.id)
@@ -106,10 +106,14 @@ def _start_process(uow: UnitOfWork, year: BudgetYear, change: ProjectChange) -> 
     planner = planner_of(year.unit)
     proposal = change.proposal
     variables = table_inputs(year.unit, proposal.case, proposal.moved)
-    variables |= {"authority": authority_of(proposal.route), "requester": change.requester, "sha256": change.sha256}
+    variables |= {
+        "authority": highest_authority(proposal.route),
+        "requester": change.requester,
+        "sha256": change.sha256,
+    }
     for step in BODIES:
-        position = position_for(step, year.unit)
+        position = position_for_change_step(step, year.unit)
         is_served = not is_external(uow.session, split_group(position)[1], uow.now)
         works_here = is_served and filter_filled_positions(uow.session, [position], uow.now)
         variables[f"{step.name.lower()}_position"] = position if works_here else planner
-    CHANGE.start(uow, change, year.unit, subject_of(year, change), variables)
+    CHANGE.start(uow, change, year.unit, change_title(year, change), variables)

@@ -90,7 +90,8 @@ def lapsed_contracts(
     return {
         activity.id: LapsedContract(fiscal_year, project, activity, amount)
         for fiscal_year, project, activity in rows
-        if activity.id not in compensated and (amount := positions[activity.year_id].of(activity.id).lapsed_contract)
+        if activity.id not in compensated
+        and (amount := positions[activity.year_id].activity_or_pool(activity.id).lapsed_contract)
     }
 
 

@@ -9,16 +9,16 @@ from typing import Final
 
 from workflows.budget.project_changes.values import ProjectChangeStep
 from workflows.organization.assignees import PROJECT_CHANGE
-from workflows.plans.paper_records.recording import DATE, NUMBER
+from workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD
 from workflows.processes.contracts import Action, Contract, FixedRole, Ground, NotFollowedBy, Reason, Required
 
-_DECISION_FIELDS: Final = ("outcome", NUMBER, DATE, "comment")
+_DECISION_FIELDS: Final = ("outcome", LETTER_NUMBER_FIELD, LETTER_DATE_FIELD, "comment")
 AUTHORITY: Final = Action("change.find_authority", "find_authority")
 OPINION: Final = Action("change.opinion", ProjectChangeStep.OPINION.value, _DECISION_FIELDS)
 COMMITTEE: Final = Action("change.committee", ProjectChangeStep.COMMITTEE.value, _DECISION_FIELDS)
 REGIONAL: Final = Action("change.regional", ProjectChangeStep.REGIONAL.value, _DECISION_FIELDS)
 NATIONAL: Final = Action("change.national", ProjectChangeStep.NATIONAL.value, _DECISION_FIELDS)
-TRANSFER: Final = Action("change.transfer", ProjectChangeStep.TRANSFER.value, (NUMBER, DATE))
+TRANSFER: Final = Action("change.transfer", ProjectChangeStep.TRANSFER.value, (LETTER_NUMBER_FIELD, LETTER_DATE_FIELD))
 REVISE: Final = Action("change.revise", "revise_request")
 ACTIONS_BY_STEP: Final = {
     ProjectChangeStep(action.step): action for action in (OPINION, COMMITTEE, REGIONAL, NATIONAL, TRANSFER)

@@ -20,12 +20,12 @@ from workflows.budget.ledger.command_support import lock_year
 from workflows.budget.ledger.errors import InvalidEntry
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.project_changes import funding
-from workflows.budget.project_changes.approval_routes import position_for
+from workflows.budget.project_changes.approval_routes import position_for_change_step
 from workflows.budget.project_changes.contract import ACTIONS_BY_STEP, CONTRACT, REVISE
 from workflows.budget.project_changes.errors import ChangeClosed, DecisionMissing
 from workflows.budget.project_changes.models import ChangeDecision, ProjectChange
 from workflows.budget.project_changes.proposals import ensure_not_pending
-from workflows.budget.project_changes.queries import decisions_of, is_paper_decision
+from workflows.budget.project_changes.queries import change_decisions_by_step, is_paper_decision
 from workflows.budget.project_changes.values import BODIES, ChangeState, ProjectChangeStep
 from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
@@ -35,7 +35,7 @@ from workflows.organization.approvals.requests import expire
 from workflows.organization.positions.capacities import Directory
 from workflows.plans.errors import LetterRequired
 from workflows.plans.paper_records.errors import DateInFuture, DateOutOfOrder, PaperIncomplete
-from workflows.plans.paper_records.recording import DATE, NUMBER, subject_of
+from workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD, task_request_subject
 from workflows.processes.bindings.binding import ActionEffects, Binding
 from workflows.processes.contracts import APPROVE, Action
 
@@ -44,7 +44,7 @@ _NOTHING_TO_DECIDE: Final = "คำขอนี้มีผลการพิจ
 _STEPS_BY_ACTION: Final = {action: step for step, action in ACTIONS_BY_STEP.items()}
 
 
-def step_of(read: UnitOfWork, task: Task) -> ProjectChangeStep | None:
+def change_step_of_task(read: UnitOfWork, task: Task) -> ProjectChangeStep | None:
     """Return the step under which a task's decision is stored, if it has one."""
     action = CHANGE.action_of(read, task)
     return _STEPS_BY_ACTION.get(action) if action else None
@@ -61,8 +61,8 @@ def record_decision(
         change_id=change.id,
         task_id=task_id,
         step=step,
-        reference=text(answers, NUMBER),
-        dated=day(answers, DATE),
+        reference=text(answers, LETTER_NUMBER_FIELD),
+        dated=day(answers, LETTER_DATE_FIELD),
         outcome=text(answers, "outcome") or ("" if step in BODIES else APPROVE),
         comment=text(answers, "comment"),
         recorded_by=uow.actor.id,
@@ -89,11 +89,15 @@ def _lock_change(uow: Context, change: ProjectChange) -> BudgetYear:
 
 
 def _validate_decision(uow: Context, decision: ChangeDecision) -> None:
-    for field, value in ((NUMBER, decision.reference), (DATE, decision.dated), ("outcome", decision.outcome)):
+    for field, value in (
+        (LETTER_NUMBER_FIELD, decision.reference),
+        (LETTER_DATE_FIELD, decision.dated),
+        ("outcome", decision.outcome),
+    ):
         if not value:
             raise PaperIncomplete(field=field)
     if decision.dated > day_of(uow.now):
-        raise DateInFuture(field=DATE)
+        raise DateInFuture(field=LETTER_DATE_FIELD)
     if decision.outcome in _REFUSALS and not decision.comment:
         raise InvalidEntry(field="comment")
 
@@ -117,7 +121,7 @@ def _earlier_steps(
 def _first_unapproved_step(
     session: Session, change: ProjectChange, step: ProjectChangeStep
 ) -> ProjectChangeStep | None:
-    decisions = decisions_of(session, change.id)
+    decisions = change_decisions_by_step(session, change.id)
     for earlier in _earlier_steps(change, step, decisions):
         if earlier not in decisions or decisions[earlier].outcome != APPROVE:
             return earlier
@@ -129,10 +133,10 @@ def _ensure_order(session: Session, change: ProjectChange, decision: ChangeDecis
     step = ProjectChangeStep(decision.step)
     if missing := _first_unapproved_step(session, change, step):
         raise DecisionMissing(step=str(missing), missing_step=CONTRACT.title(ACTIONS_BY_STEP[missing]))
-    decisions = decisions_of(session, change.id)
+    decisions = change_decisions_by_step(session, change.id)
     for earlier in _earlier_steps(change, step, decisions):
         if decision.dated < decisions[earlier].dated:
-            raise DateOutOfOrder(field=DATE, limit=decisions[earlier].dated)
+            raise DateOutOfOrder(field=LETTER_DATE_FIELD, limit=decisions[earlier].dated)
 
 
 def _missing_approval(session: Session, change: ProjectChange, action: Action) -> Action | None:
@@ -149,9 +153,11 @@ def _decide(
     if is_paper_decision(session, event.task_id):  # The confirmed paper record has already stored the decision.
         return
     # A paper record of this decision that still awaits confirmation is now obsolete.
-    expire(session, subject_of(event.task_id), acting.now)
+    expire(session, task_request_subject(event.task_id), acting.now)
     unit = session.get_one(BudgetYear, change.year_id).unit
-    if step in BODIES and position_for(step, unit) not in Directory().groups_of(session, acting.actor, acting.now):
+    if step in BODIES and position_for_change_step(step, unit) not in Directory().groups_of(
+        session, acting.actor, acting.now
+    ):
         raise LetterRequired
     task_result = {name: value for name, value in (("outcome", event.outcome), ("comment", event.comment)) if value}
     record_decision(acting, change, step, event.task_id, {**task_result, **event.variables})
@@ -159,7 +165,7 @@ def _decide(
 
 def _expire_paper_record(acting: ActorContext, _change: ProjectChange, event: engine.events.TaskCancelled) -> None:
     if not is_paper_decision(acting.session, event.task_id):
-        expire(acting.session, subject_of(event.task_id), acting.now)
+        expire(acting.session, task_request_subject(event.task_id), acting.now)
 
 
 def _return_to_requester(acting: ActorContext, change: ProjectChange, _event: engine.events.TaskEvent) -> None:
@@ -178,7 +184,9 @@ def _stop_pending_change(acting: ActorContext, change: ProjectChange, event: eng
 
 def _stop_deciding(uow: UnitOfWork, change: ProjectChange) -> None:
     """Cancel the instance of a closed change that still asks for a decision, as on a parallel branch."""
-    if change.state != ChangeState.PENDING and any(step_of(uow, task) for task in CHANGE.open_tasks(uow, change)):
+    if change.state != ChangeState.PENDING and any(
+        change_step_of_task(uow, task) for task in CHANGE.open_tasks(uow, change)
+    ):
         CHANGE.stop(uow, change, _NOTHING_TO_DECIDE)
 
 
@@ -196,7 +204,7 @@ def _reinstate(acting: ActorContext, change: ProjectChange) -> None:
     if change.state in _REFUSALS.values():
         ensure_not_pending(acting.session, change.year_id, change.proposal.projects)
         funding.ensure_current(acting, change)
-        funding.hold_contract(acting, acting.session.get_one(BudgetYear, change.year_id), change.proposal)
+        funding.lock_compensated_contract(acting, acting.session.get_one(BudgetYear, change.year_id), change.proposal)
         funding.reserve(acting, change)
 
 
@@ -226,6 +234,6 @@ CHANGE: Final[Binding[ProjectChange]] = Binding(
     },
     lock=_lock_change,
     ended=_stop_pending_change,
-    missing=_missing_approval,
-    moved=_stop_deciding,
+    missing_prerequisite=_missing_approval,
+    after_task_change=_stop_deciding,
 )

@@ -17,7 +17,7 @@ from workflows.budget.project_changes.compensation import checked_compensation
 from workflows.budget.project_changes.errors import ChangeOutdated
 from workflows.budget.project_changes.models import ChangeDecision, ProjectChange
 from workflows.budget.project_changes.notifications import notify_requester
-from workflows.budget.project_changes.projects import find_project, snapshot_of, store_difference
+from workflows.budget.project_changes.projects import find_project, store_difference, take_project_snapshot
 from workflows.budget.project_changes.values import (
     ChangeState,
     ProjectChangeProposal,
@@ -28,7 +28,7 @@ from workflows.core.database.command_context import Context
 from workflows.plans.content.errors import SealBroken
 
 
-def hold_contract(uow: Context, year: BudgetYear, proposal: ProjectChangeProposal) -> None:
+def lock_compensated_contract(uow: Context, year: BudgetYear, proposal: ProjectChangeProposal) -> None:
     """If a change pays a contract that lapsed in an earlier year, lock that year and check the contract again."""
     if compensation := proposal.compensation:
         lock_year(uow, compensation.year_id)
@@ -51,14 +51,16 @@ def close(uow: Context, change: ProjectChange, state: ChangeState, note: str) ->
     notify_requester(uow, change)
 
 
-def apply(uow: Context, year: BudgetYear, change: ProjectChange, order: ChangeDecision) -> None:
+def apply(uow: Context, year: BudgetYear, change: ProjectChange, transfer_order: ChangeDecision) -> None:
     """Update the projects in force and move the money."""
     for difference in change.proposal.projects:
         store_difference(uow, year, difference)
     change.state = ChangeState.APPLIED
-    change.effective_on = order.dated
+    change.effective_on = transfer_order.dated
     moves = list(_plan_transfers(_gains_by_activity_id(uow, change)))
-    funds.move_funds(uow, year.id, moves, reference=change.reference, basis=order.reference, on=order.dated)
+    funds.move_funds(
+        uow, year.id, moves, reference=change.reference, basis=transfer_order.reference, on=transfer_order.dated
+    )
     notify_requester(uow, change)
 
 
@@ -69,7 +71,7 @@ def ensure_current(uow: Context, change: ProjectChange) -> None:
     position = load_year_position(uow.session, change.year_id)
     for difference in change.proposal.projects:
         project = find_project(uow.session, change.year_id, difference.after.uid)
-        if project and _conflicts(difference, snapshot_of(uow.session, project, position)):
+        if project and _conflicts(difference, take_project_snapshot(uow.session, project, position)):
             raise ChangeOutdated
 
 

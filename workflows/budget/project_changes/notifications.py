@@ -20,7 +20,7 @@ from workflows.organization.units import get_unit
 SUBJECT: Final = "คำขอเปลี่ยนแปลงโครงการที่"
 
 
-def subject_of(year: BudgetYear, change: ProjectChange) -> str:
+def change_title(year: BudgetYear, change: ProjectChange) -> str:
     """Return the title of a change."""
     return f"{SUBJECT} {change.number}/{year.fiscal_year}"
 
@@ -28,7 +28,7 @@ def subject_of(year: BudgetYear, change: ProjectChange) -> str:
 def business_key(session: Session, change: ProjectChange) -> str:
     """Return the name of a change in tasks and notifications."""
     year = session.get_one(BudgetYear, change.year_id)
-    return case_business_key(subject_of(year, change), get_unit(session, year.unit).name_th)
+    return case_business_key(change_title(year, change), get_unit(session, year.unit).name_th)
 
 
 def notify_requester(uow: Context, change: ProjectChange) -> None:

@@ -8,8 +8,8 @@ from typing_extensions import override
 
 from engine import Task, TaskNotActive, UnitOfWork
 from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.project_changes.approval_routes import position_for
-from workflows.budget.project_changes.decisions import CHANGE, record_decision, step_of
+from workflows.budget.project_changes.approval_routes import position_for_change_step
+from workflows.budget.project_changes.decisions import CHANGE, change_step_of_task, record_decision
 from workflows.budget.project_changes.errors import ChangeClosed
 from workflows.budget.project_changes.models import ProjectChange
 from workflows.budget.project_changes.values import BODIES, ProjectChangeStep
@@ -36,8 +36,8 @@ class RecordChangeDecision(TaskLetter):
         unit = uow.session.get_one(BudgetYear, change.year_id).unit
         recording.ensure_position(uow, planner_of(unit))
         if step != ProjectChangeStep.COMMITTEE and planner_of(unit) not in task.candidate_groups:
-            recording.ensure_external(uow, position_for(step, unit), field=recording.NUMBER)
-        return ApprovalTarget(unit, recording.subject_of(task.id), task.business_key or "")
+            recording.ensure_external(uow, position_for_change_step(step, unit), field=recording.LETTER_NUMBER_FIELD)
+        return ApprovalTarget(unit, recording.task_request_subject(task.id), task.business_key or "")
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
@@ -54,8 +54,8 @@ class RecordChangeDecision(TaskLetter):
             task = uow.tasks.hold(self.task_id)
         except TaskNotActive as ended:
             raise ChangeClosed from ended
-        change = CHANGE.of_task(uow.session, task)
-        step = step_of(uow, task)
+        change = CHANGE.record_of_task(uow.session, task)
+        step = change_step_of_task(uow, task)
         if change is None or step is None or step not in BODIES:
             raise ChangeClosed
         return task, change, step

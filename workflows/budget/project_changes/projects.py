@@ -14,24 +14,24 @@ from sqlalchemy.orm import Session
 
 from workflows.budget.ledger.balances import YearPosition
 from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
-from workflows.budget.ledger.projects_from_plan import brief_of
+from workflows.budget.ledger.projects_from_plan import load_project_brief
 from workflows.budget.ledger.states import ProjectState
 from workflows.budget.ledger.years import ActivityRow, ProjectRow, amend_project, load_project_row
 from workflows.budget.project_changes.values import ActivityState, Brief, ProjectDifference, ProjectSnapshot
 from workflows.core.database.command_context import Context
 from workflows.core.fiscal_years import to_common_year
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 from workflows.organization.geography import clusters
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.rows import file_of_items
-from workflows.plans.content.objects.tree import Content, Frame, Item
+from workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from workflows.plans.content.objects.values import Money, Part, Party, Place
 
 BRIEF_TEXT_FIELDS: Final = ("reason", "objectives", "output", "outcome", "target_group")
 _COLUMNS: Final = ("name", "district", "owner", "owner_name")
 
 
-def level_of(unit: str) -> str:
+def unit_level(unit: str) -> str:
     """Return "cluster" or "province"."""
     return "cluster" if unit in clusters() else "province"
 
@@ -42,10 +42,10 @@ def find_project(session: Session, year_id: int, uid: str) -> YearProject | None
     return session.scalar(query.execution_options(populate_existing=True))
 
 
-def snapshot_of(session: Session, project: YearProject, position: YearPosition) -> ProjectSnapshot:
+def take_project_snapshot(session: Session, project: YearProject, position: YearPosition) -> ProjectSnapshot:
     """Return a project with the activities that are in force or still hold money."""
     values = {name: getattr(project, name) for name in _COLUMNS}
-    if content := brief_of(project):
+    if content := load_project_brief(project):
         values |= {name: getattr(content.every(Project)[0].body, name) for name in BRIEF_TEXT_FIELDS}
         places = (place for item in content.items.values() for place in getattr(item.body, "places", ()))
         values["place"] = "\n".join(dict.fromkeys(filter(None, map(_place_name, places))))
@@ -53,9 +53,9 @@ def snapshot_of(session: Session, project: YearProject, position: YearPosition) 
         select(YearActivity).filter_by(project_id=project.id).order_by(YearActivity.position)
     )
     activities = tuple(
-        ActivityState(activity.uid, activity.name, position.of(activity.id).budget, activity.outcome)
+        ActivityState(activity.uid, activity.name, position.activity_or_pool(activity.id).budget, activity.outcome)
         for activity in stored_activities
-        if activity.state == project.state or position.of(activity.id).budget
+        if activity.state == project.state or position.activity_or_pool(activity.id).budget
     )
     return ProjectSnapshot(
         project.uid, Brief(**values), activities, project.flagship, project.state == ProjectState.ACTIVE
@@ -72,13 +72,13 @@ def store_difference(uow: Context, year: BudgetYear, difference: ProjectDifferen
         if new.uid in activities or new.budget:
             activities[new.uid] = replace(activities.get(new.uid, ActivityRow(new.uid, "")), name=new.name)
     edited: dict[str, Any] = {name: new for name, (_old, new) in difference.texts.items() if name in _COLUMNS}
-    content = (brief_of(project) if project else None) or _first_brief(year, difference.before)
+    content = (load_project_brief(project) if project else None) or _first_brief(year, difference.before)
     row = replace(row, activities=list(activities.values()), brief=_edited_brief(content, difference), **edited)
     amend_project(uow, year.id, row, state=ProjectState.ACTIVE if after.active else ProjectState.CANCELLED)
 
 
 def _place_name(place: Place) -> str:
-    return " ".join(place.text.split()) or (full_name(place.area) if place.area else "")
+    return " ".join(place.text.split()) or (thai_area_name(place.area) if place.area else "")
 
 
 def _activity_uid(project_uid: str, uid: str) -> str:
@@ -97,7 +97,7 @@ def _first_brief(year: BudgetYear, project: ProjectSnapshot) -> Content:
             name=activity.name, money=(Money(year=common_year, satang=activity.budget),) if activity.budget else ()
         )
         items.append(Item(uid=_activity_uid(project.uid, activity.uid), body=body, parent=project.uid))
-    return Content(Frame(plan="", unit=year.unit, level=level_of(year.unit), **years), items)
+    return Content(PlanFrame(plan="", unit=year.unit, level=unit_level(year.unit), **years), items)
 
 
 def _lead_parties(brief: Brief) -> tuple[Party, ...]:

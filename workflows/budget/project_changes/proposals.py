@@ -20,11 +20,11 @@ from workflows.budget.ledger.errors import BudgetNotFound, InsufficientFunds, In
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.permissions import BudgetAccess, readable_year
 from workflows.budget.ledger.years import activities_of
-from workflows.budget.project_changes.approval_routes import cases_of, route_of
+from workflows.budget.project_changes.approval_routes import approval_route_for, classify_change
 from workflows.budget.project_changes.compensation import LapsedContract, checked_compensation
 from workflows.budget.project_changes.errors import ChangePending, FormOutdated, NothingChanged, SkipUnexplained
 from workflows.budget.project_changes.fund_sources import trace_sources
-from workflows.budget.project_changes.projects import find_project, snapshot_of
+from workflows.budget.project_changes.projects import find_project, take_project_snapshot
 from workflows.budget.project_changes.queries import pending_changes, standby_projects
 from workflows.budget.project_changes.values import (
     ActivityState,
@@ -35,12 +35,12 @@ from workflows.budget.project_changes.values import (
     ProjectSnapshot,
     digest,
 )
-from workflows.organization.geography import provinces_around
+from workflows.organization.geography import provinces_overlapping
 from workflows.organization.roles import split_group
 from workflows.organization.structure.districts import districts_of
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.organization.units import units_below
-from workflows.plans.content.objects.codec import clean
+from workflows.plans.content.objects.codec import clean_content_text
 
 MAX_BRIEF_TEXT: Final = 20_000
 
@@ -75,29 +75,31 @@ def continuation_edit(contract: LapsedContract, amount: int | None = None) -> Pr
     return ProjectEdit(texts=texts, added=[(contract.activity.name, amount or contract.amount)])
 
 
-def requester_of(year: BudgetYear, access: BudgetAccess) -> str:
+def requesting_position(year: BudgetYear, access: BudgetAccess) -> str:
     """Return the position in which a reader of the year may request changes, or an empty text."""
     if access.may_write(year.unit):
         return planner_of(year.unit)
     return min((group for group in access.groups if split_group(group)[1] in access.offices), default="")
 
 
-def offices_of(session: Session, unit: str) -> dict[str, str]:
+def possible_owner_offices(session: Session, unit: str) -> dict[str, str]:
     """Return the names of the offices that can own a unit's projects, by code."""
-    return {office.code: office.name_th for office in units_below(session, provinces_around(unit))}
+    return {office.code: office.name_th for office in units_below(session, provinces_overlapping(unit))}
 
 
 def district_codes(unit: str) -> list[str]:
     """Return the districts in which a unit's projects can lie."""
     return [
-        district.code.rpartition("-")[2] for province in provinces_around(unit) for district in districts_of(province)
+        district.code.rpartition("-")[2]
+        for province in provinces_overlapping(unit)
+        for district in districts_of(province)
     ]
 
 
-def propose(session: Session, access: BudgetAccess, request: ChangeRequest) -> ProjectChangeProposal:
+def build_change_proposal(session: Session, access: BudgetAccess, request: ChangeRequest) -> ProjectChangeProposal:
     """Return the proposal that submitting a request would store, or raise an error if it is invalid."""
-    year = readable_year(session, request.year_id, access, whole=False)
-    if not requester_of(year, access):
+    year = readable_year(session, request.year_id, access, require_full_access=False)
+    if not requesting_position(year, access):
         raise NotAuthorized("Only the planning office or a project's owner may request a change.", act="change_project")
     builder = _ProposalBuilder(session, year, access)
     differences = tuple(
@@ -120,7 +122,7 @@ def propose(session: Session, access: BudgetAccess, request: ChangeRequest) -> P
     skip_reason = checked_text(request.skip_reason, "skip_reason") if skipped else ""
     if skipped and not skip_reason:
         raise SkipUnexplained(field="skip_reason")
-    case, route = route_of(session, year.unit, cases_of(draft), draft.moved)
+    case, route = approval_route_for(session, year.unit, classify_change(draft), draft.moved)
     return replace(draft, case=case, route=route, skipped=skipped, skip_reason=skip_reason)
 
 
@@ -166,7 +168,9 @@ class _ProposalBuilder:
         ]
         for name, amount in edit.added:
             uid = self._new_uid(f"{before.uid}/{len(activities)}")
-            activities.append(ActivityState(uid, checked_text(clean(name), "added_name", required=True), amount))
+            activities.append(
+                ActivityState(uid, checked_text(clean_content_text(name), "added_name", required=True), amount)
+            )
         if not activities or not all(amount for _name, amount in edit.added):
             raise InvalidEntry(field="added_budget" if edit.uid else "amount")
         return ProjectDifference(
@@ -192,7 +196,7 @@ class _ProposalBuilder:
         return skipped
 
     def _available(self, uid: str | None) -> int:
-        position = self.position.of(self.activities[uid].id if uid else None)
+        position = self.position.activity_or_pool(self.activities[uid].id if uid else None)
         return max(0, min(position.available or 0, position.budget or 0))
 
     def _new_uid(self, name: str) -> str:
@@ -212,7 +216,7 @@ class _ProposalBuilder:
         project = find_project(self.session, self.year.id, edit.uid)
         if project is None or not (is_planner or project.owner in self.access.offices):
             raise BudgetNotFound(uid=edit.uid)
-        before = snapshot_of(self.session, project, self.position)
+        before = take_project_snapshot(self.session, project, self.position)
         if edit.seen and edit.seen != digest(before):
             raise FormOutdated
         return before
@@ -220,7 +224,7 @@ class _ProposalBuilder:
     def _validated_brief(self, old: Brief, edit: ProjectEdit) -> Brief:
         prefix = "brief_" if edit.uid else "new_"
         new = replace(old, **{name: _edited_text(getattr(old, name), text) for name, text in edit.texts.items()})
-        offices = offices_of(self.session, self.year.unit)
+        offices = possible_owner_offices(self.session, self.year.unit)
         valid = {
             name: getattr(new, name) == getattr(old, name) or len(text) <= MAX_BRIEF_TEXT
             for name, text in edit.texts.items()
@@ -238,5 +242,5 @@ class _ProposalBuilder:
 
 def _edited_text(old: str, typed: str) -> str:
     """Keep the stored text if a form only changed its white space."""
-    new = clean(typed).strip()
-    return old if new.split() == clean(old).split() else new
+    new = clean_content_text(typed).strip()
+    return old if new.split() == clean_content_text(old).split() else new

@@ -89,7 +89,7 @@ def pending_changes(session: Session, year_id: int) -> dict[str, int]:
     return {row.uid: row.change_id for row in session.execute(query)}
 
 
-def decisions_of(session: Session, change_id: int) -> dict[str, ChangeDecision]:
+def change_decisions_by_step(session: Session, change_id: int) -> dict[str, ChangeDecision]:
     """Return the last decision of each step."""
     query = select(ChangeDecision).filter_by(change_id=change_id).order_by(ChangeDecision.id)
     return {decision.step: decision for decision in session.scalars(query)}
@@ -116,7 +116,7 @@ def standby_projects(session: Session, year_id: int, position: YearPosition) -> 
     )
     standby_by_id: dict[int, StandbyProject] = {}
     for project, activity in session.execute(query):
-        money = position.of(activity.id)
+        money = position.activity_or_pool(activity.id)
         need = (activity.supported or 0) - (money.budget or 0) - money.released - promised.get(activity.uid, 0)
         if need > 0:
             standby_by_id.setdefault(project.id, StandbyProject(project, {})).needs[activity.uid] = need

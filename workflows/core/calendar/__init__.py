@@ -11,7 +11,7 @@ from workflows.core.calendar.commands import (
     withdraw_holiday,
 )
 from workflows.core.calendar.counting import Count, Unit, count, end_of_period
-from workflows.core.calendar.due_dates import AreasOf, DueDates, UnitCalendar, WorkingDaysBetween, due_of
+from workflows.core.calendar.due_dates import AreasOf, DueDates, UnitCalendar, WorkingDaysBetween, period_due_moment
 from workflows.core.calendar.lateness import late_from, urgency_sort_key, was_overdue_on_arrival
 from workflows.core.calendar.local_time import (
     BANGKOK,
@@ -21,7 +21,7 @@ from workflows.core.calendar.local_time import (
     end_of_business,
     is_in_time,
     moment_of,
-    year_of,
+    year_date_range,
 )
 from workflows.core.calendar.period_changes import days_left, extend, resume_period
 from workflows.core.calendar.periods import SAME_DAY, CalendarPeriod, CountedDate, read_period
@@ -57,7 +57,6 @@ __all__ = [
     "count",
     "day_of",
     "days_left",
-    "due_of",
     "end_of",
     "end_of_business",
     "end_of_period",
@@ -65,6 +64,7 @@ __all__ = [
     "is_in_time",
     "late_from",
     "moment_of",
+    "period_due_moment",
     "read_calendar",
     "read_period",
     "resume_period",
@@ -73,5 +73,5 @@ __all__ = [
     "urgency_sort_key",
     "was_overdue_on_arrival",
     "withdraw_holiday",
-    "year_of",
+    "year_date_range",
 ]

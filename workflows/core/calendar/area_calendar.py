@@ -47,13 +47,13 @@ class Calendar:
         """Return the last moment, in UTC, at which work that is due on this day is on time."""
         return moment_of(day, self.hours_on(day).due_at)
 
-    def not_announced(self, start: dt.date, end: dt.date) -> bool:
+    def may_gain_holidays(self, start: dt.date, end: dt.date) -> bool:
         """Return whether holidays may still be announced in a period, which makes its due date provisional."""
         first, last = sorted((start, end))
         return last > self.announced_until or any(day.first <= last and day.last >= first for day in self.awaited)
 
 
-def calendar_of(
+def build_calendar(
     areas: Sequence[str],
     days_off: Iterable[NonWorkingDay],
     announced_until: dt.date,

@@ -51,7 +51,7 @@ class CalendarChange:
     """The new date up to which holidays have been announced. None keeps the current date."""
 
     @property
-    def closes(self) -> frozenset[tuple[dt.date, str]]:
+    def closed_dates_and_areas(self) -> frozenset[tuple[dt.date, str]]:
         """The date and area of each added holiday, except for unannounced ones."""
         return frozenset((day.date, day.area) for day in self.add if day.until is None)
 
@@ -155,10 +155,10 @@ def find_settled_awaited_ids(session: Session, added: Sequence[SeedHoliday]) -> 
     awaited = select(Holiday).where(Holiday.kind == str(HolidayKind.AWAITED), Holiday.withdrawn_in.is_(None))
     days = [day for day in added if day.until is None]
     rows = session.scalars(awaited).all() if days else ()
-    return [row.id for row in rows if any(settles(day, row) for day in days)]
+    return [row.id for row in rows if any(supplies_date_of(day, row) for day in days)]
 
 
-def settles(holiday: Holiday | SeedHoliday, awaited: Holiday) -> bool:
+def supplies_date_of(holiday: Holiday | SeedHoliday, awaited: Holiday) -> bool:
     """Return whether a holiday supplies the date of an unannounced one."""
     return (
         awaited.until is not None

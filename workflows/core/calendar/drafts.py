@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar.area_calendar import AwaitedDay, Calendar, calendar_of
+from workflows.core.calendar.area_calendar import AwaitedDay, Calendar, build_calendar
 from workflows.core.calendar.commands import CalendarChange, announced_until_now
 from workflows.core.calendar.models import Holiday, WorkingHours
 from workflows.core.calendar.shipped_holidays import SeedHoliday
@@ -33,11 +33,11 @@ class CalendarPreview:
         )
         self._hours = (*(_hours_from_row(row) for row in hours), *change.hours)
 
-    def calendar_of(self, areas: Sequence[str]) -> Calendar:
+    def calendar_for_areas(self, areas: Sequence[str]) -> Calendar:
         """Return the calendar that these areas would have after the change."""
         all_holidays: tuple[Holiday | SeedHoliday, ...] = (*self._remaining_holidays, *self._change.add)
         days = [day for day in all_holidays if day.area in areas]
-        return calendar_of(
+        return build_calendar(
             areas,
             (NonWorkingDay(day.date, day.name, day.source) for day in days if day.until is None),
             self._change.announced_until or announced_until_now(self._session),

@@ -60,7 +60,7 @@ class DueDates:
             assert day is not None
             return calendar.due_moment(day)
         try:
-            return due_of(period, day_of(now), calendar)
+            return period_due_moment(period, day_of(now), calendar)
         except PeriodTooLong as error:
             raise ValueError(error.message) from error
 
@@ -82,7 +82,7 @@ def _parse_date_only(value: object) -> dt.date | None:
     return value if isinstance(value, dt.date) and not isinstance(value, dt.datetime) else None
 
 
-def due_of(period: CalendarPeriod, start: dt.date, calendar: Calendar) -> dt.datetime:
+def period_due_moment(period: CalendarPeriod, start: dt.date, calendar: Calendar) -> dt.datetime:
     """Return the moment, in UTC, at which a period that is counted from `start` ends.
 
     Raises:

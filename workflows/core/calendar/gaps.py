@@ -11,7 +11,7 @@ import datetime as dt
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar.commands import announced_until_now, settles
+from workflows.core.calendar.commands import announced_until_now, supplies_date_of
 from workflows.core.calendar.models import Holiday
 from workflows.core.calendar.shipped_holidays import SeedHoliday, shipped_holidays
 
@@ -31,13 +31,13 @@ def new_shipped_holidays(session: Session) -> list[SeedHoliday]:
     awaited = session.scalars(select(Holiday).where(Holiday.until.is_not(None))).all()
 
     def is_undecided(holiday: SeedHoliday) -> bool:
-        entries = [entry for entry in awaited if settles(holiday, entry)]
+        entries = [entry for entry in awaited if supplies_date_of(holiday, entry)]
         return not entries or any(entry.withdrawn_in is None for entry in entries)
 
     return [holiday for holiday in missing if is_undecided(holiday)]
 
 
-def known_until(session: Session, today: dt.date) -> dt.date:
+def holidays_known_until(session: Session, today: dt.date) -> dt.date:
     """Return the last day that lies both in the announced period and before the next awaited holiday."""
     announced_until = announced_until_now(session)
     awaited = select(func.min(Holiday.date)).where(Holiday.withdrawn_in.is_(None), Holiday.until >= today)

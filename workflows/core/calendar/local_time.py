@@ -42,7 +42,7 @@ def end_of_business(day: dt.date) -> dt.datetime:
     return moment_of(day, OFFICE_CLOSES)
 
 
-def year_of(year: int, *, fiscal: bool = False) -> tuple[dt.date, dt.date]:
+def year_date_range(year: int, *, fiscal: bool = False) -> tuple[dt.date, dt.date]:
     """Return the first and last day of a Buddhist Era year. A fiscal year starts on the previous 1 October.
 
     Raises:

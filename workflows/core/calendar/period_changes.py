@@ -8,7 +8,9 @@ from workflows.core.calendar.counting import Count, Unit, count
 from workflows.core.calendar.working_days import DaysOff
 
 
-def days_left(due: dt.date, paused_on: dt.date, unit: Unit, days_off: DaysOff, *, ends: dt.date | None = None) -> int:
+def days_left(
+    due: dt.date, paused_on: dt.date, unit: Unit, days_off: DaysOff, *, original_end: dt.date | None = None
+) -> int:
     """Return how many days of a period are left after the day on which it is paused; negative when it is late.
 
     The result is in working days if the period is, and otherwise in calendar days, even for months and years. Days off
@@ -16,7 +18,7 @@ def days_left(due: dt.date, paused_on: dt.date, unit: Unit, days_off: DaysOff, *
     """
     if unit is Unit.WORKING:
         return days_off.between(paused_on, due)
-    return max(0, ((ends or due) - paused_on).days) if paused_on <= due else (due - paused_on).days
+    return max(0, ((original_end or due) - paused_on).days) if paused_on <= due else (due - paused_on).days
 
 
 def resume_period(

@@ -55,7 +55,7 @@ class Revision:
     request_id: int | None = None
 
 
-def holidays_of(session: Session, first: dt.date, last: dt.date, areas: Sequence[str] = ()) -> list[StoredHoliday]:
+def holidays_between(session: Session, first: dt.date, last: dt.date, areas: Sequence[str] = ()) -> list[StoredHoliday]:
     """Return the holidays in force in a date range, ordered by date. Empty `areas` means all areas."""
     query = (
         select(Holiday.__table__)
@@ -82,13 +82,13 @@ def get_holiday(session: Session, holiday_id: int) -> StoredHoliday:
     return _holiday_from_row(row)
 
 
-def changed_in(session: Session, revision: int, *, limit: int = 500) -> list[StoredHoliday]:
+def holidays_changed_in(session: Session, revision: int, *, limit: int = 500) -> list[StoredHoliday]:
     """Return the holidays that a revision added or withdrew."""
     query = select(Holiday.__table__).where(or_(Holiday.added_in == revision, Holiday.withdrawn_in == revision))
     return [_holiday_from_row(row) for row in session.execute(query.order_by(Holiday.date, Holiday.id).limit(limit))]
 
 
-def hours_of(session: Session) -> Sequence[WorkingHours]:
+def working_hours_in_force(session: Session) -> Sequence[WorkingHours]:
     """Return the working hours that are set, by area and day."""
     query = select(WorkingHours).where(WorkingHours.withdrawn_in.is_(None))
     return session.scalars(
@@ -97,14 +97,14 @@ def hours_of(session: Session) -> Sequence[WorkingHours]:
 
 
 def revisions(
-    session: Session, *, before: int | None = None, only: int | None = None, limit: int = 20
+    session: Session, *, before: int | None = None, only_id: int | None = None, limit: int = 20
 ) -> list[Revision]:
     """Return calendar revisions, newest first. `before` is the last ID on the previous page."""
     query = select(CalendarRevision).order_by(CalendarRevision.id.desc()).limit(limit)
     if before is not None:
         query = query.where(CalendarRevision.id < before)
-    if only is not None:
-        query = query.where(CalendarRevision.id == only)
+    if only_id is not None:
+        query = query.where(CalendarRevision.id == only_id)
     rows = session.scalars(query).all()
     revision_ids = [row.id for row in rows]
     added = _count_by_revision(session, Holiday.added_in, revision_ids)

@@ -12,7 +12,7 @@ from sqlalchemy import ColumnElement, RootTransaction, Row, or_, select
 from sqlalchemy.orm import Session
 
 from engine import Cache, Prepared
-from workflows.core.calendar.area_calendar import AwaitedDay, Calendar, calendar_of
+from workflows.core.calendar.area_calendar import AwaitedDay, Calendar, build_calendar
 from workflows.core.calendar.models import CalendarRevision, Holiday, WorkingHours
 from workflows.core.calendar.shipped_holidays import ANNOUNCED_UNTIL, shipped_awaited, shipped_holidays
 from workflows.core.calendar.working_days import DaysOff, NonWorkingDay
@@ -51,11 +51,11 @@ def areas_with_own_hours(session: Session) -> frozenset[str]:
     revision = _load_newest_revision(session)
     if revision is None:
         return frozenset()
-    area_codes = _with_hours.get(revision.stamp)
+    area_codes = _areas_with_hours_cache.get(revision.stamp)
     if area_codes is None:
         areas = session.scalars(select(WorkingHours.area).where(*in_force(WorkingHours, revision.id)).distinct())
         area_codes = frozenset(areas)
-        _with_hours.put(revision.stamp, area_codes)
+        _areas_with_hours_cache.put(revision.stamp, area_codes)
     return area_codes
 
 
@@ -84,7 +84,7 @@ class _Content:
 
 
 # A revision's stamp identifies its content in any database.
-_with_hours: Final = Cache[str, frozenset[str]](4)
+_areas_with_hours_cache: Final = Cache[str, frozenset[str]](4)
 _contents: Final = Cache[str, _Content](4)
 _calendars: Final = Cache[tuple[str, tuple[str, ...]], Calendar](256)
 
@@ -131,7 +131,7 @@ def _load_content(session: Session, revision: _Revision) -> _Content:
 
 def _build_calendar(content: _Content, revision: _Revision, areas: Sequence[str]) -> Calendar:
     holidays = [row for row in content.days if row.area in areas]
-    return calendar_of(
+    return build_calendar(
         areas,
         # Only an unannounced holiday has `until`, which is its last possible date.
         (NonWorkingDay(row.date, row.name, row.source) for row in holidays if row.until is None),

@@ -88,6 +88,6 @@ def _parse_holiday(row: Mapping[str, str]) -> SeedHoliday:
     )
 
 
-def is_worked(name: str) -> bool:
+def is_non_government_holiday(name: str) -> bool:
     """Return whether the civil service works on the named holiday, such as Labour Day or its substitute."""
     return all(_NON_GOVERNMENT_HOLIDAYS.search(part) for part in name.split(";"))

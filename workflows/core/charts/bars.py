@@ -10,11 +10,11 @@ from collections.abc import Iterable
 from decimal import Decimal
 from typing import Final
 
-from workflows.core.charts.figure import WIDE, Drawing, Figure, FigureTableCell, Row, link, value_cell, with_unit
+from workflows.core.charts.figure import WIDE, Drawing, Figure, FigureTableCell, Row, safe_url, value_cell, with_unit
 from workflows.core.charts.labels import LINE_HEIGHT, text_width, wrap_text
 from workflows.core.charts.numbers import label_text
 from workflows.core.charts.specs import BarChart, Progress
-from workflows.core.charts.svg import Colour, canvas, element, paint, swatch, text
+from workflows.core.charts.svg import Colour, canvas, element, swatch, text, theme_colour
 from workflows.core.charts.texts import ChartTexts
 
 _MIN_BAR_WIDTH: Final = 0.4
@@ -26,8 +26,10 @@ def bar_svg(value: Decimal | float, most: Decimal | float, least: Decimal | floa
     low, high = _extent(map(Decimal, (value, least, most)))
     parts = [_draw_bar(Decimal(value), low, high, y=0, height=10)]
     if low < 0:
-        parts.append(_draw_vertical_line(_percent_of_scale(Decimal(0), low, high), 0, 10, stroke=paint("ink")))
-    return element("svg", *parts, class_="chart-bar", width="100%", height=10, fill=paint(colour), aria_hidden="true")
+        parts.append(_draw_vertical_line(_percent_of_scale(Decimal(0), low, high), 0, 10, stroke=theme_colour("ink")))
+    return element(
+        "svg", *parts, class_="chart-bar", width="100%", height=10, fill=theme_colour(colour), aria_hidden="true"
+    )
 
 
 def bar_figure(chart: BarChart, texts: ChartTexts) -> Figure:
@@ -36,7 +38,7 @@ def bar_figure(chart: BarChart, texts: ChartTexts) -> Figure:
     default_colour: Colour = "edge" if any(bar.highlighted for bar in chart.bars) else "brand"
     rows: list[Row] = []
     for bar in chart.bars:
-        heading = FigureTableCell(bar.label, url=link(bar.url))
+        heading = FigureTableCell(bar.label, url=safe_url(bar.url))
         cell = value_cell(bar.value, texts, bar.note)
         colour: Colour = "brand" if bar.highlighted else default_colour
         svg = "" if bar.value is None else bar_svg(bar.value, high, low, colour)
@@ -74,11 +76,11 @@ def bar_drawing(figure: Figure) -> Drawing:
 def progress_figure(chart: Progress, texts: ChartTexts) -> Figure:
     """Return a bar with marks for the target and the baseline. The legend gives all of its numbers."""
     low, high = _extent((chart.value, chart.target, chart.baseline))
-    parts = [element("rect", y=6, width="100%", height=12, rx=2, fill=paint("edge"), fill_opacity=0.2)]
-    entries = [(element("rect", y=3, width=28, height=10, rx=2, fill=paint("brand")), texts.latest, chart.value)]
+    parts = [element("rect", y=6, width="100%", height=12, rx=2, fill=theme_colour("edge"), fill_opacity=0.2)]
+    entries = [(element("rect", y=3, width=28, height=10, rx=2, fill=theme_colour("brand")), texts.latest, chart.value)]
     notes = []
     if chart.value is not None:
-        parts.append(_draw_bar(chart.value, low, high, y=6, height=12, fill=paint("brand")))
+        parts.append(_draw_bar(chart.value, low, high, y=6, height=12, fill=theme_colour("brand")))
         gap = chart.value - chart.target if chart.lower_is_better else chart.target - chart.value
         notes.append(
             texts.remaining.format(f"{label_text(gap, texts)} {chart.unit}".strip()) if gap > 0 else texts.reached
@@ -87,9 +89,9 @@ def progress_figure(chart: Progress, texts: ChartTexts) -> Figure:
         if value is not None:
             # A mark at either end of the scale is moved inwards, so that it is not cut off.
             position = min(99.6, max(0.4, _percent_of_scale(value, low, high)))
-            style = {"stroke": paint("ink"), "stroke_width": "2.5", "stroke_dasharray": dashes}
+            style = {"stroke": theme_colour("ink"), "stroke_width": "2.5", "stroke_dasharray": dashes}
             parts += [
-                _draw_vertical_line(position, 6, 18, stroke=paint("surface"), stroke_width=5),
+                _draw_vertical_line(position, 6, 18, stroke=theme_colour("surface"), stroke_width=5),
                 _draw_vertical_line(position, 0, 24, **style),
             ]
             entries.append((_draw_vertical_line(50, 0, 16, **style), name, value))
@@ -125,5 +127,5 @@ def _draw_bar(value: Decimal, low: Decimal, high: Decimal, **attributes: str | f
     return element("rect", x=f"{zero - width if value < 0 else zero:.2f}%", width=f"{width:.2f}%", rx=2, **attributes)
 
 
-def _draw_vertical_line(share: float, top: float, bottom: float, **attributes: str | float | None) -> str:
-    return element("line", x1=f"{share:.2f}%", x2=f"{share:.2f}%", y1=top, y2=bottom, **attributes)
+def _draw_vertical_line(x_percent: float, top: float, bottom: float, **attributes: str | float | None) -> str:
+    return element("line", x1=f"{x_percent:.2f}%", x2=f"{x_percent:.2f}%", y1=top, y2=bottom, **attributes)

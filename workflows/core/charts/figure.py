@@ -58,11 +58,11 @@ class Figure:
 def value_cell(value: Decimal | None, texts: ChartTexts, note: str = "", url: str = "") -> FigureTableCell:
     """Return the cell of a value. Without a value, the note says why there is none."""
     if value is None:
-        return FigureTableCell(note or texts.no_data, url=link(url))
-    return FigureTableCell(format_trimmed(value), note, link(url))
+        return FigureTableCell(note or texts.no_data, url=safe_url(url))
+    return FigureTableCell(format_trimmed(value), note, safe_url(url))
 
 
-def link(url: str) -> str:
+def safe_url(url: str) -> str:
     """Return a URL if it leads to a web page, and otherwise an empty string."""
     return url if url.startswith(("/", "?", "#", "https://", "http://")) else ""
 

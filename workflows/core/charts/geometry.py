@@ -34,28 +34,30 @@ _MARGIN: Final = 16  # grid steps
 
 
 @cache
-def outlines() -> Mapping[str, str]:
+def province_outlines() -> Mapping[str, str]:
     """Return the SVG paths of the provinces and Bangkok by ISO code."""
     return {row["province"]: row["path"] for row in _read_csv("province_outlines.csv")}
 
 
 @cache
-def seats() -> Mapping[str, Position]:
+def district_seats() -> Mapping[str, Position]:
     """Return the positions of districts by four-digit code. Bangkok's districts and a few others are missing."""
     rows = _read_csv("district_seats.csv")
-    return {row["district"]: point_of(float(row["latitude"]), float(row["longitude"])) for row in rows}
+    return {row["district"]: grid_position(float(row["latitude"]), float(row["longitude"])) for row in rows}
 
 
 def has_outline(code: str) -> bool:
     """Return whether a map can show a province or a district."""
-    return code in outlines() or code.rpartition("-")[2] in seats()
+    return code in province_outlines() or code.rpartition("-")[2] in district_seats()
 
 
 @cache
-def rings(province: str) -> Sequence[Sequence[Position]]:
+def province_polygons(province: str) -> Sequence[Sequence[Position]]:
     """Return the corners of a province's mainland and of each of its islands."""
     # Each polygon of the SVG path ends with "z" and consists of relative x and y steps.
-    steps = ([int(step) for step in re.findall(r"-?\d+", ring)] for ring in outlines()[province].split("z") if ring)
+    steps = (
+        [int(step) for step in re.findall(r"-?\d+", ring)] for ring in province_outlines()[province].split("z") if ring
+    )
     return [list(zip(accumulate(ring[::2]), accumulate(ring[1::2]), strict=True)) for ring in steps]
 
 
@@ -63,7 +65,7 @@ def rings(province: str) -> Sequence[Sequence[Position]]:
 def coarse_outline(province: str, cell: int) -> str:
     """Return an outline in units of `cell` grid steps. Neighbours keep their common border."""
     paths = []
-    for ring in rings(province):
+    for ring in province_polygons(province):
         corners = [(round(x / cell), round(y / cell)) for x, y in ring]
         if steps := " ".join(
             f"{end[0] - start[0]} {end[1] - start[1]}" for start, end in pairwise(corners) if start != end
@@ -72,7 +74,7 @@ def coarse_outline(province: str, cell: int) -> str:
     return "".join(paths)
 
 
-def point_of(latitude: float, longitude: float) -> Position:
+def grid_position(latitude: float, longitude: float) -> Position:
     """Return the position of coordinates on the grid."""
     x = math.radians(longitude - _WEST)
     y = _mercator(_NORTH) - _mercator(max(-_MAX_LATITUDE, min(_MAX_LATITUDE, latitude)))
@@ -81,14 +83,14 @@ def point_of(latitude: float, longitude: float) -> Position:
 
 def is_in_province(province: str, latitude: float, longitude: float) -> bool:
     """Return whether a place is in a province or within about 5 km of it, since the outlines are inexact."""
-    x, y = point_of(latitude, longitude)
-    edges = [edge for ring in rings(province) for edge in pairwise([*ring, ring[0]])]
+    x, y = grid_position(latitude, longitude)
+    edges = [edge for ring in province_polygons(province) for edge in pairwise([*ring, ring[0]])]
     # A point is inside a polygon if a ray from it crosses an odd number of edges.
     crossed = sum(x < ax + (y - ay) * (bx - ax) / (by - ay) for (ax, ay), (bx, by) in edges if (ay > y) != (by > y))
     return crossed % 2 == 1 or any(math.dist(corner, (x, y)) <= _MARGIN for corner, _ in edges)
 
 
-def spread(centres: Iterable[Position], radii: Sequence[float]) -> list[Position]:
+def separate_circles(centres: Iterable[Position], radii: Sequence[float]) -> list[Position]:
     """Move circles just far enough apart that they do not cover each other."""
     # Complex numbers serve as two-dimensional vectors.
     positions = [complex(*centre) for centre in centres]

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from itertools import accumulate
 from typing import Final
 
-from workflows.core.charts.svg import FONT_SIZE, element, paint, text
+from workflows.core.charts.svg import FONT_SIZE, element, text, theme_colour
 
 Box = tuple[float, float, float, float]
 """Left, top, right and bottom."""
@@ -62,11 +62,11 @@ class Labels:
     """Places labels inside `bounds`, in order of importance, and leaves out those that have no space."""
 
     bounds: Box
-    taken: list[Box] = field(default_factory=list)
+    occupied_boxes: list[Box] = field(default_factory=list)
 
     def avoid(self, x: float, y: float, radius: float) -> None:
         """Keep labels off a marker."""
-        self.taken.append((x - radius, y - radius, x + radius, y + radius))
+        self.occupied_boxes.append((x - radius, y - radius, x + radius, y + radius))
 
     def place(self, content: str, centres: Iterable[tuple[float, float]], *, bold: bool = False) -> str:
         """Return the label at the first free position, or an empty string."""
@@ -77,8 +77,8 @@ class Labels:
             x = min(max(preferred_x, left + half_width), right - half_width)
             box = (x - half_width, y - half_height, x + half_width, y + half_height)
             inside = 2 * half_width <= right - left and top <= box[1] and box[3] <= bottom
-            if inside and not any(_overlap(box, other) for other in self.taken):
-                self.taken.append(box)
+            if inside and not any(_overlap(box, other) for other in self.occupied_boxes):
+                self.occupied_boxes.append(box)
                 return text(content, x, y + FONT_SIZE * 0.36, font_weight=600 if bold else None)
         return ""
 
@@ -89,7 +89,7 @@ def label_layer(labels: Iterable[str]) -> str:
         "g",
         *labels,
         text_anchor="middle",
-        stroke=paint("surface"),
+        stroke=theme_colour("surface"),
         stroke_width=3,
         stroke_linejoin="round",
         paint_order="stroke",

@@ -18,7 +18,7 @@ from workflows.core.charts.figure import NARROW, WIDE, Drawing, Figure, FigureTa
 from workflows.core.charts.labels import Labels, clip_text, label_layer, text_width
 from workflows.core.charts.numbers import axis_ticks, label_text, tick_texts
 from workflows.core.charts.specs import Break, Line, LineChart, Point, Sparkline
-from workflows.core.charts.svg import Colour, canvas, element, paint, swatch, text, tooltip
+from workflows.core.charts.svg import Colour, canvas, element, swatch, text, theme_colour, tooltip
 from workflows.core.charts.texts import ChartTexts
 from workflows.core.numbers import format_trimmed
 
@@ -29,7 +29,7 @@ _BOTTOM = 218
 _AXIS = 244
 # The least horizontal space before the first point and after the last one.
 _INSET: Final = 20
-_MARKER_SPACE: Final = 9
+_MIN_MARKER_SPACING: Final = 9
 _MANY_YEARS: Final = 4
 _MAX_LABELS: Final = 20
 # The colour and SVG dash pattern for each rank. The theme's status colours ("due" is brown, "partly" blue and
@@ -66,7 +66,7 @@ class _Series:
             "path",
             d=path,
             fill="none",
-            stroke=paint(colour),
+            stroke=theme_colour(colour),
             stroke_linecap="round",
             stroke_linejoin="round",
             stroke_width=1.8 if self.rank or self.line.target else 2.5,
@@ -75,8 +75,8 @@ class _Series:
 
     def marker(self, x: float, y: float, *children: str, provisional: bool = False) -> str:
         """Return a point's marker: a diamond for a target, or a circle that is hollow for a provisional value."""
-        colour = paint(_STYLES[self.rank][0])
-        fill = paint("surface") if provisional or self.line.target else colour
+        colour = theme_colour(_STYLES[self.rank][0])
+        fill = theme_colour("surface") if provisional or self.line.target else colour
         style: dict[str, str | float] = {"fill": fill, "stroke": colour, "stroke_width": 1.8}
         if self.line.target:
             return element("path", *children, d=f"M{x:.1f} {y - 5:.1f}l5 5-5 5-5-5z", **style)
@@ -242,7 +242,7 @@ def _draw_line_chart(
     parts = [text(clip_text(chart.unit, width), 0, 15, "muted")] if chart.unit else []
     for tick, content in zip(ticks, tick_labels, strict=True):
         y = scale.y(tick)
-        rule = element("line", x1=left, x2=width, y1=y, y2=y, stroke=paint("line" if tick else "edge"))
+        rule = element("line", x1=left, x2=width, y1=y, y2=y, stroke=theme_colour("line" if tick else "edge"))
         parts.append(
             element("g", rule, text(content, left - 6, y + 5, "muted", text_anchor="end"), class_="chart-tick")
         )
@@ -272,14 +272,14 @@ def _time_axis(periods: Sequence[tuple[dt.date, str]], scale: _Scale, width: int
     for x, name in reversed(names):
         if last_label_x - x >= space and text_width(name) / 2 <= min(x, width - x) + 1:
             last_label_x = x
-            yield element("path", d=f"M{x:g} {_AXIS - 2}v6", stroke=paint("edge"))
+            yield element("path", d=f"M{x:g} {_AXIS - 2}v6", stroke=theme_colour("edge"))
             yield text(name, x, _AXIS + 20, "muted", text_anchor="middle", class_="chart-period")
 
 
 def _markers(series: _Series, scale: _Scale, labels: Labels) -> Iterator[str]:
     """Mark every point if there is space, and otherwise only the last, isolated and provisional ones."""
     points = series.points_with_values
-    spacious = scale.x(points[-1][0].at) - scale.x(points[0][0].at) >= _MARKER_SPACE * (len(points) - 1)
+    spacious = scale.x(points[-1][0].at) - scale.x(points[0][0].at) >= _MIN_MARKER_SPACING * (len(points) - 1)
     for segment in series.segments:
         for point, value in segment:
             x = scale.x(point.at)
@@ -323,11 +323,13 @@ def _dates_without_value(series: _Series) -> list[dt.date]:
 
 def _draw_crosses(xs: Sequence[float], y: float) -> str:
     path = "".join(f"M{x - 3:g} {y - 3:g}l6 6m0-6l-6 6" for x in xs)
-    return element("path", d=path, stroke=paint("muted"), stroke_width=1.4, class_="chart-missing")
+    return element("path", d=path, stroke=theme_colour("muted"), stroke_width=1.4, class_="chart-missing")
 
 
 def _break_line(x: float, top: float, bottom: float) -> str:
-    return element("path", d=f"M{x - 1.5:g} {top}V{bottom}m3 0V{top}", stroke=paint("edge"), class_="chart-break")
+    return element(
+        "path", d=f"M{x - 1.5:g} {top}V{bottom}m3 0V{top}", stroke=theme_colour("edge"), class_="chart-break"
+    )
 
 
 def _interpolate(ends: tuple[float, float], share: float) -> float:

@@ -12,12 +12,18 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Final, NamedTuple
 
-from workflows.core.charts.figure import Drawing, Figure, FigureTableCell, Row, link, value_cell
-from workflows.core.charts.geometry import coarse_outline, outlines, rings, seats, spread
+from workflows.core.charts.figure import Drawing, Figure, FigureTableCell, Row, safe_url, value_cell
+from workflows.core.charts.geometry import (
+    coarse_outline,
+    district_seats,
+    province_outlines,
+    province_polygons,
+    separate_circles,
+)
 from workflows.core.charts.labels import Labels, label_layer, text_width
-from workflows.core.charts.numbers import CLASSES, class_ranges, label_text
+from workflows.core.charts.numbers import MAX_MAP_CLASSES, class_ranges, label_text
 from workflows.core.charts.specs import Area, AreaMap, Category
-from workflows.core.charts.svg import canvas, element, paint, swatch, text, tooltip
+from workflows.core.charts.svg import canvas, element, swatch, text, theme_colour, tooltip
 from workflows.core.charts.texts import ChartTexts
 
 _WIDTH = 360
@@ -25,7 +31,7 @@ _COUNTRY_HEIGHT = 652
 _PROVINCE_HEIGHT = 520
 _MARGIN = 30
 # The map of the country simplifies outlines to cells of this many steps of the outlines' grid.
-_CELL = 4
+_OUTLINE_CELL_SIZE = 4
 _COUNTRY_SCALE = 0.5
 _FEW_DISTRICTS: Final = 10
 # The opacity and the hatching (SVG path data) of the fill for each `Category.level`.
@@ -45,14 +51,18 @@ def map_figure(chart: AreaMap, texts: ChartTexts) -> Figure:
     category_labels = {category.key: category.label for category in chart.categories}
     rows = [
         Row(
-            FigureTableCell(area.label, url=link(area.url)),
+            FigureTableCell(area.label, url=safe_url(area.url)),
             [_area_cell(area, category_labels, texts)],
             area.highlighted,
         )
         for area in sorted(chart.areas, key=lambda area: (area.value is None, -(area.value or 0)))
     ]
     headings = [texts.area, chart.unit or texts.value]
-    codes = [code for code in seats() if f"TH-{code[:2]}" == chart.province] if chart.province else list(outlines())
+    codes = (
+        [code for code in district_seats() if f"TH-{code[:2]}" == chart.province]
+        if chart.province
+        else list(province_outlines())
+    )
     areas_by_code = {area.code.rpartition("-")[2] if chart.province else area.code: area for area in chart.areas}
     undrawable_names = ", ".join(str(area.label) for code, area in areas_by_code.items() if code not in codes)
     notes = [texts.not_drawn.format(undrawable_names)] if undrawable_names else []
@@ -87,7 +97,7 @@ def map_figure(chart: AreaMap, texts: ChartTexts) -> Figure:
             shapes.get(chart.province, ""),
             *shaded,
             overlay,
-            stroke=paint("edge"),
+            stroke=theme_colour("edge"),
             stroke_width=0.8 / scale,
             stroke_linejoin="round",
             transform=None if chart.province else f"translate(5 5) scale({scale})",
@@ -99,9 +109,12 @@ def map_figure(chart: AreaMap, texts: ChartTexts) -> Figure:
     legend = [(_legend_symbol(category, f"{pattern_ids[category.key]}-key"), category.label) for category in categories]
     if any(area.category not in pattern_ids for area in areas.values()):
         legend.append(
-            (swatch(_legend_box(paint("surface"), stroke=paint("edge"), stroke_dasharray="3 2")), texts.no_data)
+            (
+                swatch(_legend_box(theme_colour("surface"), stroke=theme_colour("edge"), stroke_dasharray="3 2")),
+                texts.no_data,
+            )
         )
-    frame = swatch(_legend_box("none", stroke=paint("ink"), stroke_width=2))
+    frame = swatch(_legend_box("none", stroke=theme_colour("ink"), stroke_width=2))
     legend += [(frame, area.label) for area in areas.values() if area.highlighted]
     unit = [texts.unit.format(chart.unit)] if chart.unit and not category_labels else []
     sources = [texts.seats, texts.outlines] if chart.province else [texts.outlines]
@@ -130,7 +143,7 @@ def _classify_areas(areas: Mapping[str, Area], texts: ChartTexts) -> tuple[Seque
             if low == high
             else texts.range.format(label_text(low, texts), label_text(high, texts))
         )
-        level = round(index * (CLASSES - 1) / (len(ranges) - 1)) if len(ranges) > 1 else CLASSES // 2
+        level = round(index * (MAX_MAP_CLASSES - 1) / (len(ranges) - 1)) if len(ranges) > 1 else MAX_MAP_CLASSES // 2
         categories.append(Category(str(index), label, level))
         for code, area in areas.items():
             if area.value is not None and low <= area.value <= high:
@@ -139,14 +152,14 @@ def _classify_areas(areas: Mapping[str, Area], texts: ChartTexts) -> tuple[Seque
 
 
 def _lay_out_provinces(areas: Mapping[str, Area]) -> _Layout:
-    shapes = {code: element("path", d=coarse_outline(code, _CELL)) for code in areas}
+    shapes = {code: element("path", d=coarse_outline(code, _OUTLINE_CELL_SIZE)) for code in areas}
     highlighted_codes = [code for code, area in areas.items() if area.highlighted]
     labels = Labels((0, 0, _WIDTH - 10, _COUNTRY_HEIGHT - 10))
     names = []
     for code in highlighted_codes:  # the name helps to find a small province
-        mainland = max(rings(code), key=len)
-        xs = [corner[0] * _COUNTRY_SCALE / _CELL for corner in mainland]
-        ys = [corner[1] * _COUNTRY_SCALE / _CELL for corner in mainland]
+        mainland = max(province_polygons(code), key=len)
+        xs = [corner[0] * _COUNTRY_SCALE / _OUTLINE_CELL_SIZE for corner in mainland]
+        ys = [corner[1] * _COUNTRY_SCALE / _OUTLINE_CELL_SIZE for corner in mainland]
         x = (min(xs) + max(xs)) / 2
         names.append(labels.place(areas[code].label, [(x, max(ys) + 13), (x, min(ys) - 13)], bold=True))
     label_group = element("g", label_layer(names), transform=f"scale({1 / _COUNTRY_SCALE:g})")
@@ -155,8 +168,8 @@ def _lay_out_provinces(areas: Mapping[str, Area]) -> _Layout:
 
 def _lay_out_districts(province: str, areas: Mapping[str, Area]) -> _Layout:
     """Place a circle for each district. Where its name has no space, it gets a number that a note explains."""
-    positions = [seats()[code] for code in areas]
-    xs, ys = zip(*positions, *(corner for ring in rings(province) for corner in ring), strict=True)
+    positions = [district_seats()[code] for code in areas]
+    xs, ys = zip(*positions, *(corner for ring in province_polygons(province) for corner in ring), strict=True)
     grid_width = max(xs) - min(xs)
     grid_height = max(ys) - min(ys)
     has_few_districts = len(areas) <= _FEW_DISTRICTS
@@ -168,13 +181,13 @@ def _lay_out_districts(province: str, areas: Mapping[str, Area]) -> _Layout:
     top = _MARGIN - min(ys) * scale
     height = round(grid_height * scale) + 2 * _MARGIN
     radius = 16 if has_few_districts else 11
-    centres = spread([(left + x * scale, top + y * scale) for x, y in positions], [radius + 1] * len(areas))
+    centres = separate_circles([(left + x * scale, top + y * scale) for x, y in positions], [radius + 1] * len(areas))
     shapes = {
         province: element(
             "path",
-            d=outlines()[province],
+            d=province_outlines()[province],
             transform=f"translate({left:.1f} {top:.1f}) scale({scale:.5f})",
-            fill=paint("edge"),
+            fill=theme_colour("edge"),
             fill_opacity=0.08,
             stroke_width=1 / scale,
         )
@@ -202,7 +215,7 @@ def _lay_out_districts(province: str, areas: Mapping[str, Area]) -> _Layout:
 def _draw_area(area: Area, shape: str, pattern_ids: Mapping[str, str], cell: FigureTableCell) -> str:
     """Return an area with its tooltip. Keyboard users follow its link from the table."""
     pattern = pattern_ids.get(area.category)
-    url = link(area.url)
+    url = safe_url(area.url)
     return element(
         "a" if url else "g",
         tooltip(f"{area.label}: {cell.text}" if area.label else cell.text),
@@ -210,21 +223,21 @@ def _draw_area(area: Area, shape: str, pattern_ids: Mapping[str, str], cell: Fig
         data_area=area.code,
         href=url or None,
         tabindex=-1 if url else None,
-        fill=f"url(#{pattern})" if pattern else paint("surface"),
-        stroke=paint("surface") if pattern and area.code in outlines() else None,
+        fill=f"url(#{pattern})" if pattern else theme_colour("surface"),
+        stroke=theme_colour("surface") if pattern and area.code in province_outlines() else None,
         stroke_dasharray=None if pattern else "3 2",
     )
 
 
 def _draw_highlight_frame(shape: str, width: float) -> str:
-    halo = element("g", shape, stroke=paint("surface"), stroke_width=1.5 * width)
-    return element("g", halo, shape, fill="none", stroke=paint("ink"), stroke_width=width)
+    halo = element("g", shape, stroke=theme_colour("surface"), stroke_width=1.5 * width)
+    return element("g", halo, shape, fill="none", stroke=theme_colour("ink"), stroke_width=width)
 
 
 def _fill_pattern(category: Category, name: str, scale: float = 1) -> str:
-    colour = paint(category.colour)
+    colour = theme_colour(category.colour)
     parts = [
-        element("rect", width=6, height=6, fill=paint("surface")),
+        element("rect", width=6, height=6, fill=theme_colour("surface")),
         element("rect", width=6, height=6, fill=colour, fill_opacity=_TINTS[category.level]),
     ]
     if texture := _TEXTURES[category.level]:
@@ -241,7 +254,7 @@ def _fill_pattern(category: Category, name: str, scale: float = 1) -> str:
 
 
 def _legend_symbol(category: Category, name: str) -> str:
-    return swatch(_fill_pattern(category, name), _legend_box(f"url(#{name})", stroke=paint("edge")))
+    return swatch(_fill_pattern(category, name), _legend_box(f"url(#{name})", stroke=theme_colour("edge")))
 
 
 def _legend_box(fill: str, **attributes: str | float) -> str:

@@ -14,8 +14,8 @@ from typing import Final
 from workflows.core.charts.texts import ChartTexts
 from workflows.core.numbers import format_trimmed
 
-CLASSES: Final = 5
-_STEPS: Final = 5
+MAX_MAP_CLASSES: Final = 5
+_TARGET_TICK_INTERVALS: Final = 5
 _MAX_LABEL_LENGTH: Final = 12
 _LABEL_DECIMALS: Final = 4
 
@@ -47,7 +47,7 @@ def axis_ticks(values: Collection[Decimal]) -> list[Decimal]:
     if high - low <= abs(high) / 10_000:  # the tick labels could not distinguish such close values
         low = min(low, Decimal(0))
         high = max(high, Decimal(0))
-    rough_step = (high - low) / _STEPS
+    rough_step = (high - low) / _TARGET_TICK_INTERVALS
     if all(value == int(value) for value in values):
         rough_step = max(rough_step, Decimal(1))
     round_steps = (Decimal(factor).scaleb(rough_step.adjusted()) for factor in (1, 2, 5, 10))
@@ -67,7 +67,7 @@ def class_ranges(values: Collection[Decimal]) -> list[tuple[Decimal, Decimal]]:
     """Return the lowest and highest value of up to five classes of similar size. Equal values share a class."""
     rest = sorted(values)
     ranges = []
-    for classes_left in range(min(CLASSES, len(set(rest))), 0, -1):
+    for classes_left in range(min(MAX_MAP_CLASSES, len(set(rest))), 0, -1):
         distinct = sorted(set(rest))
         ideal_index = bisect_left(distinct, rest[math.ceil(len(rest) / classes_left) - 1])
         highest = distinct[min(ideal_index, len(distinct) - classes_left)]  # every later class needs a value

@@ -30,7 +30,7 @@ PRINT_COLOURS: Final[Mapping[str, str]] = {
 _NOT_XML: Final = re.compile(r"[\x00-\x1f\ud800-\udfff\ufffe\uffff]")
 
 
-def paint(colour: Colour) -> str:
+def theme_colour(colour: Colour) -> str:
     """Return a colour that follows the theme of the page."""
     return f"var(--sp-{colour})"
 
@@ -48,7 +48,7 @@ def element(name: str, *children: str, **attributes: str | float | None) -> str:
 
 def text(content: str, x: float, y: float, colour: Colour = "ink", **attributes: str | float | None) -> str:
     """Return a line of text whose baseline is at `y`."""
-    return element("text", _escaped(content), x=x, y=y, fill=paint(colour), **attributes)
+    return element("text", _escaped(content), x=x, y=y, fill=theme_colour(colour), **attributes)
 
 
 def tooltip(content: str) -> str:

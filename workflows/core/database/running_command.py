@@ -19,7 +19,7 @@ _RUNNING: Final[ContextVar[tuple[frozenset[str], int | None]]] = ContextVar("com
 
 
 @contextmanager
-def running(actions: Collection[str], request_id: int | None) -> Iterator[None]:
+def applying_command(actions: Collection[str], request_id: int | None) -> Iterator[None]:
     """Allow the guarded writes of these actions inside the block.
 
     Only `workflows.organization.approvals` may call this.

@@ -12,7 +12,7 @@ from typing import Final, Protocol
 from urllib.parse import urlsplit
 from xml.parsers import expat
 
-from workflows.core.files.archives import START, broken_file_error
+from workflows.core.files.archives import ZIP_SIGNATURE, broken_file_error
 from workflows.core.files.errors import FileRefused
 from workflows.core.files.image_size import check_pixels
 from workflows.core.files.limits import Limits, oversized_file_error
@@ -149,7 +149,7 @@ def choose_scanner(
     Raises:
         FileRefused: The part is a program, or an image with too many pixels.
     """
-    if first_bytes.startswith(START):
+    if first_bytes.startswith(ZIP_SIGNATURE):
         return NestedDocumentScanner(limits, check_nested_document)
     if first_bytes.startswith(_OLE_SIGNATURE):
         return OleScanner()

@@ -14,7 +14,7 @@ from typing_extensions import Buffer
 from workflows.core.files.errors import FileRefused
 from workflows.core.files.limits import CHUNK, UnpackBudget, oversized_file_error
 
-START: Final = b"PK\x03\x04"
+ZIP_SIGNATURE: Final = b"PK\x03\x04"
 _END_RECORD_SIGNATURE: Final = b"PK\x05\x06"
 _END_RECORD_SIZE: Final = 22
 _MAX_COMMENT_BYTES: Final = 65_535
@@ -100,7 +100,7 @@ class Archive:
         self._file.seek(entry.header_offset)
         raw = self._file.read(_LOCAL_HEADER.size)
         header = _LOCAL_HEADER.unpack(raw) if len(raw) == _LOCAL_HEADER.size else (b"",)
-        if header[0] != START:
+        if header[0] != ZIP_SIGNATURE:
             raise broken_file_error(f"its part {entry.filename!r} is not where the archive says")
         # Header fields 2 and 3 are the flags and the method. Fields 9 and 10 are the lengths of the name and extra
         # data.

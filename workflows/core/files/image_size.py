@@ -19,12 +19,12 @@ def check_pixels(first_bytes: bytes, limits: Limits) -> None:
     Raises:
         FileRefused: The image has too many pixels.
     """
-    size = size_of(first_bytes)
+    size = read_image_size(first_bytes)
     if size is not None and size[0] * size[1] > limits.pixels:
         raise oversized_file_error(f"a picture has {size[0]} × {size[1]} pixels")
 
 
-def size_of(first_bytes: bytes) -> tuple[int, int] | None:
+def read_image_size(first_bytes: bytes) -> tuple[int, int] | None:
     """Return the width and height from the first bytes of an image, or None if they are not there."""
     if first_bytes.startswith(PNG_START):
         has_header = first_bytes[12:16] == b"IHDR" and len(first_bytes) >= 24  # noqa: PLR2004 (where the header ends)

@@ -23,7 +23,7 @@ class Damage(StrEnum):
     GONE = "gone"  # missing or unreadable
 
 
-def damage_of(store: FileStore, sha256: str) -> Damage | None:
+def find_damage(store: FileStore, sha256: str) -> Damage | None:
     """Hash a stored file, and return the kind of damage, or None if the file is intact."""
     try:
         with store.open(sha256) as stored:
@@ -57,5 +57,5 @@ def _expect_intact(store: FileStore, sha256: str, _state: tuple[int, ...]) -> No
 
     `_state` is only part of the cache key. It makes a changed file miss the cache.
     """
-    if damage := damage_of(store, sha256):
+    if damage := find_damage(store, sha256):
         raise FileGone(f"Expected the stored bytes {sha256}, but they are {damage}.")

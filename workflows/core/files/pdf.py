@@ -10,7 +10,7 @@ from workflows.core.files.archives import ends_as_archive, mixed_file_error
 from workflows.core.files.errors import FileRefused
 from workflows.core.files.limits import CHUNK, MEGABYTE, Limits, oversized_file_error
 
-START: Final = b"%PDF-"
+PDF_SIGNATURE: Final = b"%PDF-"
 _READ_BYTES: Final = MEGABYTE
 _MAX_DICTIONARY_BYTES: Final = 4_096  # how far an object stream's dictionary may extend on each side of its type
 # Consecutive windows of the scan share this many bytes, so that nothing is missed at their boundary.

@@ -11,7 +11,14 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from workflows.core.files.errors import ImageRefused
 from workflows.core.files.image_size import JPEG_START
 from workflows.core.files.kinds import JPEG
-from workflows.core.files.reencoding import DECODING_ERRORS, FORMATS, MAX_PIXELS, EncodedImage, decoding, in_srgb
+from workflows.core.files.reencoding import (
+    DECODING_ERRORS,
+    FORMATS,
+    MAX_PIXELS,
+    EncodedImage,
+    refusing_bad_images,
+    to_srgb,
+)
 from workflows.core.fiscal_years import to_common_year
 
 if TYPE_CHECKING:
@@ -26,9 +33,9 @@ _HEIC: Final = re.compile(rb"....ftyp(?:hei[cxms]|hev[cx]|m[is]f1)", re.DOTALL)
 _GPS = 0x8825
 _EXIF = 0x8769
 _TAKEN = 0x9003
-_BUDDHIST_FROM: Final = 2500
-_POLE = 90
-_DATE_LINE = 180
+_BUDDHIST_YEAR_THRESHOLD: Final = 2500
+_MAX_LATITUDE = 90
+_MAX_LONGITUDE = 180
 _BAD_METADATA: Final = (*DECODING_ERRORS, ZeroDivisionError, UserWarning)
 
 
@@ -36,7 +43,7 @@ class Photograph(NamedTuple):
     """A photograph in two sizes without metadata, with the place and date from its original metadata."""
 
     image: EncodedImage
-    small: EncodedImage
+    thumbnail: EncodedImage
     place: Coordinates | None
     taken_on: dt.date | None
 
@@ -46,14 +53,14 @@ def read_photograph(data: bytes, original_exif: bytes = b"") -> Photograph:
     from PIL import Image as Pillow
     from PIL import ImageOps
 
-    with decoding(data), _open_image(data) as source:
+    with refusing_bad_images(data), _open_image(data) as source:
         source.load()
         exif = Pillow.Exif()
         with suppress(*_BAD_METADATA):
             exif.load(original_exif or source.info.get("exif", b""))
         with suppress(*_BAD_METADATA):
             ImageOps.exif_transpose(source, in_place=True)
-        pixels = in_srgb(source)
+        pixels = to_srgb(source)
         image = Pillow.new("RGB", pixels.size, "white")
         image.paste(pixels, mask=pixels if pixels.mode == "RGBA" else None)
         return Photograph(
@@ -93,7 +100,7 @@ def _read_coordinates(exif: Exif) -> Coordinates | None:
         gps = exif.get_ifd(_GPS)
         # Tags 2 and 4 hold degrees, minutes and seconds. Tags 1 and 3 hold the hemispheres.
         north, east = (sum(float(part) / 60**index for index, part in enumerate(gps[tag])) for tag in (2, 4))
-        if 0 < north <= _POLE and 0 < east <= _DATE_LINE:
+        if 0 < north <= _MAX_LATITUDE and 0 < east <= _MAX_LONGITUDE:
             latitude = -north if gps.get(1) == "S" else north
             longitude = -east if gps.get(3) == "W" else east
             return latitude, longitude
@@ -104,5 +111,5 @@ def _read_date_taken(exif: Exif) -> dt.date | None:
     """Return the date on which the photograph was taken. The recorded year may be in the Buddhist Era."""
     with suppress(*_BAD_METADATA):
         year, month, day = map(int, re.findall(r"\d+", exif.get_ifd(_EXIF)[_TAKEN])[:3])
-        return dt.date(to_common_year(year) if year > _BUDDHIST_FROM else year, month, day)
+        return dt.date(to_common_year(year) if year > _BUDDHIST_YEAR_THRESHOLD else year, month, day)
     return None

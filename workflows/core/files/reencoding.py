@@ -73,14 +73,14 @@ def reencode(data: bytes, *, edit: Callable[[Image], Image] | None = None) -> En
     """
     from PIL import Image as Pillow
 
-    with decoding(data), Pillow.open(io.BytesIO(data), formats=FORMATS) as image:
+    with refusing_bad_images(data), Pillow.open(io.BytesIO(data), formats=FORMATS) as image:
         if image.width * image.height > MAX_PIXELS:
             raise ImageRefused(reason="too_many_pixels")
         return _convert_image(image, data, edit)
 
 
 @contextmanager
-def decoding(data: bytes) -> Iterator[None]:
+def refusing_bad_images(data: bytes) -> Iterator[None]:
     """Raise `ImageRefused` for a file that is too large, or that the block fails to decode."""
     from PIL import Image as Pillow
     from PIL import UnidentifiedImageError
@@ -111,7 +111,7 @@ def _convert_image(image: Image, data: bytes, edit: Callable[[Image], Image] | N
     else:
         with suppress(*DECODING_ERRORS):  # damaged metadata does not spoil the pixels
             ImageOps.exif_transpose(image, in_place=True)
-    image = in_srgb(image)
+    image = to_srgb(image)
     encoded = _encode_image(image, media_type)
     if len(encoded.data) > MAX_BYTES and not image.has_transparency_data:
         encoded = _encode_image(image.convert("RGB"), JPEG)
@@ -120,7 +120,7 @@ def _convert_image(image: Image, data: bytes, edit: Callable[[Image], Image] | N
     return encoded
 
 
-def in_srgb(image: Image) -> Image:
+def to_srgb(image: Image) -> Image:
     """Return an image whose colours need no profile."""
     from PIL import ImageCms
 

@@ -19,7 +19,7 @@ from typing_extensions import override
 from workflows.core.files.errors import FileGone, FileRefused, StoreFull
 from workflows.core.files.kinds import DEFAULT_KINDS, FileKind, chosen_kinds
 from workflows.core.files.limits import CHUNK, Limits
-from workflows.core.files.type_detection import recognise
+from workflows.core.files.type_detection import recognise_file_kind
 from workflows.core.files.virus_scan import NoScanner, Scanner
 
 OPAQUE: Final = "application/octet-stream"
@@ -105,7 +105,9 @@ class DirectoryStore:
         """
 
         def inspect(path: Path) -> str:
-            kind = recognise(path, name=name, declared=declared, kinds=(*self._kinds, *also), limits=self._limits)
+            kind = recognise_file_kind(
+                path, name=name, declared=declared, kinds=(*self._kinds, *also), limits=self._limits
+            )
             self._scanner.check(path)
             return kind.media_type
 
@@ -161,7 +163,7 @@ class DirectoryStore:
         for folder in sorted(self._root.glob("[0-9a-f][0-9a-f]/[0-9a-f][0-9a-f]")):
             yield from sorted(folder.iterdir())
 
-    def unfinished(self) -> Iterator[Path]:
+    def unfinished_uploads(self) -> Iterator[Path]:
         """Yield the temporary files of uploads in progress, including those left behind by a crash."""
         yield from self._root.glob(f"{_INCOMING}*")
 

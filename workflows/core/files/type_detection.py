@@ -13,13 +13,13 @@ from pathlib import Path
 from typing import IO, Final
 
 from workflows.core.files.active_content import choose_scanner
-from workflows.core.files.archives import START as ARCHIVE_START
+from workflows.core.files.archives import ZIP_SIGNATURE as ARCHIVE_START
 from workflows.core.files.archives import Archive, broken_file_error
 from workflows.core.files.errors import FileRefused
 from workflows.core.files.image_size import JPEG_START, PNG_START, check_pixels
 from workflows.core.files.kinds import DOCX, JPEG, KIND_OF_TYPE, ODS, ODT, PDF, PNG, PPTX, SEALED_PDF, XLSX, FileKind
 from workflows.core.files.limits import CHUNK, Limits, UnpackBudget, oversized_file_error
-from workflows.core.files.pdf import START as PDF_START
+from workflows.core.files.pdf import PDF_SIGNATURE as PDF_START
 from workflows.core.files.pdf import check_pdf
 
 _CONTENT_TYPES: Final = "[Content_Types].xml"
@@ -37,7 +37,7 @@ _MAY_BE_EMPTY: Final = "Configurations2/"
 _OLD_OFFICE: Final = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
 
 
-def recognise(path: Path, *, name: str, declared: str, kinds: Sequence[FileKind], limits: Limits) -> FileKind:
+def recognise_file_kind(path: Path, *, name: str, declared: str, kinds: Sequence[FileKind], limits: Limits) -> FileKind:
     """Scan a whole file and return its type.
 
     Raises:

@@ -42,7 +42,7 @@ class ClamAv:
             address: `unix:///run/clamav/clamd.ctl` or `tcp://host:3310`.
             timeout: The number of seconds that each socket operation may take.
         """
-        self._family, self._target = read_address(address)
+        self._family, self._target = parse_scanner_address(address)
         self._timeout = timeout
 
     def check(self, path: Path) -> None:
@@ -103,7 +103,7 @@ class ClamAv:
         return connection
 
 
-def read_address(address: str) -> tuple[socket.AddressFamily, str | tuple[str, int]]:
+def parse_scanner_address(address: str) -> tuple[socket.AddressFamily, str | tuple[str, int]]:
     """Parse the daemon's address into a socket family and a socket address.
 
     Raises:

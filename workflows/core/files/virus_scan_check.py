@@ -32,7 +32,7 @@ class ScannerVerdict(StrEnum):
     PASSED = "passed"
 
 
-def try_size(scanner: Scanner, size: int) -> ScannerVerdict:
+def probe_size_limit(scanner: Scanner, size: int) -> ScannerVerdict:
     """Scan a test archive of `size` bytes."""
     smallest = io.BytesIO()
     _write_test_archive(smallest, 0)
@@ -42,7 +42,7 @@ def try_size(scanner: Scanner, size: int) -> ScannerVerdict:
         return _scan(scanner, Path(file.name))
 
 
-def try_depth(scanner: Scanner) -> ScannerVerdict:
+def probe_depth_limit(scanner: Scanner) -> ScannerVerdict:
     """Scan a small test file whose archives are nested more deeply than any scanner opens."""
     content = _EICAR_SIGNATURE
     for _ in range(_LAYERS):

@@ -21,7 +21,7 @@ from workflows.core.jobs.leases import Lease, LeasedRunner, Save
 from workflows.core.jobs.models import QueuedJob
 
 Payload = TypeVar("Payload")
-HEARTBEAT: Final = 1.0  # seconds
+HEARTBEAT_SECONDS: Final = 1.0  # seconds
 
 
 class JobStalledError(Exception):
@@ -101,9 +101,9 @@ class QueueRunner(LeasedRunner, Generic[Payload]):
             # Counting heartbeats ignores a jump of the clock.
             last = asdict(progress)
             idle = 0.0
-            while not ended.wait(HEARTBEAT):
+            while not ended.wait(HEARTBEAT_SECONDS):
                 current = asdict(progress)
-                idle = idle + HEARTBEAT if current == last else 0.0
+                idle = idle + HEARTBEAT_SECONDS if current == last else 0.0
                 last = current
                 with suppress(EngineError):  # the next heartbeat tries again
                     if idle > self.stall_timeout.total_seconds():

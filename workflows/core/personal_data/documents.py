@@ -17,7 +17,7 @@ from workflows.core.personal_data.masking import DOCUMENT
 
 _TYPES_WITH_TEXT: Final = frozenset({PDF, DOCX, ODT, PPTX})
 _CPU_SECONDS: Final = 180
-_MEMORY: Final = 768 * 1024**2
+_MAX_MEMORY_BYTES: Final = 768 * 1024**2
 _MAX_CHARACTERS: Final = 5_000_000
 _MAX_FINDINGS: Final = 1_000
 _MIN_LETTERS: Final = 20  # A scanned page may still carry its page number as text.
@@ -74,7 +74,7 @@ def _extract(path: Path) -> tuple[list[str], bool]:
     script = Path(__file__).with_name("text_process.py")
     with path.open("rb") as file:
         process = subprocess.run(  # noqa: S603 (our own script; the file goes to its standard input)
-            [sys.executable, "-IS", script, str(_CPU_SECONDS), str(_MEMORY), str(_MAX_CHARACTERS), packages],
+            [sys.executable, "-IS", script, str(_CPU_SECONDS), str(_MAX_MEMORY_BYTES), str(_MAX_CHARACTERS), packages],
             stdin=file,
             stdout=subprocess.PIPE,
             stderr=subprocess.DEVNULL,

@@ -8,24 +8,24 @@ from dataclasses import dataclass
 from typing import Any, Final
 
 from engine import mended
-from workflows.core.personal_data.numbers import PersonalNumberKind, find_numbers, keyboard_form
-from workflows.core.personal_data.patterns import NAME, THREAT, patterns_of
+from workflows.core.personal_data.numbers import PersonalNumberKind, find_numbers, to_keyboard_characters
+from workflows.core.personal_data.patterns import NAME, THREAT, compiled_patterns
 
 # Each Thai placeholder means "… not shown", such as "[name not shown]".
-NO_NAME: Final = "[ไม่แสดงชื่อ]"
-NO_NUMBER: Final = "[ไม่แสดงหมายเลข]"
+NAME_PLACEHOLDER: Final = "[ไม่แสดงชื่อ]"
+NUMBER_PLACEHOLDER: Final = "[ไม่แสดงหมายเลข]"
 _PLACEHOLDERS: Final = {
-    PersonalNumberKind.ID_NUMBER.value: NO_NUMBER,
-    PersonalNumberKind.PHONE.value: NO_NUMBER,
+    PersonalNumberKind.ID_NUMBER.value: NUMBER_PLACEHOLDER,
+    PersonalNumberKind.PHONE.value: NUMBER_PLACEHOLDER,
     "email": "[ไม่แสดงอีเมล]",
     "link": "[ไม่แสดงลิงก์]",
     "line_id": "[ไม่แสดงไอดี]",
     "plate": "[ไม่แสดงทะเบียนรถ]",
     "address": "[ไม่แสดงบ้านเลขที่]",
-    NAME: NO_NAME,
+    NAME: NAME_PLACEHOLDER,
 }
 # Every kind of data that a profile can detect. "line_id" is an account name in the LINE messenger.
-MARKS: Final = (*_PLACEHOLDERS, THREAT)
+DETECTABLE_KINDS: Final = (*_PLACEHOLDERS, THREAT)
 # A match of the first kind is dropped if a match of the second kind ends at the same position.
 _PART_OF: Final = {"link": "email", "line_id": "email", "phone": "id_number"}
 
@@ -60,7 +60,7 @@ class Profile:
     def kinds_in(self, text: str) -> list[str]:
         """Return the kinds of data that a text seems to contain, each once."""
         detected_kinds = {kind for _start, _end, kind in self._spans(mended(text))}
-        return [kind for kind in MARKS if kind in detected_kinds]
+        return [kind for kind in DETECTABLE_KINDS if kind in detected_kinds]
 
     def mask(self, text: str, *, keep: Collection[str] = ()) -> str:
         """Return a text with a placeholder instead of each piece of personal data, except the pieces in `keep`."""
@@ -83,9 +83,9 @@ class Profile:
 
     def _spans(self, cleaned: str) -> list[tuple[int, int, str]]:
         """Return the start, end and kind of each match, ordered by position and then longest first."""
-        plain = keyboard_form(cleaned)
+        plain = to_keyboard_characters(cleaned)
         spans = [(start, end, kind.value) for start, end, kind in find_numbers(plain, mistyped=self.mistyped)]
-        for kind, pattern in patterns_of(self.kinds, strict=self.strict):
+        for kind, pattern in compiled_patterns(self.kinds, strict=self.strict):
             spans += [(*match.span(match.lastindex or 0), kind) for match in pattern.finditer(plain)]
         if self.known_names is not None:
             spans += [(*match.span(), NAME) for match in self.known_names.finditer(cleaned)]
@@ -94,7 +94,7 @@ class Profile:
         return sorted(complete_spans, key=lambda span: (span[0], -span[1]))
 
 
-SCREENING: Final = Profile(frozenset(MARKS))
+SCREENING: Final = Profile(frozenset(DETECTABLE_KINDS))
 """Marks text for moderators before anybody else reads an opinion. Threats are marked but never masked."""
 
 PUBLIC: Final = Profile(frozenset(_PLACEHOLDERS))

@@ -76,16 +76,16 @@ _SURELY_PHONE: Final = re.compile(r"0[689]\d[ -]?\d{3}[ -]?\d{4}|[+(].*")
 _MONEY: Final = re.compile(r"(?:\.\d\d)? ?(?:บาท(?!หลวง)|ล้าน(?!นา)|baht)", _FLAGS)
 _THOUSANDS: Final = re.compile(r"(?<!\d{4})(?<!\d{5}[ -]\d\d[ -]\d),\d{3}(?![\d -]{7}|/\d| ?หมู่)")
 _NO_UNIT: Final = re.compile(NO_AMOUNT)
-_CONTEXT: Final = 24  # characters before a number
+_CONTEXT_LENGTH: Final = 24  # characters before a number
 
 
-def keyboard_form(text: str) -> str:
+def to_keyboard_characters(text: str) -> str:
     """Replace digits of any script, dashes, spaces and wide letters with ASCII ones. Positions do not change."""
     return _NON_KEYBOARD_CHARACTER.sub(lambda match: _keyboard_character(match[0]), text)
 
 
 def find_numbers(plain: str, *, mistyped: bool) -> Iterator[tuple[int, int, PersonalNumberKind]]:
-    """Yield the start, end and kind of each personal number in a result of `keyboard_form`. They may overlap.
+    """Yield the start, end and kind of each personal number in a result of `to_keyboard_characters`. They may overlap.
 
     With `mistyped`, 13 plain digits count as an ID number even if the check digit is wrong.
     """
@@ -133,7 +133,7 @@ def _is_fraction(match: re.Match[str]) -> bool:
 
 
 def _text_before(match: re.Match[str]) -> str:
-    return match.string[max(0, match.start(1) - _CONTEXT) : match.start(1)]
+    return match.string[max(0, match.start(1) - _CONTEXT_LENGTH) : match.start(1)]
 
 
 def _has_check_digit(number: str) -> bool:

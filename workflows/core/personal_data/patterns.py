@@ -45,8 +45,8 @@ _A_NAME: Final = (
     rf"(?: {{1,3}}(?:ณ |นามสกุล ?)?{_NO_NAME}[ก-๎a-z]{{2,30}})?"
 )
 # One Thai character of a name.
-_WORD: Final = f"{_NO_NAME}(?:(?!ติดต่อ|โทร|เบอร์|สอบถาม|ครับ|ค่ะ|ด้วย|บัตร)[ก-๎])"
-_TWO_NAMES: Final = f"{_WORD}{{2,12}} {_WORD}{{3,18}}(?![ก-๎])"
+_NAME_CHARACTER: Final = f"{_NO_NAME}(?:(?!ติดต่อ|โทร|เบอร์|สอบถาม|ครับ|ค่ะ|ด้วย|บัตร)[ก-๎])"
+_GIVEN_NAME_AND_SURNAME: Final = f"{_NAME_CHARACTER}{{2,12}} {_NAME_CHARACTER}{{3,18}}(?![ก-๎])"
 _PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {  # if a pattern has a group, only the group is marked
     "email": (
         r"(?<![\w.+-])[\w.+-]{1,64} ?(?:@|\(at\)|\[at\]|แอท) ?(?:[\w-]{1,63}(?:\.[a-z]{2,20}){1,4}|gmail|hotmail)",
@@ -79,10 +79,10 @@ _PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {  # if a pattern has a group,
     ),
     # A name is recognised by a title, a kinship term or "my name is" before it, or an age or phone number after it.
     NAME: (
-        rf"{_BEFORE_A_NAME}((?:ยาย|อุ๊ย|อุ้ย|ปู่|พ่อหลวง|แม่หลวง){WORD_ENDS}{_TWO_NAMES})",
-        rf"(?<!\S)(?!ผู้|เด็ก|คน)({_TWO_NAMES}) อายุ ?\d\d(?![\d-]| ?ปีขึ้น)",
-        rf"(?<!ท)(?<!ทำ|ถุ)(?<!พัฒ|นคร|ชาว|จ้า|้าน|ำบล)({_TITLE}{WORD_ENDS}{_TWO_NAMES})",
-        rf"(?<!\S)({_TWO_NAMES}) ?(?:(?:เบอร์|โทร)[ก-๎.:]{{0,9}} ?)?0\d[\d -]{{7}}",
+        rf"{_BEFORE_A_NAME}((?:ยาย|อุ๊ย|อุ้ย|ปู่|พ่อหลวง|แม่หลวง){WORD_ENDS}{_GIVEN_NAME_AND_SURNAME})",
+        rf"(?<!\S)(?!ผู้|เด็ก|คน)({_GIVEN_NAME_AND_SURNAME}) อายุ ?\d\d(?![\d-]| ?ปีขึ้น)",
+        rf"(?<!ท)(?<!ทำ|ถุ)(?<!พัฒ|นคร|ชาว|จ้า|้าน|ำบล)({_TITLE}{WORD_ENDS}{_GIVEN_NAME_AND_SURNAME})",
+        rf"(?<!\S)({_GIVEN_NAME_AND_SURNAME}) ?(?:(?:เบอร์|โทร)[ก-๎.:]{{0,9}} ?)?0\d[\d -]{{7}}",
         rf"{_BEFORE_A_NAME}({_TITLE}{_A_NAME})",
         rf"(?:(?<![ก-๎.])|ติดต่อ|ชื่อ|ของ|บ้าน)({_FAMILIAR}(?! ){_A_NAME})",
         (
@@ -159,7 +159,7 @@ _STRICT_PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {
 
 
 @cache
-def patterns_of(kinds: frozenset[str], *, strict: bool = False) -> list[tuple[str, re.Pattern[str]]]:
+def compiled_patterns(kinds: frozenset[str], *, strict: bool = False) -> list[tuple[str, re.Pattern[str]]]:
     """Return the compiled patterns of some kinds, each with its kind."""
     flags = re.IGNORECASE | re.ASCII
     patterns = _STRICT_PATTERNS if strict else _PATTERNS

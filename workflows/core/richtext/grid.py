@@ -42,14 +42,14 @@ def cell_key(block_id: str, row_id: str, column_id: str) -> str:
     return f"{block_id}/{row_id}/{column_id}"
 
 
-def cell_of(content: str | Sequence[Block] = "", *, rowspan: int = 1, colspan: int = 1) -> Cell:
-    """Return a cell for `table_of`. Each line of a text becomes a paragraph."""
+def build_cell(content: str | Sequence[Block] = "", *, rowspan: int = 1, colspan: int = 1) -> Cell:
+    """Return a cell for `build_table`. Each line of a text becomes a paragraph."""
     if isinstance(content, str):
         content = [Block(runs=(Run(text=line),)) for line in content.split("\n") if line]
     return Cell(column="", blocks=tuple(content), rowspan=rowspan, colspan=colspan)
 
 
-def table_of(rows: Sequence[Sequence[Cell | str]], *, header_rows: int = 0, widths: Sequence[int] = ()) -> Table:
+def build_table(rows: Sequence[Sequence[Cell | str]], *, header_rows: int = 0, widths: Sequence[int] = ()) -> Table:
     """Build a table as HTML does: each cell takes the next free column. The ids are r1, r2, … and c1, c2, …."""
     cells: dict[tuple[int, int], Cell] = {}
     # For each column, the first row that no cell covers yet.
@@ -59,7 +59,7 @@ def table_of(rows: Sequence[Sequence[Cell | str]], *, header_rows: int = 0, widt
         for content in row_contents:
             while free_from.get(column, 0) > row:
                 column += 1
-            cell = cells[row, column] = cell_of(content) if isinstance(content, str) else content
+            cell = cells[row, column] = build_cell(content) if isinstance(content, str) else content
             for covered in range(column, column + cell.colspan):
                 free_from[covered] = max(free_from.get(covered, 0), row + cell.rowspan)
             column += cell.colspan

@@ -80,7 +80,7 @@ def format_number(number: int, number_format: NumberFormat) -> str:
     return roman.upper() if number_format is NumberFormat.UPPER_ROMAN else roman
 
 
-def pattern_of(block: Block) -> str:
+def label_pattern(block: Block) -> str:
     """Return the label pattern of a list item, in which %1 to %9 stand for the numbers of the levels."""
     if block.kind is BlockKind.BULLET:
         return block.pattern or BULLETS[block.level % 2]
@@ -102,14 +102,14 @@ def list_items(blocks: Iterable[Block]) -> list[ListItem]:
             interrupted.update(counters)
         elif block.kind is BlockKind.BULLET:
             interrupted.update(level for level in counters if level >= block.level)
-            item = ListItem(pattern_of(block) if has_content(block) else "")
+            item = ListItem(label_pattern(block) if has_content(block) else "")
         elif has_content(block):
             counts_on = block.level in counters and (block.continues or block.level not in interrupted)
             number = counters[block.level][0] + 1 if counts_on else 1
             counters = {level: counters.get(level, (1, block.number_format)) for level in range(block.level)}
             counters[block.level] = (number if block.start is None else block.start, block.number_format)
             interrupted = {level for level in interrupted if level < block.level}
-            item = _numbered_item(pattern_of(block), list(counters.values()))
+            item = _numbered_item(label_pattern(block), list(counters.values()))
         items.append(item)
     return items
 

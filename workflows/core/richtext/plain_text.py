@@ -26,12 +26,12 @@ _TAG: Final = re.compile(r"\[\[(/?(?:u|sup|sub|note)|/link|link \S+?)\]\]")
 _BREAK: Final = "[[br]]"
 
 
-def as_lines(blocks: Iterable[Block]) -> str:
+def blocks_to_lines(blocks: Iterable[Block]) -> str:
     """Return one line for each block. A table, figure or section break is a placeholder with its caption."""
     return "\n".join(map(_format_block, blocks))
 
 
-def describe(block: Block) -> list[str]:
+def describe_block(block: Block) -> list[str]:
     """Return everything in a block as lines for a person to read, one for each table row."""
     if block.kind in TEXT_KINDS:
         return [_format_block(block)]
@@ -47,7 +47,7 @@ def describe(block: Block) -> list[str]:
     return [line for line in (*lines, block.source) if line]
 
 
-def read_lines(lines: Sequence[str], base: Sequence[Block]) -> list[Block]:
+def lines_to_blocks(lines: Sequence[str], base: Sequence[Block]) -> list[Block]:
     """Convert edited lines to blocks. `base` holds the blocks from which the lines were made.
 
     A table, figure or section break is kept even if its placeholder line is missing.
@@ -86,7 +86,7 @@ def read_lines(lines: Sequence[str], base: Sequence[Block]) -> list[Block]:
 
 @once_per_row
 def _row_line(row: Row) -> str:
-    return " | ".join(" ".join(line for block in cell.blocks for line in describe(block)) for cell in row.cells)
+    return " | ".join(" ".join(line for block in cell.blocks for line in describe_block(block)) for cell in row.cells)
 
 
 def _placeholder(block: Block) -> str:

@@ -117,7 +117,7 @@ class TableMerge:
             winner_decides = position in region and (winner.has(position) or position in self._linked)
             # Using the winner as all three versions ignores the loser's changes.
             versions = (winner,) * 3 if winner_decides else (self.base, winner, loser)
-            blocks = prefer(*(version.content.get(position, ()) for version in versions))
+            blocks = pick_changed(*(version.content.get(position, ()) for version in versions))
             height = width = 1
             if position in winner.spans or position in loser.spans:
                 height = _extent(versions, position, 0, rows)
@@ -129,7 +129,7 @@ class TableMerge:
         widths = [
             Column(
                 id=column_id,
-                width=prefer(
+                width=pick_changed(
                     *(version.widths.get(column_id, self.base.widths.get(column_id, 0)) for version in self._versions)
                 ),
             )
@@ -185,7 +185,7 @@ class TableMerge:
         return region, restored
 
 
-def layout(table: Table) -> object:
+def table_layout(table: Table) -> object:
     """Return a value that is equal for tables which differ only in the content of their cells."""
     return table.columns, table.header_rows, [_row_layout(row) for row in table.rows]
 
@@ -197,15 +197,15 @@ def _row_layout(row: Row) -> object:
 
 def merged_by_row(base: Table, yours: Table, theirs: Table) -> Table | None:
     """Quickly merge the usual case, in which two people only typed in different rows. Otherwise return None."""
-    if not layout(base) == layout(yours) == layout(theirs):
+    if not table_layout(base) == table_layout(yours) == table_layout(theirs):
         return None
     rows = list(zip(base.rows, yours.rows, theirs.rows, strict=True))
     if any(base_row not in (your_row, their_row) for base_row, your_row, their_row in rows):
         return None
-    return replace(base, rows=tuple(prefer(*versions) for versions in rows))
+    return replace(base, rows=tuple(pick_changed(*versions) for versions in rows))
 
 
-def prefer(base: T, winner: T, loser: T) -> T:
+def pick_changed(base: T, winner: T, loser: T) -> T:
     """Return the changed value, or the winner's if both changed."""
     return loser if winner == base else winner
 

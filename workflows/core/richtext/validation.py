@@ -23,8 +23,8 @@ from workflows.core.richtext.blocks import (
 from workflows.core.richtext.walk import once_per_row
 
 MAX_CHAPTER_CELLS: Final = 50_000
-MAX_LINK: Final = 4_000
-MAX_PATTERN: Final = 100
+MAX_LINK_LENGTH: Final = 4_000
+MAX_PATTERN_LENGTH: Final = 100
 _LINK: Final = re.compile(r"(?ai:https?://|mailto:)[^\s/\\?#]\S*")
 _ID: Final = re.compile(r"[A-Za-z0-9_-]{1,64}")
 _SHA256: Final = re.compile(r"[0-9a-f]{64}")
@@ -40,7 +40,7 @@ class TooManyCells(InvalidBlocks):
 
 def is_safe_link(url: str) -> bool:
     """Return whether a chapter may link to a URL."""
-    return len(url) <= MAX_LINK and url.isprintable() and _LINK.fullmatch(url) is not None
+    return len(url) <= MAX_LINK_LENGTH and url.isprintable() and _LINK.fullmatch(url) is not None
 
 
 def validate(blocks: Sequence[Block]) -> None:
@@ -68,7 +68,7 @@ def _validate_block(block: Block) -> None:
     if block.caption or block.source:
         _expect(block.table or block.image or block.live, "captions and sources only on tables and figures")
     _expect(not block.image or _SHA256.fullmatch(block.image.sha256), "the SHA-256 of an image")
-    _expect(len(block.pattern) <= MAX_PATTERN, f"a list pattern of at most {MAX_PATTERN} characters")
+    _expect(len(block.pattern) <= MAX_PATTERN_LENGTH, f"a list pattern of at most {MAX_PATTERN_LENGTH} characters")
     _expect(not block.runs or kind in TEXT_KINDS, "text only in paragraphs, headings and list items")
     for run in block.runs:
         _expect(not run.link or is_safe_link(run.link), "an http, https or mailto link")

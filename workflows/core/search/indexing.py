@@ -61,7 +61,7 @@ class Indexer(Runner):
     def _build_rows(self, read: UnitOfWork, source: IndexSource, changes: Changes) -> list[EntryValues]:
         """Build the rows of the changed records. After an error, retry each record and skip those that fail."""
         try:
-            return [row_of(source.name, entry, self._translate) for entry in source.entries(read, changes)]
+            return [build_index_row(source.name, entry, self._translate) for entry in source.entries(read, changes)]
         except DBAPIError:
             raise
         except Exception as error:  # noqa: BLE001 (a damaged record must not block the queue)
@@ -73,7 +73,7 @@ class Indexer(Runner):
             return []
 
 
-def row_of(source: str, entry: IndexableEntry, translate: Translate | None = None) -> EntryValues:
+def build_index_row(source: str, entry: IndexableEntry, translate: Translate | None = None) -> EntryValues:
     """Return the column values of an entry. The searched columns are normalised with `fold`."""
     title = correct_typing(entry.title)
     text = correct_typing(entry.text)
@@ -108,7 +108,7 @@ def queue_record(session: Session, source: str, record: int) -> None:
     session.add(SearchChange(source=source, record=record, part=""))
 
 
-def remove_name(session: Session, name: str) -> None:
+def remove_name_from_index(session: Session, name: str) -> None:
     """Delete the entries that contain a name, and queue their records to be indexed as they now are."""
     has_name = SearchEntry.words.contains(normalised(name), autoescape=True)
     records = select(SearchEntry.source, SearchEntry.record, SearchEntry.part).where(has_name)

@@ -7,7 +7,7 @@ import re
 from typing import Final
 
 from workflows.core.fiscal_years import to_buddhist_year, to_common_year
-from workflows.core.thai import MONTHS, SHORT_MONTHS, arabic
+from workflows.core.thai import MONTHS, SHORT_MONTHS, to_arabic_digits
 
 _BUDDHIST_YEAR: Final = re.compile(r"(?<!\d)2[56]\d\d(?!\d)")
 
@@ -24,4 +24,4 @@ def date_keywords(day: dt.date | None) -> str:
 
 def common_era_years(text: str) -> str:
     """Return the Buddhist years of a text in the Common Era."""
-    return " ".join(str(to_common_year(int(year))) for year in _BUDDHIST_YEAR.findall(arabic(text)))
+    return " ".join(str(to_common_year(int(year))) for year in _BUDDHIST_YEAR.findall(to_arabic_digits(text)))

@@ -31,7 +31,7 @@ from sqlalchemy.orm import Session, defer
 
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.search.models import FTS_TABLE, INDEXED_CATEGORIES, SearchChange, SearchEntry
-from workflows.core.search.terms import ACRONYMS, TRIGRAM, Rank, SearchTerms
+from workflows.core.search.terms import ACRONYMS, TRIGRAM_LENGTH, Rank, SearchTerms
 
 MAX_RESULTS: Final = 200
 # The number of scopes that are scanned before the trigram index is used.
@@ -128,7 +128,7 @@ def _nearest_rows(
         distant = distant.select_from(_FTS).join(SearchEntry, SearchEntry.id == _FTS.c.rowid)
         # One trigram tells the categories apart, and is faster to look up than the whole name.
         distant = distant.where(
-            _fts_match(terms, f'category:"{category[:TRIGRAM]}"'), SearchEntry.category + "" == category
+            _fts_match(terms, f'category:"{category[:TRIGRAM_LENGTH]}"'), SearchEntry.category + "" == category
         )
         distant = distant.order_by(_FTS.c.rowid.desc())
     else:

@@ -13,7 +13,7 @@ from engine import fold, mended
 
 MAX_LENGTH: Final = 100
 MAX_WORDS: Final = 8
-TRIGRAM: Final = 3
+TRIGRAM_LENGTH: Final = 3
 ACRONYMS: Final = frozenset({"api", "mou"})  # These match only as whole words.
 Translate = Callable[[str], str]
 """Returns a stored text as English pages show it. Only the demo translates stored texts."""
@@ -96,7 +96,7 @@ class SearchTerms:
     @property
     def long_words(self) -> list[str]:
         """The words that a trigram index can look up."""
-        return [word for word in self.words if len(word) >= TRIGRAM]
+        return [word for word in self.words if len(word) >= TRIGRAM_LENGTH]
 
     @cached_property
     def prefixes(self) -> dict[str, re.Pattern[str]]:

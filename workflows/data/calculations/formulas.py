@@ -59,10 +59,10 @@ class Formula(NamedTuple):
         """The steps of the calculation, in Thai."""
         return " ".join(_THAI_STEP_NAMES[step] for step in (self.aggregation, self.result) if step in _THAI_STEP_NAMES)
 
-    def name_from(self, name: str) -> str:
+    def result_name(self, name: str) -> str:
         """Return the name of the result. A yearly figure keeps the measure's name, but a rate is another quantity."""
         return name if self.result == Result.VALUE else f"{name} · {_THAI_STEP_NAMES[self.result]}"
 
-    def unit_from(self, unit: str) -> str:
+    def result_unit(self, unit: str) -> str:
         """Return the unit of the result for a measure with this unit."""
         return "ร้อยละ" if self.result == Result.GROWTH else unit + _THAI_STEP_NAMES.get(self.result, "")

@@ -35,7 +35,7 @@ _POPULATION: Final = re.compile(
 _POPULATION_UNITS: Final = ("", "คน", "ราย", "people", "persons")
 
 
-def figures_of(
+def calculate_figures(
     session: Session, formulas: Collection[Formula], *, released: bool = False
 ) -> dict[Formula, list[YearFigure]]:
     """Calculate the figures of each formula from the current numbers, or from the `released` ones.
@@ -63,7 +63,7 @@ def load_inputs(session: Session, series_ids: Collection[int], *, released: bool
     return {series.id: InputSeries(measure, series, inputs[series.id]) for measure, series in rows}
 
 
-def populations_for(
+def find_population_series(
     session: Session, catalogues: Collection[str], areas: Collection[str]
 ) -> dict[tuple[str, str], int]:
     """Return the id of the most recent series of the total population, by catalogue and area."""
@@ -84,7 +84,7 @@ def populations_for(
 
 def offered_formulas(session: Session, measure: Measure, series: Series) -> list[Formula]:
     """Return the formulas that suit one series."""
-    populations = populations_for(session, [measure.catalogue], [series.area])
+    populations = find_population_series(session, [measure.catalogue], [series.area])
     return formulas_for(measure, series, populations.get((measure.catalogue, series.area), 0))
 
 

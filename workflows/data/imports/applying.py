@@ -26,8 +26,8 @@ from workflows.imports.store import mark_applied, require_ready
 from workflows.imports.undo import DataRecord
 from workflows.organization.geography import province_of
 
-WRITTEN: Final = frozenset({RecordingOutcome.NEW, RecordingOutcome.REVISED, RecordingOutcome.DISAGREES})
-_CHANGING: Final = WRITTEN - {RecordingOutcome.NEW}
+WRITTEN_OUTCOMES: Final = frozenset({RecordingOutcome.NEW, RecordingOutcome.REVISED, RecordingOutcome.DISAGREES})
+_CONFLICTING_OUTCOMES: Final = WRITTEN_OUTCOMES - {RecordingOutcome.NEW}
 
 
 @dataclass(frozen=True)
@@ -47,12 +47,16 @@ class ImportComparison:
     @property
     def has_changes(self) -> bool:
         """Whether importing writes anything."""
-        return any(self.counts[outcome] for outcome in WRITTEN)
+        return any(self.counts[outcome] for outcome in WRITTEN_OUTCOMES)
 
     @cached_property
     def to_review(self) -> list[ObservationChange]:
         """The values that replace or contradict a stored one, or differ from it more than tenfold."""
-        return [change for change in self.changes.items if change.outcome in _CHANGING or change.jump_from is not None]
+        return [
+            change
+            for change in self.changes.items
+            if change.outcome in _CONFLICTING_OUTCOMES or change.jump_from is not None
+        ]
 
     @property
     def fingerprint(self) -> str:
@@ -82,7 +86,7 @@ def apply_import(
     uow: UnitOfWork,
     stored: StoredImport,
     *,
-    seen: str | None = None,
+    preview_fingerprint: str | None = None,
     confirmed: bool = False,
     progress: Callable[[int, int], None] | None = None,
 ) -> ImportComparison:
@@ -105,9 +109,9 @@ def apply_import(
         progress=progress,
     )
     comparison = ImportComparison(table, changes)
-    if seen is not None and seen != comparison.fingerprint:
+    if preview_fingerprint is not None and preview_fingerprint != comparison.fingerprint:
         raise PreviewOutdated(target=True)  # This rolls the values back, which saves comparing them twice.
-    written = Counter(change.observation.name for change in changes.items if change.outcome in WRITTEN)
+    written = Counter(change.observation.name for change in changes.items if change.outcome in WRITTEN_OUTCOMES)
     stored.undo = dump(DataRecord(changes.batch_ids, list(written.items())))
     mark_applied(
         stored,

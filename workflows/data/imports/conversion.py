@@ -23,7 +23,7 @@ from workflows.data.imports.reader.periods import ParsedPeriod
 from workflows.data.imports.reader.series import ValueCell
 from workflows.data.imports.sources import SourceNotes
 from workflows.data.imports.table import Cell, DataOptions, DataTable, TableSeries
-from workflows.data.periods import kind_of
+from workflows.data.periods import period_kind_of
 from workflows.data.states import Status
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.choices import (
@@ -36,7 +36,7 @@ from workflows.imports.readers.interpretation.choices import (
 from workflows.imports.readers.interpretation.model import Interpretation, InterpretationQuestion
 from workflows.imports.readers.values.amounts import is_blank_cell
 
-REPEAT: Final = "แถวซ้ำ"
+REPEAT_DIMENSION: Final = "แถวซ้ำ"
 """The dimension that separates rows with the same labels and different numbers."""
 _MIN_REGIONS: Final = 3  # Fewer regions do not show how a table divides the country.
 
@@ -139,7 +139,7 @@ def _convert_figure(figure: ValueCell, findings: list[ReaderFinding]) -> Cell | 
 def _period_text(period: ParsedPeriod) -> str:
     """Return the text of a period, or an empty string if the catalogue does not accept it."""
     try:
-        kind_of(period.text)
+        period_kind_of(period.text)
     except InvalidPeriod:
         return ""
     return period.text
@@ -200,10 +200,10 @@ def _separate_repeats(lines: Sequence[IndicatorLine], findings: list[ReaderFindi
         yield replace(line, figures=accepted)
         if conflicts:
             repeats[key] += 1
-            mark = f"({REPEAT} {repeats[key]})"
+            mark = f"({REPEAT_DIMENSION} {repeats[key]})"
             figure = next(iter(conflicts.values()))
             label = f"{line.measure} {mark}"
-            dimensions = {**line.dimensions, REPEAT: mark}
+            dimensions = {**line.dimensions, REPEAT_DIMENSION: mark}
             findings.append(
                 ReaderFinding(code=Code.REPEATED_LABEL, at=figure.at, other=earlier[figure.period].at, text=label)
             )

@@ -16,12 +16,12 @@ from workflows.data.imports.reader.locations import locate_code
 from workflows.data.imports.reader.missing_values import missing_reason
 from workflows.data.imports.reader.periods import split_period
 from workflows.data.imports.table import Cell, DataOptions, DataTable, TableSeries
-from workflows.data.periods import kind_of
+from workflows.data.periods import period_kind_of
 from workflows.data.states import Missing, Status
-from workflows.imports.readers.cells.preparation import prepare
+from workflows.imports.readers.cells.preparation import prepare_cells
 from workflows.imports.readers.errors import no_table
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.hidden_data import file_findings
+from workflows.imports.readers.hidden_data import unread_content_findings
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.sheets import OpenedFile, SheetRow, format_cell_value
 from workflows.imports.readers.values.amounts import read_number
@@ -40,9 +40,9 @@ def read_export(opened: OpenedFile, options: DataOptions) -> DataTable | None:
     """Return the values of an export, or None for any other file."""
     if not any(_read_headings(row) for sheet in opened.sheets for row in sheet.rows[:_TITLE_ROWS]):
         return None
-    prepared, skipped = prepare(opened, Interpreter(), keeps_status=True)
+    prepared, skipped = prepare_cells(opened, Interpreter(), keeps_status=True)
     series = []
-    findings = [*file_findings(opened), *skipped]
+    findings = [*unread_content_findings(opened), *skipped]
     for sheet in prepared.sheets:
         headings: list[str] = []
         for row in sheet.rows:
@@ -121,7 +121,7 @@ def _read_cell(cells: Mapping[str, str]) -> Cell:
     # Excel turns months into dates.
     period = (stated._replace(day=0) if cells["frequency"] == "month" else stated).text
     try:
-        kind_of(period)
+        period_kind_of(period)
     except InvalidPeriod:
         raise _UnreadableError("period") from None
     if (number := read_number(cells["value"])) is not None:

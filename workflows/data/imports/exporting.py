@@ -55,7 +55,12 @@ class ExportedRow(NamedTuple):
 
 
 def exported_rows(
-    session: Session, *, area: str = "", catalogue: str = "", with_parts: bool = False, measure_id: int | None = None
+    session: Session,
+    *,
+    area: str = "",
+    catalogue: str = "",
+    include_subareas: bool = False,
+    measure_id: int | None = None,
 ) -> Iterator[ExportedRow]:
     """Yield the current values, without checking permissions.
 
@@ -89,7 +94,7 @@ def exported_rows(
         )
     )
     if area:
-        query = query.where(_series_within_area(area) if with_parts else Series.area == area)
+        query = query.where(_series_within_area(area) if include_subareas else Series.area == area)
     if catalogue:
         query = query.where(Measure.catalogue == catalogue)
     rows = (

@@ -15,8 +15,8 @@ from workflows.data.imports.progress import shared_progress
 from workflows.data.imports.table import DataTable
 from workflows.data.versions import lock_catalogue
 from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.remembered_choices import remember
-from workflows.imports.store import choices_of, find_import, interpretation_of, require_preview, source_of
+from workflows.imports.remembered_choices import remember_choices
+from workflows.imports.store import choices_of, find_import, interpretation_of, require_preview, stored_cells_of
 
 MAX_VALUES_IN_REQUEST: Final = 20_000
 
@@ -54,13 +54,13 @@ class ImportRunner(QueueRunner[ApplyImport]):
             if stored is None or not stored.is_preview:
                 return
             require_preview(stored, job.revision)
-            if choices_of(stored) and (source := source_of(stored)):
+            if choices_of(stored) and (source := stored_cells_of(stored)):
                 interpretation = interpretation_of(stored)
-                remember(
+                remember_choices(
                     uow.session, job.office, stored.table_kind, source, interpretation, now=uow.now, import_id=stored.id
                 )
             with shared_progress(uow.session, job_key(stored), progress) as report:
-                apply_import(uow, stored, seen=job.seen, confirmed=job.confirmed, progress=report)
+                apply_import(uow, stored, preview_fingerprint=job.seen, confirmed=job.confirmed, progress=report)
 
 
 def job_key(stored: StoredImport) -> str:
@@ -74,7 +74,9 @@ def is_large(stored: StoredImport) -> bool:
     return DataTable.load(stored.content).size > MAX_VALUES_IN_REQUEST
 
 
-def start_import(uow: UnitOfWork, stored: StoredImport, *, seen: str, confirmed: bool, office: str = "") -> None:
+def start_import(
+    uow: UnitOfWork, stored: StoredImport, *, preview_fingerprint: str, confirmed: bool, office: str = ""
+) -> None:
     """Apply a small import now, or queue a large one.
 
     A queued import saves the choices with which the file was read for `office`.
@@ -88,9 +90,9 @@ def start_import(uow: UnitOfWork, stored: StoredImport, *, seen: str, confirmed:
             person_id=actor.id,
             capacity=actor.capacity,
             office=office,
-            seen=seen,
+            seen=preview_fingerprint,
             confirmed=confirmed,
         )
         ImportRunner.enqueue(uow, job, key=job_key(stored))
     else:
-        apply_import(uow, stored, seen=seen, confirmed=confirmed)
+        apply_import(uow, stored, preview_fingerprint=preview_fingerprint, confirmed=confirmed)

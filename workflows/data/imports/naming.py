@@ -10,7 +10,7 @@ from collections import defaultdict
 from dataclasses import replace
 
 from workflows.data.imports.reader import IndicatorLine, IndicatorList
-from workflows.data.imports.reader.headings import MEASURE, PART
+from workflows.data.imports.reader.headings import CATEGORY_LABEL, MEASURE
 from workflows.data.imports.reader.measures import split_unit
 from workflows.data.imports.table import DataOptions
 from workflows.imports.readers.findings import Code, ReaderFinding
@@ -44,7 +44,7 @@ def with_names(indicators: IndicatorList, options: DataOptions, choices: Choices
         user_name = answer if answer and answer != NONE else options.measure
         # A sheet needs a name if a series has no label, or if all labels are mere categories such as "male".
         if any(not line.measure for line in sheet_lines) or all(
-            PART.fullmatch(line.name or line.measure or "") for line in sheet_lines
+            CATEGORY_LABEL.fullmatch(line.name or line.measure or "") for line in sheet_lines
         ):
             user_name = user_name or options.default_measure
             choice = InterpretationChoice(

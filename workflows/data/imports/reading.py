@@ -30,7 +30,7 @@ __all__ = ["DataOptions", "DataReader", "read_file"]
 MAX_ROWS_READ_IN_FULL: Final = 20_000
 """From a longer table, only the rows of the catalogue's area are imported by default."""
 # These choices are applied after `read_indicators`, so they are not passed to it.
-_ANSWERED_HERE: Final = ("context:measure", Aspect.OLDER_NAME, Aspect.STORED_FIGURES)
+_CHOICE_PREFIXES_HANDLED_HERE: Final = ("context:measure", Aspect.OLDER_NAME, Aspect.STORED_FIGURES)
 
 
 class DataReader(TableReader):
@@ -53,7 +53,7 @@ class DataReader(TableReader):
     def read(self, opened: OpenedFile, _kind: str, choices: Choices, /) -> ParsedFile:
         from workflows.data.imports.conversion import convert, with_province_notice, with_repeat_question
         from workflows.data.imports.exported_file import read_export
-        from workflows.data.imports.reader.examples import examples_of
+        from workflows.data.imports.reader.examples import pick_table_examples
         from workflows.data.imports.reader.locations import members_of
         from workflows.data.imports.sources import SourceNotes
 
@@ -62,7 +62,9 @@ class DataReader(TableReader):
         source = self.mask(opened, choices)
         indicators = self._read_and_compare(source, choices)
         table = convert(indicators, SourceNotes(source, indicators.interpretation), self._options)
-        examples = examples_of(indicators.lines, indicators.tables, members_of(self.catalogue) or [self.catalogue])
+        examples = pick_table_examples(
+            indicators.lines, indicators.tables, members_of(self.catalogue) or [self.catalogue]
+        )
         table = with_province_notice(replace(table, examples=examples), self.catalogue)
         interpretation = with_repeat_question(indicators.interpretation, table, choices)
         return ParsedFile(table.dump(), interpretation, source, rows=len({line.at for line in indicators.lines}))
@@ -102,7 +104,7 @@ class DataReader(TableReader):
             source,
             province=self.catalogue,
             members=members_of(self.catalogue),
-            choices={key: value for key, value in choices.items() if not key.startswith(_ANSWERED_HERE)},
+            choices={key: value for key, value in choices.items() if not key.startswith(_CHOICE_PREFIXES_HANDLED_HERE)},
             without_subject=omitted_subject_keys,
             other_provinces="skip" if is_large else "read",
         )

@@ -22,10 +22,10 @@ from workflows.data.comparison import is_jump
 from workflows.data.imports.reader import IndicatorLine, IndicatorList
 from workflows.data.imports.reader.examples import lines_by_table
 from workflows.data.imports.reader.series import ValueCell
-from workflows.data.matching import Matching
+from workflows.data.matching import SeriesMatcher
 from workflows.data.measures import find_measure
 from workflows.data.observations import Observation
-from workflows.data.versions import SeriesVersionHistory, current_of
+from workflows.data.versions import SeriesVersionHistory, current_version
 from workflows.imports.readers.interpretation.choices import (
     Aspect,
     CellRef,
@@ -39,8 +39,8 @@ from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
 _MAX_SERIES_COMPARED: Final = 200
 _MAX_NAME_LOOKUPS: Final = 20  # per table
 # Two numbers are far apart if they differ by more than these factors, in the same period or in nearby years.
-_FAR_IN_PERIOD = Decimal("1.5")
-_FAR_IN_YEARS = Decimal(4)
+_MAX_FACTOR_SAME_PERIOD = Decimal("1.5")
+_MAX_FACTOR_NEARBY_YEARS = Decimal(4)
 _NEAR_YEARS: Final = 3
 _MIN_FIGURES: Final = 2  # Fewer figures do not show a pattern.
 
@@ -51,15 +51,16 @@ class _FigurePair(NamedTuple):
     line: IndicatorLine
     figure: ValueCell
     number: Decimal
-    stored: Decimal
+    stored_number: Decimal
     is_same_period: bool
 
     @property
     def is_far(self) -> bool:
         """Whether the numbers differ by a large factor, and by more than a tiny absolute amount."""
-        small, large = sorted((abs(self.number), abs(self.stored)))
+        small, large = sorted((abs(self.number), abs(self.stored_number)))
         return (
-            large > small * (_FAR_IN_PERIOD if self.is_same_period else _FAR_IN_YEARS) and large - small > _MIN_FIGURES
+            large > small * (_MAX_FACTOR_SAME_PERIOD if self.is_same_period else _MAX_FACTOR_NEARBY_YEARS)
+            and large - small > _MIN_FIGURES
         )
 
 
@@ -101,7 +102,7 @@ class StoredFigures:
         for pair in self._pairs(lines):
             by_name[pair.line.name, pair.line.unit].append(pair)
         for pairs in filter(_are_far, by_name.values()):
-            unconfirmed = [pair for pair in pairs if pair.is_far and not is_jump(pair.number, pair.stored)]
+            unconfirmed = [pair for pair in pairs if pair.is_far and not is_jump(pair.number, pair.stored_number)]
             if len(unconfirmed) >= _MIN_FIGURES:
                 line, figure, number, stored, _is_same_period = unconfirmed[0]
                 proposal = InterpretationChoice(
@@ -134,7 +135,7 @@ class StoredFigures:
         pairs = [
             pair for pair in self._pairs(replace(line, name=line.label) for line in renamed) if pair.is_same_period
         ]
-        is_same = len(pairs) >= _MIN_FIGURES and all(pair.number == pair.stored for pair in pairs)
+        is_same = len(pairs) >= _MIN_FIGURES and all(pair.number == pair.stored_number for pair in pairs)
         proposal = InterpretationChoice(
             aspect=Aspect.OLDER_NAME,
             subject=split_key(subject.key)[1],
@@ -157,12 +158,12 @@ class StoredFigures:
         dated = (line for line in lines if line.name and next(iter(line.figures), (0,))[0])
         sample = sorted(dated, key=lambda line: line.location.province != self._catalogue)[:_MAX_SERIES_COMPARED]
         try:
-            targets = Matching(self._session, self._catalogue, list(map(self._observation, sample))).targets
+            targets = SeriesMatcher(self._session, self._catalogue, list(map(self._observation, sample))).targets
         except DomainError:
             return  # The preview reports what the catalogue would refuse.
         history = SeriesVersionHistory(self._session, {target.id for target in targets if target.id})
         for line, target in zip(sample, targets, strict=True):
-            current = filter(None, map(current_of, history.series[target.id].values()))
+            current = filter(None, map(current_version, history.series[target.id].values()))
             stored = {version.period: Decimal(version.number) for version in current if version.number}
             for figure in line.figures.values() if stored else ():
                 period = next((candidate for candidate in _nearby_periods(figure) if candidate in stored), "")

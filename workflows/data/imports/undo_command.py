@@ -16,7 +16,7 @@ from typing_extensions import override
 from workflows.data import decisions
 from workflows.data.models import Measure, Series, SeriesValue
 from workflows.data.permissions import access_of
-from workflows.data.releases.queries import releases_showing
+from workflows.data.releases.queries import releases_containing_batches
 from workflows.data.versions import Version, lock_catalogue
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import UNDO_REASON, DataRecord, Dependency, NothingToUndo
@@ -39,7 +39,9 @@ class UndoDataImport(UndoImport):
     @override
     def with_withdrawal(self, uow: UnitOfWork, /) -> UndoImport | None:
         """Return a command that also withdraws the releases with these values, or None if there are none."""
-        is_public = releases_showing(uow.session, load_undo_record(self.stored(uow), DataRecord).batches)
+        is_public = releases_containing_batches(
+            uow.session, load_undo_record(self.load_import(uow), DataRecord).batches
+        )
         return replace(self, withdraws_releases=True) if is_public else None
 
     @override
@@ -65,7 +67,7 @@ class UndoDataImport(UndoImport):
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
-        changes = decisions.undo_changes(uow.session, load_undo_record(self.stored(uow), DataRecord).batches)
+        changes = decisions.undo_changes(uow.session, load_undo_record(self.load_import(uow), DataRecord).batches)
         changes.sort(key=lambda change: change[1].number is None)  # restored numbers come first
         return [
             ApprovalDifference(
@@ -83,9 +85,9 @@ class UndoDataImport(UndoImport):
             # imported late, to keep it out of the engine's start-up
             from workflows.data.releases.commands import withdraw
 
-            for release in releases_showing(uow.session, batches):
+            for release in releases_containing_batches(uow.session, batches):
                 withdraw(uow, release.measure_id, UNDO_REASON)
-        decisions.undo(uow.session, batches, actor=uow.actor, now=uow.now, note=UNDO_REASON)
+        decisions.undo_batches(uow.session, batches, actor=uow.actor, now=uow.now, note=UNDO_REASON)
 
 
 def _display_value(version: Version) -> tuple[CodedValue]:

@@ -12,7 +12,7 @@ from workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigi
 from workflows.imports.readers.interpretation.model import InterpretationQuestion
 from workflows.imports.readers.pipeline.validation import NONE
 
-_UNSTATED: Final = re.compile(rf"(\d+/)?{NONE}")
+_UNSTATED_UNIT_CHOICE: Final = re.compile(rf"(\d+/)?{NONE}")
 """Identifies the unit choice for a table's values that have no unit, after an optional table key."""
 
 
@@ -24,7 +24,7 @@ def with_unit_questions(indicators: IndicatorList, options: DataOptions) -> Indi
     sheets = {line.at.sheet for line in indicators.lines if not line.unit}
     questions = list(indicators.interpretation.questions)
     for choice in indicators.interpretation.choices:
-        is_unstated = choice.aspect is Aspect.UNIT and _UNSTATED.fullmatch(choice.subject)
+        is_unstated = choice.aspect is Aspect.UNIT and _UNSTATED_UNIT_CHOICE.fullmatch(choice.subject)
         if is_unstated and choice.sheet in sheets and choice.origin is not ChoiceOrigin.USER:
             proposal = replace(choice, value=candidates[0], options=tuple(candidates))
             questions.append(

@@ -43,12 +43,12 @@ class SeriesCharts:
 
     measure: Measure
     series: Series
-    wording: ChartLabels
+    labels: ChartLabels
 
     def history(self, figures: Sequence[ValueVersion], targets: Sequence[Mapping[int, Decimal]] = ()) -> LineChart:
         """Draw one or more values over time, with their breaks and, for a yearly series, each plan's targets."""
         kind = self.series.period_kind
-        labels = self.wording
+        labels = self.labels
         points = tuple(
             Point(
                 first_day(figure.period, kind),
@@ -87,7 +87,7 @@ class SeriesCharts:
 
     def bars(self, title: str, heading: str, figures: Sequence[tuple[str, ValueVersion]]) -> BarChart:
         """Draw labelled values in the given order, and highlight this series."""
-        labels = self.wording
+        labels = self.labels
         bars = tuple(
             Bar(label, figure.number, figure.series_id == self.series.id, labels.note(figure), labels.url(figure))
             for label, figure in figures
@@ -96,7 +96,7 @@ class SeriesCharts:
 
     def map(self, title: str, rows: Sequence[AreaFigure], province: str = "") -> AreaMap:
         """Draw the provinces of the country, or the districts of a province."""
-        labels = self.wording
+        labels = self.labels
         areas = tuple(
             Area(
                 code,
@@ -112,4 +112,4 @@ class SeriesCharts:
 
     def _point(self, period: str, number: Decimal | None) -> Point:
         kind = self.series.period_kind
-        return Point(first_day(period, kind), self.wording.period(period, kind), number)
+        return Point(first_day(period, kind), self.labels.period(period, kind), number)

@@ -15,13 +15,13 @@ from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
 from workflows.data.models import Series, SeriesValue, is_current
-from workflows.data.queries.series import MAX_CHOICES, inside, province_around, same_area, wider_areas
+from workflows.data.queries.series import MAX_CHOICES, inside_provinces, province_around, same_area, wider_areas
 from workflows.data.queries.values import FIGURE_COLUMNS, MAX_PERIODS, ValueVersion
 from workflows.data.states import AreaLevel
-from workflows.organization.geography import NATION, cluster_of, provinces_around
+from workflows.organization.geography import NATION, cluster_of, provinces_overlapping
 
 _BELOW_PROVINCE: Final = (AreaLevel.DISTRICT, AreaLevel.TAMBON, AreaLevel.PLACE)
-_IS_LARGE: Final = Series.level.not_in(_BELOW_PROVINCE) | (Series.within == NATION)
+_IS_PROVINCE_OR_LARGER: Final = Series.level.not_in(_BELOW_PROVINCE) | (Series.within == NATION)
 STATISTICAL_REGIONS: Final = {"CENTRAL": "ภาคกลาง", "EAST": "ภาคกลาง", "SOUTH": "ภาคใต้", "SOUTHERN_BORDER": "ภาคใต้"}
 """The place under which an import stores a planning region that the source draws differently."""
 
@@ -41,18 +41,18 @@ class AreaComparison:
     """The values of other areas for the same period and dimensions."""
 
     neighbours: list[AreaFigure]  # the area and its peers, such as the provinces of its cluster
-    wider: list[AreaFigure]  # the areas that contain it, smallest first
-    parts: list[AreaFigure]  # the largest areas that it contains
+    wider_areas: list[AreaFigure]  # the areas that contain it, smallest first
+    subareas: list[AreaFigure]  # the largest areas that it contains
     rank: tuple[int, int] | None  # a province's position from the top, and the number of provinces with a number
     has_provinces: bool
     has_districts: bool
 
 
-def compare(session: Session, series: Series, period: str) -> AreaComparison:
+def compare_areas(session: Session, series: Series, period: str) -> AreaComparison:
     """Return what other areas reported for a period."""
     province = province_around(series)
-    near = inside([province]) if province else Series.within == series.within
-    figures = _area_figures(session, series, period, _IS_LARGE | near)
+    near = inside_provinces([province]) if province else Series.within == series.within
+    figures = _area_figures(session, series, period, _IS_PROVINCE_OR_LARGER | near)
     rows = [row._replace(level=_level(row)) if row.place else row for row in figures]
     by_area = {row.area or row.place: row for row in rows if row.figure.number is not None}
     peers = [row for row in rows if row.level == _level(series)]
@@ -60,19 +60,19 @@ def compare(session: Session, series: Series, period: str) -> AreaComparison:
         peers = [row for row in peers if cluster_of(row.area) == cluster]
     elif series.level == AreaLevel.TAMBON:
         peers = [row for row in peers if row.within == series.within]
-    wider = dict.fromkeys([series.within, province, *published_wider(province or series.area, by_area)])
+    wider = dict.fromkeys([series.within, province, *published_wider_areas(province or series.area, by_area)])
     provinces = [row for row in by_area.values() if row.level == AreaLevel.PROVINCE]
     return AreaComparison(
         neighbours=peers if len(peers) > 1 else [row for row in peers if row.figure.series_id == series.id],
-        wider=[by_area[code] for code in wider if code in by_area and code != series.area],
-        parts=_parts(series, rows),
+        wider_areas=[by_area[code] for code in wider if code in by_area and code != series.area],
+        subareas=_subarea_figures(series, rows),
         rank=_rank(series, provinces),
         has_provinces=len(provinces) > 1,
         has_districts=sum(row.level == AreaLevel.DISTRICT for row in by_area.values()) > 1,
     )
 
 
-def published_wider(area: str, published: Collection[str]) -> list[str]:
+def published_wider_areas(area: str, published: Collection[str]) -> list[str]:
     """Return the cluster, region and nation of an area, as far as they are among the published ones."""
     codes = (code if code in published else STATISTICAL_REGIONS.get(code, code) for code in wider_areas(area))
     return [code for code in codes if code in published]
@@ -88,12 +88,16 @@ def breakdown(session: Session, series: Series, period: str) -> list[ValueVersio
     return list(map(ValueVersion._make, session.execute(query.order_by(Series.id).limit(MAX_CHOICES))))
 
 
-def rows_below(session: Session, series: Series, period: str) -> list[tuple[Series, ValueVersion]]:
+def values_within_province(session: Session, series: Series, period: str) -> list[tuple[Series, ValueVersion]]:
     """Return the values inside a province with any dimensions, for tables that have no subtotals by district."""
     query = (
         select(Series, *FIGURE_COLUMNS)
         .join(SeriesValue, SeriesValue.series_id == Series.id)
-        .where(Series.measure_id == series.measure_id, Series.period_kind == series.period_kind, inside([series.area]))
+        .where(
+            Series.measure_id == series.measure_id,
+            Series.period_kind == series.period_kind,
+            inside_provinces([series.area]),
+        )
         .where(SeriesValue.period == period, is_current())
         .order_by(Series.id)
         .limit(MAX_CHOICES)
@@ -128,7 +132,11 @@ def _peers(series: Series) -> ColumnElement[bool]:
 
 def _on_map(province: str) -> ColumnElement[bool]:
     """Return the SQL condition for a province's districts, or for all provinces if `province` is empty."""
-    return (Series.level == AreaLevel.DISTRICT) & inside([province]) if province else Series.level == AreaLevel.PROVINCE
+    return (
+        (Series.level == AreaLevel.DISTRICT) & inside_provinces([province])
+        if province
+        else Series.level == AreaLevel.PROVINCE
+    )
 
 
 def _area_figures(session: Session, series: Series, period: str, areas: ColumnElement[bool]) -> list[AreaFigure]:
@@ -142,14 +150,14 @@ def _area_figures(session: Session, series: Series, period: str, areas: ColumnEl
     return [AreaFigure._make((*row[:4], ValueVersion._make(row[4:]))) for row in session.execute(query).all()]
 
 
-def _parts(series: Series, rows: list[AreaFigure]) -> list[AreaFigure]:
+def _subarea_figures(series: Series, rows: list[AreaFigure]) -> list[AreaFigure]:
     """Return the figures of the largest areas within the area of a series."""
     if series.level == AreaLevel.NATION:
         return [row for row in rows if row.level == AreaLevel.REGION]
     if not series.area:
         return []
     if series.level in {AreaLevel.REGION, AreaLevel.CLUSTER}:
-        members = provinces_around(series.area)
+        members = provinces_overlapping(series.area)
         return [row for row in rows if row.area in members]
     within = [row for row in rows if series.level == AreaLevel.PROVINCE or row.within == series.area]
     return next(filter(None, ([row for row in within if row.level == level] for level in _BELOW_PROVINCE)), [])

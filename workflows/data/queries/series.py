@@ -20,11 +20,11 @@ from workflows.data.errors import MeasureNotFound
 from workflows.data.models import Measure, Series, is_in_use
 from workflows.data.periods import PeriodKind
 from workflows.data.states import AreaLevel
-from workflows.organization.geography import NATION, cluster_of, clusters, provinces_around
+from workflows.organization.geography import NATION, cluster_of, clusters, provinces_overlapping
 
 MAX_CHOICES: Final = 1_000
 LEVEL_ORDER: Final = {level.value: position for position, level in enumerate(AreaLevel)}
-_CANDIDATES: Final = 50  # series per measure that are ranked in Python
+_MAX_CANDIDATES: Final = 50  # series per measure that are ranked in Python
 _BELOW_PROVINCE: Final = (AreaLevel.DISTRICT, AreaLevel.TAMBON, AreaLevel.PLACE)
 _KIND_ORDER: Final = {kind.value: position for position, kind in enumerate(PeriodKind)}
 _TOTAL: Final = re.compile(r"(?:ยอด|ภาพ|ผล)?รวม.*|ทั้งหมด|ทั้งสิ้น|(?:grand )?total|all|", re.IGNORECASE)
@@ -52,7 +52,7 @@ def wider_areas(area: str) -> list[str]:
     return [code for code in codes if code != area]
 
 
-def inside(provinces: Sequence[str]) -> ColumnElement[bool]:
+def inside_provinces(provinces: Sequence[str]) -> ColumnElement[bool]:
     """Return the condition that a series describes a district, tambon or place in one of these provinces."""
     if not provinces:
         return false()
@@ -102,7 +102,7 @@ def leading_series(
 
 def series_order(catalogue_area: str, kind: str) -> Callable[[Series], tuple[int, ...]]:
     """Return a sort key for the series of a measure, with the same preferences as `leading_series`."""
-    members = provinces_around(catalogue_area)
+    members = provinces_overlapping(catalogue_area)
     wider = wider_areas(catalogue_area)
 
     def key(series: Series) -> tuple[int, ...]:
@@ -131,7 +131,7 @@ def series_in_area(session: Session, series: Series) -> list[Series]:
     return area_series if series in area_series else [*area_series, series]
 
 
-def counterpart(session: Session, series: Series, other_series: Series) -> Series:
+def counterpart_series(session: Session, series: Series, other_series: Series) -> Series:
     """Return the series with the same dimensions in the area of `other_series`, or else that area's total."""
     if (series.area, series.place) == (other_series.area, other_series.place):
         return series
@@ -145,11 +145,15 @@ def area_choices(session: Session, measure: Measure, current: Series) -> list[Ar
 
     Areas below a province are listed only for the catalogue's provinces and for the province of the `current` series.
     """
-    near = list(filter(None, [*provinces_around(measure.catalogue), province_around(current)]))
+    near = list(filter(None, [*provinces_overlapping(measure.catalogue), province_around(current)]))
     query = (
         select(func.min(Series.id), Series.area, Series.place, Series.level)
         .where(Series.measure_id == measure.id, ~same_area(current), is_in_use())
-        .where(Series.level.not_in(_BELOW_PROVINCE) | Series.within.in_(["", NATION, current.within]) | inside(near))
+        .where(
+            Series.level.not_in(_BELOW_PROVINCE)
+            | Series.within.in_(["", NATION, current.within])
+            | inside_provinces(near)
+        )
         .group_by(Series.area, Series.place, Series.level)
         .order_by(func.min(Series.id))
         .limit(MAX_CHOICES)
@@ -166,11 +170,11 @@ def same_area(series: Series) -> ColumnElement[bool]:
 @cache
 def _leading_series_queries(catalogue_area: str) -> list[Select[Series]]:
     """Return the queries for a catalogue's leading series, from the most to the least relevant area."""
-    members = provinces_around(catalogue_area)
+    members = provinces_overlapping(catalogue_area)
     has_number = Series.latest_period.is_not(None)
     conditions = (
         has_number & (Series.area == catalogue_area),
-        has_number & (Series.area.in_(members) | inside(members)),
+        has_number & (Series.area.in_(members) | inside_provinces(members)),
         *(has_number & (Series.area == area) for area in wider_areas(catalogue_area)),
         has_number,
         is_in_use() & (Series.area == catalogue_area),
@@ -185,7 +189,7 @@ def _candidates_query(condition: ColumnElement[bool]) -> Select[Series]:
     position = func.row_number().over(partition_by=Series.measure_id, order_by=order).label("position")
     ranked = select(Series, position).where(Series.measure_id.in_(bindparam("measures")), condition).subquery()
     # Totals are never cut off, because the grand total often comes after all subtotals.
-    return select(aliased(Series, ranked)).where((ranked.c.position <= _CANDIDATES) | ranked.c.is_total)
+    return select(aliased(Series, ranked)).where((ranked.c.position <= _MAX_CANDIDATES) | ranked.c.is_total)
 
 
 def _rank(series: Series, kind: str) -> tuple[int, ...]:

@@ -15,9 +15,15 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
-from workflows.data.queries.comparisons import STATISTICAL_REGIONS, published_wider
+from workflows.data.queries.comparisons import STATISTICAL_REGIONS, published_wider_areas
 from workflows.data.queries.series import leading_series, wider_areas
-from workflows.data.queries.values import FIGURE_COLUMNS, ChangeFromPrevious, ValueVersion, batches_of, change_of
+from workflows.data.queries.values import (
+    FIGURE_COLUMNS,
+    ChangeFromPrevious,
+    ValueVersion,
+    batches_of,
+    change_from_previous,
+)
 
 RECENT_PERIODS: Final = 12
 
@@ -53,8 +59,8 @@ class MeasureWithSeries:
         return any(summary.series.area in wider_areas(self.measure.catalogue) for summary in self.lines)
 
 
-def summarise(
-    session: Session, measure_ids: Sequence[int], *, lines: int = 1, compared: bool = False
+def summarise_measures(
+    session: Session, measure_ids: Sequence[int], *, max_series: int = 1, with_wider_areas: bool = False
 ) -> list[MeasureWithSeries]:
     """Summarise one page of a catalogue's measures in the given order, each with up to `max_series` series.
 
@@ -63,16 +69,16 @@ def summarise(
     by_id = {measure.id: measure for measure in session.scalars(select(Measure).where(Measure.id.in_(measure_ids)))}
     measures = [by_id[measure_id] for measure_id in measure_ids]
     leading = leading_series(session, measures)
-    ids = [series.id for equals in leading.values() for series in equals[:lines]]
+    ids = [series.id for equals in leading.values() for series in equals[:max_series]]
     recent = _load_recent_figures(session, ids)
     sources = batches_of(session, (figures[-1] for figures in recent.values()))
-    wider = _load_wider_figures(session, measures, ids) if compared and ids else {}
+    wider = _load_wider_figures(session, measures, ids) if with_wider_areas and ids else {}
 
     def summarise_series(measure: Measure, series: Series) -> SeriesSummary:
         figures = recent[series.id]
         around = wider.get(series.id, {})
-        change = change_of(measure, series, figures[-1], figures)
-        ordered = {area: around[area] for area in published_wider(measure.catalogue, around)}
+        change = change_from_previous(measure, series, figures[-1], figures)
+        ordered = {area: around[area] for area in published_wider_areas(measure.catalogue, around)}
         return SeriesSummary(series, figures, sources[figures[-1].batch_id], change, ordered)
 
     return [
@@ -80,10 +86,10 @@ def summarise(
             measure,
             [
                 summarise_series(measure, series)
-                for series in leading.get(measure.id, [])[:lines]
+                for series in leading.get(measure.id, [])[:max_series]
                 if series.id in recent
             ],
-            len(leading.get(measure.id, ())) > lines,
+            len(leading.get(measure.id, ())) > max_series,
         )
         for measure in measures
     ]

@@ -47,21 +47,25 @@ class ChangeFromPrevious(NamedTuple):
     """How much a number differs from the previous one."""
 
     amount: Decimal
-    since: str
-    before: Decimal
+    previous_period: str
+    previous_number: Decimal
 
     @property
     def needs_check(self) -> bool:
         """Whether the change is so large that one of the two numbers may be a mistake."""
-        return is_jump(self.before, self.before + self.amount)
+        return is_jump(self.previous_number, self.previous_number + self.amount)
 
     @property
     def percent(self) -> Decimal | None:
         """The size of the change in per cent, unless it starts from zero or involves a negative number."""
-        return abs(self.amount) * 100 / self.before if self.before > 0 and self.before + self.amount >= 0 else None
+        return (
+            abs(self.amount) * 100 / self.previous_number
+            if self.previous_number > 0 and self.previous_number + self.amount >= 0
+            else None
+        )
 
 
-def history(session: Session, series: Series, limit: int | None = MAX_PERIODS) -> list[ValueVersion]:
+def series_history(session: Session, series: Series, limit: int | None = MAX_PERIODS) -> list[ValueVersion]:
     """Return the current values of the last periods, oldest first."""
     query = select(*FIGURE_COLUMNS).where(SeriesValue.series_id == series.id, is_current())
     return list(map(ValueVersion._make, session.execute(query.order_by(SeriesValue.period.desc()).limit(limit))))[::-1]
@@ -74,7 +78,7 @@ def figure_at(session: Session, series: Series, period: str, version: int | None
     return ValueVersion._make(row) if row else None
 
 
-def versions(session: Session, series: Series, period: str) -> list[ValueVersion]:
+def value_versions(session: Session, series: Series, period: str) -> list[ValueVersion]:
     """Return the last `MAX_VERSIONS` versions of a value, newest first."""
     query = select(*FIGURE_COLUMNS).where(SeriesValue.series_id == series.id, SeriesValue.period == period)
     return list(
@@ -94,7 +98,7 @@ def exact_difference(first: Decimal, second: Decimal) -> Decimal:
         return first - second
 
 
-def change_of(
+def change_from_previous(
     measure: Measure, series: Series, figure: ValueVersion, figures: Sequence[ValueVersion]
 ) -> ChangeFromPrevious | None:
     """Return the change since the previous number, unless the method or the area changed in between."""

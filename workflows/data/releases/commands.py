@@ -21,7 +21,7 @@ from workflows.imports.codec import dump
 from workflows.organization.positions.acting_orders import lock_rows
 
 
-def release(uow: UnitOfWork, measure_id: int, terms: ReleaseTerms, *, seen: str | None = None) -> Release:
+def release(uow: UnitOfWork, measure_id: int, terms: ReleaseTerms, *, preview_hash: str | None = None) -> Release:
     """Publish a copy of the current values. Later changes stay private until the next release.
 
     `preview_hash` identifies the preview that the owner confirmed. Repeating a release changes nothing.
@@ -29,10 +29,10 @@ def release(uow: UnitOfWork, measure_id: int, terms: ReleaseTerms, *, seen: str 
     session = uow.session
     measure = _lock_measure(uow, measure_id)
     preview = preview_release(session, measure, terms)
-    if seen is not None and seen != preview.sha256:
+    if preview_hash is not None and preview_hash != preview.sha256:
         raise ReleaseOutdated
     current = find_release(session, measure_id)
-    if current and current.sha256 == preview.sha256 and not current.is_behind(measure):
+    if current and current.sha256 == preview.sha256 and not current.is_outdated(measure):
         return current
     description = preview.description
     row = _add_release_row(

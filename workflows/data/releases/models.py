@@ -45,7 +45,7 @@ class Release(Base):
         """The stored description."""
         return build(parse(self.body), ReleaseDescription)
 
-    def is_behind(self, measure: Measure) -> bool:
+    def is_outdated(self, measure: Measure) -> bool:
         """Return whether the measure's description or values changed after this release."""
         return measure.updated_at > self.recorded_at
 

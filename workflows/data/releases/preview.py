@@ -20,7 +20,7 @@ import orjson
 from sqlalchemy import Select, select, tuple_
 from sqlalchemy.orm import Session
 
-from workflows.core.personal_data.masking import NO_NAME, PUBLIC_OUTPUT, Profile
+from workflows.core.personal_data.masking import NAME_PLACEHOLDER, PUBLIC_OUTPUT, Profile
 from workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
 from workflows.data.periods import first_day, last_day
 from workflows.data.queries.series import dimensions_label, series_order
@@ -30,7 +30,7 @@ from workflows.data.releases.models import Release, ReleasedSeries
 from workflows.data.releases.queries import PublicValue, find_release, released_values
 from workflows.data.releases.suppression import (
     HIDDEN,
-    THRESHOLD,
+    MIN_PUBLIC_COUNT,
     SuppressionCell,
     are_individuals,
     cells_to_hide,
@@ -39,13 +39,15 @@ from workflows.data.releases.suppression import (
 from workflows.data.series_breaks import breaks_of
 from workflows.data.states import AreaLevel, Status
 from workflows.data.versions import text_key
-from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, full_name
+from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, thai_area_name
 from workflows.imports.readers.values.name_titles import split_title
 from workflows.organization.geography import CAPITAL, areas_or_nation, cluster_of, provinces
 from workflows.organization.models import Person, Unit
 
 MAX_VALUES: Final = 200_000
-_PEOPLE: Final = re.compile(r"(?:คน|ราย|ครัวเรือน|ครอบครัว|people|persons?)(?:\s*(?:/|ต่อ)\s*(?:ปี|เดือน))?", re.IGNORECASE)
+_PEOPLE_UNIT: Final = re.compile(
+    r"(?:คน|ราย|ครัวเรือน|ครอบครัว|people|persons?)(?:\s*(?:/|ต่อ)\s*(?:ปี|เดือน))?", re.IGNORECASE
+)
 _RATE: Final = re.compile(r"ร้อยละ|เปอร์เซ็นต์|%|อัตรา|สัดส่วน|ต่อ.*(?:พัน|หมื่น|แสน|00)|percent|\brate\b", re.IGNORECASE)
 _PLAIN_URL: Final = re.compile(r"https?://[^\s@?#]+")  # a query or a user name may contain a key
 _MAX_TAG_LENGTH: Final = 100  # CKAN's limit
@@ -85,7 +87,7 @@ def keyword_of(name: str) -> str:
 
 def counts_people(unit: str) -> bool:
     """Return whether small numbers in this unit could identify somebody."""
-    return bool(_PEOPLE.fullmatch(unit))
+    return bool(_PEOPLE_UNIT.fullmatch(unit))
 
 
 def was_released(session: Session, measure: Measure) -> bool:
@@ -186,11 +188,11 @@ def _refuse_individuals(name: str, all_series: Iterable[Series]) -> None:
         labels[""].add(series.place)
         for heading, label in series.dimensions.items():
             labels[heading].add(label)
-    if PUBLIC_OUTPUT.mask(name) == NO_NAME or any(are_individuals(*column) for column in labels.items()):
+    if PUBLIC_OUTPUT.mask(name) == NAME_PLACEHOLDER or any(are_individuals(*column) for column in labels.items()):
         raise RowsAreIndividuals
 
 
-def _siblings(session: Session, measure: Measure) -> Sequence[Measure]:
+def _sibling_measures(session: Session, measure: Measure) -> Sequence[Measure]:
     """Return the other measures that came from the same file or answer, which are the other columns of its table."""
     batch_ids = (
         select(SeriesValue.batch_id)
@@ -210,7 +212,7 @@ def _siblings(session: Session, measure: Measure) -> Sequence[Measure]:
 
 def _values_to_hide(session: Session, measure: Measure, *, hide_small: bool) -> dict[int, set[tuple[int, str]]]:
     """Return the series and periods to hide, for a measure and for the other columns of its table."""
-    siblings = _siblings(session, measure)
+    siblings = _sibling_measures(session, measure)
     is_rate = not hide_small and not counts_people(measure.unit) and _RATE.search(f"{measure.name} {measure.unit}")
     # Small counts are hidden in the protected measures. The other counts matter because they could reveal them.
     protected_measure_ids = {measure.id} if hide_small else set()
@@ -238,7 +240,7 @@ def _values_to_hide(session: Session, measure: Measure, *, hide_small: bool) -> 
 
 
 def _has_small_count(session: Session, measure_ids: Collection[int]) -> bool:
-    small = SeriesValue.number.in_([Decimal(count) for count in range(1, THRESHOLD)])
+    small = SeriesValue.number.in_([Decimal(count) for count in range(1, MIN_PUBLIC_COUNT)])
     query = (
         select(Series.id)
         .join(SeriesValue, Series.id == SeriesValue.series_id)
@@ -325,7 +327,7 @@ def _public_copies(
 
 def _area_name(session: Session, code: str) -> str:
     if code.isdecimal():
-        return full_name(code)
+        return thai_area_name(code)
     unit = session.get(Unit, code)
     return unit.name_th if unit else {CAPITAL: "กรุงเทพมหานคร"}.get(code, code)
 

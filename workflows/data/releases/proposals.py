@@ -30,7 +30,7 @@ class ProposedRelease(NamedTuple):
     terms: ReleaseTerms
 
 
-def propose(
+def propose_release(
     session: Session, measure: Measure, name: str, unit: str, terms: ReleaseTerms
 ) -> tuple[ProposedRelease, ReleasePreview]:
     """Preview a release without storing anything.
@@ -62,4 +62,4 @@ def release_all(uow: UnitOfWork, proposals: Sequence[ProposedRelease], preview_h
         description = replace(description_of(measure), name=proposal.name, unit=proposal.unit)
         edit_measure(uow.session, measure.id, description, actor=uow.actor, now=uow.now)
         uow.session.flush()
-        release(uow, measure.id, proposal.terms, seen=sha256)
+        release(uow, measure.id, proposal.terms, preview_hash=sha256)

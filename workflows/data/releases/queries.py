@@ -78,7 +78,7 @@ def outdated_measures(session: Session, catalogue: str) -> Sequence[Measure]:
     return session.scalars(query.order_by(Measure.updated_at.desc(), Measure.id).limit(_BATCH_SIZE)).all()
 
 
-def releases_showing(session: Session, batch_ids: Sequence[int]) -> Sequence[Release]:
+def releases_containing_batches(session: Session, batch_ids: Sequence[int]) -> Sequence[Release]:
     """Return the public releases that contain a number from one of these batches. For staff only.
 
     A batch holds the values that were recorded together, for example by one import.

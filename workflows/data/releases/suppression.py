@@ -15,12 +15,12 @@ from itertools import chain, combinations, permutations
 from operator import itemgetter
 from typing import Final, NamedTuple, TypeAlias
 
-from workflows.core.personal_data.masking import NO_NAME, NO_NUMBER, PUBLIC_OUTPUT
+from workflows.core.personal_data.masking import NAME_PLACEHOLDER, NUMBER_PLACEHOLDER, PUBLIC_OUTPUT
 from workflows.core.personal_data.patterns import NAME, NO_PERSON
 from workflows.data.periods import first_day, last_day, period_containing
 from workflows.imports.readers.values.name_titles import split_title
 
-THRESHOLD: Final = 5
+MIN_PUBLIC_COUNT: Final = 5
 HIDDEN: Final = "hidden"
 _SAMPLE_ROWS: Final = 24  # the number of rows in which to look for columns that add up
 _FEW_COLUMNS: Final = 10  # up to this number, every combination of columns is tried
@@ -77,7 +77,7 @@ def are_individuals(heading: str, labels: Collection[str]) -> bool:
 
 def _is_person(label: str) -> bool:
     """Return whether a label begins with a titled full name, or was masked when it was imported."""
-    if label in {NO_NAME, NO_NUMBER} or PUBLIC_OUTPUT.split_by_data_kind(label)[0][1] == NAME:
+    if label in {NAME_PLACEHOLDER, NUMBER_PLACEHOLDER} or PUBLIC_OUTPUT.split_by_data_kind(label)[0][1] == NAME:
         return True
     title, name = split_title(_REMARK.sub("", label))
     is_full_name = _FULL_NAME.fullmatch(name) is not None
@@ -86,7 +86,7 @@ def _is_person(label: str) -> bool:
 
 def cells_to_hide(cells: Sequence[SuppressionCell], protected_columns: Collection[int] = (0,)) -> set[int]:
     """Return the indexes of the counts above zero and below the threshold, and of the cells that protect them."""
-    small = (index for index, cell in enumerate(cells) if 0 < cell.number < THRESHOLD)
+    small = (index for index, cell in enumerate(cells) if 0 < cell.number < MIN_PUBLIC_COUNT)
     hidden = {index for index in small if cells[index].column in protected_columns}
     if not hidden:
         return hidden
@@ -220,7 +220,7 @@ def _complementary_cells(
     """
     numbers = [cells[index].number for index in members if index in hidden]
     visible = sorted(set(members) - hidden, key=lambda index: (not cells[index].number, cells[index].number, index))
-    is_ambiguous = len(numbers) > 1 and sum(numbers) >= THRESHOLD and set(numbers) != {THRESHOLD - 1}
+    is_ambiguous = len(numbers) > 1 and sum(numbers) >= MIN_PUBLIC_COUNT and set(numbers) != {MIN_PUBLIC_COUNT - 1}
     to_hide = [] if is_ambiguous else [index for index in visible[:1] if cells[index].number or len(numbers) == 1]
     totals = sorted((index for index in members if cells[index].is_total), key=lambda index: cells[index].number)
     if is_one_dimension and len(totals) < len(members):

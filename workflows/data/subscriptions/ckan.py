@@ -16,7 +16,7 @@ from http import HTTPStatus
 from typing import Any, Final, TypeAlias
 from urllib.parse import urlencode, urljoin
 
-from workflows.data.subscriptions.datasets import Dataset, Resource, objects_of, read_dataset, text_of
+from workflows.data.subscriptions.datasets import Dataset, Resource, json_objects, json_text, read_dataset
 from workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
 from workflows.data.subscriptions.urls import encode_url
 from workflows.imports.readers.sheets import MAX_COLUMNS, MAX_FILE_BYTES, MAX_ROWS
@@ -71,14 +71,14 @@ class Ckan:
             raise CatalogueFailed(SubscriptionFailureCode.NOT_FOUND)
         return read_dataset(self._site, package)
 
-    def search(self, words: str, fq: str, *, start: int, rows: int) -> tuple[list[Dataset], int]:
+    def search(self, search_text: str, filter_query: str, *, start: int, rows: int) -> tuple[list[Dataset], int]:
         """Return one page of datasets, and the number of all matches. A site may cap `rows`."""
         datasets: list[Dataset] = []
         while True:
             paging = {"start": start + len(datasets), "rows": rows - len(datasets), "sort": "score desc, name asc"}
-            result = self._call_action("package_search", q=words, fq=fq, **paging)
+            result = self._call_action("package_search", q=search_text, fq=filter_query, **paging)
             count = result.get("count")
-            packages = objects_of(result.get("results"))
+            packages = json_objects(result.get("results"))
             if not isinstance(count, int):
                 raise CatalogueFailed(SubscriptionFailureCode.NOT_CKAN)
             datasets += [read_dataset(self._site, package) for package in packages[: rows - len(datasets)]]
@@ -118,9 +118,9 @@ class Ckan:
             page = self._call_action(
                 "datastore_search", resource_id=resource_id, limit=PAGE_ROWS, offset=offset, sort="_id"
             )
-            names = [str(field.get("id")) for field in objects_of(page.get("fields"))]
+            names = [str(field.get("id")) for field in json_objects(page.get("fields"))]
             names = [name for name in names if name not in {"_id", "_full_text"}]
-            records = objects_of(page.get("records"))
+            records = json_objects(page.get("records"))
             is_exact = isinstance(page.get("total"), int) and not page.get("total_was_estimated")
             total = page["total"] if is_exact else None
             offset += len(records)
@@ -152,7 +152,7 @@ class Ckan:
                 SubscriptionFailureCode.NOT_CKAN if reply.status in {HTTPStatus.OK, HTTPStatus.NOT_FOUND} else None,
             )
         if body["success"] is not True or reply.status != HTTPStatus.OK:
-            kind = "".join(text_of(error.get("__type"), 60) for error in objects_of([body.get("error")]))
+            kind = "".join(json_text(error.get("__type"), 60) for error in json_objects([body.get("error")]))
             raise _failure(reply, _BY_ERROR_TYPE.get(kind), kind)
         if not isinstance(result := body.get("result"), dict):
             raise CatalogueFailed(SubscriptionFailureCode.NOT_CKAN)

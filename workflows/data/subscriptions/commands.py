@@ -15,7 +15,7 @@ from sqlalchemy.dialects import postgresql, sqlite
 from engine import UnitOfWork
 from workflows.data.errors import InvalidField
 from workflows.data.permissions import access_of
-from workflows.data.subscriptions.datasets import text_of
+from workflows.data.subscriptions.datasets import json_text
 from workflows.data.subscriptions.job import SubscriptionRefresher
 from workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
 from workflows.data.subscriptions.queries import managed_subscription, possible_owners
@@ -35,10 +35,10 @@ def subscribe(uow: UnitOfWork, catalogue: str, address: str, titles: Mapping[str
     shared = {"catalogue": catalogue, "site": site, "owner_id": uow.actor.id, "interval_days": DEFAULT_INTERVAL}
     added: list[int] = []
     for key, title in sorted(titles.items()):
-        if not (dataset := text_of(key)):
+        if not (dataset := json_text(key)):
             raise InvalidField(field="dataset")
         url = f"{site}/dataset/{quote(dataset, safe='')}"
-        row = insert(Subscription).values(dataset=dataset, title=text_of(title) or dataset, url=url, **shared)
+        row = insert(Subscription).values(dataset=dataset, title=json_text(title) or dataset, url=url, **shared)
         added += uow.session.scalars(row.on_conflict_do_nothing().returning(Subscription.id))
     for subscription_id in added:
         SubscriptionRefresher.request(uow, subscription_id)

@@ -20,7 +20,7 @@ _ALIASES: Final = {"excel": "xlsx", "sheet": "xlsx", "spreadsheet": "ods"}  # th
 _FORMAT_WORD: Final = re.compile(
     rf"(รูปแบบ|ไฟล์|[\s.(_-])*(?<![a-z])({'|'.join(FORMATS)}|excel|json|xml|api)\b\)?", re.IGNORECASE
 )
-_DICTIONARY: Final = re.compile(
+_DATA_DICTIONARY_NAME: Final = re.compile(
     r"data[\s_-]*dic|dictionary|meta[\s_-]*data|codebook|พจนานุกรม|เมทาดาทา|เมทาดาตา|คำอธิบาย(ชุด)?ข้อมูล", re.IGNORECASE
 )
 _YEARS: Final = re.compile(r"(ประจำ)?(ปี(งบประมาณ)?)? ?(พ\.ศ\.)? ?\d{4}( ?[-–] ?\d{2,4})?")
@@ -72,20 +72,22 @@ class Dataset:
 
 def read_dataset(site: str, package: object) -> Dataset:
     """Read a result of `package_show` or `package_search`."""
-    if not isinstance(package, dict) or not (key := text_of(package.get("id")) or text_of(package.get("name"))):
+    if not isinstance(package, dict) or not (key := json_text(package.get("id")) or json_text(package.get("name"))):
         raise CatalogueFailed(SubscriptionFailureCode.NOT_CKAN)
-    fields = {text_of(extra.get("key")): extra.get("value") for extra in objects_of(package.get("extras"))} | package
-    name = text_of(fields.get("name")) or key
+    fields = {
+        json_text(extra.get("key")): extra.get("value") for extra in json_objects(package.get("extras"))
+    } | package
+    name = json_text(fields.get("name")) or key
     modified_on = _bangkok_date(fields.get("metadata_modified"))
-    organisation = "".join(text_of(entry.get("title")) for entry in objects_of([fields.get("organization")]))
-    active = [entry for entry in objects_of(fields.get("resources")) if entry.get("state") != "deleted"]
+    organisation = "".join(json_text(entry.get("title")) for entry in json_objects([fields.get("organization")]))
+    active = [entry for entry in json_objects(fields.get("resources")) if entry.get("state") != "deleted"]
     resources = {resource.id: resource for resource in (_read_resource(entry, fields) for entry in active)}
     tables = _select_tables(list(resources.values()))
     return Dataset(
         id=key,
-        title=text_of(fields.get("title")) or name,
+        title=json_text(fields.get("title")) or name,
         url=f"{site}/dataset/{quote(name, safe='')}",
-        publisher=text_of(fields.get("data_source")).strip("-") or organisation or site.partition("://")[2],
+        publisher=json_text(fields.get("data_source")).strip("-") or organisation or site.partition("://")[2],
         modified_on=modified_on,
         tables=tuple(
             replace(resource, modified_on=resource.modified_on or modified_on)
@@ -96,27 +98,27 @@ def read_dataset(site: str, package: object) -> Dataset:
     )
 
 
-def text_of(value: object, max_length: int = 200) -> str:
+def json_text(value: object, max_length: int = 200) -> str:
     """Return a JSON string as text that both databases can store. Any other value gives an empty string."""
     return _UNSTORABLE.sub(" ", value[:max_length]).strip() if isinstance(value, str) else ""
 
 
-def objects_of(value: object) -> list[dict[str, Any]]:
+def json_objects(value: object) -> list[dict[str, Any]]:
     """Return the objects in a JSON array."""
     return [element for element in value if isinstance(element, dict)] if isinstance(value, list) else []
 
 
 def _read_resource(fields: Mapping[str, object], dataset: Mapping[str, object]) -> Resource:
-    url = text_of(fields.get("url"), MAX_URL_LENGTH + 1)
-    file_name = text_of(unquote(url.partition("?")[0].rpartition("/")[2]))
-    hints = (file_name, text_of(fields.get("format")), text_of(fields.get("mimetype")))
+    url = json_text(fields.get("url"), MAX_URL_LENGTH + 1)
+    file_name = json_text(unquote(url.partition("?")[0].rpartition("/")[2]))
+    hints = (file_name, json_text(fields.get("format")), json_text(fields.get("mimetype")))
     words = (_ALIASES.get(word, word) for word in (re.split(r"\W", hint.lower())[-1] for hint in hints))
     file_format = next((word for word in words if word in (*FORMATS, "pdf", "zip")), "")
     is_datastore = fields.get("url_type") == "datastore"
     unit = published_unit(_unit_fields(dataset, ""), _unit_fields(fields, "resource_"))
     return Resource(
-        id=text_of(fields.get("id")) or url,
-        name=text_of(fields.get("name")) or file_name,
+        id=json_text(fields.get("id")) or url,
+        name=json_text(fields.get("name")) or file_name,
         url=url,
         format=file_format if url and file_format in FORMATS and not is_datastore else "",
         has_datastore=is_datastore or str(fields.get("datastore_active")).lower() == "true",
@@ -131,7 +133,7 @@ def _select_tables(resources: list[Resource]) -> set[str]:
     """Select the newest format of each table. Files with the same name and format are different tables."""
     by_subject: dict[str, list[Resource]] = {}
     for resource in resources:
-        if (resource.format or resource.has_datastore) and not _DICTIONARY.search(resource.name):
+        if (resource.format or resource.has_datastore) and not _DATA_DICTIONARY_NAME.search(resource.name):
             by_subject.setdefault(resource.subject.casefold(), []).append(resource)
     selected: set[str] = set()
     for group in by_subject.values():
@@ -143,13 +145,13 @@ def _select_tables(resources: list[Resource]) -> set[str]:
 
 
 def _unit_fields(fields: Mapping[str, object], prefix: str) -> dict[str, str]:
-    return {name: text_of(fields.get(prefix + name)) for name in FIELDS}
+    return {name: json_text(fields.get(prefix + name)) for name in FIELDS}
 
 
 def _bangkok_date(value: object) -> dt.date | None:
     """Return the day in Thailand. CKAN's timestamps are in UTC and have no offset."""
     try:
-        moment = dt.datetime.fromisoformat(text_of(value))
+        moment = dt.datetime.fromisoformat(json_text(value))
         return moment.replace(tzinfo=moment.tzinfo or dt.UTC).astimezone(BANGKOK).date()
     except (ValueError, OverflowError):
         return None

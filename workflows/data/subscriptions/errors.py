@@ -32,7 +32,7 @@ class SubscriptionFailureCode(StrEnum):
     INTERNAL = "internal"
 
 
-TEMPORARY: Final = frozenset(
+TEMPORARY_FAILURES: Final = frozenset(
     {
         SubscriptionFailureCode.UNREACHABLE,
         SubscriptionFailureCode.PROXY,

@@ -14,14 +14,14 @@ from typing import Final
 
 from engine import ProcessEngine, UnitOfWork
 from workflows.core.jobs.queue import Progress
-from workflows.data.imports.applying import WRITTEN, compare
+from workflows.data.imports.applying import WRITTEN_OUTCOMES, compare
 from workflows.data.imports.reading import DataOptions, read_file
 from workflows.data.states import Channel
 from workflows.data.subscriptions.ckan import Ckan, Transport
 from workflows.data.subscriptions.datasets import Dataset, Resource
 from workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
 from workflows.data.subscriptions.models import Subscription, TableState
-from workflows.data.subscriptions.queries import TableStatus, tables_of
+from workflows.data.subscriptions.queries import TableStatus, table_statuses
 from workflows.data.subscriptions.saved_choices import Answers, answers_of, headings_of
 from workflows.imports.readers.errors import FileUnreadable
 from workflows.imports.readers.pipeline.validation import InvalidChoice
@@ -31,7 +31,7 @@ MAX_SECONDS: Final = 300.0
 MAX_TABLES: Final = 50
 # The key of the owner's answer about values that have no unit.
 _UNIT_QUESTION: Final = "unit:none"
-_SAME_TABLE: Final[tuple[Callable[[TableStatus, Resource], bool], ...]] = (
+_TABLE_MATCHERS: Final[tuple[Callable[[TableStatus, Resource], bool], ...]] = (
     lambda known, resource: known.table.resource == resource.id,
     lambda known, resource: replace(resource, name=known.table.name).subject == resource.subject,
 )
@@ -53,7 +53,7 @@ class FetchedTable:
     error: CatalogueFailed | None = None
 
 
-def fetch(
+def fetch_dataset(
     engine: ProcessEngine, transport: Transport, subscription_id: int, progress: Progress
 ) -> tuple[Dataset, list[FetchedTable]] | None:
     """Return the dataset and its tables, or None if the subscription is gone. Raises `CatalogueFailed`."""
@@ -70,7 +70,7 @@ def fetch(
             SubscriptionFailureCode.OVER_LIMIT if dataset.tables else SubscriptionFailureCode.NO_TABLES
         )
     with engine.reading() as read:
-        tables = _match_known_tables(tables_of(read.session, subscription_id)[subscription_id], dataset.tables)
+        tables = _match_known_tables(table_statuses(read.session, subscription_id)[subscription_id], dataset.tables)
     active = [table for table in tables if not table.is_ignored]
     for done, table in enumerate(active):
         progress.report(done, len(active))
@@ -94,7 +94,7 @@ def _match_known_tables(known: list[TableStatus], resources: Sequence[Resource])
     pairs: dict[Resource, TableStatus] = {}
     if len(known) == len(resources) == 1 and known[0].state is not TableState.IGNORED:
         pairs[resources[0]] = known.pop()
-    for is_same in _SAME_TABLE:
+    for is_same in _TABLE_MATCHERS:
         for resource in resources:
             if resource not in pairs and (
                 match := next((candidate for candidate in known if is_same(candidate, resource)), None)
@@ -167,7 +167,7 @@ def _changes_to_review(read: UnitOfWork, catalogue: str, name: str, parsed: Pars
         sheets = parsed.source.sheets if parsed.source else ()
         return ["unread", *(ascii(row.values) for sheet in sheets for row in sheet.rows)], 0
     comparison = compare(read.session, catalogue, name, parsed.content, now=read.now)
-    written = (change.observation for change in comparison.changes.items if change.outcome in WRITTEN)
+    written = (change.observation for change in comparison.changes.items if change.outcome in WRITTEN_OUTCOMES)
     lines = [
         repr(observation._replace(number=None if observation.number is None else observation.number.normalize()))
         for observation in written

@@ -19,13 +19,13 @@ from workflows.core.jobs.models import QueuedJob
 from workflows.core.jobs.queue import Progress, QueueRunner
 from workflows.data.subscriptions.ckan import Transport
 from workflows.data.subscriptions.errors import CatalogueFailed, SubscriptionFailureCode
-from workflows.data.subscriptions.fetching import fetch
+from workflows.data.subscriptions.fetching import fetch_dataset
 from workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
 from workflows.data.subscriptions.results import finish_refresh, next_refresh, save_refresh, sync_decisions
 from workflows.imports.models import ImportState, StoredImport
 
-_PER_POLL: Final = 50
-_IMPORTED: Final = (
+_MAX_PER_POLL: Final = 50
+_SUBSCRIPTIONS_WITH_IMPORTED_PREVIEW: Final = (
     select(SubscribedTable.subscription_id)
     .join(StoredImport, StoredImport.id == SubscribedTable.import_id)
     .where(SubscribedTable.state == TableState.WAITING.value, StoredImport.state != ImportState.PREVIEW.value)
@@ -71,8 +71,10 @@ class SubscriptionRefresher(QueueRunner[RefreshSubscription]):
     def queue_due(self, now: dt.datetime) -> None:
         """Queue the scheduled refreshes, and save the answers of the previews that were imported."""
         with self._engine.reading() as read:
-            due = set(read.session.scalars(select(Subscription.id).where(Subscription.next_at <= now).limit(_PER_POLL)))
-            imported = set(read.session.scalars(_IMPORTED.limit(_PER_POLL)))
+            due = set(
+                read.session.scalars(select(Subscription.id).where(Subscription.next_at <= now).limit(_MAX_PER_POLL))
+            )
+            imported = set(read.session.scalars(_SUBSCRIPTIONS_WITH_IMPORTED_PREVIEW.limit(_MAX_PER_POLL)))
         for subscription_id in sorted(due | imported):
             with self._engine.unit_of_work() as uow:
                 if subscription_id in due and not self.running(uow.session, subscription_id):
@@ -85,7 +87,7 @@ class SubscriptionRefresher(QueueRunner[RefreshSubscription]):
     @override
     def run(self, payload: RefreshSubscription, progress: Progress, /) -> Save:
         try:
-            fetched = fetch(self._engine, self._transport, payload.subscription_id, progress)
+            fetched = fetch_dataset(self._engine, self._transport, payload.subscription_id, progress)
         except CatalogueFailed as error:
             return _save_failure(payload.subscription_id, error)
 

@@ -33,19 +33,19 @@ class TableStatus(NamedTuple):
     """A table with its latest import, unless that has expired."""
 
     table: SubscribedTable
-    stored: StoredImport | None
+    stored_import: StoredImport | None
 
     @property
     def state(self) -> TableState:
         """The table's state, including what has happened in the import flow. An undone import counts as declined."""
-        if self.stored is None or self.stored.is_preview:
+        if self.stored_import is None or self.stored_import.is_preview:
             return TableState(self.table.state)
-        return TableState.CURRENT if self.stored.state == ImportState.APPLIED else TableState.DECLINED
+        return TableState.CURRENT if self.stored_import.state == ImportState.APPLIED else TableState.DECLINED
 
     @property
     def is_expired(self) -> bool:
         """Whether the preview was deleted before anyone decided on it."""
-        return self.stored is None and self.state is TableState.WAITING
+        return self.stored_import is None and self.state is TableState.WAITING
 
 
 def managed_subscription(
@@ -59,7 +59,7 @@ def managed_subscription(
     return subscription
 
 
-def subscription_offering(session: Session, import_id: int) -> Subscription | None:
+def subscription_of_preview(session: Session, import_id: int) -> Subscription | None:
     """Return the subscription that has downloaded a preview."""
     offering = _WITH_PREVIEW.where(StoredImport.id == import_id)
     return session.scalar(select(Subscription).where(Subscription.id.in_(offering)))
@@ -84,7 +84,7 @@ def subscribed_datasets(session: Session, catalogue: str, site: str, datasets: C
     return set(session.scalars(query.where(Subscription.dataset.in_(datasets))))
 
 
-def tables_of(session: Session, *subscription_ids: int) -> defaultdict[int, list[TableStatus]]:
+def table_statuses(session: Session, *subscription_ids: int) -> defaultdict[int, list[TableStatus]]:
     """Return the tables of each subscription."""
     query = select(SubscribedTable, StoredImport).outerjoin(StoredImport, StoredImport.id == SubscribedTable.import_id)
     query = query.where(SubscribedTable.subscription_id.in_(subscription_ids)).order_by(SubscribedTable.id)

@@ -15,10 +15,10 @@ from sqlalchemy import delete
 
 from engine import UnitOfWork
 from workflows.data.subscriptions.datasets import Dataset
-from workflows.data.subscriptions.errors import TEMPORARY, CatalogueFailed
+from workflows.data.subscriptions.errors import TEMPORARY_FAILURES, CatalogueFailed
 from workflows.data.subscriptions.fetching import FetchedTable
 from workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
-from workflows.data.subscriptions.queries import possible_owners, tables_of
+from workflows.data.subscriptions.queries import possible_owners, table_statuses
 from workflows.data.subscriptions.saved_choices import answers_of
 from workflows.imports.models import ImportKind, ImportState, StoredImport
 from workflows.imports.store import add_import
@@ -81,8 +81,8 @@ def finish_refresh(uow: UnitOfWork, subscription: Subscription, error: Catalogue
         subscription.reported_failure = ""
         return
     subscription.failures += 1
-    cause = "temporary" if error.failure in TEMPORARY else error.failure.value
-    if error.failure in TEMPORARY and subscription.failures <= len(RETRY_DELAYS):
+    cause = "temporary" if error.failure in TEMPORARY_FAILURES else error.failure.value
+    if error.failure in TEMPORARY_FAILURES and subscription.failures <= len(RETRY_DELAYS):
         requested_delay = min(dt.timedelta(seconds=error.retry_after), _MAX_RETRY_AFTER)
         subscription.next_at = uow.now + max(RETRY_DELAYS[subscription.failures - 1], requested_delay)
     elif subscription.reported_failure != cause:
@@ -97,7 +97,7 @@ def next_refresh(subscription: Subscription, last: dt.datetime) -> dt.datetime |
 
 def sync_decisions(uow: UnitOfWork, subscription: Subscription) -> list[SubscribedTable]:
     """Copy the owner's decisions and answers from the imports, which expire, and return the tables."""
-    statuses = tables_of(uow.session, subscription.id)[subscription.id]
+    statuses = table_statuses(uow.session, subscription.id)[subscription.id]
     for status in statuses:
         status.table.state = status.state.value
         status.table.answers = answers_of(status).to_json()

@@ -51,7 +51,7 @@ class Answers:
 def answers_of(status: TableStatus) -> Answers:
     """Return the stored answers, updated from the table's import. Undoing the import discards them."""
     answers = Answers(**json.loads(status.table.answers))
-    stored = status.stored
+    stored = status.stored_import
     if stored is None:
         return answers
     if stored.state == ImportState.UNDONE:

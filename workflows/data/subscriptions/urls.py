@@ -18,17 +18,17 @@ _SEARCH_FIELDS: Final = {"organization": "organization", "group": "groups"}
 
 
 @dataclass(frozen=True, slots=True)
-class Address:
+class CkanAddress:
     """A site, with either one dataset or a search."""
 
     site: str
     dataset: str = ""
-    words: str = ""
+    search_text: str = ""
     filter: str = ""
     """The `fq` parameter for the page of an organisation or a group."""
 
 
-def parse_address(text: str) -> Address:
+def parse_address(text: str) -> CkanAddress:
     """Read the address of a CKAN page or API call, or raise `CatalogueFailed`."""
     text = text.strip().strip('<>"\u200b\ufeff')
     parts = urlsplit(encode_url(text if "://" in text else f"https://{text}"))
@@ -46,13 +46,13 @@ def parse_address(text: str) -> Address:
     names = rest[1:] if is_tab else rest
     name = unquote(names[0]) if names else ""
     if page == "dataset" and name:
-        return Address(site, name)
+        return CkanAddress(site, name)
     if page == "api" and rest[-1:] == ["package_show"]:
-        return Address(site, query.get("id", ""))
+        return CkanAddress(site, query.get("id", ""))
     if page in _SEARCH_FIELDS:
         query[_SEARCH_FIELDS[page]] = name
     filters = [f'+{key}:"{query[key]}"' for key in _SEARCH_FIELDS.values() if _SLUG.fullmatch(query.get(key, ""))]
-    return Address(site, words=query.get("q", ""), filter=" ".join(filters))
+    return CkanAddress(site, search_text=query.get("q", ""), filter=" ".join(filters))
 
 
 def encode_url(url: str) -> str:

@@ -86,7 +86,7 @@ def path_cases(read: UnitOfWork, selection: Selection, key: str = "", *, offset:
     )
     if not key.isprintable():
         return CasePage((), 0)
-    rows, total = _page(read, query.where(CaseFact.path_key == key) if key else query, offset, limit)
+    rows, total = _load_page(read, query.where(CaseFact.path_key == key) if key else query, offset, limit)
     days = WorkingDays(read.session)
     cases = (
         CaseRow(
@@ -101,10 +101,10 @@ def path_cases(read: UnitOfWork, selection: Selection, key: str = "", *, offset:
 
 
 def _step_page(read: UnitOfWork, scope: AnalyticsScope, query: Select[Any], offset: int, limit: int) -> CasePage:
-    rows, count = _page(read, query.order_by(*_SLOWEST_FIRST), offset, limit)
+    rows, count = _load_page(read, query.order_by(*_SLOWEST_FIRST), offset, limit)
     days = WorkingDays(read.session)
     cases = []
-    offices = _offices(read, scope.sight, {row.task_id for row, _case in rows} - {None})
+    offices = _visible_agencies(read, scope.sight, {row.task_id for row, _case in rows} - {None})
     for row, case in rows:
         total = row.total_days
         waiting = row.waiting_days
@@ -132,7 +132,7 @@ def _step_page(read: UnitOfWork, scope: AnalyticsScope, query: Select[Any], offs
     return CasePage(tuple(cases), count)
 
 
-def _offices(read: UnitOfWork, visibility: Sight, task_ids: set[int]) -> dict[int, str]:
+def _visible_agencies(read: UnitOfWork, visibility: Sight, task_ids: set[int]) -> dict[int, str]:
     """Return the agency of each task that has one. An agency may not see how long another agency took."""
     tasks = read.session.execute(select(TASKS.c.id, TASKS.c.candidate_groups).where(TASKS.c.id.in_(task_ids)))
     units = {key: task_unit(read_variables(groups or "[]")) for key, groups in tasks}
@@ -144,7 +144,9 @@ def _offices(read: UnitOfWork, visibility: Sight, task_ids: set[int]) -> dict[in
     }
 
 
-def _page(read: UnitOfWork, query: Select[Any], offset: int, limit: int) -> tuple[list[tuple[Row[Any], Row[Any]]], int]:
+def _load_page(
+    read: UnitOfWork, query: Select[Any], offset: int, limit: int
+) -> tuple[list[tuple[Row[Any], Row[Any]]], int]:
     """Return a page of rows, each with the row of its instance, and the number of rows on all pages."""
     session = read.session
     instance = INSTANCES.c

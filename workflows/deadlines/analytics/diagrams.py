@@ -37,11 +37,13 @@ class AnalyticsDiagram:
 
     def is_in_loop(self, element_id: str) -> bool:
         """Return whether the diagram can loop back to an element, or to a sub-process around it."""
-        return any(element.standard_loop or element.id in self._in_loops for element in self.enclosing(element_id))
+        return any(
+            element.standard_loop or element.id in self._looping_elements for element in self.enclosing(element_id)
+        )
 
     @cached_property
-    def _in_loops(self) -> frozenset[str]:
-        graph = self._with_boundaries
+    def _looping_elements(self) -> frozenset[str]:
+        graph = self._successors_with_boundaries
         looping = (key for key, after in graph.items() if key in _reachable(graph, after, set()))
         return frozenset(key for key in looping if (self.process.id, key) != _ONCE_PER_BATCH)
 
@@ -63,8 +65,8 @@ class AnalyticsDiagram:
             return False
         elements = self.process.elements
         step_and_scopes = {element.id for element in self.enclosing(step_id)}
-        before_waiting = _reachable(self._following, [flow.target], step_and_scopes | self.waits | {flow.source})
-        comes_back = not step_and_scopes.isdisjoint(_reachable(self._following, [flow.target], set()))
+        before_waiting = _reachable(self._successors, [flow.target], step_and_scopes | self.waits | {flow.source})
+        comes_back = not step_and_scopes.isdisjoint(_reachable(self._successors, [flow.target], set()))
         return comes_back and any(self._has_work(elements[key]) for key in before_waiting)
 
     def corrections(self, flow: SequenceFlow, visited: Iterable[str]) -> set[str]:
@@ -75,7 +77,7 @@ class AnalyticsDiagram:
             for key, element in elements.items()
             if len(element.outgoing) > 1 and element.kind is ElementKind.EXCLUSIVE_GATEWAY
         }
-        added = _reachable(self._following, [flow.target], {*visited, *choices}) & self._in_loops
+        added = _reachable(self._successors, [flow.target], {*visited, *choices}) & self._looping_elements
         return {key for key in elements if any(element.id in added for element in self.enclosing(key))}
 
     def _has_work(self, element: Element) -> bool:
@@ -86,10 +88,10 @@ class AnalyticsDiagram:
     def _loop_flows(self) -> frozenset[str]:
         """The choices after which an instance cannot end without passing an earlier element again."""
         process = self.process
-        following = self._following
+        following = self._successors
         targets = {target for after in following.values() for target in after}
         starts = [key for key in following if key not in targets and not process.elements[key].attached_to]
-        reached_without = {key: _reachable(self._with_boundaries, starts, {key}) for key in following}
+        reached_without = {key: _reachable(self._successors_with_boundaries, starts, {key}) for key in following}
         loop_flows = set()
         for flow in process.flows.values():
             source = process.elements[flow.source]
@@ -105,11 +107,11 @@ class AnalyticsDiagram:
         )
 
     @cached_property
-    def _with_boundaries(self) -> dict[str, list[str]]:
-        return {key: [*after, *self.process.elements[key].boundary] for key, after in self._following.items()}
+    def _successors_with_boundaries(self) -> dict[str, list[str]]:
+        return {key: [*after, *self.process.elements[key].boundary] for key, after in self._successors.items()}
 
     @cached_property
-    def _following(self) -> dict[str, list[str]]:
+    def _successors(self) -> dict[str, list[str]]:
         process = self.process
         links = link_targets(self.process)
         return {

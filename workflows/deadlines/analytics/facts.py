@@ -41,7 +41,7 @@ ACTION_DAYS: Final = 3
 _COPIED_FIELDS: Final = ("element_id", "version", "task_id", "child_id", "started_at", "claimed_at", "ended_at")
 
 
-def derive(uow: UnitOfWork, ids: Collection[int], calendar_revision: int) -> None:
+def derive_facts(uow: UnitOfWork, ids: Collection[int], calendar_revision: int) -> None:
     """Replace the rows of these instances. Their callers must be among them or already derived."""
     session = uow.session
     diagrams = Diagrams(uow)
@@ -49,7 +49,7 @@ def derive(uow: UnitOfWork, ids: Collection[int], calendar_revision: int) -> Non
     finder = Owners(session, sources)
     traces = [Trace(source, diagrams) for source in sources]
     owners = [
-        finder.of(source, {area for execution in trace.executions if (area := _task_area(execution))})
+        finder.owner_of(source, {area for execution in trace.executions if (area := _task_area(execution))})
         for source, trace in zip(sources, traces, strict=True)
     ]
     for table in (CaseFact, StepFact, EscalationFact):
@@ -148,7 +148,12 @@ class _Batch:
             )
             events = [] if state is Subset.PAPER else fired[step.task_id]
             self.rows[EscalationFact] += (
-                {**key, "event_id": event.id, "level": event.rung, "acted": self._acted(step, area, event, next_event)}
+                {
+                    **key,
+                    "event_id": event.id,
+                    "level": event.rung,
+                    "acted": self._was_followed_by_action(step, area, event, next_event),
+                }
                 for event, next_event in zip_longest(events, events[1:])
             )
 
@@ -165,7 +170,7 @@ class _Batch:
         with_caller = instance.id in self._timed_out_calls and step.ended_at == instance.ended_at
         return Subset.TIMED_OUT if (step.timed_out or with_caller) and not is_paper_day else step.state
 
-    def _acted(self, step: Execution, area: str, event: Row[Any], next_event: Row[Any] | None) -> bool:
+    def _was_followed_by_action(self, step: Execution, area: str, event: Row[Any], next_event: Row[Any] | None) -> bool:
         """Return whether somebody acted within `ACTION_DAYS` of an escalation and before the next one."""
         completion = [step.ended_at] if step.state is Subset.COMPLETED and step.ended_at else []
         return any(

@@ -15,8 +15,8 @@ from sqlalchemy.orm import Session
 from workflows.core.calendar import day_of
 from workflows.deadlines.analytics.models import CaseFact
 from workflows.deadlines.analytics.sources import InstanceRecords
-from workflows.deadlines.overview.visibility import home_of
-from workflows.organization.assignees import UNIT
+from workflows.deadlines.overview.visibility import board_unit_of
+from workflows.organization.assignees import UNIT_VARIABLE
 from workflows.organization.geography import NATION, areas_or_nation
 from workflows.plans.models import Cycle, CycleUnit, Document, PaperRecord, PlanStep
 
@@ -40,7 +40,7 @@ class PaperEntries:
 
 def area_of(unit: str) -> str:
     """Return the province of an office, an area itself, or the nation for any other text."""
-    return home_of(areas_or_nation(unit)[-1])
+    return board_unit_of(areas_or_nation(unit)[-1])
 
 
 def task_unit(groups: Sequence[str]) -> str:
@@ -78,7 +78,7 @@ class Owners:
             if key is not None
         }
 
-    def of(self, source: InstanceRecords, task_areas: Collection[str]) -> Owner:
+    def owner_of(self, source: InstanceRecords, task_areas: Collection[str]) -> Owner:
         """Return the owner of an instance's plan, caller or cycle, or else the unit that it names."""
         instance = source.instance
         owner = self._by_instance[instance.id] = (
@@ -93,7 +93,7 @@ class Owners:
 
 def _named_owner(source: InstanceRecords, task_areas: Collection[str]) -> Owner:
     """Use the start variable `unit`, or else the one area in which all tasks are done."""
-    unit = source.history[0].details.get("variables", {}).get(UNIT) if source.history else None
+    unit = source.history[0].details.get("variables", {}).get(UNIT_VARIABLE) if source.history else None
     if not isinstance(unit, str):
         unit = next(iter(task_areas)) if len(task_areas) == 1 else NATION
     _nation, *within = areas_or_nation(unit)

@@ -17,7 +17,7 @@ from sqlalchemy.orm import Session
 
 from engine import DatabaseUnavailable
 from workflows.core.calendar.models import CalendarRevision, Holiday
-from workflows.deadlines.analytics.facts import derive
+from workflows.deadlines.analytics.facts import derive_facts
 from workflows.deadlines.analytics.models import CaseFact, EscalationFact, StepFact
 from workflows.deadlines.analytics.sources import INSTANCES, LEVEL_FIRED
 from workflows.deadlines.due_dates.models import DeadlineEvent, TaskDeadline
@@ -45,17 +45,19 @@ def refresh(engine: ProcessEngine, *, batches: int | None = None) -> bool:
     with engine.reading() as read:
         older = select(CaseFact.instance_id).where(CaseFact.calendar_revision < _REVISION.scalar_subquery())
         calendar_changed = read.session.scalar(older.limit(1)) is not None
-        outdated = {} if calendar_changed else _outdated(read.session, batches)
+        outdated = {} if calendar_changed else _find_outdated(read.session, batches)
     if calendar_changed:
         with engine.unit_of_work() as uow:
-            _follow_calendar(uow.session, _lock(uow.session))
-            outdated = _outdated(uow.session, batches)
+            _follow_calendar(uow.session, _lock_and_read_revision(uow.session))
+            outdated = _find_outdated(uow.session, batches)
     remaining = _in_batches(outdated)
     for batch in islice(remaining, batches):
         with engine.unit_of_work() as uow:
-            revision = _lock(uow.session)
-            if ids := list(_outdated(uow.session, among=batch)):  # Another refresh may have derived them meanwhile.
-                derive(uow, {*ids, *_outdated_callers(uow.session, ids)}, revision)
+            revision = _lock_and_read_revision(uow.session)
+            if ids := list(
+                _find_outdated(uow.session, candidate_ids=batch)
+            ):  # Another refresh may have derived them meanwhile.
+                derive_facts(uow, {*ids, *_outdated_callers(uow.session, ids)}, revision)
     if next(remaining, None) is not None:
         return False
     if sum(outdated.values()) >= PAGE_BATCHES * _BATCH_ENTRIES:
@@ -80,7 +82,7 @@ class Refresher:
                 self._finished = None
 
 
-def _lock(session: Session) -> int:
+def _lock_and_read_revision(session: Session) -> int:
     """Wait for other refreshes, and return the calendar's revision. SQLite has only one writer anyway."""
     if session.connection().dialect.name == "postgresql":
         session.execute(_ADVISORY_LOCK)
@@ -106,15 +108,17 @@ def _follow_calendar(session: Session, revision: int) -> None:
     session.connection().execute(older.values(calendar_revision=revision))
 
 
-def _outdated(session: Session, batches: int | None = None, *, among: list[int] | None = None) -> dict[int, int]:
+def _find_outdated(
+    session: Session, batches: int | None = None, *, candidate_ids: list[int] | None = None
+) -> dict[int, int]:
     """Return the history length of each instance to derive, by ID.
 
     The query reads one instance more than the batches can hold, so that the caller sees whether any remain.
     """
     limit = None if batches is None else batches * _BATCH_INSTANCES + 1
     instances = select(_INSTANCE.id, _INSTANCE.history_count).limit(limit)
-    if among is not None:
-        instances = instances.where(_INSTANCE.id.in_(among))
+    if candidate_ids is not None:
+        instances = instances.where(_INSTANCE.id.in_(candidate_ids))
     with_cases = instances.outerjoin(CaseFact, CaseFact.instance_id == _INSTANCE.id).order_by(_INSTANCE.id)
     changed = session.execute(with_cases.where(CaseFact.history_count.is_distinct_from(_INSTANCE.history_count))).all()
     derived = select(EscalationFact.event_id).where(

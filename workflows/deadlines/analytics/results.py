@@ -61,10 +61,10 @@ class Spread:
         """Return the Kaplan-Meier estimate from how many steps took, or have so far taken, each number of days."""
         if not ended and not unfinished:
             return cls()
-        durations = Durations.learn(ended, unfinished)
+        durations = Durations.estimate(ended, unfinished)
         median = _median(durations)
         p90 = durations.quantile(0.9)
-        if_ended_today = Durations.learn(ended + unfinished)
+        if_ended_today = Durations.estimate(ended + unfinished)
         middle = median or _median(if_ended_today) or 0
         return cls(
             count=if_ended_today.cases,

@@ -17,7 +17,7 @@ from workflows.deadlines.analytics.errors import UnknownFilter
 from workflows.deadlines.analytics.models import CaseFact, EscalationFact, StepFact
 from workflows.deadlines.analytics.owners import area_of
 from workflows.deadlines.analytics.results import FilterChoices
-from workflows.deadlines.overview.visibility import extent_of
+from workflows.deadlines.overview.visibility import find_visible_units
 from workflows.organization.geography import regions
 from workflows.plans.access.visibility import Sight
 from workflows.plans.models import Cycle, CycleUnit
@@ -48,7 +48,7 @@ def visible_cases(read: UnitOfWork, visibility: Sight) -> ColumnElement[bool]:
     plans = select(literal(1)).where(*same_plan, visibility.of_units()).correlate(CaseFact).exists()
     if not visibility.upward:  # An agency does not see the other business of its province.
         return plans
-    places = extent_of(read.session, Sight(visibility.home, upward=False), read.now).places
+    places = find_visible_units(read.session, Sight(visibility.home, upward=False), read.now).places
     return or_(plans, CaseFact.cycle_id.is_(None) & CaseFact.unit.in_([place.code for place in places]))
 
 

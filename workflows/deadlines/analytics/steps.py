@@ -17,7 +17,7 @@ from workflows.deadlines.analytics.results import MEASURED_STATES, Spread, StepK
 from workflows.deadlines.analytics.selection import AnalyticsScope, Selection, visible_cases
 from workflows.deadlines.analytics.working_days import WorkingDays
 from workflows.plans.access.visibility import Sight
-from workflows.plans.rules.steps import CLOSING
+from workflows.plans.rules.steps import COLLECTION_CLOSING_STEPS
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -81,7 +81,7 @@ class _Tally:
 
     def stats(self, process_id: str, element_id: str, name: str) -> StepStats:
         # A task that closes a collection of replies stays open while others answer, so its owner is not the slow one.
-        kind = StepKind.WAIT if (process_id, element_id) in CLOSING else StepKind(self.kind)
+        kind = StepKind.WAIT if (process_id, element_id) in COLLECTION_CLOSING_STEPS else StepKind(self.kind)
         return StepStats(
             process_id=process_id,
             element_id=element_id,

@@ -2,7 +2,7 @@
 
 A return is a step that sends work back, and rework is a step that repeats or corrects earlier work. A round is one pass
 through a multi-instance activity. A collection gathers replies from several offices, and ends with the last reply or
-when somebody completes its closing task (`CLOSING`).
+when somebody completes its closing task (`COLLECTION_CLOSING_STEPS`).
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from workflows.deadlines.analytics.diagrams import Diagrams
 from workflows.deadlines.analytics.results import StepKind, Subset
 from workflows.deadlines.analytics.sources import ACTIONS, MIGRATIONS, WAIT_ENDINGS, InstanceRecords, SourceHistoryEntry
 from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.rules.steps import CLOSING
+from workflows.plans.rules.steps import COLLECTION_CLOSING_STEPS
 
 _ENDED: Final = {"completed": Subset.COMPLETED, "cancelled": Subset.CANCELLED}
 _CONSEQUENCES: Final = ("element_entered", "element_cancelled", "variables_changed")
@@ -71,10 +71,10 @@ class Trace:
         self._tasks = self._read_tasks()
         self._calls = self._read_calls()
         self._waits: list[Execution] = []
-        self._waiting: defaultdict[str, deque[Execution]] = defaultdict(deque)
-        self._entries: Counter[str] = Counter()
+        self._open_waits: defaultdict[str, deque[Execution]] = defaultdict(deque)
+        self._entry_counts: Counter[str] = Counter()
         # How often a flow has led to each element.
-        self._arrivals: Counter[str] = Counter()
+        self._arrival_counts: Counter[str] = Counter()
         # The elements to which a flow has led, but which have not been entered yet.
         self._arriving: set[str] = set()
         # The pairs of element and round that `steps` already has.
@@ -82,9 +82,9 @@ class Trace:
         # The completed items of each task, by element and round.
         self._completed: defaultdict[str, dict[int, set[tuple[str, int]]]] = defaultdict(dict)
         self._call_rounds: dict[str, int] = {}
-        self._repairs = {entry.at for entry in source.history if entry.kind == "instance_repaired"}
+        self._repair_times = {entry.at for entry in source.history if entry.kind == "instance_repaired"}
         self._returned_by = ""  # the step whose outcome was `return`, until the instance has gone back
-        self._last: Execution | None = None
+        self._last_ended: Execution | None = None
         self._has_new_work = False  # whether a task, call or branch has started since a wait last ended
         # The steps that correct returned work.
         self._corrections: set[str] = set()
@@ -92,7 +92,7 @@ class Trace:
         self._timeout: dt.datetime | None = None  # set while the entries follow from a timeout
         self._flows_before_signal: set[str] | None = None
         for entry in _without_undone(_without_reopened_calls(source)):
-            self._follow(entry)
+            self._apply_entry(entry)
         self._mark_repeated_calls()
         self._complete_collections()
         executions = [*self._tasks.values(), *self._calls.values(), *self._real_waits()]
@@ -134,7 +134,7 @@ class Trace:
         first_completions: dict[str, tuple[dt.datetime, int]] = {}
         for child_id, call in self._calls.items():
             key = call.element_id
-            current_round = self._call_rounds.get(child_id, self._round(key))
+            current_round = self._call_rounds.get(child_id, self._current_round(key))
             if key in first_completions:
                 first_ended_at, first_round = first_completions[key]
                 if first_ended_at <= call.started_at:
@@ -153,9 +153,9 @@ class Trace:
         """
         instance = self._source.instance
         undone = (entry.at for entry in self._source.history if entry.kind == "task_reopened")
-        interruptions = {instance.ended_at, *self._repairs, *undone}
+        interruptions = {instance.ended_at, *self._repair_times, *undone}
         for task in self._tasks.values():
-            is_closing = (instance.process_id, task.element_id) in CLOSING
+            is_closing = (instance.process_id, task.element_id) in COLLECTION_CLOSING_STEPS
             if is_closing and task.state is Subset.CANCELLED and task.ended_at not in interruptions:
                 task.state = Subset.COMPLETED
                 task.closed_itself = True
@@ -165,10 +165,13 @@ class Trace:
         if entry.kind not in ("element_entered", "element_cancelled"):
             self._flows_before_signal = set(self.flows) if entry.kind == "signal_received" else None
         if entry.kind not in _CONSEQUENCES:
-            closes = entry.kind == "task_completed" and (self._source.instance.process_id, entry.element_id) in CLOSING
+            closes = (
+                entry.kind == "task_completed"
+                and (self._source.instance.process_id, entry.element_id) in COLLECTION_CLOSING_STEPS
+            )
             self._timeout = entry.at if closes or entry.kind == "timer_fired" else None
 
-    def _follow(self, entry: SourceHistoryEntry) -> None:
+    def _apply_entry(self, entry: SourceHistoryEntry) -> None:
         self._note_cause(entry)
         if entry.kind == "element_entered":
             for flow in entry.details.get("flows", ()):
@@ -176,15 +179,15 @@ class Trace:
             if element := self._diagram.process.elements.get(entry.element_id):
                 self._enter(element, entry.at)
         elif task := self._tasks.get(entry.details.get("task", "")):
-            self._follow_task(task, entry)
+            self._apply_task_entry(task, entry)
         elif entry.kind in WAIT_ENDINGS:
-            self._last = self._end_wait(entry.element_id, entry.at, Subset.COMPLETED)
+            self._last_ended = self._end_wait(entry.element_id, entry.at, Subset.COMPLETED)
         elif entry.kind == "element_cancelled":
             self._cancel(entry)
         elif entry.kind == "child_completed":
             child = entry.details.get("child", "")
-            self._last = self._calls.get(child)
-            self._call_rounds[child] = self._round(entry.element_id)
+            self._last_ended = self._calls.get(child)
+            self._call_rounds[child] = self._current_round(entry.element_id)
         elif entry.kind in MIGRATIONS:
             self._migrate(entry)
 
@@ -201,22 +204,26 @@ class Trace:
         if (flow := self._diagram.process.flows.get(flow_id)) is None:
             return
         self.flows.add(flow_id)
-        self._arrivals[flow.target] += 1
+        self._arrival_counts[flow.target] += 1
         self._arriving.add(flow.target)
         # Conditional events and event-based gateways have no history entry for their end.
-        if flow.source in self._diagram.waits and not (self._last and self._last.element_id == flow.source):
-            self._last = self._end_wait(flow.source, at, Subset.COMPLETED)
-        if self._last is not None and self._diagram.sends_back(self._last.element_id, flow):
-            self._last.is_return |= not self._returned_by  # Resubmitting returned work is not a second return.
+        if flow.source in self._diagram.waits and not (self._last_ended and self._last_ended.element_id == flow.source):
+            self._last_ended = self._end_wait(flow.source, at, Subset.COMPLETED)
+        if self._last_ended is not None and self._diagram.sends_back(self._last_ended.element_id, flow):
+            self._last_ended.is_return |= not self._returned_by  # Resubmitting returned work is not a second return.
             self._returned_by = ""
-        if self._last and self._last.is_return and len(self._diagram.process.elements[flow.source].outgoing) > 1:
-            self._corrections |= self._diagram.corrections(flow, self._entries)
+        if (
+            self._last_ended
+            and self._last_ended.is_return
+            and len(self._diagram.process.elements[flow.source].outgoing) > 1
+        ):
+            self._corrections |= self._diagram.corrections(flow, self._entry_counts)
 
     def _enter(self, element: Element, at: dt.datetime) -> None:
         """Record the entry into an element: start any wait, and add the step to the path."""
         key = element.id
         process = self._diagram.process
-        self._entries[key] += 1
+        self._entry_counts[key] += 1
         is_arrival = key in self._arriving
         self._arriving.discard(key)
         if is_arrival and (element.multi_instance or element.standard_loop):
@@ -226,7 +233,7 @@ class Trace:
             # The history omits the flows of the branches that reached a join early.
             for flow in element.incoming:
                 before = process.elements[process.flows[flow].source]
-                is_only_path = len(before.outgoing) == 1 and before.id in self._entries
+                is_only_path = len(before.outgoing) == 1 and before.id in self._entry_counts
                 if is_only_path or element.kind is ElementKind.PARALLEL_GATEWAY:
                     self.flows.add(flow)
         waits = key in self._diagram.waits
@@ -234,19 +241,19 @@ class Trace:
             return
         if waits or element.work:
             self._waits.append(Execution(StepKind.WAIT, key, self._version, at, is_job=not waits))
-            self._waiting[key].append(self._waits[-1])
-            if self._last is not None and self._last.element_id == key:
-                self._last = None
+            self._open_waits[key].append(self._waits[-1])
+            if self._last_ended is not None and self._last_ended.element_id == key:
+                self._last_ended = None
         if waits or element.kind in (ElementKind.USER_TASK, ElementKind.CALL_ACTIVITY):
             self._has_new_work |= not waits
-            visit = (key, self._round(key))
+            visit = (key, self._current_round(key))
             if visit not in self._listed or not (waits or self._diagram.is_per_item(key)):
                 self._listed.add(visit)
                 self.steps.append(key)
 
     def _resume(self, element_id: str, at: dt.datetime) -> bool:
         """Continue a wait that a loop led straight back to, such as the wait for one national body after another."""
-        wait = self._last
+        wait = self._last_ended
         if not wait or (wait.element_id, wait.ended_at) != (element_id, at) or self._has_new_work:
             return False
         if self._diagram.is_per_item(element_id) or not self._diagram.is_in_loop(element_id):
@@ -254,17 +261,17 @@ class Trace:
         wait.ended_at = None
         wait.state = Subset.OPEN
         wait.is_return = False
-        self._waiting[element_id].append(wait)
+        self._open_waits[element_id].append(wait)
         if self._flows_before_signal is not None:  # Signals are broadcast, and often concern other plans.
             self.flows = self._flows_before_signal
-        self._flows_before_signal = self._last = None
+        self._flows_before_signal = self._last_ended = None
         return True
 
-    def _follow_task(self, task: Execution, entry: SourceHistoryEntry) -> None:
+    def _apply_task_entry(self, task: Execution, entry: SourceHistoryEntry) -> None:
         completed = self._completed[task.element_id]
         if entry.kind == "task_created":
             key = entry.element_id
-            current_round = self._round(entry.element_id)
+            current_round = self._current_round(entry.element_id)
             task.is_rework = self._can_repeat(key) and any(
                 self._is_later_round(key, current_round, number) or self._item(task) in items
                 for number, items in completed.items()
@@ -273,14 +280,14 @@ class Trace:
             if self._returned_by == key:
                 self._returned_by = ""
         elif entry.kind == "task_completed":
-            completed.setdefault(self._round(entry.element_id), set()).add(self._item(task))
+            completed.setdefault(self._current_round(entry.element_id), set()).add(self._item(task))
             if (
                 entry.details.get("outcome", entry.details.get("variables", {}).get("outcome"))
                 == DecisionOutcome.RETURN
             ):
                 task.is_return = True
                 self._returned_by = entry.element_id
-            self._last = task
+            self._last_ended = task
         elif entry.kind == "task_cancelled":
             task.timed_out = (entry.element_id, entry.at) in self._timed_out
         elif entry.kind in ACTIONS:
@@ -289,9 +296,9 @@ class Trace:
             if entry.by_person:
                 task.actions.append(entry.at)
 
-    def _round(self, element_id: str) -> int:
+    def _current_round(self, element_id: str) -> int:
         """Count how often the instance has reached the outermost multi-instance activity around an element."""
-        return self._arrivals[self._outermost_multi_instance(element_id)]
+        return self._arrival_counts[self._outermost_multi_instance(element_id)]
 
     def _outermost_multi_instance(self, element_id: str) -> str:
         activities = [element.id for element in self._diagram.enclosing(element_id) if element.multi_instance]
@@ -302,7 +309,7 @@ class Trace:
 
     def _can_repeat(self, element_id: str) -> bool:
         """Return whether a loop or a repair can repeat a step. An event or a second branch brings new work."""
-        return bool(self._repairs) or self._diagram.is_in_loop(element_id)
+        return bool(self._repair_times) or self._diagram.is_in_loop(element_id)
 
     def _item(self, task: Execution) -> tuple[str, int]:
         """Identify a task's item within a round. Parallel items have a state part each, and the others are counted."""
@@ -312,12 +319,12 @@ class Trace:
             for element in enclosing
             if element.triggered_by_event or (element.multi_instance and element.multi_instance.sequential)
         )
-        return task.part, sum(self._entries[element.id] for element in sequential)
+        return task.part, sum(self._entry_counts[element.id] for element in sequential)
 
     def _end_wait(self, element_id: str, at: dt.datetime, state: Subset) -> Execution | None:
-        if not self._waiting[element_id]:
+        if not self._open_waits[element_id]:
             return None
-        wait = self._waiting[element_id].popleft()
+        wait = self._open_waits[element_id].popleft()
         wait.ended_at = at
         wait.state = state
         self._has_new_work = False
@@ -327,12 +334,12 @@ class Trace:
         self._version = int(entry.details["to"])
         self._diagram = self._diagrams.get(self._source.instance.process_id, self._version)
         renamed = entry.details.get("renamed", {})
-        self._waiting.clear()
+        self._open_waits.clear()
         for wait in self._waits:
             if wait.ended_at is None:
                 wait.element_id = renamed.get(wait.element_id, wait.element_id)
                 wait.version = self._version
-                self._waiting[wait.element_id].append(wait)
+                self._open_waits[wait.element_id].append(wait)
         for call in self._calls.values():
             if call.ended_at is None or call.ended_at > entry.at:
                 call.version = self._version

@@ -20,12 +20,12 @@ from sqlalchemy.orm import Session
 from engine import SYSTEM, ConcurrentUpdate, InstanceNotActive, Prepared, StateConflict, TaskNotFound
 from workflows.core.jobs.scheduled import TimedDuty
 from workflows.deadlines.due_dates.escalation_policy import EscalationActionKind
-from workflows.deadlines.due_dates.escalation_recipients import Ownership, groups_of
+from workflows.deadlines.due_dates.escalation_recipients import Ownership, positions_of_audience
 from workflows.deadlines.due_dates.listener import deadline_event_row
-from workflows.deadlines.due_dates.models import WAITING, DeadlineAction, DeadlineEvent, TaskDeadline
+from workflows.deadlines.due_dates.models import HAS_NEXT_ATTEMPT, DeadlineAction, DeadlineEvent, TaskDeadline
 from workflows.deadlines.due_dates.states import DeadlineEventKind
 from workflows.organization.directory.position_holders import CachedPositions, PositionLookup
-from workflows.organization.roles import DECIDING
+from workflows.organization.roles import DECIDING_ROLES
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -36,10 +36,10 @@ RETRY_DELAY: Final = dt.timedelta(hours=1)
 DONE: Final = "done"
 _ACTION: Final = DeadlineAction.__table__.c
 _DEADLINE: Final = TaskDeadline.__table__.c
-_EARLIEST: Final = Prepared(select(func.min(_ACTION.next_at)).where(WAITING))
+_EARLIEST: Final = Prepared(select(func.min(_ACTION.next_at)).where(HAS_NEXT_ATTEMPT))
 _DUE: Final = (
     select(DeadlineAction.__table__)
-    .where(WAITING, _ACTION.next_at <= bindparam("now"))
+    .where(HAS_NEXT_ATTEMPT, _ACTION.next_at <= bindparam("now"))
     .order_by(_ACTION.next_at, _ACTION.id)
     .limit(1)
     .with_for_update(skip_locked=True)
@@ -112,10 +112,10 @@ class EscalationActionJob(TimedDuty):
             case EscalationActionKind.OFFER:
                 groups = [group for group in deadline.groups.split(",") if group]
                 # The task of a deciding body, such as a committee, must never be offered to others.
-                if any(group.partition("@")[0] in DECIDING for group in groups):
+                if any(group.partition("@")[0] in DECIDING_ROLES for group in groups):
                     raise StateConflict("Expected a task that others may do, but a body decides in it; tell them only.")
                 ownership = Ownership(deadline.assignee, (), groups, deadline.unit)
-                extra_groups = groups_of(
+                extra_groups = positions_of_audience(
                     CachedPositions(self._positions, uow.session, uow.now), ownership, action.value
                 )
                 uow.tasks.offer(task_id, extra_groups, reason=reason)

@@ -16,8 +16,8 @@ from workflows.deadlines.due_dates.escalation_policy import EscalationLevel, Esc
 from workflows.deadlines.due_dates.escalation_policy_changes import (
     assign_escalation_policy,
     check_levels,
+    policies_replaced_by,
     removes_reminders,
-    replaced_by,
     save_escalation_policy,
 )
 from workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget, read_escalation_policies
@@ -80,7 +80,7 @@ class AssignPolicy(ChangeCommand[None]):
 
     @override
     def actions(self, uow: UnitOfWork) -> Sequence[str]:
-        pairs = replaced_by(uow.session, self.use, self.name)
+        pairs = policies_replaced_by(uow.session, self.use, self.name)
         return self.covers if any(removes_reminders(*pair) for pair in pairs) else ()
 
     @override
@@ -92,7 +92,7 @@ class AssignPolicy(ChangeCommand[None]):
             _title(policies.policies_by_name.get(name)) for name in (policies.uses.get(use, ""), self.name)
         )
         rows = [ApprovalDifference((CodedValue("process_step", step), CodedValue("role", use.role)), before, after)]
-        for old, new in replaced_by(uow.session, use, self.name):
+        for old, new in policies_replaced_by(uow.session, use, self.name):
             rows += _level_rows(_title(old), old.levels, new.levels)
         return rows
 

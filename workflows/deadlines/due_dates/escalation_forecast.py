@@ -79,7 +79,7 @@ def forecast_reminders(
     for deadline in session.execute(_nearby_deadlines_query(policies, day)):
         if unit and unit not in _enclosing_areas(deadline.unit):
             continue
-        step = steps.of(deadline)
+        step = steps.step_for(deadline)
         if step is None:
             continue
         total += 1
@@ -109,7 +109,7 @@ class _StepFinder:
         self._day = day
         self._cache: dict[tuple[str, dt.datetime, str], tuple[tuple[EscalationStep, dt.datetime], ...]] = {}
 
-    def of(self, deadline: Row[Any]) -> EscalationStep | None:
+    def step_for(self, deadline: Row[Any]) -> EscalationStep | None:
         policy = self._policies.policy_for(deadline.process_id, deadline.element_id, deadline.role, deadline.ladder)
         due = late_from(deadline.due, deadline.started_at)
         key = (deadline.unit, due, policy.name)

@@ -36,8 +36,8 @@ from workflows.deadlines.due_dates.escalation_policy_lookup import read_escalati
 from workflows.deadlines.due_dates.escalation_recipients import (
     EscalationRecipient,
     Ownership,
+    all_candidate_groups,
     find_recipients,
-    groups_of_all,
     ownership_of,
 )
 from workflows.deadlines.due_dates.listener import deadline_event_row
@@ -105,18 +105,18 @@ class EscalationJob(TimedDuty):
 
     next_due = _EARLIEST
 
-    def __init__(self, *, areas_of: AreasOf, positions: PositionLookup, tells_with_task: bool = False) -> None:
+    def __init__(self, *, areas_of: AreasOf, positions: PositionLookup, announces_new_tasks: bool = False) -> None:
         """Set `announces_new_tasks` if `workflows.notifications.new_tasks` announces each task with its due date."""
         self._areas_of = areas_of
         self._positions = positions
-        self._tells_with_task = tells_with_task
+        self._announces_new_tasks = announces_new_tasks
 
     def run(self, uow: UnitOfWork) -> int:
         """Fire a batch of due levels, earliest first, and return the number of deadlines processed."""
         deadlines = uow.session.connection().execute(_DUE, {"now": uow.now, "count": BATCH_SIZE}).all()
         if deadlines:
-            people = CachedPositions(self._positions, uow.session, uow.now, groups_of_all(deadlines))
-            batch = _Batch(uow.session, self._areas_of, people, uow.now, tells_with_task=self._tells_with_task)
+            people = CachedPositions(self._positions, uow.session, uow.now, all_candidate_groups(deadlines))
+            batch = _Batch(uow.session, self._areas_of, people, uow.now, announces_new_tasks=self._announces_new_tasks)
             for deadline in deadlines:
                 batch.process_deadline(deadline)
             batch.write()
@@ -133,13 +133,13 @@ class _Batch:
         positions: CachedPositions,
         now: dt.datetime,
         *,
-        tells_with_task: bool,
+        announces_new_tasks: bool,
     ) -> None:
         self._session = session
         self._areas_of = areas_of
         self._positions = positions
         self._now = now
-        self._tells_with_task = tells_with_task
+        self._announces_new_tasks = announces_new_tasks
         self._policy_for = cache(read_escalation_policies(session).policy_for)
         # Many deadlines share recipients.
         self._people: dict[tuple[object, ...], list[tuple[EscalationRecipient, tuple[str, ...]]]] = {}
@@ -183,7 +183,7 @@ class _Batch:
         days_off = self._days_off[deadline.unit]
         since = deadline.laddered_since or deadline.started_at
         due = late_from(deadline.due, deadline.started_at)  # Days before the task arrived do not count as late.
-        planned = next_step(policy.steps, due, days_off, climbed=deadline.climbed, since=since)
+        planned = next_step(policy.steps, due, days_off, last_fired_days=deadline.climbed, since=since)
         last_level = deadline.climbed
         if planned is not None and planned.at <= self._now:
             next_sending_time = days_off.awake(self._now)
@@ -193,13 +193,15 @@ class _Batch:
                 return
             self._fire(deadline, policy, planned, days_off)
             last_level = planned.step.days
-            planned = next_step(policy.steps, due, days_off, climbed=last_level, since=since)
+            planned = next_step(policy.steps, due, days_off, last_fired_days=last_level, since=since)
         level, next_at = (planned.step.days, planned.at) if planned is not None else (None, None)
         self._record_progress(deadline, last_level, level, next_at)
 
     def _is_covered_by_task_announcement(self, deadline: Row[Any], planned: PlannedStep) -> bool:
         """Return whether a level had passed when the task opened, so that the task's announcement covers it."""
-        return bool(self._tells_with_task and deadline.started_by == TASK_OPENED and planned.at == deadline.started_at)
+        return bool(
+            self._announces_new_tasks and deadline.started_by == TASK_OPENED and planned.at == deadline.started_at
+        )
 
     def _record_progress(
         self, deadline: Row[Any], last_level: int | None, level: int | None, next_at: dt.datetime | None
@@ -218,17 +220,17 @@ class _Batch:
         key = escalation_notification_key(deadline.id, planned.step.days, deadline.due)
         facts = _notification_facts(deadline, planned, days_off, self._now)
         comes_with_task = self._is_covered_by_task_announcement(deadline, planned)
-        if not comes_with_task and any(recipient.part == Audience.OWNER for recipient, _channels in people):
+        if not comes_with_task and any(recipient.audience == Audience.OWNER for recipient, _channels in people):
             self._reminded.append(deadline.task_id)
         self._notices += [
             Notice(
                 person_id=recipient.person,
-                kind=_message_kind(planned.step.days, recipient.part),
+                kind=_message_kind(planned.step.days, recipient.audience),
                 key=key,
-                facts={**facts, "as": recipient.part, "group": recipient.group},
+                facts={**facts, "as": recipient.audience, "group": recipient.group},
                 urgent=planned.step.days >= 0,
                 channels=channels,
-                with_task=comes_with_task and recipient.part == Audience.OWNER,
+                with_task=comes_with_task and recipient.audience == Audience.OWNER,
             )
             for recipient, channels in people
         ]
@@ -246,7 +248,7 @@ class _Batch:
             planned_at=planned.at,
             ladder=f"{policy.name}/{policy.version}",
         )
-        self._events.append((key, event, {recipient.person: recipient.part for recipient, _channels in people}))
+        self._events.append((key, event, {recipient.person: recipient.audience for recipient, _channels in people}))
         self._actions += [
             {
                 "clock_id": deadline.id,

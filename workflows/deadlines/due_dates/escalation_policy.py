@@ -114,7 +114,12 @@ def moment_of_level(days: int, due: dt.datetime, days_off: DaysOff) -> dt.dateti
 
 
 def next_step(
-    steps: Iterable[EscalationStep], due: dt.datetime, days_off: DaysOff, *, climbed: int | None, since: dt.datetime
+    steps: Iterable[EscalationStep],
+    due: dt.datetime,
+    days_off: DaysOff,
+    *,
+    last_fired_days: int | None,
+    since: dt.datetime,
 ) -> PlannedStep | None:
     """Return a policy's next step, or None if none is left. A step whose time has passed is still returned.
 
@@ -122,13 +127,13 @@ def next_step(
         steps: The policy's steps, in order.
         due: The due date.
         days_off: The holidays of the deadline's area.
-        climbed: The `days` of the last step that fired for this due date.
+        last_fired_days: The `days` of the last step that fired for this due date.
         since: When the deadline got this due date and policy. Of the steps that had passed by then, only the latest
             fires, immediately. A user who gets an overdue task therefore gets one notification, not all earlier ones.
     """
     latest_passed: PlannedStep | None = None
     for step in steps:
-        if climbed is not None and step.days <= climbed:
+        if last_fired_days is not None and step.days <= last_fired_days:
             continue
         moment = moment_of_level(step.days, due, days_off)
         if moment > since:

@@ -115,7 +115,7 @@ def save_escalation_policy(
 
 
 def assign_escalation_policy(
-    session: Session, use: PolicyTarget, policy_name: str, *, actor: Actor, reason: str, now: dt.datetime
+    session: Session, target: PolicyTarget, policy_name: str, *, actor: Actor, reason: str, now: dt.datetime
 ) -> None:
     """Assign a policy to a process, step or role. Open deadlines follow it at once.
 
@@ -126,26 +126,26 @@ def assign_escalation_policy(
     """
     if policy_name and policy_name not in read_escalation_policies(session).policies_by_name:
         raise LadderRefused(f"Expected a ladder that exists, but {policy_name!r} is none.", why="ladder")
-    if use == PolicyTarget() or (use.element_id and not use.process_id):
+    if target == PolicyTarget() or (target.element_id and not target.process_id):
         raise LadderRefused("Expected a process, a step of one or a role, but got none.", why="use")
-    if use.role and use.role not in role_names(session).roles:
-        raise LadderRefused(f"Expected a role of the table of roles, but got {use.role!r}.", why="role")
-    if any(removes_reminders(*pair) for pair in replaced_by(session, use, policy_name)):
+    if target.role and target.role not in role_names(session).roles:
+        raise LadderRefused(f"Expected a role of the table of roles, but got {target.role!r}.", why="role")
+    if any(removes_reminders(*pair) for pair in policies_replaced_by(session, target, policy_name)):
         enforce_two_person_rule(session, actor, "reminders")
     before, revision = _begin_revision(session, actor, reason, now)
     session.add(
         EscalationPolicyAssignment(
             revision_id=revision,
-            process_id=use.process_id,
-            element_id=use.element_id,
-            role=use.role,
+            process_id=target.process_id,
+            element_id=target.element_id,
+            role=target.role,
             ladder=policy_name,
         )
     )
     _replan_affected_deadlines(session, before, now)
 
 
-def open_steps(session: Session) -> list[tuple[str, str, str, str]]:
+def steps_with_open_deadlines(session: Session) -> list[tuple[str, str, str, str]]:
     """Return the steps with open deadlines, as process, element, role and the policy the diagram names."""
     kinds = select(_DEADLINE.process_id, _DEADLINE.element_id, _DEADLINE.role, _DEADLINE.ladder).where(_OPEN).distinct()
     return [
@@ -163,14 +163,16 @@ def removes_reminders(before: EscalationPolicy | None, after: EscalationPolicy) 
     )
 
 
-def replaced_by(session: Session, target: PolicyTarget, name: str) -> list[tuple[EscalationPolicy, EscalationPolicy]]:
+def policies_replaced_by(
+    session: Session, target: PolicyTarget, name: str
+) -> list[tuple[EscalationPolicy, EscalationPolicy]]:
     """Return each policy that an assignment replaces or hides, with the policy that applies instead.
 
     The role of a step is known from its open tasks. Without any, every role is considered.
     """
     policies = read_escalation_policies(session)
     after = EscalationPolicies(policies.policies_by_name, {**policies.uses, target: name})
-    steps = open_steps(session)
+    steps = steps_with_open_deadlines(session)
     if not any((process, element) == (target.process_id, target.element_id) for process, element, *_rest in steps):
         steps += [
             (target.process_id or other.process_id, target.element_id, target.role or other.role, "")
@@ -214,7 +216,7 @@ def _replan_affected_deadlines(session: Session, before: EscalationPolicies, now
     after = read_escalation_policies(session)
     changed = [
         {"of_process": process, "of_element": element, "of_role": role, "named": diagram_policy, "now": now}
-        for process, element, role, diagram_policy in open_steps(session)
+        for process, element, role, diagram_policy in steps_with_open_deadlines(session)
         if before.policy_for(process, element, role, diagram_policy).levels
         != after.policy_for(process, element, role, diagram_policy).levels
     ]

@@ -46,12 +46,12 @@ class EscalationPolicies:
 
     def policy_for(self, process_id: str, element_id: str, role: str, diagram_policy: str = "") -> EscalationPolicy:
         """Return the policy of a step. `diagram_policy` is the name that its diagram gives, if any."""
-        for name in self._names(process_id, element_id, role, diagram_policy):
+        for name in self._candidate_names(process_id, element_id, role, diagram_policy):
             if name in self.policies_by_name:
                 return self.policies_by_name[name]
         return self.policies_by_name[DEFAULT]
 
-    def _names(self, process_id: str, element_id: str, role: str, diagram_policy: str) -> Iterator[str]:
+    def _candidate_names(self, process_id: str, element_id: str, role: str, diagram_policy: str) -> Iterator[str]:
         yield self.uses.get(PolicyTarget(process_id, element_id, role), "")
         yield self.uses.get(PolicyTarget(process_id, element_id), "")
         yield diagram_policy

@@ -26,10 +26,10 @@ _MAX_CHAIN_LENGTH: Final = 10  # A longer chain of superiors must be a cycle.
 
 @dataclass(frozen=True, slots=True)
 class EscalationRecipient:
-    """A person to notify. `part` is their audience, and `group` their position, empty for the assignee."""
+    """A person to notify. `audience` is their audience, and `group` their position, empty for the assignee."""
 
     person: str
-    part: str
+    audience: str
     group: str
 
 
@@ -48,7 +48,7 @@ def ownership_of(deadline: Row[Any]) -> Ownership:
     return Ownership(deadline.assignee, _split(deadline.users), _split(deadline.groups), deadline.unit)
 
 
-def groups_of_all(deadlines: Iterable[Row[Any]]) -> set[str]:
+def all_candidate_groups(deadlines: Iterable[Row[Any]]) -> set[str]:
     """Return the candidate groups of all the deadlines' tasks."""
     return {group for groups in {deadline.groups for deadline in deadlines} for group in _split(groups)}
 
@@ -64,12 +64,12 @@ def find_recipients(
     return list(recipients.values())
 
 
-def groups_of(positions: CachedPositions, ownership: Ownership, audience: str) -> list[str]:
+def positions_of_audience(positions: CachedPositions, ownership: Ownership, audience: str) -> list[str]:
     """Return the positions that an audience names, whether somebody holds them or not."""
     if audience.startswith(POSITION):
         return [audience.removeprefix(POSITION)]
     if audience.startswith(ROLE):
-        position = positions.near(audience.removeprefix(ROLE), ownership.unit)
+        position = positions.position_for_unit(audience.removeprefix(ROLE), ownership.unit)
         return [position] if position is not None else []
     height = _HEIGHT_BY_AUDIENCE[Audience(audience)]
     chains = (list(_chain_of_superiors(positions, group)) for group in ownership.groups)
@@ -83,7 +83,7 @@ def _recipients_in_audience(
         yield EscalationRecipient(ownership.assignee, audience, "")
         return
     if audience.startswith((ROLE, POSITION)):
-        for group in groups_of(positions, ownership, audience):
+        for group in positions_of_audience(positions, ownership, audience):
             yield from _nearest_holders(positions, group, 0, audience)
         return
     if audience in {Audience.OWNER, Audience.GROUP} and ownership.users:

@@ -74,5 +74,5 @@ def explain_with_calendar(calendar: Calendar, start: dt.date, days: int, unit: U
         due=calculation.due,
         counted=calculation.counted,
         skipped=calculation.skipped,
-        provisional=calendar.not_announced(start, calculation.due),
+        provisional=calendar.may_gain_holidays(start, calculation.due),
     )

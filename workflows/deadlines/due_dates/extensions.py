@@ -169,7 +169,9 @@ def _remaining_period(deadline: Row[Any], paused_on: dt.date, calendar: Calendar
     unit = Unit.WORKING if rule is not None and rule.unit is Unit.WORKING else Unit.CALENDAR
     if period is not None and period.unit is not Unit.WORKING and deadline.period_from is not None:
         ends = end_of_period(deadline.period_from, period.number, period.unit)
-    return CalendarPeriod(days_left(day_of(deadline.due), paused_on, unit, calendar.non_working_days, ends=ends), unit)
+    return CalendarPeriod(
+        days_left(day_of(deadline.due), paused_on, unit, calendar.non_working_days, original_end=ends), unit
+    )
 
 
 def _check_order_and_load_deadline(uow: UnitOfWork, task_id: str, order: Order) -> Row[Any]:

@@ -145,7 +145,7 @@ class DeadlineListener:
         elif not isinstance(event, engine.events.TaskEvent) or event.due_at is None:
             return
         elif isinstance(event, engine.events.TaskCreated):
-            self._open(session, event, now, started_by=TASK_OPENED, rule=_rule(event))
+            self._open(session, event, now, started_by=TASK_OPENED, rule=_due_rule_text(event))
         else:
             _copy_task_change(session, event)
 
@@ -239,7 +239,7 @@ class DeadlineListener:
         deadline = _TRANSFER.row(session.connection(), parameters)
         if deadline is None:
             if event.due_at is not None:
-                self._open(session, event, now, started_by=TASK_OPENED, rule=_rule(event))
+                self._open(session, event, now, started_by=TASK_OPENED, rule=_due_rule_text(event))
             return
         due = event.due_at or deadline["due"]
         if deadline["ended_at"] is not None and (event.due_at is not None or deadline["paused_on"] is not None):
@@ -270,7 +270,7 @@ class DeadlineListener:
             "basis": basis,
         }
         if event.counted_from is not None:
-            values |= calculation_columns(_rule(event), event.counted_from)
+            values |= calculation_columns(_due_rule_text(event), event.counted_from)
         policy_for = read_escalation_policies(session).policy_for
         old = policy_for(before["process_id"], before["element_id"], before["role"], before["ladder"])
         new = policy_for(event.process_id, event.element_id, role_of(groups), diagram_policy)
@@ -292,7 +292,11 @@ class DeadlineListener:
             else:
                 state = DeadlineState.MET if is_in_time(finished_at, event.due_at) else DeadlineState.MISSED
                 self._end(
-                    session, event, state, now, late=self._working_days_late(session, event, event.due_at, finished_at)
+                    session,
+                    event,
+                    state,
+                    now,
+                    working_days_late=self._working_days_late(session, event, event.due_at, finished_at),
                 )
             return
         paused = _SELECT_BY_TASK.row(session.connection(), {"task": int(event.task_id)})
@@ -304,7 +308,7 @@ class DeadlineListener:
                 self._non_working_days(session, paused["unit"]).between(since, paused_on) if paused_on > since else 0
             )
             state = DeadlineState.MISSED if paused_on > due else DeadlineState.MET
-            self._end(session, event, state, now, previous_state=DeadlineState.PAUSED, late=days_late)
+            self._end(session, event, state, now, previous_state=DeadlineState.PAUSED, working_days_late=days_late)
 
     def _cancel(self, session: Session, event: engine.events.TaskCancelled, now: dt.datetime) -> None:
         if not event.handed_on:  # Otherwise the new task's event transfers the deadline.
@@ -319,7 +323,7 @@ class DeadlineListener:
         now: dt.datetime,
         *,
         previous_state: DeadlineState = DeadlineState.RUNNING,
-        late: int | None = None,
+        working_days_late: int | None = None,
         **facts: str,
     ) -> None:
         """End a deadline that is in `previous_state`, and withdraw the reminders that were sent for it."""
@@ -328,7 +332,7 @@ class DeadlineListener:
             "was": str(previous_state),
             "becomes": str(state),
             "at": now,
-            "late": late,
+            "late": working_days_late,
         }
         deadline = _END.row(session.connection(), parameters)
         if deadline is not None:
@@ -356,7 +360,9 @@ class DeadlineListener:
         """Return the first escalation step for a due date. `step` is the process, element and candidate groups."""
         process_id, element_id, groups = step
         policy = read_escalation_policies(session).policy_for(process_id, element_id, role_of(groups), diagram_policy)
-        return next_step(policy.steps, due, self._non_working_days(session, unit_of(groups)), climbed=None, since=now)
+        return next_step(
+            policy.steps, due, self._non_working_days(session, unit_of(groups)), last_fired_days=None, since=now
+        )
 
     def _non_working_days(self, session: Session, unit: str) -> DaysOff:
         return read_calendar(session, self._areas_of(session, unit)).non_working_days
@@ -418,7 +424,7 @@ def _copy_task_change(session: Session, event: engine.events.TaskEvent) -> None:
         _SET_ASSIGNEE.put(session.connection(), parameters)
 
 
-def _rule(event: engine.events.TaskCreated | engine.events.TaskMigrated) -> str:
+def _due_rule_text(event: engine.events.TaskCreated | engine.events.TaskMigrated) -> str:
     """Return the diagram's due date as text: either its rule, or the date that it evaluated to."""
     due_date = event.due_date
     if isinstance(due_date, (dt.date, dt.datetime)):

@@ -17,9 +17,9 @@ from workflows.core.database.running_command import FromRequest
 # These conditions are literals, because a partial index serves only queries that use the same text.
 HAS_NEXT_ESCALATION = text("next_at IS NOT NULL")
 IS_OPEN_WITH_PERIOD = text("period IS NOT NULL AND ended_at IS NULL")
-OPEN = text("ended_at IS NULL")
-RUNNING = text("ended_at IS NULL AND paused_on IS NULL")
-WAITING = text("next_at IS NOT NULL")
+IS_OPEN = text("ended_at IS NULL")
+IS_RUNNING = text("ended_at IS NULL AND paused_on IS NULL")
+HAS_NEXT_ATTEMPT = text("next_at IS NOT NULL")
 
 
 class TaskDeadline(Base):
@@ -45,14 +45,16 @@ class TaskDeadline(Base):
             "element_id",
             "due",
             "started_at",
-            sqlite_where=RUNNING,
-            postgresql_where=RUNNING,
+            sqlite_where=IS_RUNNING,
+            postgresql_where=IS_RUNNING,
         ),
-        Index("ix_clock_clock_open_due", "due", "id", sqlite_where=RUNNING, postgresql_where=RUNNING),
+        Index("ix_clock_clock_open_due", "due", "id", sqlite_where=IS_RUNNING, postgresql_where=IS_RUNNING),
         # Counts the deadlines that were due in a month, and how many were met.
         Index("ix_clock_clock_due", "due", "unit", "state", "started_at"),
         # Finds the deadlines affected when the escalation policy of a process, step or role changes.
-        Index("ix_clock_clock_step", "process_id", "element_id", "role", sqlite_where=OPEN, postgresql_where=OPEN),
+        Index(
+            "ix_clock_clock_step", "process_id", "element_id", "role", sqlite_where=IS_OPEN, postgresql_where=IS_OPEN
+        ),
     )
 
     id: Mapped[Key]
@@ -145,7 +147,9 @@ class DeadlineAction(Base):
     __tablename__ = "clock_deed"
     __table_args__ = (
         UniqueConstraint("clock_id", "due", "rung", "deed", "value"),
-        Index("ix_clock_deed_next_at", "next_at", "id", sqlite_where=WAITING, postgresql_where=WAITING),
+        Index(
+            "ix_clock_deed_next_at", "next_at", "id", sqlite_where=HAS_NEXT_ATTEMPT, postgresql_where=HAS_NEXT_ATTEMPT
+        ),
     )
 
     id: Mapped[Key]

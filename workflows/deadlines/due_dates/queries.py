@@ -221,7 +221,7 @@ def upcoming_escalations(
     last_level = deadline.climbed
     due = late_from(deadline.due, deadline.started_at)
     while (
-        upcoming := next_step(policy.steps, due, days_off, climbed=last_level, since=deadline.laddered_since)
+        upcoming := next_step(policy.steps, due, days_off, last_fired_days=last_level, since=deadline.laddered_since)
     ) is not None:
         planned.append((upcoming.step, upcoming.at))
         last_level = upcoming.step.days

@@ -27,7 +27,7 @@ class Revision:
     """A permanent identifier of the deadline, which stays the same if a repair moves it to another task."""
 
 
-def revisions_of(session: Session, task_ids: Collection[str]) -> dict[str, Revision]:
+def due_date_revisions(session: Session, task_ids: Collection[str]) -> dict[str, Revision]:
     """Return the revision of each task's due date. Tasks without a deadline are omitted."""
     is_change = (DeadlineEvent.clock_id == TaskDeadline.id) & DeadlineEvent.kind.in_(_CHANGES)
     rows = session.execute(

@@ -17,7 +17,13 @@ from engine import SYSTEM, Actor
 from workflows.core.calendar import read_calendar
 from workflows.core.calendar.commands import CalendarChange, announced_until_now, find_settled_awaited_ids
 from workflows.core.calendar.models import WorkingHours
-from workflows.core.calendar.queries import StoredHoliday, get_holiday, holidays_of, hours_of, revisions
+from workflows.core.calendar.queries import (
+    StoredHoliday,
+    get_holiday,
+    holidays_between,
+    revisions,
+    working_hours_in_force,
+)
 from workflows.core.calendar.shipped_holidays import SeedHoliday
 from workflows.core.calendar.working_hours import Hours
 from workflows.deadlines.holidays.stored_imports import close_import
@@ -93,9 +99,9 @@ class ChangeCalendar(ChangeCommand[int]):
         for hours in change.hours:
             areas = tuple(dict.fromkeys((*areas_of(session, hours.area), hours.area)))
             before = read_calendar(session, areas).hours_on(hours.valid_from)
-            rows.append(ApprovalDifference(_hours_item(hours), _hours_values(before), _hours_values(hours)))
-        withdrawn = (schedule for schedule in hours_of(session) if schedule.id in change.withdraw_hours)
-        rows += [ApprovalDifference(_hours_item(schedule), _hours_values(schedule), ()) for schedule in withdrawn]
+            rows.append(ApprovalDifference(_hours_label(hours), _hours_values(before), _hours_values(hours)))
+        withdrawn = (schedule for schedule in working_hours_in_force(session) if schedule.id in change.withdraw_hours)
+        rows += [ApprovalDifference(_hours_label(schedule), _hours_values(schedule), ()) for schedule in withdrawn]
         # `announced_until` is the date up to which all holidays have been announced.
         if change.announced_until is not None:
             item = (CodedValue("calendar_field", "announced_until"),)
@@ -125,7 +131,7 @@ def newest_revision(session: Session) -> int:
     return next((revision.id for revision in revisions(session, limit=1)), 0)
 
 
-def guard_calendar(session: Session, change: CalendarChange, actor: str) -> None:
+def refuse_unapproved_calendar_change(session: Session, change: CalendarChange, actor: str) -> None:
     """Refuse a direct write to the calendar that needs approval."""
     if actor != SYSTEM.id and _spans_provinces(session, change):
         enforce_two_person_rule(session, Actor(actor), "days_off")
@@ -148,12 +154,12 @@ def _spans_provinces(session: Session, change: CalendarChange) -> bool:
     }
     dates = {holiday.date for holiday in days}
     other_areas = (
-        [holiday.area for holiday in holidays_of(session, min(dates), max(dates)) if holiday.date in dates]
+        [holiday.area for holiday in holidays_between(session, min(dates), max(dates)) if holiday.date in dates]
         if dates
         else []
     )
     if change.hours:
-        other_areas += [hours.area for hours in hours_of(session)]
+        other_areas += [hours.area for hours in working_hours_in_force(session)]
     # None stands for an area that is not within one province, such as a region.
     return None in changed_provinces or len(changed_provinces | (set(map(province_of, other_areas)) - {None})) > 1
 
@@ -166,7 +172,7 @@ def _holiday_values(holiday: SeedHoliday | StoredHoliday) -> tuple[CodedValue, .
     return tuple(values)
 
 
-def _hours_item(hours: Hours | WorkingHours) -> tuple[CodedValue, ...]:
+def _hours_label(hours: Hours | WorkingHours) -> tuple[CodedValue, ...]:
     return CodedValue("calendar_field", "hours"), CodedValue("hours_area", hours.area), day(hours.valid_from)
 
 

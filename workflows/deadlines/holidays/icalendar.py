@@ -52,10 +52,10 @@ class CalendarOccurrence:
     """None if the event has no readable date, or recurs in a way that holidays do not."""
     last: dt.date | None
     cancelled: bool
-    worked: bool
-    short: bool
+    is_working_day: bool
+    is_short: bool
     """Whether the event lasts only a few hours."""
-    own: dict[str, str]
+    custom_properties: dict[str, str]
     """The kind, area, source and announcement date, if the file is one of our own exports."""
 
 
@@ -68,7 +68,7 @@ def unfold_lines(content: bytes) -> bytes:
     return _FOLD.sub(b"", content) if prefix.upper() == b"BEGIN:VCALENDAR" else content
 
 
-def read_entries(text: str) -> Iterator[CalendarOccurrence]:
+def read_occurrences(text: str) -> Iterator[CalendarOccurrence]:
     """Yield the occurrences of all events in an iCalendar text.
 
     Raises:
@@ -107,9 +107,9 @@ def read_entries(text: str) -> Iterator[CalendarOccurrence]:
                 first=day,
                 last=day + duration if day else None,
                 cancelled=all_cancelled or _property_text(event, "STATUS").upper() == "CANCELLED",
-                worked=_property_text(event, "DESCRIPTION").lower().startswith(_OBSERVANCES),
-                short=short,
-                own=_custom_properties(event),
+                is_working_day=_property_text(event, "DESCRIPTION").lower().startswith(_OBSERVANCES),
+                is_short=short,
+                custom_properties=_custom_properties(event),
             )
 
 

@@ -17,18 +17,18 @@ from functools import partial
 from itertools import islice
 from typing import Final
 
-from workflows.core.calendar.shipped_holidays import NATION, is_worked
+from workflows.core.calendar.shipped_holidays import NATION, is_non_government_holiday
 from workflows.core.thai import canonical, tidy
-from workflows.deadlines.holidays.icalendar import read_entries, unfold_lines
+from workflows.deadlines.holidays.icalendar import read_occurrences, unfold_lines
 from workflows.deadlines.holidays.reader.context import HolidayTableContext
-from workflows.deadlines.holidays.reader.headings import FIELDS, field_of, headed_tables, tables_of
+from workflows.deadlines.holidays.reader.headings import FIELDS, field_of, find_holiday_tables, headed_tables
 from workflows.deadlines.holidays.reader.lines import AreaOf, HolidayLine, HolidayProblem, kind_named
 from workflows.deadlines.holidays.reader.rows import HolidayReader
-from workflows.imports.readers.cells.preparation import prepare
+from workflows.imports.readers.cells.preparation import prepare_cells
 from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from workflows.imports.readers.findings import ReaderFinding
 from workflows.imports.readers.formats.delimited_text import read_text
-from workflows.imports.readers.formats.format_detection import open_file, text_of
+from workflows.imports.readers.formats.format_detection import decode_if_text, open_file
 from workflows.imports.readers.formats.html_tables import is_web_page
 from workflows.imports.readers.interpretation.choices import Choices
 from workflows.imports.readers.interpretation.interpreter import Interpreter
@@ -38,12 +38,12 @@ from workflows.imports.readers.pipeline.driver import Reading, interpret
 from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
 from workflows.imports.readers.pipeline.row_roles import RowTally, check_grand_totals
 from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, format_cell_value
-from workflows.imports.readers.values.dates import month_of
+from workflows.imports.readers.values.dates import month_number
 from workflows.imports.readers.values.holiday_dates import read_days
 
 __all__ = ["HolidayLine", "HolidayList", "HolidayProblem", "decode", "open_holidays", "read_holidays", "read_lines"]
 
-_SHEET: Final = re.compile(r"^=== (.+) ===[ \t]*\r?\n", re.MULTILINE)
+_SHEET_HEADING: Final = re.compile(r"^=== (.+) ===[ \t]*\r?\n", re.MULTILINE)
 """Matches the heading above each sheet's lines. It is omitted if the only sheet has a default name."""
 _DEFAULT_NAME: Final = re.compile(r"(?:sheet|table|แผ่น(?:งาน)?|ชีต) ?\d?|", re.IGNORECASE)
 # Five digits that begin with 4 are an Excel serial date.
@@ -53,12 +53,12 @@ _MAX_EMPTY_ROWS: Final = 1_000  # Empty rows are written too, so that line numbe
 MAX_LINES: Final = 5_000
 _ENTRY_HEADINGS: Final = ("iCalendar entry", "Date", "End", "Name", "Status", "Kind", "Area", "Source", "Announced on")
 # A "sentence" column holds the date and the name together, as in an announcement.
-_KIND: Final = TableKind(
+_HOLIDAY_TABLE: Final = TableKind(
     field_of=field_of,
     is_enough=lambda fields: {"date", "name"} <= set(fields) or "sentence" in fields,
-    detect=tables_of,
+    detect=find_holiday_tables,
     fields=FIELDS,
-    required="date",
+    required_field="date",
 )
 
 
@@ -77,7 +77,7 @@ def decode(content: bytes) -> str:
     Raises:
         FileUnreadable: The file is neither text nor a workbook.
     """
-    text = text_of(unfold_lines(content))
+    text = decode_if_text(unfold_lines(content))
     return text_of_workbook(content) if text is None or is_web_page(text) else text
 
 
@@ -88,7 +88,7 @@ def open_holidays(content: bytes | str) -> OpenedFile:
         FileUnreadable: The file cannot be opened.
     """
     if isinstance(content, bytes):
-        text = text_of(unfold_lines(content))
+        text = decode_if_text(unfold_lines(content))
         return open_file(content) if text is None or is_web_page(text) else open_holidays(text)
     if content.lstrip().upper().startswith("BEGIN:VCALENDAR"):
         return OpenedFile([Sheet(name=None, rows=list(_entry_rows(content)))])
@@ -124,15 +124,15 @@ def read_lines(text: str, *, area_of: AreaOf, area: str = NATION) -> list[Holida
 def _entry_rows(text: str) -> Iterator[SheetRow]:
     """Yield a heading row and then a row for each occurrence in an iCalendar text."""
     yield SheetRow(1, _ENTRY_HEADINGS)
-    for number, entry in enumerate(islice(read_entries(text), MAX_LINES + 1), 2):
+    for number, entry in enumerate(islice(read_occurrences(text), MAX_LINES + 1), 2):
         flags = {
             HolidayProblem.CANCELLED: entry.cancelled,
-            HolidayProblem.WORKED: entry.worked,
-            HolidayProblem.SOME_HOURS: entry.short,
+            HolidayProblem.WORKED: entry.is_working_day,
+            HolidayProblem.SOME_HOURS: entry.is_short,
         }
         status = next((str(trouble) for trouble, is_set in flags.items() if is_set), None)
-        kind = kind_named(entry.own.get("kind", ""))
-        custom_values = map(entry.own.get, ("area", "source", "announced_on"))
+        kind = kind_named(entry.custom_properties.get("kind", ""))
+        custom_values = map(entry.custom_properties.get, ("area", "source", "announced_on"))
         yield SheetRow(
             number,
             [entry.number, entry.first, entry.last, entry.name, status, str(kind) if kind else None, *custom_values],
@@ -149,7 +149,9 @@ def _read_sheets(
     def lines() -> Iterator[HolidayLine]:
         tallies = [RowTally(sheet, interpreter) for sheet in opened.sheets]
         for sheet, tally in zip(opened.sheets, tallies, strict=True):
-            kind = _KIND if sheet.name in dated_sheet_names else replace(_KIND, detect=lambda _sheet: [])
+            kind = (
+                _HOLIDAY_TABLE if sheet.name in dated_sheet_names else replace(_HOLIDAY_TABLE, detect=lambda _sheet: [])
+            )
             tables = sheet_tables(sheet, interpreter, kind)
             for table in tables:
                 reader = HolidayReader(table, tally, HolidayTableContext(table, interpreter, area_of, area))
@@ -184,7 +186,7 @@ def _with_repeats_marked(parsed_lines: Iterator[HolidayLine]) -> list[HolidayLin
         trouble: HolidayProblem | None = None
         if key in seen:
             trouble = HolidayProblem.REPEATED
-        elif is_worked(holiday.name):
+        elif is_non_government_holiday(holiday.name):
             trouble = HolidayProblem.WORKED
         seen.add(key)
         lines.append(replace(line, trouble=trouble))
@@ -199,7 +201,7 @@ def text_of_workbook(content: bytes) -> str:
     Raises:
         FileUnreadable: The file is not a workbook, or is damaged, password-protected or too large.
     """
-    opened, _skipped = prepare(open_file(content), Interpreter())
+    opened, _skipped = prepare_cells(open_file(content), Interpreter())
     dated = dated_sheets(opened.sheets)
     output = io.StringIO()
     writer = csv.writer(output, lineterminator="\n")
@@ -223,7 +225,7 @@ def dated_sheets(sheets: Sequence[Sheet]) -> list[Sheet]:
 
 def sheets_of_text(text: str) -> Iterator[tuple[str, str]]:
     """Yield the name and text of each sheet. A text without sheet headings is one unnamed sheet."""
-    headings = list(_SHEET.finditer(text))
+    headings = list(_SHEET_HEADING.finditer(text))
     if not headings or text[: headings[0].start()].strip():
         yield "", text
         return
@@ -238,7 +240,7 @@ def _may_be_dated(cell: str) -> bool:
     return (
         bool(read_days(text))
         or _NUMERIC_DATE.search(text) is not None
-        or any(map(month_of, _WORD_AFTER_DAY.findall(text)))
+        or any(map(month_number, _WORD_AFTER_DAY.findall(text)))
     )
 
 

@@ -42,7 +42,7 @@ from workflows.organization.structure.calendar_areas import areas_of
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_BATCH: Final = 5_000
+_BATCH_SIZE: Final = 5_000
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,7 +59,7 @@ class UndoHolidayImport(UndoImport):
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
-        stored = self.stored(uow)
+        stored = self.load_import(uow)
         # If a second person had to approve the import, undoing it needs approval too.
         return (
             self.covers
@@ -85,7 +85,7 @@ class UndoHolidayImport(UndoImport):
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
-        return _inverse_change(uow.session, self.stored(uow)).differences(uow)
+        return _inverse_change(uow.session, self.load_import(uow)).differences(uow)
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
@@ -119,7 +119,7 @@ def _dependent_deadlines(uow: UnitOfWork, change: CalendarChange, *, since: dt.d
     """Yield the deadlines that the holidays moved, if somebody has used the extra time or was reminded of them."""
     session = uow.session
     no_new_holidays = NewHolidays((), uow.now)
-    calendars = partial(read_calendar, session), CalendarPreview(session, change).calendar_of
+    calendars = partial(read_calendar, session), CalendarPreview(session, change).calendar_for_areas
     calculators = [DueDateCalculator(session, areas_of, calendar, no_new_holidays) for calendar in calendars]
     was_open = (TaskDeadline.state == DeadlineState.RUNNING) | (
         TaskDeadline.state.in_((DeadlineState.MET, DeadlineState.MISSED)) & (TaskDeadline.ended_at >= since)
@@ -133,7 +133,7 @@ def _dependent_deadlines(uow: UnitOfWork, change: CalendarChange, *, since: dt.d
         .order_by(TaskDeadline.id)
     )
     last_id = 0
-    while deadlines := session.execute(query.where(TaskDeadline.id > last_id).limit(_BATCH)).all():
+    while deadlines := session.execute(query.where(TaskDeadline.id > last_id).limit(_BATCH_SIZE)).all():
         last_id = deadlines[-1].id
         current_dates, dates_after_undo = (
             {move.deadline_id: move.due for move in calculator.moved(deadlines)} for calculator in calculators

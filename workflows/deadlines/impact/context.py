@@ -26,7 +26,7 @@ from workflows.organization.geography import areas_or_nation, cluster_of
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.plans.models import Cycle
 from workflows.plans.records import CYCLE_DUES
-from workflows.plans.rules.steps import steps_of
+from workflows.plans.rules.steps import calendar_steps_for
 from workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS, plan_key
 from workflows.plans.schedule.due_dates import CycleDueDates
 from workflows.plans.states import CycleKind
@@ -48,7 +48,7 @@ class CycleCalendars:
         for row in chain.from_iterable(CYCLE_DUES.of_each(session, cycle_ids).values()):
             self._days.setdefault((row.cycle_id, row.unit), {})[row.step] = day_of(row.due), row.due != row.original_due
 
-    def of(self, cycle_id: int, unit: str) -> CycleDays:
+    def days_for_unit(self, cycle_id: int, unit: str) -> CycleDays:
         """Return the cycle's general dates (stored under the unit ""), overridden by the unit's own dates."""
         return self._days.get((cycle_id, ""), {}) | self._days.get((cycle_id, unit), {})
 
@@ -58,16 +58,16 @@ class _CachedDueDates(DueDates):
 
     def __init__(self) -> None:
         super().__init__(areas_of)
-        self._known: dict[tuple[str, dt.datetime, str], dt.datetime] = {}
+        self._cache: dict[tuple[str, dt.datetime, str], dt.datetime] = {}
 
     @override
     def resolve(self, session: Session, value: object, *, now: dt.datetime, variables: Variables) -> dt.datetime:
         if not isinstance(value, str):
             return super().resolve(session, value, now=now, variables=variables)
         key = (value, now, str(variables.get("unit") or ""))
-        if key not in self._known:
-            self._known[key] = super().resolve(session, value, now=now, variables=variables)
-        return self._known[key]
+        if key not in self._cache:
+            self._cache[key] = super().resolve(session, value, now=now, variables=variables)
+        return self._cache[key]
 
 
 class _InMemoryCycleDueDates(CycleDueDates):
@@ -100,7 +100,7 @@ class ScheduleContext:
         self.calendar = read_calendar(session, areas_of(session, unit))
         self.days_off = self.calendar.non_working_days
         self.notice_days = cycle.notice_days if cycle else USUAL_NOTICE_DAYS
-        self.expected = expected_results(by_letter=by_letter)
+        self.expected_results = expected_results(by_letter=by_letter)
         self.depends_on_unit = False
         """Whether a choice or duration has read the unit, so that the dates do not apply to other units."""
         self._unit_variables = {"unit", "plan_key", "cluster_key"}
@@ -119,7 +119,7 @@ class ScheduleContext:
             self.variables |= {"cycle": code, "kind": kind, "plan_key": plan_key(code, unit)}
             self.variables["cluster_key"] = plan_key(code, cluster_of(unit) or unit)
         self.deadlines = {step: day for step in days if (day := self.due(CYCLE_DUE + step, start, self.variables))}
-        stages = (step.code for step in steps_of(kind) if days and step.code != "cluster_inputs")
+        stages = (step.code for step in calendar_steps_for(kind) if days and step.code != "cluster_inputs")
         self.done_earlier = frozenset(takewhile(lambda stage: stage not in days, stages))
         """The stages that an office finished before it started a cycle halfway."""
 
@@ -128,7 +128,7 @@ class ScheduleContext:
         days = self.days_off.between(day, limit)
         return min(days, -1) if day > limit else days
 
-    def track(self, expression: Expression, target: str = "") -> None:
+    def track_unit_dependency(self, expression: Expression, target: str = "") -> None:
         """Record whether an expression depends on the unit.
 
         If it does, the variable `target` that receives its value depends on the unit too. Without a target, the
@@ -150,9 +150,9 @@ class ScheduleContext:
             )
         return None
 
-    def constant(self, expression: Expression, variables: Variables) -> object:
+    def evaluate_constant(self, expression: Expression, variables: Variables) -> object:
         """Evaluate an expression that needs neither the clock nor an unknown variable, or return `UNKNOWN`."""
-        names = _names(expression)
+        names = _variables_read(expression)
         if names is None or not names <= variables.keys():
             return UNKNOWN
         return self.value(expression, variables, self.start)
@@ -168,7 +168,7 @@ class ScheduleContext:
             return None
 
 
-def _names(expression: Expression) -> frozenset[str] | None:
+def _variables_read(expression: Expression) -> frozenset[str] | None:
     """Return the variables that an expression reads, or None if it is invalid or reads the clock."""
     if not expression.is_feel:
         return frozenset()

@@ -17,7 +17,7 @@ from workflows.deadlines.impact.results import DurationSource, NoScheduleReason,
 
 HORIZON: Final = dt.timedelta(days=30 * 366)
 
-Observed = Mapping[tuple[str, str], int]
+ObservedDurations = Mapping[tuple[str, str], int]
 """The working days that tasks took, by process and element."""
 
 
@@ -37,7 +37,7 @@ class Timing:
         nodes: Sequence[ScheduleNode],
         context: ScheduleContext,
         targets: Mapping[str, dt.date],
-        observed: Observed,
+        observed: ObservedDurations,
     ) -> None:
         """Run the forward pass. `targets` names the calendar steps whose tasks are planned before their due date."""
         self.nodes = nodes
@@ -72,7 +72,7 @@ class Timing:
             node = next(iter(node.after))
         return node if self.source(node) is DurationSource.UNKNOWN else None
 
-    def limits(
+    def latest_ends(
         self, milestones: Mapping[str, dt.date], task_dates: Mapping[str, dt.date]
     ) -> dict[ScheduleNode, LatestEnd]:
         """Run the backward pass from the deadlines of milestones and from the cycle dates of single tasks."""

@@ -23,23 +23,23 @@ def definitions(read: UnitOfWork, process_id: str | None = None) -> Iterator[Pro
         after = page[-1].id
 
 
-class Library:
+class ProcessLibrary:
     """Looks up and caches the current version of each process, except where `replaced` gives another diagram."""
 
     def __init__(self, read: UnitOfWork, replaced: Mapping[str, Process | None] | None = None) -> None:
         self._read = read
-        self._known = dict(replaced or {})
+        self._cache = dict(replaced or {})
 
     def get(self, process_id: str) -> Process | None:
         """Return a process. A shipped one counts even before the first cycle deploys it."""
-        if process_id not in self._known:
+        if process_id not in self._cache:
             deployed = None
             with suppress(ProcessNotFound):
                 deployed = self._read.deployments.process(self._read.deployments.latest(process_id).id)
-            self._known[process_id] = deployed or shipped_process(process_id)
-        return self._known[process_id]
+            self._cache[process_id] = deployed or shipped_process(process_id)
+        return self._cache[process_id]
 
-    def called(self, element: Element, process_id: str) -> Process | None:
+    def called_process(self, element: Element, process_id: str) -> Process | None:
         """Return the process that a call activity starts, which may be bound to an older version."""
         call = element.call
         if call is None or call.binding not in {"version", "versionTag"}:

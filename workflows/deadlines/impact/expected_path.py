@@ -41,9 +41,11 @@ class ImpactDiagram:
         for source, target in link_targets(process).items():
             self._flows[source].append(SequenceFlow("", source, target))
         # In a built-in process, the conditional flows are the exceptions. These are their sources and conditions.
-        self._exceptions = {(source, condition) for source, _target, condition in flows_of(process.id) if condition}
-        writers = Counter(name for element in process.elements.values() for name in results_of(element))
-        self.ambiguous = {name for name, count in writers.items() if count > 1}
+        self._exceptional_flows = {
+            (source, condition) for source, _target, condition in flows_of(process.id) if condition
+        }
+        writers = Counter(name for element in process.elements.values() for name in output_expressions(element))
+        self.ambiguous_variables = {name for name, count in writers.items() if count > 1}
         """The variables that several elements set, so that their value depends on the path."""
 
     def children(self, scope: str) -> list[Element]:
@@ -70,7 +72,7 @@ class ImpactDiagram:
                 if endless or (ElementKind.START_EVENT in kinds and (dead_end or begins_alone(element))):
                     raise NotCalculable(NoScheduleReason.BROKEN_PATH, element.name or element.id)
 
-    def followed(self, element: Element, evaluate: Callable[[Expression], object]) -> list[SequenceFlow]:
+    def expected_flows(self, element: Element, evaluate: Callable[[Expression], object]) -> list[SequenceFlow]:
         """Return the outgoing flows on the expected path. If a choice stays open, all its forward branches count."""
         flows = self._flows[element.id]
         if len(flows) <= 1 or not self.is_choice(element):
@@ -79,7 +81,9 @@ class ImpactDiagram:
             timers = {timer.id for timer in self.timeouts(element)}
             replies = [flow for flow in flows if flow.target not in timers]
             forward = [flow for flow in replies if not self._leads_back(flow)] or replies
-            return forward[:1] if self._exceptions else forward  # the shipped diagrams list the usual event first
+            return (
+                forward[:1] if self._exceptional_flows else forward
+            )  # the shipped diagrams list the usual event first
         possible = []
         certain = False
         for flow in sorted(flows, key=lambda outgoing: outgoing.id == element.default_flow):
@@ -114,7 +118,7 @@ class ImpactDiagram:
     def _is_exception(self, flow: SequenceFlow) -> bool:
         """Return whether a flow's condition marks an exception, such as a return or rejection."""
         text = " ".join(flow.condition.text.split()) if flow.condition else ""
-        return (flow.source, text) in self._exceptions or _REFUSAL.fullmatch(text) is not None
+        return (flow.source, text) in self._exceptional_flows or _REFUSAL.fullmatch(text) is not None
 
     def _leads_back(self, flow: SequenceFlow) -> bool:
         """Return whether a flow can reach an end only by repeating a part of the shortest path to its source."""
@@ -134,7 +138,7 @@ class ImpactDiagram:
         return any(not self._flows[key] for key in walk_from([start], following))
 
 
-def results_of(element: Element) -> dict[str, Expression]:
+def output_expressions(element: Element) -> dict[str, Expression]:
     """Return the variables that an element's script and output mappings set."""
     script = element.script
     script_results = {script.result_variable: script.expression} if script and script.result_variable else {}

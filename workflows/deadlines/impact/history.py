@@ -12,7 +12,7 @@ from typing import Final
 
 from engine import UnitOfWork
 from workflows.deadlines.analytics import Spread, observed_durations
-from workflows.deadlines.impact.critical_path import Observed
+from workflows.deadlines.impact.critical_path import ObservedDurations
 from workflows.deadlines.impact.nodes import ScheduleNode
 from workflows.deadlines.impact.results import Basis
 from workflows.plans.access.visibility import Sight
@@ -36,7 +36,7 @@ class DurationHistory:
         """Whether observed durations can influence a schedule."""
         return self._visibility is not None
 
-    def durations(self, nodes: Collection[ScheduleNode], basis: Basis) -> Observed:
+    def durations(self, nodes: Collection[ScheduleNode], basis: Basis) -> ObservedDurations:
         """Return the working days of those tasks that have enough history."""
         if basis is Basis.DUE or self._visibility is None:
             return {}
@@ -56,6 +56,6 @@ class DurationHistory:
         spread = self._spreads.get(key, Spread())
         return None if spread.median is None else math.ceil(spread.median), spread.count
 
-    def fewest_cases(self, observed: Observed) -> int:
+    def fewest_cases(self, observed: ObservedDurations) -> int:
         """Return the smallest number of cases behind any of these durations."""
         return min((self._spreads[key].count for key in observed), default=0)

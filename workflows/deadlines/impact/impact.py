@@ -2,7 +2,7 @@
 
 The diagrams are unfolded into a network of nodes, with and without the draft, and the critical path method gives each
 node its dates. A milestone is a statutory step with a deadline in the calendar of the planning cycle. A basis is the
-source of the task durations: their due dates, or the times observed in the past. `ORDER` lists the IDs of the built-in
+source of the task durations: their due dates, or the times observed in the past. `PLANNING_CYCLE_PROCESSES` lists the IDs of the built-in
 processes that are shipped with the application.
 """
 
@@ -17,14 +17,14 @@ from sqlalchemy import select
 from engine import Bundle, Process, UnitOfWork, walk_from
 from workflows.core.calendar import day_of, read_calendar
 from workflows.core.form_values import day
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.deadlines.impact.context import CycleCalendars, ScheduleContext
-from workflows.deadlines.impact.critical_path import Observed, Timing
-from workflows.deadlines.impact.diagrams import Library, definitions, shipped_process
+from workflows.deadlines.impact.critical_path import ObservedDurations, Timing
+from workflows.deadlines.impact.diagrams import ProcessLibrary, definitions, shipped_process
 from workflows.deadlines.impact.expected_path import ImpactDiagram
 from workflows.deadlines.impact.history import DurationHistory
 from workflows.deadlines.impact.network import Network
-from workflows.deadlines.impact.nodes import ScheduleNode, messages_of
+from workflows.deadlines.impact.nodes import ScheduleNode, sent_and_received_message
 from workflows.deadlines.impact.results import (
     Basis,
     CriticalPath,
@@ -88,7 +88,7 @@ def meets_all_milestones(read: UnitOfWork, bundles: Iterable[Bundle], visibility
         for process in drafted.values():
             ImpactDiagram(process).check()
         calculation = _Calculation(read, drafted, visibility)
-        return all(map(calculation.is_on_time, calculation.roots()))
+        return all(map(calculation.is_on_time, calculation.affected_process_ids()))
     except NotCalculable:
         return False
 
@@ -99,28 +99,30 @@ class _Calculation:
     def __init__(self, read: UnitOfWork, drafted: Mapping[str, Process], visibility: Sight | None) -> None:
         self._read = read
         self._drafted = drafted
-        self._before = Library(read)
-        self._after = Library(read, drafted)
+        self._current_library = ProcessLibrary(read)
+        self._draft_library = ProcessLibrary(read, drafted)
         self._history = DurationHistory(read, visibility)
         self._unit = served_unit_code(read.session)
         newest = select(Cycle).where(Cycle.state == CycleState.ISSUED).order_by(Cycle.id.desc()).limit(1)
         self._kind = CycleKind.ACTION_PLAN if drafted.keys() & {ACTION_PLAN, ACTION_CYCLE} else CycleKind.NEW_PLAN
         self._cycle = read.session.scalar(newest.where(in_family(self._kind)))
         self._custom_process_ids = sorted(
-            {*drafted, *(definition.key for definition in definitions(read))} - set(ORDER)
+            {*drafted, *(definition.key for definition in definitions(read))} - set(PLANNING_CYCLE_PROCESSES)
         )
 
     def impact(self) -> DraftImpact:
-        impacts = tuple(map(self._compare, self.roots()))
-        in_cycle = any(impact.process_id in ORDER for impact in impacts)
+        impacts = tuple(map(self._compare, self.affected_process_ids()))
+        in_cycle = any(impact.process_id in PLANNING_CYCLE_PROCESSES for impact in impacts)
         return DraftImpact(impacts, self._cycle.name if self._cycle and in_cycle else "")
 
-    def roots(self) -> Iterator[str]:
+    def affected_process_ids(self) -> Iterator[str]:
         """Yield the processes whose schedules the draft affects."""
         plans = [PROVINCE] if self._unit in provinces() else [PROVINCE, CLUSTER]
         covered: set[str] = set()
         for root in [*plans, *self._custom_process_ids]:
-            if used := self._drafted.keys() & self._with_called_processes([root, *self._partners(root, self._after)]):
+            if used := self._drafted.keys() & self._with_called_processes(
+                [root, *self._message_senders(root, self._draft_library)]
+            ):
                 yield root
                 covered |= used
         yield from (root for root in self._drafted if root not in covered)
@@ -128,10 +130,10 @@ class _Calculation:
     def is_on_time(self, root: str) -> bool:
         """Return whether a process meets its milestones with the draft, on every basis."""
         context = self._context(root)
-        targets = self._targets(root, context)
-        nodes, _last = self._network(root, self._after, context)
+        targets = self._earlier_target_dates(root, context)
+        nodes, _last = self._network(root, self._draft_library, context)
         for basis in Basis:
-            observed = self._still_valid(self._history.durations(nodes, basis))
+            observed = self._applicable_durations(self._history.durations(nodes, basis))
             if (basis is Basis.DUE or observed) and _missed_milestone_nodes(Timing(nodes, context, targets, observed)):
                 return False
         return True
@@ -140,19 +142,23 @@ class _Calculation:
         """Return some processes and all that they call, directly or indirectly."""
 
         def called(key: str) -> list[str]:
-            process = self._after.get(key)
+            process = self._draft_library.get(key)
             elements = process.elements.values() if process else ()
             return [element.call.process_id.text.strip('" ') for element in elements if element.call]
 
         return set(walk_from(roots, called))
 
-    def _partners(self, root: str, library: Library) -> list[str]:
+    def _message_senders(self, root: str, library: ProcessLibrary) -> list[str]:
         """Return the other processes for whose messages a process waits."""
 
         def message_names(key: str, side: int) -> set[str]:
             """Return the messages that a process sends (`side` 0) or waits for (`side` 1)."""
             process = library.get(key)
-            return {messages_of(element)[side] for element in process.elements.values()} - {""} if process else set()
+            return (
+                {sent_and_received_message(element)[side] for element in process.elements.values()} - {""}
+                if process
+                else set()
+            )
 
         def senders(key: str) -> list[str]:
             awaited = message_names(key, 1)
@@ -167,7 +173,7 @@ class _Calculation:
         session = self._read.session
         start = day_of(self._read.now)
         cycle = self._cycle
-        if root not in ORDER:
+        if root not in PLANNING_CYCLE_PROCESSES:
             return ScheduleContext(session, self._unit, start, {}, None, by_letter=False)
         if cycle is None:
             days_off = read_calendar(session, areas_of(session, self._unit)).non_working_days
@@ -176,12 +182,12 @@ class _Calculation:
             )
             days = {str(row["step"]): (day(row, "due") or start, False) for row in rows}
         else:
-            days = dict(CycleCalendars(session, [cycle.id]).of(cycle.id, self._unit))
+            days = dict(CycleCalendars(session, [cycle.id]).days_for_unit(cycle.id, self._unit))
             start = min([cycle.circular_date or day_of(cycle.opened_at), *(date for date, _ordered in days.values())])
         return ScheduleContext(session, self._unit, start, days, cycle, by_letter=self._unit != NATION)
 
     def _network(
-        self, root: str, library: Library, context: ScheduleContext
+        self, root: str, library: ProcessLibrary, context: ScheduleContext
     ) -> tuple[list[ScheduleNode], ScheduleNode]:
         """Return the nodes of a process and of those that send it messages, and the node at which it ends."""
         network = Network(library, context)
@@ -192,32 +198,34 @@ class _Calculation:
             network.add(province)
             network.keep_senders(CLUSTER_INPUT)
         last = network.add(process)
-        for partner in filter(None, map(library.get, self._partners(root, library))):
+        for partner in filter(None, map(library.get, self._message_senders(root, library))):
             network.add(partner)
-        return network.connected(), last
+        return network.connect_and_sort(), last
 
-    def _targets(self, root: str, context: ScheduleContext) -> dict[str, dt.date]:
+    def _earlier_target_dates(self, root: str, context: ScheduleContext) -> dict[str, dt.date]:
         """Return earlier dates for the cycle's steps that leave too little time for the built-in steps after them.
 
         Only the built-in process moves dates. Otherwise, any added step would silently shorten the work before it.
         """
         if root not in {PROVINCE, CLUSTER, CYCLE, ACTION_PLAN, ACTION_CYCLE}:
             return {}
-        nodes, _last = self._network(root, Library(self._read, {key: shipped_process(key) for key in ORDER}), context)
+        nodes, _last = self._network(
+            root, ProcessLibrary(self._read, {key: shipped_process(key) for key in PLANNING_CYCLE_PROCESSES}), context
+        )
         targets: dict[str, dt.date] = {}
-        for node, limit in Timing(nodes, context, {}, {}).limits(context.deadlines, {}).items():
+        for node, limit in Timing(nodes, context, {}, {}).latest_ends(context.deadlines, {}).items():
             if node.cycle_step and limit.day < targets.get(node.cycle_step, context.deadlines[node.cycle_step]):
                 targets[node.cycle_step] = limit.day
         return targets
 
     def _compare(self, root: str) -> ProcessImpact:
         context = self._context(root)
-        targets = self._targets(root, context)
-        new_nodes, new_end = self._network(root, self._after, context)
+        targets = self._earlier_target_dates(root, context)
+        new_nodes, new_end = self._network(root, self._draft_library, context)
         old_nodes: Sequence[ScheduleNode] = ()
         old_end: ScheduleNode | None = None
         with suppress(NotCalculable):
-            old_nodes, old_end = self._network(root, self._before, context)
+            old_nodes, old_end = self._network(root, self._current_library, context)
         comparisons = []
         for basis in Basis:
             observed = self._history.durations([*old_nodes, *new_nodes], basis)
@@ -226,24 +234,24 @@ class _Calculation:
             before = None
             with suppress(NotCalculable):
                 before = schedule_of(Timing(old_nodes, context, targets, observed), old_end) if old_end else None
-            after = schedule_of(Timing(new_nodes, context, targets, self._still_valid(observed)), new_end)
+            after = schedule_of(Timing(new_nodes, context, targets, self._applicable_durations(observed)), new_end)
             cases = self._history.fewest_cases(observed)
             comparisons.append(ScheduleComparison(basis, before, after, _milestone_changes(before, after), cases))
-        process = self._after.get(root)
+        process = self._draft_library.get(root)
         name = process.name if process and process.name else root
-        provisional = context.calendar.not_announced(
+        provisional = context.calendar.may_gain_holidays(
             context.start, max(comparison.after.end for comparison in comparisons)
         )
         calls_draft = any(key != root and key in self._drafted for key in self._with_called_processes([root]))
         return ProcessImpact(root, name, context.unit, context.start, tuple(comparisons), provisional, calls_draft)
 
-    def _still_valid(self, observed: Observed) -> Observed:
+    def _applicable_durations(self, observed: ObservedDurations) -> ObservedDurations:
         return {key: days for key, days in observed.items() if self._keeps_due_date(*key)}
 
     def _keeps_due_date(self, process_id: str, element_id: str) -> bool:
         """Return whether the draft keeps a task's due date rule. Otherwise, its past durations no longer apply."""
         rules = set()
-        for process in (self._before.get(process_id), self._after.get(process_id)):
+        for process in (self._current_library.get(process_id), self._draft_library.get(process_id)):
             element = process.elements.get(element_id) if process else None
             rule = element.user_task.due_date if element and element.user_task else None
             rules.add(rule.text.strip('" ') if rule else "")
@@ -279,7 +287,7 @@ def _steps(timing: Timing) -> Iterator[tuple[ScheduleNode, StepDates]]:
     """Yield the dates of each task or wait, except those cancelled before they start and timers that never fire."""
     context = timing.context
     between = timing.context.days_off.between
-    limits = timing.limits(context.deadlines, {} if timing.observed else context.deadlines)
+    limits = timing.latest_ends(context.deadlines, {} if timing.observed else context.deadlines)
     # A step without a date, on a branch that nothing waits for, stays open until the branches join.
     open_until = {
         timing.undated_step(branch): timing.end[node]

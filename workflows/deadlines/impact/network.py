@@ -14,12 +14,12 @@ from graphlib import TopologicalSorter
 from typing import Final
 
 from engine import Element, ElementKind, EventKind, Expression, Process, SequenceFlow, Variables
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.deadlines.impact import statutory
 from workflows.deadlines.impact.context import UNKNOWN, ScheduleContext
-from workflows.deadlines.impact.diagrams import Library
-from workflows.deadlines.impact.expected_path import ImpactDiagram, results_of
-from workflows.deadlines.impact.nodes import ScheduleNode, messages_of, set_duration
+from workflows.deadlines.impact.diagrams import ProcessLibrary
+from workflows.deadlines.impact.expected_path import ImpactDiagram, output_expressions
+from workflows.deadlines.impact.nodes import ScheduleNode, sent_and_received_message, set_duration
 from workflows.deadlines.impact.results import DurationSource, NoScheduleReason, NotCalculable
 
 MAX_NODES: Final = 5_000
@@ -37,13 +37,13 @@ class _Scope:
     id: str
     variables: Variables
     position: Position = ()
-    outer: tuple[tuple[str, str], ...] = ()
+    enclosing_elements: tuple[tuple[str, str], ...] = ()
 
 
 class Network:
     """Collects the nodes of one or more processes."""
 
-    def __init__(self, library: Library, context: ScheduleContext) -> None:
+    def __init__(self, library: ProcessLibrary, context: ScheduleContext) -> None:
         self._library = library
         self._context = context
         self._nodes: list[ScheduleNode] = []
@@ -54,24 +54,24 @@ class Network:
     def add(self, process: Process, position: Position = ()) -> ScheduleNode:
         """Add a process from its start or from a position, and return the node at which it ends."""
         scope = _Scope(self._diagram(process), process.id, self._context.variables, position)
-        return self._unfold(scope, self._node(scope, None, {}))
+        return self._unfold(scope, self._add_node(scope, None, {}))
 
     def keep_senders(self, message: str) -> None:
         """Drop everything added so far that does not lead to sending a message."""
-        needed = {ancestor for node in self._nodes if node.sends == message for ancestor in node.ancestors()}
+        needed = {ancestor for node in self._nodes if node.sent_message == message for ancestor in node.ancestors()}
         self._nodes = [node for node in self._nodes if node in needed]
         for node in self._nodes:
             node.milestone = ""
             node.cancelled_by = []
 
-    def connected(self) -> list[ScheduleNode]:
+    def connect_and_sort(self) -> list[ScheduleNode]:
         """Connect receivers to their senders, and return all nodes so that each follows its predecessors."""
         for message, scope in self._listeners:
-            if any(node.sends == message for node in self._nodes):
-                self._unfold(scope, self._node(scope, None, {}))
-        for receiver in (node for node in self._nodes if node.receives):
+            if any(node.sent_message == message for node in self._nodes):
+                self._unfold(scope, self._add_node(scope, None, {}))
+        for receiver in (node for node in self._nodes if node.received_message):
             for sender in self._nodes:
-                if sender.sends == receiver.receives and receiver not in sender.ancestors():
+                if sender.sent_message == receiver.received_message and receiver not in sender.ancestors():
                     receiver.after[sender] = ""
                     # The sender now decides the date, so the wait has no duration of its own.
                     receiver.source = None
@@ -82,8 +82,8 @@ class Network:
             self._diagrams[id(process)] = ImpactDiagram(process)
         return self._diagrams[id(process)]
 
-    def _node(self, scope: _Scope, element: Element | None, after: dict[ScheduleNode, str]) -> ScheduleNode:
-        if len(self._nodes) >= MAX_NODES or len(scope.outer) > MAX_DEPTH:
+    def _add_node(self, scope: _Scope, element: Element | None, after: dict[ScheduleNode, str]) -> ScheduleNode:
+        if len(self._nodes) >= MAX_NODES or len(scope.enclosing_elements) > MAX_DEPTH:
             raise NotCalculable(NoScheduleReason.TOO_LARGE)
         self._nodes.append(ScheduleNode(scope.diagram.process.id, element, after))
         return self._nodes[-1]
@@ -100,10 +100,12 @@ class Network:
         ends: dict[ScheduleNode, str] = {}
         terminating: list[ScheduleNode] = []
         last = entry
-        for element, variables, flows in self._path(scope):
+        for element, variables, flows in self._expected_elements(scope):
             position = scope.position if scope.position and scope.position[0][1] == element.id else ()
             after = predecessors.get(element.id, {}) | ({last: ""} if one_by_one else {})
-            last = self._element(replace(scope, variables=variables, position=position), element, after or {entry: ""})
+            last = self._add_element(
+                replace(scope, variables=variables, position=position), element, after or {entry: ""}
+            )
             for flow in flows:
                 predecessors.setdefault(flow.target, {})[last] = flow.id
                 chosen = {flow.id} if len(flows) > 1 and diagram.is_choice(element) else set()
@@ -115,11 +117,11 @@ class Network:
                 terminating.append(last)
         for handler in (child for child in diagram.children(scope.id) if child.triggered_by_event):
             for start in diagram.children(handler.id):
-                if start.kind is ElementKind.START_EVENT and (message := messages_of(start)[1]):
+                if start.kind is ElementKind.START_EVENT and (message := sent_and_received_message(start)[1]):
                     self._listeners.append((message, replace(scope, id=handler.id, position=())))
-        return self._race(self._node(scope, None, ends or {entry: ""}), terminating, first_index)
+        return self._race(self._add_node(scope, None, ends or {entry: ""}), terminating, first_index)
 
-    def _path(self, scope: _Scope) -> list[tuple[Element, Variables, list[SequenceFlow]]]:
+    def _expected_elements(self, scope: _Scope) -> list[tuple[Element, Variables, list[SequenceFlow]]]:
         """Return a scope's expected elements in order, each with its known variables and forward flows."""
         diagram = scope.diagram
         starts = [scope.position[0][1]] if scope.position else diagram.starts(scope.id)
@@ -132,8 +134,8 @@ class Network:
                 finished[key] = None
             elif key not in seen:
                 element = diagram.process.elements[key]
-                known = self._assign(variables, results_of(element), diagram.ambiguous)
-                flows = self._followed(replace(scope, variables=known), element)
+                known = self._assign(variables, output_expressions(element), diagram.ambiguous_variables)
+                flows = self._expected_flows(replace(scope, variables=known), element)
                 # Drop the flows that loop back to an element that is still being visited.
                 flows = [
                     flow
@@ -144,16 +146,20 @@ class Network:
                 stack += [(key, None), *((flow.target, known) for flow in flows)]
         return [seen[key] for key in reversed(finished)]
 
-    def _followed(self, scope: _Scope, element: Element) -> list[SequenceFlow]:
-        flows = scope.diagram.followed(element, lambda condition: self._constant(scope, condition))
+    def _expected_flows(self, scope: _Scope, element: Element) -> list[SequenceFlow]:
+        flows = scope.diagram.expected_flows(element, lambda condition: self._evaluate_constant(scope, condition))
         elements = scope.diagram.process.elements
-        return [flow for flow in flows if messages_of(elements[flow.target])[1] not in statutory.EXCEPTIONAL_MESSAGES]
+        return [
+            flow
+            for flow in flows
+            if sent_and_received_message(elements[flow.target])[1] not in statutory.EXCEPTIONAL_MESSAGES
+        ]
 
-    def _element(self, scope: _Scope, element: Element, after: dict[ScheduleNode, str]) -> ScheduleNode:
+    def _add_element(self, scope: _Scope, element: Element, after: dict[ScheduleNode, str]) -> ScheduleNode:
         """Add an element with its repetitions and timeouts, and return its last node."""
         first_index = len(self._nodes)
-        entry = last = self._node(scope, element, after)
-        for pass_variables in self._items(scope, element):
+        entry = last = self._add_node(scope, element, after)
+        for pass_variables in self._variables_per_pass(scope, element):
             last = self._add_single_pass(replace(scope, variables={**scope.variables, **pass_variables}), element, last)
         if element.kind is ElementKind.EVENT_BASED_GATEWAY:
             return last
@@ -164,7 +170,7 @@ class Network:
         if not timers:
             return last
         racing = [last, *(self._add_single_pass(replace(scope, position=()), timer, entry) for timer in timers)]
-        return self._race(self._node(scope, None, dict.fromkeys(racing, "")), racing, first_index)
+        return self._race(self._add_node(scope, None, dict.fromkeys(racing, "")), racing, first_index)
 
     def _race(self, end: ScheduleNode, racing: list[ScheduleNode], first: int) -> ScheduleNode:
         """Let the first of `racing` end a part of the network, and cancel the nodes from index `first` on."""
@@ -174,13 +180,13 @@ class Network:
                 node.cancelled_by.append(end)
         return end
 
-    def _items(self, scope: _Scope, element: Element) -> list[Variables]:
+    def _variables_per_pass(self, scope: _Scope, element: Element) -> list[Variables]:
         """Return the variables of each consecutive pass. Parallel instances, or an unknown number, count as one."""
         multi_instance = element.multi_instance
         size = (multi_instance.input_collection or multi_instance.cardinality) if multi_instance else None
         if multi_instance is None or size is None or scope.position:
             return [{}]
-        value = self._constant(scope, size)
+        value = self._evaluate_constant(scope, size)
         items: list[Variables] = [{}]
         if isinstance(value, list):
             items = [{multi_instance.input_element or "": item} for item in value]
@@ -190,10 +196,10 @@ class Network:
 
     def _add_single_pass(self, scope: _Scope, element: Element, previous: ScheduleNode) -> ScheduleNode:
         """Add one pass through an element, and return its last node."""
-        if inner := self._inner(scope, element):
+        if inner := self._inner_scope(scope, element):
             return self._unfold(inner, previous)
-        node = self._node(scope, element, {previous: ""})
-        node.sends, node.receives = messages_of(element)
+        node = self._add_node(scope, element, {previous: ""})
+        node.sent_message, node.received_message = sent_and_received_message(element)
         node.milestone = statutory.milestone_of(node.process_id, element)
         node.is_open = bool(scope.position)
         set_duration(node, element, scope.variables, self._context)
@@ -201,53 +207,53 @@ class Network:
 
     def _with_notice(self, scope: _Scope, meeting: ScheduleNode) -> ScheduleNode:
         """Return the node at which a meeting ends. Its task opens at once, but cannot end within the notice period."""
-        work = ((node, statutory.work_of(node.element)) for node in meeting.ancestors() if node.element)
+        work = ((node, statutory.service_task_type(node.element)) for node in meeting.ancestors() if node.element)
         invitation = next((node for node, kind in work if kind == statutory.SENDS_INVITATION), None)
         if invitation is None:
             return meeting
         period = dt.timedelta(self._context.notice_days)
-        notice = self._node(scope, meeting.element, {invitation: ""})
+        notice = self._add_node(scope, meeting.element, {invitation: ""})
         notice.source = DurationSource.NOTICE
         notice.due = lambda start: self._context.days_off.next_working(start + period)
-        meeting.ends_with = self._node(scope, None, {meeting: "", notice: ""})
+        meeting.ends_with = self._add_node(scope, None, {meeting: "", notice: ""})
         return meeting.ends_with
 
-    def _inner(self, scope: _Scope, element: Element) -> _Scope | None:
+    def _inner_scope(self, scope: _Scope, element: Element) -> _Scope | None:
         """Return the scope that a subprocess or call activity opens."""
         diagram = scope.diagram
         key = element.id
         position = scope.position[1:]
         element_key = (diagram.process.id, element.id)
         if element.call:
-            name = self._constant(scope, element.call.process_id)
+            name = self._evaluate_constant(scope, element.call.process_id)
             if name is UNKNOWN and not position:
                 return None
-            called = position[0][0] if position else self._library.called(element, str(name))
-            if called is None or element_key in scope.outer:
+            called = position[0][0] if position else self._library.called_process(element, str(name))
+            if called is None or element_key in scope.enclosing_elements:
                 raise NotCalculable(NoScheduleReason.UNKNOWN_CALL, element.name or element.id)
             diagram = self._diagram(called)
             key = called.id
         elif not diagram.children(element.id):
             return None
         variables = self._assign(
-            scope.variables, {mapping.target: mapping.source for mapping in element.inputs}, diagram.ambiguous
+            scope.variables, {mapping.target: mapping.source for mapping in element.inputs}, diagram.ambiguous_variables
         )
-        return _Scope(diagram, key, variables, position, (*scope.outer, element_key))
+        return _Scope(diagram, key, variables, position, (*scope.enclosing_elements, element_key))
 
-    def _constant(self, scope: _Scope, expression: Expression) -> object:
-        """Evaluate an expression in advance. Built-in processes (`ORDER`) assume their service tasks' usual results."""
-        self._context.track(expression)
-        expected = self._context.expected if scope.diagram.process.id in ORDER else {}
-        return self._context.constant(expression, {**scope.variables, **expected})
+    def _evaluate_constant(self, scope: _Scope, expression: Expression) -> object:
+        """Evaluate an expression in advance. Built-in processes (`PLANNING_CYCLE_PROCESSES`) assume their service tasks' usual results."""
+        self._context.track_unit_dependency(expression)
+        expected = self._context.expected_results if scope.diagram.process.id in PLANNING_CYCLE_PROCESSES else {}
+        return self._context.evaluate_constant(expression, {**scope.variables, **expected})
 
     def _assign(self, variables: Variables, sources: Mapping[str, Expression], ambiguous: set[str]) -> Variables:
         """Return the known variables after some assignments. A null is a placeholder that a later step fills."""
         known = dict(variables)
         for name, source in sources.items():
-            value = UNKNOWN if name in ambiguous or "." in name else self._context.constant(source, known)
+            value = UNKNOWN if name in ambiguous or "." in name else self._context.evaluate_constant(source, known)
             if value is UNKNOWN or value is None:
                 known.pop(name.partition(".")[0], None)
             else:
                 known[name] = value
-                self._context.track(source, name)
+                self._context.track_unit_dependency(source, name)
         return known

@@ -11,7 +11,7 @@ from typing import Final
 from engine import Element, ElementKind, Expression, Variables, walk_from
 from workflows.deadlines.impact.context import ScheduleContext
 from workflows.deadlines.impact.results import DurationSource
-from workflows.deadlines.impact.statutory import AWAITS_RESULT, READS_CUT_OFF, work_of
+from workflows.deadlines.impact.statutory import AWAITS_RESULT, READS_CUT_OFF, service_task_type
 from workflows.processes.cycle_dates import CYCLE_DUE, read_cycle_date
 
 _MUCH_LATER: Final = dt.timedelta(days=400)
@@ -36,8 +36,8 @@ class ScheduleNode:
     cycle_step: str = ""  # the step of the cycle's calendar on whose date it is due
     # The step of the cycle's calendar that this node fulfils, if any.
     milestone: str = ""
-    sends: str = ""
-    receives: str = ""
+    sent_message: str = ""
+    received_message: str = ""
     # Whether a running instance is waiting at this node now.
     is_open: bool = False
 
@@ -62,7 +62,7 @@ class ScheduleNode:
         return walk_from([self], lambda node: node.after)
 
 
-def messages_of(element: Element) -> tuple[str, str]:
+def sent_and_received_message(element: Element) -> tuple[str, str]:
     """Return the names of the message that an element sends and of the one that it receives; either may be empty."""
     message = element.message or next((event.message for event in element.events if event.message), None)
     name = message.name.text if message else ""
@@ -80,10 +80,10 @@ def set_duration(node: ScheduleNode, element: Element, variables: Variables, con
         if rule is None and node.key == AWAITS_RESULT and not node.is_open:
             # The wait for the national review lasts until the cycle's date for notifying its result.
             rule = Expression(f"{CYCLE_DUE}notification", is_feel=False)
-    elif work_of(element) == READS_CUT_OFF:
+    elif service_task_type(element) == READS_CUT_OFF:
         # A cluster waits for its member provinces until the cut-off date for their input.
         rule = Expression(f"{CYCLE_DUE}cluster_inputs", is_feel=False)
-    elif rule or node.receives or element.call:
+    elif rule or node.received_message or element.call:
         node.source = DurationSource.UNKNOWN
     if rule is not None:
         _apply_rule(node, element, rule, variables, context)
@@ -94,8 +94,8 @@ def _apply_rule(
 ) -> None:
     """Set a node's due date function and the source of its duration from a due date or timer expression."""
     for input_mapping in element.inputs:
-        context.track(input_mapping.source, input_mapping.target)
-    context.track(rule)
+        context.track_unit_dependency(input_mapping.source, input_mapping.target)
+    context.track_unit_dependency(rule)
 
     @cache
     def due(start: dt.date) -> dt.date | None:

@@ -19,24 +19,24 @@ from workflows.core.database.read_cache import is_reading, once_per_reading, sha
 from workflows.core.form_values import day, mapping
 from workflows.deadlines.impact.context import CycleCalendars, ScheduleContext
 from workflows.deadlines.impact.critical_path import Timing
-from workflows.deadlines.impact.diagrams import Library
+from workflows.deadlines.impact.diagrams import ProcessLibrary
 from workflows.deadlines.impact.history import DurationHistory
 from workflows.deadlines.impact.network import Network, Position
 from workflows.deadlines.impact.nodes import ScheduleNode
 from workflows.deadlines.impact.results import Basis, NotCalculable, PastPace, SafeDate
-from workflows.organization.assignees import CYCLES
+from workflows.organization.assignees import CYCLE_PROCESSES
 from workflows.organization.geography import NATION
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.plans.access.visibility import Sight
 from workflows.plans.editions.lifecycle import find_document, find_documents
 from workflows.plans.models import Cycle
-from workflows.plans.schedule.due_dates import NOTICE_OF, UNAFFECTED_BY_RETURN
+from workflows.plans.schedule.due_dates import MEETING_DATE_VARIABLE, UNAFFECTED_BY_RETURN
 from workflows.plans.schedule.imposed_dates import resubmission_deadlines
 from workflows.plans.tracking.callers import with_callers
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 
 _CYCLES: Final = select(Cycle).where(Cycle.code.in_(bindparam("keys")))
-_calculated: Final = Cache[Hashable, "_Calculation"](256)
+_calculation_cache: Final = Cache[Hashable, "_Calculation"](256)
 """Caches recent results. The key contains all their inputs, so an entry cannot become stale."""
 
 
@@ -123,7 +123,9 @@ def _variables(_session: Session, read: UnitOfWork, instance_id: int) -> Variabl
     return read.instances.variables(str(instance_id))
 
 
-def _overdue_work(nodes: Collection[ScheduleNode], context: ScheduleContext) -> dict[tuple[str, str], int]:
+def _durations_of_overdue_tasks(
+    nodes: Collection[ScheduleNode], context: ScheduleContext
+) -> dict[tuple[str, str], int]:
     """Return the working days that the calendar gave each remaining preparatory task whose date has passed."""
     dates = context.deadlines
     statutory = {node.milestone for node in nodes}
@@ -145,7 +147,7 @@ class _RunningPlans:
 
     def __init__(self, read: UnitOfWork, instance_ids: Collection[int], history: DurationHistory) -> None:
         self._read = read
-        self._library = Library(read)
+        self._library = ProcessLibrary(read)
         session = read.session
         self._today = day_of(read.now)
         self._history = history
@@ -160,8 +162,10 @@ class _RunningPlans:
         other_keys = keys - self._plans.keys() - {cycle.code for cycle in plan_cycles}
         self._cycles = [*plan_cycles, *(session.scalars(_CYCLES, {"keys": list(other_keys)}) if other_keys else ())]
         self._calendars = CycleCalendars(session, [cycle.id for cycle in self._cycles])
-        self._returns = resubmission_deadlines(session, [key for key, plan in self._plans.items() if plan.submitted_at])
-        self._shared: dict[Hashable, list[SafeDate]] = {}
+        self._resubmission_deadlines = resubmission_deadlines(
+            session, [key for key, plan in self._plans.items() if plan.submitted_at]
+        )
+        self._dates_by_situation: dict[Hashable, list[SafeDate]] = {}
         self.variables: dict[int, Variables] = {}
 
     def dates_from(self, instance_id: int, element_id: str) -> list[SafeDate]:
@@ -180,8 +184,8 @@ class _RunningPlans:
         if cycle is None or not position:
             return []
         unit = plan.unit if plan else NATION
-        days = dict(self._calendars.of(cycle.id, unit))
-        resubmission_due = self._returns.get(key)
+        days = dict(self._calendars.days_for_unit(cycle.id, unit))
+        resubmission_due = self._resubmission_deadlines.get(key)
         if resubmission_due:
             # A plan that was returned for changes has one new deadline. True marks a date as set by an order.
             days |= {step: (resubmission_due, True) for step in days if step not in UNAFFECTED_BY_RETURN}
@@ -198,8 +202,8 @@ class _RunningPlans:
             resubmission_due,
             meeting,
         )
-        if situation in self._shared:
-            return self._shared[situation]
+        if situation in self._dates_by_situation:
+            return self._dates_by_situation[situation]
 
         def calculate() -> _Calculation:
             context = ScheduleContext(session, unit, self._today, days, cycle, by_letter=False)
@@ -221,14 +225,14 @@ class _RunningPlans:
             calculation = calculate()
         else:
             rules = (cycle.code, cycle.kind, cycle.notice_days, self._instances[instance_id].newest_definition_id)
-            calculation = _calculated.get_or_load((situation, unit, self._today, id(calendar), rules), calculate)
+            calculation = _calculation_cache.get_or_load((situation, unit, self._today, id(calendar), rules), calculate)
         if not calculation.depends_on_unit:
-            self._shared[situation] = calculation.dates
+            self._dates_by_situation[situation] = calculation.dates
         return calculation.dates
 
     def _meeting_day(self, instance_id: int, element: Element) -> dt.date | None:
         """Return the day of the meeting of which an open task gives notice."""
-        if not any(input_mapping.target == NOTICE_OF for input_mapping in element.inputs):
+        if not any(input_mapping.target == MEETING_DATE_VARIABLE for input_mapping in element.inputs):
             return None
         variables = self.variables.get(instance_id) or _variables(self._read.session, self._read, instance_id)
         return day(mapping(variables.get("meeting")), "date")
@@ -243,9 +247,9 @@ class _RunningPlans:
         try:
             network = Network(self._library, context)
             network.add(position[0][0], position)
-            nodes = network.connected()
-            durations = {**_overdue_work(nodes, context), **self._history.durations(nodes, Basis.MEDIAN)}
-            limits = Timing(nodes, context, {}, durations).limits(milestones, task_dates)
+            nodes = network.connect_and_sort()
+            durations = {**_durations_of_overdue_tasks(nodes, context), **self._history.durations(nodes, Basis.MEDIAN)}
+            limits = Timing(nodes, context, {}, durations).latest_ends(milestones, task_dates)
         except NotCalculable:
             return []
         return [
@@ -268,7 +272,7 @@ class _RunningPlans:
         position: list[tuple[Process, str]] = []
         row = self._instances.get(instance_id)
         key = ""
-        while row is not None and (process := self._processes[row.definition_id]).id not in CYCLES:
+        while row is not None and (process := self._processes[row.definition_id]).id not in CYCLE_PROCESSES:
             element: Element | None = process.elements.get(element_id)
             if element is None or element.attached_to:
                 return (), ""

@@ -21,7 +21,7 @@ READS_CUT_OFF: Final = "cluster.read_cut_off"
 AWAITS_RESULT: Final = ("external-review", "record_letter")
 """The task that stands for the whole national review in the installation of one province or cluster."""
 
-_BY_WORK: Final = {
+_MILESTONE_BY_TASK_TYPE: Final = {
     "cluster.submit_input": "cluster_inputs",
     "consultation.keep_minutes": "consultation",
     "plan.submit": "submission",
@@ -29,17 +29,20 @@ _BY_WORK: Final = {
     "review.record_screening": "central_screening",
     "plan.announce": "announcement",
 }
-_BY_BODY: Final = {
+_MILESTONE_BY_DECIDING_BODY: Final = {
     "province_committee": "committee",
     "cluster_committee": "committee",
     "regional_subcommittee": "regional_review",
     "policy_committee": "policy_committee",
     "cabinet": "cabinet",
 }
-_BY_ELEMENT: Final = {(PROVINCE, "record_cluster_letter"): "cluster_inputs", (NATIONAL, "tell_cabinet"): "notification"}
+_MILESTONE_BY_ELEMENT: Final = {
+    (PROVINCE, "record_cluster_letter"): "cluster_inputs",
+    (NATIONAL, "tell_cabinet"): "notification",
+}
 
 
-def work_of(element: Element) -> str:
+def service_task_type(element: Element) -> str:
     """Return the type of a service task, or an empty string."""
     return element.work.type.text if element.work else ""
 
@@ -50,10 +53,14 @@ def milestone_of(process_id: str, element: Element) -> str:
     The service task that records the action counts, so a draft cannot hide a delay by changing a task's name or due
     date.
     """
-    if element.work and work_of(element) in {"plan.record_decision", "review.record"}:
+    if element.work and service_task_type(element) in {"plan.record_decision", "review.record"}:
         headers = element.work.headers
-        return "" if headers.get("subject") == "review" else _BY_BODY.get(headers.get("body", ""), "")
-    return _BY_WORK.get(work_of(element)) or _BY_ELEMENT.get((process_id, element.id), "")
+        return (
+            "" if headers.get("subject") == "review" else _MILESTONE_BY_DECIDING_BODY.get(headers.get("body", ""), "")
+        )
+    return _MILESTONE_BY_TASK_TYPE.get(service_task_type(element)) or _MILESTONE_BY_ELEMENT.get(
+        (process_id, element.id), ""
+    )
 
 
 def is_meeting(element: Element) -> bool:

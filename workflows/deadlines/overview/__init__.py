@@ -1,6 +1,6 @@
 """Overviews of the running deadlines that a user may see: which are late, why, and which will be late.
 
-`extent_of` determines the visible units. `deadline_board`, `worklist`, `due_days`, `on_time_rates` and `sums_by_cause`
+`find_visible_units` determines the visible units. `deadline_board`, `worklist`, `due_days`, `on_time_rates` and `sums_by_cause`
 are queries. `forecast_steps` and `forecast_plan` make forecasts. `remind` and `record_cause` write in the caller's
 transaction.
 """
@@ -21,8 +21,8 @@ from workflows.deadlines.overview.forecasts import forecast_plan, forecast_steps
 from workflows.deadlines.overview.manual_reminders import remind
 from workflows.deadlines.overview.month import DueDay, DueStep, due_days, month_after, steps_due
 from workflows.deadlines.overview.on_time_rates import Rate, UnitRates, months_until, on_time_rates
-from workflows.deadlines.overview.visibility import DeadlineBoardUnit, Extent, extent_of, home_of
-from workflows.deadlines.overview.worklist import WorkItem, WorklistFilter, WorkPage, find_item, worklist
+from workflows.deadlines.overview.visibility import DeadlineBoardUnit, VisibleUnits, board_unit_of, find_visible_units
+from workflows.deadlines.overview.worklist import WorkItem, WorklistFilter, WorkPage, find_work_item, worklist
 
 __all__ = [
     "COLUMNS",
@@ -34,21 +34,21 @@ __all__ = [
     "DeadlineBoardUnit",
     "DueDay",
     "DueStep",
-    "Extent",
     "Lateness",
     "Outlook",
     "Rate",
     "UnitRates",
+    "VisibleUnits",
     "WorkItem",
     "WorkPage",
     "WorklistFilter",
+    "board_unit_of",
     "deadline_board",
     "due_days",
-    "extent_of",
-    "find_item",
+    "find_visible_units",
+    "find_work_item",
     "forecast_plan",
     "forecast_steps",
-    "home_of",
     "month_after",
     "months_until",
     "on_time_rates",

@@ -12,12 +12,12 @@ from sqlalchemy import bindparam, case, func, null, select
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import DaysOff, day_of, late_from
-from workflows.deadlines.due_dates.models import ARRIVED_OVERDUE, RUNNING, TaskDeadline
+from workflows.deadlines.due_dates.models import ARRIVED_OVERDUE, IS_RUNNING, TaskDeadline
 from workflows.deadlines.overview.board_stages import COLUMNS, column_of
-from workflows.deadlines.overview.visibility import DeadlineBoardUnit, Extent, home_of
+from workflows.deadlines.overview.visibility import DeadlineBoardUnit, VisibleUnits, board_unit_of
 from workflows.plans.rules.steps import PlanStage
 
-DUE_SOON: Final = 3
+DUE_SOON_DAYS: Final = 3
 """A step is due soon if at most this many working days are left."""
 
 NonWorkingDaysLookup = Callable[[str], DaysOff]
@@ -47,12 +47,12 @@ class DeadlineBoardCell:
     first_due: dt.datetime
     open: int
     late: int
-    after_date: int = 0  # The number of late steps that arrived after their due date.
+    arrived_overdue_count: int = 0  # The number of late steps that arrived after their due date.
 
     @property
     def arrived_overdue(self) -> bool:
         """Whether all late steps arrived after their due date."""
-        return 0 < self.late == self.after_date
+        return 0 < self.late == self.arrived_overdue_count
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,7 +75,7 @@ class DeadlineBoardRow:
     @property
     def arrived_overdue(self) -> int:
         """The number of deadlines that had passed before their task arrived."""
-        return sum(cell.after_date for cell in self.cells.values())
+        return sum(cell.arrived_overdue_count for cell in self.cells.values())
 
     @property
     def own_late(self) -> int:
@@ -83,9 +83,11 @@ class DeadlineBoardRow:
         return self.late - self.arrived_overdue
 
     @property
-    def worst(self) -> int:
+    def longest_delay(self) -> int:
         """The longest delay, in working days, among the deadlines that `own_late` counts."""
-        return max((cell.working_days for cell in self.cells.values() if cell.late > cell.after_date), default=0)
+        return max(
+            (cell.working_days for cell in self.cells.values() if cell.late > cell.arrived_overdue_count), default=0
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,7 +119,7 @@ _TOTALS_BY_STEP: Final = select(
     func.min(_DEADLINE.due).label("due"),
     func.min(case((ARRIVED_OVERDUE, _DEADLINE.started_at), else_=_DEADLINE.due)).label("since"),
     func.min(case((~ARRIVED_OVERDUE, _DEADLINE.due), else_=null())).label("own_due"),
-).where(RUNNING)
+).where(IS_RUNNING)
 
 
 @dataclass(slots=True)
@@ -132,16 +134,16 @@ class _DeadlineTotals:
 
 
 def deadline_board(
-    session: Session, extent: Extent, *, now: dt.datetime, days_off_of: NonWorkingDaysLookup
+    session: Session, extent: VisibleUnits, *, now: dt.datetime, days_off_of: NonWorkingDaysLookup
 ) -> DeadlineBoard:
     """Return the board for the visible units, using one query however many deadlines are open."""
-    query = _TOTALS_BY_STEP.where(extent.counts(session, _DEADLINE.unit)).group_by(
+    query = _TOTALS_BY_STEP.where(extent.unit_condition(session, _DEADLINE.unit)).group_by(
         _DEADLINE.unit, _DEADLINE.process_id, _DEADLINE.element_id
     )
     sums: dict[str, dict[str, _DeadlineTotals]] = {}
     for unit, process_id, element_id, *summed in session.connection().execute(query, {"now": now}).all():
         step_totals = _DeadlineTotals(*summed)
-        cells = sums.setdefault(home_of(unit), {})
+        cells = sums.setdefault(board_unit_of(unit), {})
         column = column_of(process_id, element_id)
         cell_totals = cells.get(column)
         if cell_totals is None:
@@ -175,7 +177,7 @@ def lateness_of(due: dt.datetime, arrived_at: dt.datetime, now: dt.datetime, day
     if due < now:
         return Lateness.LATE, days_off.between(day_of(late_from(due, arrived_at)), day_of(now))
     days_left = days_off.between(day_of(now), day_of(due))
-    return (Lateness.SOON if days_left <= DUE_SOON else Lateness.ON_TIME), days_left
+    return (Lateness.SOON if days_left <= DUE_SOON_DAYS else Lateness.ON_TIME), days_left
 
 
 def _cell(column: str, totals: _DeadlineTotals, now: dt.datetime, days_off: DaysOff) -> DeadlineBoardCell:
@@ -188,7 +190,7 @@ def _cell(column: str, totals: _DeadlineTotals, now: dt.datetime, days_off: Days
         first_due=totals.due,
         open=totals.open,
         late=totals.late,
-        after_date=totals.arrived_overdue,
+        arrived_overdue_count=totals.arrived_overdue,
     )
 
 

@@ -11,10 +11,10 @@ from workflows.processes.definitions import stages
 OTHER: Final = "other"
 _REVIEW: Final = frozenset({"screening", "regional_review", "policy_committee", "cabinet"})
 """The stages of the national review, which share one column."""
-_OF_ACTION_PLANS: Final = {"proposals": "data_returns", "ranking": "draft"}
+_COLUMN_BY_ACTION_PLAN_STAGE: Final = {"proposals": "data_returns", "ranking": "draft"}
 
 COLUMNS: Final = (*BOARD_STAGES, PlanStage(OTHER, "งานอื่น", ""))
-_KNOWN: Final = frozenset(stage.code for stage in BOARD_STAGES)
+_BOARD_STAGE_CODES: Final = frozenset(stage.code for stage in BOARD_STAGES)
 
 
 def column_of(process_id: str, element_id: str) -> str:
@@ -37,5 +37,5 @@ def _columns() -> dict[tuple[str, str], str]:
     columns = {
         key: "review" if stage in _REVIEW else display_stage_of(stage, key[1]) for key, stage in stages().items()
     }
-    columns = {key: _OF_ACTION_PLANS.get(stage, stage) for key, stage in columns.items()}
-    return {element: stage for element, stage in columns.items() if stage in _KNOWN}
+    columns = {key: _COLUMN_BY_ACTION_PLAN_STAGE.get(stage, stage) for key, stage in columns.items()}
+    return {element: stage for element, stage in columns.items() if stage in _BOARD_STAGE_CODES}

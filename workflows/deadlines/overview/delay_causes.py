@@ -14,13 +14,13 @@ from sqlalchemy import bindparam, func, insert, select, update
 from sqlalchemy.orm import Session
 
 from workflows.deadlines.due_dates.listener import deadline_event_row
-from workflows.deadlines.due_dates.models import RUNNING, DeadlineEvent, TaskDeadline
+from workflows.deadlines.due_dates.models import IS_RUNNING, DeadlineEvent, TaskDeadline
 from workflows.deadlines.due_dates.states import DeadlineEventKind
 from workflows.deadlines.overview.board import Lateness, NonWorkingDaysLookup
 from workflows.deadlines.overview.errors import CauseRefused, DeadlineNotFound
 from workflows.deadlines.overview.models import CAUSE, DelayCause
-from workflows.deadlines.overview.visibility import Extent
-from workflows.deadlines.overview.worklist import WorkItem, find_item
+from workflows.deadlines.overview.visibility import VisibleUnits
+from workflows.deadlines.overview.worklist import WorkItem, find_work_item
 from workflows.organization.authority import Authority
 from workflows.organization.positions.capacities import Directory
 
@@ -61,7 +61,7 @@ class CauseSum:
 
 
 def record_cause(
-    uow: UnitOfWork, extent: Extent, deadline_id: int, cause: str, note: str, *, days_off_of: NonWorkingDaysLookup
+    uow: UnitOfWork, extent: VisibleUnits, deadline_id: int, cause: str, note: str, *, days_off_of: NonWorkingDaysLookup
 ) -> None:
     """Record why a step is late. The newest cause applies, and all stay in the deadline's history.
 
@@ -92,7 +92,7 @@ def lock_cause(session: Session, deadline_id: int) -> None:
 
 
 def add_remark(
-    uow: UnitOfWork, extent: Extent, deadline_id: int, note: str, *, days_off_of: NonWorkingDaysLookup
+    uow: UnitOfWork, extent: VisibleUnits, deadline_id: int, note: str, *, days_off_of: NonWorkingDaysLookup
 ) -> None:
     """Add a superior's remark to the history of a late step, without changing its cause.
 
@@ -112,9 +112,9 @@ def add_remark(
 
 
 def _authorized_work_item(
-    uow: UnitOfWork, extent: Extent, deadline_id: int, action: str, days_off_of: NonWorkingDaysLookup
+    uow: UnitOfWork, extent: VisibleUnits, deadline_id: int, action: str, days_off_of: NonWorkingDaysLookup
 ) -> WorkItem:
-    work_item = find_item(uow.session, extent, deadline_id, now=uow.now, days_off_of=days_off_of)
+    work_item = find_work_item(uow.session, extent, deadline_id, now=uow.now, days_off_of=days_off_of)
     if work_item is None:
         raise DeadlineNotFound(clock_id=deadline_id)
     _POLICY.check_unit(uow.session, action, uow.actor, uow.now, unit=work_item.unit)
@@ -139,14 +139,16 @@ def _record_event(uow: UnitOfWork, work_item: WorkItem, kind: DeadlineEventKind,
     uow.session.connection().execute(insert(DeadlineEvent), event)
 
 
-def sums_by_cause(session: Session, extent: Extent, *, now: dt.datetime) -> tuple[CauseSum, ...]:
+def sums_by_cause(session: Session, extent: VisibleUnits, *, now: dt.datetime) -> tuple[CauseSum, ...]:
     """Count the visible late steps by cause, the most frequent first and those without a cause last."""
     cause = CAUSE.label("why")
     rows = session.connection().execute(
         select(cause, func.count().label("steps"), func.count(_DEADLINE.unit.distinct()), func.min(_DEADLINE.due))
         .select_from(TaskDeadline.__table__.outerjoin(DelayCause.__table__, _DELAY_CAUSE.clock_id == _DEADLINE.id))
         .where(
-            RUNNING, _DEADLINE.due < bindparam("now", type_=_DEADLINE.due.type), extent.counts(session, _DEADLINE.unit)
+            IS_RUNNING,
+            _DEADLINE.due < bindparam("now", type_=_DEADLINE.due.type),
+            extent.unit_condition(session, _DEADLINE.unit),
         )
         .group_by(cause),
         {"now": now},

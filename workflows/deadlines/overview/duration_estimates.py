@@ -23,7 +23,7 @@ class Durations:
     """The number of completed steps on which the estimate is based."""
 
     @classmethod
-    def learn(cls, ended: Iterable[int], still_open: Iterable[int] = ()) -> Durations:
+    def estimate(cls, ended: Iterable[int], still_open: Iterable[int] = ()) -> Durations:
         """Estimate the distribution from the working days of completed steps and of open steps so far."""
         events = Counter(ended)
         censored = Counter(still_open)

@@ -15,8 +15,8 @@ MIN_FORECAST_CASES: Final = 10
 """The minimum number of completed cases for a forecast. With fewer, the 80th percentile is unreliable."""
 SIMULATION_COUNT: Final = 1_000
 """The number of simulations of a plan's remaining stages, which gives an accuracy of about two percent."""
-LIKELY = 0.5
-SAFE = 0.8
+LIKELY_QUANTILE = 0.5
+SAFE_QUANTILE = 0.8
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,7 +24,7 @@ class Outlook:
     """The forecast end of a step or a plan.
 
     `likely` is the day by which half of similar cases ended, and `safe` the day by which four in five did. Each is None
-    if too few past cases ended. Both are None if `enough` is false.
+    if too few past cases ended. Both are None if `has_enough_cases` is false.
     """
 
     likely: dt.date | None
@@ -32,7 +32,7 @@ class Outlook:
     cases: int
 
     @property
-    def enough(self) -> bool:
+    def has_enough_cases(self) -> bool:
         """Whether there are enough past cases for a forecast."""
         return self.cases >= MIN_FORECAST_CASES
 
@@ -42,7 +42,7 @@ def outlook_of_step(durations: Durations, started_on: dt.date, today: dt.date, d
     if durations.cases < MIN_FORECAST_CASES:
         return Outlook(None, None, durations.cases)
     waited = max(0, days_off.between(started_on, today))
-    likely, safe = (durations.quantile(share, waited=waited) for share in (LIKELY, SAFE))
+    likely, safe = (durations.quantile(share, waited=waited) for share in (LIKELY_QUANTILE, SAFE_QUANTILE))
     return Outlook(
         _forecast_date(started_on, likely, today, days_off),
         _forecast_date(started_on, safe, today, days_off),
@@ -64,7 +64,7 @@ def outlook_of_path(
     waited = max(0, days_off.between(started_on, today))
     rng = random.Random(seed)  # noqa: S311 (a forecast, no secret)
     ends = sorted(_simulate_total_days(path, waited, rng) for _run in range(SIMULATION_COUNT))
-    likely, safe = (ends[int(share * SIMULATION_COUNT) - 1] for share in (LIKELY, SAFE))
+    likely, safe = (ends[int(share * SIMULATION_COUNT) - 1] for share in (LIKELY_QUANTILE, SAFE_QUANTILE))
     return Outlook(
         _forecast_date(started_on, None if likely == _NEVER else likely, today, days_off),
         _forecast_date(started_on, None if safe == _NEVER else safe, today, days_off),

@@ -39,15 +39,15 @@ _DOCUMENT: Final = Document.__table__.c
 # Work done before an office adopted this application is entered all at once, so it says nothing about durations.
 _EARLIER_WORK: Final = select(PaperRecord.id).where(PaperRecord.kind == PaperRecordKind.BEFORE_ADOPTION)
 _BEFORE_ADOPTION: Final = _EARLIER_WORK.where(PaperRecord.id == _STEP.paper_id).exists()
-_OF_LEVEL: Final = (
+_PLANS_OF_LEVEL: Final = (
     select(_DOCUMENT.id, _DOCUMENT.state, _DOCUMENT.announced_on, _DOCUMENT.submitted_at)
     .where(_DOCUMENT.level == bindparam("level"), _DOCUMENT.opened_at.is_not(None), DEVELOPMENT_PLAN)
     .where(~_EARLIER_WORK.where(PaperRecord.document_id == _DOCUMENT.id).exists())
     .limit(MAX_ENDED_SAMPLES)
 )
 _HAS_ENDED: Final = _DOCUMENT.state.in_(sorted(FINAL_STATES))
-_ENDED_PLANS: Final = _OF_LEVEL.where(_HAS_ENDED).order_by(_DOCUMENT.id.desc())
-_OPEN_PLANS: Final = _OF_LEVEL.where(~_HAS_ENDED, _DOCUMENT.id > bindparam("after")).order_by(_DOCUMENT.id)
+_ENDED_PLANS: Final = _PLANS_OF_LEVEL.where(_HAS_ENDED).order_by(_DOCUMENT.id.desc())
+_OPEN_PLANS: Final = _PLANS_OF_LEVEL.where(~_HAS_ENDED, _DOCUMENT.id > bindparam("after")).order_by(_DOCUMENT.id)
 _STAGES_BEGUN: Final = (
     select(_STEP.document_id, _STEP.stage, func.min(_STEP.opened_at))
     .where(_STEP.document_id.in_(bindparam("plans", expanding=True)))
@@ -59,7 +59,7 @@ _STAGES_BEGUN: Final = (
 class _CachedEstimate:
     """The estimate for one kind of step, with the inputs that decide whether it is still current."""
 
-    newest: int | None  # The ID of the newest completed step.
+    newest_step_id: int | None  # The ID of the newest completed step.
     day: dt.date
     non_working_days: DaysOff
     durations: Durations
@@ -122,7 +122,7 @@ def _durations_of(
     estimate = estimates.get((process_id, element_id))
     if (
         estimate is None
-        or estimate.newest != newest
+        or estimate.newest_step_id != newest
         or estimate.day != day_of(now)
         or estimate.non_working_days is not days_off
     ):
@@ -142,7 +142,7 @@ def _estimate_durations(
         .limit(MAX_ENDED_SAMPLES)
     ).all()
     if not done:
-        return Durations.learn([])
+        return Durations.estimate([])
     opened = select(_STEP.opened_at).where(*kind, _STEP.state == StepState.OPEN, _STEP.id > done[-1].id)
     waiting = connection.scalars(opened.order_by(_STEP.id).limit(MAX_OPEN_SAMPLES)).all()
     today = day_of(now)
@@ -151,7 +151,7 @@ def _estimate_durations(
         max(0, between(day_of(opened_at), day_of(done_at) if done_at else today)) for _id, opened_at, done_at in done
     ]
     still_open = [max(0, between(day_of(opened_at), today)) for opened_at in waiting]
-    return Durations.learn(ended, still_open)
+    return Durations.estimate(ended, still_open)
 
 
 def _stage_durations(
@@ -177,7 +177,7 @@ def _stage_durations(
             continue  # A plan that was rejected or left unchanged never completed its last stage.
         last = plan.announced_on or day_of(now)
         (ended if has_ended else still_open)[reached[-1]].append(max(0, days_off.between(days[-1], last)))
-    return {code: Durations.learn(ended[code], still_open[code]) for code in codes}
+    return {code: Durations.estimate(ended[code], still_open[code]) for code in codes}
 
 
 def _latest_plans(session: Session, level: str) -> list[Row[*tuple[Any, ...]]]:

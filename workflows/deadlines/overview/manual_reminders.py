@@ -14,13 +14,13 @@ from sqlalchemy import insert, select
 from workflows.core.calendar import day_of, was_overdue_on_arrival
 from workflows.deadlines.due_dates.escalation_recipients import EscalationRecipient, Ownership, find_recipients
 from workflows.deadlines.due_dates.listener import deadline_event_row
-from workflows.deadlines.due_dates.models import RUNNING, DeadlineEvent, TaskDeadline
+from workflows.deadlines.due_dates.models import IS_RUNNING, DeadlineEvent, TaskDeadline
 from workflows.deadlines.due_dates.notifications import reminder_notification_key
 from workflows.deadlines.due_dates.states import DeadlineEventKind
 from workflows.deadlines.overview.board import Lateness, NonWorkingDaysLookup
 from workflows.deadlines.overview.errors import AlreadyReminded, DeadlineNotFound, NobodyToRemind
-from workflows.deadlines.overview.visibility import Extent
-from workflows.deadlines.overview.worklist import WorkItem, find_item
+from workflows.deadlines.overview.visibility import VisibleUnits
+from workflows.deadlines.overview.worklist import WorkItem, find_work_item
 from workflows.notifications.kinds import Audience, MessageKind
 from workflows.notifications.messages import Notice, notify
 from workflows.organization.authority import Authority
@@ -35,7 +35,9 @@ _POLICY: Final = Authority(Directory())
 _POSITIONS: Final = OrganizationPositions()
 
 
-def remind(uow: UnitOfWork, extent: Extent, deadline_id: int, *, days_off_of: NonWorkingDaysLookup) -> tuple[str, ...]:
+def remind(
+    uow: UnitOfWork, extent: VisibleUnits, deadline_id: int, *, days_off_of: NonWorkingDaysLookup
+) -> tuple[str, ...]:
     """Remind the owners of a step that its due date is near or has passed, and return their IDs.
 
     The assignee is notified, or else everybody who may claim the task. A vacant position is replaced by the one above
@@ -51,8 +53,8 @@ def remind(uow: UnitOfWork, extent: Extent, deadline_id: int, *, days_off_of: No
     now = uow.now
     actor = uow.actor
     # Lock the row, so that a concurrent request waits and then sees this reminder.
-    session.connection().execute(select(_DEADLINE.id).where(_DEADLINE.id == deadline_id, RUNNING).with_for_update())
-    work_item = find_item(session, extent, deadline_id, now=now, days_off_of=days_off_of)
+    session.connection().execute(select(_DEADLINE.id).where(_DEADLINE.id == deadline_id, IS_RUNNING).with_for_update())
+    work_item = find_work_item(session, extent, deadline_id, now=now, days_off_of=days_off_of)
     if work_item is None:
         raise DeadlineNotFound(clock_id=deadline_id)
     _POLICY.check_unit(session, "remind", actor, now, unit=work_item.unit)
@@ -84,7 +86,9 @@ def remind(uow: UnitOfWork, extent: Extent, deadline_id: int, *, days_off_of: No
             actor=actor.id,
             capacity=actor.capacity,
             due=work_item.due,
-            told=json.dumps({recipient.person: str(recipient.part) for recipient in recipients}, ensure_ascii=False),
+            told=json.dumps(
+                {recipient.person: str(recipient.audience) for recipient in recipients}, ensure_ascii=False
+            ),
         ),
     )
     return tuple(recipient.person for recipient in recipients)
@@ -97,7 +101,7 @@ def _message_kind(work_item: WorkItem) -> MessageKind:
 
 
 def _recipient_facts(recipient: EscalationRecipient) -> dict[str, object]:
-    return {"as": str(recipient.part), "group": recipient.group}
+    return {"as": str(recipient.audience), "group": recipient.group}
 
 
 def _facts(work_item: WorkItem) -> dict[str, object]:

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from workflows.core.calendar import day_of, moment_of
 from workflows.deadlines.due_dates.models import ARRIVED_OVERDUE, TaskDeadline
 from workflows.deadlines.due_dates.states import DeadlineState
-from workflows.deadlines.overview.visibility import Extent
+from workflows.deadlines.overview.visibility import VisibleUnits
 
 MAX_LISTED_STEPS: Final = 300
 """The most due dates that a month's page lists. If there are more, the user opens a single day."""
@@ -60,7 +60,7 @@ def month_after(month: dt.date, count: int = 1) -> dt.date:
 
 
 def due_days(
-    session: Session, extent: Extent, first: dt.date, end: dt.date, *, now: dt.datetime
+    session: Session, extent: VisibleUnits, first: dt.date, end: dt.date, *, now: dt.datetime
 ) -> dict[dt.date, DueDay]:
     """Count the due dates on each day from `first` up to but excluding `end`, ignoring cancelled ones."""
     group_columns = (_DEADLINE.due, _DEADLINE.state, _ARRIVED_OVERDUE_COLUMN)
@@ -83,7 +83,13 @@ def due_days(
 
 
 def steps_due(
-    session: Session, extent: Extent, first: dt.date, end: dt.date, *, now: dt.datetime, limit: int = MAX_LISTED_STEPS
+    session: Session,
+    extent: VisibleUnits,
+    first: dt.date,
+    end: dt.date,
+    *,
+    now: dt.datetime,
+    limit: int = MAX_LISTED_STEPS,
 ) -> tuple[DueStep, ...]:
     """Return at most `limit` steps that are due from `first` up to but excluding `end`, by date."""
     columns = select(
@@ -105,13 +111,15 @@ def steps_due(
     return tuple(_step(row, now) for row in session.connection().execute(query))
 
 
-def _due_between(session: Session, extent: Extent, first: dt.date, end: dt.date) -> tuple[ColumnElement[bool], ...]:
+def _due_between(
+    session: Session, extent: VisibleUnits, first: dt.date, end: dt.date
+) -> tuple[ColumnElement[bool], ...]:
     midnight = dt.time()
     return (
         _DEADLINE.due >= moment_of(first, midnight),
         _DEADLINE.due < moment_of(end, midnight),
         _DEADLINE.state != DeadlineState.CANCELLED,
-        extent.counts(session, _DEADLINE.unit),
+        extent.unit_condition(session, _DEADLINE.unit),
     )
 
 

@@ -11,14 +11,14 @@ from sqlalchemy import ColumnElement, Integer, bindparam, case, func, literal, o
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import BANGKOK
-from workflows.deadlines.due_dates.models import ARRIVED_OVERDUE, RUNNING, TaskDeadline
+from workflows.deadlines.due_dates.models import ARRIVED_OVERDUE, IS_RUNNING, TaskDeadline
 from workflows.deadlines.due_dates.states import DeadlineState
-from workflows.deadlines.overview.visibility import DeadlineBoardUnit, Extent, home_of
+from workflows.deadlines.overview.visibility import DeadlineBoardUnit, VisibleUnits, board_unit_of
 from workflows.plans.queries.provenance import tasks_before_adoption
 
 MONTHS: Final = 12
 _DEADLINE: Final = TaskDeadline.__table__.c
-_COUNTS_FOR_RATE: Final = or_(_DEADLINE.state.in_((DeadlineState.MET, DeadlineState.MISSED)), RUNNING)
+_COUNTS_FOR_RATE: Final = or_(_DEADLINE.state.in_((DeadlineState.MET, DeadlineState.MISSED)), IS_RUNNING)
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,7 +48,7 @@ class UnitRates:
     months: Mapping[dt.date, Rate]
 
     @property
-    def whole(self) -> Rate:
+    def overall(self) -> Rate:
         """The rate over all months."""
         return sum(self.months.values(), EMPTY_RATE)
 
@@ -61,7 +61,7 @@ def months_until(now: dt.datetime, count: int = MONTHS) -> tuple[dt.date, ...]:
 
 
 def on_time_rates(
-    session: Session, extent: Extent, months: Sequence[dt.date], *, now: dt.datetime
+    session: Session, extent: VisibleUnits, months: Sequence[dt.date], *, now: dt.datetime
 ) -> tuple[UnitRates, ...]:
     """Return the on-time rates of the visible units for consecutive months.
 
@@ -73,38 +73,40 @@ def on_time_rates(
     is_counted = ~ARRIVED_OVERDUE & _COUNTS_FOR_RATE
     if earlier := tasks_before_adoption(session):
         is_counted &= _DEADLINE.task_id.not_in(earlier)
-    bucket = _bucket(month_starts[1:])
+    bucket = _month_index_column(month_starts[1:])
     query = (
         select(_DEADLINE.unit, bucket, func.count(), func.sum(case((_DEADLINE.state == DeadlineState.MET, 1), else_=0)))
         .where(
             _DEADLINE.due >= month_starts[0],
             _DEADLINE.due < bindparam("now", type_=_DEADLINE.due.type),
             is_counted,
-            extent.counts(session, _DEADLINE.unit),
+            extent.unit_condition(session, _DEADLINE.unit),
         )
         .group_by(_DEADLINE.unit, bucket)
     )
     sums: dict[str, dict[dt.date, Rate]] = {}
     for unit, month_index, due, met in session.connection().execute(query, {"now": now}):
-        unit_rates = sums.setdefault(home_of(unit), {})
+        unit_rates = sums.setdefault(board_unit_of(unit), {})
         unit_rates[months[month_index]] = unit_rates.get(months[month_index], EMPTY_RATE) + Rate(due, met)
     return tuple(UnitRates(place, sums[place.code]) for place in extent.places if place.code in sums)
 
 
-def count_arrived_overdue(session: Session, extent: Extent, months: Sequence[dt.date], *, now: dt.datetime) -> int:
+def count_arrived_overdue(
+    session: Session, extent: VisibleUnits, months: Sequence[dt.date], *, now: dt.datetime
+) -> int:
     """Count the due dates that the rates exclude because they had passed before their tasks arrived."""
     in_period = (_DEADLINE.due >= _month_start(months[0]), _DEADLINE.due < now)
     return (
         session.scalar(
             select(func.count()).where(
-                *in_period, ARRIVED_OVERDUE, _COUNTS_FOR_RATE, extent.counts(session, _DEADLINE.unit)
+                *in_period, ARRIVED_OVERDUE, _COUNTS_FOR_RATE, extent.unit_condition(session, _DEADLINE.unit)
             )
         )
         or 0
     )
 
 
-def _bucket(ends: Sequence[dt.datetime]) -> ColumnElement[int]:
+def _month_index_column(ends: Sequence[dt.datetime]) -> ColumnElement[int]:
     """Return the number of the month that a due date falls into."""
     steps = [(_DEADLINE.due < end, literal(number, Integer)) for number, end in enumerate(ends)]
     return case(*steps, else_=literal(len(ends), Integer)).label("month") if steps else literal(0, Integer)

@@ -15,7 +15,7 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement, select, true
 from sqlalchemy.orm import Session
 
-from workflows.deadlines.due_dates.models import RUNNING, TaskDeadline
+from workflows.deadlines.due_dates.models import IS_RUNNING, TaskDeadline
 from workflows.organization.geography import NATION, province_of
 from workflows.organization.models import Unit
 from workflows.organization.roles import IN_PROVINCES, UnitKind
@@ -42,20 +42,20 @@ class DeadlineBoardUnit:
 
 
 @dataclass(frozen=True, slots=True)
-class Extent:
+class VisibleUnits:
     """The places that a user sees, ordered by region and cluster.
 
-    `units` holds the codes of the units whose work counts towards them, or None for all units. `is_cut` means that a
+    `units` holds the codes of the units whose work counts towards them, or None for all units. `is_narrowed` means that a
     filter has narrowed the places.
     """
 
     places: tuple[DeadlineBoardUnit, ...]
     units: frozenset[str] | None
-    is_cut: bool = False
+    is_narrowed: bool = False
 
-    def counts(self, session: Session, column: Any) -> ColumnElement[bool]:
+    def unit_condition(self, session: Session, column: Any) -> ColumnElement[bool]:
         """Return the SQL condition that a column names a unit whose work counts towards one of the places."""
-        if self.is_cut:
+        if self.is_narrowed:
             codes = {place.code for place in self.places}
             units = frozenset(codes | _units_in_provinces(session, codes))
         elif self.units is None:
@@ -65,7 +65,7 @@ class Extent:
         condition: ColumnElement[bool] = column.in_(sorted(units))
         return condition
 
-    def cut(self, *, region: str = "", cluster: str = "", unit: str = "") -> Extent:
+    def narrow_to(self, *, region: str = "", cluster: str = "", unit: str = "") -> VisibleUnits:
         """Narrow the places to a region, a cluster or one unit. Empty arguments are ignored."""
         if not (region or cluster or unit):
             return self
@@ -76,16 +76,16 @@ class Extent:
             and (not cluster or place.cluster == cluster)
             and (not unit or place.code == unit)
         )
-        return replace(self, places=places, is_cut=True)
+        return replace(self, places=places, is_narrowed=True)
 
 
 @lru_cache(maxsize=10_000)
-def home_of(unit: str) -> str:
+def board_unit_of(unit: str) -> str:
     """Return the place to which a unit's work counts: the province of an agency, else the unit itself."""
     return province_of(unit) or unit
 
 
-def extent_of(session: Session, visibility: Sight, at: dt.datetime) -> Extent:
+def find_visible_units(session: Session, visibility: Sight, at: dt.datetime) -> VisibleUnits:
     """Return the places that a user sees: all for national users, or else their unit and those within it.
 
     A province also sees its cluster, to which it contributes. Open work is grouped by where its unit belongs today,
@@ -95,16 +95,16 @@ def extent_of(session: Session, visibility: Sight, at: dt.datetime) -> Extent:
     # This installation serves only a part of the country.
     if (served := served_units(session, at)) is not None:
         # Work that was opened before the scope changed stays on the board until it is done.
-        working = session.scalars(select(TaskDeadline.unit).where(RUNNING).distinct())
-        shown = served | {home_of(unit) for unit in working}
+        working = session.scalars(select(TaskDeadline.unit).where(IS_RUNNING).distinct())
+        shown = served | {board_unit_of(unit) for unit in working}
         country = tuple(place for place in country if place.code in shown)
     elif visibility.is_national:
-        return Extent(country, None)
+        return VisibleUnits(country, None)
     visible_places = tuple(
         place for place in country if visibility.is_national or _is_visible(place, visibility, country)
     )
     codes = {place.code for place in visible_places}
-    return Extent(visible_places, frozenset(codes | _units_in_provinces(session, codes)))
+    return VisibleUnits(visible_places, frozenset(codes | _units_in_provinces(session, codes)))
 
 
 def _all_places(session: Session, at: dt.datetime) -> Iterator[DeadlineBoardUnit]:

@@ -11,15 +11,15 @@ from sqlalchemy import ColumnElement, Row, Select, TextClause, func, not_, selec
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of, end_of
-from workflows.deadlines.due_dates.models import RUNNING, DeadlineEvent, TaskDeadline
+from workflows.deadlines.due_dates.models import IS_RUNNING, DeadlineEvent, TaskDeadline
 from workflows.deadlines.due_dates.states import DeadlineEventKind
-from workflows.deadlines.overview.board import DUE_SOON, Lateness, NonWorkingDaysLookup, lateness_of
+from workflows.deadlines.overview.board import DUE_SOON_DAYS, Lateness, NonWorkingDaysLookup, lateness_of
 from workflows.deadlines.overview.board_stages import OTHER, column_of, elements_of
 from workflows.deadlines.overview.models import CAUSE, DelayCause
-from workflows.deadlines.overview.visibility import Extent, home_of
+from workflows.deadlines.overview.visibility import VisibleUnits, board_unit_of
 from workflows.organization.geography import NATION
 
-PAGE: Final = 25
+PAGE_SIZE: Final = 25
 MAX_PAGES: Final = 400
 MAX_EXPORTED_ROWS: Final = 5_000
 
@@ -80,20 +80,20 @@ class WorkPage:
 
 def worklist(
     session: Session,
-    extent: Extent,
+    extent: VisibleUnits,
     criteria: WorklistFilter,
     *,
     now: dt.datetime,
     days_off_of: NonWorkingDaysLookup,
     page: int = 1,
-    size: int = PAGE,
+    size: int = PAGE_SIZE,
     skip: int = 0,
 ) -> WorkPage:
     """Return a page of the visible units' open steps, earliest due date first. Page 1 starts after `skip` steps."""
     page = max(1, min(page, MAX_PAGES))
     conditions: list[ColumnElement[bool] | TextClause] = [
-        RUNNING,
-        extent.counts(session, _DEADLINE.unit),
+        IS_RUNNING,
+        extent.unit_condition(session, _DEADLINE.unit),
         *_column_conditions(criteria.column),
     ]
     conditions += _lateness_conditions(criteria.lateness, now, days_off_of)
@@ -111,13 +111,15 @@ def worklist(
     return WorkPage(items, page, more=len(rows) > size)
 
 
-def find_item(
-    session: Session, extent: Extent, deadline_id: int, *, now: dt.datetime, days_off_of: NonWorkingDaysLookup
+def find_work_item(
+    session: Session, extent: VisibleUnits, deadline_id: int, *, now: dt.datetime, days_off_of: NonWorkingDaysLookup
 ) -> WorkItem | None:
     """Return one open step, or None if its deadline is not running or its unit is not visible."""
     row = (
         session.connection()
-        .execute(_select_deadlines(RUNNING, _DEADLINE.id == deadline_id, extent.counts(session, _DEADLINE.unit)))
+        .execute(
+            _select_deadlines(IS_RUNNING, _DEADLINE.id == deadline_id, extent.unit_condition(session, _DEADLINE.unit))
+        )
         .first()
     )
     if row is None:
@@ -159,7 +161,7 @@ def _lateness_conditions(
         return []
     if lateness is Lateness.LATE:
         return [_DEADLINE.due < now]
-    soon = end_of(days_off_of(NATION).shift(day_of(now), DUE_SOON))
+    soon = end_of(days_off_of(NATION).shift(day_of(now), DUE_SOON_DAYS))
     if lateness is Lateness.SOON:
         return [_DEADLINE.due >= now, _DEADLINE.due <= soon]
     return [_DEADLINE.due > soon]
@@ -178,7 +180,7 @@ def _work_item(
         element_id=row.element_id,
         name=row.name,
         unit=row.unit,
-        home=home_of(row.unit),
+        home=board_unit_of(row.unit),
         column=column_of(row.process_id, row.element_id),
         assignee=row.assignee,
         groups=tuple(filter(None, row.groups.split(","))),

@@ -14,7 +14,7 @@ from typing import Any, Final
 from sqlalchemy import ColumnElement, Row, and_, func, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import SAME_DAY, AreasOf, Calendar, day_of, due_of, end_of, read_period
+from workflows.core.calendar import SAME_DAY, AreasOf, Calendar, day_of, end_of, period_due_moment, read_period
 from workflows.core.calendar.models import Holiday
 from workflows.core.calendar.reader import in_force
 from workflows.deadlines.due_dates.models import IS_OPEN_WITH_PERIOD, TaskDeadline
@@ -52,7 +52,7 @@ class NewHolidays:
 
     days: Collection[dt.date]
     at: dt.datetime
-    before: Collection[tuple[dt.date, str]] = ()
+    existing_holidays: Collection[tuple[dt.date, str]] = ()
     """The day and area of the holidays that already existed in the same period."""
 
 
@@ -121,13 +121,13 @@ def _may_be_affected(new_holidays: NewHolidays) -> ColumnElement[bool]:
 class DueDateCalculator:
     """Recalculates due dates under a calendar. Each unit's calendar is looked up once."""
 
-    def __init__(self, session: Session, areas_of: AreasOf, calendar_of: CalendarOf, closing: NewHolidays) -> None:
+    def __init__(self, session: Session, areas_of: AreasOf, calendar_of: CalendarOf, new_holidays: NewHolidays) -> None:
         self._session = session
         self._areas_of = areas_of
         self._calendar_of = calendar_of
         # Offices were already closed on weekends.
-        self._closed = {day for day in closing.days if day.weekday() < _SATURDAY}
-        self._before = closing.before
+        self._new_weekday_holidays = {day for day in new_holidays.days if day.weekday() < _SATURDAY}
+        self._existing_holidays = new_holidays.existing_holidays
         self._calendars: dict[str, Calendar] = {}
         self._dues: dict[tuple[str, str, dt.date], dt.datetime] = {}
 
@@ -154,16 +154,16 @@ class DueDateCalculator:
 
     def _is_newly_closed(self, unit: str, day: dt.date) -> bool:
         """Return whether a day was a working day for a unit and no longer is."""
-        if day not in self._closed or self._calendar(unit).non_working_days.is_working(day):
+        if day not in self._new_weekday_holidays or self._calendar(unit).non_working_days.is_working(day):
             return False
-        return all((day, area) not in self._before for area in self._areas_of(self._session, unit))
+        return all((day, area) not in self._existing_holidays for area in self._areas_of(self._session, unit))
 
     def _due(self, unit: str, text: str, start: dt.date) -> dt.datetime:
         key = (unit, text, start)  # Cached because thousands of deadlines share their step and start date.
         if key not in self._dues:
             period = read_period(text)
             assert period is not None, "only what was counted from a period has one"
-            self._dues[key] = due_of(period, start, self._calendar(period.calendar_unit or unit))
+            self._dues[key] = period_due_moment(period, start, self._calendar(period.calendar_unit or unit))
         return self._dues[key]
 
     def _calendar(self, unit: str) -> Calendar:

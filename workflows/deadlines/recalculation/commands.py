@@ -62,7 +62,9 @@ def announce(uow: UnitOfWork, change: CalendarChange, *, note: str) -> DeadlineR
     revision = change_calendar(session, change, actor=uow.actor.id, note=note.strip(), now=now)
     suspend_escalations_for_recalculation(session)  # Hold back notifications about due dates that are about to move.
     replan_escalations(session, now)
-    total = count_affected_deadlines(session, find_new_holidays(session, change.closes, now, revision=revision))
+    total = count_affected_deadlines(
+        session, find_new_holidays(session, change.closed_dates_and_areas, now, revision=revision)
+    )
     recalculation = DeadlineRecalculation(
         revision_id=revision, at=now, total=total, seen=0, moved=0, upto=0, next_at=now
     )

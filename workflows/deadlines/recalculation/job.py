@@ -35,7 +35,7 @@ from workflows.deadlines.recalculation.notifications import notify_recalculated_
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-BATCH: Final = 250
+BATCH_SIZE: Final = 250
 """The number of deadlines checked in one transaction. On SQLite, it blocks all other writers."""
 
 FINAL_PASS_DELAY: Final = dt.timedelta(minutes=1)
@@ -91,7 +91,9 @@ class Recounting(TimedDuty):
         is_final_pass = recalculation.ended_at is not None
         since = recalculation.at - FINAL_PASS_DELAY if is_final_pass else None
         new_holidays = NewHolidays((), recalculation.at) if is_final_pass else _new_holidays_of(session, recalculation)
-        deadlines = read_affected_deadlines(session, new_holidays, after=recalculation.upto, limit=BATCH, since=since)
+        deadlines = read_affected_deadlines(
+            session, new_holidays, after=recalculation.upto, limit=BATCH_SIZE, since=since
+        )
         calculator = DueDateCalculator(
             session, self._areas_of, lambda areas: read_calendar(session, areas), new_holidays
         )
@@ -102,7 +104,7 @@ class Recounting(TimedDuty):
             recalculation.upto = deadlines[-1].id
         if not is_final_pass:
             recalculation.seen += len(deadlines)
-        if len(deadlines) < BATCH:
+        if len(deadlines) < BATCH_SIZE:
             if moved or not is_final_pass:
                 notify_recalculated_owners(session, recalculation, self._positions, now=uow.now)
             _finish_pass(recalculation, uow.now)

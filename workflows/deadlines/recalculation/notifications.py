@@ -17,8 +17,8 @@ from workflows.core.calendar.models import CalendarRevision
 from workflows.deadlines.due_dates import PositionLookup
 from workflows.deadlines.due_dates.escalation_recipients import (
     EscalationRecipient,
+    all_candidate_groups,
     find_recipients,
-    groups_of_all,
     ownership_of,
 )
 from workflows.deadlines.due_dates.models import TaskDeadline
@@ -30,7 +30,7 @@ from workflows.organization.directory.position_holders import CachedPositions
 _BATCH_SIZE: Final = 500
 _DEADLINE: Final = TaskDeadline.__table__.c
 
-Moved = tuple[Row[Any], dt.datetime, dt.datetime]
+DueDateMove = tuple[Row[Any], dt.datetime, dt.datetime]
 """A deadline's row, its old due date and its new due date."""
 
 
@@ -76,7 +76,13 @@ def notify_rescheduled_owners(
 
 
 def notify_of_moved_deadlines(
-    session: Session, moved: Iterable[Moved], *, key: str, reason: str, positions: PositionLookup, now: dt.datetime
+    session: Session,
+    moved: Iterable[DueDateMove],
+    *,
+    key: str,
+    reason: str,
+    positions: PositionLookup,
+    now: dt.datetime,
 ) -> int:
     """Notify the owners of moved deadlines, and return the number of people notified."""
     notices = list(_notices(session, moved, positions, now, key=key, reason=reason))
@@ -85,14 +91,20 @@ def notify_of_moved_deadlines(
 
 
 def _notices(
-    session: Session, moved: Iterable[Moved], positions: PositionLookup, now: dt.datetime, *, key: str, reason: str
+    session: Session,
+    moved: Iterable[DueDateMove],
+    positions: PositionLookup,
+    now: dt.datetime,
+    *,
+    key: str,
+    reason: str,
 ) -> Iterator[Notice]:
     """Yield one notice for each owner, which names their first moved deadline and counts all of them."""
     owners: dict[tuple[str | None, str, str], list[EscalationRecipient]] = {}
-    first_moves: dict[str, tuple[EscalationRecipient, Moved]] = {}  # By person.
+    first_moves: dict[str, tuple[EscalationRecipient, DueDateMove]] = {}  # By person.
     counts: dict[str, int] = {}
     moved = list(moved)
-    holders = CachedPositions(positions, session, now, groups_of_all(move[0] for move in moved))
+    holders = CachedPositions(positions, session, now, all_candidate_groups(move[0] for move in moved))
     for move in moved:
         deadline = move[0]
         ownership_key = (deadline.assignee, deadline.users, deadline.groups)
@@ -119,7 +131,7 @@ def _notices(
                 "old_due": old_due.isoformat(),
                 "due": due.isoformat(),
                 # The role in which the person receives the message.
-                "as": str(recipient.part),
+                "as": str(recipient.audience),
                 "group": recipient.group,
                 "assignee": deadline.assignee,
             },

@@ -25,7 +25,7 @@ _BATCH_SIZE = 5_000
 class RecalculationPreview:
     """The deadlines that a calendar change would move."""
 
-    looked_at: int
+    checked_count: int
     moved: tuple[MovedDeadline, ...]  # the earliest new due date first
     units: Mapping[str, int]  # The number of moved deadlines by unit.
     late_before: int  # The number of moved deadlines that are overdue before the change.
@@ -34,8 +34,8 @@ class RecalculationPreview:
 
 def preview(session: Session, change: CalendarChange, *, areas_of: AreasOf, now: dt.datetime) -> RecalculationPreview:
     """Recalculate all open due dates under the changed calendar, without writing anything."""
-    new_holidays = find_new_holidays(session, change.closes, now)
-    calculator = DueDateCalculator(session, areas_of, CalendarPreview(session, change).calendar_of, new_holidays)
+    new_holidays = find_new_holidays(session, change.closed_dates_and_areas, now)
+    calculator = DueDateCalculator(session, areas_of, CalendarPreview(session, change).calendar_for_areas, new_holidays)
     moved: list[MovedDeadline] = []
     checked_count = last_id = 0
     while deadlines := read_affected_deadlines(session, new_holidays, after=last_id, limit=_BATCH_SIZE):
@@ -44,7 +44,7 @@ def preview(session: Session, change: CalendarChange, *, areas_of: AreasOf, now:
         moved.extend(calculator.moved(deadlines))
     moved.sort(key=lambda deadline: (deadline.due, deadline.unit, deadline.deadline_id))
     return RecalculationPreview(
-        looked_at=checked_count,
+        checked_count=checked_count,
         moved=tuple(moved),
         units=count_moved_by_unit(moved),
         late_before=sum(deadline.old_due < now for deadline in moved),

@@ -11,12 +11,12 @@ from workflows.deadlines.recalculation.notifications import notify_rescheduled_o
 from workflows.plans.schedule.rescheduling import ReissuedDate
 
 
-def follow_reissued_date(session: Session, reissued: ReissuedDate, now: dt.datetime) -> None:
+def update_rescheduled_deadlines(session: Session, reissued: ReissuedDate, now: dt.datetime) -> None:
     """Record how the due dates are now counted, and notify the owners of the tasks that moved."""
     order = reissued.order
     # `following` holds all tasks that are due at some distance from the step's date. Those whose due date stays are
     # included, because it now comes from the order.
-    store_calculations(session, ((task.task_id, task.distance, reissued.day) for task in reissued.following))
+    store_calculations(session, ((task.task_id, task.offset, reissued.day) for task in reissued.following))
     notify_rescheduled_owners(
         session,
         {task.task_id: task.due for task in reissued.moved},

@@ -14,7 +14,7 @@ T = TypeVar("T")
 
 MAX_SEPARATE_MISTAKES: Final = 10
 """Up to this many mistakes of one kind are independent. More than that have a common cause."""
-_MAX_SEPARATE: Final = 2
+_MAX_SEPARATE_LAYOUT_FINDINGS: Final = 2
 _MISTAKES: Final = frozenset(
     {
         Code.DUPLICATE,
@@ -35,10 +35,12 @@ _MISTAKES: Final = frozenset(
 """The codes of mistakes that a user corrects row by row. The other codes describe a file's layout."""
 
 
-def by_cause(findings: Iterable[ReaderFinding]) -> list[list[ReaderFinding]]:
+def group_by_cause(findings: Iterable[ReaderFinding]) -> list[list[ReaderFinding]]:
     """Return the findings of each cause, in the order in which the causes first occur."""
     return group_frequent(
-        findings, _cause, lambda first: MAX_SEPARATE_MISTAKES if first.code in _MISTAKES else _MAX_SEPARATE
+        findings,
+        _cause,
+        lambda first: MAX_SEPARATE_MISTAKES if first.code in _MISTAKES else _MAX_SEPARATE_LAYOUT_FINDINGS,
     )
 
 

@@ -45,7 +45,7 @@ def with_meanings(table: SheetTable, meanings: Mapping[int, str], ignored: str |
     """
     columns = {column.at: column for column in table.columns}
     for position, field in meanings.items():
-        detected = table.of_field(field)
+        detected = table.columns_with_field(field)
         if position not in detected and not _is_repeatable(field) and len(detected) == 1:
             columns |= {other: replace(columns[other], field=ignored) for other in detected if other not in meanings}
         column = replace(columns.get(position, SheetColumn(position, "", None)), is_chosen=True)

@@ -18,12 +18,12 @@ from workflows.core.thai import canonical, tidy
 from workflows.imports.readers.cells.ditto import Dittos, has_dittos, is_ditto
 from workflows.imports.readers.errors import no_table
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.hidden_data import find_skipped_columns, row_findings
+from workflows.imports.readers.hidden_data import find_skipped_columns, hidden_row_findings
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.merged_cells import filled_down
 from workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
-from workflows.imports.readers.personal_numbers import find_number, without_number
+from workflows.imports.readers.personal_numbers import find_personal_number, without_number
 from workflows.imports.readers.pipeline.driver import RecordT
 from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
 from workflows.imports.readers.sheets import (
@@ -47,15 +47,15 @@ from workflows.imports.readers.values.amounts import is_blank_cell, read_number
 from workflows.imports.readers.values.areas import is_province
 from workflows.imports.readers.values.years import split_years
 
-NUMBER = "number"
+ROW_NUMBER = "number"
 YEAR = "year"
 REMARK = "remark"
 PLACE = "place"
 OF_TAMBON = "tambon"
 OF_DISTRICT = "district"
 OF_PROVINCE = "province"
-COMMON_WORDS: Final = (
-    (NUMBER, r"ลำดับ(?:ที่|ความสำคัญ)?|ที่|เลขที่|ข้อ|no|n"),
+COMMON_HEADING_PATTERNS: Final = (
+    (ROW_NUMBER, r"ลำดับ(?:ที่|ความสำคัญ)?|ที่|เลขที่|ข้อ|no|n"),
     (YEAR, r"(?:ปี|ปีงบประมาณ|ปีงบ|ปีการศึกษา|ปีที่ดำเนินการ|ปีข้อมูล)(?:พศ|คศ)?|พศ|คศ|(?:fiscal)?year"),
     (REMARK, r"หมายเหตุ|remarks?|notes?"),
     (OF_TAMBON, r"(?:ชื่อ)?ตำบล|tambon|subdistrict"),
@@ -104,7 +104,7 @@ def field_finder(field_patterns: Sequence[tuple[str, str]]) -> FieldOf:
     return field_of
 
 
-def figures_kind(
+def figures_table_kind(
     field_of: FieldOf,
     is_enough: Callable[[Collection[str]], bool],
     labels: Collection[str],
@@ -120,8 +120,8 @@ def figures_kind(
         is_enough=is_enough,
         detect=lambda sheet: _tables_in(sheet, field_of, is_enough, labels),
         fields=fields,
-        required=required,
-        ignored=REMARK,
+        required_field=required,
+        ignored_field=REMARK,
     )
 
 
@@ -192,7 +192,7 @@ def _data_row_detector(sheet: Sheet, field_of: FieldOf) -> IsDataRow:
     above: SheetRow | None = None  # the previous row, if it has only words
     corners: set[tuple[Value, ...]] = set()  # the cells before the years of each heading
     for row in sheet.rows:
-        years = _years_alone(row, field_of)
+        years = _possible_years(row, field_of)
         if years is None or (label_column is not None and _is_year_label(row, years, label_column)):
             data_rows.add(row.number)
         elif years and (years, _names_province(row)) not in known_year_headers:
@@ -277,7 +277,7 @@ def _names_province(row: SheetRow) -> bool:
     return any(is_province(text) or is_province(text.partition(" ")[0]) for text in texts)
 
 
-def _years_alone(row: SheetRow, field_of: FieldOf) -> tuple[int, ...] | None:
+def _possible_years(row: SheetRow, field_of: FieldOf) -> tuple[int, ...] | None:
     """Return the numbers of a row if each of them may be a year, and otherwise None."""
     if any(isinstance(value, int) and _LATEST_YEAR < value < _EARLIEST_DATE for value in row.values):
         return None
@@ -296,7 +296,7 @@ def unused_row(at: RowLocation, texts: Collection[str], code: Code = Code.ROW_UN
     """Return the finding for a skipped row. It quotes the row's start, unless the row has personal numbers."""
     text = " ".join(texts)
     excerpt = text if len(text) <= _MAX_EXCERPT_LENGTH else f"{text[:_MAX_EXCERPT_LENGTH]}…"
-    return ReaderFinding(code=code, at=at, text="…" if find_number(text) else excerpt)
+    return ReaderFinding(code=code, at=at, text="…" if find_personal_number(text) else excerpt)
 
 
 @dataclass(frozen=True, slots=True)
@@ -316,7 +316,7 @@ class RowReader:
         self._sheet = sheet
         self._findings = findings
         self._interpreter = interpreter
-        self._filled = dict(filled_down(sheet))
+        self._merged_values = dict(filled_down(sheet))
         self._dittos = Dittos() if has_dittos(sheet) else None
         self.notes: list[str] = []
 
@@ -332,7 +332,7 @@ class RowReader:
         `ends_notes` recognises a line below a note that does not continue that note.
         """
         skipped_columns, findings = find_skipped_columns(table, figure_columns)
-        self._findings += [*findings, *row_findings(table)]
+        self._findings += [*findings, *hidden_row_findings(table)]
         if table.span:
             width = max((len(row.values) for row in table.rows), default=0)
             skipped_columns = {*skipped_columns, *(column for column in range(width) if column not in table.span)}
@@ -353,7 +353,7 @@ class RowReader:
             has_figures = any(
                 column in figure_columns and read_number(row.values[column]) is not None for column in texts
             )
-            in_signature = not has_figures and is_signature(row_texts, is_signed=in_signature)
+            in_signature = not has_figures and is_signature(row_texts, in_signature_block=in_signature)
             # A line that begins with "table", "project group" or "issue" is a new heading.
             continues_note = (
                 in_note and len(row_texts) == 1 and not row_texts[0].startswith(("ตาราง", "ชุดโครงการ", "ประเด็น"))
@@ -404,21 +404,21 @@ class RowReader:
         resolved = [self._dittos.resolve_row(row) for row in rows]
         for number, (column, value) in ((row.number, cell) for row in resolved for cell in enumerate(row.values)):
             below = number + 1
-            while value is not None and not is_ditto(value) and is_ditto(self._filled.get((below, column))):
-                self._filled[below, column] = value  # The mark is in a merged cell.
+            while value is not None and not is_ditto(value) and is_ditto(self._merged_values.get((below, column))):
+                self._merged_values[below, column] = value  # The mark is in a merged cell.
                 below += 1
         return resolved
 
     def is_merged(self, cells: RowCells, column: int) -> bool:
         """Return whether a cell is merged with the cell above it."""
-        return (cells.at.row, column) in self._filled
+        return (cells.at.row, column) in self._merged_values
 
-    def text(self, cells: RowCells, column: int, field: str, *, in_lines: bool = False) -> str | None:
+    def text(self, cells: RowCells, column: int, field: str, *, keep_line_breaks: bool = False) -> str | None:
         """Return the text of a cell, or of the merged cell that covers it, without phone or ID numbers."""
-        value = cells.values.get(column, self._filled.get((cells.at.row, column)))
+        value = cells.values.get(column, self._merged_values.get((cells.at.row, column)))
         text = (
             _tidy_lines(format_cell_value(value))
-            if in_lines
+            if keep_line_breaks
             else cells.texts.get(column) or tidy(format_cell_value(value))
         )
         if self._dittos and is_ditto(text):  # The mark has no value above it to repeat.
@@ -426,7 +426,7 @@ class RowReader:
         if text in FORMULA_ERRORS:
             self._findings.append(ReaderFinding(code=Code.UNREADABLE, at=cells.at, field=field, text=text))
             return None
-        while (number := find_number(text)) is not None:
+        while (number := find_personal_number(text)) is not None:
             self._findings.append(ReaderFinding(code=Code.PERSONAL_DATA, at=cells.at, field=field, kind=number[0]))
             text = _remove_personal_number(text, number[1])
         return None if is_blank_cell(text) else text

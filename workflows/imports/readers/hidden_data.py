@@ -10,7 +10,7 @@ from typing import Final
 
 from workflows.core.personal_data.numbers import PersonalNumberKind
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.personal_numbers import find_number, kind_of_heading
+from workflows.imports.readers.personal_numbers import find_personal_number, personal_number_kind_of_heading
 from workflows.imports.readers.sheets import OpenedFile, column_to_letters, format_cell_value, join_truncated
 from workflows.imports.readers.tables import SheetTable, plain_heading
 
@@ -48,21 +48,21 @@ def find_skipped_columns(
 
 def _personal_number_kind(heading: str, texts: Sequence[str], *, is_imported: bool) -> PersonalNumberKind | None:
     """Return the kind of personal number that a column holds, or None."""
-    kind = kind_of_heading(heading)
+    kind = personal_number_kind_of_heading(heading)
     if kind is not None:
-        return kind if any(any(map(str.isdigit, text)) or find_number(text) for text in texts) else None
-    numbers = [] if is_imported else [number[0] for text in texts if (number := find_number(text))]
+        return kind if any(any(map(str.isdigit, text)) or find_personal_number(text) for text in texts) else None
+    numbers = [] if is_imported else [number[0] for text in texts if (number := find_personal_number(text))]
     return max(set(numbers), key=numbers.count) if len(numbers) > _MAJORITY * len(texts) else None
 
 
-def row_findings(table: SheetTable) -> Iterator[ReaderFinding]:
+def hidden_row_findings(table: SheetTable) -> Iterator[ReaderFinding]:
     """Yield a finding if a table has hidden rows, for example after filtering. Such rows are still read."""
     hidden = [str(row.number) for row in table.rows if row.number in table.sheet.hidden_rows]
     if hidden:
         yield ReaderFinding(code=Code.HIDDEN_ROWS, sheet=table.sheet.name, text=join_truncated(hidden))
 
 
-def file_findings(opened: OpenedFile) -> list[ReaderFinding]:
+def unread_content_findings(opened: OpenedFile) -> list[ReaderFinding]:
     """Return findings for content that is not read: hidden sheets and formulas saved without values."""
     findings = [ReaderFinding(code=Code.HIDDEN_SHEET, sheet=name) for name in opened.hidden]
     for sheet in opened.sheets:

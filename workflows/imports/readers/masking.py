@@ -12,7 +12,7 @@ from functools import partial
 from typing import Final
 
 from workflows.imports.readers.hidden_data import find_skipped_columns
-from workflows.imports.readers.personal_numbers import PLACEHOLDERS, kind_of_heading, mask_numbers
+from workflows.imports.readers.personal_numbers import PLACEHOLDERS, mask_numbers, personal_number_kind_of_heading
 from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, Value, format_cell_value
 from workflows.imports.readers.tables import SheetTable, plain_heading
 
@@ -50,7 +50,9 @@ def mask_sheet(sheet: Sheet, tables: Sequence[SheetTable], custom_mask: CellMask
             text, columns.get(index), is_hidden=index in sheet.hidden_columns and row.number not in header_rows
         )
 
-    rows = [_masked_row(row, partial(mask_cell, columns)) for row, columns in _number_columns(sheet, header_rows)]
+    rows = [
+        _masked_row(row, partial(mask_cell, columns)) for row, columns in _personal_number_columns(sheet, header_rows)
+    ]
     return replace(sheet, rows=rows)
 
 
@@ -80,7 +82,7 @@ def without_chosen_numbers(table: SheetTable) -> SheetTable:
     return unmap(picked & find_skipped_columns(unmap(picked))[0]) if picked else table
 
 
-def _number_columns(sheet: Sheet, header_rows: set[int]) -> Iterator[tuple[SheetRow, Mapping[int, str]]]:
+def _personal_number_columns(sheet: Sheet, header_rows: set[int]) -> Iterator[tuple[SheetRow, Mapping[int, str]]]:
     """Yield each row with the placeholders of its columns. Above the first known table, any row can hold headings."""
     columns: dict[int, str] = {}
     first_header_row = min(header_rows, default=None)
@@ -91,7 +93,11 @@ def _number_columns(sheet: Sheet, header_rows: set[int]) -> Iterator[tuple[Sheet
         if first_header_row is None or row.number < first_header_row or row.number in header_rows:
             for index, text in enumerate(map(format_cell_value, row.values)):
                 is_heading = row.number in header_rows or (len(text) <= _MAX_HEADING_LENGTH and not _has_number(text))
-                if is_heading and "[" not in text[:1] and (kind := kind_of_heading(plain_heading(text))):
+                if (
+                    is_heading
+                    and "[" not in text[:1]
+                    and (kind := personal_number_kind_of_heading(plain_heading(text)))
+                ):
                     columns[index] = PLACEHOLDERS[kind]
 
 

@@ -26,11 +26,11 @@ def is_note(texts: Sequence[str]) -> bool:
     return (len(texts) <= _MAX_NOTE_CELLS or texts[0].endswith(":")) and _NOTE.match(canonical(texts[0])) is not None
 
 
-def is_signature(texts: Sequence[str], *, is_signed: bool) -> bool:
+def is_signature(texts: Sequence[str], *, in_signature_block: bool) -> bool:
     """Return whether a row belongs to the signature block below a table.
 
     The row must be short, and must either start the block or follow its start (`in_signature_block`).
     """
     if len(texts) > _MAX_NOTE_CELLS or (len(texts) > 1 and texts[0].rstrip(".").isdecimal()):
         return False
-    return is_signed or any(_SIGNATURE.match(canonical(text)) for text in texts)
+    return in_signature_block or any(_SIGNATURE.match(canonical(text)) for text in texts)

@@ -24,7 +24,7 @@ class RepeatedHeader:
         self._cells = {cell for index in header for cell in heading_cells(rows[index])}
         self._columns_with_numeric_heading = {column for column, key in self._cells if not any(map(str.isalpha, key))}
 
-    def partial_from(self, starts: range, fields: Sequence[Collection[str]]) -> range | None:
+    def find_partial_repetition(self, starts: range, fields: Sequence[Collection[str]]) -> range | None:
         """Return the first repetition that lacks some cells.
 
         `fields` lists, for each row of the sheet, the fields whose headings appear in that row.
@@ -39,7 +39,7 @@ class RepeatedHeader:
                     return repetition
         return None
 
-    def rows_below(self) -> Iterator[SheetRow]:
+    def repeated_rows(self) -> Iterator[SheetRow]:
         """Yield the rows of all repetitions."""
         index = self._header.stop
         while self._cells and index < len(self._rows):

@@ -10,7 +10,7 @@ from typing import Final
 from engine import mended
 from workflows.core.thai import canonical
 from workflows.imports.readers.cells.ditto import Dittos
-from workflows.imports.readers.formats.quoting import Splitter, without_text_prefix
+from workflows.imports.readers.formats.quoting import RecordSplitter, without_text_prefix
 from workflows.imports.readers.sheets import format_cell_value
 
 _NUMBERING: Final = re.compile(r"^[(\[]?\d{1,3}(?:\.\d{1,2})*[.)\]]*\s*(?=\D)")
@@ -31,7 +31,7 @@ class PastedLine:
 
     number: int
     cells: Sequence[str]
-    written: Sequence[str] = ()  # The cells with their original line breaks and digits.
+    original_cells: Sequence[str] = ()  # The cells with their original line breaks and digits.
 
     @property
     def text(self) -> str:
@@ -132,7 +132,7 @@ def without_name(line: PastedLine, name: str) -> list[str]:
 def _records(text: str) -> Iterator[list[str]]:
     """Yield the cells of each line, with ditto marks resolved."""
     dittos = Dittos()
-    for cells in Splitter(text, "\t").records():
+    for cells in RecordSplitter(text, "\t").records():
         yield [
             format_cell_value(dittos.resolve(column, without_text_prefix(cell), words=False))
             for column, cell in enumerate(cells)

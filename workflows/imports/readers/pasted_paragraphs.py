@@ -38,7 +38,7 @@ def rejoin_paragraphs(
             and not stands_alone(line)
             and (added_cells := _continuation_cells(rows[open_row], line, width, full_row_starts))
         ):
-            *leading_cells, last_cell = rows[open_row].written
+            *leading_cells, last_cell = rows[open_row].original_cells
             rows[open_row:] = [
                 _make_line(
                     rows[open_row].number, [*leading_cells, f"{last_cell}\n{added_cells[0]}".strip(), *added_cells[1:]]
@@ -54,7 +54,7 @@ def rejoin_paragraphs(
 def _continuation_cells(row: PastedLine, line: PastedLine, width: int, full_row_starts: set[str]) -> list[str]:
     """Return the cells with which a line continues a row's last cell, or none if it starts a new row."""
     first_cell = line.cells[0]
-    cells = list(line.written)
+    cells = list(line.original_cells)
     if line.is_total or len(cells) >= width:
         return []
     if len(cells) > 1 and is_running_number(first_cell) and is_running_number(row.cells[0]):
@@ -70,7 +70,7 @@ def _continuation_cells(row: PastedLine, line: PastedLine, width: int, full_row_
 
 def _join_list_markers(line: PastedLine, width: int) -> PastedLine:
     """Join list markers to the text after them, if their tabs have given a row too many cells."""
-    cells = list(line.written)
+    cells = list(line.original_cells)
     for column in reversed(range(1, len(cells) - 1)):
         if 0 < width < len(cells) and _LIST_MARKER.fullmatch(line.cells[column]):
             cells[column : column + 2] = [" ".join(cells[column : column + 2])]

@@ -10,7 +10,7 @@ from workflows.core.personal_data.numbers import PersonalNumberKind
 from workflows.core.thai import canonical, tidy
 
 PLACEHOLDERS: Final = {PersonalNumberKind.ID_NUMBER: "[ไม่แสดงเลขบัตร]", PersonalNumberKind.PHONE: "[ไม่แสดงเบอร์โทร]"}
-"""The texts that replace such numbers in a stored sheet. `find_number` reports them like real numbers."""
+"""The texts that replace such numbers in a stored sheet. `find_personal_number` reports them like real numbers."""
 # A quick test for nine digits, which rules out most cells.
 _NINE_DIGITS: Final = re.compile(r"\d(?:\D{0,3}\d){8}")
 _NUMBER_LABEL: Final = r"(?:(?:เบอร์|หมายเลข)?(?:โทรศัพท์|โทร|มือถือ|tel|phone)?\s*[.:]?)"
@@ -23,7 +23,7 @@ _HEADINGS: Final = (
 )
 
 
-def find_number(text: str) -> tuple[PersonalNumberKind, str] | None:
+def find_personal_number(text: str) -> tuple[PersonalNumberKind, str] | None:
     """Return the kind and text of the first ID or phone number in a text, with Arabic digits."""
     if _NINE_DIGITS.search(text) is None:
         if "[" not in text:
@@ -51,6 +51,6 @@ def without_number(text: str, number: str) -> str:
     )
 
 
-def kind_of_heading(heading: str) -> PersonalNumberKind | None:
+def personal_number_kind_of_heading(heading: str) -> PersonalNumberKind | None:
     """Return the kind of personal number that a normalised heading names (see `tables.plain_heading`)."""
     return next((PersonalNumberKind(kind) for pattern, kind in _HEADINGS if pattern.search(heading)), None)

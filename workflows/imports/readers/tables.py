@@ -36,7 +36,7 @@ _NON_ALPHANUMERIC: Final = re.compile(r"[^0-9a-z\u0e01-\u0e3a\u0e40-\u0e4e]+")
 _NUMBERED: Final = re.compile(r"\(?(\d{1,2})\)?")
 _TABLE_UNIT_LABEL: Final = re.compile("หน่วย ?:")
 _MIN_NUMBERED_COLUMNS: Final = 3
-_GROUP_PREFIX: Final = 5  # The number of leading letters that the headings of sibling groups share.
+_GROUP_PREFIX_LENGTH: Final = 5  # The number of leading letters that the headings of sibling groups share.
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,7 +61,7 @@ class SheetTable:
     sheet: Sheet
     columns: Sequence[SheetColumn]
     rows: Sequence[SheetRow]
-    above: Sequence[str] = ()
+    title_texts: Sequence[str] = ()
     titles: Sequence[tuple[CellRef, str]] = ()
     """The title texts with their cells."""
     header_rows: Sequence[int] = ()
@@ -99,7 +99,7 @@ class SheetTable:
         }
         return sorted((headed | filled).difference(self.sheet.hidden_columns))
 
-    def of_field(self, field: str) -> list[int]:
+    def columns_with_field(self, field: str) -> list[int]:
         """Return the columns of a field, from left to right."""
         return [column.at for column in self.columns if column.field == field and not column.is_hidden]
 
@@ -179,7 +179,7 @@ def table_below(sheet: Sheet, field_of: FieldOf, header_rows: range) -> SheetTab
 
 def _only_table(sheet: Sheet, header: _Header) -> SheetTable:
     """Build one table from all rows below a header."""
-    copies = RepeatedHeader(sheet.rows, range(header.first, header.last + 1)).rows_below()
+    copies = RepeatedHeader(sheet.rows, range(header.first, header.last + 1)).repeated_rows()
     header_texts = {tuple(_texts(row)) for row in (*sheet.rows[header.first : header.last + 1], *copies)}
     rows, repeated = _split_body(
         sheet.rows[header.last + 1 :], _repeatable_titles(sheet.rows[: header.first]) | header_texts
@@ -206,7 +206,7 @@ def _build_table(
         sheet=sheet,
         columns=header.columns,
         rows=rows,
-        above=[text for _cell, text in titles],
+        title_texts=[text for _cell, text in titles],
         titles=titles,
         header_rows=tuple(row.number for row in sheet.rows[header.first : header.last + 1]),
         repeated_rows=repeated,
@@ -238,8 +238,8 @@ def _split_body(rows: Sequence[SheetRow], page_titles: Collection[tuple[str, ...
         texts = tuple(_texts(row)) if len(row.values) - row.values.count(None) in widths else ()
         is_page_title = bool(texts) and texts in page_titles
         if len(texts) == 1 and not is_page_title:
-            group_prefixes.add(texts[0][:_GROUP_PREFIX])
-        elif len(texts) == 1 and texts[0][:_GROUP_PREFIX] in group_prefixes and index + 1 < len(rows):
+            group_prefixes.add(texts[0][:_GROUP_PREFIX_LENGTH])
+        elif len(texts) == 1 and texts[0][:_GROUP_PREFIX_LENGTH] in group_prefixes and index + 1 < len(rows):
             is_page_title = (
                 len(_texts(rows[index + 1])) == 1
             )  # Otherwise the group that the title began continues here.
@@ -281,7 +281,7 @@ class _HeaderFinder:
         labels: Collection[str],
     ) -> None:
         self._is_data_row = is_data_row
-        self._labels = labels
+        self._label_fields = labels
         self._sheet = sheet
         self._is_enough = is_enough
         self._horizontal_merges = horizontal_merges(sheet)
@@ -298,13 +298,13 @@ class _HeaderFinder:
             nearby_fields = fields_by_row[index] and set().union(*fields_by_row[index : index + _MAX_HEADER_ROWS])
             header = self._best_header_from(index) if nearby_fields and self._is_enough(nearby_fields) else None
             if repeats and (
-                repetition := repeats.partial_from(
+                repetition := repeats.find_partial_repetition(
                     range(index, header.first + 1 if header else index + 1), fields_by_row
                 )
             ):
                 header = _Header(repetition[0], repetition[-1], columns)
             elif header is not None:
-                header = self._with_figure_labels(header, first_free_row) if self._labels else header
+                header = self._with_figure_labels(header, first_free_row) if self._label_fields else header
                 repeats = RepeatedHeader(rows, range(header.first, header.last + 1))
                 columns = header.columns
             if header is not None:
@@ -318,7 +318,7 @@ class _HeaderFinder:
 
     def _fields_in_row(self, row: SheetRow) -> set[str]:
         """Return the fields whose headings occur in a row. Rows of people or projects have hardly any."""
-        if self._labels:
+        if self._label_fields:
             texts = [] if self._is_data_row(row) else _texts(row)
         else:
             texts = [value for value in row.values if isinstance(value, str)]
@@ -335,7 +335,7 @@ class _HeaderFinder:
             if self._is_data_row(rows[position])
         }
         end = min(index + _MAX_HEADER_ROWS, len(rows))
-        is_above_figures = self._labels and index + 1 in data_rows and len(_texts(rows[index])) > 1
+        is_above_figures = self._label_fields and index + 1 in data_rows and len(_texts(rows[index])) > 1
         if is_above_figures and self._is_enough(self._fields_in_row(rows[index])):
             end = index + 1  # Any headings below these figures belong to another table.
         candidates = [
@@ -389,7 +389,7 @@ class _HeaderFinder:
         rows = self._sheet.rows
         label_columns = {
             header.columns[0].at,
-            *(column.at for column in header.columns if column.field in self._labels),
+            *(column.at for column in header.columns if column.field in self._label_fields),
         }
 
         def is_header_row(row: SheetRow) -> bool:
@@ -425,7 +425,7 @@ class _HeaderFinder:
         levels = [
             level
             for number, level in enumerate(levels)
-            if has_several_texts[number] or (self._labels and any(has_several_texts[:number]) and not level[0])
+            if has_several_texts[number] or (self._label_fields and any(has_several_texts[:number]) and not level[0])
         ] or levels
         columns = []
         for position in range(width):
@@ -458,7 +458,7 @@ class _HeaderFinder:
             texts[position : last + 1] = (
                 [texts[position]] * (min(last + 1, width) - position) if position < width else []
             )
-        if (self._labels or not self._sheet.merged) and below:  # A CSV file does not record merged cells.
+        if (self._label_fields or not self._sheet.merged) and below:  # A CSV file does not record merged cells.
             is_filled_below = [
                 any(position < len(other.values) and other.values[position] for other in below)
                 for position in range(width)

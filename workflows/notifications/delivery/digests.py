@@ -20,14 +20,14 @@ from workflows.notifications.grouping import GROUPING_WINDOW
 from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, OFFICE_HOUR_KINDS, MessageKind
 from workflows.notifications.models import WAITING, Delivery, Notification
 from workflows.notifications.preferences import NotificationPreferences
-from workflows.notifications.scheduling import DIGEST_DELAY, after_quiet
+from workflows.notifications.scheduling import DIGEST_DELAY, after_quiet_hours
 from workflows.notifications.states import DeliveryState
 from workflows.organization.geography import NATION
 from workflows.organization.positions.capacities import capacities_of
 from workflows.organization.roles import split_group
 from workflows.organization.structure.calendar_areas import areas_of
 
-READ: Final = "read"
+ALREADY_READ: Final = "read"
 """The reason in the delivery log for a new task that the recipient saw before it was due to be sent."""
 
 _DELIVERY: Final = Delivery.__table__.c
@@ -40,7 +40,7 @@ def postpone_for_quiet_hours(
     session: Session, channel: Channel, preferences: Mapping[str, NotificationPreferences], now: dt.datetime
 ) -> set[str]:
     """Postpone due deliveries until quiet hours end, and return the people who are in quiet hours now."""
-    ends = {person: after_quiet(now, preference.quiet) for person, preference in preferences.items()}
+    ends = {person: after_quiet_hours(now, preference.quiet) for person, preference in preferences.items()}
     in_quiet_hours = {person for person, end in ends.items() if end > now}
     for person in in_quiet_hours:
         due = and_(IS_WAITING, _DELIVERY.channel == str(channel), _DELIVERY.due_at <= now, _DELIVERY.asked_by.is_(None))
@@ -111,7 +111,7 @@ def pack_new_tasks(session: Session, channel: Channel, person: str, now: dt.date
 def _pack(session: Session, waiting: ColumnElement[bool], now: dt.datetime) -> int | None:
     """Combine deliveries into one parcel, dropping new tasks that the recipient has already seen."""
     seen = exists().where(_NOTIFICATION.id == _DELIVERY.notification_id, _NOTIFICATION.read_at.is_not(None))
-    dropped = {"state": str(DeliveryState.DROPPED), "due_at": None, "trouble": READ}
+    dropped = {"state": str(DeliveryState.DROPPED), "due_at": None, "trouble": ALREADY_READ}
     session.execute(update(Delivery).where(waiting, _IS_NEW_TASK, seen).values(**dropped))
     parcel_id: int | None = session.scalar(select(func.min(_DELIVERY.id)).where(waiting))
     if parcel_id is not None:

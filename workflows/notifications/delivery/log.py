@@ -99,7 +99,7 @@ def facts_of(session: Session, deliveries: Sequence[Delivery]) -> dict[int, Mapp
     return facts_by_id
 
 
-def count_dead(session: Session) -> int:
+def count_abandoned_deliveries(session: Session) -> int:
     """Count the abandoned deliveries, which failed and are no longer retried."""
     dead = select(func.count()).select_from(Delivery).where(_DELIVERY.state == str(DeliveryState.DEAD))
     return int(session.scalar(dead) or 0)

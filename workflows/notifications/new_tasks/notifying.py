@@ -18,10 +18,10 @@ from workflows.notifications.kinds import NewTaskCause
 from workflows.notifications.messages import notify
 from workflows.notifications.new_tasks.facts import build_new_task_notice, new_task_key
 from workflows.notifications.new_tasks.models import IS_DEFERRED, QueuedTaskEvent
-from workflows.notifications.new_tasks.recipients import REASONS, ReturnReasonFinder, TaskEventBatch
-from workflows.notifications.new_tasks.unsignable import is_barred, notify_unsignable_tasks
+from workflows.notifications.new_tasks.recipients import CAUSE_BY_EVENT_KIND, ReturnReasonFinder, TaskEventBatch
+from workflows.notifications.new_tasks.unsignable import is_barred_from_signing, notify_unsignable_tasks
 from workflows.organization.directory.position_holders import PositionLookup
-from workflows.organization.models import NEW, ActingOrder, PositionAppointment, covers
+from workflows.organization.models import WELCOME_PENDING, ActingOrder, PositionAppointment, covers
 
 if TYPE_CHECKING:
     from engine import Task, UnitOfWork
@@ -29,14 +29,14 @@ if TYPE_CHECKING:
 NEWCOMER_BATCH: Final = 50
 MAX_TASKS: Final = 1_000
 _TABLES: Final = (PositionAppointment, ActingOrder)
-NEWCOMERS: Final = tuple(select(func.min(table.valid_from)).where(NEW) for table in _TABLES)
+NEXT_TERM_START_QUERIES: Final = tuple(select(func.min(table.valid_from)).where(WELCOME_PENDING) for table in _TABLES)
 """The queries for the next time that an appointment or acting order begins."""
 
-BATCH: Final = 200
+EVENT_BATCH_SIZE: Final = 200
 _EVENT: Final = QueuedTaskEvent.__table__.c
 _FIRST: Final = select(_EVENT.at).where(_EVENT.later_at.is_(None)).order_by(_EVENT.id).limit(1).scalar_subquery()
 _MOMENTS: Final = union_all(
-    select(_FIRST.label("moment")), select(func.min(_EVENT.later_at)).where(IS_DEFERRED), *NEWCOMERS
+    select(_FIRST.label("moment")), select(func.min(_EVENT.later_at)).where(IS_DEFERRED), *NEXT_TERM_START_QUERIES
 ).subquery()
 _EARLIEST: Final = Prepared(select(func.min(_MOMENTS.c.moment)))
 _IMMEDIATE_EVENTS: Final = select(QueuedTaskEvent.__table__).where(_EVENT.later_at.is_(None)).order_by(_EVENT.id)
@@ -55,9 +55,9 @@ class NewTaskNotifier(TimedDuty):
 
     next_due = _EARLIEST
 
-    def __init__(self, *, positions: PositionLookup, returns: ReturnReasonFinder | None = None) -> None:
+    def __init__(self, *, positions: PositionLookup, find_return_reason: ReturnReasonFinder | None = None) -> None:
         self._positions = positions
-        self._returns = returns
+        self._find_return_reason = find_return_reason
 
     def run(self, uow: UnitOfWork) -> int:
         """Process one batch of events, or else of new position holders, and return its size."""
@@ -68,7 +68,7 @@ class NewTaskNotifier(TimedDuty):
         if not events:
             return notify_new_holders(uow)
         batch = TaskEventBatch(uow, self._positions, events)
-        batch.send_notifications(self._returns)
+        batch.send_notifications(self._find_return_reason)
         connection.execute(delete(QueuedTaskEvent).where(_EVENT.id.in_([event.id for event in events])))
         if batch.deferred_events:
             connection.execute(insert(QueuedTaskEvent), batch.deferred_events)
@@ -78,19 +78,21 @@ class NewTaskNotifier(TimedDuty):
 def _load_due_events(uow: UnitOfWork) -> Sequence[Row[Any]]:
     """Return the due events, the earliest first. An event with a reason stays with the tasks that it opened."""
     connection = uow.session.connection()
-    events = list(connection.execute(_IMMEDIATE_EVENTS.limit(BATCH)))
-    if len(events) == BATCH and (instance_ids := {event.instance_id for event in events if event.kind in REASONS}):
+    events = list(connection.execute(_IMMEDIATE_EVENTS.limit(EVENT_BATCH_SIZE)))
+    if len(events) == EVENT_BATCH_SIZE and (
+        instance_ids := {event.instance_id for event in events if event.kind in CAUSE_BY_EVENT_KIND}
+    ):
         events += connection.execute(
             _IMMEDIATE_EVENTS.where(_EVENT.id > events[-1].id, _EVENT.instance_id.in_(instance_ids))
         )
-    return [*events, *connection.execute(_DEFERRED_EVENTS.limit(BATCH), {"now": uow.now})]
+    return [*events, *connection.execute(_DEFERRED_EVENTS.limit(EVENT_BATCH_SIZE), {"now": uow.now})]
 
 
 def notify_new_holders(uow: UnitOfWork) -> int:
     """Notify a batch of new holders and substitutes of tasks that they do not know yet, and return its size."""
     begun: list[PositionAppointment | ActingOrder] = []
     for table in _TABLES:
-        due = select(table).where(NEW, table.valid_from <= uow.now).order_by(table.valid_from, table.id)
+        due = select(table).where(WELCOME_PENDING, table.valid_from <= uow.now).order_by(table.valid_from, table.id)
         begun += uow.session.scalars(due.limit(NEWCOMER_BATCH).with_for_update(skip_locked=True))
     active_terms = [row for row in begun if row.valid_to is None or row.valid_to > uow.now]
     waiting = {position: _unclaimed_tasks(uow, position) for position in sorted({row.position for row in active_terms})}
@@ -100,7 +102,7 @@ def notify_new_holders(uow: UnitOfWork) -> int:
         )
         for row in active_terms
         for task in waiting[row.position]
-        if not is_barred(uow, task, row.person_id)
+        if not is_barred_from_signing(uow, task, row.person_id)
     ]
     for row in begun:
         row.welcomed_at = uow.now

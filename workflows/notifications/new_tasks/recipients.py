@@ -1,6 +1,6 @@
 """Decides who is notified about a batch of task events, based on who is responsible for each task now.
 
-The events are rows of `QueuedTaskEvent`. Of their kinds, `TAKEN` means claimed, `OVER` completed, and `LOST` withdrawn
+The events are rows of `QueuedTaskEvent`. Of their kinds, `TAKEN` means claimed, `TASK_ENDED` completed, and `LOST` withdrawn
 or taken from the assignee. `GOES_ON` is a task that continues an earlier one after a repair. `LED_TO` is the delayed
 event for a task that the user's own action opened. A case is an instance of a custom process.
 """
@@ -29,9 +29,9 @@ from workflows.notifications.new_tasks.returned_tasks import assign_to_author
 from workflows.notifications.new_tasks.unassignable import (
     notify_if_accounts_closed,
     notify_unassignable_tasks,
-    persons_of,
+    people_named_by_task,
 )
-from workflows.notifications.new_tasks.unsignable import is_barred, notify_unsignable_tasks
+from workflows.notifications.new_tasks.unsignable import is_barred_from_signing, notify_unsignable_tasks
 from workflows.organization.custom_cases import is_custom_case
 from workflows.organization.directory.position_holders import CachedPositions, PositionLookup
 
@@ -44,8 +44,8 @@ ReturnReasonFinder = Callable[["UnitOfWork", Collection["Task"]], Mapping[str, s
 OWN_TASK_DELAY: Final = dt.timedelta(minutes=15)
 """The delay for a task that the user's own action opened, because the browser takes them to it immediately."""
 
-OVER: Final = "over"
-ELSEWHERE: Final = "elsewhere"
+TASK_ENDED: Final = "over"
+TASK_WITH_OTHERS: Final = "elsewhere"
 SUPERSEDED: Final = "told_anew"
 """Reasons in the delivery log: the task has ended, others now have it, or a newer notification replaces this one."""
 
@@ -55,7 +55,7 @@ _OPEN: Final = frozenset({TaskState.CREATED, TaskState.ASSIGNED})
 _SILENT: Final = frozenset({TaskEventKind.TAKEN, TaskEventKind.OVER, TaskEventKind.LOST, TaskEventKind.SENT_BACK})
 _DONE_OR_UNDONE: Final = frozenset({TaskEventKind.OVER, TaskEventKind.SENT_BACK, TaskEventKind.REOPENED})
 _TO_A_PERSON: Final = frozenset({TaskEventKind.TAKEN, TaskEventKind.HANDED_OVER, TaskEventKind.LED_TO})
-REASONS: Final = {
+CAUSE_BY_EVENT_KIND: Final = {
     TaskEventKind.SENT_BACK: NewTaskCause.RETURNED,
     TaskEventKind.REJECTED: NewTaskCause.REJECTED,
     TaskEventKind.REPAIRED: NewTaskCause.OPENED,
@@ -80,8 +80,8 @@ class TaskEventBatch:
         for event in events:
             if event.task_id is not None:
                 self._events_by_task[event.task_id].append(event)
-            if event.kind in REASONS:
-                self._causes[event.instance_id, event.at] = REASONS[TaskEventKind(event.kind)], event.detail
+            if event.kind in CAUSE_BY_EVENT_KIND:
+                self._causes[event.instance_id, event.at] = CAUSE_BY_EVENT_KIND[TaskEventKind(event.kind)], event.detail
         self._positions = positions
         self._tasks: Mapping[str, Task] = {}
         self._continued_task_ids: set[int] = set()
@@ -120,7 +120,11 @@ class TaskEventBatch:
                     for person, group in recipients_by_task[task_id].items()
                     if person != previous_assignee
                 }
-                eligible = {person: group for person, group in people.items() if not is_barred(self._uow, task, person)}
+                eligible = {
+                    person: group
+                    for person, group in people.items()
+                    if not is_barred_from_signing(self._uow, task, person)
+                }
                 notices += self._notices(task, eligible, events)
         removals = self._removal_notices(positions, notices)  # Must run before older notifications are marked as read.
         self._dismiss_stale(
@@ -158,7 +162,9 @@ class TaskEventBatch:
             task = self._tasks.get(str(task_id))
             if task is None or task.state not in _OPEN:
                 continue
-            if not people or (persons_of(task) and self._events_by_task[task_id][-1].kind not in _TO_A_PERSON):
+            if not people or (
+                people_named_by_task(task) and self._events_by_task[task_id][-1].kind not in _TO_A_PERSON
+            ):
                 yield task
 
     def _returned_case_tasks(self) -> Iterator[Task]:
@@ -268,7 +274,7 @@ class TaskEventBatch:
         for row in self._uow.session.execute(unread):
             people = recipients_by_task.get(row.task_id, {})
             if row.person_id not in people:
-                stale[ELSEWHERE if people else OVER].append(row.id)
+                stale[TASK_WITH_OTHERS if people else TASK_ENDED].append(row.id)
             elif new_keys.get((row.person_id, str(row.task_id)), row.key) != row.key:
                 stale[SUPERSEDED].append(row.id)
         for reason, messages in stale.items():

@@ -19,11 +19,11 @@ from workflows.notifications.new_tasks.unsignable import notify_unsignable_tasks
 from workflows.organization.authority import appointing_positions
 from workflows.organization.directory.vacancies import filter_existing_positions
 from workflows.organization.geography import NATION, province_of
-from workflows.organization.positions.capacities import active_among, filter_filled_positions, holders_of_any
+from workflows.organization.positions.capacities import filter_active_people, filter_filled_positions, holders_of_any
 from workflows.organization.positions.titles import position_title
 from workflows.organization.roles import ADMIN, split_group
 from workflows.organization.safeguards.barred_signers import includes_signer
-from workflows.organization.safeguards.closed_accounts import closed_among
+from workflows.organization.safeguards.closed_accounts import people_with_closed_accounts
 from workflows.organization.safeguards.last_administrator import can_sign_in
 from workflows.organization.structure.installation_scope import served_unit_code
 
@@ -44,16 +44,18 @@ def may_be_answered_on_paper(session: Session, task: Task) -> bool:
     return is_request and not task.assignee and served_unit_code(session) != NATION
 
 
-def persons_of(task: Task) -> tuple[str, ...]:
+def people_named_by_task(task: Task) -> tuple[str, ...]:
     """Return the task's assignee, or else the people whom it names as candidates."""
     return (task.assignee,) if task.assignee else tuple(task.candidate_users)
 
 
 def notify_unassignable_tasks(session: Session, tasks: Collection[Task], now: dt.datetime) -> None:
     """Send notifications for the open tasks that nobody can take, once a day for each position."""
-    active_people = active_among(session, [person for task in tasks for person in persons_of(task)], now)
+    active_people = filter_active_people(
+        session, [person for task in tasks for person in people_named_by_task(task)], now
+    )
     without_person = [
-        task for task in tasks if active_people.isdisjoint(persons_of(task)) and not is_before_any_plan(task)
+        task for task in tasks if active_people.isdisjoint(people_named_by_task(task)) and not is_before_any_plan(task)
     ]
     offered = [task for task in without_person if task.candidate_groups and not task.assignee]
     if without_position := [task for task in without_person if task.assignee or not task.candidate_groups]:
@@ -73,7 +75,7 @@ def notify_vacated_positions(uow: UnitOfWork, positions: Collection[str]) -> Non
     session = uow.session
     now = uow.now
     holders = holders_of_any(session, set(positions), now)
-    closed = closed_among(session, {holder.person for holder in holders})
+    closed = people_with_closed_accounts(session, {holder.person for holder in holders})
     with_closed_account = {holder.position for holder in holders if holder.person in closed}
     for position in sorted(with_closed_account | (set(positions) - {holder.position for holder in holders})):
         waiting = uow.tasks.find(TaskFilter(candidate_groups=[position], unassigned=True), limit=_MAX_TASKS_CHECKED)
@@ -89,7 +91,7 @@ def notify_if_accounts_closed(
     session: Session, tasks_with_people: Sequence[tuple[Task, Collection[str]]], now: dt.datetime
 ) -> None:
     """Send notifications for the tasks that closed accounts have left without anyone who can sign in."""
-    closed = closed_among(session, {person for _task, people in tasks_with_people for person in people})
+    closed = people_with_closed_accounts(session, {person for _task, people in tasks_with_people for person in people})
     if affected := [(task, people) for task, people in tasks_with_people if not closed.isdisjoint(people)]:
         able_to_sign_in = can_sign_in(session, {person for _task, people in affected for person in people})
         notify_locked_out_tasks(
@@ -127,7 +129,13 @@ def _notices_without_position(session: Session, tasks: Iterable[Task], now: dt.d
                 person_id=person,
                 kind=MessageKind.NOBODYS_TASK,
                 key=f"nobody:{instance_id}:{step}:{day_of(now).isoformat()}",
-                facts={**facts, "position": "", "exists": False, "title": "", "by_name": bool(persons_of(task))},
+                facts={
+                    **facts,
+                    "position": "",
+                    "exists": False,
+                    "title": "",
+                    "by_name": bool(people_named_by_task(task)),
+                },
                 urgent=True,
             )
 

@@ -22,14 +22,14 @@ if TYPE_CHECKING:
 _PAGE: Final = 500
 
 
-def is_barred(uow: UnitOfWork, task: Task, person: str) -> bool:
+def is_barred_from_signing(uow: UnitOfWork, task: Task, person: str) -> bool:
     """Return whether the policy bars a person from a task because they wrote the document to be signed."""
     return includes_signer(task.candidate_groups) and isinstance(
         uow.tasks.refusal("claim", task, Actor(person)), OwnWork
     )
 
 
-def unsignable_among(uow: UnitOfWork, tasks: Iterable[Task]) -> list[Task]:
+def filter_unsignable_tasks(uow: UnitOfWork, tasks: Iterable[Task]) -> list[Task]:
     """Return the open tasks whose candidates are all barred or away. Tasks of vacant positions are not included."""
     waiting = [task for task in tasks if includes_signer(task.candidate_groups) and not task.assignee]
     holders = holders_of_any(uow.session, {group for task in waiting for group in task.candidate_groups}, uow.now)
@@ -40,7 +40,9 @@ def unsignable_among(uow: UnitOfWork, tasks: Iterable[Task]) -> list[Task]:
             *(holder.person for holder in holders if holder.position in task.candidate_groups),
             *task.candidate_users,
         ]
-        return bool(people) and all(is_barred(uow, task, person) for person in people if person not in absent)
+        return bool(people) and all(
+            is_barred_from_signing(uow, task, person) for person in people if person not in absent
+        )
 
     return list(filter(is_unsignable, waiting))
 
@@ -57,14 +59,14 @@ def find_unsignable_tasks(uow: UnitOfWork) -> list[Task]:
         after = groups[-1]
         criteria = TaskFilter(candidate_groups=signing, unassigned=True)
         while signing and (tasks := uow.tasks.find(criteria, limit=_PAGE, after=last)):
-            tasks_by_id |= {task.id: task for task in unsignable_among(uow, tasks)}
+            tasks_by_id |= {task.id: task for task in filter_unsignable_tasks(uow, tasks)}
             last = tasks[-1]
     return list(tasks_by_id.values())
 
 
 def notify_unsignable_tasks(uow: UnitOfWork, tasks: Iterable[Task]) -> None:
     """Notify the position's holders, the head of its office and administrators, once a day for each such task."""
-    if notices := [notice for task in unsignable_among(uow, tasks) for notice in _notices(uow, task)]:
+    if notices := [notice for task in filter_unsignable_tasks(uow, tasks) for notice in _notices(uow, task)]:
         notify(uow.session, notices, now=uow.now)
 
 

@@ -19,7 +19,7 @@ from workflows.organization.approvals.models import ApprovalRequest, ChangeReque
 from workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection
 from workflows.organization.positions.term_history import TermChange
 from workflows.organization.roles import ADMIN
-from workflows.organization.safeguards.account_status import ACCOUNT_ACCESS_GRANTS, RECENT
+from workflows.organization.safeguards.account_status import ACCOUNT_ACCESS_GRANTS, RECENT_ACCESS_PERIOD
 
 RecordOrigin: TypeAlias = tuple[str, dt.datetime | None, int | None]
 """Who wrote a record, when they wrote it, and the id of the request that it came from."""
@@ -34,7 +34,7 @@ _LEGACY_APPROVED: Final = _APPROVED & (ChangeRequest.kind == "")
 """Requests that earlier releases applied. Their records have no request id, only the same timestamp."""
 
 
-def authors_of(session: Session, terms: Sequence[PositionAppointment | ActingOrder]) -> list[tuple[str, str]]:
+def authors_of_terms(session: Session, terms: Sequence[PositionAppointment | ActingOrder]) -> list[tuple[str, str]]:
     """Return the requester and the approver of each term. The approver is empty if there was no request."""
     return authors_of_records(session, [(origin_of_record(term), _ACTIONS_BY_TERM_TYPE[type(term)]) for term in terms])
 
@@ -133,7 +133,7 @@ def _find_requests(session: Session, records: _Records) -> list[ChangeRequest | 
 
 
 @dataclass(frozen=True, slots=True)
-class Grant:
+class AccountAccessGrant:
     """Access to another person's account that somebody gained without a second approval."""
 
     at: dt.datetime
@@ -144,10 +144,10 @@ class Grant:
 
         An administrator could simply wait, so access that an administrator gained never expires.
         """
-        return self.at <= moment and (self.by_administrator or moment - self.at <= RECENT)
+        return self.at <= moment and (self.by_administrator or moment - self.at <= RECENT_ACCESS_PERIOD)
 
 
-def grants_between(session: Session, people: Collection[str]) -> list[Grant]:
+def account_access_grants_between(session: Session, people: Collection[str]) -> list[AccountAccessGrant]:
     """Return the occasions on which either of two people, acting alone, gained access to the other's account."""
     appointments = session.scalars(
         select(PositionAppointment).where(PositionAppointment.person_id.in_(people)).order_by(PositionAppointment.id)
@@ -155,9 +155,11 @@ def grants_between(session: Session, people: Collection[str]) -> list[Grant]:
     first_appointments = _registering_appointments(appointments)
     access_events = [
         (term.person_id, requester, approver, term.recorded_at)
-        for term, (requester, approver) in zip(first_appointments, authors_of(session, first_appointments), strict=True)
+        for term, (requester, approver) in zip(
+            first_appointments, authors_of_terms(session, first_appointments), strict=True
+        )
     ]
-    if (grants_query := ACCOUNT_ACCESS_GRANTS.of(session)) is not None:
+    if (grants_query := ACCOUNT_ACCESS_GRANTS.query_for(session)) is not None:
         # The first column of the query is the owner of the account.
         rows = session.execute(grants_query.where(grants_query.selected_columns[0].in_(people)))
         access_events += [(owner, requester, approver, at) for owner, _kind, requester, approver, at in rows]
@@ -165,7 +167,9 @@ def grants_between(session: Session, people: Collection[str]) -> list[Grant]:
     terms: list[PositionAppointment | ActingOrder] = [*appointments, *orders]
     administrator_terms = [term for term in terms if term.position == ADMIN]
     return [
-        Grant(at, any(term.person_id == requester and _was_in_force(term, at) for term in administrator_terms))
+        AccountAccessGrant(
+            at, any(term.person_id == requester and _was_in_force(term, at) for term in administrator_terms)
+        )
         for owner, requester, approver, at in access_events
         if requester in people and requester != owner and approver in {"", requester, owner}
     ]
@@ -194,7 +198,9 @@ def _was_in_force(term: PositionAppointment | ActingOrder, moment: dt.datetime) 
 
 
 def lacks_independent_check(
-    session: Session, request: ApprovalRequest, grant_cache: dict[frozenset[str], list[Grant]] | None = None
+    session: Session,
+    request: ApprovalRequest,
+    grant_cache: dict[frozenset[str], list[AccountAccessGrant]] | None = None,
 ) -> bool:
     """Return whether one person could have both recorded and confirmed a request.
 
@@ -205,5 +211,5 @@ def lacks_independent_check(
     grant_cache = {} if grant_cache is None else grant_cache
     people = frozenset({request.asked_by, request.answered_by})
     if people not in grant_cache:
-        grant_cache[people] = grants_between(session, people)
+        grant_cache[people] = account_access_grants_between(session, people)
     return any(grant.affects(request.answered_at) for grant in grant_cache[people])

@@ -6,7 +6,7 @@ from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
 from workflows.core.database.running_command import running_request
-from workflows.organization.approvals.lifecycle import load
+from workflows.organization.approvals.lifecycle import load_request
 from workflows.organization.approvals.models import ChangeRequest, RequestState
 from workflows.organization.models import Person, PositionAppointment
 from workflows.organization.roles import ADMIN
@@ -14,10 +14,10 @@ from workflows.organization.roles import ADMIN
 
 def get_change(session: Session, number: int) -> ChangeRequest:
     """Return a change request, or raise `RequestNotFound`."""
-    return load(session, ChangeRequest, number)
+    return load_request(session, ChangeRequest, number)
 
 
-def approver_of(session: Session) -> str:
+def approver_of_running_change(session: Session) -> str:
     """Return who approved the change that is being applied, or an empty string if no second person did."""
     if (number := running_request()) is None:
         return ""

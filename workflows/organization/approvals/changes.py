@@ -18,9 +18,9 @@ from typing_extensions import override
 
 from engine import InvalidArgument, NotAuthorized
 from workflows.core.calendar import day_of
-from workflows.core.database.running_command import running
+from workflows.core.database.running_command import applying_command
 from workflows.core.errors import DomainError
-from workflows.organization.approvals.commands import REGISTERED, ChangeCommand, command_of, payload_of
+from workflows.organization.approvals.commands import COMMANDS_BY_KIND, ChangeCommand, command_of, payload_of
 from workflows.organization.approvals.differences import (
     ApprovalDifference,
     fingerprint,
@@ -29,7 +29,7 @@ from workflows.organization.approvals.differences import (
 )
 from workflows.organization.approvals.lifecycle import RequestOutdated, RequestQueue, as_requester
 from workflows.organization.approvals.models import ChangeRequest, RequestState
-from workflows.organization.approvals.stored_forms import convert
+from workflows.organization.approvals.stored_forms import convert_stored_form
 from workflows.organization.safeguards.last_administrator import (
     can_sign_in,
     check_administrator_remains,
@@ -92,7 +92,7 @@ def submit(
 
     `summarize` writes the text for notifications and search. By default that text is the kind of the command.
     """
-    if REGISTERED.get(command.kind) is not type(command):
+    if COMMANDS_BY_KIND.get(command.kind) is not type(command):
         raise InvalidArgument(f"Expected a registered command, but {command.kind!r} is none.")
     lock_administration(uow.session)
     with as_requester(uow):
@@ -192,7 +192,7 @@ def command_of_change(uow: UnitOfWork, request: ChangeRequest) -> ChangeCommand[
     if request.kind:
         return command_of(request)
     with as_requester(uow, request):
-        return convert(uow, request)
+        return convert_stored_form(uow, request)
 
 
 def _strictest_action(uow: UnitOfWork, command: ChangeCommand[Any]) -> tuple[str, ApprovalMode]:
@@ -230,7 +230,7 @@ def _request_columns(command: ChangeCommand[Any], rows: Sequence[ApprovalDiffere
 def _apply(uow: UnitOfWork, command: ChangeCommand[Result], request_id: int | None) -> Result:
     uow.session.flush()  # rows get the request id when they are inserted
     # While the command runs, it may make the writes that the two-person rule guards for its actions.
-    with running(command.covers, request_id):
+    with applying_command(command.covers, request_id):
         result = command.apply(uow)
         uow.session.flush()
     return result

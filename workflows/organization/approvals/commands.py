@@ -136,12 +136,12 @@ class ChangeCommand(ABC, Generic[Result]):
         """Make the change. Only `workflows.organization.approvals.changes` calls this."""
 
 
-REGISTERED: Final[dict[str, type[Command | ChangeCommand[Any]]]] = {}
+COMMANDS_BY_KIND: Final[dict[str, type[Command | ChangeCommand[Any]]]] = {}
 
 
 def register(*commands: type[Command | ChangeCommand[Any]]) -> None:
     """Make commands known, so that their stored requests can be loaded."""
-    REGISTERED.update({command.kind: command for command in commands})
+    COMMANDS_BY_KIND.update({command.kind: command for command in commands})
 
 
 def payload_of(command: Command | ChangeCommand[Any]) -> str:
@@ -155,4 +155,4 @@ def command_of(request: ApprovalRequest) -> Command: ...
 def command_of(request: ChangeRequest) -> ChangeCommand[Any]: ...
 def command_of(request: ApprovalRequest | ChangeRequest) -> Command | ChangeCommand[Any]:
     """Load the command of a request."""
-    return load_payload(request.payload, REGISTERED[request.kind])
+    return load_payload(request.payload, COMMANDS_BY_KIND[request.kind])

@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from copy import copy
 from typing import TYPE_CHECKING, NamedTuple
 
-from workflows.core.database.running_command import running
+from workflows.core.database.running_command import applying_command
 from workflows.organization.safeguards.two_person_rule import ALWAYS_TWO_PERSON, TWO_PERSON_DEFAULTS
 
 if TYPE_CHECKING:
@@ -76,7 +76,7 @@ def dry_run(uow: UnitOfWork) -> Iterator[None]:
         }
         try:
             session.connection(bind_arguments={})  # start the savepoint before a statement bypasses the session
-            with running({*TWO_PERSON_DEFAULTS, *ALWAYS_TWO_PERSON}, None):
+            with applying_command({*TWO_PERSON_DEFAULTS, *ALWAYS_TWO_PERSON}, None):
                 yield
         finally:
             savepoint.rollback()

@@ -57,7 +57,7 @@ class RequestOutdated(DomainError):
     code = "request_outdated"
 
 
-def load(session: Session, table: type[R], number: int) -> R:
+def load_request(session: Session, table: type[R], number: int) -> R:
     """Return a request, or raise `RequestNotFound`."""
     request = session.get(table, number)
     if request is None:
@@ -133,7 +133,7 @@ class RequestQueue(ABC, Generic[R]):
         session = uow.session
         actor = uow.actor
         lock_administration(session)
-        request = load(session, self.table, number)
+        request = load_request(session, self.table, number)
         session.refresh(request)
         is_own = request.asked_by == actor.id
         if not (is_own if state is RequestState.WITHDRAWN else self.may_answer(uow, request)):

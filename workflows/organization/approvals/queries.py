@@ -14,8 +14,8 @@ from sqlalchemy import ColumnElement, bindparam, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
-from workflows.organization.approvals.commands import REGISTERED
-from workflows.organization.approvals.lifecycle import load
+from workflows.organization.approvals.commands import COMMANDS_BY_KIND
+from workflows.organization.approvals.lifecycle import load_request
 from workflows.organization.approvals.models import ApprovalFile, ApprovalRequest, RequestState
 from workflows.organization.authority import administers, is_auditor
 from workflows.organization.positions.capacities import Directory, holders_of_any
@@ -38,7 +38,7 @@ PAGE_SIZE: Final = 50
 
 def get_request(session: Session, number: int) -> ApprovalRequest:
     """Return a request, or raise `RequestNotFound`."""
-    return load(session, ApprovalRequest, number)
+    return load_request(session, ApprovalRequest, number)
 
 
 def waiting_request_about(session: Session, subject: str) -> ApprovalRequest | None:
@@ -127,7 +127,7 @@ def requests_to_confirm(session: Session, actor: Actor) -> list[ApprovalRequest]
 
 def _system_kinds() -> list[str]:
     """Return the kinds of the commands that service accounts submit."""
-    return [kind for kind, command in REGISTERED.items() if getattr(command, "from_system", False)]
+    return [kind for kind, command in COMMANDS_BY_KIND.items() if getattr(command, "from_system", False)]
 
 
 def _reads_all(groups: Collection[str]) -> bool:

@@ -117,7 +117,7 @@ def rehearse(trial_run: UnitOfWork, command: Command) -> None:
     _store_and_apply(trial_run, command, command.check(trial_run))
 
 
-def version_of(uow: UnitOfWork, command: Command) -> str:
+def hash_of_replaced_values(uow: UnitOfWork, command: Command) -> str:
     """Return a hash of the current values that a command would replace, to detect later changes to them."""
     return hashlib.sha256(json.dumps(list(command.replaces(uow))).encode()).hexdigest()
 
@@ -125,7 +125,7 @@ def version_of(uow: UnitOfWork, command: Command) -> str:
 def confirm(uow: UnitOfWork, number: int, *, seen: str | None = None) -> ApprovalRequest:
     """Confirm another person's request and run its command. No setting lets the requester confirm.
 
-    `seen` is what `version_of` returned when the request was shown. Without it, the command replaces whatever is
+    `seen` is what `hash_of_replaced_values` returned when the request was shown. Without it, the command replaces whatever is
     recorded.
 
     Raises:
@@ -139,7 +139,7 @@ def confirm(uow: UnitOfWork, number: int, *, seen: str | None = None) -> Approva
     with as_requester(uow, request):
         command.lock(uow)
         command.check(uow)
-        if seen is not None and seen != version_of(uow, command):
+        if seen is not None and seen != hash_of_replaced_values(uow, command):
             raise ReplacedValuesChanged(request_id=number)
         command.apply(uow, request)
     if lacks_independent_check(uow.session, request):

@@ -52,7 +52,7 @@ def converts(*endpoints: str) -> Callable[[Converter], Converter]:
     return register
 
 
-def convert(uow: UnitOfWork, request: ChangeRequest) -> ChangeCommand[Any]:
+def convert_stored_form(uow: UnitOfWork, request: ChangeRequest) -> ChangeCommand[Any]:
     """Return the command that a stored form asks for. Raises a `DomainError` if the form is no longer valid."""
     endpoint, arguments, form = json.loads(request.payload)
     stored_form = StoredForm(endpoint, arguments, form, request.says)

@@ -22,7 +22,7 @@ from workflows.imports.undo import (
     mark_undone,
     require_unused,
 )
-from workflows.organization.approvals.commands import REGISTERED, ChangeCommand
+from workflows.organization.approvals.commands import COMMANDS_BY_KIND, ChangeCommand
 from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
 
 if TYPE_CHECKING:
@@ -71,7 +71,7 @@ class UndoImport(ChangeCommand[None]):
 
     @override
     def check(self, uow: UnitOfWork, /) -> None:
-        stored_import = self.stored(uow)
+        stored_import = self.load_import(uow)
         self.authorize(uow, stored_import)
         uow.session.flush()
         uow.session.refresh(stored_import, with_for_update=True)
@@ -96,11 +96,11 @@ class UndoImport(ChangeCommand[None]):
 
     @override
     def apply(self, uow: UnitOfWork, /) -> None:
-        stored_import = self.stored(uow)
+        stored_import = self.load_import(uow)
         self.reverse(uow, stored_import)
         mark_undone(uow, stored_import, self.operator)
 
-    def stored(self, uow: UnitOfWork) -> StoredImport:
+    def load_import(self, uow: UnitOfWork) -> StoredImport:
         """Load the import to undo, or raise `UndoUnavailable`."""
         stored_import = uow.session.get(StoredImport, self.import_id)
         if stored_import is None or stored_import.kind not in self.imports:
@@ -118,12 +118,16 @@ class UndoByWithdrawal(UndoImport):
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
-        return [ApprovalDifference((text(self.stored(uow).name),), label("added"), label("withdrawn"))]
+        return [
+            ApprovalDifference(
+                (text(self.load_import(uow).name),), undo_label_cell("added"), undo_label_cell("withdrawn")
+            )
+        ]
 
 
 def undo_command(stored_import: StoredImport, *, operator: str = "") -> UndoImport:
     """Return the command that undoes an import of any kind."""
-    for command in REGISTERED.values():
+    for command in COMMANDS_BY_KIND.values():
         if issubclass(command, UndoImport) and stored_import.kind in command.imports:
             return command(stored_import.id, stored_import.name, operator)
     raise LookupError(f"Expected an area to declare an undo command for {stored_import.kind!r}, but none does.")
@@ -145,6 +149,6 @@ def load_undo_record(stored_import: StoredImport, record_type: type[Record]) -> 
     return build(parse(stored_import.undo or ""), record_type)
 
 
-def label(code: str) -> tuple[CodedValue]:
+def undo_label_cell(code: str) -> tuple[CodedValue]:
     """Return a cell with a fixed phrase, which the web layer translates."""
     return (CodedValue("undo_label", code),)

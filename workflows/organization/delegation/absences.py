@@ -18,13 +18,21 @@ from workflows.core.database.read_cache import once_per_key
 from workflows.core.jobs.scheduled import TimedDuty
 from workflows.organization.authority import Authority
 from workflows.organization.errors import AbsenceRefused, UnknownRecord
-from workflows.organization.models import BEGINNING, Absence, ActingOrder, Person, PositionAppointment, covers, overlaps
+from workflows.organization.models import (
+    HANDOVER_PENDING,
+    Absence,
+    ActingOrder,
+    Person,
+    PositionAppointment,
+    covers,
+    overlaps,
+)
 from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order, lock_rows
 from workflows.organization.positions.appointments import get_person
 from workflows.organization.positions.capacities import capacities_of
 from workflows.organization.positions.endings import end_term
 from workflows.organization.positions.substitutes import eligible_until, may_act_for
-from workflows.organization.positions.term_history import cut_of
+from workflows.organization.positions.term_history import find_term_cut
 from workflows.organization.roles import role_of, split_group
 
 if TYPE_CHECKING:
@@ -32,7 +40,7 @@ if TYPE_CHECKING:
 
 BATCH_SIZE: Final = 20
 _MAX_ROWS: Final = 200
-_NEXT_START_QUERY: Final = Prepared(select(func.min(Absence.valid_from)).where(BEGINNING))
+_NEXT_START_QUERY: Final = Prepared(select(func.min(Absence.valid_from)).where(HANDOVER_PENDING))
 
 
 def record_absence(
@@ -77,20 +85,21 @@ def record_absence(
     positions = [
         position
         for position in positions_held_by(session, person_id, cover_start)
-        if may_act_for(session, substitute_id, position, cover_start, without=[person_id])
+        if may_act_for(session, substitute_id, position, cover_start, unavailable_people=[person_id])
     ]
     if not positions and substitute_id != person_id:
         _require_substitute_stays(session, substitute_id, person_id, cover_start, now)
     if substitute_id == person_id or not positions:
         raise AbsenceRefused(f"Expected somebody who may act for them, but got {substitute_id!r}.", why="substitute")
     eligibility_ends = (
-        eligible_until(session, substitute_id, position, cover_start, without=[person_id]) for position in positions
+        eligible_until(session, substitute_id, position, cover_start, unavailable_people=[person_id])
+        for position in positions
     )
     if (until := min(filter(None, eligibility_ends), default=end)) < end:
         raise _substitute_leaves_error(substitute_id, until)
     if _is_absent_during(session, substitute_id, start, end):
         raise AbsenceRefused(f"Expected a substitute who is at work, but {substitute_id} is away.", why="both_away")
-    if not number.strip() and any(role_of(split_group(position)[0]).sole for position in positions):
+    if not number.strip() and any(role_of(split_group(position)[0]).has_single_holder for position in positions):
         raise AbsenceRefused("Expected the number of the order for the head of an office.", why="number")
     absence = Absence(
         person_id=person_id,
@@ -129,7 +138,7 @@ def _require_substitute_stays(
 ) -> None:
     """Raise an error with the last day of a substitute who is eligible now but leaves before the absence begins."""
     for position in positions_held_by(session, person, now):
-        until = eligible_until(session, substitute, position, now, without=[person])
+        until = eligible_until(session, substitute, position, now, unavailable_people=[person])
         if until is not None and now < until <= cover_start:
             raise _substitute_leaves_error(substitute, until)
 
@@ -158,12 +167,12 @@ def end_absence(
     if absence is None:
         raise UnknownRecord(f"Expected an absence, but {absence_id} is none.", absence=absence_id)
     moment = max(at, absence.valid_from)
-    if absence.valid_to is not None and cut_of(session, absence) is not None:
+    if absence.valid_to is not None and find_term_cut(session, absence) is not None:
         moment = min(moment, absence.valid_to)
-    end_term(absence, moment, reason, actor, noted=now or at)
+    end_term(absence, moment, reason, actor, logged_at=now or at)
     for order in session.scalars(select(ActingOrder).where(ActingOrder.absence_id == absence_id)):
         if order.valid_to is None or order.valid_to > moment:
-            end_term(order, max(moment, order.valid_from), reason, actor, noted=now or at)
+            end_term(order, max(moment, order.valid_from), reason, actor, logged_at=now or at)
     session.flush()
     return absence
 
@@ -173,11 +182,11 @@ def orders_for_absences(session: Session, absence_ids: Collection[int]) -> list[
     return list(session.scalars(select(ActingOrder).where(ActingOrder.absence_id.in_(absence_ids))))
 
 
-def orders_in_place(
+def orders_replacing_heads(
     session: Session, positions: Collection[str], start: dt.datetime, end: dt.datetime | None
 ) -> list[ActingOrder]:
     """Return the orders under which somebody replaces a head in any of these positions during a period."""
-    heads = [position for position in positions if role_of(split_group(position)[0]).sole]
+    heads = [position for position in positions if role_of(split_group(position)[0]).has_single_holder]
     query = select(ActingOrder).where(ActingOrder.position.in_(heads), ActingOrder.kind == ActingKind.IN_PLACE)
     return list(session.scalars(query.where(overlaps(ActingOrder, start, end))))
 
@@ -215,11 +224,11 @@ def period_cut_from_absence(session: Session, absence: Absence) -> tuple[dt.date
 
     The period is returned even if somebody else now covers it.
     """
-    cut = cut_of(session, absence)
+    cut = find_term_cut(session, absence)
     start = absence.valid_to
-    if cut is None or cut.planned is None or start is None or cut.cause.person_id != absence.substitute_id:
+    if cut is None or cut.planned_end is None or start is None or cut.cause.person_id != absence.substitute_id:
         return None
-    return start, cut.planned
+    return start, cut.planned_end
 
 
 def first_uncovered_period(
@@ -230,7 +239,7 @@ def first_uncovered_period(
         return None
     start, end = cut_period
     other_absences = select(Absence).where(Absence.person_id == absence.person_id, overlaps(Absence, start, end))
-    orders = orders_in_place(session, positions_held_by(session, absence.person_id, start), start, end)
+    orders = orders_replacing_heads(session, positions_held_by(session, absence.person_id, start), start, end)
     covering: list[Absence | ActingOrder] = [*session.scalars(other_absences), *orders]
     for other in sorted(covering, key=lambda cover: cover.valid_from):
         if other.valid_from > max(start, at):
@@ -239,7 +248,7 @@ def first_uncovered_period(
     return (start, end) if max(start, at) < end else None
 
 
-def absences_in(session: Session, positions: Collection[str], at: dt.datetime) -> list[Absence]:
+def absences_in_positions(session: Session, positions: Collection[str], at: dt.datetime) -> list[Absence]:
     """Return the absences of these positions' holders that are not over or may still have uncovered days."""
     holders = select(PositionAppointment.person_id).where(
         PositionAppointment.position.in_(positions), covers(PositionAppointment, at)
@@ -278,7 +287,11 @@ class AbsenceHandoverJob(TimedDuty):
 
     def run(self, uow: UnitOfWork) -> int:
         """Hand over the tasks for absences that have begun, earliest first, and return the number of absences."""
-        due = select(Absence).where(BEGINNING, Absence.valid_from <= uow.now).order_by(Absence.valid_from, Absence.id)
+        due = (
+            select(Absence)
+            .where(HANDOVER_PENDING, Absence.valid_from <= uow.now)
+            .order_by(Absence.valid_from, Absence.id)
+        )
         absences = list(uow.session.scalars(due.limit(BATCH_SIZE).with_for_update(skip_locked=True)))
         for absence in absences:
             if absence.valid_to is None or absence.valid_to > uow.now:

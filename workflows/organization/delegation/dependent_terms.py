@@ -21,8 +21,8 @@ from sqlalchemy.orm import Session, UOWTransaction
 from sqlalchemy.orm.attributes import get_history
 
 from engine import SYSTEM
-from workflows.organization.delegation.absences import orders_for_absences, orders_in_place
-from workflows.organization.models import ENDING, Absence, ActingOrder, Person, PositionAppointment, overlaps
+from workflows.organization.delegation.absences import orders_for_absences, orders_replacing_heads
+from workflows.organization.models import END_NOT_PROCESSED, Absence, ActingOrder, Person, PositionAppointment, overlaps
 from workflows.organization.positions.acting_orders import ActingKind, acts_in_place_of, lock_rows
 from workflows.organization.positions.departures import (
     DependentTerm,
@@ -32,7 +32,7 @@ from workflows.organization.positions.departures import (
     successor_of,
     terms_ending_with,
 )
-from workflows.organization.positions.term_history import TermChangeKind, TermCut, cut_of, logging_term_change
+from workflows.organization.positions.term_history import TermChangeKind, TermCut, find_term_cut, logging_term_change
 
 NotifyOfNewEnd: TypeAlias = Callable[[Session, DependentTerm, TermCut | None, dt.datetime], None]
 """Called when a substitute's period changes because of their own appointment.
@@ -97,7 +97,9 @@ def _pop_affected_people(session: Session) -> set[str]:
     for positions in _batches(session.info.pop(_CHANGED_POSITIONS_KEY, ())):
         people.update(
             session.scalars(
-                select(PositionAppointment.person_id).where(ENDING, PositionAppointment.position.in_(positions))
+                select(PositionAppointment.person_id).where(
+                    END_NOT_PROCESSED, PositionAppointment.position.in_(positions)
+                )
             )
         )
     affected: set[str] = set()
@@ -129,9 +131,10 @@ def _unexpired_dependent_terms(session: Session, people: Collection[str], now: d
 def _adjust_ends(session: Session, person: str, now: dt.datetime, notify: NotifyOfNewEnd) -> None:
     """Give each order and absence of a person the end that the appointments allow."""
     rows = _unexpired_dependent_terms(session, [person], now)
-    cuts = {row: cut for row in rows if (cut := cut_of(session, row)) is not None}
+    cuts = {row: cut for row in rows if (cut := find_term_cut(session, row)) is not None}
     ending = (
-        PositionAppointment.person_id.in_({person_id for row in rows for person_id in _people_named_in(row)}) & ENDING
+        PositionAppointment.person_id.in_({person_id for row in rows for person_id in _people_named_in(row)})
+        & END_NOT_PROCESSED
     )
     causes = select(PositionAppointment).where(
         ending | PositionAppointment.id.in_([cut.cause.id for cut in cuts.values()])
@@ -158,7 +161,7 @@ def notify_if_substitute_term_changed(
 ) -> None:
     """Report the new end of an order or absence, if the substitute's own appointment caused the change."""
     if cause.person_id == (row.substitute_id if isinstance(row, Absence) else row.person_id):
-        notify(session, row, cut_of(session, row), now)
+        notify(session, row, find_term_cut(session, row), now)
 
 
 def _calculate_ends(
@@ -194,14 +197,14 @@ def _latest_possible_end(session: Session, row: DependentTerm, cut: TermCut) -> 
     That is its planned end, or the start of a term that has replaced it in the meantime.
     """
     end = row.valid_to or row.valid_from
-    end_limits = [cut.planned]
+    end_limits = [cut.planned_end]
     if isinstance(row, Absence):
         other_starts = select(Absence.valid_from).where(
             Absence.person_id.in_(_people_named_in(row)), Absence.id != row.id
         )
-        end_limits += session.scalars(other_starts.where(overlaps(Absence, end, cut.planned)))
-        orders = orders_in_place(
-            session, {order.position for order in orders_for_absences(session, [row.id])}, end, cut.planned
+        end_limits += session.scalars(other_starts.where(overlaps(Absence, end, cut.planned_end)))
+        orders = orders_replacing_heads(
+            session, {order.position for order in orders_for_absences(session, [row.id])}, end, cut.planned_end
         )
         end_limits += [order.valid_from for order in orders]
     elif row.absence_id is not None:
@@ -220,7 +223,7 @@ def _latest_possible_end(session: Session, row: DependentTerm, cut: TermCut) -> 
                 conflicts |= acts_in_place_of(row.position) if table is ActingOrder else table.valid_from >= end
             exclude_self = [ActingOrder.id != row.id] if table is ActingOrder else []
             end_limits += session.scalars(
-                recorded_since_cut.where(conflicts, *exclude_self, overlaps(table, end, cut.planned))
+                recorded_since_cut.where(conflicts, *exclude_self, overlaps(table, end, cut.planned_end))
             )
     return min((max(end, limit) for limit in end_limits if limit is not None), default=None)
 
@@ -229,7 +232,7 @@ def _restore_end(
     row: DependentTerm, end: dt.datetime | None, cut: TermCut, cause: PositionAppointment, now: dt.datetime
 ) -> None:
     """Extend a shortened order or absence. If it is fully restored, also restore who had ended it, if anybody."""
-    is_fully_restored = end == cut.planned
+    is_fully_restored = end == cut.planned_end
     with logging_term_change(
         row,
         TermChangeKind.TAKEN_BACK if is_fully_restored else TermChangeKind.DAYS,
@@ -240,7 +243,7 @@ def _restore_end(
     ):
         row.valid_to = end
     if is_fully_restored:
-        ending = cut.ended
+        ending = cut.manual_ending
         row.ended_by = ending.recorded_by if ending else None
         row.end_reason = ending.reason if ending else ""
         if isinstance(row, ActingOrder):

@@ -18,9 +18,9 @@ from engine import InstanceNotActive, Prepared, TaskNotActive
 from workflows.core.jobs.scheduled import TimedDuty
 from workflows.organization.authority import Authority
 from workflows.organization.delegation.absences import hand_over_tasks, substitutes_of_absent, tasks_assigned_to
-from workflows.organization.models import ENDING, Absence, ActingOrder, PositionAppointment
+from workflows.organization.models import END_NOT_PROCESSED, Absence, ActingOrder, PositionAppointment
 from workflows.organization.positions.departures import settle_dependent_terms, successor_of
-from workflows.organization.positions.term_history import cut_of
+from workflows.organization.positions.term_history import find_term_cut
 from workflows.organization.units import RENAME_COUNT, sync_name_cache
 
 if TYPE_CHECKING:
@@ -28,7 +28,10 @@ if TYPE_CHECKING:
 
 BATCH_SIZE: Final = 50
 _ENDS: Final = union_all(
-    *(select(func.min(table.valid_to).label("ends")).where(ENDING) for table in (PositionAppointment, ActingOrder))
+    *(
+        select(func.min(table.valid_to).label("ends")).where(END_NOT_PROCESSED)
+        for table in (PositionAppointment, ActingOrder)
+    )
 ).subquery()
 _NEXT_END_QUERY: Final = Prepared(select(func.min(_ENDS.c.ends).label("ends"), RENAME_COUNT))
 
@@ -60,7 +63,7 @@ class TaskReassignmentJob(TimedDuty):
         """Process a batch of ended terms, earliest first, and return their number."""
         ended_terms: list[PositionAppointment | ActingOrder] = []
         for table in (PositionAppointment, ActingOrder):
-            due = select(table).where(ENDING, table.valid_to <= uow.now).order_by(table.valid_to, table.id)
+            due = select(table).where(END_NOT_PROCESSED, table.valid_to <= uow.now).order_by(table.valid_to, table.id)
             # Appointments go first, because they name the successor for the orders that end with them.
             if len(ended_terms) < BATCH_SIZE:
                 ended_terms += uow.session.scalars(due.limit(BATCH_SIZE).with_for_update(skip_locked=True))
@@ -88,12 +91,12 @@ class TaskReassignmentJob(TimedDuty):
         if absence is None:
             return
         holder = absence.person_id
-        cut = cut_of(uow.session, absence)
+        cut = find_term_cut(uow.session, absence)
         recipient: str | None = substitutes_of_absent(uow.session, [holder], uow.now).get(holder, holder)
         if recipient == term.person_id:
             return  # `_reassign_tasks` handles the tasks that this substitute may no longer do.
         # The absence was cut short when the substitute left, so the holder is in fact still away.
-        if recipient == holder and cut is not None and cut.planned is not None and cut.planned > uow.now:
+        if recipient == holder and cut is not None and cut.planned_end is not None and cut.planned_end > uow.now:
             recipient = None
         hand_over_tasks(uow, self._authority, term.person_id, recipient, term.end_reason, position=term.position)
 

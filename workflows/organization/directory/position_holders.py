@@ -34,7 +34,7 @@ class PositionLookup(Protocol):
         """Return the superior group, or None if there is none or the group is unknown."""
         ...
 
-    def near(self, role: str, unit: str) -> str | None:
+    def position_for_unit(self, role: str, unit: str) -> str | None:
         """Return the group of a role at a unit or at an area that contains the unit, or None."""
         ...
 
@@ -66,7 +66,7 @@ class OrganizationPositions:
         except DomainError:  # a diagram may name a group that the table of roles does not have
             return None
 
-    def near(self, role: str, unit: str) -> str | None:
+    def position_for_unit(self, role: str, unit: str) -> str | None:
         """Return the group of a role at a unit or at an area that contains the unit."""
         try:
             return roles.position_for_unit(role, unit)
@@ -106,6 +106,6 @@ class CachedPositions:
             self._superiors[group] = self._positions.superior_of(group)
         return self._superiors[group]
 
-    def near(self, role: str, unit: str) -> str | None:
+    def position_for_unit(self, role: str, unit: str) -> str | None:
         """Return the group of a role at a unit or at an area that contains the unit."""
-        return self._positions.near(role, unit)
+        return self._positions.position_for_unit(role, unit)

@@ -41,7 +41,7 @@ class DirectoryAccess(Access):
         headed = [unit for unit in self.homes | self.offices if is_head_of(self.groups, unit)]
         return Unit.code.in_(headed) | Unit.parent.in_([unit for unit in headed if unit in provinces()])
 
-    def opens(self, person: SelectablePerson) -> bool:
+    def may_open_record(self, person: SelectablePerson) -> bool:
         """Return whether the user may open a person's record."""
         units = {split_group(post.position)[1] for post in person.posts if post.acting is None}
         units |= {province_of(unit) or unit for unit in units}

@@ -20,9 +20,9 @@ EMAIL_ADDRESS: Final = re.compile(r"[^@\s]{1,64}@[^@\s.]{1,63}(\.[^@\s.]{1,63}){
 
 
 def others_with_email(
-    session: Session, email: str, at: dt.datetime, *, without: str = "", limit: int = 4
+    session: Session, email: str, at: dt.datetime, *, excluded_person: str = "", limit: int = 4
 ) -> Sequence[str]:
     """Return the names of up to `limit` other people who have this email address and have not left."""
-    query = select(Person.name).where(Person.email == normalize_email(email), Person.id != without)
+    query = select(Person.name).where(Person.email == normalize_email(email), Person.id != excluded_person)
     has_not_left = or_(Person.left_at.is_(None), Person.left_at > at)
     return session.scalars(query.where(has_not_left).order_by(Person.name_order, Person.id).limit(limit)).all()

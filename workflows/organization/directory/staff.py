@@ -49,11 +49,11 @@ class OfficeMember:
 
 @dataclass(frozen=True, slots=True)
 class OfficeFilter:
-    """Selects a unit's offices by kind and by text in the name. `closed` includes closed offices."""
+    """Selects a unit's offices by kind and by text in the name. `include_closed` includes closed offices."""
 
     kind: UnitKind | None = None
     text: str = ""
-    closed: bool = False
+    include_closed: bool = False
 
 
 def count_offices(session: Session, parent: str, office_filter: OfficeFilter) -> int:
@@ -103,13 +103,13 @@ def count_people(session: Session, units: Collection[str], at: dt.datetime) -> M
 
 
 def count_members(session: Session, positions: Collection[str], at: dt.datetime) -> int:
-    """Return how many rows `members_of` returns across all pages."""
+    """Return how many rows `members_of_positions` returns across all pages."""
     return (
         session.scalar(select(func.count()).select_from(PositionAppointment).where(*_now_or_later(positions, at))) or 0
     )
 
 
-def members_of(
+def members_of_positions(
     session: Session, positions: Sequence[str], at: dt.datetime, *, limit: int, skip: int = 0
 ) -> list[OfficeMember]:
     """Return a page of the current and future holders of these positions, ordered by position and then by name."""
@@ -127,7 +127,7 @@ def members_of(
     return [_member(row, name) for row, name in session.execute(query.offset(skip).limit(limit))]
 
 
-def terms_of(
+def terms_of_person(
     session: Session, person_id: str, *, limit: int = 100
 ) -> tuple[list[PositionAppointment], list[ActingOrder]]:
     """Return the positions that a person holds, held or will hold, and the acting orders, the newest first."""
@@ -156,7 +156,7 @@ def next_appointments_of(
     return {appointment.person_id: appointment for appointment in appointments}
 
 
-def first_days(session: Session, people: Collection[str], at: dt.datetime) -> Mapping[str, dt.datetime]:
+def start_dates_of_newcomers(session: Session, people: Collection[str], at: dt.datetime) -> Mapping[str, dt.datetime]:
     """Return the start of the next appointment for each of these people who holds no position yet."""
     upcoming = next_appointments_of(session, people, at)
     current_holders = set(
@@ -170,12 +170,12 @@ def first_days(session: Session, people: Collection[str], at: dt.datetime) -> Ma
 
 
 def count_terms(session: Session, position: str) -> int:
-    """Return how many rows `terms_in` returns across all pages."""
+    """Return how many rows `terms_in_position` returns across all pages."""
     queries = (select(func.count()).select_from(table).where(table.position == position) for table in _TERM_TABLES)
     return sum(session.scalar(query) or 0 for query in queries)
 
 
-def terms_in(
+def terms_in_position(
     session: Session, position: str, at: dt.datetime, *, limit: int, skip: int = 0
 ) -> list[PositionAppointment | ActingOrder]:
     """Return a page of a position's appointments and acting orders: unexpired ones first, then by date."""
@@ -238,7 +238,7 @@ def _office_conditions(session: Session, parent: str, office_filter: OfficeFilte
         yield Unit.code.in_(units - {parent})
     else:
         yield Unit.parent == parent
-    if not office_filter.closed:
+    if not office_filter.include_closed:
         yield Unit.closed_at.is_(None)
     if office_filter.kind is not None:
         yield Unit.kind == office_filter.kind

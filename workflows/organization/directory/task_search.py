@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 
 from engine import Named, Prepared, sought_words
 from workflows.organization.models import Position
-from workflows.organization.people_search import people_called, position_search_texts
+from workflows.organization.people_search import person_ids_by_name, position_search_texts
 from workflows.organization.search_index import TRIGRAM_LENGTH
 from workflows.organization.units import RENAME_COUNT, sync_name_cache
 
@@ -28,7 +28,7 @@ def match_people_and_positions(session: Session, text: str) -> tuple[Named, ...]
     """
     titles = _titles(session)
     return tuple(
-        Named(word, people_called(session, word), _matching_positions(titles, word)) for word in sought_words(text)
+        Named(word, person_ids_by_name(session, word), _matching_positions(titles, word)) for word in sought_words(text)
     )
 
 

@@ -15,7 +15,7 @@ from workflows.organization.models import ActingOrder, Person, Position, Positio
 from workflows.organization.positions.acting_orders import ActingKind
 from workflows.organization.roles import IN_PROVINCES
 from workflows.organization.structure.installation_scope import served_units
-from workflows.organization.units import members_at
+from workflows.organization.units import cluster_members_at
 
 OPTIONAL_ROLES: Final = frozenset({"deputy_governor", "auditor"})
 """Roles that no plan needs in order to proceed."""
@@ -36,7 +36,7 @@ def units_in_area(session: Session, area: str, at: dt.datetime) -> tuple[str, ..
     if area == NATION:
         return None
     if area in clusters():
-        return (area, *members_at(session, area, at))
+        return (area, *cluster_members_at(session, area, at))
     if area in regions():
         return (area, *session.scalars(select(Unit.code).where(Unit.parent == area)))
     return (area,)
@@ -47,7 +47,7 @@ def vacancies(
     places: Collection[str] | None,
     at: dt.datetime,
     *,
-    ahead: bool = False,
+    in_future: bool = False,
     limit: int,
     skip: int = 0,
 ) -> list[Vacancy]:
@@ -59,7 +59,7 @@ def vacancies(
     query = (
         select(Position.code, Position.unit)
         .join(Unit, Unit.code == Position.unit)
-        .where(_is_vacant(session, places, at, ahead=ahead))
+        .where(_is_vacant(session, places, at, in_future=in_future))
     )
     rows = session.execute(query.order_by(_AREA_OF_UNIT, Unit.code, Position.code).offset(skip).limit(limit)).all()
     last_holders = _last_holders(session, [position for position, _unit in rows], at)
@@ -67,7 +67,7 @@ def vacancies(
 
 
 def count_vacancies(
-    session: Session, places: Collection[str] | None, at: dt.datetime, *, ahead: bool = False
+    session: Session, places: Collection[str] | None, at: dt.datetime, *, in_future: bool = False
 ) -> Mapping[str, int]:
     """Return the number of vacant positions by province, cluster, region or nation. Zero counts are omitted."""
     query = (
@@ -76,12 +76,12 @@ def count_vacancies(
         .join(Unit, Unit.code == Position.unit)
         .group_by(_AREA_OF_UNIT)
     )
-    return dict(session.execute(query.where(_is_vacant(session, places, at, ahead=ahead))).all())
+    return dict(session.execute(query.where(_is_vacant(session, places, at, in_future=in_future))).all())
 
 
 def units_with_vacant_role(session: Session, role: str, at: dt.datetime, *, limit: int) -> Sequence[str]:
     """Return the units that this installation serves and at which nobody holds or acts in a role."""
-    units = select(Position.unit).where(Position.role == role, _is_vacant_at(at, ahead=False))
+    units = select(Position.unit).where(Position.role == role, _is_vacant_at(at, in_future=False))
     if (served := served_units(session, at)) is not None:
         units = units.where(Position.unit.in_({NATION, *served}))
     return session.scalars(units.order_by(Position.unit).limit(limit)).all()
@@ -92,9 +92,11 @@ def filter_existing_positions(session: Session, groups: Collection[str]) -> set[
     return set(session.scalars(select(Position.code).where(Position.code.in_(set(groups)))))
 
 
-def vacant_among(session: Session, positions: Collection[str], at: dt.datetime, *, ahead: bool = False) -> set[str]:
+def filter_vacant_positions(
+    session: Session, positions: Collection[str], at: dt.datetime, *, in_future: bool = False
+) -> set[str]:
     """Return which of these positions nobody holds or acts in."""
-    vacant = select(Position.code).where(Position.code.in_(positions), _is_vacant_at(at, ahead=ahead))
+    vacant = select(Position.code).where(Position.code.in_(positions), _is_vacant_at(at, in_future=in_future))
     return set(session.scalars(vacant))
 
 
@@ -102,17 +104,17 @@ _AREA_OF_UNIT: Final = case((Unit.kind.in_(IN_PROVINCES), Unit.parent), else_=Un
 
 
 def _is_vacant(
-    session: Session, places: Collection[str] | None, at: dt.datetime, *, ahead: bool
+    session: Session, places: Collection[str] | None, at: dt.datetime, *, in_future: bool
 ) -> ColumnElement[bool]:
     """Return the SQL condition for needed positions in these places that nobody holds or acts in."""
     needed = Position.role.not_in(OPTIONAL_ROLES) & or_(Unit.kind.not_in(IN_PROVINCES), Unit.owes_data)
     if (served := served_units(session, at)) is not None:
         places = served if places is None else served.intersection(places)
     in_places = true() if places is None else or_(Unit.code.in_(places), Unit.parent.in_(_provinces_among(places)))
-    return needed & Unit.closed_at.is_(None) & in_places & _is_vacant_at(at, ahead=ahead)
+    return needed & Unit.closed_at.is_(None) & in_places & _is_vacant_at(at, in_future=in_future)
 
 
-def _is_vacant_at(at: dt.datetime, *, ahead: bool) -> ColumnElement[bool]:
+def _is_vacant_at(at: dt.datetime, *, in_future: bool) -> ColumnElement[bool]:
     """Return the SQL condition that a position has neither a holder nor anybody under an acting order.
 
     For a future moment, only orders to act in the holder's place count, because acting on a holder's behalf requires a
@@ -124,7 +126,10 @@ def _is_vacant_at(at: dt.datetime, *, ahead: bool) -> ColumnElement[bool]:
         .where(table.position == Position.code, covers(table, at), or_(Person.left_at.is_(None), Person.left_at > at))
         for table in (PositionAppointment, ActingOrder)
     )
-    return ~appointments.exists() & ~orders.where(ActingOrder.kind == ActingKind.IN_PLACE if ahead else true()).exists()
+    return (
+        ~appointments.exists()
+        & ~orders.where(ActingOrder.kind == ActingKind.IN_PLACE if in_future else true()).exists()
+    )
 
 
 def _provinces_among(places: Collection[str]) -> Sequence[str]:

@@ -42,16 +42,16 @@ KIND_NAMES_EN: Final = {
 }
 
 
-def signing_kind(kind: str, position: str) -> ActingKind:
+def displayed_acting_kind(kind: str, position: str) -> ActingKind:
     """Return the kind of acting to display. A substitute for an absent head is shown as รักษาราชการแทน."""
     role = find_role(split_group(position)[0])
-    is_head_away = kind == ActingKind.AWAY and role is not None and role.sole
+    is_head_away = kind == ActingKind.AWAY and role is not None and role.has_single_holder
     return ActingKind.IN_PLACE if is_head_away else ActingKind(kind)
 
 
 def acts_in_place_of(position: str) -> ColumnElement[bool]:
     """Return the SQL condition for a position's รักษาราชการแทน orders, including those from an absence."""
-    kinds = [kind for kind in ActingKind if signing_kind(kind, position) is ActingKind.IN_PLACE]
+    kinds = [kind for kind in ActingKind if displayed_acting_kind(kind, position) is ActingKind.IN_PLACE]
     return (ActingOrder.position == position) & ActingOrder.kind.in_(kinds)
 
 
@@ -166,7 +166,7 @@ def require_eligible(
             why="date",
             since=since.isoformat(),
         )
-    until = eligible_until(session, person_id, position, start, without=holders_at(session, position, start))
+    until = eligible_until(session, person_id, position, start, unavailable_people=holders_at(session, position, start))
     if until is not None and (end is None or end > until):
         raise OrderRefused(
             f"Expected an order that ends with the position of {person_id}, at {until.isoformat()}, but it goes on.",
@@ -187,7 +187,7 @@ def _check_kind(session: Session, position: str, kind: ActingKind, start: dt.dat
             raise OrderRefused(
                 f"Expected a holder of {position} who delegates, but there is none.", position=position, why="vacant"
             )
-    if signing_kind(kind, position) is not ActingKind.IN_PLACE:
+    if displayed_acting_kind(kind, position) is not ActingKind.IN_PLACE:
         return
     others = select(ActingOrder).where(acts_in_place_of(position), overlaps(ActingOrder, start, end))
     other = session.scalars(others.limit(1)).first()

@@ -87,7 +87,7 @@ def correct_person(
     reason: str = "",
     actor: Actor,
     now: dt.datetime,
-    by_list: bool = False,
+    from_staff_import: bool = False,
 ) -> Person:
     """Correct a person's name and email address. The history keeps the old name, but not the old address.
 
@@ -99,7 +99,7 @@ def correct_person(
     if not name.strip():
         raise UnknownPerson(f"Expected a name for {person_id}, but got none.", person=person_id)
     values = {"name": tidy(name), "email": normalize_email(email)}
-    apply_corrections(session, person, values, reason=reason, actor=actor, now=now, by_list=by_list)
+    apply_corrections(session, person, values, reason=reason, actor=actor, now=now, by_list=from_staff_import)
     return person
 
 
@@ -137,7 +137,7 @@ def record_departure(
         terms += session.scalars(select(table).where(table.person_id == person_id, is_unexpired))
     for term in terms:
         if isinstance(term, PositionAppointment) or term.absence_id is None:  # other orders end with their absence
-            end_term(term, max(at, term.valid_from), reason, actor, now=now, how=TermChangeKind.LEFT)
+            end_term(term, max(at, term.valid_from), reason, actor, now=now, change_kind=TermChangeKind.LEFT)
     session.flush()
 
 
@@ -232,7 +232,9 @@ def appoint_all(
     for proposal in proposals:
         check_period(proposal.start, proposal.end)
         # All appointments to a single-holder position compete, so their key names no person.
-        competing = competing_by_key[proposal.position, "" if roles[proposal.position].sole else proposal.person_id]
+        competing = competing_by_key[
+            proposal.position, "" if roles[proposal.position].has_single_holder else proposal.person_id
+        ]
         if (existing := _existing_cluster_headship(proposal, competing)) is not None:
             appointments.append(existing)
             continue
@@ -255,7 +257,7 @@ def appoint_all(
     appoint_cluster_heads(
         session,
         appointments,
-        end=lambda predecessor, at: end_term(predecessor, at, NEW_GOVERNOR_REASON, actor, now=now),
+        end_predecessor=lambda predecessor, at: end_term(predecessor, at, NEW_GOVERNOR_REASON, actor, now=now),
         actor=actor,
         now=now,
     )
@@ -396,7 +398,7 @@ def _competing_appointments(
 
     The person in the key is empty for a position that allows only one holder.
     """
-    single_holder_positions = [position for position, role in roles.items() if role.sole]
+    single_holder_positions = [position for position, role in roles.items() if role.has_single_holder]
     same_person = and_(
         PositionAppointment.person_id.in_({proposal.person_id for proposal in proposals}),
         PositionAppointment.position.in_(roles.keys() - single_holder_positions),
@@ -409,7 +411,7 @@ def _competing_appointments(
     competing_by_key: dict[tuple[str, str], list[PositionAppointment]] = defaultdict(list)
     for appointment in session.scalars(query):
         competing_by_key[
-            appointment.position, "" if roles[appointment.position].sole else appointment.person_id
+            appointment.position, "" if roles[appointment.position].has_single_holder else appointment.person_id
         ].append(appointment)
     return competing_by_key
 

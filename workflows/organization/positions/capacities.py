@@ -93,11 +93,11 @@ def _groups_query(actor: Actor, at: dt.datetime) -> tuple[Prepared, Mapping[str,
     """Return the query and parameters that list an actor's groups, or verify their capacity if they have one."""
     parameters: dict[str, object] = {"person": actor.id, "at": at}
     if not actor.capacity:
-        return _GROUPS, parameters
+        return _ALL_GROUPS_QUERY, parameters
     position, order = split_capacity(actor.capacity)
     if order is None:
-        return _OWN_GROUP, {**parameters, "position": position}
-    return _ACTED_GROUP, {**parameters, "position": position, "order": order}
+        return _APPOINTED_GROUP_QUERY, {**parameters, "position": position}
+    return _ORDER_GROUP_QUERY, {**parameters, "position": position, "order": order}
 
 
 def capacities_of(session: Session, person_id: str, at: dt.datetime) -> list[Holder]:
@@ -147,14 +147,14 @@ def is_active(session: Session, person_id: str, at: dt.datetime) -> bool:
     return session.scalar(select(Person.id).where(Person.id == person_id, _has_not_left(at))) is not None
 
 
-def active_among(session: Session, person_ids: Collection[str], at: dt.datetime) -> set[str]:
+def filter_active_people(session: Session, person_ids: Collection[str], at: dt.datetime) -> set[str]:
     """Return the ids of the given people who are in the register and have not left."""
     query = select(Person.id).where(Person.id.in_(set(person_ids)), _has_not_left(at))
     return set(session.scalars(query)) if person_ids else set()
 
 
 @once_per_key
-def names_of(session: Session, person_ids: Collection[str]) -> Mapping[str, str]:
+def names_of_people(session: Session, person_ids: Collection[str]) -> Mapping[str, str]:
     """Return the names of people by id. Unknown ids are omitted."""
     if not person_ids:
         return {}
@@ -176,7 +176,7 @@ def _holder_rows_by_position(
 @once_per_key
 def _load_filled_positions(session: Session, groups: Collection[str], at: dt.datetime) -> dict[str, bool]:
     session.flush()
-    return {row["position"]: True for row in _FILLED.rows(session.connection(), groups, {"at": at})}
+    return {row["position"]: True for row in _FILLED_POSITIONS_QUERY.rows(session.connection(), groups, {"at": at})}
 
 
 def _sorted_holders(rows: list[dict[str, Any]]) -> list[Holder]:
@@ -240,19 +240,19 @@ def _groups_held() -> Select[str]:
     return positions.where(Person.id == bindparam("person"), _appointment_in_force(_AT))
 
 
-def _groups_acted() -> Select[str]:
+def _groups_under_orders() -> Select[str]:
     positions = select(ActingOrder.position).join(Person, Person.id == ActingOrder.person_id)
     return positions.where(Person.id == bindparam("person"), _order_in_force(_AT))
 
 
 _AT: Final = bindparam("at", type_=UtcDateTime())
-_GROUPS: Final = Prepared(union_all(_groups_held(), _groups_acted()))
-_OWN_GROUP: Final = Prepared(_groups_held().where(PositionAppointment.position == bindparam("position")))
-_ACTED_GROUP: Final = Prepared(
-    _groups_acted().where(ActingOrder.position == bindparam("position"), ActingOrder.id == bindparam("order"))
+_ALL_GROUPS_QUERY: Final = Prepared(union_all(_groups_held(), _groups_under_orders()))
+_APPOINTED_GROUP_QUERY: Final = Prepared(_groups_held().where(PositionAppointment.position == bindparam("position")))
+_ORDER_GROUP_QUERY: Final = Prepared(
+    _groups_under_orders().where(ActingOrder.position == bindparam("position"), ActingOrder.id == bindparam("order"))
 )
 _NAMES: Final = PreparedOfSome(lambda people: select(Person.id, Person.name).where(Person.id.in_(people)))
-_FILLED: Final = PreparedOfSome(
+_FILLED_POSITIONS_QUERY: Final = PreparedOfSome(
     lambda positions: union_all(
         select(PositionAppointment.position)
         .join(Person, Person.id == PositionAppointment.person_id)

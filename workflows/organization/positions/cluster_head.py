@@ -23,7 +23,7 @@ def appoint_cluster_heads(
     session: Session,
     new_appointments: Iterable[PositionAppointment],
     *,
-    end: Callable[[PositionAppointment, dt.datetime], None],
+    end_predecessor: Callable[[PositionAppointment, dt.datetime], None],
     actor: Actor,
     now: dt.datetime,
 ) -> None:
@@ -55,7 +55,7 @@ def appoint_cluster_heads(
         if len(predecessors) < len(current_heads):
             continue
         for predecessor in predecessors:
-            end(predecessor, start)
+            end_predecessor(predecessor, start)
         session.flush()
         session.add(
             PositionAppointment(

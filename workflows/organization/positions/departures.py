@@ -27,7 +27,7 @@ from workflows.organization.positions.substitutes import eligible_positions, hol
 from workflows.organization.positions.term_history import TermChangeKind, logging_term_change
 from workflows.organization.roles import role_of, split_group
 
-TERM_ENDS: Final = "วาระการดำรงตำแหน่งสิ้นสุด"
+DEFAULT_END_REASON: Final = "วาระการดำรงตำแหน่งสิ้นสุด"
 """The end reason of a dependent term when the end of its appointment has no reason."""
 
 DependentTerm: TypeAlias = ActingOrder | Absence
@@ -54,7 +54,7 @@ def successor_of(session: Session, term: PositionAppointment | ActingOrder, at: 
             return successor
     elif term.kind != ActingKind.IN_PLACE:
         return None
-    if not role_of(split_group(term.position)[0]).sole:
+    if not role_of(split_group(term.position)[0]).has_single_holder:
         return None
     return session.scalar(
         select(PositionAppointment.person_id).where(
@@ -73,7 +73,7 @@ def orders_ending_with(session: Session, appointment: PositionAppointment, end: 
         select(ActingOrder).where(is_unexpired, is_substitute_order | is_own_order).order_by(ActingOrder.id)
     ).all()
     was_held = end > appointment.valid_from
-    leaves_home_unit = _leaves_home(session, appointment, end, end)
+    leaves_home_unit = _leaves_home_unit(session, appointment, end, end)
 
     def must_end(order: ActingOrder) -> bool:
         # A substitute's order ends when the absent person no longer holds the position.
@@ -84,7 +84,7 @@ def orders_ending_with(session: Session, appointment: PositionAppointment, end: 
         absence = session.get(Absence, order.absence_id) if order.absence_id is not None else None
         unavailable_people = {absence.person_id} if absence else holders_at(session, order.position, order.valid_from)
         qualifying = _qualifying_positions(
-            session, [order.position], order, appointment, end, without=unavailable_people
+            session, [order.position], order, appointment, end, unavailable_people=unavailable_people
         )
         is_last = (
             leaves_home_unit
@@ -113,7 +113,7 @@ def terms_ending_with(
     terms += [
         absence
         for absence in session.scalars(own_absences).all()
-        if _leaves_home(session, appointment, end, absence.valid_from)
+        if _leaves_home_unit(session, appointment, end, absence.valid_from)
     ]
     for absence in _absences_left_uncovered(session, appointment, end):
         orders = select(ActingOrder).where(ActingOrder.absence_id == absence.id, overlaps(ActingOrder, end, None))
@@ -127,7 +127,14 @@ def end_dependent_term(
     row: DependentTerm, appointment: PositionAppointment, end: dt.datetime, now: dt.datetime
 ) -> None:
     """End an acting order or absence because an appointment ends."""
-    end_term(row, max(end, row.valid_from), appointment.end_reason or TERM_ENDS, SYSTEM, noted=now, cause=appointment)
+    end_term(
+        row,
+        max(end, row.valid_from),
+        appointment.end_reason or DEFAULT_END_REASON,
+        SYSTEM,
+        logged_at=now,
+        cause=appointment,
+    )
 
 
 def settle_dependent_terms(
@@ -147,11 +154,13 @@ def settle_dependent_terms(
 
 def _absences_left_uncovered(session: Session, appointment: PositionAppointment, end: dt.datetime) -> list[Absence]:
     """Return the absences that a person can no longer cover when their appointment ends."""
-    leaves_home_unit = _leaves_home(session, appointment, end, end)
+    leaves_home_unit = _leaves_home_unit(session, appointment, end, end)
 
     def lapses(absence: Absence) -> bool:
         positions = _positions_held(session, absence.person_id, max(end, absence.valid_from))
-        qualifying = _qualifying_positions(session, positions, absence, appointment, end, without={absence.person_id})
+        qualifying = _qualifying_positions(
+            session, positions, absence, appointment, end, unavailable_people={absence.person_id}
+        )
         return _lapses(session, appointment, absence, end, qualifying=qualifying, is_last=leaves_home_unit)
 
     covered = select(Absence).where(Absence.substitute_id == appointment.person_id, overlaps(Absence, end, None))
@@ -165,7 +174,7 @@ def _qualifying_positions(
     appointment: PositionAppointment,
     end: dt.datetime,
     *,
-    without: Collection[str],
+    unavailable_people: Collection[str],
 ) -> set[str]:
     """Return the positions whose holders may act in `positions`, at the start of `row` or at `end`.
 
@@ -176,7 +185,7 @@ def _qualifying_positions(
     qualifying: set[str] = set()
     for position in positions:
         for at in moments:
-            qualifying.update(eligible_positions(session, position, at, without=without))
+            qualifying.update(eligible_positions(session, position, at, unavailable_people=unavailable_people))
     fallback_positions: set[str] = set()
     for position in positions:
         fallback_positions.update(substitute_ranks_of(session, position, row.valid_from)[1])
@@ -215,7 +224,7 @@ def _positions_held(session: Session, person: str, at: dt.datetime) -> Sequence[
     ).all()
 
 
-def _leaves_home(session: Session, appointment: PositionAppointment, end: dt.datetime, then: dt.datetime) -> bool:
+def _leaves_home_unit(session: Session, appointment: PositionAppointment, end: dt.datetime, then: dt.datetime) -> bool:
     """Return whether an appointment was the person's last in its province, cluster or body.
 
     The result is false if they hold a position there again at `then`.
@@ -240,7 +249,7 @@ def _replace_substitute(
     with logging_term_change(
         absence,
         TermChangeKind.SUBSTITUTE,
-        reason=ended_appointment.end_reason or TERM_ENDS,
+        reason=ended_appointment.end_reason or DEFAULT_END_REASON,
         actor=SYSTEM,
         now=now,
         cause=ended_appointment,

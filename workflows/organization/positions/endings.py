@@ -21,8 +21,8 @@ def end_term(
     actor: Actor,
     *,
     now: dt.datetime | None = None,
-    how: TermChangeKind = TermChangeKind.ENDED,
-    noted: dt.datetime | None = None,
+    change_kind: TermChangeKind = TermChangeKind.ENDED,
+    logged_at: dt.datetime | None = None,
     cause: PositionAppointment | None = None,
 ) -> None:
     """End a term at a moment. Ending it at its start, or earlier on the same day, cancels it.
@@ -54,8 +54,8 @@ def end_term(
             term.was_until = current_end
         term.acted_until = acted_until(term, end, now or end)
         term.ended_at = now
-    how = TermChangeKind.CALLED_OFF if how is TermChangeKind.ENDED and end == start else how
-    with logging_term_change(term, how, reason=reason, actor=actor, now=now or noted or end, cause=cause):
+    change_kind = TermChangeKind.CALLED_OFF if change_kind is TermChangeKind.ENDED and end == start else change_kind
+    with logging_term_change(term, change_kind, reason=reason, actor=actor, now=now or logged_at or end, cause=cause):
         term.valid_to = end
         term.ended_by = actor.id
         term.end_reason = reason.strip()

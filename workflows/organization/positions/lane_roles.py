@@ -12,8 +12,8 @@ def role_named(name: str, names: RoleNames) -> str:
     """Return the only role with this current, former or short name ("ก.บ.จ."), or an empty string."""
     present = _current_names(names)
     return (
-        _only_matching_role(name, present, whole=True)
-        or _only_matching_role(name, names.former, whole=True)
+        _only_matching_role(name, present, exact=True)
+        or _only_matching_role(name, names.former, exact=True)
         or _role_by_short_name(name, names)
     )
 
@@ -21,7 +21,7 @@ def role_named(name: str, names: RoleNames) -> str:
 def current_lane_name(lane: str, names: RoleNames) -> str:
     """Return a lane's name, replaced by the role's current name if the role was renamed."""
     role = role_named(lane, names) if names.former else ""
-    if not role or _only_matching_role(lane, {role: _current_names(names)[role]}, whole=False):
+    if not role or _only_matching_role(lane, {role: _current_names(names)[role]}, exact=False):
         return lane
     return names.roles[role].name_en if lane.isascii() else names.roles[role].name_th
 
@@ -52,10 +52,10 @@ def _role_by_short_name(name: str, names: RoleNames) -> str:
     all_names = {
         code: (*current_names, *names.former.get(code, ())) for code, current_names in _current_names(names).items()
     }
-    return _only_matching_role(name, all_names, whole=False)
+    return _only_matching_role(name, all_names, exact=False)
 
 
-def _only_matching_role(name: str, names_by_role: Mapping[str, Iterable[str]], *, whole: bool) -> str:
+def _only_matching_role(name: str, names_by_role: Mapping[str, Iterable[str]], *, exact: bool) -> str:
     """Return the role with a name that equals `name` or, unless `exact`, contains it.
 
     Return an empty string if no role or several roles match.
@@ -65,6 +65,6 @@ def _only_matching_role(name: str, names_by_role: Mapping[str, Iterable[str]], *
     matches = [
         role
         for role, names in names_by_role.items()
-        if folded and any(folded == fold(role_name) if whole else folded in fold(role_name) for role_name in names)
+        if folded and any(folded == fold(role_name) if exact else folded in fold(role_name) for role_name in names)
     ]
     return matches[0] if len(matches) == 1 else ""

@@ -20,9 +20,9 @@ from workflows.organization.errors import UnknownRole
 from workflows.organization.models import RoleName
 from workflows.organization.roles import ROLES, Role, find_role
 from workflows.organization.safeguards.last_administrator import lock_administration
-from workflows.organization.units import invalidate_name_caches, shared_names
+from workflows.organization.units import invalidate_name_caches, shared_unit_name_cache
 
-UNIT: Final = "{unit}"
+UNIT_PLACEHOLDER: Final = "{unit}"
 
 
 class RoleRenamed(DomainError):
@@ -48,14 +48,14 @@ class RoleNames:
     former: Mapping[str, Sequence[str]] = field(default_factory=dict)
 
 
-SHIPPED: Final = RoleNames(ROLES)
+SHIPPED_ROLE_NAMES: Final = RoleNames(ROLES)
 _cache: Final[WeakKeyDictionary[Engine, tuple[object, RoleNames]]] = WeakKeyDictionary()
 
 
 def role_names(session: Session) -> RoleNames:
     """Return the names of the roles. The cache is reloaded whenever the cache of unit names is."""
     engine = session.connection().engine
-    unit_name_cache = shared_names(session)
+    unit_name_cache = shared_unit_name_cache(session)
     cached = _cache.get(engine)
     if cached is not None and cached[0] is unit_name_cache:
         return cached[1]
@@ -68,14 +68,14 @@ def role_names(session: Session) -> RoleNames:
             roles[row.role] = _renamed(role, row)
     names = RoleNames(roles, former)
     # A session that must not share what it reads gets a new cache from every call.
-    if unit_name_cache is shared_names(session):
+    if unit_name_cache is shared_unit_name_cache(session):
         _cache[engine] = (unit_name_cache, names)
     return names
 
 
 def cached_role_names(engine: Engine) -> RoleNames:
     """Return the role names that this process last loaded. Every request refreshes them."""
-    return _cache.get(engine, (None, SHIPPED))[1]
+    return _cache.get(engine, (None, SHIPPED_ROLE_NAMES))[1]
 
 
 def renamings_of(session: Session, role: str, *, limit: int) -> Sequence[RoleName]:
@@ -85,7 +85,7 @@ def renamings_of(session: Session, role: str, *, limit: int) -> Sequence[RoleNam
 
 def has_unit_in_title(role: Role) -> bool:
     """Return whether a role's title combines some text with the name of the unit."""
-    return role.title_th not in ("", UNIT)
+    return role.title_th not in ("", UNIT_PLACEHOLDER)
 
 
 def rename_role(
@@ -123,12 +123,12 @@ def rename_role(
     newest = next((row.id for row in renamings_of(session, role, limit=1)), 0)
     if seen is not None and newest != seen:
         raise RoleRenamed(f"Expected renaming {seen} of {role} to be the newest, but {newest} is.", role=role)
-    check_unused(session, names, role)
+    require_unused_role_name(session, names, role)
     session.add(RoleName(role=role, **names, saved_at=now, saved_by=actor.id, capacity=actor.capacity, reason=reason))
     session.flush()
 
 
-def check_unused(session: Session, names: Mapping[str, str], role: str = "") -> None:
+def require_unused_role_name(session: Session, names: Mapping[str, str], role: str = "") -> None:
     """Raise `RoleNameTaken` if a role other than `role` has this `name_th` or `name_en`."""
     for key in ("name_th", "name_en"):
         for other in role_names(session).roles.values():
@@ -144,12 +144,12 @@ def _renamed(shipped: Role, row: RoleName) -> Role:
     title_th = shipped.title_th
     if row.title_th:
         separator = " " if row.title_th.endswith((".", "ฯ", ")")) else ""
-        title_th = row.title_th + separator + UNIT
+        title_th = row.title_th + separator + UNIT_PLACEHOLDER
     elif row.name_th != shipped.name_th:
-        title_th = f"{row.name_th} {UNIT}"
+        title_th = f"{row.name_th} {UNIT_PLACEHOLDER}"
     title_en = shipped.title_en
     if row.title_en:
-        title_en = f"{row.title_en} {UNIT}"
+        title_en = f"{row.title_en} {UNIT_PLACEHOLDER}"
     elif row.name_en != shipped.name_en:
-        title_en = f"{row.name_en}, {UNIT}"
+        title_en = f"{row.name_en}, {UNIT_PLACEHOLDER}"
     return replace(role, title_th=title_th, title_en=title_en)

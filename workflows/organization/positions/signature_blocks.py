@@ -12,7 +12,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.organization.models import ActingOrder, PositionAppointment, covers
-from workflows.organization.positions.acting_orders import KIND_NAMES, KIND_NAMES_EN, signing_kind
+from workflows.organization.positions.acting_orders import KIND_NAMES, KIND_NAMES_EN, displayed_acting_kind
 from workflows.organization.positions.capacities import split_capacity
 from workflows.organization.positions.role_names import role_names
 from workflows.organization.positions.titles import THAI, position_title
@@ -35,7 +35,7 @@ def _acting_signature_lines(
     session: Session, order: ActingOrder, at: dt.datetime, *, language: str = THAI
 ) -> list[str]:
     """Return the lines under a name: "รองผู้ว่าราชการจังหวัด รักษาราชการแทน", "ผู้ว่าราชการจังหวัดลำปาง"."""
-    kind_name = (KIND_NAMES if language == THAI else KIND_NAMES_EN)[signing_kind(order.kind, order.position)]
+    kind_name = (KIND_NAMES if language == THAI else KIND_NAMES_EN)[displayed_acting_kind(order.kind, order.position)]
     own_post = _own_post(session, order, at, language)
     if own_post and language != THAI:
         own_post = f"{own_post},"

@@ -23,7 +23,7 @@ def earliest_start_on(session: Session, position: str, person_id: str, day: dt.d
     """Return the start of a day or, if the position becomes free during that day, that later moment."""
     moments = [day]
     for table in (PositionAppointment, ActingOrder):
-        could_conflict = true() if role_of(split_group(position)[0]).sole else table.person_id == person_id
+        could_conflict = true() if role_of(split_group(position)[0]).has_single_holder else table.person_id == person_id
         ends_that_day = select(table.valid_to).where(
             table.position == position,
             could_conflict,

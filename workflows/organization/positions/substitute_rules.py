@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from engine import Actor
 from workflows.core.errors import DomainError
 from workflows.organization.models import SubstituteRule
-from workflows.organization.positions.role_names import SHIPPED, RoleNames, role_names
+from workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames, role_names
 from workflows.organization.roles import IN_PROVINCES, UnitKind, role_of
 from workflows.organization.safeguards.last_administrator import lock_administration
 from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
@@ -32,7 +32,7 @@ class Substitutes:
 
 
 _PROVINCIAL_SUBSTITUTES: Final = ("province_office_head", "province_strategy", "deputy_governor")
-SUBSTITUTES: Final[Mapping[str, Substitutes]] = {
+DEFAULT_SUBSTITUTES: Final[Mapping[str, Substitutes]] = {
     "governor": Substitutes(("deputy_governor",), ("province_office_head",)),
     "deputy_governor": Substitutes((), ("governor", "province_office_head")),
     "province_office_head": Substitutes(("province_committee", "province_strategy"), ("deputy_governor",)),
@@ -79,7 +79,7 @@ class SubstitutesRefused(DomainError):
     code = "substitutes_refused"
 
 
-def possible_substitute_roles(role: str, names: RoleNames = SHIPPED) -> tuple[str, ...]:
+def possible_substitute_roles(role: str, names: RoleNames = SHIPPED_ROLE_NAMES) -> tuple[str, ...]:
     """Return the roles that a rule may name as substitutes for a role: none for `ROLES_WITHOUT_SUBSTITUTION`."""
     if role in ROLES_WITHOUT_SUBSTITUTION:
         return ()
@@ -103,7 +103,7 @@ def substitutes_at(session: Session, roles: Collection[str], at: dt.datetime) ->
         select(SubstituteRule).join(numbered, numbered.c.id == SubstituteRule.id).where(numbered.c.place == 1)
     )
     custom_rules = {rule.role: read_rule(rule) for rule in session.scalars(current_rules)}
-    return {role: custom_rules.get(role, SUBSTITUTES.get(role, Substitutes())) for role in roles}
+    return {role: custom_rules.get(role, DEFAULT_SUBSTITUTES.get(role, Substitutes())) for role in roles}
 
 
 def read_rule(row: SubstituteRule) -> Substitutes:
@@ -111,19 +111,19 @@ def read_rule(row: SubstituteRule) -> Substitutes:
     return Substitutes(tuple(row.office.split()), tuple(row.above.split()))
 
 
-def rules_for(session: Session, role: str, *, limit: int) -> Sequence[SubstituteRule]:
+def substitute_rule_history(session: Session, role: str, *, limit: int) -> Sequence[SubstituteRule]:
     """Return the rules that were saved for a role, the newest first."""
     saved = select(SubstituteRule).where(SubstituteRule.role == role).order_by(SubstituteRule.id.desc())
     return session.scalars(saved.limit(limit)).all()
 
 
-def changes_after(session: Session, roles: Collection[str], at: dt.datetime) -> Sequence[SubstituteRule]:
+def rules_starting_after(session: Session, roles: Collection[str], at: dt.datetime) -> Sequence[SubstituteRule]:
     """Return the rules for these roles that begin later than a moment, the earliest first."""
     later = select(SubstituteRule).where(SubstituteRule.role.in_(roles), SubstituteRule.valid_from > at)
     return session.scalars(later.order_by(SubstituteRule.valid_from, SubstituteRule.id)).all()
 
 
-def change_rule(
+def change_substitute_rule(
     session: Session,
     role: str,
     substitutes: Substitutes,
@@ -156,7 +156,7 @@ def change_rule(
         raise SubstitutesRefused(f"Expected some of {allowed} for {role}, each once, but got {named}.", role=role)
     lock_administration(session)
     enforce_two_person_rule(session, actor, "substitutes")
-    newest = next((row.id for row in rules_for(session, role, limit=1)), 0)
+    newest = next((row.id for row in substitute_rule_history(session, role, limit=1)), 0)
     if newest != seen:
         raise SubstitutesChanged(f"Expected rule {seen} of {role} to be the newest, but {newest} is.", role=role)
     row = SubstituteRule(

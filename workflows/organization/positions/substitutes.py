@@ -14,9 +14,9 @@ from sqlalchemy.orm import Session
 
 from workflows.organization.geography import provinces
 from workflows.organization.models import PositionAppointment, covers, overlaps
-from workflows.organization.positions.substitute_rules import changes_after, substitutes_at
+from workflows.organization.positions.substitute_rules import rules_starting_after, substitutes_at
 from workflows.organization.roles import UnitKind, position_for_unit, role_of, split_group
-from workflows.organization.safeguards.barred_signers import barred_among
+from workflows.organization.safeguards.barred_signers import find_barred_signers
 
 # Limits the colleagues that are checked. Among this many, at least one is assumed to be allowed to sign.
 _MAX_PEOPLE: Final = 50
@@ -25,7 +25,7 @@ _MAX_ENDS: Final = 10
 
 
 def eligible_positions(
-    session: Session, position: str, at: dt.datetime, *, without: Collection[str]
+    session: Session, position: str, at: dt.datetime, *, unavailable_people: Collection[str]
 ) -> tuple[str, ...]:
     """Return the positions whose holders may act in a position, in order of rank.
 
@@ -38,10 +38,10 @@ def eligible_positions(
     colleagues = select(PositionAppointment.person_id).where(
         PositionAppointment.position.in_(office),
         covers(PositionAppointment, at),
-        PositionAppointment.person_id.not_in(set(without)),
+        PositionAppointment.person_id.not_in(set(unavailable_people)),
     )
     people = set(session.scalars(colleagues.limit(_MAX_PEOPLE)))
-    return office if people.difference(barred_among(session, position, people)) else (*office, *above)
+    return office if people.difference(find_barred_signers(session, position, people)) else (*office, *above)
 
 
 def substitute_ranks_of(session: Session, position: str, at: dt.datetime) -> tuple[tuple[str, ...], tuple[str, ...]]:
@@ -54,21 +54,21 @@ def substitute_ranks_of(session: Session, position: str, at: dt.datetime) -> tup
 
 
 def eligible_now_or_later(
-    session: Session, positions: Collection[str], at: dt.datetime, *, without: Collection[str]
+    session: Session, positions: Collection[str], at: dt.datetime, *, unavailable_people: Collection[str]
 ) -> list[str]:
     """Return the positions whose holders may act in any of `positions`, at `at` or later.
 
     A position can become eligible later because a new rule takes effect or because appointments end.
     """
     roles = {split_group(position)[0] for position in positions}
-    moments = [at, *(rule.valid_from for rule in changes_after(session, roles, at))]
+    moments = [at, *(rule.valid_from for rule in rules_starting_after(session, roles, at))]
 
     def eligible_at(*times: dt.datetime) -> set[str]:
         return {
             code
             for position in positions
             for moment in times
-            for code in eligible_positions(session, position, moment, without=without)
+            for code in eligible_positions(session, position, moment, unavailable_people=unavailable_people)
         }
 
     eligible = eligible_at(*moments)
@@ -81,9 +81,11 @@ def eligible_now_or_later(
     return sorted(eligible | eligible_at(*filter(None, ends)))
 
 
-def may_act_for(session: Session, person: str, position: str, at: dt.datetime, *, without: Collection[str]) -> bool:
+def may_act_for(
+    session: Session, person: str, position: str, at: dt.datetime, *, unavailable_people: Collection[str]
+) -> bool:
     """Return whether a person is eligible to act in a position. Only appointments count, not acting orders."""
-    eligible = eligible_positions(session, position, at, without=without)
+    eligible = eligible_positions(session, position, at, unavailable_people=unavailable_people)
     appointments = select(PositionAppointment.id).where(
         PositionAppointment.person_id == person,
         PositionAppointment.position.in_(eligible),
@@ -96,7 +98,7 @@ def eligible_from(session: Session, person: str, position: str, start: dt.dateti
     """Return the first moment from `start` at which a person is eligible to act in a position, or None if never."""
 
     def is_eligible(at: dt.datetime) -> bool:
-        return may_act_for(session, person, position, at, without=holders_at(session, position, at))
+        return may_act_for(session, person, position, at, unavailable_people=holders_at(session, position, at))
 
     if is_eligible(start):
         return start
@@ -105,15 +107,17 @@ def eligible_from(session: Session, person: str, position: str, start: dt.dateti
             PositionAppointment.person_id == person, PositionAppointment.valid_from > start
         )
     )
-    rule_starts = (rule.valid_from for rule in changes_after(session, {split_group(position)[0]}, start))
+    rule_starts = (rule.valid_from for rule in rules_starting_after(session, {split_group(position)[0]}, start))
     return next(filter(is_eligible, sorted({*appointment_starts, *rule_starts})), None)
 
 
 def eligible_until(
-    session: Session, person: str, position: str, start: dt.datetime, *, without: Collection[str]
+    session: Session, person: str, position: str, start: dt.datetime, *, unavailable_people: Collection[str]
 ) -> dt.datetime | None:
     """Return when the appointments end that make a person eligible for a position, or None if they have no end."""
-    return held_until(session, [person], eligible_positions(session, position, start, without=without), start)[person]
+    return held_until(
+        session, [person], eligible_positions(session, position, start, unavailable_people=unavailable_people), start
+    )[person]
 
 
 def held_until(

@@ -93,7 +93,7 @@ def appoint_successor(
     )
 
 
-def has_moved(session: Session, person_id: str, since: dt.datetime, until: dt.datetime) -> bool:
+def was_transferred(session: Session, person_id: str, since: dt.datetime, until: dt.datetime) -> bool:
     """Return whether a person's direct transfer between positions took effect, or was recorded, in a period."""
     origin = aliased(PositionAppointment)
     destination = aliased(PositionAppointment)
@@ -123,7 +123,7 @@ def _end_acting(
     session: Session, position: str, at: dt.datetime, reason: str, actor: Actor, *, now: dt.datetime
 ) -> None:
     """End the orders to act in place of a position's holder, because the position now has a holder."""
-    if not role_of(get_position(session, position).role).sole:
+    if not role_of(get_position(session, position).role).has_single_holder:
         return
     in_place = (ActingOrder.position == position) & (ActingOrder.kind == ActingKind.IN_PLACE)
     is_unexpired = or_(ActingOrder.valid_to.is_(None), ActingOrder.valid_to > at)
@@ -134,7 +134,7 @@ def _end_acting(
 
 def _latest_appointment(session: Session, position: str, at: dt.datetime) -> PositionAppointment | None:
     """Return the last appointment to a single-holder position that began before a moment."""
-    if not role_of(get_position(session, position).role).sole:
+    if not role_of(get_position(session, position).role).has_single_holder:
         return None
     is_not_cancelled = or_(
         PositionAppointment.valid_to.is_(None), PositionAppointment.valid_to > PositionAppointment.valid_from

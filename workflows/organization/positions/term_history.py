@@ -59,7 +59,7 @@ class TermChange:
     """A change to a term. Only `record` and `kind` are set for an old correction that matches no appointment."""
 
     record: RegisterCorrection
-    how: TermChangeKind
+    kind: TermChangeKind
     term: AnyTerm | None = None
     before: TermDates | None = None
     after: TermDates | None = None
@@ -72,10 +72,10 @@ class TermCut:
     """The automatic shortening of an acting order or absence, because an appointment ends earlier."""
 
     cause: PositionAppointment
-    planned: dt.datetime | None
+    planned_end: dt.datetime | None
     # when the term was first shortened
     at: dt.datetime
-    ended: RegisterCorrection | None  # the change that set the planned end; None if that was the original end
+    manual_ending: RegisterCorrection | None  # the change that set the planned end; None if that was the original end
 
 
 class _ChangeTag(NamedTuple):
@@ -84,7 +84,7 @@ class _ChangeTag(NamedTuple):
     Older records lack the parts after the first `|`.
     """
 
-    how: TermChangeKind
+    kind: TermChangeKind
     key: str
     capacity: str
     cause: int | None
@@ -98,7 +98,7 @@ def dates_of_term(term: AnyTerm) -> TermDates:
 @contextmanager
 def logging_term_change(
     term: AnyTerm,
-    how: TermChangeKind,
+    change_kind: TermChangeKind,
     *,
     reason: str,
     actor: Actor,
@@ -111,7 +111,7 @@ def logging_term_change(
     after = dates_of_term(term)
     session = object_session(term)
     if session is not None and after != before:
-        tag = f"{FOR_AUDITORS}{how}:{_key(term)}|{actor.capacity}|{cause.id if cause else ''}"
+        tag = f"{FOR_AUDITORS}{change_kind}:{_term_key(term)}|{actor.capacity}|{cause.id if cause else ''}"
         session.add(
             RegisterCorrection(
                 person_id=term.person_id,
@@ -125,7 +125,7 @@ def logging_term_change(
         )
 
 
-def cut_of(session: Session, term: ActingOrder | Absence) -> TermCut | None:
+def find_term_cut(session: Session, term: ActingOrder | Absence) -> TermCut | None:
     """Return how a term was shortened to the end of an appointment, or None if it has the end that users set."""
     if term.ended_by != SYSTEM.id:
         return None
@@ -133,9 +133,9 @@ def cut_of(session: Session, term: ActingOrder | Absence) -> TermCut | None:
         RegisterCorrection.person_id == term.person_id, RegisterCorrection.what.startswith(FOR_AUDITORS)
     )
     newest = session.scalars(
-        person_changes.where(RegisterCorrection.what.contains(_key(term))).order_by(RegisterCorrection.id.desc())
+        person_changes.where(RegisterCorrection.what.contains(_term_key(term))).order_by(RegisterCorrection.id.desc())
     )
-    records = [record for record in newest if _parse_tag(record).key == _key(term)]
+    records = [record for record in newest if _parse_tag(record).key == _term_key(term)]
     automatic_changes = list(takewhile(lambda record: _parse_tag(record).cause is not None, records))
     if not automatic_changes:
         return None
@@ -144,7 +144,7 @@ def cut_of(session: Session, term: ActingOrder | Absence) -> TermCut | None:
         (
             record
             for record in last_manual_change
-            if _parse_tag(record).how in {TermChangeKind.ENDED, TermChangeKind.LEFT}
+            if _parse_tag(record).kind in {TermChangeKind.ENDED, TermChangeKind.LEFT}
         ),
         None,
     )
@@ -158,7 +158,7 @@ def record_import_operator(session: Session, province: str, operator: str, *, ac
     session.add(RegisterCorrection(unit=province, recorded_at=now, recorded_by=actor.id, by_list=True, **columns))
 
 
-def operators_at(session: Session, moments: Collection[dt.datetime]) -> dict[dt.datetime, str]:
+def import_operators_at(session: Session, moments: Collection[dt.datetime]) -> dict[dt.datetime, str]:
     """Return the operator for each of these moments at which a staff list was imported from the command line."""
     query = select(RegisterCorrection.recorded_at, RegisterCorrection.after).where(RegisterCorrection.unit.is_not(None))
     query = query.where(RegisterCorrection.what == _IMPORT_OPERATOR, RegisterCorrection.recorded_at.in_(set(moments)))
@@ -201,7 +201,7 @@ class TermHistory:
             else ()
         )
         changed_people = {record.person_id for record in records}
-        terms = {_key(term): term for term in _terms_of(session, changed_people)} if changed_people else {}
+        terms = {_term_key(term): term for term in _terms_of(session, changed_people)} if changed_people else {}
         appointments: dict[str | None, list[PositionAppointment]] = defaultdict(list)
         for term in terms.values():
             if isinstance(term, PositionAppointment):
@@ -213,7 +213,7 @@ class TermHistory:
                 self._original_dates[key] = before = _parse_dates(record.before)
                 self._changes[record.id] = TermChange(
                     record=record,
-                    how=change_kind,
+                    kind=change_kind,
                     term=terms.get(key),
                     before=before,
                     after=_parse_dates(record.after or ""),
@@ -228,9 +228,9 @@ class TermHistory:
                 )
                 self._changes[record.id] = self._legacy_change(record, change_kind, appointments[record.person_id])
 
-    def entered(self, term: AnyTerm) -> TermDates:
+    def original_dates(self, term: AnyTerm) -> TermDates:
         """Return the dates with which a term was originally entered."""
-        if (original := self._original_dates.get(_key(term))) is not None:
+        if (original := self._original_dates.get(_term_key(term))) is not None:
             return original
         if isinstance(term, Absence) or term.ended_by is None:
             return dates_of_term(term)
@@ -249,15 +249,19 @@ class TermHistory:
         matches = [
             appointment
             for appointment in existing
-            if record.after == str(getattr(self.entered(appointment), field) or "")
+            if record.after == str(getattr(self.original_dates(appointment), field) or "")
         ] or existing
         if len(matches) != 1:
             return TermChange(record, change_kind)
         (term,) = matches
-        after = self.entered(term) if record.after is None else _with_date(self.entered(term), field, record.after)
+        after = (
+            self.original_dates(term)
+            if record.after is None
+            else _with_date(self.original_dates(term), field, record.after)
+        )
         before = _with_date(after, field, record.before)
         # An end that was undone was not the original end.
-        self._original_dates[_key(term)] = after if change_kind is TermChangeKind.TAKEN_BACK else before
+        self._original_dates[_term_key(term)] = after if change_kind is TermChangeKind.TAKEN_BACK else before
         return TermChange(record, change_kind, term, before, after)
 
 
@@ -267,7 +271,7 @@ def _terms_of(session: Session, people: Collection[str | None]) -> Iterator[AnyT
     yield from session.scalars(select(Absence).where(Absence.person_id.in_(people)))
 
 
-def _key(term: AnyTerm) -> str:
+def _term_key(term: AnyTerm) -> str:
     return f"{term.__tablename__}:{term.id}"
 
 

@@ -31,13 +31,13 @@ class HostQuery:
         with engine.reading() as read:
             self._queries[read.session.connection().engine] = query
 
-    def of(self, session: Session) -> PersonQuery | None:
+    def query_for(self, session: Session) -> PersonQuery | None:
         """Return the query for the session's database, or None if the host has registered none."""
         return self._queries.get(session.connection().engine)
 
-    def among(self, session: Session, people: Collection[str], *, otherwise: Collection[str] = ()) -> set[str]:
+    def filter_people(self, session: Session, people: Collection[str], *, otherwise: Collection[str] = ()) -> set[str]:
         """Return the given people that the query finds, or `otherwise` if the host has registered no query."""
-        query = self.of(session)
+        query = self.query_for(session)
         if query is None:
             return set(otherwise)
         return set(session.scalars(query.where(query.selected_columns[0].in_(people)))) if people else set()
@@ -48,5 +48,5 @@ ACCOUNT_ACCESS_GRANTS: Final = HostQuery()
 
 The columns are the account's owner, the kind of action, the requester, the approver and the time.
 """
-RECENT: Final = dt.timedelta(days=30)
+RECENT_ACCESS_PERIOD: Final = dt.timedelta(days=30)
 """How long a new appointment or new access to an account counts as recent."""

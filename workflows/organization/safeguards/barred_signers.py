@@ -24,7 +24,7 @@ def includes_signer(positions: Collection[str]) -> bool:
     return any(split_group(position)[0] in SIGNERS for position in positions)
 
 
-def barred_among(session: Session, position: str, people: Collection[str]) -> Mapping[str, str]:
+def find_barred_signers(session: Session, position: str, people: Collection[str]) -> Mapping[str, str]:
     """Return the given people who may not sign every plan in a position, each with the plan that they wrote."""
     find_authors = PLAN_AUTHORS.find()
     if find_authors is None or not people or not includes_signer([position]):

@@ -21,6 +21,6 @@ def register_closed_accounts_query(engine: ProcessEngine, query: Select[str]) ->
     _CLOSED.register(engine, query)
 
 
-def closed_among(session: Session, people: Collection[str]) -> set[str]:
+def people_with_closed_accounts(session: Session, people: Collection[str]) -> set[str]:
     """Return the given people whose account is closed."""
-    return _CLOSED.among(session, people)
+    return _CLOSED.filter_people(session, people)

@@ -75,14 +75,14 @@ def administrators(session: Session, at: dt.datetime | None) -> list[str]:
 
 def can_sign_in(session: Session, people: Collection[str]) -> set[str]:
     """Return the given people who can sign in."""
-    return _WHO_CAN_SIGN_IN.among(session, people, otherwise=people)
+    return _WHO_CAN_SIGN_IN.filter_people(session, people, otherwise=people)
 
 
 def _administrators_query(session: Session, *conditions: ColumnElement[bool]) -> Select[str]:
     """Return a query for the administrators who can sign in and whose appointments meet these conditions."""
     query = select(PositionAppointment.person_id).distinct().join(Person, Person.id == PositionAppointment.person_id)
     query = query.where(PositionAppointment.position == ADMIN, Person.left_at.is_(None), *conditions)
-    who_signs_in = _WHO_CAN_SIGN_IN.of(session)
+    who_signs_in = _WHO_CAN_SIGN_IN.query_for(session)
     if who_signs_in is None:
         return query
     return query.where(who_signs_in.where(who_signs_in.selected_columns[0] == PositionAppointment.person_id).exists())
@@ -122,7 +122,7 @@ def check_administrator_remains(session: Session) -> None:
     locked_out = session.info.get(_LOST_SIGN_IN_KEY, ())
     if not ending and not locked_out:
         return
-    who_signs_in = _WHO_CAN_SIGN_IN.of(session)
+    who_signs_in = _WHO_CAN_SIGN_IN.query_for(session)
     if who_signs_in is None:
         return
     lock_administration(session)

@@ -12,16 +12,16 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.organization.staff_import.missing_staff import WHOLE
+from workflows.organization.staff_import.missing_staff import COMPLETE_LIST
 from workflows.organization.staff_import.preview import StaffImportChoices
-from workflows.organization.staff_import.questions import LEAVE
+from workflows.organization.staff_import.questions import SKIP_LINES
 from workflows.organization.staff_import.reader import StaffLine
 from workflows.organization.staff_import.rejected_rows import is_rejected_rows_file
 
 _LINE_PREFIX: Final = "line:"
 _LINE_REFERENCE: Final = re.compile(rf"((?:person|duty|remark|return:[\d-]*|spelling:\w+):|{_LINE_PREFIX})(\w+)")
 """Matches the question keys and answers that refer to a line of the list."""
-_LASTING_PREFIXES: Final = ("office:", "role:", "remark:", WHOLE)
+_LASTING_PREFIXES: Final = ("office:", "role:", "remark:", COMPLETE_LIST)
 """Questions about the text of the list, whose answers do not depend on the state of the register."""
 
 
@@ -29,8 +29,8 @@ def answers_by_content(choice: StaffImportChoices, lines: Sequence[StaffLine]) -
     """Return the answers and the unticked lines, with a fingerprint of each line in place of its number."""
     fingerprints = [*map(_line_fingerprint, lines)]
     saved_answers = answers_by_keys(choice, fingerprints)
-    if WHOLE in saved_answers:
-        saved_answers[_whole_list_key(fingerprints)] = saved_answers.pop(WHOLE)
+    if COMPLETE_LIST in saved_answers:
+        saved_answers[_whole_list_key(fingerprints)] = saved_answers.pop(COMPLETE_LIST)
     return saved_answers
 
 
@@ -42,7 +42,7 @@ def answers_by_keys(choice: StaffImportChoices, keys: Sequence[str]) -> dict[str
         for key, answer in choice.answers.items()
     }
     return saved_answers | {
-        f"{_LINE_PREFIX}{key_by_number[str(number)]}": LEAVE
+        f"{_LINE_PREFIX}{key_by_number[str(number)]}": SKIP_LINES
         for number in choice.left_out
         if str(number) in key_by_number
     }
@@ -51,7 +51,9 @@ def answers_by_keys(choice: StaffImportChoices, keys: Sequence[str]) -> dict[str
 def lasting_answers(saved_answers: Mapping[str, str]) -> Mapping[str, str]:
     """Return the answers that stay valid after the import. The others are then in the register, which may change."""
     return {
-        key: answer for key, answer in saved_answers.items() if answer == LEAVE or key.startswith(_LASTING_PREFIXES)
+        key: answer
+        for key, answer in saved_answers.items()
+        if answer == SKIP_LINES or key.startswith(_LASTING_PREFIXES)
     }
 
 
@@ -64,9 +66,9 @@ def choice_from_saved_answers(saved_answers: Mapping[str, str], lines: Sequence[
     whole_list_key = _whole_list_key(fingerprints)
     is_resent = is_rejected_rows_file(lines)
     valid = {
-        WHOLE if key == whole_list_key else key: answer
+        COMPLETE_LIST if key == whole_list_key else key: answer
         for key, answer in saved_answers.items()
-        if not (answer == LEAVE and is_resent)
+        if not (answer == SKIP_LINES and is_resent)
     }
     return choice_from_keys(valid, fingerprints)
 
@@ -98,7 +100,7 @@ def _line_fingerprint(line: StaffLine) -> str:
 
 def _whole_list_key(fingerprints: Iterable[str]) -> str:
     """Return the key that ties the answer about the list's completeness to exactly these lines."""
-    return f"{WHOLE}:{hashlib.sha256(''.join(sorted({*fingerprints})).encode()).hexdigest()[:20]}"
+    return f"{COMPLETE_LIST}:{hashlib.sha256(''.join(sorted({*fingerprints})).encode()).hexdigest()[:20]}"
 
 
 def _replace_line_reference(text: str, replacements: Mapping[str, str]) -> str:

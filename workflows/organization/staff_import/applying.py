@@ -31,7 +31,7 @@ from workflows.organization.positions.appointments import (
 from workflows.organization.positions.corrections import apply_corrections
 from workflows.organization.positions.endings import end_term
 from workflows.organization.positions.role_names import role_names
-from workflows.organization.roles import UnitKind, group, is_added, split_group
+from workflows.organization.roles import UnitKind, group, is_custom_role, split_group
 from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 from workflows.organization.staff_import.people_matching import differing_fields
 from workflows.organization.staff_import.preview import MayStaff, StaffImportChoices, StaffImportProposal, propose
@@ -103,7 +103,7 @@ class SeenPreview:
     """The preview that a user saw: the answers that it used, and the fingerprint of its changes."""
 
     choice: StaffImportChoices
-    mark: str
+    fingerprint: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,7 +111,7 @@ class StaffImportResult:
     """The result of importing a staff list."""
 
     proposal: StaffImportProposal
-    sum: StaffImportTotals
+    totals: StaffImportTotals
     people: Sequence[str]
     """The ids of all imported people, whether new or already registered."""
     # The number of people who were added.
@@ -122,7 +122,7 @@ class StaffImportResult:
     offices: int
     # The number of appointments that ended because the holder was replaced or is missing from the list.
     ended: int
-    readdressed: Sequence[str] = ()
+    people_with_new_email: Sequence[str] = ()
     """The ids of the people whose email address changed."""
     renamed: Sequence[str] = ()
     """The ids of the people whose name changed."""
@@ -134,11 +134,11 @@ def preview_staff_import(
     province: str,
     choice: StaffImportChoices,
     *,
-    may: MayStaff,
+    may_staff: MayStaff,
     now: dt.datetime,
 ) -> StaffImportProposal:
     """Return what importing a list would change now."""
-    return propose(staff_list, _snapshot_for_list(session, staff_list, province, now), choice, may=may)
+    return propose(staff_list, _snapshot_for_list(session, staff_list, province, now), choice, may_staff=may_staff)
 
 
 def _snapshot_for_list(session: Session, staff_list: StaffList, province: str, now: dt.datetime) -> RegisterSnapshot:
@@ -151,7 +151,7 @@ def import_staff_list(
     province: str,
     choice: StaffImportChoices,
     *,
-    may: MayStaff,
+    may_staff: MayStaff,
     reason: str,
     actor: Actor,
     now: dt.datetime,
@@ -164,7 +164,7 @@ def import_staff_list(
         staff_list: The list to import.
         province: The province that the list is about.
         choice: The user's answers and unticked lines.
-        may: Returns whether the actor may appoint people to a position.
+        may_staff: Returns whether the actor may appoint people to a position.
         reason: The reason to record with every end and correction.
         actor: The person who imports the list.
         now: The current time.
@@ -178,13 +178,17 @@ def import_staff_list(
     enforce_two_person_rule(session, actor, "appoint", "dismiss")
     session.scalars(select(Unit).where(Unit.code == province).with_for_update()).one()  # one import at a time
     register = _snapshot_for_list(session, staff_list, province, now)
-    proposal = propose(staff_list, register, choice, may=may)
+    proposal = propose(staff_list, register, choice, may_staff=may_staff)
     if seen is not None:
-        previewed = proposal if seen.choice == choice else propose(staff_list, register, seen.choice, may=may)
-        if previewed.mark != seen.mark:
+        previewed = (
+            proposal if seen.choice == choice else propose(staff_list, register, seen.choice, may_staff=may_staff)
+        )
+        if previewed.fingerprint != seen.fingerprint:
             raise ListChanged
     offices = _make_offices(session, proposal, province)
-    _ask_for_data(session, proposal, today=register.today, reason=reason, actor=actor, now=now)
+    _require_data_from_newly_staffed_offices(
+        session, proposal, today=register.today, reason=reason, actor=actor, now=now
+    )
     ids = _write_people(session, proposal, province, reason=reason, actor=actor, now=now)
     ended = _apply_ends_and_titles(session, proposal, today=register.today, reason=reason, actor=actor, now=now)
     _appoint(session, proposal.terms, offices, ids, today=register.today, actor=actor, now=now)
@@ -199,13 +203,13 @@ def import_staff_list(
     total = calculate_totals(session, proposal.terms, ids, now)
     return StaffImportResult(
         proposal=proposal,
-        sum=total,
+        totals=total,
         people=[*ids.values()],
         new=new,
         changed=len(changed),
         offices=len(offices),
         ended=ended,
-        readdressed=readdressed,
+        people_with_new_email=readdressed,
         renamed=renamed,
     )
 
@@ -227,14 +231,14 @@ def _make_offices(session: Session, proposal: StaffImportProposal, province: str
     return codes
 
 
-def _ask_for_data(
+def _require_data_from_newly_staffed_offices(
     session: Session, proposal: StaffImportProposal, *, today: dt.datetime, reason: str, actor: Actor, now: dt.datetime
 ) -> None:
     """Require plan data from each existing office that gets its first staff, as from a new office.
 
     This concerns offices that were only invited to consultations so far. An office that a user has excused stays so.
     """
-    codes = {split_group(term.position)[1] for term in proposal.terms if term.written_from(today)}
+    codes = {split_group(term.position)[1] for term in proposal.terms if term.new_appointment_start(today)}
     staffed = (
         select(PositionAppointment.id).join(Position).where(Position.unit == Unit.code, ~is_undone_term()).exists()
     )
@@ -273,7 +277,7 @@ def _write_people(
             reason=reason,
             actor=actor,
             now=now,
-            by_list=True,
+            from_staff_import=True,
         )
         if person.left_at is not None and id(listed) in extended:
             apply_corrections(session, person, {"left_at": None}, reason=reason, actor=actor, now=now)
@@ -292,7 +296,7 @@ def _apply_ends_and_titles(
     # A person who moves leaves when their new appointment starts.
     ends = {
         **proposal.ended,
-        **{term.gives_up.id: term.written_from(today) or today for term in proposal.terms if term.gives_up},
+        **{term.gives_up.id: term.new_appointment_start(today) or today for term in proposal.terms if term.gives_up},
         **{missing.id: proposal.start_times_by_person.get(missing.person, now) for missing in missing_terms},
         **{
             term.known.id: term.end
@@ -334,7 +338,7 @@ def _appoint(
     for term in terms:
         role, office = split_group(term.position)
         position = group(role, offices.get(office, office))
-        start = term.written_from(today)
+        start = term.new_appointment_start(today)
         if start is None:
             continue
         predecessor_id = term.follows.id if term.follows else None
@@ -379,7 +383,7 @@ def load_register_snapshot(
             kind=UnitKind(kind),
             name=name,
             is_closed=closed_at is not None,
-            former=tuple(former_names.get(code, ())),
+            former_names=tuple(former_names.get(code, ())),
             is_merged=bool(merged_into),
         )
         for code, kind, name, closed_at, merged_into in units
@@ -398,7 +402,7 @@ def load_register_snapshot(
         for term in _load_terms(session, PositionAppointment.person_id.in_(matched_by_email.keys() - people.keys()))
     }
     roles = role_names(session).roles.values()
-    added_roles = [role.code for role in roles if is_added(role.code) and role.level is UnitKind.PROVINCE]
+    added_roles = [role.code for role in roles if is_custom_role(role.code) and role.level is UnitKind.PROVINCE]
     return RegisterSnapshot(
         province=province,
         now=now,

@@ -17,8 +17,8 @@ from workflows.organization.staff_import.reader import StaffLine
 from workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
 
 # The answers to the question whether the list is complete. The first is also the question's key.
-WHOLE: Final = "whole"
-PART: Final = "part"
+COMPLETE_LIST: Final = "whole"
+PARTIAL_LIST: Final = "part"
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,7 +28,7 @@ class MissingHolder:
     term: KnownTerm
     has_moved: bool
     """Whether the list names the person at another office."""
-    is_alone: bool
+    colleagues_are_listed: bool
     """Whether at least half of the position's holders are in the list."""
 
 
@@ -48,7 +48,7 @@ def find_missing(
     staff says nothing about them.
     """
     listed = {
-        (listed_person.person.id, position_matches.of_line[number])
+        (listed_person.person.id, position_matches.position_by_line[number])
         for listed_person in people.listed_people
         if listed_person.person
         for number in listed_person.lines
@@ -60,8 +60,10 @@ def find_missing(
         if not question.answer
         for option in question.options
     }
-    unplaced = {name_key(line.name) for number, line in enumerate(lines) if number not in position_matches.of_line}
-    covered_positions = set(position_matches.of_line.values()) - {
+    unplaced = {
+        name_key(line.name) for number, line in enumerate(lines) if number not in position_matches.position_by_line
+    }
+    covered_positions = set(position_matches.position_by_line.values()) - {
         question.words for question in terms.questions if question.asked is QuestionKind.HOLDER
     }
     current_terms = [term for term in register.terms if term.start <= register.now and term.is_unexpired(register.now)]
@@ -77,7 +79,7 @@ def find_missing(
             continue
         if person.id in possible_matches or person.key in unplaced or term.position in barred:
             continue
-        if term.id in terms.ended or term.id in terms.settled:
+        if term.id in terms.ended or term.id in terms.disputed_ids:
             continue
         moved = person.id in listed_ids and office.kind in IN_PROVINCES
         if moved or term.position in covered_positions:
@@ -96,7 +98,7 @@ def find_leaving(
     offices = {office.code for office in register.offices.values() if office.code.startswith(register.province)}
     unexpired = [term for term in register.terms if term.is_unexpired(register.now)]
     staff = {term.person for term in unexpired if split_group(term.position)[1] in offices}
-    if answers.get(WHOLE) != WHOLE and 2 * len(staff & listed) < len(staff):
+    if answers.get(COMPLETE_LIST) != COMPLETE_LIST and 2 * len(staff & listed) < len(staff):
         return frozenset()
     gone_ids = {term.id for term in gone}
     staying = listed | {term.person for term in unexpired if term.id not in gone_ids}
@@ -104,7 +106,7 @@ def find_leaving(
 
 
 def settle_missing(
-    missing: Sequence[MissingHolder], answers: Mapping[str, str], *, is_part: bool
+    missing: Sequence[MissingHolder], answers: Mapping[str, str], *, is_partial_list: bool
 ) -> tuple[Sequence[KnownTerm], StaffImportQuestion | None]:
     """Return the appointments whose holders count as gone, and the question whether the list is complete.
 
@@ -113,16 +115,26 @@ def settle_missing(
     """
     moved = [holder.term for holder in missing if holder.has_moved]
     others = [holder for holder in missing if not holder.has_moved]
-    if is_part or not others:
+    if is_partial_list or not others:
         return moved, None
-    answer = answers.get(WHOLE, "")
-    if answer not in {WHOLE, PART} and all(holder.is_alone for holder in others):
+    answer = answers.get(COMPLETE_LIST, "")
+    if answer not in {COMPLETE_LIST, PARTIAL_LIST} and all(holder.colleagues_are_listed for holder in others):
         return [holder.term for holder in missing], None
     held_by = list(dict.fromkeys(holder.term.person for holder in others))
     question = StaffImportQuestion(
-        key=WHOLE, asked=QuestionKind.WHOLE, words="", lines=(), options=[WHOLE, PART], answer=answer, held_by=held_by
+        key=COMPLETE_LIST,
+        asked=QuestionKind.WHOLE,
+        words="",
+        lines=(),
+        options=[COMPLETE_LIST, PARTIAL_LIST],
+        answer=answer,
+        held_by=held_by,
     )
-    if answer == WHOLE:
+    if answer == COMPLETE_LIST:
         return [holder.term for holder in missing], question
-    certainly_gone = [holder.term for holder in missing if holder.has_moved or (holder.is_alone and answer != PART)]
+    certainly_gone = [
+        holder.term
+        for holder in missing
+        if holder.has_moved or (holder.colleagues_are_listed and answer != PARTIAL_LIST)
+    ]
     return certainly_gone, question

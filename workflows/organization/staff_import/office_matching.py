@@ -14,18 +14,29 @@ from typing import Final
 from workflows.organization.geography import provinces
 from workflows.organization.roles import IN_PROVINCES, UnitKind, group, split_group
 from workflows.organization.staff_import.names import name_key
-from workflows.organization.staff_import.questions import LEAVE, QuestionKind, StaffImportQuestion, grant_role_answer
+from workflows.organization.staff_import.questions import (
+    SKIP_LINES,
+    QuestionKind,
+    StaffImportQuestion,
+    grant_role_answer,
+)
 from workflows.organization.staff_import.reader import StaffLine
 from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
 from workflows.organization.staff_import.register_snapshot import RegisterSnapshot
-from workflows.organization.staff_import.role_matching import is_acting, office_of, role_in, role_of_kind, roles_at
+from workflows.organization.staff_import.role_matching import (
+    is_acting,
+    office_of,
+    role_for_job_title,
+    role_of_kind,
+    roles_at,
+)
 from workflows.organization.staff_import.term_dates import JOB_SEPARATOR
 from workflows.organization.structure.office_names import ParsedOffice, office_name_key, read_office, tidy
 from workflows.organization.structure.similar_offices import similar_offices
 
 NEW_OFFICE_PREFIX: Final = "+"
 """The prefix of the placeholder code of an office that does not exist yet."""
-OWN: Final = "own"
+SEPARATE_OFFICE: Final = "own"
 """The answer that puts provincial office staff without planning duties into a separate office."""
 
 
@@ -44,12 +55,12 @@ class NewOffice:
 class PositionMatches:
     """The positions matched to the lines, with the rejected lines, the questions and the new offices."""
 
-    of_line: dict[int, str] = field(default_factory=dict)
+    position_by_line: dict[int, str] = field(default_factory=dict)
     """The position of each line, such as `agency@TH-55-A1`, or `agency@+สำนักงานเกษตร` at a new office."""
-    wrong: dict[int, LineIssue] = field(default_factory=dict)
+    rejected_lines: dict[int, LineIssue] = field(default_factory=dict)
     questions: list[StaffImportQuestion] = field(default_factory=list)
-    new: dict[str, NewOffice] = field(default_factory=dict)
-    plans: dict[int, bool] = field(default_factory=dict)
+    new_offices: dict[str, NewOffice] = field(default_factory=dict)
+    is_planner_by_line: dict[int, bool] = field(default_factory=dict)
     """Whether a line has planning duties, where the answer about its role says so."""
 
 
@@ -57,14 +68,14 @@ def match_positions(
     lines: Sequence[StaffLine], register: RegisterSnapshot, answers: Mapping[str, str]
 ) -> PositionMatches:
     """Match each line to a position."""
-    return _PositionMatcher(lines, register, answers).found
+    return _PositionMatcher(lines, register, answers).matches
 
 
 class _PositionMatcher:
     """Matches all lines when it is created, and collects the result."""
 
     def __init__(self, lines: Sequence[StaffLine], register: RegisterSnapshot, answers: Mapping[str, str]) -> None:
-        self.found = PositionMatches()
+        self.matches = PositionMatches()
         self._lines = lines
         self._register = register
         self._answers = answers
@@ -79,11 +90,11 @@ class _PositionMatcher:
             office_name = office_of(line.unit or "", position, self._register.province)
             office = read_office(office_name, self._register.province) if office_name else None
             if is_acting(position):
-                self.found.wrong[number] = LineIssue(StaffImportReason.ACTING, "position", position)
+                self.matches.rejected_lines[number] = LineIssue(StaffImportReason.ACTING, "position", position)
             elif office is None:
-                self.found.wrong[number] = LineIssue(StaffImportReason.NO_OFFICE, "unit")
-            elif office.elsewhere:
-                self.found.wrong[number] = LineIssue(StaffImportReason.ELSEWHERE, "unit", office_name)
+                self.matches.rejected_lines[number] = LineIssue(StaffImportReason.NO_OFFICE, "unit")
+            elif office.other_province:
+                self.matches.rejected_lines[number] = LineIssue(StaffImportReason.ELSEWHERE, "unit", office_name)
             else:
                 offices[number] = office
         return offices
@@ -112,14 +123,14 @@ class _PositionMatcher:
         unmatched_lines: dict[tuple[str, str, str], list[int]] = defaultdict(list)
         for number, office in offices.items():
             position = self._lines[number].position or ""
-            role = role_in(office, position, self._register.province)
+            role = role_for_job_title(office, position, self._register.province)
             code = office.key or self._register.province
             if role is not None:
-                self.found.of_line[number] = group(role, code)
+                self.matches.position_by_line[number] = group(role, code)
             elif (existing_position := self._existing_position(number)) is not None:
-                self.found.of_line[number] = existing_position
+                self.matches.position_by_line[number] = existing_position
             else:
-                unmatched_lines[code, office.part, "" if office.part else tidy(position)].append(number)
+                unmatched_lines[code, office.subdivision, "" if office.subdivision else tidy(position)].append(number)
         for (code, part, position), numbers in unmatched_lines.items():
             self._ask_role(code, part, position, numbers)
 
@@ -129,7 +140,9 @@ class _PositionMatcher:
         """Match the lines that name one office to an existing office, or propose a new one."""
         existing = self._existing_offices(key, district)
         if len(existing) == 1 and self._register.offices[existing[0]].is_closed:
-            self.found.wrong.update(dict.fromkeys(numbers, LineIssue(StaffImportReason.CLOSED, "unit", office.name)))
+            self.matches.rejected_lines.update(
+                dict.fromkeys(numbers, LineIssue(StaffImportReason.CLOSED, "unit", office.name))
+            )
             return
         if len(existing) == 1:
             self._assign_office(existing[0], numbers)
@@ -149,7 +162,7 @@ class _PositionMatcher:
         waiting = [number for number in numbers if default_answer or not self._reuse_existing_position(number)]
         if not waiting:
             return
-        options = [*(f"same:{name}" for name in similar_names), *(f"new:{kind}" for kind in IN_PROVINCES), LEAVE]
+        options = [*(f"same:{name}" for name in similar_names), *(f"new:{kind}" for kind in IN_PROVINCES), SKIP_LINES]
         answer = self._answers.get(f"office:{office_key}", "") or default_answer
         question = StaffImportQuestion(
             key=f"office:{office_key}",
@@ -159,17 +172,17 @@ class _PositionMatcher:
             options=options,
             answer=answer,
         )
-        self.found.questions.append(question)
+        self.matches.questions.append(question)
         self._apply_office_answer(question, office_key)
 
     def _apply_office_answer(self, question: StaffImportQuestion, office_key: str) -> None:
         """Apply the answer about an office to the lines that name it."""
         answer_kind, _colon, argument = question.answer.partition(":")
-        if question.answer == LEAVE:
+        if question.answer == SKIP_LINES:
             self._reject_as_skipped(question)
         elif answer_kind == "new" and argument in IN_PROVINCES:
             new_office = NewOffice(f"{NEW_OFFICE_PREFIX}{office_key}", UnitKind(argument), question.words)
-            self.found.new[new_office.mark] = new_office
+            self.matches.new_offices[new_office.mark] = new_office
             self._assign_office(new_office.mark, question.lines)
         elif answer_kind == "same" and (office_code := self._office_named(argument)):
             self._assign_office(office_code, question.lines)
@@ -185,13 +198,13 @@ class _PositionMatcher:
         """Ask for the role of provincial office staff. Staff of its other groups have no planning duties by default."""
         key = f"role:{part or position}"
         roles = [*roles_at(UnitKind.PROVINCE), *self._register.added_roles]
-        options = [*(f"role:{role}" for role in roles), OWN, LEAVE]
-        answer = self._answers.get(key, "") or (OWN if part else "")
+        options = [*(f"role:{role}" for role in roles), SEPARATE_OFFICE, SKIP_LINES]
+        answer = self._answers.get(key, "") or (SEPARATE_OFFICE if part else "")
         if not answer:  # naming a person as planner answers the question for that person only
             named_planners = [
                 number for number in numbers if grant_role_answer(number).items() <= self._answers.items()
             ]
-            self.found.of_line.update(dict.fromkeys(named_planners, group("province_strategy", code)))
+            self.matches.position_by_line.update(dict.fromkeys(named_planners, group("province_strategy", code)))
             numbers = [number for number in numbers if number not in named_planners]
             if not numbers:
                 return
@@ -203,47 +216,49 @@ class _PositionMatcher:
             options=options,
             answer=answer,
         )
-        self.found.questions.append(question)
+        self.matches.questions.append(question)
         answer_kind, _colon, role = answer.partition(":")
-        if answer == LEAVE:
+        if answer == SKIP_LINES:
             self._reject_as_skipped(question)
-        elif answer == OWN:
+        elif answer == SEPARATE_OFFICE:
             office_name = f"สำนักงานจังหวัด{provinces()[code].name_th}"
             existing = [
                 unit.code for unit in self._register.offices.values() if unit.name == office_name and not unit.is_closed
             ]
             if not existing:
-                self.found.new[f"{NEW_OFFICE_PREFIX}{OWN}"] = NewOffice(
-                    f"{NEW_OFFICE_PREFIX}{OWN}", UnitKind.AGENCY, office_name, takes_part=False
+                self.matches.new_offices[f"{NEW_OFFICE_PREFIX}{SEPARATE_OFFICE}"] = NewOffice(
+                    f"{NEW_OFFICE_PREFIX}{SEPARATE_OFFICE}", UnitKind.AGENCY, office_name, takes_part=False
                 )
-            self._assign_office(existing[0] if existing else f"{NEW_OFFICE_PREFIX}{OWN}", numbers)
-            self.found.plans.update(dict.fromkeys(numbers, False))
+            self._assign_office(existing[0] if existing else f"{NEW_OFFICE_PREFIX}{SEPARATE_OFFICE}", numbers)
+            self.matches.is_planner_by_line.update(dict.fromkeys(numbers, False))
         elif answer_kind == "role" and role in roles:
-            self.found.of_line.update(dict.fromkeys(numbers, group(role, code)))
-            self.found.plans.update(dict.fromkeys(numbers, True))
+            self.matches.position_by_line.update(dict.fromkeys(numbers, group(role, code)))
+            self.matches.is_planner_by_line.update(dict.fromkeys(numbers, True))
         else:
             self._reject_as_unanswered(question)
 
     def _assign_office(self, office: str, numbers: Sequence[int]) -> None:
         kind = (
-            self.found.new[office].kind if office.startswith(NEW_OFFICE_PREFIX) else self._register.offices[office].kind
+            self.matches.new_offices[office].kind
+            if office.startswith(NEW_OFFICE_PREFIX)
+            else self._register.offices[office].kind
         )
-        self.found.of_line.update(dict.fromkeys(numbers, group(role_of_kind(kind), office)))
+        self.matches.position_by_line.update(dict.fromkeys(numbers, group(role_of_kind(kind), office)))
 
     def _reject_as_skipped(self, question: StaffImportQuestion) -> None:
-        self.found.wrong.update(
+        self.matches.rejected_lines.update(
             dict.fromkeys(question.lines, LineIssue(StaffImportReason.LEFT_OUT, "unit", question.words))
         )
 
     def _reject_as_unanswered(self, question: StaffImportQuestion) -> None:
         column = "unit" if question.asked is QuestionKind.OFFICE else "position"
-        self.found.wrong.update(
+        self.matches.rejected_lines.update(
             dict.fromkeys(question.lines, LineIssue(StaffImportReason.OPEN, column, question.words))
         )
 
     def _existing_offices(self, key: str, district: str) -> list[str]:
         """Return the existing offices with a name, preferring those in the given district."""
-        districts = {code: self._district(code) for code in self._register.by_key.get(key, ())}
+        districts = {code: self._district(code) for code in self._register.offices_by_name_key.get(key, ())}
         compatible = [
             code
             for code, office_district in districts.items()
@@ -258,15 +273,15 @@ class _PositionMatcher:
     def _office_named(self, name: str) -> str | None:
         """Return the code or placeholder of the office that the user named in an answer."""
         key = office_name_key(name, self._register.province)
-        open_offices = [code for code in self._register.by_key.get(key, ()) if self._is_open(code)]
+        open_offices = [code for code in self._register.offices_by_name_key.get(key, ()) if self._is_open(code)]
         if open_offices:
             return open_offices[0]
-        return f"{NEW_OFFICE_PREFIX}{key}" if f"{NEW_OFFICE_PREFIX}{key}" in self.found.new else None
+        return f"{NEW_OFFICE_PREFIX}{key}" if f"{NEW_OFFICE_PREFIX}{key}" in self.matches.new_offices else None
 
     def _similar_names(self, name: str) -> list[str]:
         """Return the names of similar offices. A provincial office may also be misspelt within the list itself."""
         offices = self._register.offices
-        code_groups = self._register.by_key.values()
+        code_groups = self._register.offices_by_name_key.values()
         names = [offices[codes[0]].name for codes in code_groups if self._is_open(codes[0])]
         if "จังหวัด" in name:
             names += self._new_office_names.values()
@@ -282,7 +297,7 @@ class _PositionMatcher:
         """
         position = self._existing_position(number)
         if position is not None:
-            self.found.of_line[number] = position
+            self.matches.position_by_line[number] = position
         return position is not None
 
     def _existing_position(self, number: int) -> str | None:
@@ -292,11 +307,13 @@ class _PositionMatcher:
         """
         line = self._lines[number]
         register = self._register
-        people = register.by_email.get(line.email or "", ()) or register.by_name.get(name_key(line.name), ())
+        people = register.people_by_email.get(line.email or "", ()) or register.people_by_name.get(
+            name_key(line.name), ()
+        )
         positions = {
             term.position
             for person in people
-            for term in register.of_person.get(person, ())
+            for term in register.terms_by_person.get(person, ())
             if line.position
             and tidy(line.position) in map(tidy, term.title.split(JOB_SEPARATOR))
             and self._is_open(split_group(term.position)[1])

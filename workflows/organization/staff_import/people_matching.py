@@ -14,14 +14,14 @@ from typing import Final
 from engine import fold
 from workflows.organization.roles import split_group
 from workflows.organization.staff_import.names import NameKey, name_key
-from workflows.organization.staff_import.questions import LEAVE, QuestionKind, StaffImportQuestion
+from workflows.organization.staff_import.questions import SKIP_LINES, QuestionKind, StaffImportQuestion
 from workflows.organization.staff_import.reader import StaffLine
 from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
 from workflows.organization.staff_import.register_snapshot import KnownPerson, RegisterSnapshot
 from workflows.organization.staff_import.spellings import ask_spelling, keeps_register
 
 # The answer that a listed person is none of the suggested people.
-OTHER: Final = "other"
+DIFFERENT_PERSON: Final = "other"
 _MALE_TITLE: Final = "นาย"
 _TITLES_WITHOUT_SPACE: Final = frozenset({_MALE_TITLE, "นาง", "นางสาว"})
 """Titles that are written without a space before the name."""
@@ -50,7 +50,7 @@ class PeopleMatches:
     """The people in a list, with the rejected lines, notes and questions."""
 
     listed_people: list[ListedPerson] = field(default_factory=list)
-    wrong: dict[int, LineIssue] = field(default_factory=dict)
+    rejected_lines: dict[int, LineIssue] = field(default_factory=dict)
     notes: dict[int, LineIssue] = field(default_factory=dict)
     questions: list[StaffImportQuestion] = field(default_factory=list)
 
@@ -131,7 +131,7 @@ def written_name(line: StaffLine) -> str:
 
 
 def _match_by_email(listed: ListedPerson, register: RegisterSnapshot, claimed: set[str]) -> KnownPerson | None:
-    candidates = (register.people[person] for person in register.by_email.get(listed.email, ()))
+    candidates = (register.people[person] for person in register.people_by_email.get(listed.email, ()))
     return next((person for person in candidates if listed.key in person.keys and person.id not in claimed), None)
 
 
@@ -140,10 +140,10 @@ def _match_by_office(listed: ListedPerson, register: RegisterSnapshot, claimed: 
 
     Several lines without an email address may match the same person.
     """
-    candidates = (register.people[key] for key in register.by_name.get(listed.key, ()))
+    candidates = (register.people[key] for key in register.people_by_name.get(listed.key, ()))
     for person in sorted(candidates, key=lambda person: person.left is not None):
         key = person.id
-        offices = {split_group(term.position)[1] for term in register.of_person.get(key, ())}
+        offices = {split_group(term.position)[1] for term in register.terms_by_person.get(key, ())}
         is_free = key not in claimed or listed.email in {"", person.email.casefold()}
         if is_free and not offices.isdisjoint(listed.offices):
             return person
@@ -176,8 +176,10 @@ def _possible_matches(
     They have the same email address, or the same name at another office. Women at the same office with the same given
     name also count, because they may have changed their family name on marriage.
     """
-    same_email = (person for person in register.by_email.get(listed.email, ()) if register.people[person].left is None)
-    for person in (*same_email, *register.by_name.get(listed.key, ())):
+    same_email = (
+        person for person in register.people_by_email.get(listed.email, ()) if register.people[person].left is None
+    )
+    for person in (*same_email, *register.people_by_name.get(listed.key, ())):
         if person not in claimed:
             yield register.people[person]
     if all(lines[number].title != _MALE_TITLE for number in listed.lines):
@@ -196,7 +198,7 @@ def _ask_identity(
     if not candidates:
         return
     key = f"person:{listed.lines[0]}"
-    options = [*(f"person:{person}" for person in candidates), OTHER, LEAVE]
+    options = [*(f"person:{person}" for person in candidates), DIFFERENT_PERSON, SKIP_LINES]
     answer = answers.get(key, "")
     people.questions.append(
         StaffImportQuestion(
@@ -208,19 +210,19 @@ def _ask_identity(
             answer=answer,
         )
     )
-    if answer == OTHER:
+    if answer == DIFFERENT_PERSON:
         listed.person = None
-    elif answer in options and answer != LEAVE:
+    elif answer in options and answer != SKIP_LINES:
         listed.person = candidates[answer.removeprefix("person:")]
         listed.is_said = True
     else:
-        reason = StaffImportReason.LEFT_OUT if answer == LEAVE else StaffImportReason.OPEN
-        people.wrong.update(dict.fromkeys(listed.lines, LineIssue(reason, "name", listed.name)))
+        reason = StaffImportReason.LEFT_OUT if answer == SKIP_LINES else StaffImportReason.OPEN
+        people.rejected_lines.update(dict.fromkeys(listed.lines, LineIssue(reason, "name", listed.name)))
 
 
 def _compare_spelling(listed: ListedPerson, people: PeopleMatches, answers: Mapping[str, str]) -> None:
     """Ask whether the register or the list is right: always for a name, and for a manually corrected email."""
-    if listed.person is None or not people.wrong.keys().isdisjoint(listed.lines):
+    if listed.person is None or not people.rejected_lines.keys().isdisjoint(listed.lines):
         return
     for field_name, spellings in {
         "name": (listed.person.name, listed.name),
@@ -257,7 +259,7 @@ def _note_shared_emails(people: PeopleMatches, register: RegisterSnapshot) -> No
         elif listed.person is None or "email" in differing_fields(listed):
             same_email = (
                 register.people[person]
-                for person in register.by_email.get(listed.email, ())
+                for person in register.people_by_email.get(listed.email, ())
                 if person not in listed_ids
             )
             if owner := next((person for person in same_email if person.left is None), None):

@@ -65,7 +65,7 @@ _SECTIONS: Final = ("กลุ่มงาน", "การเงิน", "กา
 
 
 @lru_cache(maxsize=5_000)
-def job_of(title: str, province: str) -> StaffJobKind:
+def classify_job_title(title: str, province: str) -> StaffJobKind:
     """Return the kind of job that a title names; the name of a role counts as a planning job."""
     text = full_title(title).lstrip("-–•*= ")  # bullets, and the dash that fills an empty cell
     if not text:
@@ -84,7 +84,7 @@ class Planners:
 
     skipped: dict[int, str] = field(default_factory=dict)
     """The position that each skipped line would get if the importer chose it."""
-    wrong: dict[int, LineIssue] = field(default_factory=dict)
+    rejected_lines: dict[int, LineIssue] = field(default_factory=dict)
     questions: list[StaffImportQuestion] = field(default_factory=list)
 
 
@@ -93,7 +93,7 @@ class PlannerFinder:
     """Applies the defaults and the importer's answers to one list."""
 
     lines: Sequence[StaffLine]
-    places: PositionMatches
+    position_matches: PositionMatches
     people: PeopleMatches
     register: RegisterSnapshot
     answers: Mapping[str, str]
@@ -117,7 +117,9 @@ class PlannerFinder:
         }
         for position, numbers in self._by_position(first_line).items():
             unexpired_terms = [
-                term for term in self.register.of_position.get(position, ()) if term.is_unexpired(self.register.now)
+                term
+                for term in self.register.terms_by_position.get(position, ())
+                if term.is_unexpired(self.register.now)
             ]
             holders = {term.person for term in unexpired_terms}
             chosen = {number for number in numbers if person_of.get(number) in holders}
@@ -138,7 +140,7 @@ class PlannerFinder:
         """Group the lines whose role follows from their office alone."""
         grouped = defaultdict(list)
         for number in sorted(numbers):
-            position = self.places.of_line[number]
+            position = self.position_matches.position_by_line[number]
             role = role_of(split_group(position)[0])
             if role.level in IN_PROVINCES or role.code in _PLANNING_GROUPS:
                 grouped[position].append(number)
@@ -149,9 +151,9 @@ class PlannerFinder:
     ) -> Iterator[int]:
         """Yield the lines that get the role. Unticked lines still count here, so unticking one promotes nobody."""
         province = self.register.province
-        jobs = {number: job_of(self.lines[number].position or "", province) for number in numbers}
+        jobs = {number: classify_job_title(self.lines[number].position or "", province) for number in numbers}
         present_jobs = {job for number, job in jobs.items() if self._is_still_employed(number)}
-        present_jobs.update(job_of(term.title, province) for term in unexpired_terms)
+        present_jobs.update(classify_job_title(term.title, province) for term in unexpired_terms)
         eligible_jobs = {StaffJobKind.PLANNER}
         if split_group(position)[0] in _PLANNING_GROUPS:
             eligible_jobs |= {StaffJobKind.OFFICER, StaffJobKind.CLERK, StaffJobKind.UNSTATED}
@@ -161,7 +163,9 @@ class PlannerFinder:
             eligible_jobs.add(StaffJobKind.UNSTATED)
         for number, job in jobs.items():
             # The user's answer about the line or its group takes precedence over the job title.
-            if grant_role_answer(number).items() <= self.answers.items() or self.places.plans.get(
+            if grant_role_answer(
+                number
+            ).items() <= self.answers.items() or self.position_matches.is_planner_by_line.get(
                 number, job in eligible_jobs
             ):
                 yield number
@@ -172,7 +176,11 @@ class PlannerFinder:
 
     def _ask_for_planner(self, position: str, skipped: Sequence[int], planners: Planners) -> None:
         """Ask who plans for an office that would have no planner. The office's lines wait for the answer."""
-        numbers = [number for number in skipped if self._is_still_employed(number) and number not in self.places.plans]
+        numbers = [
+            number
+            for number in skipped
+            if self._is_still_employed(number) and number not in self.position_matches.is_planner_by_line
+        ]
         if not numbers:
             return
         key = f"planner:{position}"
@@ -184,6 +192,8 @@ class PlannerFinder:
             )
         )
         if not answer:
-            planners.wrong.update(dict.fromkeys(numbers, LineIssue(StaffImportReason.OPEN, "position", position)))
+            planners.rejected_lines.update(
+                dict.fromkeys(numbers, LineIssue(StaffImportReason.OPEN, "position", position))
+            )
         elif answer != LEAVE_VACANT:
             del planners.skipped[numbers[options.index(answer)]]

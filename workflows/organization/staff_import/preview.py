@@ -142,12 +142,12 @@ class StaffImportProposal:
         return frozenset(self.may_leave) - staying
 
     @property
-    def does_anything(self) -> bool:
+    def has_changes(self) -> bool:
         """Whether the import would change the register."""
         return bool(self.ending or self.appointed or {LineState.NEW, LineState.CHANGED} & {*self.states.values()})
 
     @property
-    def mark(self) -> str:
+    def fingerprint(self) -> str:
         """A fingerprint of all the changes, which detects that the import differs from an earlier preview."""
         term_details = [
             (
@@ -173,21 +173,25 @@ class StaffImportProposal:
 
 
 def propose(
-    staff_list: StaffList, register: RegisterSnapshot, choice: StaffImportChoices, *, may: MayStaff
+    staff_list: StaffList, register: RegisterSnapshot, choice: StaffImportChoices, *, may_staff: MayStaff
 ) -> StaffImportProposal:
     """Compare a list with the register, using the user's answers and unticked lines."""
     lines = staff_list.lines
     unusable = _unusable_lines(staff_list)
     position_matches = match_positions(lines, register, choice.answers)
-    positions = {number: position for number, position in position_matches.of_line.items() if lines[number].name}
+    positions = {
+        number: position for number, position in position_matches.position_by_line.items() if lines[number].name
+    }
     people = match_people(lines, positions, register, choice.answers, typos=_misspelt_duplicates(staff_list))
     usable = {
         number: position
         for number, position in positions.items()
-        if number not in people.wrong and number not in unusable and number not in choice.left_out
+        if number not in people.rejected_lines and number not in unusable and number not in choice.left_out
     }
     barred = {
-        position for position in set(usable.values()) if not may(_position_for_permission(position, register.province))
+        position
+        for position in set(usable.values())
+        if not may_staff(_position_for_permission(position, register.province))
     }
     allowed = {number for number, position in usable.items() if position not in barred}
     planners = PlannerFinder(lines, position_matches, people, register, choice.answers).find(allowed, choice.ending)
@@ -195,10 +199,10 @@ def propose(
     terms = find_terms(lines, people.listed_people, granted, register, choice.answers)
     rejections = {
         **{number: LineIssue(StaffImportReason.LEFT_OUT) for number in choice.left_out},
-        **planners.wrong,
-        **terms.wrong,
-        **people.wrong,
-        **position_matches.wrong,
+        **planners.rejected_lines,
+        **terms.rejected_lines,
+        **people.rejected_lines,
+        **position_matches.rejected_lines,
         **unusable,
         **{
             number: LineIssue(StaffImportReason.NOT_YOURS, "position", usable[number])
@@ -207,13 +211,13 @@ def propose(
         },
     }
     for term in terms.appointments:
-        if term.gives_up and not may(term.gives_up.position):
+        if term.gives_up and not may_staff(term.gives_up.position):
             rejections.update(
                 dict.fromkeys(term.lines, LineIssue(StaffImportReason.NOT_YOURS, "position", term.gives_up.position))
             )
     accepted = [term for term in terms.appointments if term.lines[0] not in rejections]
     missing = find_missing(lines, position_matches, people, terms, register, barred=barred)
-    gone, completeness_question = settle_missing(missing, choice.answers, is_part=is_rejected_rows_file(lines))
+    gone, completeness_question = settle_missing(missing, choice.answers, is_partial_list=is_rejected_rows_file(lines))
     states = dict.fromkeys(range(len(lines)), LineState.BACK)
     states.update(dict.fromkeys(planners.skipped.keys() - rejections.keys(), LineState.SKIPPED))
     for term in accepted:
@@ -222,7 +226,7 @@ def propose(
     ending = {term.id for term in gone if term.id in choice.ending}
     secretary, appointed = ask_for_secretary(accepted, register, choice.answers, ending={*ending, *terms.ended})
     # The subject (`words`) of this question is the secretary's position.
-    if secretary and not may(secretary.words):
+    if secretary and not may_staff(secretary.words):
         secretary = replace(secretary, options=(), answer="")
     elif appointed:
         accepted.append(appointed)
@@ -233,7 +237,7 @@ def propose(
         notes={number: note for number, note in people.notes.items() if number in granted and number not in rejections},
         terms=accepted,
         people=[*{id(term.who): term.who for term in accepted}.values()],
-        offices=[office for placeholder, office in position_matches.new.items() if placeholder in used_offices],
+        offices=[office for placeholder, office in position_matches.new_offices.items() if placeholder in used_offices],
         ended=terms.ended,
         followed=[term for term in register.terms if term.id in terms.ended],
         gone=gone,
@@ -241,7 +245,7 @@ def propose(
         may_leave=find_leaving(gone, people, register, choice.answers),
         questions=_sorted_questions(position_matches, people, planners, terms, completeness_question),
         names={office.code: office.name for office in register.offices.values()}
-        | {placeholder: office.name for placeholder, office in position_matches.new.items()},
+        | {placeholder: office.name for placeholder, office in position_matches.new_offices.items()},
         known={person.id: person.name for person in register.people.values()},
         posts={term.person: term.position for term in register.terms if term.end is None or term.end > register.now},
         elsewhere=_other_province(lines, people, register),
@@ -299,7 +303,7 @@ def _other_province(lines: Sequence[StaffLine], people: PeopleMatches, register:
         return named
     province_counts: Counter[str] = Counter()
     for listed in people.listed_people:
-        terms = register.of_person.get(listed.person.id, ()) if listed.person else ()
+        terms = register.terms_by_person.get(listed.person.id, ()) if listed.person else ()
         current_provinces = {
             province_of(split_group(term.position)[1]) for term in terms if term.end is None or term.end > register.now
         }

@@ -40,7 +40,7 @@ class ProposedTerm:
     """The same person's previous appointment, which ends when this one starts."""
     changes: tuple[AppointmentChangeKind, ...] = ()
 
-    def written_from(self, today: dt.datetime) -> dt.datetime | None:
+    def new_appointment_start(self, today: dt.datetime) -> dt.datetime | None:
         """Return the start of the appointment to create, or None if the register already has it.
 
         Args:
@@ -58,7 +58,7 @@ class ProposedTerms:
     appointments: list[ProposedTerm] = field(default_factory=list)
     ended: dict[int, dt.datetime] = field(default_factory=dict)
     """The new end of each appointment that ends because the list names a successor."""
-    settled: set[int] = field(default_factory=set)
+    disputed_ids: set[int] = field(default_factory=set)
     """Appointments whose holder the list has in another position. The user decides which position is right."""
-    wrong: dict[int, LineIssue] = field(default_factory=dict)
+    rejected_lines: dict[int, LineIssue] = field(default_factory=dict)
     questions: list[StaffImportQuestion] = field(default_factory=list)

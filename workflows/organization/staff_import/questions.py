@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
-LEAVE: Final = "leave"
+SKIP_LINES: Final = "leave"
 """The answer that skips the lines. They are returned with the other rejected lines."""
 LEAVE_VACANT: Final = "nobody"
 """The answer that leaves a position vacant."""

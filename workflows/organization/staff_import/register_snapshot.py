@@ -25,7 +25,7 @@ class KnownOffice:
     kind: UnitKind
     name: str
     is_closed: bool = False
-    former: tuple[str, ...] = ()
+    former_names: tuple[str, ...] = ()
     """Former names, which an older list may still use."""
     is_merged: bool = False
 
@@ -68,18 +68,18 @@ class KnownTerm:
     was_ended: bool = False  # whether somebody ended it, as opposed to an end that was set from the start
 
     @property
-    def has_begun(self) -> bool:
+    def takes_effect(self) -> bool:
         """Whether the appointment has taken or will take effect. One that ends at its start was cancelled."""
         return self.end is None or self.end > self.start
 
     def is_unexpired(self, now: dt.datetime) -> bool:
         """Return whether the appointment is current or in the future."""
-        return self.has_begun and (self.end is None or self.end > now)
+        return self.takes_effect and (self.end is None or self.end > now)
 
-    def meets(self, start: dt.datetime, end: dt.datetime | None) -> bool:
+    def overlaps(self, start: dt.datetime, end: dt.datetime | None) -> bool:
         """Return whether the appointment overlaps a period."""
         lasts_past_start = self.end is None or self.end > start
-        return self.has_begun and lasts_past_start and (end is None or self.start < end)
+        return self.takes_effect and lasts_past_start and (end is None or self.start < end)
 
 
 @dataclass(slots=True, eq=False)
@@ -92,11 +92,11 @@ class RegisterSnapshot:
     people: Mapping[str, KnownPerson]
     terms: Sequence[KnownTerm]
     added_roles: Sequence[str] = ()  # the provincial roles that administrators have added
-    by_key: Mapping[str, Sequence[str]] = field(init=False)  # codes of offices
-    by_email: Mapping[str, Sequence[str]] = field(init=False)  # ids of people
-    by_name: Mapping[NameKey, Sequence[str]] = field(init=False)
-    of_person: Mapping[str, Sequence[KnownTerm]] = field(init=False)
-    of_position: Mapping[str, Sequence[KnownTerm]] = field(init=False)
+    offices_by_name_key: Mapping[str, Sequence[str]] = field(init=False)  # codes of offices
+    people_by_email: Mapping[str, Sequence[str]] = field(init=False)  # ids of people
+    people_by_name: Mapping[NameKey, Sequence[str]] = field(init=False)
+    terms_by_person: Mapping[str, Sequence[KnownTerm]] = field(init=False)
+    terms_by_position: Mapping[str, Sequence[KnownTerm]] = field(init=False)
 
     @property
     def today(self) -> dt.datetime:
@@ -108,15 +108,15 @@ class RegisterSnapshot:
         offices = [office for office in offices if not office.is_merged]
         people = self.people.values()
         former_keys = {
-            (office_name_key(name, self.province), office.code) for office in offices for name in office.former
+            (office_name_key(name, self.province), office.code) for office in offices for name in office.former_names
         }
         by_current_key = _grouped((office_name_key(office.name, self.province), office.code) for office in offices)
-        self.by_key = {**_grouped(sorted(former_keys)), **by_current_key}
-        self.by_email = _grouped((person.email.casefold(), person.id) for person in people if person.email)
+        self.offices_by_name_key = {**_grouped(sorted(former_keys)), **by_current_key}
+        self.people_by_email = _grouped((person.email.casefold(), person.id) for person in people if person.email)
         former = ((key, person.id) for person in people for key in sorted(person.keys - {person.key}, key=str))
-        self.by_name = _grouped([*((person.key, person.id) for person in people), *former])
-        self.of_person = _grouped((term.person, term) for term in self.terms)
-        self.of_position = _grouped((term.position, term) for term in self.terms)
+        self.people_by_name = _grouped([*((person.key, person.id) for person in people), *former])
+        self.terms_by_person = _grouped((term.person, term) for term in self.terms)
+        self.terms_by_position = _grouped((term.position, term) for term in self.terms)
 
 
 def _grouped(pairs: Iterable[tuple[Key, Value]]) -> Mapping[Key, Sequence[Value]]:

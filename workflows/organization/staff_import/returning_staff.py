@@ -8,12 +8,12 @@ from typing import Final
 
 from workflows.organization.positions.dates import last_day
 from workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm, ProposedTerms
-from workflows.organization.staff_import.questions import LEAVE, QuestionKind, StaffImportQuestion
+from workflows.organization.staff_import.questions import SKIP_LINES, QuestionKind, StaffImportQuestion
 from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
 from workflows.organization.staff_import.register_snapshot import KnownPerson, RegisterSnapshot
 
 # The answer that confirms that the person has returned.
-AGAIN: Final = "again"
+HAS_RETURNED: Final = "again"
 # Takes the place of the end of an appointment that was cancelled, and so has no last day.
 _NEVER: Final = dt.datetime.min.replace(tzinfo=dt.UTC)
 
@@ -38,14 +38,14 @@ def ask_for_returns(terms: ProposedTerms, register: RegisterSnapshot, answers: M
                 asked=QuestionKind.RETURN,
                 words=term.who.name,
                 lines=term.lines,
-                options=[AGAIN, LEAVE],
+                options=[HAS_RETURNED, SKIP_LINES],
                 answer=answer,
                 last_day=recorded_last_day,
             )
         )
-        if answer != AGAIN:
-            reason = StaffImportReason.LEFT_OUT if answer == LEAVE else StaffImportReason.OPEN
-            terms.wrong.update(dict.fromkeys(term.lines, LineIssue(reason, "to", term.who.name)))
+        if answer != HAS_RETURNED:
+            reason = StaffImportReason.LEFT_OUT if answer == SKIP_LINES else StaffImportReason.OPEN
+            terms.rejected_lines.update(dict.fromkeys(term.lines, LineIssue(reason, "to", term.who.name)))
         elif term.start and AppointmentChangeKind.NEW in term.changes and term.start < recorded_end:
             # The listed start belongs to the earlier service, so the new appointment starts today.
             term.start = None
@@ -61,6 +61,10 @@ def _recorded_end(term: ProposedTerm, person: KnownPerson, register: RegisterSna
     if person.left is not None:
         return person.left
     appointments = (
-        appointment for appointment in register.of_person.get(person.id, ()) if appointment.position == term.position
+        appointment
+        for appointment in register.terms_by_person.get(person.id, ())
+        if appointment.position == term.position
     )
-    return _NEVER if any(appointment.was_ended and not appointment.has_begun for appointment in appointments) else None
+    return (
+        _NEVER if any(appointment.was_ended and not appointment.takes_effect for appointment in appointments) else None
+    )

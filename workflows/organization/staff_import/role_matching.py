@@ -13,7 +13,7 @@ from workflows.organization.roles import ADMIN, ROLES, UnitKind, split_group
 from workflows.organization.structure.abbreviations import expand_abbreviations
 from workflows.organization.structure.office_names import STRATEGY, ParsedOffice, office_name_key, read_office, tidy
 
-NOT_BY_LIST: Final = frozenset({split_group(ADMIN)[0], "auditor"})
+NON_IMPORTABLE_ROLES: Final = frozenset({split_group(ADMIN)[0], "auditor"})
 """Roles that an import never grants, because their holders may see or change everything."""
 
 _STRATEGY_GROUP: Final = f"กลุ่มงาน{STRATEGY}"
@@ -95,9 +95,9 @@ def office_of(unit: str, position: str, province: str) -> str:
     if not unit or (implied_office and _DEPARTMENT.match(tidy(unit))):
         return implied_office
     office = read_office(unit, province)
-    is_vague = office.kind is UnitKind.PROVINCE and role_in(office, position, province) is None
+    is_vague = office.kind is UnitKind.PROVINCE and role_for_job_title(office, position, province) is None
     is_vague = is_vague or (office.kind is None and "จังหวัด" in expand_abbreviations(tidy(position)))
-    return implied_office if implied_office and is_vague and not office.elsewhere else unit
+    return implied_office if implied_office and is_vague and not office.other_province else unit
 
 
 def role_of_kind(kind: UnitKind) -> str:
@@ -110,7 +110,7 @@ def is_acting(position: str) -> bool:
     return _ACTING.search(expand_abbreviations(tidy(position))) is not None
 
 
-def role_in(office: ParsedOffice, position: str, province: str) -> str | None:
+def role_for_job_title(office: ParsedOffice, position: str, province: str) -> str | None:
     """Return the role for a job title at an office, or None if the text does not identify one."""
     if office.kind is None or office.kind not in _PATTERNS:
         return _ROLE_BY_UNIT_KIND.get(office.kind) if office.kind is not None else None
@@ -119,12 +119,12 @@ def role_in(office: ParsedOffice, position: str, province: str) -> str | None:
     if office.kind is UnitKind.CLUSTER:
         return "cluster_office"
     names_strategy_group = full_title(position).startswith(_STRATEGY_GROUP) or _STRATEGY_IN_FULL in tidy(position)
-    return "province_strategy" if names_strategy_group or STRATEGY in office.part else None
+    return "province_strategy" if names_strategy_group or STRATEGY in office.subdivision else None
 
 
 def roles_at(kind: UnitKind) -> list[str]:
     """Return the roles that the importer can choose at a kind of unit."""
-    return [role.code for role in ROLES.values() if role.level is kind and role.code not in NOT_BY_LIST]
+    return [role.code for role in ROLES.values() if role.level is kind and role.code not in NON_IMPORTABLE_ROLES]
 
 
 @lru_cache(maxsize=1024)

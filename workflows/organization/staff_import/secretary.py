@@ -44,7 +44,7 @@ def ask_for_secretary(
     )
     if (job := candidates.get(answer)) is None:
         return question, None
-    ends = (appointment.end for appointment in register.of_position.get(position, ()) if appointment.end)
+    ends = (appointment.end for appointment in register.terms_by_position.get(position, ()) if appointment.end)
     # If the previous secretary left earlier today, the new one starts then rather than at midnight.
     start = max((end for end in ends if register.today < end <= register.now), default=None)
     return question, ProposedTerm(
@@ -66,7 +66,7 @@ def _current_terms(
     listed = {term.who.person.id: term.who for term in terms if term.who.person}
     all_terms = [*terms]
     for role in (SECRETARY_ROLE, *_LIKELY_ROLES):
-        for existing in register.of_position.get(group(role, register.province), ()):
+        for existing in register.terms_by_position.get(group(role, register.province), ()):
             if existing.id not in replaced:
                 person = register.people[existing.person]
                 holder = listed.get(person.id) or ListedPerson(

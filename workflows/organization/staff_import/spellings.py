@@ -13,7 +13,7 @@ KEEP: Final = "keep"
 TAKE: Final = "take"
 """The prefix of the answer that uses the list's value."""
 
-PLACE: Final = "place:"
+POSITION_PREFIX: Final = "place:"
 """The prefix of a value that is a position, in a question about which position a person holds."""
 
 

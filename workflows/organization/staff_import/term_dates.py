@@ -19,12 +19,12 @@ from workflows.organization.roles import role_of, split_group
 from workflows.organization.staff_import.departure_remarks import last_day_in, remark_of
 from workflows.organization.staff_import.people_matching import ListedPerson
 from workflows.organization.staff_import.proposed_term import AppointmentChangeKind, ProposedTerm, ProposedTerms
-from workflows.organization.staff_import.questions import LEAVE, QuestionKind, StaffImportQuestion
+from workflows.organization.staff_import.questions import SKIP_LINES, QuestionKind, StaffImportQuestion
 from workflows.organization.staff_import.reader import StaffLine
 from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
 from workflows.organization.staff_import.register_snapshot import KnownTerm, RegisterSnapshot
 from workflows.organization.staff_import.returning_staff import ask_for_returns
-from workflows.organization.staff_import.spellings import PLACE, ask_spelling, keeps_register
+from workflows.organization.staff_import.spellings import POSITION_PREFIX, ask_spelling, keeps_register
 from workflows.organization.structure.office_names import tidy
 
 # The answer that each person holds a position until the next one starts.
@@ -69,17 +69,17 @@ def find_terms(
     for term in terms.appointments:
         if AppointmentChangeKind.NEW in term.changes and term.start is None:
             term.start = _default_start(term, terms, register)
-    terms.appointments = [term for term in terms.appointments if term.lines[0] not in terms.wrong]
+    terms.appointments = [term for term in terms.appointments if term.lines[0] not in terms.rejected_lines]
     return terms
 
 
 def _reject_invalid_period(number: int, line: StaffLine, register: RegisterSnapshot, terms: ProposedTerms) -> bool:
     """Reject a line whose period is reversed, or is over and has no start. Return whether it is rejected."""
     if line.start and line.end and line.end < line.start:
-        terms.wrong[number] = LineIssue(StaffImportReason.PERIOD, "to", line.end.isoformat())
+        terms.rejected_lines[number] = LineIssue(StaffImportReason.PERIOD, "to", line.end.isoformat())
     elif line.start is None and line.end and _end_of_day(line.end) <= register.now:
-        terms.wrong[number] = LineIssue(StaffImportReason.OVER, "to", line.end.isoformat())
-    return number in terms.wrong
+        terms.rejected_lines[number] = LineIssue(StaffImportReason.OVER, "to", line.end.isoformat())
+    return number in terms.rejected_lines
 
 
 def _end_of_day(day: dt.date) -> dt.datetime:
@@ -93,7 +93,7 @@ def _merge_lines_into_terms(
     """Yield one person's terms in one position. Overlapping lines are merged, except for a different future job."""
     merged: list[ProposedTerm] = []
     earliest = dt.date.min
-    allows_several_holders = not role_of(split_group(position)[0]).sole
+    allows_several_holders = not role_of(split_group(position)[0]).has_single_holder
     for number in sorted(numbers, key=lambda number: (lines[number].start or earliest, number)):
         line = lines[number]
         start = moment_of(line.start, dt.time()) if line.start else None
@@ -122,7 +122,7 @@ def _resolve_single_holder_positions(
     """Ask who holds each single-holder position for which the list and the register name several people."""
     claims: dict[str, list[ProposedTerm]] = defaultdict(list)
     for term in terms.appointments:
-        if role_of(split_group(term.position)[0]).sole:
+        if role_of(split_group(term.position)[0]).has_single_holder:
             if term.known and term.end is None and term.known.end and term.known.end > register.now:
                 term.end = term.known.end  # a successor is known already
             claims[term.position].append(term)
@@ -141,7 +141,7 @@ def _resolve_holder_conflict(
     matched_ids = {term.known.id for term in claimed if term.known}
     conflicting = [
         other
-        for other in register.of_position.get(position, ())
+        for other in register.terms_by_position.get(position, ())
         if other.id not in matched_ids and any(_conflicts_with(other, term, register.now) for term in claimed)
     ]
     timeline: list[ProposedTerm | KnownTerm] = sorted(
@@ -162,29 +162,31 @@ def _resolve_holder_conflict(
             asked=QuestionKind.HOLDER,
             words=position,
             lines=numbers,
-            options=[*options, LEAVE],
+            options=[*options, SKIP_LINES],
             answer=answer,
             held_by=held_by,
         )
     )
     if answer not in options:
-        reason = StaffImportReason.LEFT_OUT if answer == LEAVE else StaffImportReason.OPEN
-        terms.wrong.update(dict.fromkeys(numbers, LineIssue(reason, "position", position)))
+        reason = StaffImportReason.LEFT_OUT if answer == SKIP_LINES else StaffImportReason.OPEN
+        terms.rejected_lines.update(dict.fromkeys(numbers, LineIssue(reason, "position", position)))
     elif answer == IN_TURN:
         for tenure, successor in pairwise(timeline):
             _end_term_at_succession(tenure, successor, terms, successor.start or register.today)
     else:
         chosen = next(term for term in claimed if answer == f"line:{term.lines[0]}")
         other_lines = [number for term in claimed if term is not chosen for number in term.lines]
-        terms.wrong.update(
+        terms.rejected_lines.update(
             dict.fromkeys(other_lines, LineIssue(StaffImportReason.ALONE, "position", position, chosen.lines[0]))
         )
         chosen_id = chosen.who.person.id if chosen.who.person else ""
-        for other in register.of_position.get(position, ()):
-            if other.person == chosen_id or not other.meets(chosen.start or register.today, chosen.end):
+        for other in register.terms_by_position.get(position, ()):
+            if other.person == chosen_id or not other.overlaps(chosen.start or register.today, chosen.end):
                 continue
             if chosen.end and chosen.end <= register.now:  # An import does not rewrite the past.
-                terms.wrong.update(dict.fromkeys(chosen.lines, LineIssue(StaffImportReason.HELD, "position", position)))
+                terms.rejected_lines.update(
+                    dict.fromkeys(chosen.lines, LineIssue(StaffImportReason.HELD, "position", position))
+                )
                 return
             if other.start > max(chosen.start or register.now, register.now):
                 chosen.end = min(chosen.end or other.start, other.start)  # A future appointment is kept.
@@ -196,7 +198,7 @@ def _resolve_holder_conflict(
 
 def _conflicts_with(other: KnownTerm, term: ProposedTerm, now: dt.datetime) -> bool:
     is_own = term.who.person is not None and term.who.person.id == other.person
-    return not is_own and other.meets(term.start or now, term.end)
+    return not is_own and other.overlaps(term.start or now, term.end)
 
 
 def _end_term_at_succession(
@@ -225,13 +227,13 @@ def _match_existing_appointment(term: ProposedTerm, register: RegisterSnapshot) 
     now = register.now
     in_position = (
         existing
-        for existing in (register.of_person.get(person.id, ()) if person else ())
+        for existing in (register.terms_by_person.get(person.id, ()) if person else ())
         if existing.position == term.position
     )
     appointments = sorted(
-        (existing for existing in in_position if existing.has_begun), key=lambda existing: existing.start
+        (existing for existing in in_position if existing.takes_effect), key=lambda existing: existing.start
     )
-    overlapping = [existing for existing in appointments if existing.meets(term.start or now, term.end)]
+    overlapping = [existing for existing in appointments if existing.overlaps(term.start or now, term.end)]
     if term.start and term.start > now:
         _match_future_appointment(term, overlapping, now)
         return
@@ -260,7 +262,7 @@ def _ask_about_transfer(
     now = register.now
     if person is None or (term.known and term.known.is_unexpired(now)) or (term.end and term.end <= now):
         return
-    appointments = register.of_person.get(person.id, ())
+    appointments = register.terms_by_person.get(person.id, ())
     old_ends = [
         existing.end
         for existing in appointments
@@ -281,10 +283,10 @@ def _ask_about_transfer(
         return
     current = later_appointments[-1]
     field_name = "position" if split_group(current.position)[1] == split_group(term.position)[1] else "unit"
-    positions = f"{PLACE}{current.position}", f"{PLACE}{term.position}"
+    positions = f"{POSITION_PREFIX}{current.position}", f"{POSITION_PREFIX}{term.position}"
     question = ask_spelling(person, field_name, tuple(term.lines), positions, answers, is_corrected=True)
     terms.questions.append(question)
-    terms.settled.add(current.id)
+    terms.disputed_ids.add(current.id)
     if keeps_register(question):
         term.position = current.position
         term.known = current
@@ -329,7 +331,7 @@ def _match_future_appointment(term: ProposedTerm, overlapping: Sequence[KnownTer
     term.known = next((existing for existing in overlapping if existing.start > now), None) or next(
         iter(overlapping), None
     )
-    allows_several_holders = not role_of(split_group(term.position)[0]).sole
+    allows_several_holders = not role_of(split_group(term.position)[0]).has_single_holder
     if (
         term.known
         and term.known.start <= now
@@ -393,7 +395,7 @@ def _ask_about_recorded_end(
         sum(other.who is term.who and other.position == term.position for other in terms.appointments) > 1
     )
     was_set_manually = "valid_to" in person.corrected or (existing.was_ended and existing.end is not None)
-    if has_further_term or not was_set_manually or role_of(split_group(term.position)[0]).sole:
+    if has_further_term or not was_set_manually or role_of(split_group(term.position)[0]).has_single_holder:
         return
     days = [day.isoformat() if (day := last_day(end)) else "" for end in (existing.end, term.end)]
     question = ask_spelling(person, "to", tuple(term.lines), (days[0], days[1]), answers, is_corrected=True)
@@ -406,11 +408,11 @@ def _ask_about_recorded_end(
 def _default_start(term: ProposedTerm, terms: ProposedTerms, register: RegisterSnapshot) -> dt.datetime:
     """Return the start of a term without a start date: the start of today, or when the position became free today."""
     person = term.who.person
-    sole = role_of(split_group(term.position)[0]).sole
+    sole = role_of(split_group(term.position)[0]).has_single_holder
     earlier = [
         appointment
-        for appointment in register.of_position.get(term.position, ())
+        for appointment in register.terms_by_position.get(term.position, ())
         if sole or (person and appointment.person == person.id)
     ]
-    ends = [terms.ended.get(appointment.id, appointment.end) for appointment in earlier if appointment.has_begun]
+    ends = [terms.ended.get(appointment.id, appointment.end) for appointment in earlier if appointment.takes_effect]
     return max([register.today, *(end for end in ends if end and end <= register.now)])

@@ -13,7 +13,7 @@ from engine import Actor, NotAuthorized
 from workflows.core.errors import DomainError
 from workflows.organization.authority import administers
 from workflows.organization.models import Position, RoleName
-from workflows.organization.positions.role_names import check_unused, role_names
+from workflows.organization.positions.role_names import require_unused_role_name, role_names
 from workflows.organization.roles import ADDED_LEVELS, ADDED_PREFIX, UnitKind, group
 from workflows.organization.safeguards.last_administrator import lock_administration
 from workflows.organization.units import invalidate_name_caches, units_of_kind
@@ -49,7 +49,7 @@ def add_role(session: Session, name_th: str, name_en: str = "", *, level: str, a
         raise RoleInvalid(f"Expected one of the levels {', '.join(ADDED_LEVELS)}, but got {level!r}.", field="level")
     lock_administration(session)
     invalidate_name_caches(session)
-    check_unused(session, names)
+    require_unused_role_name(session, names)
     existing_roles = role_names(session).roles
     codes = (
         f"{ADDED_PREFIX}{level}_{hashlib.sha256(f'{thai}{attempt}'.encode()).hexdigest()[:8]}" for attempt in count()

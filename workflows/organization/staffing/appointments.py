@@ -17,7 +17,7 @@ from typing_extensions import override
 
 from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
 from workflows.organization.directory.staff import people_named
-from workflows.organization.directory.vacancies import vacant_among
+from workflows.organization.directory.vacancies import filter_vacant_positions
 from workflows.organization.errors import OrderRefused
 from workflows.organization.models import PositionAppointment, covers
 from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order
@@ -31,10 +31,10 @@ from workflows.organization.positions.dates import end_of_day, start_of_day
 from workflows.organization.positions.start_times import earliest_start_on
 from workflows.organization.positions.successions import appoint_successor
 from workflows.organization.roles import role_of, split_group
-from workflows.organization.safeguards.barred_signers import barred_among
+from workflows.organization.safeguards.barred_signers import find_barred_signers
 from workflows.organization.staffing.notices import STAFF_NOTIFIER
 from workflows.organization.staffing.people import shared_email_differences, validate_email
-from workflows.organization.staffing.preview import StaffingCommand, label, register_differences
+from workflows.organization.staffing.preview import StaffingCommand, register_differences, staff_label
 from workflows.organization.staffing.rules import StaffingRules
 
 if TYPE_CHECKING:
@@ -114,7 +114,7 @@ class _CandidateCommand(StaffingCommand[AppointmentResult]):
         # Listing these also outdates the request if somebody else adds the same person meanwhile.
         namesakes = sorted({namesake.person for namesake in people_named(uow.session, self.candidate.name, uow.now)})
         rows += [
-            ApprovalDifference((label("same_name"),), (), (CodedValue("person_with_positions", person_id),))
+            ApprovalDifference((staff_label("same_name"),), (), (CodedValue("person_with_positions", person_id),))
             for person_id in namesakes
         ]
         return [*rows, *shared_email_differences(uow, self.candidate.email)]
@@ -158,7 +158,7 @@ class AddMember(_CandidateCommand):
     @override
     def check(self, uow: UnitOfWork, /) -> None:
         rules = StaffingRules(uow)
-        rules.require(rules.may_staff(self.position), rules.heads(split_group(self.position)[1]))
+        rules.require(rules.may_staff(self.position), rules.heads_unit(split_group(self.position)[1]))
 
     @override
     def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
@@ -222,8 +222,8 @@ class NameSuccessor(_CandidateCommand):
                 actor=uow.actor,
                 now=uow.now,
             )
-        vacated = vacant_among(
-            uow.session, [appointment.position for appointment in leaving], max(start, uow.now), ahead=True
+        vacated = filter_vacant_positions(
+            uow.session, [appointment.position for appointment in leaving], max(start, uow.now), in_future=True
         )
         return AppointmentResult(person, start, retained_positions, sorted(vacated))
 
@@ -238,7 +238,10 @@ class NameSuccessor(_CandidateCommand):
         holders = select(PositionAppointment.id).where(
             PositionAppointment.position == self.position, covers(PositionAppointment, start_of_day(self.start))
         )
-        return role_of(split_group(self.position)[0]).sole and uow.session.scalar(holders.limit(1)) is not None
+        return (
+            role_of(split_group(self.position)[0]).has_single_holder
+            and uow.session.scalar(holders.limit(1)) is not None
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -274,8 +277,8 @@ class IssueActingOrder(StaffingCommand[AppointmentResult]):
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
         rows = register_differences(uow, self.apply)
-        plans = barred_among(uow.session, self.position, [self.person]).values()
-        return [*rows, *(ApprovalDifference((label("cannot_sign"),), (), (text(plan),)) for plan in plans)]
+        plans = find_barred_signers(uow.session, self.position, [self.person]).values()
+        return [*rows, *(ApprovalDifference((staff_label("cannot_sign"),), (), (text(plan),)) for plan in plans)]
 
     @override
     def apply(self, uow: UnitOfWork, /) -> AppointmentResult:

@@ -18,7 +18,7 @@ from typing_extensions import override
 
 from workflows.core.calendar import day_of
 from workflows.core.thai import tidy
-from workflows.organization.approvals.change_queries import approver_of
+from workflows.organization.approvals.change_queries import approver_of_running_change
 from workflows.organization.approvals.commands import require_valid
 from workflows.organization.approvals.differences import ApprovalDifference, text
 from workflows.organization.directory.shared_emails import EMAIL_ADDRESS, others_with_email
@@ -37,7 +37,7 @@ from workflows.organization.positions.reversals import (
 from workflows.organization.staffing.accounts import AccountUpdates, update_accounts
 from workflows.organization.staffing.conflicts import ChangedMeanwhile, edited_fields, ensure_values_unchanged
 from workflows.organization.staffing.notices import STAFF_NOTIFIER
-from workflows.organization.staffing.preview import Result, StaffingCommand, label, register_differences
+from workflows.organization.staffing.preview import Result, StaffingCommand, register_differences, staff_label
 from workflows.organization.staffing.rules import StaffingRules, unexpired_appointments
 
 if TYPE_CHECKING:
@@ -76,8 +76,8 @@ def validate_email(email: str) -> None:
 
 def shared_email_differences(uow: UnitOfWork, email: str, person: str = "") -> list[ApprovalDifference]:
     """Return a row that shows the approver who else uses an email address."""
-    others = others_with_email(uow.session, email, uow.now, without=person) if email else ()
-    return [ApprovalDifference((label("same_email"),), (), tuple(map(text, sorted(others))))] if others else []
+    others = others_with_email(uow.session, email, uow.now, excluded_person=person) if email else ()
+    return [ApprovalDifference((staff_label("same_email"),), (), tuple(map(text, sorted(others))))] if others else []
 
 
 @dataclass(frozen=True, slots=True)
@@ -123,7 +123,7 @@ class CorrectPerson(_PersonCommand[PersonCorrectionResult]):
         changes = self._changes(uow.session)
         rules = StaffingRules(uow)
         return [
-            *(rules.address_actions([self.person]) if "email" in changes else ()),
+            *(rules.email_change_actions([self.person]) if "email" in changes else ()),
             *(rules.rename_actions([self.person]) if "name" in changes else ()),
         ]
 
@@ -189,7 +189,10 @@ class RecordDeparture(_PersonCommand[None]):
             uow.session, self.person, at=end_of_day(self.end), reason=self.reason, actor=uow.actor, now=uow.now
         )
         STAFF_NOTIFIER.get().service_changed(
-            uow, get_person(uow.session, self.person), approver=approver_of(uow.session), reason=self.reason
+            uow,
+            get_person(uow.session, self.person),
+            approver=approver_of_running_change(uow.session),
+            reason=self.reason,
         )
 
 
@@ -246,6 +249,6 @@ class UndoDeparture(_PersonCommand[Sequence[str]]):
     def apply(self, uow: UnitOfWork, /) -> Sequence[str]:
         occupied = undo_departure(uow.session, self.person, actor=uow.actor, now=uow.now)
         STAFF_NOTIFIER.get().service_changed(
-            uow, get_person(uow.session, self.person), approver=approver_of(uow.session)
+            uow, get_person(uow.session, self.person), approver=approver_of_running_change(uow.session)
         )
         return occupied

@@ -20,7 +20,7 @@ from workflows.organization.approvals.commands import ChangeCommand
 from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, dry_run, text
 from workflows.organization.delegation.dependent_terms import update_dependent_terms
 from workflows.organization.models import Absence, ActingOrder, Person, PositionAppointment, Unit
-from workflows.organization.positions.acting_orders import signing_kind
+from workflows.organization.positions.acting_orders import displayed_acting_kind
 from workflows.organization.positions.dates import last_day
 from workflows.organization.roles import split_group
 from workflows.organization.safeguards.last_administrator import check_administrator_remains
@@ -60,7 +60,7 @@ class StaffingCommand(ChangeCommand[Result]):
         return value
 
 
-def label(code: str) -> CodedValue:
+def staff_label(code: str) -> CodedValue:
     """Return a fixed phrase, which the web layer translates."""
     return CodedValue("staff_label", code)
 
@@ -138,23 +138,25 @@ class _Comparison:
 
     def _compare(self, row: RegisterRow, before: RegisterRow | None) -> Iterator[ApprovalDifference]:
         if isinstance(row, Unit):
-            old_status = (label("closed" if before.closed_at else "open"),) if isinstance(before, Unit) else ()
-            heading = (label("office"), text(row.name_th), CodedValue("office_kind", row.kind))
-            obligations = [label("owes_data")] if row.owes_data else []
+            old_status = (staff_label("closed" if before.closed_at else "open"),) if isinstance(before, Unit) else ()
+            heading = (staff_label("office"), text(row.name_th), CodedValue("office_kind", row.kind))
+            obligations = [staff_label("owes_data")] if row.owes_data else []
             if isinstance(before, Unit) and not (before.closed_at or row.closed_at):
-                yield ApprovalDifference(heading, (label("owes_data"),) if before.owes_data else (), tuple(obligations))
+                yield ApprovalDifference(
+                    heading, (staff_label("owes_data"),) if before.owes_data else (), tuple(obligations)
+                )
             obligations += [CodedValue("invited_sector", row.sector)] if row.sector else []
             yield ApprovalDifference(
                 heading,
                 old_status,
-                (label("closed" if row.closed_at else "open"), *(() if old_status else obligations)),
+                (staff_label("closed" if row.closed_at else "open"), *(() if old_status else obligations)),
             )
         elif isinstance(row, Person):
             yield from self._compare_person(row, before if isinstance(before, Person) else None)
         elif isinstance(before, Term):
             shorter = row.valid_to is not None and (before.valid_to is None or row.valid_to < before.valid_to)
             ends_with_term = shorter and not isinstance(row, PositionAppointment) and row.valid_to in self._term_edges
-            after = (label("ends_with_term"),) if ends_with_term else self._term_details(row, before)
+            after = (staff_label("ends_with_term"),) if ends_with_term else self._term_details(row, before)
             yield ApprovalDifference(
                 self._term_heading(row, shorter=shorter), self._term_details(before, before), after
             )
@@ -164,24 +166,26 @@ class _Comparison:
     def _compare_person(self, row: Person, before: Person | None) -> Iterator[ApprovalDifference]:
         address = (text(row.email),) if row.email else ()
         if before is None:
-            yield ApprovalDifference((label("new_person"),), (), (text(row.name), *address))
+            yield ApprovalDifference((staff_label("new_person"),), (), (text(row.name), *address))
             return
         person_value = CodedValue("person_with_positions", row.id)
-        yield ApprovalDifference((label("name"), person_value), (text(before.name),), (text(row.name),))
-        yield ApprovalDifference((label("email"), person_value), (text(before.email),) if before.email else (), address)
+        yield ApprovalDifference((staff_label("name"), person_value), (text(before.name),), (text(row.name),))
+        yield ApprovalDifference(
+            (staff_label("email"), person_value), (text(before.email),) if before.email else (), address
+        )
         old_end, new_end = (self._end_value(left_at, before.left_at) for left_at in (before.left_at, row.left_at))
-        account = [label("account_ends")] if row.left_at is not None and old_end != new_end else []
-        yield ApprovalDifference((label("service"), person_value), (old_end,), (new_end, *account))
+        account = [staff_label("account_ends")] if row.left_at is not None and old_end != new_end else []
+        yield ApprovalDifference((staff_label("service"), person_value), (old_end,), (new_end, *account))
 
     def _term_heading(self, row: Term, *, shorter: bool) -> Cell:
         """Return the cell that identifies a term: its person, and the position, order or absence."""
         person_value = self._person(row.person_id)
         if isinstance(row, Absence):
-            return label("absence"), person_value
+            return staff_label("absence"), person_value
         if isinstance(row, ActingOrder):
             return (
                 CodedValue("ending_order", row.person_id) if shorter and self._term_edges else person_value,
-                CodedValue("acting", f"{signing_kind(row.kind, row.position)}:{row.position}"),
+                CodedValue("acting", f"{displayed_acting_kind(row.kind, row.position)}:{row.position}"),
                 CodedValue("order", f"{row.dated}:{row.number}") if row.dated else text(row.number),
             )
         role, office = split_group(row.position)
@@ -197,13 +201,13 @@ class _Comparison:
     def _term_details(self, row: Term, before: Term | None) -> Cell:
         """Return the cell with a term's dates and its substitute, job title or predecessor."""
         if row.valid_to == row.valid_from:
-            return (label("cancelled"),)
+            return (staff_label("cancelled"),)
         start = CodedValue("first_day", str(day_of(row.valid_from)))
         if before is None and row.valid_from == self._now:
-            start = label("starts_today")
+            start = staff_label("starts_today")
         days = start, self._end_value(row.valid_to, before.valid_to if before else None)
         if isinstance(row, Absence):
-            return *days, label("substitute"), self._person(row.substitute_id)
+            return *days, staff_label("substitute"), self._person(row.substitute_id)
         if not isinstance(row, PositionAppointment):
             return days
         title = [text(row.title)] if row.title else []
@@ -213,6 +217,6 @@ class _Comparison:
 
     def _end_value(self, end: dt.datetime | None, before: dt.datetime | None) -> CodedValue:
         if end is None:
-            return label("no_end")
+            return staff_label("no_end")
         is_immediate = end != before and end == self._now
-        return label("ends_now") if is_immediate else CodedValue("last_day", str(last_day(end)))
+        return staff_label("ends_now") if is_immediate else CodedValue("last_day", str(last_day(end)))

@@ -14,9 +14,15 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 
 from engine import Actor, NotAuthorized
-from workflows.organization.authority import Authority, administers, appoints_outside, orders_outside, reaches_own_rank
+from workflows.organization.authority import (
+    Authority,
+    administers,
+    appoints_outside_own_unit,
+    delegates_outside_own_authority,
+    reaches_own_rank,
+)
 from workflows.organization.bodies import DecisionBody
-from workflows.organization.directory.staff import terms_of
+from workflows.organization.directory.staff import terms_of_person
 from workflows.organization.geography import NATION
 from workflows.organization.models import ActingOrder, Person, PositionAppointment, overlaps
 from workflows.organization.positions.appointments import get_person
@@ -56,33 +62,33 @@ class StaffingRules:
     @cached_property
     def may_staff(self) -> Callable[[str], bool]:
         """A function that returns whether the actor may decide who holds a position."""
-        return POLICY.staffing(self._session, self._actor, self._now)
+        return POLICY.staffing_predicate(self._session, self._actor, self._now)
 
     @cached_property
     def may_delegate(self) -> Callable[[str], bool]:
         """A function that returns whether the actor may decide who acts in a position."""
-        return POLICY.staffing(self._session, self._actor, self._now, delegating=True)
+        return POLICY.staffing_predicate(self._session, self._actor, self._now, delegating=True)
 
     def may_change(self, term: PositionAppointment | ActingOrder) -> bool:
         """Return whether the actor may end or restore a term."""
         return (self.may_staff if isinstance(term, PositionAppointment) else self.may_delegate)(term.position)
 
-    def heads(self, unit: str) -> bool:
+    def heads_unit(self, unit: str) -> bool:
         """Return whether the actor heads a unit or its province, or is an administrator."""
-        return POLICY.heads(self._session, unit, self._actor, self._now)
+        return POLICY.heads_unit(self._session, unit, self._actor, self._now)
 
     def manages(self, person: str) -> bool:
         """Return whether the actor heads a unit in which a person has or had a position."""
         positions = self._session.scalars(
             select(PositionAppointment.position).where(PositionAppointment.person_id == person)
         )
-        return any(map(self.heads, {NATION, *(split_group(position)[1] for position in positions)}))
+        return any(map(self.heads_unit, {NATION, *(split_group(position)[1] for position in positions)}))
 
     def may_record_departure(self, person: Person) -> bool:
         """Return whether the actor staffs all of a person's positions or, if none is left, one of the earlier ones."""
         if appointments := unexpired_appointments(self._read, person.id):
             return all(map(self.may_change, appointments))
-        past = terms_of(self._session, person.id)[0]
+        past = terms_of_person(self._session, person.id)[0]
         return (person.left_at is None or person.left_at > self._now) and (not past or any(map(self.may_change, past)))
 
     def may_undo_departure(self, person: Person) -> bool:
@@ -130,10 +136,11 @@ class StaffingRules:
             return own_positions is not None and reaches_own_rank(own_positions, positions)
 
         applicable = {
-            "appoint": begins is not None and (own_gain or appoints_outside(groups, begins) or affects_peers(begins)),
+            "appoint": begins is not None
+            and (own_gain or appoints_outside_own_unit(groups, begins) or affects_peers(begins)),
             "acting_order": orders is not None
-            and (own_gain or orders_outside(groups, orders) or affects_peers(orders)),
-            "dismiss": ends is not None and (appoints_outside(groups, ends) or affects_peers(ends)),
+            and (own_gain or delegates_outside_own_authority(groups, orders) or affects_peers(orders)),
+            "dismiss": ends is not None and (appoints_outside_own_unit(groups, ends) or affects_peers(ends)),
         }
         return [action for action, applies in applicable.items() if applies]
 
@@ -145,7 +152,7 @@ class StaffingRules:
         positions = self._positions_of(people, PositionAppointment, ActingOrder)
         return ["appoint"] if positions and self.actions(begins=positions, orders=positions) else []
 
-    def address_actions(self, people: Collection[str]) -> list[str]:
+    def email_change_actions(self, people: Collection[str]) -> list[str]:
         """Return the actions that changing people's email addresses counts as.
 
         Whoever reads the new address gets access to the person's account, or the invitation to their position.
@@ -181,7 +188,7 @@ class StaffingRules:
 
     def import_actions(self, proposal: StaffImportProposal) -> list[str]:
         """Return every action that any row of a staff import counts as."""
-        new_terms = [term for term in proposal.terms if term.written_from(self._now)]
+        new_terms = [term for term in proposal.terms if term.new_appointment_start(self._now)]
         ended = [
             *(term for term in proposal.gone if term.id in proposal.ending),
             *proposal.followed,
@@ -201,7 +208,7 @@ class StaffingRules:
             [listed.person.id for listed in proposal.people if listed.person and field in differing_fields(listed)]
             for field in ("name", "email")
         )
-        return [*dict.fromkeys([*self.rename_actions(renamed), *term_actions, *self.address_actions(readdressed)])]
+        return [*dict.fromkeys([*self.rename_actions(renamed), *term_actions, *self.email_change_actions(readdressed)])]
 
     @cached_property
     def _own_positions(self) -> Sequence[str] | None:

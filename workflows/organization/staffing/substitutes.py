@@ -13,7 +13,7 @@ from workflows.core.calendar import day_of, moment_of
 from workflows.organization.approvals.commands import ChangeCommand, require_valid
 from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, day
 from workflows.organization.positions.role_names import role_names
-from workflows.organization.positions.substitute_rules import Substitutes, change_rule, substitutes_at
+from workflows.organization.positions.substitute_rules import Substitutes, change_substitute_rule, substitutes_at
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -55,7 +55,7 @@ class ChangeSubstitutes(ChangeCommand[dt.date]):
     def apply(self, uow: UnitOfWork) -> dt.date:
         first_day = max(self.start, day_of(uow.now))
         start = moment_of(first_day, dt.time())
-        change_rule(
+        change_substitute_rule(
             uow.session,
             self.role,
             self.able,

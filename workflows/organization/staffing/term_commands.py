@@ -18,7 +18,7 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from workflows.core.calendar import day_of
-from workflows.organization.approvals.change_queries import approver_of
+from workflows.organization.approvals.change_queries import approver_of_running_change
 from workflows.organization.errors import PeriodRefused, StaffingRefused, UnknownRecord
 from workflows.organization.models import ActingOrder, Position, PositionAppointment, overlaps
 from workflows.organization.positions.acting_orders import withdraw_order
@@ -109,7 +109,7 @@ class EndTerm(StaffingCommand[bool]):
         end = max(term.valid_from, uow.now)
         if isinstance(term, PositionAppointment):
             end_appointment(uow.session, term.id, end=end, reason=self.reason, actor=uow.actor, now=uow.now)
-            STAFF_NOTIFIER.get().dismissed(uow, term, approver=approver_of(uow.session))
+            STAFF_NOTIFIER.get().dismissed(uow, term, approver=approver_of_running_change(uow.session))
         else:
             withdraw_order(uow.session, term.id, end=end, reason=self.reason, actor=uow.actor, now=uow.now)
             STAFF_NOTIFIER.get().acting_ended(uow.session, term, by=uow.actor.id, now=uow.now)
@@ -303,7 +303,7 @@ class UndoAppointment(AppointmentCommand[EarlierPositions]):
             uow.session, appointment.id, reason=self.reason, actor=uow.actor, now=uow.now
         )
         if not was_over:
-            STAFF_NOTIFIER.get().dismissed(uow, appointment, approver=approver_of(uow.session))
+            STAFF_NOTIFIER.get().dismissed(uow, appointment, approver=approver_of_running_change(uow.session))
         return EarlierPositions([earlier.position for earlier in restored], [earlier.position for earlier in occupied])
 
 
@@ -320,7 +320,7 @@ class CloseOffice(StaffingCommand[None]):
     @override
     def check(self, uow: UnitOfWork, /) -> None:
         rules = StaffingRules(uow)
-        rules.require(rules.heads(self.unit))
+        rules.require(rules.heads_unit(self.unit))
         office = get_unit(uow.session, self.unit)
         uow.session.refresh(office, with_for_update=True)
         if office.closed_at is not None:

@@ -60,7 +60,7 @@ class UndoStaffImport(UndoImport):
         uow.session.get_one(Unit, stored_import.scope, with_for_update=True)
         if uow.actor.id != SYSTEM.id:
             rules = StaffingRules(uow)
-            rules.require(rules.heads(stored_import.scope))
+            rules.require(rules.heads_unit(stored_import.scope))
             rules.require(
                 *map(
                     rules.may_staff,
@@ -79,7 +79,7 @@ class UndoStaffImport(UndoImport):
         These include the action for which the import was approved. Every changed appointment counts both as an
         appointment and as a dismissal.
         """
-        stored_import = self.stored(uow)
+        stored_import = self.load_import(uow)
         rules = StaffingRules(uow)
         rows = _imported_rows(uow, stored_import)
         request = load_undo_record(stored_import, StaffRecord).request
@@ -91,7 +91,7 @@ class UndoStaffImport(UndoImport):
             *uow.session.scalars(select(ChangeRequest.act).filter_by(id=request)),
             *rules.actions(begins=positions, ends=positions or None, orders=orders or None, gaining=resuming),
             *rules.rename_actions(_keys_with_changed(rows, "name")),
-            *rules.address_actions(_keys_with_changed(rows, "email")),
+            *rules.email_change_actions(_keys_with_changed(rows, "email")),
         ]
 
     @override

@@ -25,7 +25,7 @@ from workflows.organization.delegation.absences import tasks_assigned_to
 from workflows.organization.models import Absence, ActingOrder, Person, Position, PositionAppointment, Unit
 from workflows.organization.staffing.accounts import account_users
 from workflows.organization.staffing.preview import RegisterRow, Term
-from workflows.organization.staffing.undo_record import digest
+from workflows.organization.staffing.undo_record import row_digest
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -60,7 +60,7 @@ def _edited_since_import(session: Session, rows: Mapping[RegisterRow, WrittenRow
     """Yield the keys of the people and offices whose imported rows have been changed since."""
     for row, written in rows.items():
         is_cancelled = isinstance(row, Term) and not written.before and row.valid_to == row.valid_from
-        if digest(row, written.before) != written.digest and not is_cancelled:
+        if row_digest(row, written.before) != written.digest and not is_cancelled:
             yield row.person_id if isinstance(row, Term) else written.key
     # A term cannot resume beyond a departure that was recorded later.
     returning = {written.key for written in rows.values() if "left_at" in written.before}

@@ -63,7 +63,9 @@ def recording_staff(uow: UnitOfWork, stored_import: StoredImport) -> Iterator[No
         update_dependent_terms(session, STAFF_NOTIFIER.get().acting_end_moved)
     finally:
         event.remove(session, "before_flush", collect)
-    rows = [WrittenRow(row.__tablename__, _key(row), old, digest(row, old)) for row, old in (changed | added).items()]
+    rows = [
+        WrittenRow(row.__tablename__, _key(row), old, row_digest(row, old)) for row, old in (changed | added).items()
+    ]
     readdressed = {row.id for row, old in changed.items() if isinstance(row, Person) and "email" in old}
     people = {row.id for row in added if isinstance(row, Person)} | (readdressed - account_users(session, readdressed))
     stored_import.undo = dump(StaffRecord(rows, sorted(people), running_request()))
@@ -88,7 +90,7 @@ def erase_records(session: Session, person: str) -> None:
     session.execute(applied.where(StoredImport.undo.contains(dump(person), autoescape=True)).values(undo=None))
 
 
-def digest(row: RegisterRow, changed: Collection[str]) -> str:
+def row_digest(row: RegisterRow, changed: Collection[str]) -> str:
     """Return a hash of the present values of the changed columns, or of all columns of a new row."""
     values = (getattr(row, name) for name in _COMPARED_COLUMNS[type(row)] if not changed or name in changed)
     normalized = [value.astimezone(dt.UTC) if isinstance(value, dt.datetime) else value for value in values]

@@ -13,10 +13,10 @@ from engine import Actor, Prepared
 from workflows.core.calendar import day_of
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.errors import DomainError
-from workflows.organization.geography import NATION, clusters, province_of, provinces, provinces_around
+from workflows.organization.geography import NATION, clusters, province_of, provinces, provinces_overlapping
 from workflows.organization.models import Adoption, Position, PositionAppointment, ScopeChange, covers
 from workflows.organization.positions.capacities import filter_filled_positions
-from workflows.organization.roles import ADDED_PREFIX, ADMINISTRATOR, WITHOUT_TASKS, group
+from workflows.organization.roles import ADDED_PREFIX, ADMINISTRATOR, READ_ONLY_ROLES, group
 
 _SERVED: Final = Prepared(
     select(ScopeChange.serves).where(ScopeChange.id == select(func.max(ScopeChange.id)).scalar_subquery())
@@ -47,7 +47,7 @@ def served_at(session: Session, at: dt.datetime) -> str:
 def staffed_units(session: Session) -> frozenset[str] | None:
     """Return the served unit and all its member provinces, with or without staff; None in a national installation."""
     unit = served_unit_code(session)
-    return None if unit == NATION else frozenset({unit, *provinces_around(unit)})
+    return None if unit == NATION else frozenset({unit, *provinces_overlapping(unit)})
 
 
 def planner_of(unit: str) -> str:
@@ -55,7 +55,7 @@ def planner_of(unit: str) -> str:
     return group("cluster_office" if unit in clusters() else "province_strategy", unit)
 
 
-def is_own_planner(session: Session, groups: Collection[str]) -> bool:
+def plans_for_served_unit(session: Session, groups: Collection[str]) -> bool:
     """Return whether one of these positions plans for the served unit. A national installation has no such position."""
     unit = served_unit_code(session)
     return unit != NATION and planner_of(unit) in groups
@@ -71,7 +71,7 @@ def served_units(session: Session, at: dt.datetime) -> frozenset[str] | None:
         return None
     if unit in provinces():
         return frozenset({unit})
-    planners = {group("province_strategy", member): member for member in provinces_around(unit)}
+    planners = {group("province_strategy", member): member for member in provinces_overlapping(unit)}
     return frozenset({unit, *(planners[position] for position in filter_filled_positions(session, planners, at))})
 
 
@@ -90,7 +90,7 @@ def offered_positions(session: Session, at: dt.datetime) -> ColumnElement[bool]:
         .where(PositionAppointment.position == Position.code, covers(PositionAppointment, at))
         .exists()
     )
-    is_local_role = Position.role.in_([ADMINISTRATOR, *WITHOUT_TASKS]) | Position.role.startswith(ADDED_PREFIX)
+    is_local_role = Position.role.in_([ADMINISTRATOR, *READ_ONLY_ROLES]) | Position.role.startswith(ADDED_PREFIX)
     return (Position.unit != NATION) | is_local_role | has_holder
 
 

@@ -30,9 +30,9 @@ class ParsedOffice:
     """The full name, such as สำนักงานเกษตรจังหวัดลำปาง."""
     key: str
     """A key that is the same for every spelling, with or without the province. For a cluster, it is the code."""
-    part: str = ""
+    subdivision: str = ""
     """The group, division or section within the office, if the text names one."""
-    elsewhere: str | None = None
+    other_province: str | None = None
     """The code of the province that the text names, if it is a different province."""
     district: str = ""
     """The district of a local government, if given. A province can have two with the same name."""
@@ -94,13 +94,17 @@ def read_office(typed_name: str, province: str) -> ParsedOffice:
     """Parse an office name as it is typed in a province's list."""
     text = expand_abbreviations(tidy(typed_name))
     if cluster := _cluster(text, province):
-        return ParsedOffice(UnitKind.CLUSTER, clusters()[cluster].name_th, cluster, part=text)
+        return ParsedOffice(UnitKind.CLUSTER, clusters()[cluster].name_th, cluster, subdivision=text)
     office, part = _split_office_and_part(text)
     other_province = _other_province_in(office or text, province)
     if not office or _without_province(office, province) in _PROVINCIAL_OFFICE_NAMES:
         named_province = provinces()[other_province or province]
         return ParsedOffice(
-            kind=UnitKind.PROVINCE, name=f"จังหวัด{named_province.name_th}", key="", part=part, elsewhere=other_province
+            kind=UnitKind.PROVINCE,
+            name=f"จังหวัด{named_province.name_th}",
+            key="",
+            subdivision=part,
+            other_province=other_province,
         )
     kind = infer_office_kind(office)
     name = _full_name(office, kind, province, typed=typed_name)
@@ -109,8 +113,8 @@ def read_office(typed_name: str, province: str) -> ParsedOffice:
         kind=kind,
         name=name,
         key=office_name_key(name, province),
-        part=part,
-        elsewhere=other_province,
+        subdivision=part,
+        other_province=other_province,
         district=district[1] if district else "",
     )
 

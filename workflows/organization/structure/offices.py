@@ -106,16 +106,17 @@ def add_office(
     )
 
 
-def offices_by_name(session: Session, province: str, *, undone: bool = True) -> dict[str, Unit]:
+def offices_by_name(session: Session, province: str, *, include_undone: bool = True) -> dict[str, Unit]:
     """Return the offices of a province, including closed ones, by the unique key of their name.
 
-    Compute the key with `unique_office_key`. If `undone` is false, the offices of undone imports are omitted. The name
+    Compute the key with `unique_office_key`. If `include_undone` is false, the offices of undone imports are omitted. The name
     of a merged duplicate maps to the office into which it was merged.
     """
     province_name = geography.provinces()[province].name_th
     offices = select(Unit).where(Unit.parent == province).order_by(Unit.closed_at.is_(None), Unit.code)
     by_code = {
-        office.code: office for office in session.scalars(offices if undone else offices.where(~is_undone_office()))
+        office.code: office
+        for office in session.scalars(offices if include_undone else offices.where(~is_undone_office()))
     }
     return {
         unique_office_key(office.name_th, province=province_name): by_code.get(office.merged_into or "", office)
@@ -125,7 +126,7 @@ def offices_by_name(session: Session, province: str, *, undone: bool = True) -> 
 
 def add_districts(session: Session, province: str) -> list[Unit]:
     """Create the missing offices for the districts of a province, and return the new ones."""
-    existing_codes = {unit.code for unit in units_below(session, [province], closed=True)}
+    existing_codes = {unit.code for unit in units_below(session, [province], include_closed=True)}
     return [
         add_office(session, province, kind=UnitKind.DISTRICT, name_th=district.name_th)
         for district in districts_of(province)

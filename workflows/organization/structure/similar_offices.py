@@ -8,7 +8,7 @@ from difflib import SequenceMatcher
 from functools import lru_cache
 from typing import Final
 
-from workflows.imports.readers.values.areas import Areas
+from workflows.imports.readers.values.areas import AreaLookup
 from workflows.organization.structure.abbreviations import expand_abbreviations
 from workflows.organization.structure.office_names import office_name_key, tidy
 
@@ -83,7 +83,7 @@ def _similarity(first: str, second: str) -> float:
 
 def _are_distinct(first: str, second: str, province: str) -> bool:
     """Return whether two names are of different places, or are namesakes that importers distinguish by district."""
-    areas = Areas(province)
+    areas = AreaLookup(province)
     places = {areas.certain_area(expand_abbreviations(name), may_be_bare=False) for name in (first, second)} - {
         None,
         province,

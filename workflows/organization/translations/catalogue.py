@@ -30,7 +30,7 @@ class Catalogue:
         return self._custom.get(key) or _shipped(key)
 
 
-SHIPPED: Final = Catalogue({})
+SHIPPED_CATALOGUE: Final = Catalogue({})
 
 
 def source_key(text: str) -> str:

@@ -15,10 +15,10 @@ from engine import Actor, NotAuthorized
 from workflows.core.errors import DomainError
 from workflows.organization.authority import may_perform
 from workflows.organization.positions.role_names import role_names
-from workflows.organization.roles import is_added
+from workflows.organization.roles import is_custom_role
 from workflows.organization.translations.catalogue import Catalogue, source_key
 from workflows.organization.translations.models import Translation
-from workflows.organization.units import invalidate_name_caches, shared_names
+from workflows.organization.units import invalidate_name_caches, shared_unit_name_cache
 
 MAX_LENGTH: Final = 4000
 _EXPRESSION: Final = re.compile(r"\{\{(.+?)\}\}", re.DOTALL)
@@ -41,17 +41,17 @@ class TranslationChangesFormula(DomainError):
 def current_catalogue(session: Session) -> Catalogue:
     """Return all translations. The cache expires together with the cached names of units and roles."""
     engine = session.connection().engine
-    generation = shared_names(session)
+    generation = shared_unit_name_cache(session)
     cached = _cache.get(engine)
     if cached is not None and cached[0] is generation:
         return cached[1]
     names = role_names(session)
     renamed = {
-        role.name_th: role.name_en for code, role in names.roles.items() if code in names.former or is_added(code)
+        role.name_th: role.name_en for code, role in names.roles.items() if code in names.former or is_custom_role(code)
     }
     rows = session.execute(select(Translation.source, Translation.english).order_by(Translation.id))
     catalogue = Catalogue({row.source: row.english for row in rows} | renamed)
-    if generation is shared_names(session):  # false while this session has uncommitted changes
+    if generation is shared_unit_name_cache(session):  # false while this session has uncommitted changes
         _cache[engine] = (generation, catalogue)
     return catalogue
 

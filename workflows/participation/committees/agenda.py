@@ -15,16 +15,23 @@ from typing import Final
 from engine import UnitOfWork
 from workflows.core.jobs.queue import QueueRunner
 from workflows.participation.committees.errors import InvalidAgenda, InvalidEntry, NotWaiting, PageOutdated, WrongStage
-from workflows.participation.committees.models import OPEN, AgendaItem, AgendaSection, Meeting, MeetingStage, digest
+from workflows.participation.committees.models import (
+    OPEN_STAGES,
+    AgendaItem,
+    AgendaSection,
+    Meeting,
+    MeetingStage,
+    digest,
+)
 from workflows.participation.committees.pending_items import (
-    FREE,
+    FREE_ITEM_PREFIX,
     PendingItem,
     list_pending_items,
+    pending_item_version,
     pending_items_of,
-    version_of,
 )
-from workflows.participation.committees.permissions import item_of, writable_meeting
-from workflows.participation.committees.seats import MAX_LINE
+from workflows.participation.committees.permissions import get_agenda_item, writable_meeting
+from workflows.participation.committees.seats import MAX_LINE_LENGTH
 
 MAX_ITEMS: Final = 100
 MAX_TEXT: Final = 20_000
@@ -56,7 +63,7 @@ def validate_text(text: str, field: str, max_length: int = MAX_TEXT, *, required
 
 def add_pending_items(uow: UnitOfWork, meeting_id: int, keys: Collection[str]) -> None:
     """Put pending items on the agenda in their current versions."""
-    meeting = writable_meeting(uow, meeting_id, *OPEN)
+    meeting = writable_meeting(uow, meeting_id, *OPEN_STAGES)
     pending_items = {pending_item.key: pending_item for pending_item in list_pending_items(uow, meeting.unit)}
     for key in keys:
         if key not in {item.source for item in meeting.items}:
@@ -69,12 +76,14 @@ def add_free_item(
     uow: UnitOfWork, meeting_id: int, title: str, summary: str = "", section: int = AgendaSection.DECISION
 ) -> None:
     """Add an item that has no task. Adding the same item twice has no effect."""
-    meeting = writable_meeting(uow, meeting_id, *OPEN)
-    texts = validate_text(title, "title", MAX_LINE, required=True), validate_text(summary, "summary")
+    meeting = writable_meeting(uow, meeting_id, *OPEN_STAGES)
+    texts = validate_text(title, "title", MAX_LINE_LENGTH, required=True), validate_text(summary, "summary")
     if section not in tuple(AgendaSection):
         raise InvalidEntry(field="section")
     if texts not in {(item.title, item.summary) for item in meeting.items}:
-        _append_item(uow, meeting, PendingItem(FREE + digest(meeting.id, texts), *texts, section=int(section)))
+        _append_item(
+            uow, meeting, PendingItem(FREE_ITEM_PREFIX + digest(meeting.id, texts), *texts, section=int(section))
+        )
 
 
 def remove_item(uow: UnitOfWork, meeting_id: int, item_id: int, *, seen: str | None = None) -> None:
@@ -83,18 +92,18 @@ def remove_item(uow: UnitOfWork, meeting_id: int, item_id: int, *, seen: str | N
     `seen` is the hash of the item's notes when the user loaded the page. The removal is refused if the hash has changed
     since.
     """
-    meeting = writable_meeting(uow, meeting_id, *OPEN)
-    if (item := item_of(meeting, item_id)).outcome and not item.source.startswith(FREE):
+    meeting = writable_meeting(uow, meeting_id, *OPEN_STAGES)
+    if (item := get_agenda_item(meeting, item_id)).outcome and not item.source.startswith(FREE_ITEM_PREFIX):
         raise WrongStage
-    if seen not in {None, item.notes_mark}:
+    if seen not in {None, item.notes_hash}:
         raise PageOutdated
     meeting.items.remove(item)
 
 
 def move_up(uow: UnitOfWork, meeting_id: int, item_id: int) -> None:
     """Swap an item with the one before it under the same heading."""
-    meeting = writable_meeting(uow, meeting_id, *OPEN)
-    item = item_of(meeting, item_id)
+    meeting = writable_meeting(uow, meeting_id, *OPEN_STAGES)
+    item = get_agenda_item(meeting, item_id)
     items = meeting.items_in(item.section)
     previous_item = items[max(items.index(item) - 1, 0)]
     item.position, previous_item.position = previous_item.position, item.position
@@ -102,10 +111,10 @@ def move_up(uow: UnitOfWork, meeting_id: int, item_id: int) -> None:
 
 def refresh_item_versions(uow: UnitOfWork, meeting_id: int, item_id: int | None = None) -> None:
     """Update one undecided agenda item, or all of them, to the current version of its documents."""
-    meeting = writable_meeting(uow, meeting_id, *OPEN)
+    meeting = writable_meeting(uow, meeting_id, *OPEN_STAGES)
     for agenda_item_id, pending_item in pending_items_of(uow, meeting).items():
-        item = item_of(meeting, agenda_item_id)
-        if item_id in {None, agenda_item_id} and item.shown != (version := version_of(uow, pending_item)):
+        item = get_agenda_item(meeting, agenda_item_id)
+        if item_id in {None, agenda_item_id} and item.shown != (version := pending_item_version(uow, pending_item)):
             item.shown = version
             item.summary = pending_item.summary
             item.revised = meeting.stage == MeetingStage.CALLED
@@ -113,7 +122,7 @@ def refresh_item_versions(uow: UnitOfWork, meeting_id: int, item_id: int | None 
 
 def order_pack(uow: UnitOfWork, meeting_id: int) -> None:
     """Queue a pack with the current version of every item. After the first resolution, the pack stays as it is."""
-    if writable_meeting(uow, meeting_id, *OPEN).has_resolved:
+    if writable_meeting(uow, meeting_id, *OPEN_STAGES).has_resolved:
         raise WrongStage
     refresh_item_versions(uow, meeting_id)
     PackJob.enqueue(uow, PackOrder(meeting_id), key=str(meeting_id))
@@ -126,7 +135,7 @@ def _append_item(uow: UnitOfWork, meeting: Meeting, pending_item: PendingItem) -
         source=pending_item.key,
         title=pending_item.title,
         summary=pending_item.summary,
-        shown=version_of(uow, pending_item),
+        shown=pending_item_version(uow, pending_item),
     )
     item.section = pending_item.section
     item.position = max((other_item.position for other_item in meeting.items), default=0) + 1

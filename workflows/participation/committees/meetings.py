@@ -27,11 +27,11 @@ from workflows.participation.committees.errors import (
     InvalidSeats,
     WrongStage,
 )
-from workflows.participation.committees.models import OPEN, Committee, Meeting, MeetingStage
-from workflows.participation.committees.permissions import secretary_of, signer_of, writable_meeting
+from workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting, MeetingStage
+from workflows.participation.committees.permissions import minutes_signer_position, secretary_position, writable_meeting
 from workflows.participation.committees.process import CALL, HOLD, MEETING, check_notice, lock_meeting_at_step
 from workflows.participation.committees.quorum_and_votes import Presence
-from workflows.participation.committees.seats import MAX_LINE, committee_name, copy_seats, refresh_holders
+from workflows.participation.committees.seats import MAX_LINE_LENGTH, committee_name, copy_seats, refresh_holders
 from workflows.participation.stakeholders.permissions import access_of
 from workflows.plans.models import Decision, Document
 from workflows.plans.rules.meeting_numbers import meeting_number
@@ -39,7 +39,7 @@ from workflows.processes.contracts import Action
 
 _DAYS_FOR_MINUTES: Final = 10  # working days
 # A serial number and a Buddhist year, such as 3/2570, optionally after the word for "special".
-_NUMBER: Final = re.compile(r"(พิเศษ )?[0-9]{1,3}/25[0-9]{2}")
+_MEETING_NUMBER_PATTERN: Final = re.compile(r"(พิเศษ )?[0-9]{1,3}/25[0-9]{2}")
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,14 +70,16 @@ def plan_meeting(uow: UnitOfWork, unit: str, number: str, schedule: Schedule) ->
     access_of(uow).require_write(unit)
     if (committee := uow.session.get(Committee, unit, with_for_update=True)) is None:
         raise InvalidSeats
-    if not _NUMBER.fullmatch(number := meeting_number(number)) or number in _used_numbers(uow.session, unit):
+    if not _MEETING_NUMBER_PATTERN.fullmatch(number := meeting_number(number)) or number in _used_numbers(
+        uow.session, unit
+    ):
         raise InvalidNumber(field="number")
     meeting = Meeting(unit=unit, number=number, day=schedule.day, stage=MeetingStage.DRAFT)
     copy_seats(uow.session, committee, meeting)
     _apply_schedule(uow, meeting, schedule)
     variables = {
-        "organisers": [secretary_of(unit), planner_of(unit)],
-        "signer": signer_of(uow, unit),
+        "organisers": [secretary_position(unit), planner_of(unit)],
+        "signer": minutes_signer_position(uow, unit),
         "outcome": "",  # diagrams of earlier releases read it before the signature
         "is_correction": False,
         "due": _due_days(uow, meeting),
@@ -110,7 +112,7 @@ def reschedule(uow: UnitOfWork, meeting_id: int, schedule: Schedule) -> None:
 def cancel(uow: UnitOfWork, meeting_id: int, reason: str) -> None:
     """Cancel a meeting that has resolved nothing. Its agenda items become pending again."""
     meeting = _lock_unresolved_meeting(uow, meeting_id)
-    reason = validate_text(reason, "reason", MAX_LINE, required=True)
+    reason = validate_text(reason, "reason", MAX_LINE_LENGTH, required=True)
     meeting.recorded_by = uow.actor.id
     MEETING.stop(uow, meeting, reason)
 
@@ -133,7 +135,7 @@ def close(uow: UnitOfWork, meeting_id: int, ends: dt.time | None = None) -> None
 
 def _complete_step(uow: UnitOfWork, meeting_id: int, action: Action) -> None:
     meeting = lock_meeting_at_step(uow, meeting_id, action)
-    MEETING.complete(uow, meeting, action, {"signer": signer_of(uow, meeting.unit)})
+    MEETING.complete(uow, meeting, action, {"signer": minutes_signer_position(uow, meeting.unit)})
 
 
 def _due_days(uow: UnitOfWork, meeting: Meeting) -> dict[str, str]:
@@ -158,7 +160,7 @@ def _move_due_date(uow: UnitOfWork, meeting: Meeting) -> None:
 
 
 def _lock_unresolved_meeting(uow: UnitOfWork, meeting_id: int) -> Meeting:
-    if (meeting := writable_meeting(uow, meeting_id, *OPEN)).has_resolved:
+    if (meeting := writable_meeting(uow, meeting_id, *OPEN_STAGES)).has_resolved:
         raise WrongStage
     return meeting
 
@@ -172,6 +174,6 @@ def _used_numbers(session: Session, unit: str) -> set[str]:
 def _apply_schedule(uow: UnitOfWork, meeting: Meeting, schedule: Schedule) -> None:
     meeting.day = schedule.day
     meeting.starts = schedule.starts
-    meeting.place = validate_text(schedule.place, "place", MAX_LINE, required=True)
-    meeting.reason = validate_text(schedule.reason, "reason", MAX_LINE)
+    meeting.place = validate_text(schedule.place, "place", MAX_LINE_LENGTH, required=True)
+    meeting.reason = validate_text(schedule.reason, "reason", MAX_LINE_LENGTH)
     check_notice(meeting, meeting.called_on or day_of(uow.now))

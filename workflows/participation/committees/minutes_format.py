@@ -33,7 +33,7 @@ class MinutesFormat:
         return DocumentStyle(digits=self.digits) if self.digits else None
 
 
-def format_of(session: Session, meeting: Meeting) -> MinutesFormat:
+def minutes_format_of(session: Session, meeting: Meeting) -> MinutesFormat:
     """Return the stored format of final minutes, or the current format of a draft."""
     # Only final minutes have a hash.
     if not meeting.sha256:

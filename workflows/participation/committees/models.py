@@ -28,7 +28,7 @@ class MeetingStage(StrEnum):
     CANCELLED = "cancelled"
 
 
-OPEN = (MeetingStage.DRAFT, MeetingStage.CALLED)
+OPEN_STAGES = (MeetingStage.DRAFT, MeetingStage.CALLED)
 
 
 class AgendaSection(IntEnum):
@@ -85,7 +85,7 @@ class Committee(Base):
         return load_payload(self.settings, Rules)
 
     @property
-    def mark(self) -> str:
+    def content_hash(self) -> str:
         """The hash of the seats and rules."""
         return digest(self.settings, [(seat.title, seat.holder) for seat in self.seats])
 
@@ -137,7 +137,7 @@ class AgendaItem(Base):
         return self.section in {AgendaSection.ANNOUNCEMENTS, AgendaSection.INFORMATION}
 
     @property
-    def notes_mark(self) -> str:
+    def notes_hash(self) -> str:
         """The hash of the notes and the resolution, which are lost when the item is removed."""
         return digest(self.recusals, self.chair, self.discussion, self.dissent, self.result)
 
@@ -202,15 +202,15 @@ class Meeting(Base):
         return digest(self.number, self.day, self.starts, self.place, self.reason, self.called_on, items)
 
     @property
-    def attendance_mark(self) -> str:
+    def attendance_hash(self) -> str:
         """The hash of the attendance and the rules."""
         members = [(member.label, str(member.presence), member.representative) for member in self.members]
         return digest(self.settings, self.chair, self.guests, members)
 
-    def item_mark(self, item: AgendaItem) -> str:
+    def item_hash(self, item: AgendaItem) -> str:
         """Return the hash of the attendance and of an item's version, notes and resolution."""
         notes = item.recusals, item.chair, item.discussion, item.dissent
-        return digest(self.attendance_mark, item.shown, *notes, item.result)
+        return digest(self.attendance_hash, item.shown, *notes, item.result)
 
     def items_in(self, section: int) -> list[AgendaItem]:
         """Return the items under one heading."""

@@ -22,26 +22,26 @@ from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.project_changes import contract as changes
 from workflows.budget.project_changes.decisions import CHANGE
 from workflows.budget.project_changes.models import ProjectChange
-from workflows.budget.project_changes.queries import decisions_of
+from workflows.budget.project_changes.queries import change_decisions_by_step
 from workflows.budget.project_changes.values import ProjectChangeStep, ProjectDifference
 from workflows.core.calendar import day_of
 from workflows.core.money import format_thai_baht
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 from workflows.organization.assignees import COMMITTEE_MEETING
 from workflows.organization.roles import split_group
 from workflows.organization.structure.installation_scope import planner_of
-from workflows.participation.committees.models import OPEN, AgendaItem, AgendaSection, Meeting, digest
-from workflows.participation.committees.permissions import secretary_of
+from workflows.participation.committees.models import OPEN_STAGES, AgendaItem, AgendaSection, Meeting, digest
+from workflows.participation.committees.permissions import secretary_position
 from workflows.participation.partnerships import process as partnerships
-from workflows.participation.partnerships.queries import day_text, terms_of
+from workflows.participation.partnerships.queries import day_text, describe_terms
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.handover.shown_content import editions_shown_by_task, serialise_shown_editions
 from workflows.processes.bindings.binding import action_of
 from workflows.processes.contracts import Action, Contract
 
 # The key prefix of a free item, which is typed into the agenda and has no task.
-FREE: Final = "free:"
-TASK: Final = "task:"
+FREE_ITEM_PREFIX: Final = "free:"
+TASK_ITEM_PREFIX: Final = "task:"
 APPROVE: Final = "approve"
 DEFER: Final = "defer"
 _EVALUATION_OUTCOMES: Final = {APPROVE: "เห็นชอบ", "note": "รับทราบ", DEFER: "เลื่อนการพิจารณา"}
@@ -52,7 +52,7 @@ _PLANNERS_DECISIONS: Final = {
     partnerships.CONTRACT.process_id: (partnerships.CONTRACT, partnerships.DECIDE),
 }
 """The resolutions that the planners record while there is no secretary, by process."""
-Component = Mapping[str, Any]
+FormComponent = Mapping[str, Any]
 _PROJECT_FIELD_LABELS: Final = {
     "name": "ชื่อโครงการ",
     "reason": "หลักการและเหตุผล",
@@ -74,7 +74,7 @@ class PendingItem:
     title: str
     summary: str = ""
     task: Task | None = None
-    fields: Mapping[str, Component] = field(default_factory=dict)  # of the task's decision form, by key
+    fields: Mapping[str, FormComponent] = field(default_factory=dict)  # of the task's decision form, by key
     change: ProjectChange | None = None
     # the unit and years of an evaluation
     scope: EvaluationScope | None = None
@@ -94,14 +94,16 @@ def list_pending_items(read: UnitOfWork, unit: str) -> list[PendingItem]:
 
     They include the free items that the last meeting left undecided.
     """
-    finished = select(Meeting).where(Meeting.unit == unit, Meeting.stage.not_in(OPEN)).order_by(Meeting.id.desc())
+    finished = (
+        select(Meeting).where(Meeting.unit == unit, Meeting.stage.not_in(OPEN_STAGES)).order_by(Meeting.id.desc())
+    )
     last_meeting = read.session.scalar(finished.limit(1))
     pending_items = [
         *_pending_tasks(read, unit),
         *_pending_evaluations(read, unit),
         *_pending_free_items(last_meeting.items if last_meeting else ()),
     ]
-    is_taken = AgendaItem.outcome.not_in(["", DEFER]) | (Meeting.stage.in_(OPEN) & (AgendaItem.outcome == ""))
+    is_taken = AgendaItem.outcome.not_in(["", DEFER]) | (Meeting.stage.in_(OPEN_STAGES) & (AgendaItem.outcome == ""))
     agenda_query = (
         select(AgendaItem.source, AgendaItem.outcome)
         .join(Meeting)
@@ -131,10 +133,12 @@ def pending_items_of(read: UnitOfWork, meeting: Meeting) -> dict[int, PendingIte
     return {item.id: by_key[item.source] for item in meeting.items if item.source in by_key and not item.outcome}
 
 
-def version_of(read: UnitOfWork, pending_item: PendingItem) -> str:
+def pending_item_version(read: UnitOfWork, pending_item: PendingItem) -> str:
     """Return a string that changes when the pending item's documents or figures change."""
     if pending_item.scope:
-        figures = evaluation_figures(read.session, pending_item.scope, day_of(read.now), latest=bool(pending_item.task))
+        figures = evaluation_figures(
+            read.session, pending_item.scope, day_of(read.now), ignore_interim=bool(pending_item.task)
+        )
         return digest(
             figures.years,
             figures.issues,
@@ -155,14 +159,14 @@ def committee_unit(process_id: str, positions: Sequence[str]) -> str:
         return ""
     for position in positions:
         unit = split_group(position)[1]
-        if position == secretary_of(unit) or (process_id in _PLANNERS_DECISIONS and position == planner_of(unit)):
+        if position == secretary_position(unit) or (process_id in _PLANNERS_DECISIONS and position == planner_of(unit)):
             return unit
     return ""
 
 
 def is_resolution_task(read: UnitOfWork, task: Task, unit: str) -> bool:
     """Return whether a task can be put on an agenda. `unit` is the task's `committee_unit`."""
-    if secretary_of(unit) not in task.candidate_groups:
+    if secretary_position(unit) not in task.candidate_groups:
         contract, action = _PLANNERS_DECISIONS[task.process_id]
         if action_of(read, contract, task) != action:
             return False
@@ -173,23 +177,23 @@ def _pending_free_items(items: Sequence[AgendaItem]) -> Iterator[PendingItem]:
     return (
         PendingItem(item.source, item.title, item.summary, section=item.section)
         for item in items
-        if item.source.startswith(FREE)
+        if item.source.startswith(FREE_ITEM_PREFIX)
     )
 
 
 def _pending_tasks(read: UnitOfWork, unit: str) -> Iterator[PendingItem]:
     """Yield the secretary's decision tasks, and those that go to the planners while there is no secretary."""
-    secretary_filter = TaskFilter(candidate_groups=[secretary_of(unit)])
+    secretary_filter = TaskFilter(candidate_groups=[secretary_position(unit)])
     tasks = {task.id: task for task in read.tasks.find(secretary_filter, limit=_MAX_TASKS)}
     for contract, action in _PLANNERS_DECISIONS.values():
         tasks |= {task.id: task for task in _planners_tasks(read, unit, contract, action)}
     for task in tasks.values():
         if fields := _decision_fields(read, task):
-            change = CHANGE.of_task(read.session, task)
-            yield PendingItem(TASK + task.id, *_describe_task(read, task, change), task, fields, change)
+            change = CHANGE.record_of_task(read.session, task)
+            yield PendingItem(TASK_ITEM_PREFIX + task.id, *_describe_task(read, task, change), task, fields, change)
 
 
-def _decision_fields(read: UnitOfWork, task: Task) -> dict[str, Component]:
+def _decision_fields(read: UnitOfWork, task: Task) -> dict[str, FormComponent]:
     """Return the fields of a task's form, if it asks for an outcome."""
     if not task.form_id or task.process_id == COMMITTEE_MEETING:
         return {}
@@ -204,7 +208,7 @@ def _planners_tasks(read: UnitOfWork, unit: str, contract: Contract, action: Act
     ]
 
 
-def _walk_form_fields(component: Component) -> Iterator[tuple[str, Component]]:
+def _walk_form_fields(component: FormComponent) -> Iterator[tuple[str, FormComponent]]:
     for child in component.get("components", ()):
         if child.get("type") == "group":
             yield from _walk_form_fields(child)
@@ -218,9 +222,9 @@ def _describe_task(read: UnitOfWork, task: Task, change: ProjectChange | None) -
         year = read.session.get_one(BudgetYear, change.year_id).fiscal_year
         names = ", ".join(project.after.brief.name for project in change.proposal.projects)
         return f"คำขอเปลี่ยนแปลงโครงการ ที่ {change.number}/{year}: {names}", "\n".join(change_lines(read.session, change))
-    if partnership := partnerships.AGREEMENT.of_task(read.session, task):
+    if partnership := partnerships.AGREEMENT.record_of_task(read.session, task):
         partners = ", ".join(dict.fromkeys(commitment.partner.name_th for commitment in partnership.commitments))
-        return f"ความร่วมมือ: {partnership.title} ร่วมกับ {partners}", "\n".join(terms_of(partnership))
+        return f"ความร่วมมือ: {partnership.title} ร่วมกับ {partners}", "\n".join(describe_terms(partnership))
     document = find_document(read.session, task.business_key or "")
     subject = document.title if document else task.business_key or ""
     if document and task.element_id in {"committee_resolution", "decide_review"}:
@@ -266,7 +270,7 @@ def change_lines(session: Session, change: ProjectChange) -> Iterator[str]:
     # Y2 projects are the ranked reserve for money that becomes free.
     if proposal.skipped:
         yield f"ข้ามโครงการ Y2 ลำดับที่ {', '.join(map(str, proposal.skipped))}: {proposal.skip_reason}"
-    if opinion := decisions_of(session, change.id).get(ProjectChangeStep.OPINION):
+    if opinion := change_decisions_by_step(session, change.id).get(ProjectChangeStep.OPINION):
         letter = f"หนังสือ {opinion.reference} ลงวันที่ {day_text(opinion.dated)}"
         yield f"ความเห็นของสำนักงบประมาณ ({letter}) {opinion.comment}".strip()
 
@@ -281,7 +285,7 @@ def _describe_differences(project: ProjectDifference) -> Iterator[str]:
     yield f"{action}โครงการ: {project.before.brief.name or project.after.brief.name}"
     for key, pair in project.texts.items():
         if key in _PROJECT_FIELD_LABELS:
-            before, after = map(full_name, pair) if key == "district" else pair
+            before, after = map(thai_area_name, pair) if key == "district" else pair
             yield f"- {_PROJECT_FIELD_LABELS[key]}: " + (f"จาก “{before}” เป็น “{after or '-'}”" if before else after)
     for old, new in project.activities:
         if old.name not in {"", new.name}:

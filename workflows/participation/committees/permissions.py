@@ -20,24 +20,24 @@ from workflows.participation.committees.models import AgendaItem, Committee, Mee
 from workflows.participation.stakeholders.permissions import ParticipationAccess, access_of
 
 
-def secretary_of(unit: str) -> str:
+def secretary_position(unit: str) -> str:
     """Return the position that records a committee's resolutions."""
     return group("cluster_committee" if unit in clusters() else "province_committee", unit)
 
 
-def head_of(unit: str) -> str:
+def chair_position(unit: str) -> str:
     """Return the position that chairs a committee."""
     return group("cluster_head" if unit in clusters() else "governor", unit)
 
 
-def signer_of(read: UnitOfWork, unit: str) -> str:
+def minutes_signer_position(read: UnitOfWork, unit: str) -> str:
     """Return the position that signs the minutes.
 
     It is the first of the chair, the secretary and the planners that has a holder who can sign in.
     """
     session = read.session
-    chair = [] if session.get_one(Committee, unit).rules.secretary_signs else [head_of(unit)]
-    positions = (*chair, secretary_of(unit), planner_of(unit))
+    chair = [] if session.get_one(Committee, unit).rules.secretary_signs else [chair_position(unit)]
+    positions = (*chair, secretary_position(unit), planner_of(unit))
     for position in positions:
         if can_sign_in(session, [holder.actor.id for holder in holders_of(session, position, read.now)]):
             return position
@@ -61,7 +61,7 @@ def readable_meeting(session: Session, meeting_id: int, access: ParticipationAcc
     return meeting
 
 
-def item_of(meeting: Meeting, item_id: int) -> AgendaItem:
+def get_agenda_item(meeting: Meeting, item_id: int) -> AgendaItem:
     """Return an item of a meeting, or raise `MeetingNotFound`."""
     if (item := next((item for item in meeting.items if item.id == item_id), None)) is None:
         raise MeetingNotFound

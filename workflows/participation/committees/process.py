@@ -21,7 +21,7 @@ from workflows.organization.assignees import COMMITTEE_MEETING
 from workflows.participation.committees.agenda import validate_text
 from workflows.participation.committees.errors import InvalidAgenda, NotHeld, ShortNotice, WrongStage
 from workflows.participation.committees.minutes_format import current_format
-from workflows.participation.committees.models import OPEN, Meeting, MeetingStage, digest
+from workflows.participation.committees.models import OPEN_STAGES, Meeting, MeetingStage, digest
 from workflows.participation.committees.permissions import lock_meeting, writable_meeting
 from workflows.participation.committees.seats import refresh_holders
 from workflows.processes.bindings.binding import ActionEffects, Binding
@@ -50,7 +50,7 @@ CONTRACT: Final = Contract(
 
 def lock_meeting_at_step(uow: UnitOfWork, meeting_id: int, action: Action) -> Meeting:
     """Lock and return a meeting that the actor may edit, and whose process waits at an action's step."""
-    meeting = writable_meeting(uow, meeting_id, *OPEN)
+    meeting = writable_meeting(uow, meeting_id, *OPEN_STAGES)
     if MEETING.open_task(uow, meeting, action) is None:
         raise WrongStage
     return meeting
@@ -101,7 +101,7 @@ def _sign(acting: ActorContext, meeting: Meeting, event: engine.events.TaskCompl
     meeting.stage = MeetingStage.SIGNED
     meeting.signed_by = acting.actor.id
     meeting.signed_at = acting.now
-    _seal_minutes(acting, meeting, "minutes_signed")
+    _finalise_minutes(acting, meeting, "minutes_signed")
 
 
 def _undo_custom_step(_acting: ActorContext, meeting: Meeting, _event: engine.events.TaskReopened) -> None:
@@ -116,7 +116,7 @@ def _end(acting: ActorContext, meeting: Meeting, event: engine.events.InstanceEn
         return
     if meeting.stage == MeetingStage.SIGNING and meeting.chair and event.state == InstanceState.COMPLETED:
         meeting.stage = MeetingStage.CONCLUDED
-        _seal_minutes(acting, meeting, "minutes_concluded")
+        _finalise_minutes(acting, meeting, "minutes_concluded")
     else:
         meeting.stage = MeetingStage.CANCELLED
         meeting.reason = event.reason or ""
@@ -135,11 +135,11 @@ def _reopen(meeting: Meeting, stage: MeetingStage) -> None:
     meeting.sha256 = ""
 
 
-def _seal_minutes(acting: ActorContext, meeting: Meeting, entry_kind: str) -> None:
+def _finalise_minutes(acting: ActorContext, meeting: Meeting, entry_kind: str) -> None:
     """Store the format and hash of the final minutes, and write the hash to the audit log."""
-    items = [(meeting.item_mark(item), item.result) for item in meeting.items]
+    items = [(meeting.item_hash(item), item.result) for item in meeting.items]
     meeting.minutes_format = dump_payload(current_format(acting.session, meeting))
-    meeting.sha256 = digest(meeting.agenda_mark, meeting.attendance_mark, meeting.ends, items)
+    meeting.sha256 = digest(meeting.agenda_mark, meeting.attendance_hash, meeting.ends, items)
     engine.attest(acting.session, entry_kind, {"sha256": meeting.sha256}, by=acting.actor)
 
 
@@ -155,5 +155,5 @@ MEETING: Final[Binding[Meeting]] = Binding(
     },
     lock=lambda acting, meeting: lock_meeting(acting.session, meeting),
     ended=_end,
-    missing=_missing_action,
+    missing_prerequisite=_missing_action,
 )

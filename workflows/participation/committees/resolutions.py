@@ -18,11 +18,11 @@ from workflows.core.form_values import text
 from workflows.participation.committees import errors
 from workflows.participation.committees.agenda import validate_text
 from workflows.participation.committees.models import AgendaItem, Meeting, Resolution
-from workflows.participation.committees.pending_items import DEFER, PendingItem, pending_items_of, version_of
-from workflows.participation.committees.permissions import item_of, secretary_of
+from workflows.participation.committees.pending_items import DEFER, PendingItem, pending_item_version, pending_items_of
+from workflows.participation.committees.permissions import get_agenda_item, secretary_position
 from workflows.participation.committees.process import HOLD, lock_meeting_at_step
 from workflows.participation.committees.quorum_and_votes import Presence, Votes, check_votes, count_quorum
-from workflows.participation.committees.seats import MAX_LINE, refresh_holders
+from workflows.participation.committees.seats import MAX_LINE_LENGTH, refresh_holders
 from workflows.plans.editions.integrity import ensure_screened_edition_intact
 from workflows.plans.handover.shown_content import ensure_shown_editions_unchanged, parse_shown_editions
 
@@ -54,7 +54,7 @@ def record_attendance(uow: UnitOfWork, meeting_id: int, attendance: Attendance, 
     A member who attended a resolution and is no longer present is recorded as having left early.
     """
     meeting = lock_meeting_at_step(uow, meeting_id, HOLD)
-    if seen not in {None, meeting.attendance_mark}:
+    if seen not in {None, meeting.attendance_hash}:
         raise errors.PageOutdated
     if meeting.day > day_of(uow.now):
         raise errors.NotHeld
@@ -62,7 +62,9 @@ def record_attendance(uow: UnitOfWork, meeting_id: int, attendance: Attendance, 
     voted = {seat for item in meeting.items if (resolution := item.resolution) for seat in resolution.attending}
     attending = set()
     for member in meeting.members:
-        name = validate_text(attendance.representatives.get(member.seat, ""), f"representative_{member.seat}", MAX_LINE)
+        name = validate_text(
+            attendance.representatives.get(member.seat, ""), f"representative_{member.seat}", MAX_LINE_LENGTH
+        )
         if name or member.seat in attendance.present:
             member.presence = Presence.REPRESENTED if name else Presence.PRESENT
             member.representative = name
@@ -168,7 +170,7 @@ def resolve(
         uow.tasks.complete(task.id, values, outcome=outcome, comment=comment or None, words={outcome: label})
     elif task and outcome != DEFER:
         with uow.as_system():  # the planners' evaluation task ends with the resolution, whoever records it
-            uow.tasks.offer(task.id, [secretary_of(meeting.unit)])
+            uow.tasks.offer(task.id, [secretary_position(meeting.unit)])
             if task.assignee:
                 uow.tasks.release(task.id)
         uow.tasks.complete(task.id, {"note": f"มติที่ประชุมครั้งที่ {meeting.number}: {label}"})
@@ -176,8 +178,8 @@ def resolve(
 
 def _writable_item(uow: UnitOfWork, meeting_id: int, item_id: int, seen: str | None) -> tuple[Meeting, AgendaItem]:
     meeting = lock_meeting_at_step(uow, meeting_id, HOLD)
-    item = item_of(meeting, item_id)
-    if seen not in {None, meeting.item_mark(item)}:
+    item = get_agenda_item(meeting, item_id)
+    if seen not in {None, meeting.item_hash(item)}:
         raise errors.PageOutdated
     return meeting, item
 
@@ -193,7 +195,7 @@ def _lock_pending_item(uow: UnitOfWork, meeting: Meeting, item: AgendaItem) -> t
         task = uow.tasks.hold(pending_item.task.id) if pending_item.task else None
     except TaskNotActive as error:
         raise errors.NotWaiting from error
-    if version_of(uow, pending_item) != item.shown:
+    if pending_item_version(uow, pending_item) != item.shown:
         raise errors.ItemChanged
     return pending_item, task
 

@@ -17,18 +17,18 @@ from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
 from workflows.core.database.payloads import dump_payload
 from workflows.core.thai import tidy
-from workflows.imports.readers.formats.quoting import Splitter
+from workflows.imports.readers.formats.quoting import RecordSplitter
 from workflows.organization.geography import clusters
 from workflows.organization.models import Unit
 from workflows.participation.committees.errors import InvalidEntry, InvalidSeats, PageOutdated
-from workflows.participation.committees.models import OPEN, Committee, Meeting, Member, Seat
+from workflows.participation.committees.models import OPEN_STAGES, Committee, Meeting, Member, Seat
 from workflows.participation.committees.quorum_and_votes import Presence, Rules
 from workflows.participation.committees.seat_holders import held_seats
 from workflows.participation.stakeholders.permissions import access_of
 
 MIN_SEATS: Final = 3
 MAX_SEATS: Final = 200
-MAX_LINE: Final = 300
+MAX_LINE_LENGTH: Final = 300
 MAX_NOTICE_DAYS: Final = 60
 _NUMBERING: Final = re.compile(r"^(\(?\d+(\.\d+)*([.)]|\s|$)|[-•])\s*")
 # A role at the end of a cell: chair, deputy chair, member, secretary or assistant secretary.
@@ -49,10 +49,10 @@ def committee_name(unit: str) -> str:
 
 def read_seats(pasted: str) -> list[tuple[str, str]]:
     """Return positions and holders from a pasted list, without its numbering, heading and committee roles."""
-    if len(pasted) > MAX_SEATS * MAX_LINE:
+    if len(pasted) > MAX_SEATS * MAX_LINE_LENGTH:
         raise InvalidSeats(field="seats")
     seats = []
-    for row in Splitter(pasted.replace("|", "\t").replace("\0", ""), "\t").records():
+    for row in RecordSplitter(pasted.replace("|", "\t").replace("\0", ""), "\t").records():
         cells = [text for cell in row if (text := _COMMITTEE_ROLE.sub("", _NUMBERING.sub("", tidy(cell))))]
         if cells and _HEADINGS.isdisjoint(map(str.lower, cells)):
             name = next((cell for cell in reversed(cells) if _NAME_PREFIX.match(cell)), cells[-1])
@@ -80,12 +80,12 @@ def save_committee(
     access_of(uow).require_write(unit)
     if not MIN_SEATS <= len(seats) <= MAX_SEATS:
         raise InvalidSeats(field="seats")
-    if any(not title or len(title + holder) > MAX_LINE for title, holder in seats):
+    if any(not title or len(title + holder) > MAX_LINE_LENGTH for title, holder in seats):
         raise InvalidSeats(field="seats")
     if not 0 <= rules.notice_days <= MAX_NOTICE_DAYS:
         raise InvalidEntry(field="notice_days")
     committee = lock_committee(uow, unit)
-    if committee and seen not in {None, committee.mark}:
+    if committee and seen not in {None, committee.content_hash}:
         raise PageOutdated
     committee = committee or Committee(unit=unit)
     committee.settings = dump_payload(rules)
@@ -94,7 +94,9 @@ def save_committee(
     uow.session.add(committee)
     for seat, held_seat in zip(committee.seats, held_seats(uow.session, committee, day_of(uow.now)), strict=True):
         seat.reference = held_seat.reference or None
-    for meeting in uow.session.scalars(select(Meeting).where(Meeting.unit == unit, Meeting.stage.in_(OPEN))).all():
+    for meeting in uow.session.scalars(
+        select(Meeting).where(Meeting.unit == unit, Meeting.stage.in_(OPEN_STAGES))
+    ).all():
         if not meeting.has_resolved:
             copy_seats(uow.session, committee, meeting)
     uow.session.flush()

@@ -11,31 +11,35 @@ from sqlalchemy.orm import Session
 import engine
 from workflows.core.form_values import day, text
 from workflows.participation.committees.errors import NotResolvedThere, OnAgenda
-from workflows.participation.committees.models import OPEN, AgendaItem, Meeting, MeetingStage
-from workflows.participation.committees.pending_items import TASK, committee_unit
+from workflows.participation.committees.models import OPEN_STAGES, AgendaItem, Meeting, MeetingStage
+from workflows.participation.committees.pending_items import TASK_ITEM_PREFIX, committee_unit
 from workflows.plans.editions.generated_minutes import CommitteeMeeting
 from workflows.plans.handover.shown_content import parse_shown_editions
 from workflows.plans.models import PlanStep
 from workflows.plans.rules.meeting_numbers import meeting_number
 
 
-def open_item(session: Session, task_id: str) -> AgendaItem | None:
+def undecided_item_of_task(session: Session, task_id: str) -> AgendaItem | None:
     """Return the undecided agenda item of a task.
 
     Returned minutes can reopen an earlier agenda with the same task. The later item is then used.
     """
-    query = select(AgendaItem).join(Meeting).where(AgendaItem.source == TASK + task_id, Meeting.stage.in_(OPEN))
+    query = (
+        select(AgendaItem)
+        .join(Meeting)
+        .where(AgendaItem.source == TASK_ITEM_PREFIX + task_id, Meeting.stage.in_(OPEN_STAGES))
+    )
     item = session.scalar(query.order_by(AgendaItem.id.desc()).limit(1))
     return None if item is None or item.outcome else item
 
 
 def next_meeting(session: Session, unit: str, task_id: str) -> Meeting | None:
     """Return the earliest open meeting that can still take up a task."""
-    has_task_on_agenda = Meeting.items.any(AgendaItem.source == TASK + task_id)
+    has_task_on_agenda = Meeting.items.any(AgendaItem.source == TASK_ITEM_PREFIX + task_id)
     query = select(Meeting).where(
         # A meeting with a `correction` is open only because its minutes were returned.
         Meeting.unit == unit,
-        Meeting.stage.in_(OPEN),
+        Meeting.stage.in_(OPEN_STAGES),
         Meeting.correction == "",
         ~has_task_on_agenda,
     )
@@ -52,13 +56,15 @@ def guard_resolutions(session: Session, event: object, now: dt.datetime) -> None
     if not (unit := committee_unit(event.process_id, event.candidate_groups)):
         return
     session.flush()
-    if open_item(session, event.task_id):
+    if undecided_item_of_task(session, event.task_id):
         raise OnAgenda
     number = text(event.variables, "meeting_no") or text(event.variables, "document_number")
     held_on = day(event.variables, "meeting_date") or day(event.variables, "document_date")
     if not (number and held_on and text(event.variables, "outcome")):
         return
-    has_resolved_task = Meeting.items.any((AgendaItem.source == TASK + event.task_id) & (AgendaItem.outcome != ""))
+    has_resolved_task = Meeting.items.any(
+        (AgendaItem.source == TASK_ITEM_PREFIX + event.task_id) & (AgendaItem.outcome != "")
+    )
     cited = select(Meeting.id).filter_by(unit=unit, number=meeting_number(number), day=held_on)
     if session.scalar(cited.where(Meeting.stage != MeetingStage.CANCELLED, ~has_resolved_task)):
         raise NotResolvedThere(field="meeting_no")
@@ -68,9 +74,9 @@ def meetings_on_plans(session: Session, document_ids: Collection[int]) -> list[C
     """Return the meetings that have resolved a task of these plans, or are about to."""
     query = (
         select(Meeting, AgendaItem.shown, PlanStep.document_id, PlanStep.task_id)
-        .join_from(PlanStep, AgendaItem, AgendaItem.source == literal(TASK) + PlanStep.task_id)
+        .join_from(PlanStep, AgendaItem, AgendaItem.source == literal(TASK_ITEM_PREFIX) + PlanStep.task_id)
         .join(Meeting, Meeting.id == AgendaItem.meeting_id)
-        .where(PlanStep.document_id.in_(document_ids), (AgendaItem.outcome != "") | Meeting.stage.in_(OPEN))
+        .where(PlanStep.document_id.in_(document_ids), (AgendaItem.outcome != "") | Meeting.stage.in_(OPEN_STAGES))
         .order_by(AgendaItem.id)
     )
     return [

@@ -12,13 +12,13 @@ from workflows.participation.opinions.rounds import Round
 from workflows.plans.documents.official_letters.context import format_date_with_weekday, format_meeting_time
 from workflows.plans.documents.official_letters.printing import build_letter_order, letters_of_task
 from workflows.plans.documents.print_data import render_with_fallback
-from workflows.plans.documents.rendering.filled_forms import NOTHING, Forms, Imprint
+from workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, Forms, Imprint
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.documents.rendering.letter_layout import Letter, LetterBlock, build_letter
 from workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
 from workflows.plans.documents.rendering.pdf import as_pdf_copies, letter_blocks, qr_code
 from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.queries.letters import invitation_of, invitation_signed_in
+from workflows.plans.queries.letters import find_invitation_signing_task, invitation_of
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -33,7 +33,7 @@ class Recipient(NamedTuple):
     """An invitee's name and the content of their QR code."""
 
     name: str
-    address: str
+    qr_content: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,7 +71,7 @@ def build_master_letter(read: UnitOfWork, round_: Round, site: str) -> MasterLet
     """Return the signed invitation. If it was signed by hand, return a sheet to enclose with that letter."""
     document = round_.document
     consultation = round_.consultation
-    task = invitation_signed_in(read, document, consultation.round)
+    task = find_invitation_signing_task(read, document, consultation.round)
     for occasion in letters_of_task(read, document, task) if task else ():
         if occasion.kind is LetterKind.INVITATION:
             order = build_letter_order(read, occasion, site=site)
@@ -84,7 +84,7 @@ def build_master_letter(read: UnitOfWork, round_: Round, site: str) -> MasterLet
         else format_date_with_weekday(consultation.meeting_date)
     )
     heading = f"{title}\nร่าง{document.title}\n{when}\nณ {consultation.place}"
-    imprint = Imprint(title=title, unit="", edition=0, day=day_of(read.now), code=NOTHING)
+    imprint = Imprint(title=title, unit="", edition=0, day=day_of(read.now), code=EMPTY_DASH)
     forms = Forms(imprint=imprint, foot=[""], summary=[], briefs=[])
     return MasterLetter(
         Letter(forms, [LetterBlock("title", heading), LetterBlock("line", "", _TO)], b""), DocumentStyle()

@@ -16,17 +16,17 @@ from workflows.participation.opinions.answers.changed_lines import ChangedLine
 from workflows.participation.opinions.answers.effect_status import EffectState, EffectStatus
 from workflows.participation.opinions.answers.report import AnswerRow, answer_rows
 from workflows.participation.opinions.process.unanswered_check import tally_opinions
-from workflows.participation.opinions.public_queries import early_closings, skips_of
+from workflows.participation.opinions.public_queries import early_closings, skipped_consultation_steps
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.documents.official_letters.context import OUTCOME_LABELS, format_date_or_blank
-from workflows.plans.documents.rendering.filled_forms import NOTHING, SMALL_TEXT_SCALE, Cell, Sheet, Table
+from workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, SMALL_TEXT_SCALE, Cell, Sheet, Table
 from workflows.plans.models import Consultation, Document, Edition
 from workflows.plans.states import EffectKind, PlanLevel
 
 TITLE: Final = "สรุปความเห็นและผลการพิจารณา"
 CLOSED_EARLY: Final = "ปิดรับความเห็นก่อนกำหนด"
 NO_TOPIC: Final = "ความเห็นต่อร่างแผน"
-EFFECTS: Final[Mapping[str, str]] = {
+EFFECT_KIND_LABELS: Final[Mapping[str, str]] = {
     EffectKind.CHANGED: "แก้ในแผน",
     EffectKind.PROJECT: "มีโครงการในแผน",
     EffectKind.BOOK: "แก้ในเล่มแผน",
@@ -45,7 +45,7 @@ EFFECT_STATUS_LABELS: Final[Mapping[str, str]] = {
     EffectState.AWAITED: "ยังรอแผนฉบับปีถัดไป",
     EffectState.ANSWERED: "ผู้จัดทำแผนชี้แจงไว้ในแผนฉบับต่อมาแล้ว",
 }
-_COLUMNS: Final = {
+_COLUMN_WIDTHS: Final = {
     "ที่": 5,
     "เรื่อง": 26,
     "จำนวนความเห็น": 10,
@@ -66,7 +66,7 @@ def adapt_edition_label(row: AnswerRow, text: str, status: EffectStatus | None =
 def status_lines(row: AnswerRow, status: EffectStatus) -> list[str]:
     """Describe the status of an effect. A lost effect also gets the reason, and what the edition says instead."""
     lines = [adapt_edition_label(row, EFFECT_STATUS_LABELS[status.state], status)]
-    if status.loss:
+    if status.loss_hash:
         lines.append(f"เหตุผล: {status.reason}" if status.reason else "ผู้จัดทำแผนยังไม่ได้ชี้แจงเหตุผล")
     for change in status.lines:
         promised, current = (f"“{text}”" if text else "ไม่มีรายการนี้" for text in (change.was, change.now))
@@ -74,12 +74,12 @@ def status_lines(row: AnswerRow, status: EffectStatus) -> list[str]:
     return lines
 
 
-def sheet_of(session: Session, round_: Round, edition: int | None = None) -> Sheet:
+def build_answers_sheet(session: Session, round_: Round, edition: int | None = None) -> Sheet:
     """Return the table. Its last column gives the status of the effects in `edition`, by default the current one."""
     rows = answer_rows(session, round_, edition=edition)
     consultation = round_.consultation
     status = next((effect_status for row in rows for _proof, effect_status in row.effects if effect_status), None)
-    columns = list(_COLUMNS)
+    columns = list(_COLUMN_WIDTHS)
     if not status:
         columns.pop()
     cells = [_answer_cells(number, row)[: len(columns)] for number, row in enumerate(rows, 1)]
@@ -90,16 +90,16 @@ def sheet_of(session: Session, round_: Round, edition: int | None = None) -> She
         name=name,
         title=[f"{TITLE} {name}", round_.document.title],
         lines=list(_summary_lines(session, round_)),
-        tables=[Table([_COLUMNS[column] for column in columns], [headings], cells, SMALL_TEXT_SCALE)],
+        tables=[Table([_COLUMN_WIDTHS[column] for column in columns], [headings], cells, SMALL_TEXT_SCALE)],
         notes=[],
         wide=True,
     )
 
 
-def annex_of(session: Session, consultation: Consultation, edition: Edition) -> Sheet:
+def build_answers_annex(session: Session, consultation: Consultation, edition: Edition) -> Sheet:
     """Return the table as an annex of an edition's plan book."""
     document = session.get_one(Document, consultation.document_id)
-    return sheet_of(session, Round(consultation, document), edition.number)
+    return build_answers_sheet(session, Round(consultation, document), edition.number)
 
 
 def _summary_lines(session: Session, round_: Round) -> Iterator[tuple[str, str]]:
@@ -124,7 +124,7 @@ def _summary_lines(session: Session, round_: Round) -> Iterator[tuple[str, str]]
             f" ลงวันที่ {format_date_or_blank(closing.order_date)} เหตุผล: {closing.reason}"
         )
         yield CLOSED_EARLY, f"{days} {order if closing.order_number else 'โดยไม่มีคำสั่งบันทึกไว้ในระบบ'}"
-    for skip in skips_of(session, round_.document):
+    for skip in skipped_consultation_steps(session, round_.document):
         if skip.round == round_.consultation.round:
             yield "ขั้นตอนที่ข้ามเป็นกรณีพิเศษ", f"{skip.name}: {skip.reason} ({skip.legal_basis})"
 
@@ -134,16 +134,16 @@ def _answer_cells(number: int, row: AnswerRow) -> list[Cell]:
     effects = [
         text
         for proof, _status in row.effects
-        for text in (f"{EFFECTS[proof.kind]}: {proof.name}", *map(_describe_change, proof.lines))
+        for text in (f"{EFFECT_KIND_LABELS[proof.kind]}: {proof.name}", *map(_describe_change, proof.lines))
     ]
-    retained_effects = [(proof, status) for proof, status in row.effects if status and not status.loss]
+    retained_effects = [(proof, status) for proof, status in row.effects if status and not status.loss_hash]
     has_several = len({proof.name for proof, _status in row.effects}) > 1
     statuses = [
         text
         for proof, status in (*row.losses, *retained_effects)
         for text in (f"{proof.name}:" if has_several else "", *status_lines(row, status))
     ]
-    texts = ("\n".join(filter(None, lines)) or NOTHING for lines in (reason, effects, statuses))
+    texts = ("\n".join(filter(None, lines)) or EMPTY_DASH for lines in (reason, effects, statuses))
     return [
         _number_cell(number),
         Cell(row.topic or NO_TOPIC),

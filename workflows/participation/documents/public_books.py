@@ -17,11 +17,11 @@ from typing_extensions import override
 from workflows.core.files.store import FileStore
 from workflows.core.jobs.leases import Lease, LeasedRunner
 from workflows.data.releases.models import Release
-from workflows.organization.geography import cluster_of, provinces_around
+from workflows.organization.geography import cluster_of, provinces_overlapping
 from workflows.participation.documents.masked_manuscript import masked_manuscript
 from workflows.participation.opinions.public_queries import approved_edition, public_content
 from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.public_editions import sealed_files
+from workflows.plans.content.public_editions import public_edition_files
 from workflows.plans.documents.book_jobs import ask_for_book, book_manuscript
 from workflows.plans.documents.forms import BookFormat
 from workflows.plans.documents.models import PublicBook
@@ -124,7 +124,7 @@ class PublicBookPrinter(LeasedRunner):
         content = None if document.is_registered else public_content(session, document, number)
         if content is None or not any(chapter.body.is_written for chapter in content.every(Section)):
             return None
-        file = sealed_files(session, document, number, FileRole.CONTENT)[0]
+        file = public_edition_files(session, document, number, FileRole.CONTENT)[0]
         return file, masked_manuscript(book_manuscript(session, file, site=self._site, now=now), content)
 
 
@@ -142,6 +142,6 @@ def _version_stamps(session: Session, *conditions: ColumnElement[bool]) -> dict[
     plans = select(Document.id, Document.unit, Document.state, decision, withholding)
     stamps = {}
     for document_id, unit, *facts in session.execute(plans.where(is_approved, DEVELOPMENT_PLAN, *conditions)):
-        catalogues = sorted({unit, cluster_of(unit) or unit, *provinces_around(unit)})
+        catalogues = sorted({unit, cluster_of(unit) or unit, *provinces_overlapping(unit)})
         stamps[document_id] = " ".join(map(str, [*facts, *(releases.get(code, 0) for code in catalogues)]))
     return stamps

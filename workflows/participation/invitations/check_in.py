@@ -62,7 +62,7 @@ def scan(uow: UnitOfWork, round_: Round, code: str, secret: str) -> CheckIn:
     return _record_presence(invitee, _presence_on_arrival(invitee), uow.now)
 
 
-def mark(uow: UnitOfWork, round_: Round, invitation_id: int, presence: str) -> CheckIn:
+def set_presence(uow: UnitOfWork, round_: Round, invitation_id: int, presence: str) -> CheckIn:
     """Set one invitee's presence. `absent` undoes a check-in."""
     lock_meeting_for_staff(uow, round_, shared=True)
     invitee = get_invitee(uow.session, round_.id, invitation_id)
@@ -70,7 +70,7 @@ def mark(uow: UnitOfWork, round_: Round, invitation_id: int, presence: str) -> C
     return _record_presence(invitee, presence, uow.now)
 
 
-def mark_many(
+def set_presences(
     uow: UnitOfWork,
     round_: Round,
     changes: Mapping[int, str],

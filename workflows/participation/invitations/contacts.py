@@ -8,7 +8,7 @@ from sqlalchemy import ColumnElement, exists, select, update
 from sqlalchemy.orm import Session
 
 from workflows.participation.invitations.models import InviteeContact, Participation, PersonalLink, WalkIn
-from workflows.participation.invitations.queries import InviteeRecords, get_invitee, is_open
+from workflows.participation.invitations.queries import InviteeRecords, get_invitee, is_meeting_open
 from workflows.participation.opinions.rounds import round_of
 from workflows.plans.models import Consultation, Document, Invitation
 from workflows.plans.states import FINAL_STATES
@@ -25,7 +25,7 @@ def lease_email(session: Session, now: dt.datetime, until: dt.datetime) -> Invit
     while contact := session.scalar(due.with_for_update(skip_locked=True)):
         round_ = round_of(session, session.get_one(Invitation, contact.invitation_id).consultation_id)
         invitee = get_invitee(session, round_.id, contact.invitation_id)
-        if invitee.link.is_valid(now) and is_open(session, round_):
+        if invitee.link.is_valid(now) and is_meeting_open(session, round_):
             contact.send_at = until
             contact.attempts += 1
             return invitee
@@ -34,7 +34,7 @@ def lease_email(session: Session, now: dt.datetime, until: dt.datetime) -> Invit
     return None
 
 
-def settle_email(
+def record_email_attempt(
     session: Session, invitation_id: int, lease: dt.datetime, *, sent: dt.datetime | None, retry: dt.datetime | None
 ) -> None:
     """Store the result of an attempt, unless staff have changed the address or the link meanwhile.

@@ -17,10 +17,10 @@ from workflows.imports.readers.values.emails import find_addresses
 from workflows.participation.invitations import links
 from workflows.participation.invitations.errors import InvalidEmail
 from workflows.participation.invitations.models import InviteeContact, Participation
-from workflows.participation.invitations.queries import PURPOSE, get_invitee, list_walk_ins, name_key
+from workflows.participation.invitations.queries import CONSULTATION_LINK_PURPOSE, get_invitee, list_walk_ins, name_key
 from workflows.participation.invitations.rules import (
-    MAX_NAME,
-    contact_of,
+    MAX_NAME_LENGTH,
+    get_or_create_contact,
     lock_meeting_for_staff,
     validate_choice,
     validate_uninvited_name,
@@ -41,7 +41,7 @@ def issue_links(session: Session, round_: Round, now: dt.datetime) -> None:
     """Give each new invitation a link, and queue its email if the register has an address and the meeting is ahead."""
     unlinked = select(Invitation).outerjoin(Participation).where(Participation.link_id.is_(None))
     invitations = session.scalars(unlinked.where(Invitation.consultation_id == round_.id).order_by(Invitation.id)).all()
-    new_links = [links.new_link(PURPOSE, _expiry(round_, now)) for _ in invitations]
+    new_links = [links.new_link(CONSULTATION_LINK_PURPOSE, _expiry(round_, now)) for _ in invitations]
     session.add_all(new_links)
     session.flush()
     day = round_.consultation.meeting_date
@@ -82,12 +82,12 @@ def send_link(uow: UnitOfWork, round_: Round, invitation_id: int, email: str) ->
     """Queue an email with the invitee's link. A revoked or expired link is replaced first."""
     lock_meeting_for_staff(uow, round_)
     invitee = get_invitee(uow.session, round_.id, invitation_id)
-    addresses = find_addresses(email) if len(email) <= MAX_NAME else []
+    addresses = find_addresses(email) if len(email) <= MAX_NAME_LENGTH else []
     if not addresses:
         raise InvalidEmail(field="email")
     if not invitee.link.is_valid(uow.now):
         reissue_link(uow, round_, invitation_id)
-    contact = contact_of(uow.session, invitee)
+    contact = get_or_create_contact(uow.session, invitee)
     contact.email = ", ".join(addresses)
     contact.attempts = 0
     contact.send_at = uow.now

@@ -14,7 +14,7 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.core.thai import arabic
+from workflows.core.thai import to_arabic_digits
 from workflows.participation.invitations.models import PersonalLink
 
 _ID_DIGITS = 8
@@ -32,7 +32,7 @@ def new_link(purpose: str, expires_at: dt.datetime) -> PersonalLink:
     return PersonalLink(purpose=purpose, salt=secrets.token_hex(16), expires_at=expires_at)
 
 
-def code_of(link: PersonalLink, secret: str) -> str:
+def link_code(link: PersonalLink, secret: str) -> str:
     """Return the code of a stored link."""
     mac = hmac.digest(secret.encode(), f"personal link:{link.purpose}:{link.id}:{link.salt}".encode(), "sha256")
     return f"{link.id:0{_ID_DIGITS}}{int.from_bytes(mac) % 10**_MAC_DIGITS:0{_MAC_DIGITS}}"
@@ -41,14 +41,14 @@ def code_of(link: PersonalLink, secret: str) -> str:
 def find_link(session: Session, code: str, secret: str, *, purpose: str) -> PersonalLink | None:
     """Return the link of a genuine code, even if it is expired or revoked."""
     link = session.get(PersonalLink, int(code[:_ID_DIGITS])) if _CODE.fullmatch(code) else None
-    return link if link and link.purpose == purpose and hmac.compare_digest(code, code_of(link, secret)) else None
+    return link if link and link.purpose == purpose and hmac.compare_digest(code, link_code(link, secret)) else None
 
 
 def scanned_code(typed: str) -> str | None:
     """Return the code at the end of what a scanner or a person typed, in an English or Thai keyboard layout."""
     end = "".join(typed.split())[-_LENGTH:]
     # Every code starts with a zero, which distinguishes the layouts.
-    readings = (arabic(end), *(end.translate(layout) for layout in _THAI_LAYOUTS))
+    readings = (to_arabic_digits(end), *(end.translate(layout) for layout in _THAI_LAYOUTS))
     return min(filter(_CODE.fullmatch, readings), default=None)
 
 

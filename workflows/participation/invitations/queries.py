@@ -20,7 +20,7 @@ from workflows.participation.opinions.rounds import Round
 from workflows.plans.models import Attendance, Consultation, Document, Invitation
 from workflows.plans.states import FINAL_STATES, Presence
 
-PURPOSE: Final = "consultation"
+CONSULTATION_LINK_PURPOSE: Final = "consultation"
 _INVITEES: Final = (
     select(Invitation, Participation, PersonalLink, InviteeContact)
     .join(Participation, Participation.invitation_id == Invitation.id)
@@ -71,7 +71,7 @@ def get_meeting(session: Session, unit: str, round_id: int) -> Round:
     raise NotFound("There is no such consultation meeting.")
 
 
-def is_open(session: Session, round_: Round) -> bool:
+def is_meeting_open(session: Session, round_: Round) -> bool:
     """Return whether a meeting still awaits its minutes, and no later round has replaced it."""
     consultation = round_.consultation
     if consultation.held_on or not round_.takes_opinions or round_.document.state in FINAL_STATES:
@@ -116,7 +116,7 @@ def get_invitee(session: Session, round_id: int, invitation_id: int) -> InviteeR
 
 def find_by_code(session: Session, code: str, secret: str) -> InviteeRecords | None:
     """Return the invitee of a genuine code, even if the link is expired or revoked."""
-    link = find_link(session, code, secret, purpose=PURPOSE)
+    link = find_link(session, code, secret, purpose=CONSULTATION_LINK_PURPOSE)
     row = session.execute(_INVITEES.where(Participation.link_id == link.id)).first() if link else None
     return InviteeRecords(*row) if row else None
 

@@ -14,7 +14,7 @@ from workflows.participation.invitations.errors import TooManyComments
 from workflows.participation.invitations.models import InvitationReply
 from workflows.participation.invitations.queries import InviteeRecords, find_by_code, get_invitee
 from workflows.participation.invitations.rules import (
-    contact_of,
+    get_or_create_contact,
     lock_meeting_for_staff,
     lock_open_meeting,
     validate_choice,
@@ -39,7 +39,7 @@ class ReplyValues(NamedTuple):
     representative: str
 
 
-def open_link(session: Session, code: str, secret: str, now: dt.datetime) -> InviteeRecords | None:
+def invitee_of_valid_link(session: Session, code: str, secret: str, now: dt.datetime) -> InviteeRecords | None:
     """Return the invitee of a valid link."""
     invitee = find_by_code(session, code, secret)
     return invitee if invitee and invitee.link.is_valid(now) else None
@@ -53,7 +53,9 @@ def save_reply(session: Session, invitee: InviteeRecords, answer: str, represent
     lock_open_meeting(session, round_of(session, invitee.invitation.consultation_id))
     invitee.participation.reply = validate_choice(answer, InvitationReply, "reply")
     is_named = answer == InvitationReply.REPRESENTED and representative.strip()
-    contact_of(session, invitee).representative = validate_name(representative, "representative") if is_named else ""
+    get_or_create_contact(session, invitee).representative = (
+        validate_name(representative, "representative") if is_named else ""
+    )
 
 
 def change_reply(session: Session, invitee: InviteeRecords, submitted: ReplyValues, shown: ReplyValues | None) -> bool:
@@ -66,7 +68,7 @@ def change_reply(session: Session, invitee: InviteeRecords, submitted: ReplyValu
         return False
     validate_choice(submitted.answer, InvitationReply, "reply")
     lock_open_meeting(session, round_of(session, invitee.invitation.consultation_id))
-    contact = contact_of(session, invitee)
+    contact = get_or_create_contact(session, invitee)
     session.refresh(contact)
     session.refresh(invitee.participation)
     if submitted.answer == InvitationReply.REPRESENTED and submitted.representative != shown.representative:

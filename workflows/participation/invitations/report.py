@@ -53,7 +53,7 @@ def count_by_sector(session: Session, round_: Round) -> dict[str, SectorCounts]:
     return {sector: SectorCounts(**counts[sector]) for sector in (*Sector, "") if sector in counts}
 
 
-def total_of(sectors: Iterable[SectorCounts]) -> SectorCounts:
+def sum_sector_counts(sectors: Iterable[SectorCounts]) -> SectorCounts:
     """Add up the figures of sectors."""
     return SectorCounts._make(
         None if None in column else sum(column) for column in zip(*sectors or [SectorCounts()], strict=True)

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from workflows.core.thai import tidy
 from workflows.participation.invitations.errors import AlreadyInvited, InvalidEntry, MeetingClosed
 from workflows.participation.invitations.models import InviteeContact
-from workflows.participation.invitations.queries import InviteeRecords, is_open, name_key
+from workflows.participation.invitations.queries import InviteeRecords, is_meeting_open, name_key
 from workflows.participation.opinions.rounds import Round, lock_round
 from workflows.participation.stakeholders.permissions import access_of
 from workflows.plans.consultation.consultations import invitations_of
@@ -18,13 +18,13 @@ from workflows.plans.consultation.consultations import invitations_of
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-MAX_NAME: Final = 300
+MAX_NAME_LENGTH: Final = 300
 
 
 def lock_open_meeting(session: Session, round_: Round, *, shared: bool = False) -> None:
     """Lock a meeting so that its minutes cannot be recorded concurrently, or raise `MeetingClosed`."""
     lock_round(session, round_, shared=shared)
-    if not is_open(session, round_):
+    if not is_meeting_open(session, round_):
         raise MeetingClosed
 
 
@@ -37,7 +37,7 @@ def lock_meeting_for_staff(uow: UnitOfWork, round_: Round, *, shared: bool = Fal
 def validate_name(raw_name: str, field: str) -> str:
     """Return the cleaned name, or raise `InvalidEntry` if it is empty or too long."""
     name = tidy(raw_name)
-    if not 0 < len(name) <= MAX_NAME:
+    if not 0 < len(name) <= MAX_NAME_LENGTH:
         raise InvalidEntry(field=field)
     return name
 
@@ -57,7 +57,7 @@ def validate_uninvited_name(session: Session, round_: Round, raw_name: str) -> s
     return name
 
 
-def contact_of(session: Session, invitee: InviteeRecords) -> InviteeContact:
+def get_or_create_contact(session: Session, invitee: InviteeRecords) -> InviteeContact:
     """Return an invitee's contact row, which is created if needed. The caller holds the meeting's lock."""
     contact = session.get(InviteeContact, invitee.invitation.id) or InviteeContact(invitation_id=invitee.invitation.id)
     session.add(contact)

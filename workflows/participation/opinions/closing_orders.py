@@ -21,8 +21,8 @@ from workflows.participation.opinions.rounds import Round, get_round
 from workflows.plans.models import PaperRecordKind
 from workflows.plans.paper_records import recording
 from workflows.plans.paper_records.errors import WetSignaturesOff
-from workflows.plans.paper_records.recording import DATE, Letter
-from workflows.plans.paper_records.wet_signatures import are_allowed, secretary_of
+from workflows.plans.paper_records.recording import LETTER_DATE_FIELD, Letter
+from workflows.plans.paper_records.wet_signatures import secretary_of, wet_signatures_allowed
 from workflows.plans.tracking.deputy_notifications import notify_paper_order
 
 if TYPE_CHECKING:
@@ -47,13 +47,15 @@ class RecordClosingOrder(Command):
         round_ = get_round(uow.session, self.round_key)
         document = round_.document
         recording.ensure_position(uow, secretary_of(document))
-        if not are_allowed(uow.session, document, uow.now):
+        if not wet_signatures_allowed(uow.session, document, uow.now):
             raise WetSignaturesOff
         check_order(round_, self._order, uow.now)
         opened = day_of(round_.consultation.window_opens_at or uow.now)
-        recording.ensure_date(uow, self.letter.dated, earliest=opened, field=DATE)
-        recording.ensure_new(uow, document, self.letter, kind=PaperRecordKind.WET_SIGNATURE, sender=document.unit)
-        return ApprovalTarget(document.unit, subject_of(round_), document.title)
+        recording.ensure_date(uow, self.letter.dated, earliest=opened, field=LETTER_DATE_FIELD)
+        recording.ensure_new_letter(
+            uow, document, self.letter, kind=PaperRecordKind.WET_SIGNATURE, sender=document.unit
+        )
+        return ApprovalTarget(document.unit, closing_order_subject(round_), document.title)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
@@ -86,6 +88,6 @@ class RecordClosingOrder(Command):
         return ClosingOrder(self.last_day, self.letter.number, self.reason)
 
 
-def subject_of(round_: Round) -> str:
+def closing_order_subject(round_: Round) -> str:
     """Return the subject of approval requests about the closing date of a round."""
     return f"closing-order:{round_.key}"

@@ -15,7 +15,7 @@ from workflows.participation.opinions.register import carry_over_late_opinions
 from workflows.participation.opinions.rounds import Round
 
 
-def open_window(session: Session, round_: Round, last_day: dt.date | None, *, now: dt.datetime) -> None:
+def open_comment_period(session: Session, round_: Round, last_day: dt.date | None, *, now: dt.datetime) -> None:
     """Open the comment period until `last_day`, or else until the day of the meeting.
 
     Late opinions that were waiting for the next round are moved into this one.
@@ -36,7 +36,7 @@ def open_until(round_: Round, now: dt.datetime) -> dt.datetime | None:
     return closes if closes is not None and now < closes else None
 
 
-def ensure_closed(round_: Round, now: dt.datetime) -> None:
+def ensure_comment_period_over(round_: Round, now: dt.datetime) -> None:
     """Raise `WindowOpen` while the public may still send opinions."""
     if closes := open_until(round_, now):
         raise WindowOpen(round=round_.key, until=day_of(closes))

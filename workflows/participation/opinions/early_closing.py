@@ -43,7 +43,7 @@ class ClosingOrder:
     reason: str
 
 
-def may_order(read: UnitOfWork, document: Document, actor: Actor) -> bool:
+def may_order_early_closing(read: UnitOfWork, document: Document, actor: Actor) -> bool:
     """Return whether the position in which the actor works signs for the plan's unit.
 
     The system actor never does.
@@ -84,7 +84,11 @@ def shorten_comment_period(
     """
     session = uow.session
     consultation = round_.consultation
-    is_allowed = _is_record_of(paper, round_, order, uow.now) if paper else may_order(uow, round_.document, uow.actor)
+    is_allowed = (
+        _is_record_of(paper, round_, order, uow.now)
+        if paper
+        else may_order_early_closing(uow, round_.document, uow.actor)
+    )
     if not is_allowed:
         raise NotAuthorized(act="shorten_comment_period")
     advertised = check_order(round_, order, uow.now)

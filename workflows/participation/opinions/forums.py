@@ -18,7 +18,7 @@ FIELDS: Final = ("for_whom", "joining", "assistance", "other_ways")
 MAX_NOTE_LENGTH: Final = 500
 
 
-def notes_of(session: Session, round_: Round) -> tuple[dict[str, str], int]:
+def forum_notes_of(session: Session, round_: Round) -> tuple[dict[str, str], int]:
     """Return the non-empty notes by field, and their revision number."""
     row = session.get(ForumNotes, round_.id)
     if not row:
@@ -33,7 +33,7 @@ def save_notes(uow: UnitOfWork, round_: Round, notes: Mapping[str, str], *, revi
         StateConflict: A colleague has saved different notes since `revision` was read.
     """
     lock_round_for_editing(uow, round_)
-    stored_notes, current = notes_of(uow.session, round_)
+    stored_notes, current = forum_notes_of(uow.session, round_)
     if stored_notes == {name: text for name, text in notes.items() if text}:
         return
     if revision not in {None, current}:

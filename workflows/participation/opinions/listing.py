@@ -120,9 +120,9 @@ class MemberCounts(NamedTuple):
     """The numbers of opinions, distinct texts and areas in a group, and the ID of its newest opinion."""
 
     opinions: int
-    wordings: int
+    distinct_text_count: int
     areas: int
-    newest: int
+    newest_id: int
 
 
 def as_id(text: str) -> int | None:
@@ -235,7 +235,9 @@ def list_actions(
     ]
 
 
-def progress(session: Session, rounds: Collection[int], owners: Collection[str] = ()) -> dict[int, tuple[int, int]]:
+def answer_progress(
+    session: Session, rounds: Collection[int], owners: Collection[str] = ()
+) -> dict[int, tuple[int, int]]:
     """Return the number of answered opinions and the total, including held opinions, by round.
 
     With `owners`, only the groups that are assigned to these positions count.

@@ -14,8 +14,8 @@ from sqlalchemy.orm import Session
 from workflows.core.personal_data.masking import PUBLIC, STAFF
 from workflows.participation.opinions.models import OpinionHistoryEntry
 from workflows.participation.opinions.rounds import Round
-from workflows.plans.access.partner_masking import known_names, names_on_record
-from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.access.partner_masking import compile_name_pattern, names_on_record
+from workflows.plans.editions.lifecycle import planner_group_of
 from workflows.plans.models import Opinion, OpinionGroup
 
 _Row = TypeVar("_Row", Opinion, OpinionGroup, OpinionHistoryEntry)
@@ -24,12 +24,12 @@ _FREE_TEXT: Final = frozenset(
 )
 
 
-def read_as(session: Session, round_: Round, positions: Collection[str], *, is_partner: bool = False) -> Round:
+def round_for_reader(session: Session, round_: Round, positions: Collection[str], *, is_partner: bool = False) -> Round:
     """Return a round with the masking profile for a reader in these positions."""
-    if drafters_of(round_.document) in positions:
+    if planner_group_of(round_.document) in positions:
         return replace(round_, profile=None)
     if is_partner:
-        names = known_names(names_on_record(session, round_.document.id))
+        names = compile_name_pattern(names_on_record(session, round_.document.id))
         return replace(round_, profile=replace(PUBLIC, known_names=names))
     return replace(round_, profile=STAFF)
 

@@ -18,12 +18,12 @@ from sqlalchemy.orm import Session
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import fiscal_year
 from workflows.core.personal_data.masking import PUBLIC, PUBLIC_VENUE
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 from workflows.organization.models import Unit
 from workflows.organization.structure.installation_scope import is_external, served_units
-from workflows.organization.units import cluster_at, members_at
+from workflows.organization.units import cluster_at, cluster_members_at
 from workflows.participation.opinions.early_closing import shortenings_of
-from workflows.participation.opinions.forums import notes_of
+from workflows.participation.opinions.forums import forum_notes_of
 from workflows.participation.opinions.public_stages import PublicStage, StageProgress, stage_progress_of
 from workflows.participation.opinions.rounds import Round, get_round
 from workflows.plans.content.baselines.public import without_unreleased_baselines
@@ -31,12 +31,12 @@ from workflows.plans.content.diff.block_text import block_lines
 from workflows.plans.content.objects.kinds import Body, Section
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Place
-from workflows.plans.content.public_editions import find_sealed, sealed_files
+from workflows.plans.content.public_editions import find_public_content, public_edition_files
 from workflows.plans.content.storage.images import sealed_images
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import IS_ADMITTED, Consultation, Cycle, Decision, Document, Edition, Opinion, PlanFile
 from workflows.plans.queries.letters import read_invitation_details
-from workflows.plans.queries.skipped_decisions import CONSULTING, skips_for_keys
+from workflows.plans.queries.skipped_decisions import CONSULT_STEP, skips_for_keys
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, FileRole, PlanLevel
 from workflows.plans.tracking.skipped_reviews import finished_with_skips
@@ -95,10 +95,10 @@ class PublicPlan:
 
     document: Document
     at: Mapping[str, str]  # the URL parameters of the plan's public pages
-    stations: Sequence[StageProgress]
+    stages: Sequence[StageProgress]
     rounds: Sequence[PublicRound]
     skips: Sequence[SkippedConsultationStep]
-    approved: int | None  # the number of the approved edition
+    approved_edition_number: int | None  # the number of the approved edition
     has_skipped_review: bool = False  # if true, that edition is called final instead of approved
 
     @property
@@ -114,7 +114,7 @@ class PublicPlan:
     @property
     def stage(self) -> PublicStage | None:
         """The plan's current stage, or None after it has ended."""
-        return next((progress.stage for progress in self.stations if progress.is_now), None)
+        return next((progress.stage for progress in self.stages if progress.is_now), None)
 
 
 class Forum(NamedTuple):
@@ -146,12 +146,12 @@ def public_units(session: Session) -> Sequence[Unit]:
 def related_units(session: Session, unit: Unit, *, now: dt.datetime) -> list[Unit]:
     """Return the cluster of a province, or the provinces of a cluster, unless they are external."""
     is_cluster = unit.kind == PlanLevel.CLUSTER
-    codes = members_at(session, unit.code, now) if is_cluster else [cluster_at(session, unit.code, now) or ""]
+    codes = cluster_members_at(session, unit.code, now) if is_cluster else [cluster_at(session, unit.code, now) or ""]
     served = served_units(session, now)
     return [session.get_one(Unit, code) for code in codes if code and (served is None or code in served)]
 
 
-def open_until(session: Session, *, now: dt.datetime) -> dict[str, dt.datetime | None]:
+def closing_times_by_unit(session: Session, *, now: dt.datetime) -> dict[str, dt.datetime | None]:
     """Return the units that take opinions now, and until when."""
     return {round_.document.unit: round_.consultation.window_closes_at for round_ in _open_rounds(session, now)}
 
@@ -196,14 +196,14 @@ def find_plan(session: Session, unit: Unit, cycle: str | None, *, now: dt.dateti
     return PublicPlan(
         document=document,
         at={"unit": unit.code, "cycle": cycle},
-        stations=stage_progress_of(session, document, rounds[0] if rounds else None, now=now),
+        stages=stage_progress_of(session, document, rounds[0] if rounds else None, now=now),
         rounds=[
             as_public(session, Round(consultation, document), now=now)
             for consultation in rounds
             if _is_public(consultation)
         ],
-        skips=skips_of(session, document),
-        approved=approved_edition(session, document),
+        skips=skipped_consultation_steps(session, document),
+        approved_edition_number=approved_edition(session, document),
         has_skipped_review=bool(finished_with_skips(session, [document])),
     )
 
@@ -220,7 +220,7 @@ def approved_edition(session: Session, document: Document) -> int | None:
     return number
 
 
-def skips_of(session: Session, document: Document) -> list[SkippedConsultationStep]:
+def skipped_consultation_steps(session: Session, document: Document) -> list[SkippedConsultationStep]:
     """Return the legally required consultation steps that a plan has skipped."""
     skipped_steps = [step for step in skips_for_keys(session, [document.plan_key]) if step.legal_basis]
     rounds = (
@@ -232,7 +232,7 @@ def skips_of(session: Session, document: Document) -> list[SkippedConsultationSt
     for step in skipped_steps:
         # `run` is the ID of the process instance in which the step was skipped.
         consultation = rounds.get(step.run)
-        if consultation or step.element_id == CONSULTING:
+        if consultation or step.element_id == CONSULT_STEP:
             reason = step.reason if consultation and _is_public(consultation) else ""
             skips.append(
                 SkippedConsultationStep(
@@ -297,7 +297,7 @@ def find_draft(session: Session, round_: Round) -> Content | None:
 
 def public_content(session: Session, document: Document, number: int | None) -> Content | None:
     """Return the content of a sealed edition without the catalogue's unreleased and withdrawn figures."""
-    content = find_sealed(session, document, number)
+    content = find_public_content(session, document, number)
     return without_unreleased_baselines(session, content) if content else None
 
 
@@ -314,17 +314,17 @@ def has_image(session: Session, document: Document, number: int | None, sha256: 
 
 def draft_books(session: Session, round_: Round) -> list[PlanFile]:
     """Return the uploaded plan books of a round's public draft. The edition's other files are not public."""
-    return sealed_files(session, round_.document, _shown_edition(round_), FileRole.PLAN)
+    return public_edition_files(session, round_.document, _shown_edition(round_), FileRole.PLAN)
 
 
 def approved_books(session: Session, plan: PublicPlan) -> list[PlanFile]:
     """Return the uploaded plan books of the approved edition."""
-    return sealed_files(session, plan.document, plan.approved, FileRole.PLAN)
+    return public_edition_files(session, plan.document, plan.approved_edition_number, FileRole.PLAN)
 
 
 def sealed_hash(session: Session, document: Document, number: int | None) -> str | None:
-    """Return the hash of the content that `find_sealed` would read."""
-    return next((file.sha256 for file in sealed_files(session, document, number, FileRole.CONTENT)), None)
+    """Return the hash of the content that `find_public_content` would read."""
+    return next((file.sha256 for file in public_edition_files(session, document, number, FileRole.CONTENT)), None)
 
 
 def passages_of(body: Body) -> list[str]:
@@ -335,7 +335,7 @@ def passages_of(body: Body) -> list[str]:
 def format_places(places: Iterable[Place]) -> str:
     """Return the distinct names of places, separated by commas."""
     return ", ".join(
-        dict.fromkeys(filter(None, (place.text.strip() or full_name(place.area or "") for place in places)))
+        dict.fromkeys(filter(None, (place.text.strip() or thai_area_name(place.area or "") for place in places)))
     )
 
 
@@ -360,7 +360,7 @@ def find_forum(read: UnitOfWork, round_: Round) -> Forum | None:
         place=PUBLIC_VENUE.mask(place),
         is_online=is_online,
         is_over=is_over,
-        notes=notes_of(read.session, round_)[0],
+        notes=forum_notes_of(read.session, round_)[0],
     )
 
 

@@ -17,9 +17,9 @@ from sqlalchemy.orm import Session
 from workflows.core.calendar import day_of
 from workflows.organization.bodies import SIGNERS, DecisionOutcome
 from workflows.plans.models import Consultation, Cycle, Decision, Document, PlanStep
-from workflows.plans.queries.provenance import Provenance, provenance_in
-from workflows.plans.schedule.cycles import due_row
-from workflows.plans.states import NATIONAL, DocumentState, PlanLevel, StepState
+from workflows.plans.queries.provenance import Provenance, provenance_for_plans
+from workflows.plans.schedule.cycles import find_cycle_due
+from workflows.plans.states import NATIONAL_BODIES, DocumentState, PlanLevel, StepState
 from workflows.plans.tracking.skipped_reviews import CONSULTATION_SKIPPED, skipped_decisions
 
 
@@ -36,12 +36,12 @@ class PublicStage(IntEnum):
 
 # Marks that the consultation meeting was skipped.
 FORUM: Final = "forum"
-_GATHERING: Final = {PlanLevel.PROVINCE: {"analysis", "survey"}, PlanLevel.CLUSTER: {"consolidate"}}
-_LATER: Final = ("consultation", "submission", "cabinet", "announcement")
+_GATHERING_STAGE_CODES: Final = {PlanLevel.PROVINCE: {"analysis", "survey"}, PlanLevel.CLUSTER: {"consolidate"}}
+_SHARED_DUE_STEPS: Final = ("consultation", "submission", "cabinet", "announcement")
 # For each public stage in order, the step of the cycle's schedule that gives its due date.
 _DUE_STEPS: Final = {
-    PlanLevel.PROVINCE: ("survey", "draft", *_LATER),
-    PlanLevel.CLUSTER: ("cluster_inputs", "cluster_draft", *_LATER),
+    PlanLevel.PROVINCE: ("survey", "draft", *_SHARED_DUE_STEPS),
+    PlanLevel.CLUSTER: ("cluster_inputs", "cluster_draft", *_SHARED_DUE_STEPS),
 }
 
 
@@ -95,7 +95,7 @@ def stage_progress_of(
         is_done = stage < reached
         end = ended
         if not is_done and not (stage is PublicStage.HEARING and consultation_end):
-            due = due_row(session, cycle, step, document.unit)
+            due = find_cycle_due(session, cycle, step, document.unit)
             end = due.due if due else None
         day = day_of(end) if isinstance(end, dt.datetime) else end
         is_outdated = not is_done and (day or earliest) < earliest
@@ -109,7 +109,7 @@ def _with_paper_records(
     session: Session, document: Document, last_round: Consultation | None, stages: list[StageProgress]
 ) -> list[StageProgress]:
     """Add the paper record and its date to each stage that was recorded from paper."""
-    papers = provenance_in(session, [document.id])
+    papers = provenance_for_plans(session, [document.id])
     if not papers:
         return stages
     # These stages were completed before the unit began to use the application.
@@ -119,8 +119,8 @@ def _with_paper_records(
         (decision for decision in decisions if decision.body in SIGNERS and decision.outcome != DecisionOutcome.RETURN),
         None,
     )
-    reviewed = next((decision for decision in decisions if decision.body in NATIONAL), None)
-    gathering = _GATHERING[PlanLevel(document.level)]
+    reviewed = next((decision for decision in decisions if decision.body in NATIONAL_BODIES), None)
+    gathering = _GATHERING_STAGE_CODES[PlanLevel(document.level)]
     gathered = [earlier[code] for code in gathering] if earlier.keys() >= gathering else []
     sources = {
         PublicStage.GATHERING: max(gathered, key=lambda paper: (paper.dated, paper.id), default=None),
@@ -148,8 +148,8 @@ def _skips_by_stage(
         PublicStage.HEARING: (FORUM,)
         if last_round and last_round.meeting_date and not last_round.held_on and session.scalar(skipped_consultation)
         else (),
-        PublicStage.ANSWERING: tuple(body for body in bodies if body not in NATIONAL),
-        PublicStage.REVIEW: tuple(body for body in bodies if body in NATIONAL),
+        PublicStage.ANSWERING: tuple(body for body in bodies if body not in NATIONAL_BODIES),
+        PublicStage.REVIEW: tuple(body for body in bodies if body in NATIONAL_BODIES),
     }
 
 

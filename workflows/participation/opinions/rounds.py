@@ -15,7 +15,7 @@ from workflows.core.personal_data.masking import STAFF, Profile
 from workflows.participation.opinions.errors import AnswersFinal
 from workflows.participation.opinions.models import OpinionHistoryEntry
 from workflows.plans.content.storage.working_copy import POLICY
-from workflows.plans.editions.lifecycle import drafters_of, find_document
+from workflows.plans.editions.lifecycle import find_document, planner_group_of
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Consultation, Document
 from workflows.plans.records import consultations
@@ -121,7 +121,9 @@ def check_drafter(uow: UnitOfWork, round_: Round) -> None:
     Raises:
         NotAuthorized: The actor is not one of the plan's drafters.
     """
-    POLICY.check_position(uow.session, "settle_opinions", uow.actor, uow.now, position=drafters_of(round_.document))
+    POLICY.check_position(
+        uow.session, "settle_opinions", uow.actor, uow.now, position=planner_group_of(round_.document)
+    )
 
 
 def lock_round_for_editing(uow: UnitOfWork, round_: Round) -> None:

@@ -16,9 +16,9 @@ from workflows.organization.geography import cluster_of, provinces
 from workflows.organization.models import Unit
 from workflows.organization.permissions import OWNER_ROLES
 from workflows.participation.opinions import public_queries
-from workflows.plans.content.objects.issue_numbers import label_of
+from workflows.plans.content.objects.issue_numbers import item_label
 from workflows.plans.content.objects.kinds import Issue, Project
-from workflows.plans.content.public_editions import find_sealed
+from workflows.plans.content.public_editions import find_public_content
 from workflows.plans.content.queries import load_working_copy
 
 _RECENT: Final = 3  # the number of recent plans and budget years to search
@@ -32,7 +32,7 @@ class CommitmentTarget(NamedTuple):
     fiscal_year: int | None = None
 
 
-def targets_of(session: Session, unit: str) -> dict[str, CommitmentTarget]:
+def commitment_targets(session: Session, unit: str) -> dict[str, CommitmentTarget]:
     """Return the issues and projects of a unit's recent budget years and plans by uid, issues first."""
     targets: dict[str, CommitmentTarget] = {}
     years = select(BudgetYear).filter_by(unit=unit).order_by(BudgetYear.fiscal_year.desc()).limit(_RECENT)
@@ -42,12 +42,12 @@ def targets_of(session: Session, unit: str) -> dict[str, CommitmentTarget]:
             targets.setdefault(project.uid, CommitmentTarget(project.name, fiscal_year=year.fiscal_year))
             targets.setdefault(project.issue_uid, CommitmentTarget(project.issue_name, is_issue=True))
     for plan in list(public_queries.plans_of(session, session.get_one(Unit, unit)).values())[:_RECENT]:
-        content = find_sealed(session, plan, public_queries.approved_edition(session, plan)) or load_working_copy(
-            session, plan
-        )
+        content = find_public_content(
+            session, plan, public_queries.approved_edition(session, plan)
+        ) or load_working_copy(session, plan)
         for item in content.items.values():
             if isinstance(item.body, Issue | Project):
-                targets.setdefault(item.uid, CommitmentTarget(label_of(content, item), isinstance(item.body, Issue)))
+                targets.setdefault(item.uid, CommitmentTarget(item_label(content, item), isinstance(item.body, Issue)))
     return {
         uid: target
         for uid, target in sorted(targets.items(), key=lambda pair: not pair[1].is_issue)
@@ -58,13 +58,13 @@ def targets_of(session: Session, unit: str) -> dict[str, CommitmentTarget]:
 def approved_project(session: Session, unit: Unit, uid: str) -> str | None:
     """Return the name of a project in one of a unit's approved plans."""
     for plan in public_queries.plans_of(session, unit).values():
-        content = find_sealed(session, plan, public_queries.approved_edition(session, plan))
+        content = find_public_content(session, plan, public_queries.approved_edition(session, plan))
         if content and (item := content.items.get(uid)) and isinstance(item.body, Project):
-            return item.body.called
+            return item.body.display_name
     return None
 
 
-def owners_of(session: Session, unit: str) -> dict[str, Unit]:
+def follow_up_offices(session: Session, unit: str) -> dict[str, Unit]:
     """Return the offices that can follow up a commitment, by code."""
     province_codes = [code for code in provinces() if unit in {code, cluster_of(code)}]
     query = select(Unit).where(Unit.parent.in_(province_codes), Unit.kind.in_(OWNER_ROLES), Unit.closed_at.is_(None))

@@ -19,8 +19,8 @@ from workflows.participation.partnerships.errors import PartnershipChanged
 from workflows.participation.partnerships.models import Partnership
 from workflows.participation.partnerships.permissions import access_of
 from workflows.participation.partnerships.process import AGREEMENT, CLOSE, REVISE, SETTLE, SIGN
-from workflows.participation.partnerships.queries import day_text, terms_of
-from workflows.participation.partnerships.states import PENDING, SIGNED, State
+from workflows.participation.partnerships.queries import day_text, describe_terms
+from workflows.participation.partnerships.states import SIGNED_STATES, UNSIGNED_STATES, State
 from workflows.participation.partnerships.terms import AgreementTerms, require_no_deliveries, write_terms
 from workflows.plans.paper_records.errors import DateOutOfOrder
 
@@ -36,7 +36,7 @@ def create(
     access_of(uow).require_write(unit)
     session.get_one(Unit, unit, with_for_update={"key_share": True})
     duplicates = select(Partnership).filter_by(unit=unit, sha256=terms.sha256, signed_on=signature and signature.day)
-    if existing := session.scalar(duplicates.where(Partnership.state.in_((*PENDING, *SIGNED)))):
+    if existing := session.scalar(duplicates.where(Partnership.state.in_((*UNSIGNED_STATES, *SIGNED_STATES)))):
         return existing
     offer = offers.undecided_offer(uow, unit, offer_id) if offer_id else None
     partnership = Partnership(unit=unit, state=State.ACTIVE if signature else State.PROPOSED)
@@ -53,7 +53,7 @@ def create(
 
 def resubmit(uow: UnitOfWork, partnership_id: int, terms: AgreementTerms, *, seen: int | None = None) -> None:
     """Change an unsigned agreement. The committee gets a new task, so that it never approves terms unseen."""
-    partnership = _lock_for_editing(uow, partnership_id, *PENDING, seen=seen)
+    partnership = _lock_for_editing(uow, partnership_id, *UNSIGNED_STATES, seen=seen)
     write_terms(uow, partnership, terms, {})
     partnership.decided_on = None
     record_event(uow, partnership, "proposed", *_history_lines(partnership))
@@ -110,7 +110,7 @@ def correct(
     _write_signature(uow, partnership, signature)
     for commitment, earlier in earlier_assignments.items():
         if earlier != (commitment.due_on, commitment.owner_code):
-            tasks.COMMITMENT.stop(uow, commitment, tasks.NOT_NEEDED)
+            tasks.COMMITMENT.stop(uow, commitment, tasks.TASK_OBSOLETE_REASON)
     after = _history_lines(partnership)
     old = [f"เดิม: {line}" for line in before if line not in after]
     new = [f"ใหม่: {line}" for line in after if line not in before]
@@ -122,7 +122,7 @@ def close(uow: UnitOfWork, partnership_id: int, result: str) -> None:
     """Close an agreement with its result. Open commitments stay in the totals as promised but not delivered."""
     partnership = _lock_for_editing(uow, partnership_id, State.ACTIVE)
     result = checked_text(result, "reason", required=True)
-    if not partnership.is_owed and AGREEMENT.complete(uow, partnership, CLOSE, {"result": result}):
+    if not partnership.has_open_commitments and AGREEMENT.complete(uow, partnership, CLOSE, {"result": result}):
         return
     if AGREEMENT.is_running(uow, partnership):
         if not AGREEMENT.waits_at(uow, partnership, SETTLE):  # Closing early must not skip an open step.
@@ -147,12 +147,12 @@ def reopen(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
 
 def withdraw(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
     """Withdraw a proposal, or an agreement that was recorded by mistake. It no longer counts in any total."""
-    partnership = _lock_for_editing(uow, partnership_id, *PENDING, State.ACTIVE)
+    partnership = _lock_for_editing(uow, partnership_id, *UNSIGNED_STATES, State.ACTIVE)
     for commitment in partnership.commitments:
         require_no_deliveries(commitment, "reason")
     partnership.state = State.WITHDRAWN
     record_event(uow, partnership, "withdrawn", checked_text(reason, "reason", required=True))
-    AGREEMENT.stop(uow, partnership, tasks.NOT_NEEDED)
+    AGREEMENT.stop(uow, partnership, tasks.TASK_OBSOLETE_REASON)
     tasks.update_tasks(uow, partnership)
 
 
@@ -176,4 +176,4 @@ def _write_signature(uow: UnitOfWork, partnership: Partnership, signature: Proof
 
 def _history_lines(partnership: Partnership) -> list[str]:
     signature = [f"ลงนาม {day_text(partnership.signed_on)} {partnership.reference}"] if partnership.signed_on else []
-    return [*terms_of(partnership), *signature, "เผยแพร่ต่อสาธารณะ" if partnership.is_public else "ไม่เผยแพร่"]
+    return [*describe_terms(partnership), *signature, "เผยแพร่ต่อสาธารณะ" if partnership.is_public else "ไม่เผยแพร่"]

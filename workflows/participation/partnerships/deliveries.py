@@ -55,7 +55,7 @@ def deliver(
     """
     partnership = lock_partnership(uow, partnership_id)
     commitment = owned_commitment(partnership, commitment_id, access_of(uow))
-    if not commitment.is_open or seen not in {None, commitment.mark}:
+    if not commitment.is_open or seen not in {None, commitment.content_hash}:
         raise PartnershipChanged
     amount = commitment.amount - commitment.delivered if part is None else part
     check_value(amount, in_kind=commitment.in_kind)

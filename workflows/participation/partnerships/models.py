@@ -12,7 +12,7 @@ from engine import Base
 from workflows.budget.ledger.models import Amount
 from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
 from workflows.organization.models import Unit
-from workflows.participation.partnerships.states import SIGNED, State
+from workflows.participation.partnerships.states import SIGNED_STATES, State
 
 
 class Partnership(Base):
@@ -44,7 +44,7 @@ class Partnership(Base):
         return [commitment for commitment in self.all_commitments if not commitment.removed]
 
     @property
-    def is_owed(self) -> bool:
+    def has_open_commitments(self) -> bool:
         """Whether any partner still owes something."""
         return any(commitment.is_open for commitment in self.commitments)
 
@@ -85,7 +85,7 @@ class Commitment(Base):
         return self.partnership.state == State.ACTIVE and not (self.kept_on or self.removed)
 
     @property
-    def mark(self) -> str:
+    def content_hash(self) -> str:
         """The hash of this commitment's terms and deliveries, for detecting an outdated form."""
         entries = [bool(delivery.withdrawn) for delivery in self.deliveries]
         facts = self.partner_code, self.description, self.in_kind, self.amount, entries
@@ -93,7 +93,7 @@ class Commitment(Base):
 
     def status(self, today: dt.date) -> str:
         """Return unsigned, waiting, late, kept, kept_late or unmet."""
-        if self.partnership.state not in SIGNED:
+        if self.partnership.state not in SIGNED_STATES:
             return "unsigned"
         if self.kept_on:
             return "kept_late" if self.kept_on > self.due_on else "kept"

@@ -24,17 +24,17 @@ from workflows.participation.partnerships.models import Offer
 from workflows.participation.partnerships.permissions import access_of
 from workflows.participation.partnerships.states import OfferState
 from workflows.processes.bindings.binding import ActionEffects, Binding
-from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task
+from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
 
 MAX_TASKS: Final = 20
 MAX_HELD: Final = 1000
 REVIEW: Final = Action("offer.review", "review_offer")
-_ANSWER: Final = Reason(
+_STEP_REQUIRED_REASON: Final = Reason(
     Ground.RECORD,
     "This step accepts or declines the offer. Without it, the sender gets no answer.",
     "ขั้นตอนนี้ใช้รับหรือไม่รับข้อเสนอ หากไม่มี ผู้เสนอจะไม่ได้รับคำตอบ",
 )
-_CONTACT: Final = Reason(
+_FIXED_ROLE_REASON: Final = Reason(
     Ground.PRIVACY,
     "Only the planning office may see the sender's contact details.",
     "เฉพาะหน่วยจัดทำแผนเท่านั้นที่เห็นข้อมูลติดต่อของผู้เสนอได้",
@@ -132,7 +132,7 @@ def _decline(acting: ActorContext, offer: Offer, _event: engine.events.InstanceE
 
 
 OFFER: Final[Binding[Offer]] = Binding(
-    single_task(SUPPORT_OFFER, REVIEW, _ANSWER, FixedRole(REVIEW, _CONTACT)),
+    single_task_contract(SUPPORT_OFFER, REVIEW, _STEP_REQUIRED_REASON, FixedRole(REVIEW, _FIXED_ROLE_REASON)),
     Offer.instance_id,
     {REVIEW: ActionEffects(opened=_await_review, undone=_undo_review), None: ActionEffects(undone=_await_review)},
     ended=_decline,

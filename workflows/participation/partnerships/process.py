@@ -24,7 +24,7 @@ from workflows.participation.partnerships.command_support import record_event
 from workflows.participation.partnerships.errors import InvalidTerms, PartnershipChanged, RecordMissing
 from workflows.participation.partnerships.models import Partnership, PartnershipEvent
 from workflows.participation.partnerships.queries import day_text
-from workflows.participation.partnerships.states import PENDING, State
+from workflows.participation.partnerships.states import UNSIGNED_STATES, State
 from workflows.plans.paper_records.errors import DateInFuture
 from workflows.processes.bindings.binding import ActionEffects, Binding
 from workflows.processes.contracts import Action, Contract, FixedRole, Ground, Reason, Required
@@ -75,7 +75,7 @@ def announce_settlement(uow: UnitOfWork, partnership: Partnership) -> None:
     If a task is open, no message is sent, because this function is called again when the task ends. It is not called
     after a timer, so in that case the message is stored until the process waits for it.
     """
-    if partnership.is_owed or not AGREEMENT.is_running(uow, partnership):
+    if partnership.has_open_commitments or not AGREEMENT.is_running(uow, partnership):
         return
     if AGREEMENT.waits_at(uow, partnership, SETTLE):
         time_to_live: dt.timedelta | None = dt.timedelta()
@@ -106,7 +106,7 @@ def _await_signature(_acting: ActorContext, partnership: Partnership, _event: en
 
 def _advance(partnership: Partnership, state: State) -> None:
     """Change the state of an unsigned agreement. A signed agreement stays in force at every later step."""
-    if partnership.state in PENDING:
+    if partnership.state in UNSIGNED_STATES:
         partnership.state = state
 
 
@@ -128,7 +128,7 @@ def _record_resolution(acting: ActorContext, partnership: Partnership, event: en
 
 
 def _undo_resolution(acting: ActorContext, partnership: Partnership, _event: engine.events.TaskReopened) -> None:
-    if partnership.state not in (*PENDING, State.REJECTED):
+    if partnership.state not in (*UNSIGNED_STATES, State.REJECTED):
         raise RecordMissing
     partnership.state = State.PROPOSED
     partnership.decided_on = None
@@ -137,7 +137,7 @@ def _undo_resolution(acting: ActorContext, partnership: Partnership, _event: eng
 
 def _resubmit(_acting: ActorContext, partnership: Partnership, event: engine.events.TaskCompleted) -> None:
     """Accept only a completion by the command that stored the new terms. It passes their hash."""
-    if partnership.state in PENDING and text(event.variables, "sha256") != partnership.sha256:
+    if partnership.state in UNSIGNED_STATES and text(event.variables, "sha256") != partnership.sha256:
         raise RecordMissing
     _advance(partnership, State.PROPOSED)
 
@@ -155,7 +155,7 @@ def _stop_waiting(_acting: ActorContext, partnership: Partnership, _event: engin
 def _close(acting: ActorContext, partnership: Partnership, event: engine.events.TaskCompleted) -> None:
     if partnership.state == State.CLOSED:  # the planners have closed it early
         return
-    if partnership.state != State.ACTIVE or partnership.is_owed:
+    if partnership.state != State.ACTIVE or partnership.has_open_commitments:
         raise RecordMissing
     partnership.state = State.CLOSED
     partnership.result = checked_text(text(event.variables, "result"), "result", required=True)
@@ -181,13 +181,13 @@ def _undo_custom_step(acting: ActorContext, partnership: Partnership, event: eng
 
 def _end(acting: ActorContext, partnership: Partnership, event: engine.events.InstanceEnded) -> None:
     is_complete = event.state == InstanceState.COMPLETED
-    if partnership.state in PENDING:
+    if partnership.state in UNSIGNED_STATES:
         if is_complete and _last_resolution(acting.session, partnership) == State.REJECTED:
             partnership.state = State.REJECTED
         else:
             partnership.state = State.WITHDRAWN
             record_event(acting, partnership, "withdrawn", event.reason or "")
-    elif partnership.state == State.ACTIVE and is_complete and not partnership.is_owed:
+    elif partnership.state == State.ACTIVE and is_complete and not partnership.has_open_commitments:
         partnership.state = State.CLOSED
         record_event(acting, partnership, "closed")
 
@@ -200,7 +200,7 @@ def _last_resolution(session: Session, partnership: Partnership) -> str | None:
 
 def _missing_action(_session: Session, partnership: Partnership, action: Action) -> Action | None:
     """Return the action that must come first. An agreement cannot be closed before it is signed."""
-    return SIGN if action is CLOSE and partnership.state in PENDING else None
+    return SIGN if action is CLOSE and partnership.state in UNSIGNED_STATES else None
 
 
 AGREEMENT: Final[Binding[Partnership]] = Binding(
@@ -219,6 +219,6 @@ AGREEMENT: Final[Binding[Partnership]] = Binding(
         None: ActionEffects(completed=_log_custom_step, undone=_undo_custom_step),
     },
     ended=_end,
-    missing=_missing_action,
-    moved=announce_settlement,
+    missing_prerequisite=_missing_action,
+    after_task_change=announce_settlement,
 )

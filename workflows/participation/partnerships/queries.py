@@ -20,7 +20,7 @@ from workflows.core.money import format_thai_baht
 from workflows.organization.permissions import PlanningOfficeAccess
 from workflows.participation.partnerships.errors import PartnershipNotFound
 from workflows.participation.partnerships.models import Commitment, Partnership, PartnershipEvent, ProofFile
-from workflows.participation.partnerships.states import SIGNED, State
+from workflows.participation.partnerships.states import SIGNED_STATES, State
 
 
 class CommitmentTotal(NamedTuple):
@@ -57,7 +57,7 @@ def in_signed_agreement(
     unit: str, about: Collection[str] | None = None, *, public: bool = False
 ) -> ColumnElement[bool]:
     """Return the condition that a commitment belongs to a signed agreement, and so counts in the totals."""
-    condition = (Partnership.unit == unit) & Partnership.state.in_(SIGNED) & ~Commitment.removed
+    condition = (Partnership.unit == unit) & Partnership.state.in_(SIGNED_STATES) & ~Commitment.removed
     if about is not None:
         condition &= Commitment.about.in_(about)
     return condition & Partnership.is_public if public else condition
@@ -115,7 +115,7 @@ def unused_by_partnerships(session: Session, hashes: frozenset[str]) -> frozense
     return hashes.difference(session.scalars(select(ProofFile.sha256).where(ProofFile.sha256.in_(hashes))))
 
 
-def terms_of(partnership: Partnership) -> list[str]:
+def describe_terms(partnership: Partnership) -> list[str]:
     """Return the terms as Thai lines, for the committee's pack and the history."""
     lines = [partnership.title, partnership.purpose]
     if partnership.ends_on:

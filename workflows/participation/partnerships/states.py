@@ -35,5 +35,5 @@ class OfferState(StrEnum):
     DECLINED = "declined"
 
 
-PENDING: Final = (State.PROPOSED, State.RETURNED, State.APPROVED)
-SIGNED: Final = (State.ACTIVE, State.CLOSED)
+UNSIGNED_STATES: Final = (State.PROPOSED, State.RETURNED, State.APPROVED)
+SIGNED_STATES: Final = (State.ACTIVE, State.CLOSED)

@@ -23,16 +23,16 @@ from workflows.participation.partnerships.models import Commitment, Partnership
 from workflows.participation.partnerships.process import AGREEMENT, SETTLE, announce_settlement
 from workflows.participation.partnerships.states import State
 from workflows.processes.bindings.binding import ActionEffects, Binding, stop_instance
-from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task
+from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
 
 FOLLOW: Final = Action("commitment.follow", "follow_commitment")
-NOT_NEEDED: Final = "ข้อตกลงความร่วมมือสิ้นสุดหรือมีการแก้ไข"
-_FOLLOWING: Final = Reason(
+TASK_OBSOLETE_REASON: Final = "ข้อตกลงความร่วมมือสิ้นสุดหรือมีการแก้ไข"
+_STEP_REQUIRED_REASON: Final = Reason(
     Ground.MONEY,
     "Somebody must follow each promised contribution until it is delivered.",
     "ต้องมีผู้ติดตามการสนับสนุนแต่ละรายการจนกว่าจะส่งมอบครบ",
 )
-_OWNER: Final = Reason(
+_FIXED_ROLE_REASON: Final = Reason(
     Ground.MONEY,
     "Only the office that the agreement names, and the planners, may record a delivery.",
     "เฉพาะหน่วยงานที่ระบุในข้อตกลงและผู้จัดทำแผนเท่านั้นที่บันทึกการส่งมอบได้",
@@ -51,7 +51,7 @@ def start_partnership(uow: UnitOfWork, partnership: Partnership) -> None:
         "committee_position": _position_or_planners(uow, unit.code, group(f"{unit.kind}_committee", unit.code)),
     }
     AGREEMENT.start(uow, partnership, unit.code, partnership.title, variables)
-    stop_instance(uow, previous_instance_id, NOT_NEEDED)
+    stop_instance(uow, previous_instance_id, TASK_OBSOLETE_REASON)
 
 
 def update_tasks(uow: UnitOfWork, partnership: Partnership) -> None:
@@ -60,10 +60,10 @@ def update_tasks(uow: UnitOfWork, partnership: Partnership) -> None:
         if commitment.kept_on:
             _complete_follow_up(uow, commitment)
         elif not commitment.is_open:
-            COMMITMENT.stop(uow, commitment, NOT_NEEDED)
+            COMMITMENT.stop(uow, commitment, TASK_OBSOLETE_REASON)
         else:
             _start_follow_up(uow, commitment)
-    if not partnership.is_owed:
+    if not partnership.has_open_commitments:
         announce_settlement(uow, partnership)
     elif AGREEMENT.has_passed(uow, partnership, SETTLE):  # a correction has made something due again
         start_partnership(uow, partnership)
@@ -74,7 +74,7 @@ def _start_follow_up(uow: UnitOfWork, commitment: Commitment) -> None:
     """Start a commitment's process, or start it again if a delivery was withdrawn after its task."""
     if COMMITMENT.is_running(uow, commitment) and not COMMITMENT.has_passed(uow, commitment, FOLLOW):
         return
-    COMMITMENT.stop(uow, commitment, NOT_NEEDED)
+    COMMITMENT.stop(uow, commitment, TASK_OBSOLETE_REASON)
     unit = commitment.partnership.unit
     owner = commitment.owner
     position = _position_or_planners(uow, unit, group(OWNER_ROLES[owner.kind], owner.code) if owner else "")
@@ -105,8 +105,8 @@ def _refuse_undo(_acting: ActorContext, _commitment: Commitment, _event: engine.
 
 
 COMMITMENT: Final[Binding[Commitment]] = Binding(
-    single_task(PARTNER_COMMITMENT, FOLLOW, _FOLLOWING, FixedRole(FOLLOW, _OWNER)),
+    single_task_contract(PARTNER_COMMITMENT, FOLLOW, _STEP_REQUIRED_REASON, FixedRole(FOLLOW, _FIXED_ROLE_REASON)),
     Commitment.instance_id,
     {FOLLOW: ActionEffects(completed=_require_delivery, undone=_refuse_undo)},
-    moved=_complete_follow_up,
+    after_task_change=_complete_follow_up,
 )

@@ -17,7 +17,7 @@ from workflows.core.database.text_columns import write_texts
 from workflows.core.errors import DomainError
 from workflows.core.money import MAX_SATANG
 from workflows.organization.models import Unit
-from workflows.participation.partnerships.choices import owners_of, targets_of
+from workflows.participation.partnerships.choices import commitment_targets, follow_up_offices
 from workflows.participation.partnerships.errors import HasDeliveries, InvalidAmount, InvalidTerms, MoreThanPromised
 from workflows.participation.partnerships.models import Commitment, Partnership
 from workflows.participation.partnerships.states import AgreementKind
@@ -90,8 +90,8 @@ def write_terms(uow: UnitOfWork, partnership: Partnership, terms: AgreementTerms
     stored = {commitment.id: commitment for commitment in partnership.commitments}
     names = {"": "", **offered} | {commitment.about: commitment.about_name for commitment in stored.values()}
     if any(pledge.about not in names for pledge in terms.pledges):
-        names |= {uid: target.name for uid, target in targets_of(session, partnership.unit).items()}
-    owners = owners_of(session, partnership.unit) | {
+        names |= {uid: target.name for uid, target in commitment_targets(session, partnership.unit).items()}
+    owners = follow_up_offices(session, partnership.unit) | {
         commitment.owner.code: commitment.owner for commitment in stored.values() if commitment.owner
     }
     for row, pledge in enumerate(terms.pledges):

@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from decimal import Decimal
 from typing import Final
 
-from workflows.core.personal_data.numbers import PersonalNumberKind, find_numbers, keyboard_form
+from workflows.core.personal_data.numbers import PersonalNumberKind, find_numbers, to_keyboard_characters
 from workflows.core.spreadsheets import unescape
 from workflows.core.thai import canonical, tidy
 from workflows.imports.readers.cells.editing import values_at, with_values
@@ -22,7 +22,7 @@ from workflows.imports.readers.interpretation.choices import CellRef, Choices
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
 from workflows.imports.readers.masking import mask_cells
-from workflows.imports.readers.pipeline.counts import check_numbers, stated_count
+from workflows.imports.readers.pipeline.counts import check_running_numbers, stated_count
 from workflows.imports.readers.pipeline.driver import Reading, interpret
 from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
 from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, Value, column_to_letters, format_cell_value
@@ -31,16 +31,16 @@ from workflows.imports.readers.values.emails import find_addresses
 from workflows.imports.readers.values.name_titles import split_title
 from workflows.participation.readers.opinions.vocabulary import SECTORS
 
-_BODY: Final = (
+_ORGANISATION_WORD: Final = (
     "(?:หน่วยงาน|องค์กร|ส่วนราชการ|อปท|องค์กรปกครองส่วนท้องถิ่น|ภาคี|ผู้มีส่วนได้(?:ส่วน)?เสีย|ผู้รับเชิญ|สังกัด"
     "|สถานประกอบการ|บริษัท|สมาคม|มูลนิธิ|ชมรม|เครือข่าย|สหกรณ์|วิสาหกิจชุมชน|สถานศึกษา)"
 )
 _HEADINGS: Final = {
     "number": "(?:ลำดับ)?ที่|ลำดับ|no",
-    "name": f"(?:(?:ราย)?ชื่อ)?(?:กลุ่ม)?{_BODY}(?:{_BODY}|หรือ|และ|กลุ่ม|ผู้แทน|ที่เชิญ)*|ชื่อกลุ่ม|organi[sz]ation(?:name)?",
-    "position": f"ตำแหน่ง{_BODY}*|{_BODY}ตำแหน่ง|position",
+    "name": f"(?:(?:ราย)?ชื่อ)?(?:กลุ่ม)?{_ORGANISATION_WORD}(?:{_ORGANISATION_WORD}|หรือ|และ|กลุ่ม|ผู้แทน|ที่เชิญ)*|ชื่อกลุ่ม|organi[sz]ation(?:name)?",
+    "position": f"ตำแหน่ง{_ORGANISATION_WORD}*|{_ORGANISATION_WORD}ตำแหน่ง|position",
     "sector": "ภาค(?:ส่วน)?|(?:ประเภท|กลุ่ม)ภาคส่วน|sector",
-    "kind": f"ประเภท(?:{_BODY}|กลุ่ม)*|กลุ่ม(?:เป้าหมาย)?|ด้าน|kind(?:oforganisation)?|type",
+    "kind": f"ประเภท(?:{_ORGANISATION_WORD}|กลุ่ม)*|กลุ่ม(?:เป้าหมาย)?|ด้าน|kind(?:oforganisation)?|type",
     "district": "(?:เขต|พื้นที่)?อำเภอ(?:เขต|ที่ตั้ง)?|พื้นที่|district",
     "address": "ที่อยู่|(?:สถาน)?ที่ตั้ง|address",
     "contact": "(?:ชื่อ)?(?:ผู้ประสาน(?:งาน)?|ผู้ติดต่อ|ผู้แทน|ผู้บริหาร|ประธาน)|ชื่อ(?:นาม)?สกุล(?:ผู้.*)?|contact(?:person)?",
@@ -50,7 +50,7 @@ _HEADINGS: Final = {
 _GENERAL_NAME: Final = re.compile("(?:บัญชี)?(?:ราย)?(?:ชื่อ|นาม)(?:ผู้(?:เข้า(?:ร่วม)?(?:ประชุม)?|ได้รับเชิญ)|ที่เชิญ)?|names?")
 
 _BULLET: Final = re.compile(r"^(?:\(?\d{1,4}(?:\.\d+)*[.)]|\d+\.\d+ |[ก-จ][.)] |[-–•] |(?:กลุ่ม|ส่วน|หมวด)ที่ ?\d+ ?:?) ?")
-_COUNT: Final = re.compile(r" ?\(?(?:จำนวน|รวม)? ?\d+ ?(?:แห่ง|หน่วย(?:งาน)?|องค์กร|คน|ราย)\)?$| ?\(ต่อ\)$")
+_COUNT_SUFFIX: Final = re.compile(r" ?\(?(?:จำนวน|รวม)? ?\d+ ?(?:แห่ง|หน่วย(?:งาน)?|องค์กร|คน|ราย)\)?$| ?\(ต่อ\)$")
 _TOTAL: Final = re.compile(r"(?:รวม(?:ทั้งสิ้น|ทั้งหมด|จำนวน)*|total)(?![ก-๏a-z])", re.IGNORECASE)
 _EXTENSION: Final = re.compile(r"(?:-\d{1,2}\b)?(?: ?ต่อ ?\d+)?")
 # The type of a local government, such as a municipality, in full or abbreviated.
@@ -98,7 +98,7 @@ def mask_except_phones(opened: OpenedFile) -> OpenedFile:
         cells = [
             (row.number, index)
             for table in TABLE_KIND.detect(sheet)
-            for index in table.of_field("phone")
+            for index in table.columns_with_field("phone")
             for row in table.rows
         ]
         phone_texts = {
@@ -112,7 +112,7 @@ def mask_except_phones(opened: OpenedFile) -> OpenedFile:
 
 def _find_phones(value: Value) -> list[str]:
     text = canonical(format_cell_value(value)).replace("(", "").replace(")", "")
-    text = keyboard_form(f"0{text}" if re.fullmatch(r"[1-9]\d{7,8}", text) else text)  # Excel drops the zero.
+    text = to_keyboard_characters(f"0{text}" if re.fullmatch(r"[1-9]\d{7,8}", text) else text)  # Excel drops the zero.
     phones = []
     reached = 0
     for start, end, kind in sorted(find_numbers(text, mistyped=True)):
@@ -126,7 +126,7 @@ def _find_phones(value: Value) -> list[str]:
 def _phone_cells(table: SheetTable) -> dict[int, list[Value]]:
     """Return the phone cells by row. A row with nothing else continues the row above it."""
     cells_by_row: dict[int, list[Value]] = {row.number: [] for row in table.rows}
-    columns = table.of_field("phone")
+    columns = table.columns_with_field("phone")
     owner = None
     for row in table.rows:
         if owner is None or any(value for index, value in enumerate(row.values) if index not in columns):
@@ -136,11 +136,11 @@ def _phone_cells(table: SheetTable) -> dict[int, list[Value]]:
 
 
 def _strip_numbering(text: str) -> str:
-    return _COUNT.sub("", _BULLET.sub("", tidy(text[:300])))
+    return _COUNT_SUFFIX.sub("", _BULLET.sub("", tidy(text[:300])))
 
 
 def _names_sector(text: str) -> bool:
-    return bool(SECTORS.named(text) or (_GROUP.match(text) and SECTORS.meant(text)))
+    return bool(SECTORS.exact_match(text) or (_GROUP.match(text) and SECTORS.best_match(text)))
 
 
 class _TableRows:
@@ -150,7 +150,7 @@ class _TableRows:
         self._table = table
         self._interpreter = interpreter
         self._findings = findings
-        self._columns = {field: table.of_field(field) for field in TABLE_KIND.fields}
+        self._columns = {field: table.columns_with_field(field) for field in TABLE_KIND.fields}
         self._phone_cells = _phone_cells(table)
         self._rows = RowReader(table.sheet, findings, interpreter)
         start = len(findings)
@@ -163,10 +163,13 @@ class _TableRows:
         self._is_numbered = 2 * sum(map(self._has_number, self._cells)) >= len(self._cells)
 
     def lines(self) -> Iterator[StakeholderLine]:
-        titles = map(_strip_numbering, [*reversed(self._table.above), self._table.sheet.name or ""])
+        titles = map(_strip_numbering, [*reversed(self._table.title_texts), self._table.sheet.name or ""])
         group = next(filter(_names_sector, titles), "")
         district = next(
-            filter(_DISTRICT.match, map(_strip_numbering, [*self._table.above[-1:], self._table.sheet.name or ""])), ""
+            filter(
+                _DISTRICT.match, map(_strip_numbering, [*self._table.title_texts[-1:], self._table.sheet.name or ""])
+            ),
+            "",
         )
         data_row_numbers: list[int] = []
         # Whether districts contain groups, in which case a group heading keeps the current district.
@@ -191,7 +194,7 @@ class _TableRows:
                 role = RowRole.REJECTED
             self._interpreter.roles[cells.at] = role
         for column in self._columns["number"][:1]:
-            check_numbers(self._interpreter, self._table, column, data_row_numbers)
+            check_running_numbers(self._interpreter, self._table, column, data_row_numbers)
 
     def _classify_row(self, cells: RowCells, texts: list[str], name: str) -> RowRole:
         if not texts and not name:
@@ -304,7 +307,7 @@ def _tables(sheet: Sheet, field_of: FieldOf) -> list[SheetTable]:
 def _lists_people(table: SheetTable) -> bool:
     names = [
         format_cell_value(cell)
-        for index in table.of_field("name")
+        for index in table.columns_with_field("name")
         for row in table.rows
         for cell in row.values[index : index + 1]
         if cell
@@ -313,5 +316,5 @@ def _lists_people(table: SheetTable) -> bool:
 
 
 TABLE_KIND: Final = TableKind(
-    field_of=_field_of, is_enough=_is_enough, detect=_detect_tables, fields=tuple(_HEADINGS), required="name"
+    field_of=_field_of, is_enough=_is_enough, detect=_detect_tables, fields=tuple(_HEADINGS), required_field="name"
 )

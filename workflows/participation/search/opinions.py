@@ -22,7 +22,7 @@ from workflows.core.search.sources import Changes, IndexableEntry, IndexSource
 from workflows.core.search.terms import SearchTerms, Translate, normalised
 from workflows.organization.directory.search_scope import unit_keywords
 from workflows.plans.access.edition_access import Reader, reads_held_opinions
-from workflows.plans.access.partner_masking import known_names, names_on_record
+from workflows.plans.access.partner_masking import compile_name_pattern, names_on_record
 from workflows.plans.models import Consultation, Document, Opinion, OpinionGroup
 from workflows.plans.queries.consultation_opinions import FROM_TASKS
 from workflows.plans.search.scope import VisiblePlan
@@ -83,7 +83,7 @@ def _find_as_partner(
         .where(Opinion.id.in_([hit.record for hit in hits]), Opinion.state == OpinionState.IN, FROM_TASKS | is_assigned)
         .order_by(Opinion.id.desc())
     )
-    pattern_of = cache(lambda plan_id: known_names(names_on_record(session, plan_id)))
+    pattern_of = cache(lambda plan_id: compile_name_pattern(names_on_record(session, plan_id)))
     for opinion, plan_id, is_from_task in session.execute(opinions).all():
         profile = replace(STAFF if is_from_task else PUBLIC, known_names=pattern_of(plan_id))
         text = opinion_text(opinion)

@@ -7,7 +7,7 @@ from functools import cache
 from typing import Final
 
 from workflows.core.thai import tidy
-from workflows.imports.readers.values.areas import Areas
+from workflows.imports.readers.values.areas import AreaLookup
 from workflows.organization.geography import provinces
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.abbreviations import expand_abbreviations
@@ -47,7 +47,7 @@ def kind_in(text: str) -> str:
 def sector_of(name: str, province: str) -> str:
     """Return the sector that a name indicates, or an empty string."""
     office_name = read_office(name, province)
-    if office_name.kind is UnitKind.AGENCY and SECTOR_WORDS.meant(office_name.name) == "state":
+    if office_name.kind is UnitKind.AGENCY and SECTOR_WORDS.best_match(office_name.name) == "state":
         return "state"
     if office_name.kind and office_name.kind in SECTORS:
         return SECTORS[office_name.kind]
@@ -63,7 +63,7 @@ def unit_kind(name: str, sector: str, province: str) -> UnitKind:
     return UnitKind.AGENCY if sector in PUBLIC_SECTORS else UnitKind.CIVIL
 
 
-def is_unique(name: str, province: str) -> bool:
+def is_name_unique_in_province(name: str, province: str) -> bool:
     """Return whether a name includes its own place, so that no other district can have a namesake."""
     name = expand_abbreviations(name)
     if local := re.match("องค์การบริหารส่วน(ตำบล.+)", name):
@@ -76,8 +76,8 @@ def is_unique(name: str, province: str) -> bool:
 
 
 @cache
-def _areas(province: str) -> Areas:
-    return Areas("", (province,))
+def _areas(province: str) -> AreaLookup:
+    return AreaLookup("", (province,))
 
 
 @cache

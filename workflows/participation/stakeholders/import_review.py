@@ -55,7 +55,7 @@ class StakeholderImportReview:
         for _, name, values in parsed_rows:
             if district := values.get("district") or register.district_of(name):
                 districts = self._districts[office_name_key(name, self._province)]
-                if districts and classification.is_unique(name, self._province):
+                if districts and classification.is_name_unique_in_province(name, self._province):
                     values["district"] = next(iter(districts))
                 else:
                     districts[district] = None
@@ -95,8 +95,8 @@ class StakeholderImportReview:
         district = district or classification.district_in(f"{line.district} {line.address}", self._province)
         is_whole_province = re.search("จังหวัด|ทุกอำเภอ", line.district)
         values = {
-            "sector": SECTORS.meant(line.sector) or line.sector,
-            "kind": "" if SECTORS.named(line.kind) else classification.kind_in(line.kind) or line.kind,
+            "sector": SECTORS.best_match(line.sector) or line.sector,
+            "kind": "" if SECTORS.exact_match(line.kind) else classification.kind_in(line.kind) or line.kind,
             "district": district or ("" if is_whole_province else line.district),
             "contact": line.contact,
             "phone": line.phone,
@@ -118,11 +118,11 @@ class StakeholderImportReview:
     def _choose_sector(self, line: StakeholderLine, name: str, current_sector: str) -> str:
         """Return a row's sector. The file's value is preferred, unless it only says "government" or names several."""
         derived = current_sector or classification.sector_of(name, self._province)
-        for text in (line.sector, line.kind if SECTORS.named(line.kind) else "", line.group):
-            if stated := SECTORS.meant(text):
+        for text in (line.sector, line.kind if SECTORS.exact_match(line.kind) else "", line.group):
+            if stated := SECTORS.best_match(text):
                 is_vague = stated == "regional" and "ภูมิภาค" not in text and derived in classification.PUBLIC_SECTORS
-                is_mixed = re.search("และ|/", text) and derived in SECTORS.within(text)
-                is_kind = stated == "citizen" and not SECTORS.named(text)
+                is_mixed = re.search("และ|/", text) and derived in SECTORS.keyword_matches(text)
+                is_kind = stated == "citizen" and not SECTORS.exact_match(text)
                 return (derived or "civil") if is_vague or is_mixed or is_kind else stated
         return derived
 
@@ -143,7 +143,7 @@ class StakeholderImportReview:
             ]
         namesakes = self._register.matches(name)
         if not offices and len(self._districts[key]) == 1:  # Only local governments and groups share their names.
-            is_unique = bool(namesakes) and classification.is_unique(name, self._province)
+            is_unique = bool(namesakes) and classification.is_name_unique_in_province(name, self._province)
             offices = [
                 office for office in namesakes if is_unique or office.kind not in (UnitKind.LOCAL, UnitKind.CIVIL)
             ]

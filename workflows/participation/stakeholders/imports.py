@@ -71,7 +71,7 @@ class ListReader(TableReader):
         return mask_except_phones(opened)
 
 
-def file_of(stored: StoredImport) -> ListFile:
+def stored_stakeholder_file(stored: StoredImport) -> ListFile:
     """Return the rows and findings of an import."""
     return build(parse(stored.content), ListFile)
 
@@ -91,7 +91,7 @@ def apply_list(
     """
     register = locked_register(uow, stored.scope)
     require_ready(stored)
-    file = file_of(stored)
+    file = stored_stakeholder_file(stored)
     review = StakeholderImportReview(register, file.lines)
     if review.fingerprint != shown:
         raise PreviewOutdated(target=True)

@@ -47,7 +47,7 @@ def posts_at(session: Session, unit: str, at: dt.datetime) -> list[Post]:
     for position, title in position_titles(session, positions).items():
         role, position_unit = split_group(position)
         short_title = ROLES[role].name_th if position_unit == unit else title
-        posts.append(Post(position, title, short_title, tuple(names[position]), ROLES[role].sole))
+        posts.append(Post(position, title, short_title, tuple(names[position]), ROLES[role].has_single_holder))
     for office in offices:
         people = (office.contact,) if office.contact else tuple(names[office.code])
         posts.append(Post(office.code, REPRESENTATIVE + office.name, office.name, people))

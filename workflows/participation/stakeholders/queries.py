@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from workflows.organization.geography import provinces
 from workflows.organization.models import Person, Position, PositionAppointment, Unit, covers
 from workflows.organization.permissions import OWNER_ROLES
-from workflows.organization.units import members_at
+from workflows.organization.units import cluster_members_at
 from workflows.participation.stakeholders.classification import PUBLIC_SECTORS, district_in, kind_in
 from workflows.participation.stakeholders.models import Profile
 from workflows.plans.states import Sector
@@ -45,7 +45,7 @@ class Stakeholder:
 
 def provinces_of(session: Session, unit: str, at: dt.datetime) -> list[str]:
     """Return a province itself, or a cluster's provinces with the leading one first."""
-    return [unit] if unit in provinces() else members_at(session, unit, at)
+    return [unit] if unit in provinces() else cluster_members_at(session, unit, at)
 
 
 _OFFICES: Final = select(Unit, Profile).outerjoin(Profile).order_by(Unit.name_order, Unit.code)

@@ -17,7 +17,7 @@ from engine import Base, UnitOfWork
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
 from workflows.organization.approvals.differences import ApprovalDifference, text
-from workflows.organization.approvals.undo import UndoImport, label, load_undo_record
+from workflows.organization.approvals.undo import UndoImport, load_undo_record, undo_label_cell
 from workflows.organization.geography import cluster_of
 from workflows.organization.models import ActingOrder, Position, PositionAppointment, Unit
 from workflows.organization.positions.corrections import apply_corrections
@@ -63,13 +63,13 @@ class UndoStakeholderImport(UndoImport):
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
-        stored = self.stored(uow)
+        stored = self.load_import(uow)
         names = self.written_items(uow, stored)
         return [
             ApprovalDifference(
                 (text(names[entry.code]),),
-                label("changed" if entry.before else "added"),
-                label("restored" if entry.before else "unlisted"),
+                undo_label_cell("changed" if entry.before else "added"),
+                undo_label_cell("restored" if entry.before else "unlisted"),
             )
             for entry in load_undo_record(stored, ListRecord).entries
         ]

@@ -33,7 +33,7 @@ from workflows.participation.surveys.questions import (
     DEFAULT_QUESTIONS,
     DEFAULT_TITLE,
     FIVE_LEVELS,
-    MAX_ANSWER,
+    MAX_ANSWER_LENGTH,
     QuestionKind,
     SurveyQuestion,
     digest,
@@ -43,7 +43,7 @@ from workflows.participation.surveys.questions import (
 
 MAX_TITLE: Final = 200
 # Results are hidden for groups with fewer replies than the survey's `smallest_group`, to keep people anonymous.
-SMALLEST_GROUP: Final = 5
+DEFAULT_SMALLEST_GROUP: Final = 5
 GROUP_SIZES: Final = range(3, 101)
 
 
@@ -68,7 +68,7 @@ def create_survey(
     access_of(uow).require_write(unit)
     survey = Survey(unit=unit, revision=0)
     title = title or f"{DEFAULT_TITLE} พ.ศ. {buddhist_year(day_of(uow.now))}"
-    update_settings(survey, title, SMALLEST_GROUP, introduction=DEFAULT_INTRODUCTION)
+    update_settings(survey, title, DEFAULT_SMALLEST_GROUP, introduction=DEFAULT_INTRODUCTION)
     set_questions(survey, questions)
     uow.session.add(survey)
     uow.session.flush()
@@ -79,7 +79,7 @@ def update_settings(survey: Survey, title: str, smallest_group: int, **texts: st
     """Change the settings of a locked survey. `texts` are its other text columns, such as the introduction."""
     if not 0 < len(tidy(title)) <= MAX_TITLE or smallest_group not in GROUP_SIZES:
         raise SettingsInvalid
-    if any(len(text) > MAX_ANSWER for text in texts.values()):
+    if any(len(text) > MAX_ANSWER_LENGTH for text in texts.values()):
         raise SettingsInvalid
     survey.title = tidy(title)
     survey.smallest_group = smallest_group

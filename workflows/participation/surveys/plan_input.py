@@ -26,7 +26,7 @@ from workflows.participation.surveys.results import SurveyResults, Tally
 from workflows.plans.content.objects.kinds import Need
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import NeedSource, Place
-from workflows.plans.content.storage.working_copy import uid_of, writing
+from workflows.plans.content.storage.working_copy import derive_uid, edit_working_copy
 from workflows.plans.models import Document
 from workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
 from workflows.plans.states import FINAL_STATES
@@ -70,8 +70,8 @@ def add_need(
         place=Place(text=area, area=district) if district else None,
         source=NeedSource.SURVEY,
     )
-    uid = uid_of("survey", survey.id, key, option, invited, district, tidy(name))
-    with writing(uow, plan.plan_key) as copy:
+    uid = derive_uid("survey", survey.id, key, option, invited, district, tidy(name))
+    with edit_working_copy(uow, plan.plan_key) as copy:
         if copy.find(uid) is None:
             copy.add(Item(uid=uid, body=need))
     return plan.plan_key, uid
@@ -79,7 +79,7 @@ def add_need(
 
 def written_need_uid(survey: Survey, text: str) -> str:
     """Return the id that a written answer has once it is a need of the plan."""
-    return uid_of("survey answer", survey.id, digest(text))
+    return derive_uid("survey answer", survey.id, digest(text))
 
 
 def adopt_written_answer(uow: UnitOfWork, survey_id: int, key: int, uid: str, *, invited: bool) -> None:
@@ -98,7 +98,7 @@ def adopt_written_answer(uow: UnitOfWork, survey_id: int, key: int, uid: str, *,
     text, count = answer
     source = f"{survey.title} ข้อ “{shortened(question.text, 120)}” {_AUDIENCES[invited]} {count:,} คน"
     need = Need(name=f"{tidy(PUBLIC.mask(text))} (ที่มา: {source})", source=NeedSource.SURVEY)
-    with writing(uow, plan.plan_key) as copy:
+    with edit_working_copy(uow, plan.plan_key) as copy:
         if copy.find(uid) is None:
             copy.add(Item(uid=uid, body=need))
 

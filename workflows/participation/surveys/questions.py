@@ -13,8 +13,8 @@ from workflows.participation.surveys.errors import QuestionCount, QuestionInvali
 
 MAX_QUESTIONS: Final = 100
 MAX_OPTIONS: Final = 60
-MAX_LABEL: Final = 500
-MAX_ANSWER: Final = 2_000
+MAX_LABEL_LENGTH: Final = 500
+MAX_ANSWER_LENGTH: Final = 2_000
 OTHER: Final = 0
 """The number of the option "other". The listed options are numbered from 1."""
 OTHER_LABEL: Final = "อื่น ๆ"
@@ -111,9 +111,9 @@ def validate(questions: Sequence[SurveyQuestion]) -> None:
     if not 0 < len({question.text for question in questions}) == len(questions) <= MAX_QUESTIONS:
         raise QuestionCount(field="text")
     for question in questions:
-        if not 0 < len(question.text) <= MAX_LABEL:
+        if not 0 < len(question.text) <= MAX_LABEL_LENGTH:
             raise QuestionInvalid(field="text")
-        usable = {option for option in question.options if 0 < len(option) <= MAX_LABEL}
+        usable = {option for option in question.options if 0 < len(option) <= MAX_LABEL_LENGTH}
         if question.kind is not QuestionKind.TEXT and not 0 < len(usable) == len(question.options) <= MAX_OPTIONS:
             raise QuestionInvalid(field="options")
 

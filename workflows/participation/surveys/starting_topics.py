@@ -20,7 +20,7 @@ from workflows.participation.surveys.queries import current_surveys
 from workflows.participation.surveys.questions import QuestionKind
 from workflows.plans.content.objects.issue_numbers import numbered_issues
 from workflows.plans.content.objects.kinds import Guideline
-from workflows.plans.content.public_editions import find_sealed
+from workflows.plans.content.public_editions import find_public_content
 from workflows.plans.models import OpinionGroup
 
 _MAX_TOPICS: Final = 100
@@ -42,7 +42,7 @@ class StartingTopics:
             if not _AGREEMENT.fullmatch(option)
         }
         samples = dict(islice(samples.items(), _MAX_TOPICS))
-        if content := find_sealed(session, round_.document, round_.consultation.edition_number):
+        if content := find_public_content(session, round_.document, round_.consultation.edition_number):
             # A topic keeps its name when the issues are reordered, so it has no number.
             for uid, issue in numbered_issues(content).items():
                 guidelines = (guideline.body.name for guideline in content.parts(uid, Guideline))
@@ -50,8 +50,8 @@ class StartingTopics:
         topics = select(OpinionGroup.topic).filter_by(consultation_id=round_.id).where(OpinionGroup.topic.in_(samples))
         existing = set(session.scalars(topics))
         self.names = [name for name in samples if name and name not in existing]
-        self._means = TopicMatcher({index: samples[name] for index, name in enumerate(self.names)})
+        self._matcher = TopicMatcher({index: samples[name] for index, name in enumerate(self.names)})
 
     def likeliest(self, text: str) -> list[str]:
         """Return up to three names that are close to an opinion, the closest first."""
-        return [self.names[index] for index in self._means.likeliest(text)]
+        return [self.names[index] for index in self._matcher.closest_topics(text)]

@@ -13,7 +13,7 @@ from engine import UnitOfWork
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import Dependency, NothingToUndo
 from workflows.organization.approvals.differences import ApprovalDifference, text
-from workflows.organization.approvals.undo import UndoImport, label, load_undo_record
+from workflows.organization.approvals.undo import UndoImport, load_undo_record, undo_label_cell
 from workflows.participation.stakeholders.permissions import access_of
 from workflows.participation.surveys.commands import delete_survey, has_replies, lock_survey
 from workflows.participation.surveys.imports.applying import ReplyRecord
@@ -48,7 +48,11 @@ class UndoSurveyImport(UndoImport):
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
-        return [ApprovalDifference((text(self.stored(uow).name),), label("added"), label("replies_deleted"))]
+        return [
+            ApprovalDifference(
+                (text(self.load_import(uow).name),), undo_label_cell("added"), undo_label_cell("replies_deleted")
+            )
+        ]
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:

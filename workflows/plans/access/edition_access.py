@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Final, Protocol
 from workflows.organization.roles import UnitKind, find_role, split_group
 from workflows.plans.models import Document, PlanFile
 from workflows.plans.records import EDITIONS, consultations
-from workflows.plans.states import NAMING_PEOPLE, WITHHOLDABLE, EditionState
+from workflows.plans.states import PERSONAL_DATA_FILE_ROLES, WITHHOLDABLE, EditionState
 
 if TYPE_CHECKING:
     import datetime as dt
@@ -67,7 +67,7 @@ class HasUnit(Protocol):
         """The code of the unit that writes the plan."""
 
 
-def reader_of(capacity: str, document: HasUnit) -> Reader:
+def classify_reader(capacity: str, document: HasUnit) -> Reader:
     """Return the relationship to a plan of a user who works in the given capacity."""
     role, unit = split_group(capacity.partition("#")[0])
     if unit == document.unit:
@@ -88,7 +88,7 @@ def reads_held_opinions(capacity: str, document: HasUnit) -> bool:
 
     Only the plan's unit and auditors may.
     """
-    return reader_of(capacity, document) is Reader.OWN or split_group(capacity)[0] == "auditor"
+    return classify_reader(capacity, document) is Reader.OWN or split_group(capacity)[0] == "auditor"
 
 
 def may_read_file(reader: Reader, role: str, *, withheld: bool) -> bool:
@@ -96,12 +96,14 @@ def may_read_file(reader: Reader, role: str, *, withheld: bool) -> bool:
 
     `role` is the kind of file. Partners see neither the kinds that name people nor files that the unit has withheld.
     """
-    return reader in SPEAKER_NAME_READERS or not (role in NAMING_PEOPLE or (withheld and role in WITHHOLDABLE))
+    return reader in SPEAKER_NAME_READERS or not (
+        role in PERSONAL_DATA_FILE_ROLES or (withheld and role in WITHHOLDABLE)
+    )
 
 
 def filter_readable_files(capacity: str | None, document: Document, files: Iterable[PlanFile]) -> list[PlanFile]:
     """Return the files that a user may read in a capacity, or all files if the capacity is None."""
-    reader = Reader.OWN if capacity is None else reader_of(capacity, document)
+    reader = Reader.OWN if capacity is None else classify_reader(capacity, document)
     return [file for file in files if may_read_file(reader, file.role, withheld=file.withheld)]
 
 
@@ -125,7 +127,7 @@ class EditionStatus(Protocol):
 class PlanMilestones:
     """The number of a plan's first consulted edition, and the time when the plan was submitted."""
 
-    consulted: int | None
+    first_consulted_edition: int | None
     submitted_at: dt.datetime | None
 
     def stage_of(self, edition: EditionStatus) -> EditionAccessStage:
@@ -136,7 +138,7 @@ class PlanMilestones:
             return EditionAccessStage.SUBMITTED
         return (
             EditionAccessStage.CONSULTED
-            if self.consulted is not None and edition.number >= self.consulted
+            if self.first_consulted_edition is not None and edition.number >= self.first_consulted_edition
             else EditionAccessStage.SENT
         )
 
@@ -144,7 +146,7 @@ class PlanMilestones:
         """Return the stage of the files that belong to the plan as a whole, such as minutes and reports."""
         if self.submitted_at is not None:
             return EditionAccessStage.SUBMITTED
-        return EditionAccessStage.CONSULTED if self.consulted is not None else EditionAccessStage.WORKING
+        return EditionAccessStage.CONSULTED if self.first_consulted_edition is not None else EditionAccessStage.WORKING
 
 
 def load_plan_milestones(session: Session, document: Document) -> PlanMilestones:
@@ -159,15 +161,15 @@ def load_plan_milestones(session: Session, document: Document) -> PlanMilestones
 class ReadableEditions:
     """The parts of a plan that a user may read.
 
-    `editions` maps edition IDs to numbers. `whole` covers the files that belong to the plan as a whole.
+    `editions` maps edition IDs to numbers. `includes_plan_files` covers the files that belong to the plan as a whole.
     """
 
     editions: dict[int, int]
-    whole: bool
+    includes_plan_files: bool
 
     def has(self, edition_id: int | None) -> bool:
         """Return whether the user may read an edition's files, or the plan-level files for None."""
-        return self.whole if edition_id is None else edition_id in self.editions
+        return self.includes_plan_files if edition_id is None else edition_id in self.editions
 
 
 def find_readable_editions(
@@ -180,7 +182,7 @@ def find_readable_editions(
     """
     all_editions = EDITIONS.of(session, document.id)
     if all(reader in readers for readers in READERS_BY_STAGE.values()):
-        return ReadableEditions({edition.id: edition.number for edition in all_editions}, whole=True)
+        return ReadableEditions({edition.id: edition.number for edition in all_editions}, includes_plan_files=True)
     milestones = load_plan_milestones(session, document)
     editions = {
         edition.id: edition.number

@@ -10,10 +10,10 @@ from typing import Any, Final
 
 from workflows.core.personal_data.masking import STAFF
 from workflows.organization.assignees import ANSWERS_OF_AN_OFFICE
-from workflows.plans.editions.required_files import OPINING
+from workflows.plans.editions.required_files import GIVE_OPINION_STEP
 
-# The IDs of the processes that collect opinions. `OPINING` is the process and step in which an office gives one.
-_WITH_OPINIONS: Final = frozenset({OPINING[0], ANSWERS_OF_AN_OFFICE})
+# The IDs of the processes that collect opinions. `GIVE_OPINION_STEP` is the process and step in which an office gives one.
+_OPINION_PROCESS_IDS: Final = frozenset({GIVE_OPINION_STEP[0], ANSWERS_OF_AN_OFFICE})
 _OPINION_FIELDS: Final = frozenset({"text", "on_what", "speaker", "summary", "resolution"})
 
 
@@ -22,7 +22,7 @@ def masked_variables(process_id: str, variables: Mapping[str, Any]) -> dict[str,
 
     Other processes are not masked, because they may need phone numbers.
     """
-    return dict(STAFF.mask_all(variables) if process_id in _WITH_OPINIONS else variables)
+    return dict(STAFF.mask_all(variables) if process_id in _OPINION_PROCESS_IDS else variables)
 
 
 def masked_history(process_id: str, details: Mapping[str, Any]) -> Mapping[str, Any]:
@@ -30,7 +30,7 @@ def masked_history(process_id: str, details: Mapping[str, Any]) -> Mapping[str, 
 
     Other fields stay as typed: invitations take the meeting's details from the history.
     """
-    return dict(_mask_opinions(details)) if process_id in _WITH_OPINIONS else details
+    return dict(_mask_opinions(details)) if process_id in _OPINION_PROCESS_IDS else details
 
 
 def _mask_opinions(value: Any) -> Any:

@@ -19,7 +19,7 @@ from workflows.core.personal_data.patterns import NO_PERSON, WORD_ENDS
 from workflows.core.thai import tidy
 from workflows.imports.readers.values.name_titles import FORMS_OF_ADDRESS, split_title
 from workflows.organization.models import Person
-from workflows.plans.editions.required_files import OPINING
+from workflows.plans.editions.required_files import GIVE_OPINION_STEP
 from workflows.plans.models import Attendance, Consultation, Invitation, Opinion, PlanStep
 from workflows.plans.states import StepState
 
@@ -57,7 +57,7 @@ class PartnerMask:
     """Finds and masks personal numbers, and any of the given names that belong to people."""
 
     def __init__(self, names: Iterable[str]) -> None:
-        self._profile = replace(PLAN_TEXT, known_names=known_names(names))
+        self._profile = replace(PLAN_TEXT, known_names=compile_name_pattern(names))
 
     def find_personal_data(self, text: str) -> list[str]:
         """Return the pieces of a text that would be masked."""
@@ -96,7 +96,7 @@ class PartnerMask:
         return {name: new for name, old in field_values if (new := self._mask_value(old, name)) is not old}
 
 
-def known_names(names: Iterable[str]) -> re.Pattern[str] | None:
+def compile_name_pattern(names: Iterable[str]) -> re.Pattern[str] | None:
     """Return a pattern for the usual spellings of these people's names, or None if none of them is a person."""
     spellings = sorted(
         {spelling for name in names for spelling in _spellings(name)}, key=lambda spelling: (-len(spelling), spelling)
@@ -115,10 +115,10 @@ def names_on_record(session: Session, document_id: int) -> list[str]:
     offices = invited.where(Invitation.unit.is_not(None))
     attendees = select(Attendance.name).where(Attendance.consultation_id.in_(rounds), Attendance.name.not_in(offices))
     speakers = select(Opinion.speaker).where(Opinion.consultation_id.in_(rounds), Opinion.speaker.not_in(offices))
-    # `OPINING` holds the IDs of the process and the step in which an office writes its opinion.
+    # `GIVE_OPINION_STEP` holds the IDs of the process and the step in which an office writes its opinion.
     completed_opinion_step = (
-        PlanStep.process_id == OPINING[0],
-        PlanStep.element_id == OPINING[1],
+        PlanStep.process_id == GIVE_OPINION_STEP[0],
+        PlanStep.element_id == GIVE_OPINION_STEP[1],
         PlanStep.state == StepState.DONE,
     )
     authors = (

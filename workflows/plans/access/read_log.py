@@ -31,13 +31,13 @@ def record_file_read(
     session: Session,
     file: PlanFile | ReturnFile,
     *,
-    way: FileAccessMethod,
+    access_method: FileAccessMethod,
     is_continuation: bool,
     actor: Actor,
     now: dt.datetime,
 ) -> None:
     """Record that a user read a file, unless the request continues a read from the last hour."""
-    if is_continuation and _has_recent_read(session, file, way, actor, now):
+    if is_continuation and _has_recent_read(session, file, access_method, actor, now):
         return
     session.add(
         FileRead(
@@ -47,14 +47,14 @@ def record_file_read(
             sha256=file.sha256,
             person_id=actor.id,
             capacity=actor.capacity,
-            way=way,
+            way=access_method,
             at=now,
         )
     )
     session.flush()
 
 
-def readings_of(
+def list_file_reads(
     session: Session, document_id: int, *, limit: int = 50, before: int | None = None
 ) -> Sequence[FileRead]:
     """Return who read the files of a plan, the latest first, a page at a time."""

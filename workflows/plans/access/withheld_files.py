@@ -55,7 +55,7 @@ def set_withheld(uow: UnitOfWork, document: Document, file_id: int, *, withholds
         session.expire(file)
 
 
-def withholdings_of(session: Session, document: Document) -> Sequence[Withholding]:
+def list_withholdings(session: Session, document: Document) -> Sequence[Withholding]:
     """Return the records of a plan's files being withheld or released, the latest first."""
     query = select(Withholding).where(Withholding.document_id == document.id)
     return session.scalars(query.order_by(Withholding.id.desc()).limit(_MAX_WITHHOLDINGS)).all()

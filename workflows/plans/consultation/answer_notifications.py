@@ -13,7 +13,7 @@ from workflows.notifications.messages import Notice, notify
 from workflows.notifications.muting import withdraw
 from workflows.organization.positions.capacities import holders_of_any
 from workflows.plans.access.partner_masking import PartnerMask, load_partner_mask
-from workflows.plans.consultation.consultations import invitations_of, offices_among
+from workflows.plans.consultation.consultations import invitations_of, office_positions_by_name
 from workflows.plans.models import Consultation, Document, Opinion
 
 
@@ -21,7 +21,7 @@ def notify_opinions_answered(
     session: Session, consultation: Consultation, document: Document, *, now: dt.datetime
 ) -> None:
     """Notify each invited office that has an inbox and gave opinions before or at the meeting."""
-    offices = offices_among(invitations_of(session, consultation))
+    offices = office_positions_by_name(invitations_of(session, consultation))
     opinions_by_position: dict[str, list[Opinion]] = {}
     query = select(Opinion).where(Opinion.consultation_id == consultation.id, Opinion.speaker.in_(offices))
     for opinion in session.scalars(query.where(Opinion.disposition.is_not(None)).order_by(Opinion.id)):
@@ -42,7 +42,7 @@ def notify_opinions_answered(
 
 def withdraw_answer_notifications(session: Session, consultation: Consultation, *, now: dt.datetime) -> None:
     """Withdraw the notifications about answers that were undone. New answers are notified again."""
-    offices = offices_among(invitations_of(session, consultation)).values()
+    offices = office_positions_by_name(invitations_of(session, consultation)).values()
     people = {holder.person for holder in holders_of_any(session, offices, now)}
     withdraw(session, people, _notification_key(consultation), now=now)
 

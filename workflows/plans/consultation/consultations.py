@@ -169,7 +169,7 @@ def drop_minutes(session: Session, consultation: Consultation) -> None:
     session.flush()
 
 
-def disposition_of(answer: Mapping[str, object]) -> Disposition:
+def parse_disposition(answer: Mapping[str, object]) -> Disposition:
     """Return an answer's disposition, such as accepted or partly accepted.
 
     Raises:
@@ -188,12 +188,12 @@ def invitations_of(session: Session, consultation: Consultation) -> Sequence[Inv
     ).all()
 
 
-def offices_among(invitations: Iterable[Invitation]) -> dict[str, str]:
+def office_positions_by_name(invitations: Iterable[Invitation]) -> dict[str, str]:
     """Return the position of each invited office with an inbox, by the speaker name on its opinions."""
     return {row.name: group(row.role, row.unit) for row in invitations if row.unit and row.role}
 
 
-def opinions_of(session: Session, consultation: Consultation) -> Sequence[Opinion]:
+def list_task_opinions(session: Session, consultation: Consultation) -> Sequence[Opinion]:
     """Return a round's opinions that were entered through tasks and need an answer."""
     query = select(Opinion).where(Opinion.consultation_id == consultation.id, Opinion.channel.in_((BEFORE, MEETING)))
     return session.scalars(query.where(IS_ADMITTED).order_by(Opinion.id)).all()

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from workflows.organization.models import Unit
 from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind, group
-from workflows.organization.units import get_unit, members_at, units_below
+from workflows.organization.units import cluster_members_at, get_unit, units_below
 from workflows.plans.consultation.parties import Party
 from workflows.plans.states import Sector
 
@@ -33,7 +33,7 @@ class KnownParties:
         An office whose position is vacant is invited only by official letter, so its unit and role are empty.
         """
         home = get_unit(session, unit)
-        provinces = members_at(session, unit, at) if home.kind == UnitKind.CLUSTER else [unit]
+        provinces = cluster_members_at(session, unit, at) if home.kind == UnitKind.CLUSTER else [unit]
         parties = [_party(office) for office in units_below(session, provinces) if office.sector]
         inboxes = {group(party.role, party.unit) for party in parties}
         filled_positions = filter_filled_positions(session, inboxes, at)

@@ -17,7 +17,7 @@ from workflows.plans.content.errors import ContentHasParts
 from workflows.plans.content.objects.codec import validated_body
 from workflows.plans.content.objects.kinds import Body
 from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.storage.working_copy import WorkingCopy, new_uid, writing_parts
+from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy_or_share, new_uid
 from workflows.plans.editions.lifecycle import last_edition
 
 if TYPE_CHECKING:
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 B = TypeVar("B", bound=Body)
 
 
-def version_of(*values: object) -> str:
+def version_digest(*values: object) -> str:
     """Return a digest of some values of an object, for an action that replaces only those."""
     return hashlib.sha256(repr(values).encode()).hexdigest()[:16]
 
@@ -63,7 +63,7 @@ def add(
         ContentTooLarge: The plan is full.
     """
     uid = new_uid()
-    with writing_parts(uow, plan_key) as copy:
+    with edit_working_copy_or_share(uow, plan_key) as copy:
         copy.add(Item(uid=uid, body=body, parent=parent), before=before)
     return cast("SavedObject[B]", _load_saved_object(uow, copy, uid))
 
@@ -75,7 +75,7 @@ def change(uow: UnitOfWork, plan_key: str, uid: str, body: B, *, revision: int) 
         StaleRevision: The object was changed or removed since then. The error holds both versions.
         ContentRefused: A field cannot hold its value, or the object is of another kind.
     """
-    with writing_parts(uow, plan_key) as copy:
+    with edit_working_copy_or_share(uow, plan_key) as copy:
         stored_item = copy.find(uid)
         if stored_item is None or (stored_item.revision != revision and stored_item.body != validated_body(body)):
             raise StaleRevision(uid, theirs=stored_item, yours=body)
@@ -91,7 +91,7 @@ def move(
     Raises:
         ContentMisplaced: The object is not allowed there.
     """
-    with writing_parts(uow, plan_key) as copy:
+    with edit_working_copy_or_share(uow, plan_key) as copy:
         copy.move(uid, parent, before=before)
     return _load_saved_object(uow, copy, uid)
 
@@ -103,7 +103,7 @@ def remove(
     *,
     revision: int,
     with_parts: bool = False,
-    below: Mapping[str, int] | None = None,
+    part_revisions: Mapping[str, int] | None = None,
 ) -> None:
     """Remove an object, provided that it has not changed since the user saw it.
 
@@ -114,12 +114,12 @@ def remove(
         StaleRevision: The object, or the part that the error names, has since been changed or added.
         ContentHasParts: The object has parts, and `with_parts` is false.
     """
-    with writing_parts(uow, plan_key) as copy:
+    with edit_working_copy_or_share(uow, plan_key) as copy:
         stored_item = copy.find(uid)
         if stored_item is not None and stored_item.revision != revision:
             raise StaleRevision(uid, theirs=stored_item, yours=None)
         for part in copy.descendants_to_remove(uid):
-            if below is not None and below.get(part.uid) != part.revision:
+            if part_revisions is not None and part_revisions.get(part.uid) != part.revision:
                 raise StaleRevision(part.uid, theirs=part, yours=None)
         if copy.has_parts(uid) and not with_parts:
             raise ContentHasParts(uid=uid)
@@ -128,7 +128,7 @@ def remove(
 
 def mark_seen(uow: UnitOfWork, plan_key: str, uid: str) -> None:
     """Mark an object copied from last year's plan as reviewed, without changing it."""
-    with writing_parts(uow, plan_key) as copy:
+    with edit_working_copy_or_share(uow, plan_key) as copy:
         copy.mark_seen(uid)
 
 

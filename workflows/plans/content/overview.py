@@ -18,12 +18,12 @@ from workflows.plans.content.diff.substance import is_plan_level
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.issue_numbers import numbered_issues
 from workflows.plans.content.objects.kinds import Indicator, Project, Target
-from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Horizon, YearValue
 from workflows.plans.content.projects.budget_totals import unread_amounts
 from workflows.plans.content.projects.project_issues import issues_of
-from workflows.plans.content.storage.sealing import bytes_of
+from workflows.plans.content.storage.sealing import read_content_bytes
 from workflows.plans.models import PlanFile
 
 MAX_INDICATORS: Final = 5
@@ -52,7 +52,7 @@ class EditionOverview:
 
     vision: str
     issues: tuple[IssueMoney, ...]
-    unread: int  # the number of unreadable amounts, which no sum includes
+    unreadable_count: int  # the number of unreadable amounts, which no sum includes
     indicators: tuple[tuple[Indicator, YearValue | None], ...]  # each with its last target
     indicator_count: int
     without_baseline: int
@@ -80,10 +80,10 @@ def find_overview(session: Session, file_id: int, sha256: str) -> EditionOvervie
     if file is None:
         return None
     try:
-        file_bytes = bytes_of(session, file)
+        file_bytes = read_content_bytes(session, file)
     except SealBroken:
         return None
-    overview = overview_of(from_file(file_bytes))
+    overview = overview_of(content_from_file(file_bytes))
     _overviews.put(hashlib.sha256(file_bytes).hexdigest(), overview)  # A draft may have changed since it was listed.
     return overview
 
@@ -98,7 +98,7 @@ def overview_of(content: Content) -> EditionOverview:
     return EditionOverview(
         vision=next((target.body.name for target in visions if target.body.name), ""),
         issues=_money_by_issue(content),
-        unread=unread_amounts(content),
+        unreadable_count=unread_amounts(content),
         indicators=tuple(indicators[:MAX_INDICATORS]),
         indicator_count=len(indicators),
         without_baseline=sum(indicator.baseline is None for indicator, _target in indicators),

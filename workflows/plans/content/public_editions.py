@@ -9,7 +9,7 @@ from sqlalchemy.orm import Session
 
 from engine import Cache
 from workflows.plans.content.live.withdrawals import without_withdrawn
-from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.editions.lifecycle import files_of, find_edition
@@ -22,15 +22,17 @@ _MAX_CACHE_BYTES: Final = 8_000_000
 _contents: Final = Cache[str, tuple[int, Content]](_MAX_CACHE_BYTES, weigh=lambda entry: entry[0])
 
 
-def find_sealed(session: Session, document: Document, number: int | None) -> Content | None:
+def find_public_content(session: Session, document: Document, number: int | None) -> Content | None:
     """Return the content of a sealed edition without withdrawn data, or None if there is none.
 
     The parsed file is cached and shared between callers.
     """
-    file = next(iter(sealed_files(session, document, number, FileRole.CONTENT)), None)
+    file = next(iter(public_edition_files(session, document, number, FileRole.CONTENT)), None)
     if file is None:
         return None
-    content = _contents.get_or_load(file.sha256, lambda: (file.size, from_file(sealed_bytes(session, file.sha256))))[1]
+    content = _contents.get_or_load(
+        file.sha256, lambda: (file.size, content_from_file(sealed_bytes(session, file.sha256)))
+    )[1]
     return without_withdrawn(session, file, content)
 
 
@@ -41,7 +43,7 @@ def announced_action_plans(session: Session, unit: str) -> dict[str, Document]:
     return {row.code: row.Document for row in session.execute(query)}
 
 
-def sealed_files(session: Session, document: Document, number: int | None, role: FileRole) -> list[PlanFile]:
+def public_edition_files(session: Session, document: Document, number: int | None, role: FileRole) -> list[PlanFile]:
     """Return the files of one role in a sealed edition that the public may read."""
     edition = find_edition(session, document, number) if number is not None else None
     if edition is None or edition.state == EditionState.DRAFT:

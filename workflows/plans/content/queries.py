@@ -15,17 +15,17 @@ from sqlalchemy.orm import Session
 from engine import Actor, NotAuthorized
 from workflows.plans.content.models import ContentChange, ContentObject
 from workflows.plans.content.objects.kinds import Body
-from workflows.plans.content.objects.rows import frame_of, from_file, item_of, rows_of
+from workflows.plans.content.objects.rows import content_from_file, item_from_row, load_content_rows, load_plan_frame
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
-from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.change_log import has_action
-from workflows.plans.content.storage.sealing import bytes_of, file_of
+from workflows.plans.content.storage.sealing import find_content_file, read_content_bytes
 from workflows.plans.content.storage.working_copy import POLICY, ChangeAction
 from workflows.plans.editions.lifecycle import get_document, get_edition, last_edition
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.signing.authorship import as_author
+from workflows.plans.signing.authorship import is_own_work
 from workflows.plans.states import EditionState
 
 if TYPE_CHECKING:
@@ -61,23 +61,25 @@ _ANY_UNSEEN: Final = (
 )
 
 
-def unseen_parts(read: UnitOfWork, plan_key: str) -> int:
+def count_unreviewed_objects(read: UnitOfWork, plan_key: str) -> int:
     """Count the objects outside of projects that came from last year's plan, and that nobody has looked at yet."""
     session = read.session
     document = _get_authorized_document(read, plan_key)
     if session.scalar(_ANY_UNSEEN, {"plan": document.id}) is None:
         return 0
-    return sum(part.unseen for part in content_of(session, document).non_project_objects)
+    return sum(part.unseen for part in get_working_content(session, document).non_project_objects)
 
 
 def load_working_copy(session: Session, document: Document, *conditions: ColumnElement[bool]) -> Content:
     """Return a plan's working copy. The caller must already have checked the permission."""
     if not conditions:
-        return content_of(session, document)
-    return Content(frame_of(session, document), map(item_of, rows_of(session, document, *conditions)))
+        return get_working_content(session, document)
+    return Content(
+        load_plan_frame(session, document), map(item_from_row, load_content_rows(session, document, *conditions))
+    )
 
 
-def whole_and_parts(read: UnitOfWork, plan_key: str, actor: Actor) -> tuple[Content, Content]:
+def load_full_and_assigned_content(read: UnitOfWork, plan_key: str, actor: Actor) -> tuple[Content, Content]:
     """Return the whole working copy, for calculations, and the parts that are visible to an office.
 
     In the second result, the office's assigned parts appear at the top level of the plan.
@@ -87,10 +89,10 @@ def whole_and_parts(read: UnitOfWork, plan_key: str, actor: Actor) -> tuple[Cont
         NotAuthorized: No part of the plan is assigned to the actor.
     """
     document = get_document(read.session, plan_key)
-    assigned = assigned_parts(read, document, to=POLICY.positions(read.session, actor, read.now))
+    assigned = assigned_parts(read, document, positions=POLICY.positions(read.session, actor, read.now))
     if not assigned:
         raise NotAuthorized(f"Expected a part of {plan_key} at this office, but it has none.", act="read_working_copy")
-    whole = content_of(read.session, document)
+    whole = get_working_content(read.session, document)
     visible: dict[str | None, Item[Body]] = {}
     for item in whole.items.values():
         if item.uid in assigned or item.parent in visible:
@@ -109,8 +111,10 @@ def edition_content(read: UnitOfWork, plan_key: str, number: int | None = None) 
         SealBroken: The stored content differs from what was sealed.
     """
     edition, file = content_file(read, plan_key, number)
-    file_bytes = bytes_of(read.session, file)
-    return EditionContent(edition.number, edition.state != EditionState.DRAFT, file_bytes, from_file(file_bytes))
+    file_bytes = read_content_bytes(read.session, file)
+    return EditionContent(
+        edition.number, edition.state != EditionState.DRAFT, file_bytes, content_from_file(file_bytes)
+    )
 
 
 def content_file(read: UnitOfWork, plan_key: str, number: int | None = None) -> tuple[Edition, PlanFile]:
@@ -124,19 +128,19 @@ def content_file(read: UnitOfWork, plan_key: str, number: int | None = None) -> 
     sealed = edition is not None and edition.state != EditionState.DRAFT
     if not sealed:
         _get_authorized_document(read, plan_key)
-    file = file_of(session, edition) if edition is not None else None
+    file = find_content_file(session, edition) if edition is not None else None
     if edition is None or file is None:
         where = plan_key if edition is None else f"edition {edition.number} of {plan_key}"
         raise PlanNotFound(f"Expected content in {where}, but it has none.", plan=plan_key)
     return edition, file
 
 
-def last_writer(read: UnitOfWork, plan_key: str, uid: str, *, but: str) -> str | None:
+def last_writer(read: UnitOfWork, plan_key: str, uid: str, *, excluding: str) -> str | None:
     """Return the latest editor of an object other than `excluding`, for a user who may edit the object."""
     same_object = (ContentChange.document_id == get_document(read.session, plan_key).id, ContentChange.uid == uid)
     query = select(ContentChange.actor).where(*same_object, has_action(ChangeAction.CHANGED))
     latest = read.session.scalars(query.order_by(ContentChange.id.desc()).limit(_RECENT_CHANGES_LIMIT))
-    return next((person for person in latest if person != but), None)
+    return next((person for person in latest if person != excluding), None)
 
 
 def changed_by(person: str | ColumnElement[str]) -> ColumnElement[bool]:
@@ -144,7 +148,7 @@ def changed_by(person: str | ColumnElement[str]) -> ColumnElement[bool]:
     by_person = (
         ContentChange.document_id == Edition.document_id,
         ContentChange.actor == person,
-        as_author(ContentChange.capacity),
+        is_own_work(ContentChange.capacity),
     )
     return select(ContentChange.id).where(*by_person, ContentChange.edition <= Edition.number).exists()
 

@@ -21,7 +21,7 @@ from workflows.core.files.names import clean_name
 from workflows.core.files.store import StoredFile
 from workflows.organization.positions.capacities import split_capacity
 from workflows.organization.roles import group, split_group
-from workflows.plans.access.edition_access import Reader, reader_of
+from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import DataReturn, Document, ReturnFile
@@ -136,7 +136,7 @@ def detach(session: Session, data_return: DataReturn, file_id: str) -> str | Non
 def list_sent_files(session: Session, document: Document, actor: Actor) -> list[SentFiles]:
     """Return the submitted files that the actor may read, grouped by agency."""
     query = _SENT_FILES_QUERY
-    if reader_of(actor.capacity, document) is not Reader.OWN:
+    if classify_reader(actor.capacity, document) is not Reader.OWN:
         query = query.where(ReturnFile.unit == _actor_unit(actor))
     files_by_unit: dict[str, SentFiles] = {}
     for file, name in session.execute(query, {"plan": document.id}):

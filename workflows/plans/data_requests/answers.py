@@ -89,7 +89,7 @@ class CellAnswer(NamedTuple):
         return f"{self.missing} {self.expected_on or ''}".strip()
 
     @classmethod
-    def stored(cls, text: str) -> CellAnswer:
+    def from_stored(cls, text: str) -> CellAnswer:
         """Return the answer with this stored form."""
         if not text[0].isalpha():
             number, *rest = text.split(";")

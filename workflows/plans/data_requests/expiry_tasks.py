@@ -26,7 +26,7 @@ from workflows.plans.data_requests.answers import CellAnswer
 from workflows.plans.data_requests.grid import MAX_ROWS, find_measures_outside_area, set_measures
 from workflows.plans.data_requests.models import DataRequest, ExpiryState
 from workflows.processes.bindings.binding import Binding
-from workflows.processes.contracts import Action, Ground, Reason, single_task
+from workflows.processes.contracts import Action, Ground, Reason, single_task_contract
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -61,7 +61,7 @@ _RECORD_VALUES_REASON: Final = Reason(
     "ขั้นตอนนี้ใช้บันทึกค่าใหม่ หากไม่มี ระบบจะขอข้อมูลที่หมดอายุซ้ำไม่รู้จบ",
 )
 UPDATE_REQUEST: Final[Binding[DataRequest]] = Binding(
-    single_task(DATA_UPDATE, UPDATE, _RECORD_VALUES_REASON), DataRequest.instance_id
+    single_task_contract(DATA_UPDATE, UPDATE, _RECORD_VALUES_REASON), DataRequest.instance_id
 )
 """Starts and stops the process. The module `process` adds the effects of its action."""
 
@@ -91,7 +91,7 @@ class ExpiryTasks(TimedDuty):
         request = uow.session.get_one(DataRequest, row.request_id) if row.request_id else None
         # an administrator has moved the process to another step
         if request is not None and request.closed_at is not None:
-            release(uow.session, request, day_of(uow.now))
+            release_measures(uow.session, request, day_of(uow.now))
         with uow.as_system():
             uow.deployments.lock()  # two workers must not both open a task
             _update_office(uow, row.catalogue, request.office if request else row.owner)
@@ -99,7 +99,7 @@ class ExpiryTasks(TimedDuty):
         return 1
 
 
-def release(session: Session, request: DataRequest, today: dt.date) -> None:
+def release_measures(session: Session, request: DataRequest, today: dt.date) -> None:
     """Detach the measures from a finished task, and postpone the next request for them."""
     states = update(ExpiryState).filter_by(request_id=request.id)
     session.execute(states.values(request_id=None, postponed_until=today + DELAY_AFTER_NO_ANSWER))
@@ -165,7 +165,7 @@ def _open_request(uow: UnitOfWork, catalogue: str, office: str) -> DataRequest |
     if request.closed_at is None and UPDATE_REQUEST.is_running(uow, request):
         return request
     request.closed_at = uow.now
-    release(uow.session, request, day_of(uow.now))
+    release_measures(uow.session, request, day_of(uow.now))
     return None
 
 
@@ -193,4 +193,6 @@ def _start_update_process(uow: UnitOfWork, request: DataRequest, position: str) 
     if not filter_filled_positions(uow.session, [position], uow.now):
         position = planner_of(request.catalogue)
     # `whose` names the office that the process concerns.
-    UPDATE_REQUEST.start(uow, request, request.catalogue, SUBJECT, {"position": position}, whose=request.office)
+    UPDATE_REQUEST.start(
+        uow, request, request.catalogue, SUBJECT, {"position": position}, displayed_unit=request.office
+    )

@@ -65,7 +65,7 @@ class _Gap(NamedTuple):
     """A row of missing periods, before the grid is cut to its maximum size."""
 
     row: AskedRow
-    older: int  # how many missing periods precede those of the row
+    older_count: int  # how many missing periods precede those of the row
 
 
 def find_measures_outside_area(session: Session, catalogue: str, measures: Sequence[Measure]) -> set[int]:
@@ -78,7 +78,7 @@ def find_measures_outside_area(session: Session, catalogue: str, measures: Seque
 def set_measures(session: Session, request: DataRequest, measures: Sequence[Measure], today: dt.date) -> None:
     """Make a request ask for what these measures lack. A grid that is too large keeps totals and recent periods."""
     gaps_by_measure = _find_gaps(session, request.catalogue, measures, today)
-    total = sum(len(gap.row["periods"]) + gap.older for gap in chain(*gaps_by_measure))
+    total = sum(len(gap.row["periods"]) + gap.older_count for gap in chain(*gaps_by_measure))
     # Take rows from the measures in turn, so that one large measure cannot fill the grid.
     interleaved_gaps = filter(None, chain(*zip_longest(*gaps_by_measure)))
     kept_gap_ids = set(map(id, islice(interleaved_gaps, MAX_ROWS)))

@@ -18,12 +18,12 @@ from engine import Actor
 from workflows.core.form_values import as_day, mapping, text
 from workflows.organization.geography import provinces
 from workflows.organization.structure.installation_scope import adopted_on, is_external, served_at
-from workflows.organization.units import members_at
+from workflows.organization.units import cluster_members_at
 from workflows.plans.editions.lifecycle import find_document, get_edition
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.models import ClusterInput, Cycle, CycleUnit, DataReturn, Document, PaperRecord, PlanStep
-from workflows.plans.schedule.cycles import due_row, units_of
+from workflows.plans.schedule.cycles import find_cycle_due, units_of
 from workflows.plans.states import FINAL_STATES, DocumentState, InputState
 from workflows.plans.tracking.decision_notifications import notify_input_result, notify_inputs_closed
 
@@ -80,7 +80,7 @@ def save_data_return(
     session.flush()
 
 
-def members_of(session: Session, cycle: Cycle, cluster: Document) -> list[dict[str, object]]:
+def list_member_provinces(session: Session, cycle: Cycle, cluster: Document) -> list[dict[str, object]]:
     """Return the member provinces of a cluster in this cycle, each with the key of its input."""
     return [
         {"unit": unit.unit, "name": unit.name, "input_key": input_key(cluster.plan_key, unit.unit)}
@@ -99,7 +99,7 @@ def external_members(session: Session, cycle: Cycle, cluster: Document) -> list[
     planning = {unit.unit for unit in units_of(session, cycle)}
     return [
         CycleUnit(unit=code, name=provinces()[code].name_th, cluster=cluster.unit, joining=0)
-        for code in sorted(members_at(session, cluster.unit, cycle.opened_at))
+        for code in sorted(cluster_members_at(session, cluster.unit, cycle.opened_at))
         if code not in planning
     ]
 
@@ -123,7 +123,7 @@ def save_external_input(
     not an addendum, and needs no message if the inputs are already closed. A further letter from the same province
     needs a message only if it is an addendum that needs a new task. If no message is needed, the result is None.
     """
-    due = due_row(session, session.get_one(Cycle, cluster.cycle_id), "cluster_inputs", paper.sender)
+    due = find_cycle_due(session, session.get_one(Cycle, cluster.cycle_id), "cluster_inputs", paper.sender)
     is_closed = takes_only_addenda(cluster)
     key = input_key(cluster.plan_key, paper.sender)
     is_late = due is not None and paper.dated > as_day(due.due)
@@ -329,13 +329,13 @@ def _due_and_done(session: Session, cycle: Cycle, province: Document) -> tuple[d
     task = session.scalar(tasks.order_by(PlanStep.id.desc()).limit(1))
     if task is not None and task.due is not None:
         return task.due, task.done_at
-    due = due_row(session, cycle, "cluster_inputs", province.unit)
+    due = find_cycle_due(session, cycle, "cluster_inputs", province.unit)
     return (due.due if due is not None else None), None
 
 
 def read_cut_off(session: Session, cycle: Cycle, cluster: Document, *, now: dt.datetime) -> dict[str, object]:
     """Return the current cut-off date and whether it has passed."""
-    due = due_row(session, cycle, "cluster_inputs", cluster.unit)
+    due = find_cycle_due(session, cycle, "cluster_inputs", cluster.unit)
     if due is None:
         return {"at": now, "passed": True}
     return {"at": due.due, "passed": now >= due.due}
@@ -399,7 +399,7 @@ def carry_over_inputs_after_sealing(session: Session, cluster: Document, *, now:
     _settle(session, cluster, missed, InputState.CARRIED_OVER, now=now)
 
 
-def carry_over_the_rest(session: Session, cluster: Document, *, now: dt.datetime) -> None:
+def carry_over_remaining_inputs(session: Session, cluster: Document, *, now: dt.datetime) -> None:
     """Carry over to the next plan the inputs of an ended plan that are in no announced edition."""
     remaining = ClusterInput.state != InputState.CARRIED_OVER
     if cluster.state == DocumentState.ANNOUNCED:

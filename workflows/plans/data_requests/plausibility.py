@@ -23,7 +23,7 @@ from workflows.plans.data_requests.grid import GridRow
 
 _PERCENT: Final = re.compile(r"ร้อยละ|เปอร์เซ็นต์|%|per ?cent", re.IGNORECASE)
 _HUNDRED: Final = 100
-_ROUNDING: Final = Decimal("0.001")
+_RELATIVE_TOLERANCE: Final = Decimal("0.001")
 _Numbers = Mapping[str, dict[str, Decimal]]  # by row code and period
 
 
@@ -106,7 +106,7 @@ def _exceeded_totals(group: Sequence[GridRow], stored: _Numbers, new: _Numbers) 
         key = total.key(period)
         whole = parts.pop(key, None)
         added = sum(parts.values(), Decimal())
-        if whole is not None and parts and added - whole > abs(whole) * _ROUNDING:
+        if whole is not None and parts and added - whole > abs(whole) * _RELATIVE_TOLERANCE:
             flagged_keys = [key] if key in cells else list(cells)
             for flagged_key in flagged_keys:
                 yield flagged_key, AnswerNote(NoteKind.PARTS, added)
@@ -120,7 +120,7 @@ def _is_total(row: GridRow, numbers: Mapping[str, Decimal], sums: Mapping[str, D
     if row.series is None or not (row.series.is_total or row.series.area == row.measure.catalogue):
         return False
     matches = [
-        abs(sums[period] - 2 * number) <= number * _ROUNDING
+        abs(sums[period] - 2 * number) <= number * _RELATIVE_TOLERANCE
         for period, number in numbers.items()
         if number and period in sums
     ]

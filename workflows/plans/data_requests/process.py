@@ -110,7 +110,7 @@ def _end_update(acting: ActorContext, request: DataRequest, _event: engine.event
 
 def _close_update(acting: ActorContext, request: DataRequest) -> None:
     request.closed_at = acting.now
-    expiry_tasks.release(acting.session, request, day_of(acting.now))
+    expiry_tasks.release_measures(acting.session, request, day_of(acting.now))
 
 
 def _record_answers(

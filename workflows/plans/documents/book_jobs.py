@@ -24,18 +24,18 @@ from workflows.core.calendar import day_of
 from workflows.core.files.integrity import Damage
 from workflows.core.files.store import FileStore
 from workflows.core.jobs.leases import Lease
-from workflows.plans.content.checks.alignment import trees_of
+from workflows.plans.content.checks.alignment import load_reference_trees
 from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.documents.annexes import ANSWERS_ANNEX, annexed_consultations
-from workflows.plans.documents.form_versions import style_of, with_chosen_digits
+from workflows.plans.documents.form_versions import load_style, with_chosen_digits
 from workflows.plans.documents.forms import BookFormat
 from workflows.plans.documents.models import BookPrinting, EarlierBook, Printing, PrintState, Template
-from workflows.plans.documents.print_data import FailureCallback, Manuscript, manuscript_of
+from workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript
 from workflows.plans.documents.render_job import FormRenderer
 from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.documents.signatures import online_signature, statement_of
-from workflows.plans.editions.lifecycle import drafts_for
+from workflows.plans.documents.signatures import build_seal_statement, online_signature
+from workflows.plans.editions.lifecycle import includes_planner_group
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.references.names import ReferenceNames
 from workflows.plans.seals.register import has_newer_key
@@ -49,7 +49,7 @@ if TYPE_CHECKING:
 DRAFT_BOOK_RETENTION: Final = dt.timedelta(days=1)
 """How long the book of a working copy is kept. The book of a sealed edition is kept permanently."""
 _MAX_EARLIER_BOOKS: Final = 1_000
-_STEPS_BEFORE_SEALING: Final = 3
+_STEPS_BEFORE_OFFICE_SEAL: Final = 3
 
 
 def find_book_job(session: Session, file: PlanFile) -> BookPrinting | None:
@@ -72,10 +72,10 @@ def find_book_job(session: Session, file: PlanFile) -> BookPrinting | None:
 
 def ask_for_book(uow: UnitOfWork, file: PlanFile) -> None:
     """Order a book for an actor. The caller has checked that the actor may read it."""
-    order_book(uow.session, file, uow.now, again=can_be_sealed(uow.session, file, uow.actor, uow.now))
+    order_book(uow.session, file, uow.now, force=can_add_office_seal(uow.session, file, uow.actor, uow.now))
 
 
-def can_be_sealed(session: Session, file: PlanFile, actor: Actor, now: dt.datetime) -> bool:
+def can_add_office_seal(session: Session, file: PlanFile, actor: Actor, now: dt.datetime) -> bool:
     """Return whether the actor may have the book printed again to add the office seal.
 
     The actor must be a drafter of the plan, the edition must have been signed online, and the book must be older than
@@ -85,18 +85,18 @@ def can_be_sealed(session: Session, file: PlanFile, actor: Actor, now: dt.dateti
     if book is None or book.state != PrintState.READY or not has_newer_key(session, book.changed_at, now):
         return False
     document = session.get_one(Document, file.document_id)
-    if not drafts_for(actor.groups, document.level, document.unit):
+    if not includes_planner_group(actor.groups, document.level, document.unit):
         return False
     return online_signature(session, session.get_one(Edition, file.edition_id)) is not None
 
 
-def order_book(session: Session, file: PlanFile, now: dt.datetime, *, again: bool = False) -> None:
+def order_book(session: Session, file: PlanFile, now: dt.datetime, *, force: bool = False) -> None:
     """Order a book. Only `force` replaces one that is being printed, or that a sealed edition already has."""
     # The lock serialises concurrent requests.
     if (locked_file := session.get(PlanFile, file.id, with_for_update=True)) is None:
         return
-    existing = None if again else find_book_job(session, locked_file)
-    if existing is not None and (existing.is_coming or (existing.state == PrintState.READY and not existing.of_draft)):
+    existing = None if force else find_book_job(session, locked_file)
+    if existing is not None and (existing.is_pending or (existing.state == PrintState.READY and not existing.of_draft)):
         return
     book = session.get(BookPrinting, file.id, with_for_update=True, populate_existing=True)
     if book is not None and book.state == PrintState.READY and not book.of_draft:
@@ -111,7 +111,7 @@ def order_book(session: Session, file: PlanFile, now: dt.datetime, *, again: boo
             )
         )
     book = book or BookPrinting(file_id=file.id, turn=0)
-    if again:
+    if force:
         book.turn += 1  # A runner that is still printing the earlier book loses its lease.
     book.state = PrintState.WAITING
     book.due_at = now
@@ -167,18 +167,18 @@ def book_manuscript(session: Session, file: PlanFile, *, site: str, now: dt.date
     Raises:
         SealBroken: The content is not what was sealed.
     """
-    manuscript = manuscript_of(session, file, site=site, now=now)
+    manuscript = load_manuscript(session, file, site=site, now=now)
     printing = session.get(Printing, file.id)
     edition = session.get_one(Edition, file.edition_id)
     annex = [
         ANSWERS_ANNEX.get()(session, consultation, edition) for consultation in annexed_consultations(session, edition)
     ]
-    trees = trees_of(session, from_file(manuscript.file), sealed_at=edition.sealed_at)
+    trees = load_reference_trees(session, content_from_file(manuscript.file), sealed_at=edition.sealed_at)
     manuscript = replace(manuscript, annex=annex, references=ReferenceNames.of(trees))
     if printing is None or printing.state != PrintState.READY:
         return manuscript
     form_styles = (
-        [style_of(session, session.get_one(Template, int(printing.version)))] if printing.version.isdigit() else []
+        [load_style(session, session.get_one(Template, int(printing.version)))] if printing.version.isdigit() else []
     )
     return replace(manuscript, styles=with_chosen_digits(session, edition, [*form_styles, DocumentStyle()]))
 
@@ -196,7 +196,7 @@ class BookRenderer(FormRenderer):
         self._seal = seal
 
     @override
-    def _make(self, lease: Lease, failed: FailureCallback) -> None:
+    def _render_and_store(self, lease: Lease, failed: FailureCallback) -> None:
         with self._engine.reading() as read:
             file = read.session.get_one(PlanFile, lease.job_id)
             manuscript = book_manuscript(read.session, file, site=self._site, now=read.now)
@@ -208,7 +208,7 @@ class BookRenderer(FormRenderer):
         files, style = manuscript.print_book(failed, lambda steps: self._renew(lease, made=steps), files=self._files)
         files_by_suffix = {book_format.suffix: body for book_format, body in files.items()}
         if sealer is not None and statement is not None:
-            self._renew(lease, made=_STEPS_BEFORE_SEALING)
+            self._renew(lease, made=_STEPS_BEFORE_OFFICE_SEAL)
             files_by_suffix["pdf"] = sealer.seal(files_by_suffix["pdf"], statement)
         bodies_by_hash_column = {
             f"{name}_sha256": body for name, body in (*files_by_suffix.items(), ("content", manuscript.file))
@@ -240,7 +240,7 @@ def _signature_of(session: Session, file: PlanFile) -> tuple[int | None, SealSta
         return None, None
     document = session.get_one(Document, file.document_id)
     signer = Actor(signature.actor, signature.capacity)
-    return signature.id, statement_of(session, document, edition, signer, signature.at)
+    return signature.id, build_seal_statement(session, document, edition, signer, signature.at)
 
 
 def _cover_lines(statement: SealStatement, *, is_sealed: bool) -> tuple[str, ...]:

@@ -7,12 +7,12 @@ import datetime as dt
 from sqlalchemy.orm import Session
 
 import engine
-from workflows.plans.content.storage.sealing import file_of, files_of_content
+from workflows.plans.content.storage.sealing import content_files_by_plan, find_content_file
 from workflows.plans.documents.book_jobs import order_book
 from workflows.plans.documents.models import BookPrinting
 from workflows.plans.documents.signatures import online_signature
 from workflows.plans.editions.lifecycle import find_document, has_content
-from workflows.plans.editions.required_files import COMMITTEE, SIGNING
+from workflows.plans.editions.required_files import COMMITTEE_STEP, SIGN_SUBMISSION_STEP
 from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.models import Edition
 from workflows.plans.seals.register import own_certificate
@@ -20,12 +20,15 @@ from workflows.plans.seals.register import own_certificate
 
 def order_book_for_decision(session: Session, event: object, now: dt.datetime) -> None:
     """Order the book that the covering letter encloses, unless it exists already."""
-    if not isinstance(event, engine.events.TaskCreated) or event.element_id not in {COMMITTEE, SIGNING}:
+    if not isinstance(event, engine.events.TaskCreated) or event.element_id not in {
+        COMMITTEE_STEP,
+        SIGN_SUBMISSION_STEP,
+    }:
         return
     key = event.business_key or ""
     document = find_document(session, key) if has_content(session, key) else None
     edition = last_submitted_number(session, document) if document and not document.is_action_plan else None
-    if edition is not None and (file := files_of_content(session, {key: edition}).get(key)):
+    if edition is not None and (file := content_files_by_plan(session, {key: edition}).get(key)):
         order_book(session, file, now)
 
 
@@ -34,7 +37,7 @@ def order_signed_book(session: Session, edition: Edition, now: dt.datetime) -> N
 
     Without a key for digitally sealing PDFs, a book that nobody has requested yet is not ordered.
     """
-    if (file := file_of(session, edition)) is None or online_signature(session, edition) is None:
+    if (file := find_content_file(session, edition)) is None or online_signature(session, edition) is None:
         return
     if session.get(BookPrinting, file.id) is not None or own_certificate(session, now) is not None:
-        order_book(session, file, now, again=True)
+        order_book(session, file, now, force=True)

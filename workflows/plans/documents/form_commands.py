@@ -60,7 +60,7 @@ class AddFormVersion(ChangeCommand[None]):
 
     @override
     def validate(self, uow: UnitOfWork) -> None:
-        from workflows.plans.documents.form_versions import check_prints, list_font_families, style_of
+        from workflows.plans.documents.form_versions import ensure_printable, list_font_families, load_style
         from workflows.plans.documents.rendering.style import Digits, MoneyUnit
 
         require_valid(
@@ -73,14 +73,14 @@ class AddFormVersion(ChangeCommand[None]):
             reason=self.reason.strip(),
             **{name: len(getattr(self, name)) <= MAX_SOURCE_LENGTH for name in ("layout", "letters", "source")},
         )
-        check_prints(style_of(uow.session, self.template(uow.now)), day_of(uow.now))
+        ensure_printable(load_style(uow.session, self.template(uow.now)), day_of(uow.now))
 
     @override
     def differences(self, uow: UnitOfWork) -> Sequence[ApprovalDifference]:
-        from workflows.plans.documents.form_versions import style_in_force, style_of  # the renderers load slowly
+        from workflows.plans.documents.form_versions import load_style, style_in_force  # the renderers load slowly
 
         old = style_in_force(uow.session, self.unit, self.from_year)
-        new = style_of(uow.session, self.template(uow.now))
+        new = load_style(uow.session, self.template(uow.now))
         scope = (
             CodedValue("area", self.unit or NATION),
             CodedValue("form_years", f"{self.from_year}-{self.to_year or ''}"),

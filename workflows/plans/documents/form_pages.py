@@ -20,7 +20,7 @@ from workflows.plans.content.projects.budget_totals import unread_amounts
 from workflows.plans.documents.form_tables import build_table, sort_by_groups
 from workflows.plans.documents.rendering import layout as layout_keys
 from workflows.plans.documents.rendering.fields import FieldSubject, fill_text, fill_text_or_dash, has_place_fields
-from workflows.plans.documents.rendering.filled_forms import NOTHING, Cell, Row, Sheet, Table
+from workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, Cell, Row, Sheet, Table
 from workflows.plans.documents.rendering.layout import Layout, Section
 from workflows.plans.documents.rendering.wording import ContentFormatter
 
@@ -46,7 +46,7 @@ def group_projects_by_issue(formatter: ContentFormatter, layout: Layout) -> Issu
     projects_by_issue: defaultdict[str, list[FieldSubject]] = defaultdict(list)
     for project in content.every(Project):
         first_issue = min(
-            formatter.served(project, Kind.ISSUE), key=lambda candidate: isinstance(candidate, str), default=""
+            formatter.served_objects(project, Kind.ISSUE), key=lambda candidate: isinstance(candidate, str), default=""
         )
         key = first_issue if isinstance(first_issue, str) else first_issue.uid
         issues.setdefault(key, FieldSubject(formatter, key or _NO_ISSUE))
@@ -89,7 +89,7 @@ def build_summary_sheets(formatter: ContentFormatter, layout: Layout, issues: Is
     elif not issues:
         issues = [(FieldSubject(formatter, _NO_ISSUE), [])]
     for position, (issue, projects) in enumerate(issues, 1):
-        indicators = _indicators(formatter, content.within(issue.item.uid) if issue.item.uid else [])
+        indicators = _indicators(formatter, content.subtree(issue.item.uid) if issue.item.uid else [])
         yield build_page(
             layout_keys.ISSUE,
             f"ประเด็น {position}",
@@ -124,15 +124,17 @@ def _indicators(formatter: ContentFormatter, items: Iterable[Item[Body]]) -> lis
 def numbered_subjects(formatter: ContentFormatter, items: Iterable[Item[Body]]) -> list[FieldSubject]:
     """Wrap content objects as subjects for the fields of a layout, numbered from 1."""
     return [
-        FieldSubject(formatter, part.body.called, formatter.style.number(position), item=part)
+        FieldSubject(formatter, part.body.display_name, formatter.style.number(position), item=part)
         for position, part in enumerate(items, 1)
     ]
 
 
 def unreadable_amount_notes(subject: FieldSubject) -> list[str]:
     """Return the note that a total omits unreadable amounts, or an empty list if it omits none."""
-    unreadable_count = sum(unread_amounts(subject.words.content, project.uid) for project in subject.projects)
-    return [_UNREADABLE_AMOUNTS_NOTE.format(subject.words.style.number(unreadable_count))] if unreadable_count else []
+    unreadable_count = sum(unread_amounts(subject.formatter.content, project.uid) for project in subject.projects)
+    return (
+        [_UNREADABLE_AMOUNTS_NOTE.format(subject.formatter.style.number(unreadable_count))] if unreadable_count else []
+    )
 
 
 def _build_sheet(page: Section, name: str, subject: FieldSubject, tables: Sequence[Table]) -> Sheet:
@@ -145,7 +147,7 @@ def _build_sheet(page: Section, name: str, subject: FieldSubject, tables: Sequen
         lines=[
             (fill_text(label, subject), filled_text)
             for label, text, filled_text in lines
-            if filled_text != NOTHING or _OPTIONAL_FIELD not in text
+            if filled_text != EMPTY_DASH or _OPTIONAL_FIELD not in text
         ],
         tables=[table.fitted(wide=wide) for table in tables],
         notes=[*unreadable_amount_notes(subject), *(fill_text(text, subject) for (text,) in page[layout_keys.NOTE])],

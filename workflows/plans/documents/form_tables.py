@@ -13,22 +13,22 @@ from itertools import groupby
 
 from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.documents.rendering.fields import (
-    OUTSIDE,
+    BUDGET_OUTSIDE_PERIOD,
     FieldSubject,
-    cell_of,
+    build_cell,
     extract_field_names,
     fill_text,
     fill_text_or_dash,
     is_sum,
     is_yearly,
 )
-from workflows.plans.documents.rendering.filled_forms import NOTHING, Cell, Row, Table
+from workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, Cell, Row, Table
 from workflows.plans.documents.rendering.layout import COLUMN, GROUP, TOTAL, Section
 
 
 @dataclass(frozen=True, slots=True)
 class _Column:
-    above: str  # the heading that it shares with its neighbours
+    group_heading: str  # the heading that it shares with its neighbours
     heading: str
     width: int
     # the cell text with its fields
@@ -57,7 +57,7 @@ def build_table(
 
     `total_subject` is the subject of the total rows. `years` defaults to the plan's years.
     """
-    columns = list(_build_columns(section, total_subject, years or total_subject.words.content.frame.years))
+    columns = list(_build_columns(section, total_subject, years or total_subject.formatter.content.frame.years))
     table_rows = list(_build_rows(columns, section.get(GROUP, ()), rows, 0))
     table_rows += [
         _build_total_row(columns, Cell(fill_text(text, total_subject), align="right"), total_subject)
@@ -72,7 +72,11 @@ def _build_columns(section: Section, total_subject: FieldSubject, years: Sequenc
     The column for money outside the plan's years, which makes the rows add up, appears only if there is such money.
     """
     for index, (heading, width, text) in enumerate(section[COLUMN]):
-        if not index or OUTSIDE not in extract_field_names(text) or total_subject.words.has_money_outside:
+        if (
+            not index
+            or BUDGET_OUTSIDE_PERIOD not in extract_field_names(text)
+            or total_subject.formatter.has_money_outside
+        ):
             for year in years if is_yearly(heading) else [0]:
                 above, _separator, column_heading = (
                     fill_text(part.strip(), replace(total_subject, year=year)) for part in heading.rpartition(">")
@@ -81,9 +85,9 @@ def _build_columns(section: Section, total_subject: FieldSubject, years: Sequenc
 
 
 def _build_header_rows(columns: Sequence[_Column]) -> list[Row]:
-    bottom_row = [Cell(column.heading) for column in columns if column.above]
+    bottom_row = [Cell(column.heading) for column in columns if column.group_heading]
     top_row: list[Cell] = []
-    for above, group in groupby(columns, lambda column: column.above):
+    for above, group in groupby(columns, lambda column: column.group_heading):
         headings = [Cell(column.heading, down=2 if bottom_row else 1) for column in group]
         top_row += [Cell(above, across=len(headings))] if above else headings
     return [top_row, bottom_row] if bottom_row else [top_row]
@@ -99,7 +103,7 @@ def _build_rows(
     group_text, named_heading, unnamed_heading = levels[depth]
     groups = _group_rows(group_text, rows)
     for number, (name, members) in enumerate(groups.items(), 1):
-        formatter = members[0].words
+        formatter = members[0].formatter
         # If the heading prints the field "number" itself, a number in the name is dropped.
         group_name = without_number(name) if "ลำดับ" in extract_field_names(named_heading) else name
         group = FieldSubject(
@@ -117,7 +121,7 @@ def _group_rows(group_text: str, rows: Sequence[FieldSubject]) -> dict[str, list
     groups: defaultdict[str, list[FieldSubject]] = defaultdict(list)
     for subject in rows:
         name = fill_text_or_dash(group_text, subject).partition("\n")[0]
-        groups["" if name == NOTHING else name].append(subject)
+        groups["" if name == EMPTY_DASH else name].append(subject)
     return dict(sorted(groups.items(), key=lambda group: not group[0]))
 
 
@@ -129,4 +133,4 @@ def _build_total_row(columns: Sequence[_Column], label: Cell, subject: FieldSubj
 
 
 def _cell(column: _Column, subject: FieldSubject) -> Cell:
-    return cell_of(column.text, replace(subject, year=column.year) if column.year else subject)
+    return build_cell(column.text, replace(subject, year=column.year) if column.year else subject)

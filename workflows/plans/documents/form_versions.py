@@ -27,8 +27,8 @@ from workflows.plans.documents.rendering.filled_forms import Imprint
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.documents.rendering.letter_layout import parse_letter_layout, sample_facts
 from workflows.plans.documents.rendering.style import (
+    BUILTIN_FORMS_VERSION,
     BUNDLED_FONT,
-    SHIPPED,
     Digits,
     DocumentStyle,
     MoneyUnit,
@@ -42,7 +42,7 @@ from workflows.plans.states import CycleState
 MAX_FONT_BYTES: Final = 3 * 1024**2
 MAX_FONTS: Final = 50
 MAX_LISTED_VERSIONS: Final = 50
-_printable: Final = Cache[DocumentStyle, dt.date](2)
+_checked_styles: Final = Cache[DocumentStyle, dt.date](2)
 _RECENT_CYCLES: Final = 6
 _MAX_CUSTOM_VERSIONS: Final = 2
 """How many of the installation's own versions are tried before the built-in one."""
@@ -62,7 +62,7 @@ def styles_for(session: Session, document: Document, *, at: dt.datetime | None =
     """Return the version in force for a plan, now or at the time `at`, followed by the fallback versions."""
     applicable = _select_applicable_versions(document.unit, session.get_one(Cycle, document.cycle_id).fiscal_year)
     newest = (applicable if at is None else applicable.where(Template.at <= at)).limit(_MAX_CUSTOM_VERSIONS)
-    return [*(style_of(session, template) for template in session.scalars(newest).all()), DocumentStyle()]
+    return [*(load_style(session, template) for template in session.scalars(newest).all()), DocumentStyle()]
 
 
 def with_chosen_digits(session: Session, edition: Edition, styles: Sequence[DocumentStyle]) -> Sequence[DocumentStyle]:
@@ -78,7 +78,7 @@ def with_chosen_digits(session: Session, edition: Edition, styles: Sequence[Docu
 def style_in_force(session: Session, unit: str, year: int) -> DocumentStyle:
     """Return the version in force for a fiscal year and unit. An empty `unit` means all units."""
     template = session.scalar(_select_applicable_versions(unit, year).limit(1))
-    return DocumentStyle() if template is None else style_of(session, template)
+    return DocumentStyle() if template is None else load_style(session, template)
 
 
 def add_version(session: Session, template: Template, *, actor: Actor, now: dt.datetime) -> None:
@@ -108,7 +108,9 @@ def cycle_names_by_version(session: Session, templates: Sequence[Template]) -> d
                 .limit(1)
             ).first()
             if (in_force.unit if in_force else "") == unit:
-                names_by_version.setdefault(str(in_force.id) if in_force else SHIPPED, []).append(cycle.name)
+                names_by_version.setdefault(str(in_force.id) if in_force else BUILTIN_FORMS_VERSION, []).append(
+                    cycle.name
+                )
     return names_by_version
 
 
@@ -119,7 +121,7 @@ def _select_applicable_versions(unit: str, year: int) -> Select[Template]:
     return select(Template).where(Template.unit.in_(("", unit)), *covers_year).order_by(*precedence)
 
 
-def style_of(session: Session, template: Template) -> DocumentStyle:
+def load_style(session: Session, template: Template) -> DocumentStyle:
     """Return the style of a version, with the font files that existed when the version was created."""
     files = select(Font.body).where(Font.family == template.font, Font.at <= template.at).order_by(Font.sha256)
     return DocumentStyle(
@@ -156,23 +158,23 @@ def render_sample(style: DocumentStyle, day: dt.date, *, sealed: bool, form: For
     )
 
 
-def check_prints(style: DocumentStyle, day: dt.date) -> None:
+def ensure_printable(style: DocumentStyle, day: dt.date) -> None:
     """Print samples of a version, and raise `NotPrinted` if one fails.
 
     Success is cached, so a caller can do this slow check before the transaction in which a command repeats it.
     """
-    if _printable.get(style):
+    if _checked_styles.get(style):
         return
     parse_letter_layout(style.letters)
     for sealed in (False, True):
         render_sample(style, day, sealed=sealed)
     if style.source != shipped_source():
         # A custom PDF template need not support books and letters.
-        if style.sets_books:
+        if style.supports_books:
             render_sample(style, day, sealed=True, form=BookFormat.PDF)
-        if style.sets_letters:
+        if style.supports_letters:
             render_letter(Format.PDF, sample_facts(LetterKind.ANSWERS, day), style)
-    _printable.put(style, day)
+    _checked_styles.put(style, day)
 
 
 def require_no_newer_version(session: Session, newest_seen: int, *, by: str) -> None:

@@ -11,10 +11,10 @@ from dataclasses import replace
 from enum import StrEnum
 from typing import Final
 
-from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.documents.form_pages import build_brief_sheet, build_summary_sheets, group_projects_by_issue
 from workflows.plans.documents.plan_book.book_digits import book_in_digits
-from workflows.plans.documents.plan_book.checks import warnings_of
+from workflows.plans.documents.plan_book.checks import find_book_warnings
 from workflows.plans.documents.plan_book.contents import build_book, with_annex
 from workflows.plans.documents.plan_book.word import as_word_book
 from workflows.plans.documents.rendering.excel import as_excel
@@ -92,11 +92,11 @@ def fill_forms(file: bytes, imprint: Imprint, style: DocumentStyle, *, briefs: b
     Raises:
         NotPrinted: The layout is invalid.
     """
-    return _build_forms(_wording(file, imprint, style), imprint, briefs=briefs)
+    return _build_forms(_create_formatter(file, imprint, style), imprint, briefs=briefs)
 
 
-def _wording(file: bytes, imprint: Imprint, style: DocumentStyle) -> ContentFormatter:
-    return ContentFormatter(from_file(file), style, style.number(imprint.unit))
+def _create_formatter(file: bytes, imprint: Imprint, style: DocumentStyle) -> ContentFormatter:
+    return ContentFormatter(content_from_file(file), style, style.number(imprint.unit))
 
 
 def footer_of(imprint: Imprint, style: DocumentStyle) -> list[str]:
@@ -158,7 +158,7 @@ def lay_out_book(
     Raises:
         NotPrinted: The layout is invalid.
     """
-    formatter = replace(_wording(file, imprint, style), references=references or ReferenceNames())
+    formatter = replace(_create_formatter(file, imprint, style), references=references or ReferenceNames())
     book = with_annex(build_book(formatter, parse_layout(style.layout), _build_forms(formatter, imprint)), annex)
     return replace(book_in_digits(book, style), images=images or {})
 
@@ -184,7 +184,7 @@ def render_book(
     book = lay_out_book(file, imprint, style, images, annex=annex, references=references)
     on_progress(1)
     pdf, pages = as_pdf_book(book, style, file, warn)
-    for warning in warnings_of(book):
+    for warning in find_book_warnings(book):
         warn(warning)
     on_progress(2)
     return {BookFormat.PDF: pdf, BookFormat.DOCX: as_word_book(book, style, pages)}

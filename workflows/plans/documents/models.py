@@ -75,7 +75,7 @@ class RenderingJob(LeasedRow):
     troubles: Mapped[Txt]  # JSON: each version that failed, why, and in which line
 
     @property
-    def is_coming(self) -> bool:
+    def is_pending(self) -> bool:
         """Whether the job is waiting or running."""
         return self.state in {PrintState.WAITING, PrintState.PRINTING}
 

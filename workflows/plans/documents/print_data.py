@@ -19,9 +19,9 @@ from workflows.core.files.store import FileStore
 from workflows.core.richtext.walk import images
 from workflows.organization.models import Unit
 from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.storage.images import image_bytes
-from workflows.plans.content.storage.sealing import bytes_of
+from workflows.plans.content.storage.sealing import read_content_bytes
 from workflows.plans.documents.annual_editions import (
     READ_ANNUAL_EDITION,
     AnnualDocument,
@@ -72,7 +72,9 @@ class Manuscript:
             NotPrinted: Every version fails.
         """
         if self.annual:
-            return self.print_annual(self.annual, lambda printer: printer.print(stored_as(form), form.suffix), failed)
+            return self.print_annual(
+                self.annual, lambda printer: printer.print(annual_document_for(form), form.suffix), failed
+            )
         return render_with_fallback(
             self.styles, lambda style: render_forms(form, self.file, self.imprint, style), failed
         )
@@ -109,7 +111,9 @@ class Manuscript:
                 failed,
             )
         hashes = {
-            image.sha256 for section in from_file(self.file).every(Section) for image in images(section.body.blocks)
+            image.sha256
+            for section in content_from_file(self.file).every(Section)
+            for image in images(section.body.blocks)
         }
         stored_images = {sha256: image_bytes(files, sha256) for sha256 in hashes} if files else {}
         render = partial(
@@ -125,14 +129,14 @@ class Manuscript:
         return render_with_fallback(self.styles, render, failed)
 
 
-def stored_as(form: Format) -> AnnualDocument:
+def annual_document_for(form: Format) -> AnnualDocument:
     """Return the document that a sealed action plan stores in the place of a five-year form."""
     return AnnualDocument.RANKING if form is Format.SUMMARY else AnnualDocument.BOOK
 
 
 def file_name(level: str, form: Format, *, annual: bool) -> str:
     """Return the name of a stored document of a development plan or an annual action plan."""
-    return f"{stored_as(form).label(level)}.{form.suffix}" if annual else form_file_name(level, form)
+    return f"{annual_document_for(form).label(level)}.{form.suffix}" if annual else form_file_name(level, form)
 
 
 def render_with_fallback(
@@ -155,7 +159,7 @@ def render_with_fallback(
     raise AssertionError(styles)
 
 
-def manuscript_of(session: Session, file: PlanFile, *, site: str, now: dt.datetime) -> Manuscript:
+def load_manuscript(session: Session, file: PlanFile, *, site: str, now: dt.datetime) -> Manuscript:
     """Load the manuscript of a content file: the sealed content or, for a draft, the working copy.
 
     Raises:
@@ -173,7 +177,7 @@ def manuscript_of(session: Session, file: PlanFile, *, site: str, now: dt.dateti
         code=code,
         address=f"{site.rstrip('/')}/check/{code}" if code else "",
     )
-    content = bytes_of(session, file)
+    content = read_content_bytes(session, file)
     annual = READ_ANNUAL_EDITION.get()(session, document, edition, content) if document.is_action_plan else None
     styles = with_chosen_digits(session, edition, styles_for(session, document))
     return Manuscript(content, document.level, imprint, styles, annual=annual)

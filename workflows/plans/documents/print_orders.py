@@ -14,12 +14,12 @@ from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
 from workflows.core.database.registers import Register, mapped_register
-from workflows.plans.content.projects.budget_totals import totals_of
-from workflows.plans.content.storage.sealing import bytes_of
+from workflows.plans.content.projects.budget_totals import load_file_totals
+from workflows.plans.content.storage.sealing import read_content_bytes
 from workflows.plans.content.storage.working_copy import POLICY
 from workflows.plans.documents.errors import PapersNotReady, PapersSettled
 from workflows.plans.documents.models import GeneratedDocument, Printing, PrintState
-from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.editions.lifecycle import planner_group_of
 from workflows.plans.editions.printed_documents import SubstitutedRoles
 from workflows.plans.errors import ReasonRequired
 from workflows.plans.models import Document, Edition, PlanFile
@@ -71,7 +71,7 @@ class PrintOrders:
         """
         state = session.scalar(select(Printing.state).where(Printing.file_id == file.id))
         if state is not None and state not in SETTLED:
-            bytes_of(session, file)  # This raises for damaged content, so that nobody waits in vain.
+            read_content_bytes(session, file)  # This raises for damaged content, so that nobody waits in vain.
             raise PapersNotReady(state=state)
 
     def listed(self, session: Session, file: PlanFile) -> Sequence[Mapping[str, object]]:
@@ -90,7 +90,7 @@ class PrintOrders:
         rows = session.execute(_CONTENT_FILES, {"files": [file.id for file in files]}).all()
         roles_by_file: dict[int, list[FileRole]] = {}
         for file_id, sha256, is_printed, plan_key in rows:
-            totals = totals_of(session, file_id, sha256)
+            totals = load_file_totals(session, file_id, sha256)
             if not totals:
                 continue
             roles: list[FileRole] = []
@@ -135,7 +135,7 @@ def waive(uow: UnitOfWork, file: PlanFile, reason: str) -> None:
         PapersSettled: The print job has not failed.
         ReasonRequired: There is no reason.
     """
-    writers = drafters_of(uow.session.get_one(Document, file.document_id))
+    writers = planner_group_of(uow.session.get_one(Document, file.document_id))
     POLICY.check_position(uow.session, "waive_papers", uow.actor, uow.now, position=writers)
     printing = uow.session.get(Printing, file.id, with_for_update=True)
     if printing is None or printing.state != PrintState.FAILED:

@@ -16,15 +16,15 @@ from workflows.core.files.integrity import Damage
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.content.annual.ranked_list import ranked_list
 from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects.rows import from_file
-from workflows.plans.content.projects.budget_totals import Totals, totals_of
-from workflows.plans.content.storage.sealing import bytes_of
+from workflows.plans.content.objects.rows import content_from_file
+from workflows.plans.content.projects.budget_totals import Totals, load_file_totals
+from workflows.plans.content.storage.sealing import read_content_bytes
 from workflows.plans.documents.book_jobs import earlier_books, find_book_job
 from workflows.plans.documents.forms import BookFormat, Format
 from workflows.plans.documents.models import BookPrinting, GeneratedDocument, Printing
-from workflows.plans.documents.print_data import Manuscript, manuscript_of
+from workflows.plans.documents.print_data import Manuscript, load_manuscript
 from workflows.plans.documents.print_orders import CODE_LENGTH, list_generated_documents
-from workflows.plans.editions.edition_status import EditionVerdict, signature_on, verdicts_on
+from workflows.plans.editions.edition_status import EditionVerdict, signature_on, verdicts_by_edition
 from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.models import IS_CURRENT_DECISION, Decision, Document, Edition, PlanFile
 
@@ -41,7 +41,7 @@ class VerifiedEdition:
     # The body that decided on the edition last. Only users who can see the plan learn the outcome.
     body: str | None
     signature: Decision | None  # The signature, or the record that signing was skipped.
-    newer: int | None  # The number of the edition that was submitted in place of this one.
+    newer_edition: int | None  # The number of the edition that was submitted in place of this one.
     sha256: str  # The hash of the content.
     totals: Totals | None  # The totals as the documents print them.
     document_hashes: Mapping[str, str]  # The hashes of the generated documents and the book, by file name.
@@ -59,7 +59,7 @@ def stored_document_or_manuscript(
     """
     stored = session.get(GeneratedDocument, (file.id, str(form)))
     if stored is None:
-        return manuscript_of(session, file, site=site, now=now)
+        return load_manuscript(session, file, site=site, now=now)
     if hashlib.sha256(stored.body).hexdigest() != stored.sha256:
         raise SealBroken(sha256=stored.sha256, damage=Damage.ALTERED)
     return stored.body
@@ -94,17 +94,17 @@ def _describe_edition(session: Session, file: PlanFile) -> VerifiedEdition:
     if book is None and (outdated := session.get(BookPrinting, file.id)) and not outdated.of_draft:
         earlier.insert(0, outdated.hashes)
     last_decision = session.scalar(decisions.order_by(Decision.id.desc()).limit(1))
-    if (totals := totals_of(session, file.id, file.sha256)) and document.is_action_plan:
-        ranked = ranked_list(from_file(bytes_of(session, file)))
+    if (totals := load_file_totals(session, file.id, file.sha256)) and document.is_action_plan:
+        ranked = ranked_list(content_from_file(read_content_bytes(session, file)))
         totals = replace(totals, projects=len(ranked.rows), satang=ranked.total)
     return VerifiedEdition(
         document=document,
         edition=edition,
-        verdict=verdicts_on(session, document, [edition])[edition.number],
+        verdict=verdicts_by_edition(session, document, [edition])[edition.number],
         body=last_decision.body if last_decision else None,
         paper_id=last_decision.paper_id if last_decision else None,
         signature=signature_on(session, document, edition.number),
-        newer=None if last_submitted == edition.number else last_submitted,
+        newer_edition=None if last_submitted == edition.number else last_submitted,
         sha256=file.sha256,
         totals=totals,
         document_hashes={generated.name: generated.sha256 for generated in list_generated_documents(session, file.id)}

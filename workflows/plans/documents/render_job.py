@@ -22,7 +22,7 @@ from workflows.plans.content.errors import SealBroken
 from workflows.plans.documents.errors import NotPrinted, PrintProblem
 from workflows.plans.documents.forms import Format
 from workflows.plans.documents.models import GeneratedDocument, Printing, PrintState, RenderingJob
-from workflows.plans.documents.print_data import FailureCallback, Manuscript, file_name, manuscript_of
+from workflows.plans.documents.print_data import FailureCallback, Manuscript, file_name, load_manuscript
 from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.models import PlanFile
 
@@ -52,7 +52,7 @@ class FormRenderer(LeasedRunner):
     @override
     def _execute(self, lease: Lease) -> None:
         try:
-            self._make(lease, partial(self._record_error, lease))
+            self._render_and_store(lease, partial(self._record_error, lease))
         except NotPrinted:  # the error of each template version is already recorded
             self._finish(lease, state=PrintState.FAILED)
 
@@ -74,10 +74,10 @@ class FormRenderer(LeasedRunner):
         entry = {"version": version, "trouble": error.trouble, "said": error.said, "line": error.line}
         self._renew(lease, troubles=orjson.dumps([*orjson.loads(earlier or "[]"), entry]).decode())
 
-    def _make(self, lease: Lease, failed: FailureCallback) -> None:
+    def _render_and_store(self, lease: Lease, failed: FailureCallback) -> None:
         with self._engine.reading() as read:
             file = read.session.get_one(PlanFile, lease.job_id)
-            manuscript = manuscript_of(read.session, file, site=self._site, now=read.now)
+            manuscript = load_manuscript(read.session, file, site=self._site, now=read.now)
         documents = []
         for form in Format:
             body, style = self._render(lease.job_id, manuscript, form, failed)

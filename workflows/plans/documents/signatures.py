@@ -26,7 +26,7 @@ def online_signature(session: Session, edition: Edition) -> Decision | None:
     return signature if is_online else None
 
 
-def statement_of(
+def build_seal_statement(
     session: Session, document: Document, edition: Edition | None, actor: Actor, at: dt.datetime
 ) -> SealStatement:
     """Return what the seal certifies, with the name and the post that the signer had at the time."""

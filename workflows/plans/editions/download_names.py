@@ -14,7 +14,7 @@ from workflows.plans.states import EditionState
 _EDITION_LABEL: Final = re.compile(r" \((ร่าง)?ฉบับที่ \d+\)(?=\.\w+$)")
 
 
-def with_edition(session: Session, name: str, edition_id: int | None) -> str:
+def add_edition_label(session: Session, name: str, edition_id: int | None) -> str:
     """Add the edition to a file name, as in "เล่มแผน (ฉบับที่ 1).pdf". Without an edition, the name is unchanged."""
     if edition_id is None:
         return name
@@ -24,6 +24,6 @@ def with_edition(session: Session, name: str, edition_id: int | None) -> str:
     return f"{name.removesuffix(suffix)} ({draft}ฉบับที่ {edition.number}){suffix}"
 
 
-def without_edition(name: str) -> str:
-    """Remove the label that `with_edition` added to a file name."""
+def remove_edition_label(name: str) -> str:
+    """Remove the label that `add_edition_label` added to a file name."""
     return _EDITION_LABEL.sub("", name)

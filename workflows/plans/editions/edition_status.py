@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 from workflows.organization.bodies import SIGNERS, DecisionBody, DecisionOutcome
 from workflows.plans.models import IS_CURRENT_DECISION, Decision, Document, Edition
 from workflows.plans.records import DECISIONS, standing_decisions
-from workflows.plans.states import NATIONAL, DocumentState
+from workflows.plans.states import NATIONAL_BODIES, DocumentState
 
 
 class EditionVerdict(StrEnum):
@@ -42,7 +42,7 @@ _VERDICT_BY_OUTCOME: Final = {
 }
 
 
-def verdicts_on(session: Session, document: Document, editions: Iterable[Edition]) -> dict[int, EditionVerdict]:
+def verdicts_by_edition(session: Session, document: Document, editions: Iterable[Edition]) -> dict[int, EditionVerdict]:
     """Return the status of each of these editions of a plan, by edition number."""
     verdicts = {edition.number: EditionVerdict(edition.state) for edition in editions}
     for decision in DECISIONS.of(session, document.id):
@@ -75,7 +75,7 @@ def unanswered_returns(session: Session, document: Document, edition: int) -> li
 
 
 def last_outcomes(
-    session: Session, documents: Iterable[Document], *, besides: Iterable[DecisionOutcome] = ()
+    session: Session, documents: Iterable[Document], *, ignored_outcomes: Iterable[DecisionOutcome] = ()
 ) -> dict[int | None, str]:
     """Return the outcome of the latest national decision on each submitted or returned plan, by plan ID."""
     document_ids = [
@@ -85,8 +85,8 @@ def last_outcomes(
         return {}
     conditions = (
         Decision.document_id.in_(document_ids),
-        Decision.body.in_(NATIONAL),
-        Decision.outcome.not_in((DecisionOutcome.RECALLED, *besides)),
+        Decision.body.in_(NATIONAL_BODIES),
+        Decision.outcome.not_in((DecisionOutcome.RECALLED, *ignored_outcomes)),
         IS_CURRENT_DECISION,
     )
     latest_ids = select(func.max(Decision.id)).where(*conditions).group_by(Decision.document_id)

@@ -21,9 +21,9 @@ from workflows.core.files.kinds import KIND_OF_TYPE
 from workflows.core.files.names import clean_name
 from workflows.core.files.store import StoredFile
 from workflows.organization.approvals.models import ApprovalFile
-from workflows.plans.editions.generated_files import ensure_uploaded
-from workflows.plans.editions.lifecycle import ensure_draft, files_changed
-from workflows.plans.editions.required_files import INVITING
+from workflows.plans.editions.generated_files import ensure_uploadable_role
+from workflows.plans.editions.lifecycle import ensure_draft, update_draft_hash
+from workflows.plans.editions.required_files import SIGN_INVITATION_STEP
 from workflows.plans.errors import EditionFrozen, PlanNotFound
 from workflows.plans.models import Decision, Document, Edition, PlanFile, PlanStep, ReturnFile, Sending
 from workflows.plans.states import FileRole, StepState
@@ -51,7 +51,7 @@ def add_file(
         EditionFrozen: The edition is sealed.
         NotUploaded: Files of this role are generated.
     """
-    ensure_uploaded(role)
+    ensure_uploadable_role(role)
     if edition is not None:
         ensure_draft(session, edition)
     else:
@@ -93,7 +93,7 @@ def add_file(
     session.add(file)
     session.flush()
     if edition is not None:
-        files_changed(session, edition, now=now)
+        update_draft_hash(session, edition, now=now)
     return file
 
 
@@ -148,7 +148,7 @@ def remove_file(session: Session, file: PlanFile, *, now: dt.datetime) -> None:
         EditionFrozen: The edition is sealed, or the file was submitted together with an edition.
         NotUploaded: The file is generated from the plan's content.
     """
-    ensure_uploaded(file.role)
+    ensure_uploadable_role(file.role)
     edition = session.get(Edition, file.edition_id) if file.edition_id is not None else None
     if edition is not None:
         ensure_draft(session, edition)
@@ -157,7 +157,7 @@ def remove_file(session: Session, file: PlanFile, *, now: dt.datetime) -> None:
     session.delete(file)
     session.flush()
     if edition is not None:
-        files_changed(session, edition, now=now)
+        update_draft_hash(session, edition, now=now)
 
 
 def was_submitted_with_plan(session: Session, file: PlanFile) -> bool:
@@ -177,7 +177,9 @@ def sealed_until(session: Session, document: Document) -> dt.datetime | None:
         select(func.max(Decision.at)).where(Decision.document_id == document.id, Decision.edition_number.is_not(None)),
         # Completing the step that invites people to a consultation also seals the files.
         select(func.max(PlanStep.done_at)).where(
-            PlanStep.document_id == document.id, PlanStep.element_id == INVITING, PlanStep.state == StepState.DONE
+            PlanStep.document_id == document.id,
+            PlanStep.element_id == SIGN_INVITATION_STEP,
+            PlanStep.state == StepState.DONE,
         ),
     )
     moments: Sequence[dt.datetime | None] = session.execute(
@@ -186,13 +188,13 @@ def sealed_until(session: Session, document: Document) -> dt.datetime | None:
     return max(filter(None, (*moments, document.submitted_at)), default=None)
 
 
-def ensure_within_quota(session: Session, document: Document, *, coming: int, quota: int) -> None:
+def ensure_within_quota(session: Session, document: Document, *, added_bytes: int, quota: int) -> None:
     """Check that new files fit in a plan's quota. Other uploads to the plan wait until the transaction ends.
 
     Args:
         session: The session.
         document: The plan.
-        coming: The number of bytes to add.
+        added_bytes: The number of bytes to add.
         quota: The maximum total size of a plan's files, in bytes.
 
     Raises:
@@ -201,7 +203,7 @@ def ensure_within_quota(session: Session, document: Document, *, coming: int, qu
     session.refresh(document, with_for_update=True)
     sizes = select(func.coalesce(func.sum(PlanFile.size), 0))
     used_bytes = session.scalar(sizes.where(PlanFile.document_id == document.id, ~PlanFile.copied))
-    if int(used_bytes or 0) + coming > quota:
+    if int(used_bytes or 0) + added_bytes > quota:
         raise FileRefused(
             f"Expected at most {quota} bytes of files with {document.plan_key}, but there would be more.",
             reason="quota",

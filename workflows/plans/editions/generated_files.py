@@ -1,7 +1,7 @@
 """Hooks for the generated files of an edition, which a higher-level package writes when the edition is sealed.
 
 An edition is a version of a plan, and sealing makes it read-only. The application generates the files whose role is in
-`WRITTEN`, and users upload all others.
+`GENERATED_FILE_ROLES`, and users upload all others.
 """
 
 from __future__ import annotations
@@ -17,12 +17,12 @@ from workflows.core.hooks import Hook
 from workflows.plans.editions.required_files import SendingStep
 from workflows.plans.errors import NotUploaded
 from workflows.plans.models import PlanFile
-from workflows.plans.states import WRITTEN
+from workflows.plans.states import GENERATED_FILE_ROLES
 
 Writer = Callable[[Session, PlanFile], None]
 """Permanently stores the bytes of a draft's generated file, and makes the file record refer to them."""
 
-Examiner = Callable[[Session, PlanFile, SendingStep], Iterable[DomainError]]
+FileValidator = Callable[[Session, PlanFile, SendingStep], Iterable[DomainError]]
 """Returns the errors that prevent a generated file from passing a step."""
 
 Refresher = Callable[[Session, PlanFile, dt.datetime], None]
@@ -30,7 +30,7 @@ Refresher = Callable[[Session, PlanFile, dt.datetime], None]
 
 FILE_WRITERS: Final = Hook[Mapping[str, Writer]]("file writers")
 """The function that writes the files of each role."""
-FILE_EXAMINERS: Final = Hook[Mapping[str, Examiner]]("file examiners")
+FILE_VALIDATORS: Final = Hook[Mapping[str, FileValidator]]("file examiners")
 """The function that validates the files of each role before they are submitted or decided on."""
 FILE_REFRESHERS: Final = Hook[Mapping[str, Refresher]]("file refreshers")
 """The function that updates the copied files of each role."""
@@ -46,7 +46,7 @@ def refresh_copies(session: Session, files: Iterable[PlanFile], now: dt.datetime
 
 def generated_file_errors(session: Session, files: Iterable[PlanFile], step: SendingStep) -> Iterator[DomainError]:
     """Yield the errors that prevent the generated files among `files` from passing a step."""
-    validators = FILE_EXAMINERS.find() or {}
+    validators = FILE_VALIDATORS.find() or {}
     for file in files:
         if file.role in validators:
             yield from validators[file.role](session, file, step)
@@ -55,15 +55,15 @@ def generated_file_errors(session: Session, files: Iterable[PlanFile], step: Sen
 def write_generated_files(session: Session, files: Iterable[PlanFile]) -> None:
     """Store the bytes of the generated files among a draft's files."""
     for file in files:
-        if file.role in WRITTEN:
+        if file.role in GENERATED_FILE_ROLES:
             FILE_WRITERS.get()[file.role](session, file)
 
 
-def ensure_uploaded(role: str) -> None:
+def ensure_uploadable_role(role: str) -> None:
     """Check that users may add, replace or remove files of this role.
 
     Raises:
         NotUploaded: Files of this role are generated.
     """
-    if role in WRITTEN:
+    if role in GENERATED_FILE_ROLES:
         raise NotUploaded(role=str(role))

@@ -15,7 +15,7 @@ from workflows.plans.editions.lifecycle import files_of, find_edition, get_docum
 from workflows.plans.editions.required_files import SendingStep
 from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.models import Document
-from workflows.plans.states import CONSENTING
+from workflows.plans.states import CONSENTING_OUTCOMES
 
 _NO_STEP: Final = SendingStep("", "")
 """A step to which no rule applies, so that validation checks only the seal."""
@@ -34,6 +34,6 @@ def ensure_screened_edition_intact(session: Session, task: Task, outcome: str | 
     This needs the open task, because its completion event does not name the plan.
     """
     # The variable "arrival" marks a task that screens one plan submitted for national review.
-    if outcome in CONSENTING and "arrival" in task.variables:
+    if outcome in CONSENTING_OUTCOMES and "arrival" in task.variables:
         for key, number in editions_for_task(session, task).items():
             ensure_intact(session, get_document(session, key), number)

@@ -39,7 +39,7 @@ _LAST_EDITION: Final = Prepared(
     .order_by(Edition.number.desc())
     .limit(1)
 )
-_WITH_CYCLES: Final = (
+_PLANS_WITH_CYCLES: Final = (
     select(Document, _HAS_CONTENT.label("content"), Cycle, CycleUnit)
     .join(Cycle, Cycle.id == Document.cycle_id)
     .outerjoin(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))
@@ -47,7 +47,7 @@ _WITH_CYCLES: Final = (
 )
 _FILES_OF_EDITION: Final = select(PlanFile).where(PlanFile.edition_id == bindparam("edition")).order_by(PlanFile.id)
 # The key in `Session.info` under which the results of `has_content` are cached.
-_WITH_CONTENT: Final = "plans_with_content"
+_HAS_CONTENT_CACHE_KEY: Final = "plans_with_content"
 
 
 @once_per_reading
@@ -57,24 +57,26 @@ def find_document(session: Session, plan_key: str) -> Document | None:
         return find_documents(session, [plan_key]).get(plan_key)
     session.flush()
     row = _PLAN_BY_KEY.row(session.connection(), {"key": plan_key})
-    session.info.setdefault(_WITH_CONTENT, {})[plan_key] = None if row is None else bool(row["content"])
+    session.info.setdefault(_HAS_CONTENT_CACHE_KEY, {})[plan_key] = None if row is None else bool(row["content"])
     return None if row is None else session.get(Document, row["id"])
 
 
 def find_documents(session: Session, plan_keys: Collection[str]) -> dict[str, Document]:
     """Return plans by their keys, with one statement. Keys that identify no plan are skipped."""
     # Only plan keys contain a slash, so the business keys of other processes need no query.
-    rows = _with_cycles(session, [key for key in plan_keys if "/" in key])
-    with_content = session.info.setdefault(_WITH_CONTENT, {})
+    rows = _load_plans_with_cycles(session, [key for key in plan_keys if "/" in key])
+    with_content = session.info.setdefault(_HAS_CONTENT_CACHE_KEY, {})
     for key in plan_keys:
         with_content[key] = bool(rows[key].content) if key in rows else None
     return {key: row[0] for key, row in rows.items()}
 
 
 @once_per_key
-def _with_cycles(session: Session, plan_keys: Collection[str]) -> dict[str, Row[Document, bool, Cycle, CycleUnit]]:
+def _load_plans_with_cycles(
+    session: Session, plan_keys: Collection[str]
+) -> dict[str, Row[Document, bool, Cycle, CycleUnit]]:
     """Load plans with their cycles and units, which `Session.get` then finds without a statement."""
-    return {row[0].plan_key: row for row in session.execute(_WITH_CYCLES, {"keys": list(plan_keys)})}
+    return {row[0].plan_key: row for row in session.execute(_PLANS_WITH_CYCLES, {"keys": list(plan_keys)})}
 
 
 def has_content(session: Session, plan_key: str) -> bool | None:
@@ -83,9 +85,9 @@ def has_content(session: Session, plan_key: str) -> bool | None:
     The result is cached from the session's last lookup of the plan, so a plan that has only uploaded files needs no
     extra statement.
     """
-    if plan_key not in session.info.get(_WITH_CONTENT, ()):
+    if plan_key not in session.info.get(_HAS_CONTENT_CACHE_KEY, ()):
         find_document(session, plan_key)
-    cached_result: bool | None = session.info[_WITH_CONTENT][plan_key]
+    cached_result: bool | None = session.info[_HAS_CONTENT_CACHE_KEY][plan_key]
     return cached_result
 
 
@@ -112,17 +114,17 @@ def ensure_plan_in_progress(document: Document) -> None:
         raise PlanClosed(message, state=document.state)
 
 
-def drafters_of(document: Document) -> str:
+def planner_group_of(document: Document) -> str:
     """Return the candidate group that writes a plan, manages its files and answers remarks on it."""
-    return _drafters(document.level, document.unit)
+    return _planner_group(document.level, document.unit)
 
 
-def drafts_for(groups: Collection[str], level: str, unit: str) -> bool:
+def includes_planner_group(groups: Collection[str], level: str, unit: str) -> bool:
     """Return whether one of these candidate groups writes the plans of a province or cluster."""
-    return _drafters(level, unit) in groups
+    return _planner_group(level, unit) in groups
 
 
-def _drafters(level: str, unit: str) -> str:
+def _planner_group(level: str, unit: str) -> str:
     return f"province_strategy@{unit}" if level == PlanLevel.PROVINCE else f"cluster_office@{unit}"
 
 
@@ -158,7 +160,7 @@ def last_edition(session: Session, document: Document) -> Edition | None:
 
 
 @once_per_reading
-def last_number(session: Session, document: Document) -> tuple[int, bool]:
+def latest_edition_status(session: Session, document: Document) -> tuple[int, bool]:
     """Return the number of the latest edition (0 if there is none) and whether it is a draft."""
     session.flush()
     last = _LAST_EDITION.row(session.connection(), {"plan": document.id})
@@ -177,7 +179,7 @@ def get_edition(session: Session, document: Document, number: int) -> Edition:
     return edition
 
 
-def newest_draft(session: Session, document: Document) -> int | None:
+def newest_draft_number(session: Session, document: Document) -> int | None:
     """Return the number of the newest draft that has files, or None."""
     return max((draft.number for draft in drafts_with_files(session, document.id)), default=None)
 
@@ -197,7 +199,7 @@ def add_edition(session: Session, document: Document, *, actor: Actor, now: dt.d
         number=highest_number + 1,
         state=EditionState.DRAFT,
         note=note,
-        hash=hash_of([]),
+        hash=hash_files([]),
         changed_at=now,
         created_at=now,
         created_by=actor.id,
@@ -229,8 +231,8 @@ def lock_edition(session: Session, edition: Edition) -> None:
     session.refresh(edition, with_for_update=True)
 
 
-def seal(
-    session: Session, edition: Edition, state: EditionState, *, now: dt.datetime, with_papers: bool = True
+def seal_edition(
+    session: Session, edition: Edition, state: EditionState, *, now: dt.datetime, generate_documents: bool = True
 ) -> None:
     """Seal an edition that is submitted or decided on. Its files, their order and its hash are then fixed."""
     lock_edition(session, edition)
@@ -239,17 +241,17 @@ def seal(
     if edition.state == EditionState.DRAFT:
         files = files_of(session, edition)
         write_generated_files(session, files)
-        if with_papers:
+        if generate_documents:
             queue_generated_documents(session, files, now)
-        edition.hash = hash_of(files)
+        edition.hash = hash_files(files)
         edition.sealed_at = now
     edition.state = state
     session.flush()
 
 
-def files_changed(session: Session, edition: Edition, *, now: dt.datetime) -> None:
+def update_draft_hash(session: Session, edition: Edition, *, now: dt.datetime) -> None:
     """Update a draft's hash and modification time after its files have changed."""
-    edition.hash = hash_of(files_of(session, edition))
+    edition.hash = hash_files(files_of(session, edition))
     edition.changed_at = now
     session.flush()
 
@@ -261,7 +263,7 @@ def files_of(session: Session, edition: Edition) -> Sequence[PlanFile]:
     return [file for file in FILES.of(session, edition.document_id) if file.edition_id == edition.id]
 
 
-def hash_of(files: Sequence[PlanFile]) -> str:
+def hash_files(files: Sequence[PlanFile]) -> str:
     """Return the hash of an edition, which covers the role, name and SHA-256 of each file."""
     lines = sorted(f"{file.role}\t{file.name}\t{file.sha256}" for file in files)
     return hashlib.sha256("\n".join(lines).encode()).hexdigest()
@@ -269,7 +271,7 @@ def hash_of(files: Sequence[PlanFile]) -> str:
 
 def submit(session: Session, document: Document, edition: Edition, signature: object, *, now: dt.datetime) -> None:
     """Record that a plan was submitted for national review, and seal the submitted edition."""
-    seal(session, edition, EditionState.SUBMITTED, now=now)
+    seal_edition(session, edition, EditionState.SUBMITTED, now=now)
     document.state = DocumentState.SUBMITTED
     document.submitted_at = now
     document.submission_number = text(mapping(signature), "document_number") or None
@@ -284,7 +286,7 @@ def keep_unchanged(session: Session, document: Document, signature: object, *, n
     session.flush()
 
 
-def end(session: Session, document: Document) -> None:
+def end_rejected_plan(session: Session, document: Document) -> None:
     """Record that a rejected plan has ended for this cycle. The plan in force remains valid."""
     document.state = DocumentState.REJECTED
     session.flush()

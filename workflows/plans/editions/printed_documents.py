@@ -51,7 +51,7 @@ def queue_generated_documents(session: Session, files: Iterable[PlanFile], now: 
         CONTENT_PRINTER.get().order(session, file, now)
 
 
-def print_signed(session: Session, edition: Edition, now: dt.datetime) -> None:
+def queue_signed_documents(session: Session, edition: Edition, now: dt.datetime) -> None:
     """Queue the documents that show an edition's new signature."""
     if (listener := SIGNATURE_LISTENER.find()) is not None:
         listener(session, edition, now)
@@ -83,7 +83,7 @@ def _load_substituted_roles(session: Session, files: Collection[PlanFile]) -> di
     return {file: roles[file.id] for file in files if file.id in roles}
 
 
-def roles_among(files: Iterable[PlanFile], substituted_roles: SubstitutedRoles) -> set[str]:
+def fulfilled_roles(files: Iterable[PlanFile], substituted_roles: SubstitutedRoles) -> set[str]:
     """Return the roles that the files have, and those that their generated documents fill."""
     return {role for file in files for role in (file.role, *substituted_roles.get(file.id, ()))}
 

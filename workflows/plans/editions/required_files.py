@@ -23,10 +23,10 @@ from workflows.organization.assignees import ACTION_PLAN
 from workflows.organization.safeguards.last_administrator import lock_administration
 from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 from workflows.plans.editions.generated_minutes import generated_minutes
-from workflows.plans.editions.printed_documents import find_substituted_roles, roles_among
+from workflows.plans.editions.printed_documents import find_substituted_roles, fulfilled_roles
 from workflows.plans.models import Document, Edition, RequiredFileRule
 from workflows.plans.records import FILES
-from workflows.plans.states import NAMING_PEOPLE, UPLOADED, FileRole, PlanLevel
+from workflows.plans.states import PERSONAL_DATA_FILE_ROLES, UPLOADED_FILE_ROLES, FileRole, PlanLevel
 
 
 class Demand(StrEnum):
@@ -44,49 +44,53 @@ class SendingStep(NamedTuple):
     element_id: str
 
 
-SIGNING: Final = "sign_submission"
-SIGNINGS: Final = frozenset({SIGNING, "sign_unchanged"})
+SIGN_SUBMISSION_STEP: Final = "sign_submission"
+SIGNING_STEP_IDS: Final = frozenset({SIGN_SUBMISSION_STEP, "sign_unchanged"})
 """The signing steps after which a unit reports to the national level."""
-COMMITTEE: Final = "committee_resolution"
-INVITING: Final = "sign_invitation"
-DECIDING: Final = frozenset({INVITING, COMMITTEE, SIGNING})
+COMMITTEE_STEP: Final = "committee_resolution"
+SIGN_INVITATION_STEP: Final = "sign_invitation"
+UNIT_DECISION_STEPS: Final = frozenset({SIGN_INVITATION_STEP, COMMITTEE_STEP, SIGN_SUBMISSION_STEP})
 """The steps in which the unit itself decides on an edition and can return it to the planners."""
-OPINING: Final = ("consultation", "give_opinion")
+GIVE_OPINION_STEP: Final = ("consultation", "give_opinion")
 """The step in which each invited office gives its opinion. Partners are not shown who has the other such tasks."""
-MEETING: Final = SendingStep("consultation", "plan_meeting")
+PLAN_MEETING_STEP: Final = SendingStep("consultation", "plan_meeting")
 """This step submits an edition only if it replaces the edition that was sent to the consultation."""
-AMENDING: Final = SendingStep("consultation", "amend_draft")
-MINUTES: Final = (MEETING.process_id, "hold_meeting")
-ANSWERING: Final = (MEETING.process_id, "answer")
-PUBLISHING: Final = (MEETING.process_id, "publish_answers")
-ANNOUNCING: Final = "announce"
-RANKING: Final = SendingStep(ACTION_PLAN, "rank")
-RESOLVING: Final = SendingStep(ACTION_PLAN, COMMITTEE)
+AMEND_DRAFT_STEP: Final = SendingStep("consultation", "amend_draft")
+HOLD_MEETING_STEP: Final = (PLAN_MEETING_STEP.process_id, "hold_meeting")
+ANSWER_OPINIONS_STEP: Final = (PLAN_MEETING_STEP.process_id, "answer")
+PUBLISH_ANSWERS_STEP: Final = (PLAN_MEETING_STEP.process_id, "publish_answers")
+ANNOUNCE_STEP: Final = "announce"
+RANK_PROJECTS_STEP: Final = SendingStep(ACTION_PLAN, "rank")
+ACTION_PLAN_RESOLUTION_STEP: Final = SendingStep(ACTION_PLAN, COMMITTEE_STEP)
 """The committee's resolution, which makes an annual action plan (a ranked budget request) read-only."""
-LIST_STEPS: Final = (RANKING, SendingStep(ACTION_PLAN, "correct"), RESOLVING)
+RANKED_LIST_STEPS: Final = (RANK_PROJECTS_STEP, SendingStep(ACTION_PLAN, "correct"), ACTION_PLAN_RESOLUTION_STEP)
 
-STEPS: Final = (
+STEPS_WITH_FILE_RULES: Final = (
     *(
         SendingStep(process, element)
         for process in ("provincial-plan", "cluster-plan")
-        for element in ("draft", "amend", "correct", SIGNING)
+        for element in ("draft", "amend", "correct", SIGN_SUBMISSION_STEP)
     ),
-    MEETING,
-    AMENDING,
-    RESOLVING,
-    SendingStep(ACTION_PLAN, SIGNING),
+    PLAN_MEETING_STEP,
+    AMEND_DRAFT_STEP,
+    ACTION_PLAN_RESOLUTION_STEP,
+    SendingStep(ACTION_PLAN, SIGN_SUBMISSION_STEP),
 )
 """The steps of the built-in processes that can require files."""
 
-SENDING_STEPS: Final = tuple(step for step in STEPS if step.element_id != SIGNING and step not in {MEETING, RESOLVING})
+SENDING_STEPS: Final = tuple(
+    step
+    for step in STEPS_WITH_FILE_RULES
+    if step.element_id != SIGN_SUBMISSION_STEP and step not in {PLAN_MEETING_STEP, ACTION_PLAN_RESOLUTION_STEP}
+)
 """The steps in which the planners always submit an edition."""
 
 _BOOK_DEMANDS: Final = {FileRole.PLAN: Demand.REQUIRED}
 _SUBMISSION_DEMANDS: Final = {FileRole.FORMS: Demand.REASON, FileRole.MINUTES: Demand.REASON}
 _DEFAULT_DEMANDS: Final[Mapping[SendingStep, Mapping[FileRole, Demand]]] = {
-    **dict.fromkeys((*SENDING_STEPS, MEETING), _BOOK_DEMANDS),
-    SendingStep("provincial-plan", SIGNING): {**_SUBMISSION_DEMANDS, FileRole.SURVEY: Demand.REASON},
-    SendingStep("cluster-plan", SIGNING): _SUBMISSION_DEMANDS,  # a cluster conducts no survey
+    **dict.fromkeys((*SENDING_STEPS, PLAN_MEETING_STEP), _BOOK_DEMANDS),
+    SendingStep("provincial-plan", SIGN_SUBMISSION_STEP): {**_SUBMISSION_DEMANDS, FileRole.SURVEY: Demand.REASON},
+    SendingStep("cluster-plan", SIGN_SUBMISSION_STEP): _SUBMISSION_DEMANDS,  # a cluster conducts no survey
 }
 
 
@@ -139,22 +143,24 @@ def _changed_rules(session: Session) -> dict[tuple[str, str, str], FileRequireme
     }
 
 
-def rules_of(session: Session, step: SendingStep) -> dict[FileRole, FileRequirement]:
+def file_rules_for_step(session: Session, step: SendingStep) -> dict[FileRole, FileRequirement]:
     """Return the rules of a step, by file role."""
     changed_rules = _changed_rules(session)
     defaults = _DEFAULT_DEMANDS.get(step, {})
     return {
         role: changed_rules.get((step.process_id, step.element_id, role))
         or FileRequirement(defaults.get(role, Demand.FREE))
-        for role in UPLOADED
+        for role in UPLOADED_FILE_ROLES
     }
 
 
-def signing_of(document: Document) -> SendingStep:
+def signing_step_for(document: Document) -> SendingStep:
     """Return the step at which a plan is signed and submitted."""
     if document.is_action_plan:
-        return SendingStep(ACTION_PLAN, SIGNING)
-    return SendingStep("cluster-plan" if document.level == PlanLevel.CLUSTER else "provincial-plan", SIGNING)
+        return SendingStep(ACTION_PLAN, SIGN_SUBMISSION_STEP)
+    return SendingStep(
+        "cluster-plan" if document.level == PlanLevel.CLUSTER else "provincial-plan", SIGN_SUBMISSION_STEP
+    )
 
 
 def change_rule(
@@ -163,7 +169,7 @@ def change_rule(
     role: FileRole,
     demand: Demand,
     *,
-    seen: Demand | None = None,
+    expected_demand: Demand | None = None,
     actor: Actor,
     now: dt.datetime,
 ) -> bool:
@@ -174,11 +180,13 @@ def change_rule(
     """
     lock_administration(session)
     enforce_two_person_rule(session, actor, "enclosures")
-    current = rules_of(session, step)[role].demand
+    current = file_rules_for_step(session, step)[role].demand
     if current is demand:
         return False
-    if seen not in {None, current}:
-        raise RuleChanged(f"Expected {role} to be {seen} at {step.element_id}, but it is {current}.", role=str(role))
+    if expected_demand not in {None, current}:
+        raise RuleChanged(
+            f"Expected {role} to be {expected_demand} at {step.element_id}, but it is {current}.", role=str(role)
+        )
     row = RequiredFileRule(
         process_id=step.process_id,
         element_id=step.element_id,
@@ -193,19 +201,21 @@ def change_rule(
     return True
 
 
-def missing_at(
+def missing_files_at_step(
     session: Session, step: SendingStep, document: Document, edition: Edition | None
 ) -> dict[FileRole, Demand]:
     """Return the file roles that a step requires and an edition lacks.
 
     Files of the plan as a whole count for every edition.
     """
-    demands = {role: rule.demand for role, rule in rules_of(session, step).items() if rule.demand is not Demand.FREE}
+    demands = {
+        role: rule.demand for role, rule in file_rules_for_step(session, step).items() if rule.demand is not Demand.FREE
+    }
     if not demands:
         return {}
     edition_ids = {None, edition.id if edition else None}
     files = [file for file in FILES.of(session, document.id) if file.edition_id in edition_ids]
-    present_roles = roles_among(files, find_substituted_roles(session, files))
+    present_roles = fulfilled_roles(files, find_substituted_roles(session, files))
     absent_roles = [role for role in demands if role not in present_roles]
     minutes = generated_minutes(session, document.id)
     return {
@@ -214,14 +224,18 @@ def missing_at(
     }
 
 
-def missing_ahead(session: Session, step: SendingStep, document: Document, edition: Edition) -> tuple[FileRole, ...]:
+def missing_files_for_signing(
+    session: Session, step: SendingStep, document: Document, edition: Edition
+) -> tuple[FileRole, ...]:
     """Return the file roles that an edition still lacks for signing, as a warning for the earlier steps.
 
     Meeting documents are not reported for the first draft, because the meetings have not been held yet.
     """
-    if step not in SENDING_STEPS and step != SendingStep(signing_of(document).process_id, COMMITTEE):
+    if step not in SENDING_STEPS and step != SendingStep(signing_step_for(document).process_id, COMMITTEE_STEP):
         return ()
-    not_yet_expected = NAMING_PEOPLE if step.element_id == "draft" else ()
+    not_yet_expected = PERSONAL_DATA_FILE_ROLES if step.element_id == "draft" else ()
     return tuple(
-        role for role in missing_at(session, signing_of(document), document, edition) if role not in not_yet_expected
+        role
+        for role in missing_files_at_step(session, signing_step_for(document), document, edition)
+        if role not in not_yet_expected
     )

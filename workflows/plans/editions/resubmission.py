@@ -10,13 +10,13 @@ from sqlalchemy.orm import Session
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.lifecycle import files_of, last_edition
 from workflows.plans.models import IS_CURRENT_DECISION, Decision, Document, PlanStep
-from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION
-from workflows.plans.states import NATIONAL, DocumentState, EditionState, StepState
+from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP, ANSWER_REJECTION_STEP
+from workflows.plans.states import NATIONAL_BODIES, DocumentState, EditionState, StepState
 
 _IN_NATIONAL_REVIEW: Final = (DocumentState.SUBMITTED, DocumentState.RETURNED)
 
 
-def is_answering(session: Session, document: Document) -> bool:
+def is_answering_national_decision(session: Session, document: Document) -> bool:
     """Return whether a unit may answer, or has answered, a national postponement or rejection.
 
     In that case no new edition is expected.
@@ -25,14 +25,20 @@ def is_answering(session: Session, document: Document) -> bool:
         return False
     decisions = select(Decision).where(Decision.document_id == document.id, IS_CURRENT_DECISION)
     last = session.scalar(decisions.order_by(Decision.id.desc()).limit(1))
-    if last is None or last.body not in NATIONAL or last.outcome not in {DecisionOutcome.DEFER, DecisionOutcome.REJECT}:
+    if (
+        last is None
+        or last.body not in NATIONAL_BODIES
+        or last.outcome not in {DecisionOutcome.DEFER, DecisionOutcome.REJECT}
+    ):
         return False
     open_answer_steps = select(PlanStep.id).where(PlanStep.document_id == document.id, PlanStep.state == StepState.OPEN)
-    open_answer_steps = open_answer_steps.where(PlanStep.element_id.in_((ANSWERS_REJECTION, ANSWERS_POSTPONEMENT)))
+    open_answer_steps = open_answer_steps.where(
+        PlanStep.element_id.in_((ANSWER_REJECTION_STEP, ANSWER_POSTPONEMENT_STEP))
+    )
     return document.state == DocumentState.SUBMITTED or session.scalar(open_answer_steps.limit(1)) is not None
 
 
-def left_in_draft(session: Session, document: Document) -> list[str]:
+def unsubmitted_file_names(session: Session, document: Document) -> list[str]:
     """Return the names of the files that exist only in a draft, which no reviewing body can read."""
     edition = last_edition(session, document)
     if edition is None or edition.state != EditionState.DRAFT:

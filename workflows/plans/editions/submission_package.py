@@ -13,11 +13,11 @@ from sqlalchemy.orm import Session
 
 from workflows.plans.editions.generated_minutes import generated_minutes
 from workflows.plans.editions.lifecycle import files_of
-from workflows.plans.editions.printed_documents import SubstitutedRoles, find_substituted_roles, roles_among
-from workflows.plans.editions.required_files import Demand, rules_of, signing_of
+from workflows.plans.editions.printed_documents import SubstitutedRoles, find_substituted_roles, fulfilled_roles
+from workflows.plans.editions.required_files import Demand, file_rules_for_step, signing_step_for
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.records import FILES
-from workflows.plans.states import NAMING_PEOPLE, FileRole, PlanLevel
+from workflows.plans.states import PERSONAL_DATA_FILE_ROLES, FileRole, PlanLevel
 
 _ROLE_NAMES = {
     FileRole.PLAN: "เล่มแผน",
@@ -30,7 +30,7 @@ _ROLE_NAMES = {
 }
 _CLUSTER_ROLE_NAMES = _ROLE_NAMES | {FileRole.FORMS: "แบบ กจ.1 และแบบ กจ.1-1"}
 SIGNED_LETTER = "หนังสือนำส่งที่ลงนามแล้ว"
-PLAN_LEVEL_ROLES = frozenset({*NAMING_PEOPLE, FileRole.SURVEY})
+PLAN_LEVEL_ROLES = frozenset({*PERSONAL_DATA_FILE_ROLES, FileRole.SURVEY})
 """The roles of package files that may be attached to the plan as a whole instead of to one edition."""
 
 
@@ -50,7 +50,7 @@ def plan_level_files(session: Session, document: Document) -> Sequence[PlanFile]
 
 def required_package_roles(session: Session, document: Document) -> tuple[FileRole, ...]:
     """Return the role of the plan book, and the file roles that the signing step requires."""
-    rules = rules_of(session, signing_of(document))
+    rules = file_rules_for_step(session, signing_step_for(document))
     return tuple(role for role, rule in rules.items() if role is FileRole.PLAN or rule.demand is not Demand.FREE)
 
 
@@ -65,11 +65,11 @@ def find_missing_roles(
     required_roles: Iterable[FileRole], files: Iterable[PlanFile], substituted_roles: SubstitutedRoles
 ) -> tuple[FileRole, ...]:
     """Return the required roles that neither the files nor their generated documents fill."""
-    present_roles = roles_among(files, substituted_roles)
+    present_roles = fulfilled_roles(files, substituted_roles)
     return tuple(role for role in required_roles if role not in present_roles)
 
 
-def package_of(session: Session, document: Document, edition: Edition) -> SubmissionPackage:
+def build_submission_package(session: Session, document: Document, edition: Edition) -> SubmissionPackage:
     """Return the submission package of an edition, with the names of any missing documents."""
     edition_files = files_of(session, edition)
     plan_files = plan_level_files(session, document)
@@ -80,4 +80,4 @@ def package_of(session: Session, document: Document, edition: Edition) -> Submis
     )
     missing = generated_minutes(session, document.id).still_missing(missing, document.id, edition.number)
     names = tuple(package_role_names(document)[role] for role in missing)
-    return SubmissionPackage(files, names, FileRole.PLAN in roles_among(edition_files, substituted_roles))
+    return SubmissionPackage(files, names, FileRole.PLAN in fulfilled_roles(edition_files, substituted_roles))

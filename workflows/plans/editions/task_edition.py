@@ -16,8 +16,8 @@ from sqlalchemy.orm import Session
 from engine import Task
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.form_values import mapping, number, rows, text
-from workflows.plans.editions.lifecycle import drafters_of, find_document, last_number
-from workflows.plans.editions.required_files import RESOLVING
+from workflows.plans.editions.lifecycle import find_document, latest_edition_status, planner_group_of
+from workflows.plans.editions.required_files import ACTION_PLAN_RESOLUTION_STEP
 from workflows.plans.models import Cycle, Decision, Document
 from workflows.plans.records import EDITIONS, SENDINGS
 
@@ -27,14 +27,18 @@ _MAX_PLANS: Final = 200  # per meeting; more than all provinces and clusters tog
 def editions_for_task(session: Session, task: Task) -> dict[str, int]:
     """Return the edition that a task decides or decided on, by plan key. The planners' own tasks have none."""
     document = find_document(session, task.business_key) if task.business_key else None
-    if document is not None and drafters_of(document) in task.candidate_groups:
+    if document is not None and planner_group_of(document) in task.candidate_groups:
         return {}
     if document is not None and document.is_action_plan and task.element_id == "propose":
         return {}
     editions: Mapping[str, int | None]
-    if document is not None and task.ended_at is None and (task.process_id, task.element_id) == RESOLVING:
+    if (
+        document is not None
+        and task.ended_at is None
+        and (task.process_id, task.element_id) == ACTION_PLAN_RESOLUTION_STEP
+    ):
         # An action plan stays a draft until the committee's resolution, so the latest edition counts.
-        editions = {document.plan_key: last_number(session, document)[0] or None}
+        editions = {document.plan_key: latest_edition_status(session, document)[0] or None}
     elif task.ended_at is None:
         editions = _editions_in_variables(task, document)
     elif document is None:

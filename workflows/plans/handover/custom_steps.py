@@ -11,14 +11,14 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.editions.lifecycle import drafters_of
-from workflows.plans.editions.required_files import AMENDING, DECIDING, SENDING_STEPS
+from workflows.plans.editions.lifecycle import planner_group_of
+from workflows.plans.editions.required_files import AMEND_DRAFT_STEP, SENDING_STEPS, UNIT_DECISION_STEPS
 from workflows.plans.models import Document, PlanStep
 from workflows.plans.records import STEPS
 from workflows.plans.states import StepState
 from workflows.processes.definitions import stages
 
-_DRAFTING_STEPS: Final = frozenset(SENDING_STEPS) - {AMENDING}
+_DRAFTING_STEPS: Final = frozenset(SENDING_STEPS) - {AMEND_DRAFT_STEP}
 _PROCESSES: Final = frozenset(step.process_id for step in SENDING_STEPS)
 
 
@@ -60,8 +60,8 @@ def _may_be_custom_review(step: PlanStep, document: Document) -> bool:
 
     A step of the planners themselves counts only if its outcome is a return.
     """
-    is_planners_work = drafters_of(document) in step.groups.split(",") and step.outcome != DecisionOutcome.RETURN
-    return step.process_id in _PROCESSES and step.element_id not in DECIDING and not is_planners_work
+    is_planners_work = planner_group_of(document) in step.groups.split(",") and step.outcome != DecisionOutcome.RETURN
+    return step.process_id in _PROCESSES and step.element_id not in UNIT_DECISION_STEPS and not is_planners_work
 
 
 def _led_to_drafting(step: PlanStep, following: PlanStep | None) -> bool:

@@ -17,17 +17,17 @@ from engine import Actor, UnitOfWork
 from workflows.core.hooks import Hook
 from workflows.plans.access.edition_access import Reader, may_read_file
 from workflows.plans.editions.generated_files import refresh_copies
-from workflows.plans.editions.lifecycle import add_edition, files_changed, files_of
+from workflows.plans.editions.lifecycle import add_edition, files_of, update_draft_hash
 from workflows.plans.editions.submission_package import PLAN_LEVEL_ROLES
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
 from workflows.plans.records import EDITIONS
 from workflows.plans.rules.plan_types import plans_of_family
-from workflows.plans.states import UPLOADED, CycleKind, DocumentState, EditionState
+from workflows.plans.states import UPLOADED_FILE_ROLES, CycleKind, DocumentState, EditionState
 
 DRAFT_LISTENER: Final = Hook[Callable[[UnitOfWork, Document], None]]("draft listener")
 """Updates a draft with what changed while the plan was sealed. A command that may begin an edition calls it."""
-_ROLES_COPIED_TO_REVISION: Final = frozenset(UPLOADED) - PLAN_LEVEL_ROLES
+_ROLES_COPIED_TO_REVISION: Final = frozenset(UPLOADED_FILE_ROLES) - PLAN_LEVEL_ROLES
 """The file roles that a revision copies from the plan in force.
 
 Meeting documents, surveys and withheld files stay with their year. The content package copies the content itself.
@@ -41,7 +41,7 @@ def existing_draft(session: Session, document: Document) -> Edition | None:
     return last if last is not None and last.state == EditionState.DRAFT else None
 
 
-def working_edition(session: Session, document: Document, *, actor: Actor, now: dt.datetime) -> Edition:
+def get_or_start_draft(session: Session, document: Document, *, actor: Actor, now: dt.datetime) -> Edition:
     """Return the draft to which files can be added. If the last edition is sealed, start the next as its copy."""
     session.refresh(document, with_for_update=True)  # concurrent requests must get the same draft
     last = _lock_last_edition(session, document)
@@ -64,7 +64,7 @@ def begin_as_copy(session: Session, document: Document, *, actor: Actor, now: dt
     """
     session.refresh(document, with_for_update=True)
     if _lock_last_edition(session, document) is not None:
-        return working_edition(session, document, actor=actor, now=now)
+        return get_or_start_draft(session, document, actor=actor, now=now)
     in_force = edition_in_force(session, document)
     if in_force is None:
         raise PlanNotFound(f"Expected an edition that {document.plan_key} can begin with, but there is none.")
@@ -82,10 +82,10 @@ def begin_as_copy(session: Session, document: Document, *, actor: Actor, now: dt
 def edition_in_force(session: Session, document: Document) -> Edition | None:
     """Return the edition on which a revision is based, which is the last that its unit announced, or None."""
     is_revision = session.get_one(Cycle, document.cycle_id).kind == CycleKind.REVISION
-    return announced_last(session, document) if is_revision else None
+    return last_announced_edition(session, document) if is_revision else None
 
 
-def announced_last(session: Session, document: Document) -> Edition | None:
+def last_announced_edition(session: Session, document: Document) -> Edition | None:
     """Return the edition that the unit announced last in another cycle, if any.
 
     Only plans of the same family count, such as a five-year plan and its revisions.
@@ -140,4 +140,4 @@ def _copy_files(session: Session, files: Iterable[PlanFile], edition: Edition, n
         for file in files
     )
     session.flush()
-    files_changed(session, edition, now=now)
+    update_draft_hash(session, edition, now=now)

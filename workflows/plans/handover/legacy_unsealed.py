@@ -13,8 +13,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.core.form_values import number
-from workflows.plans.editions.lifecycle import seal
-from workflows.plans.editions.required_files import DECIDING
+from workflows.plans.editions.lifecycle import seal_edition
+from workflows.plans.editions.required_files import UNIT_DECISION_STEPS
 from workflows.plans.handover.seal_on_send import completed_submission_steps
 from workflows.plans.models import Document, Edition, PlanStep, Sending
 from workflows.plans.states import EditionState, StepState
@@ -49,7 +49,7 @@ def _drafts_with_open_decision(session: Session) -> list[tuple[str, int, int]]:
         .where(
             Edition.state == EditionState.DRAFT,
             PlanStep.state == StepState.OPEN,
-            PlanStep.element_id.in_(DECIDING),
+            PlanStep.element_id.in_(UNIT_DECISION_STEPS),
             ~has_sending,
         )
     ).all()
@@ -63,4 +63,4 @@ def _drafts_with_open_decision(session: Session) -> list[tuple[str, int, int]]:
 def _seal(session: Session, edition_id: int, now: dt.datetime) -> None:
     edition = session.get_one(Edition, edition_id)
     session.get_one(Document, edition.document_id, with_for_update=True)  # same lock order as uploads
-    seal(session, edition, EditionState.SUBMITTED, now=now)
+    seal_edition(session, edition, EditionState.SUBMITTED, now=now)

@@ -12,18 +12,18 @@ from sqlalchemy.orm import Session
 import engine
 from workflows.core.form_values import text
 from workflows.plans.editions.required_files import (
-    COMMITTEE,
-    RESOLVING,
-    SIGNING,
+    ACTION_PLAN_RESOLUTION_STEP,
+    COMMITTEE_STEP,
+    SIGN_SUBMISSION_STEP,
     Demand,
     EnclosuresMissing,
     SendingStep,
-    missing_at,
-    signing_of,
+    missing_files_at_step,
+    signing_step_for,
 )
 from workflows.plans.models import Document, Edition
 from workflows.plans.records import SENDINGS
-from workflows.plans.rules.steps import CORRECTING
+from workflows.plans.rules.steps import CORRECT_PLAN_STEP
 from workflows.plans.states import FileRole
 
 OMISSION_REASON: Final = "missing_files_reason"
@@ -31,13 +31,13 @@ OMISSION_REASON: Final = "missing_files_reason"
 BEFORE_SIGNATURE: Final = frozenset(
     SendingStep(process, element)
     for process in ("provincial-plan", "cluster-plan")
-    for element in (COMMITTEE, CORRECTING)
-) | {RESOLVING}
+    for element in (COMMITTEE_STEP, CORRECT_PLAN_STEP)
+) | {ACTION_PLAN_RESOLUTION_STEP}
 
 
 def files_to_explain(session: Session, document: Document, edition: Edition | None) -> list[FileRole]:
     """Return the missing file roles for which the signing step accepts a reason."""
-    missing = missing_at(session, signing_of(document), document, edition)
+    missing = missing_files_at_step(session, signing_step_for(document), document, edition)
     return [role for role, demand in missing.items() if demand is Demand.REASON]
 
 
@@ -57,19 +57,19 @@ def explained_files(
     if text(event.variables, OMISSION_REASON):
         return missing
     # A substantial correction goes back to consultation, so it does not reach the signer yet.
-    is_consulted_again = event.element_id == CORRECTING and event.variables.get("substance_changed") is True
+    is_consulted_again = event.element_id == CORRECT_PLAN_STEP and event.variables.get("substance_changed") is True
     if missing and (event.process_id, event.element_id) in BEFORE_SIGNATURE and not is_consulted_again:
         raise EnclosuresMissing(dict.fromkeys(missing, Demand.REASON), document.level)
     return []
 
 
-def carried_reason(session: Session, document: Document, edition: Edition) -> str:
+def previous_omission_reason(session: Session, document: Document, edition: Edition) -> str:
     """Return the reason from the last submission, if it covers all the files that the edition still lacks."""
     missing = files_to_explain(session, document, edition)
     if not missing:
         return ""
     sendings = reversed(SENDINGS.of(session, document.id))
-    last = next((sending for sending in sendings if sending.element_id != SIGNING), None)
+    last = next((sending for sending in sendings if sending.element_id != SIGN_SUBMISSION_STEP), None)
     if last is None or last.edition_number != edition.number:
         return ""
     return last.reason if set(last.missing.split(",")).issuperset(missing) else ""

@@ -16,9 +16,14 @@ import engine
 from workflows.core.errors import DomainError
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.generated_files import generated_file_errors
-from workflows.plans.editions.lifecycle import files_of, last_edition, last_number, seal
+from workflows.plans.editions.lifecycle import files_of, last_edition, latest_edition_status, seal_edition
 from workflows.plans.editions.printed_documents import find_substituted_roles
-from workflows.plans.editions.required_files import COMMITTEE, RANKING, RESOLVING, SendingStep
+from workflows.plans.editions.required_files import (
+    ACTION_PLAN_RESOLUTION_STEP,
+    COMMITTEE_STEP,
+    RANK_PROJECTS_STEP,
+    SendingStep,
+)
 from workflows.plans.handover.seal_on_send import last_submitted_number, submit_edition
 from workflows.plans.models import Document, Edition, PlanStep
 from workflows.plans.states import EditionState, FileRole, StepState
@@ -45,10 +50,10 @@ def resolved_edition(session: Session, document: Document) -> int | None:
     if _meeting_state(session, document) == StepState.DONE:
         return last_submitted_number(session, document)
     session.refresh(document, with_for_update=True)
-    return last_number(session, document)[0] or None
+    return latest_edition_status(session, document)[0] or None
 
 
-def check_list(
+def validate_or_seal_ranked_list(
     session: Session, document: Document, event: engine.events.TaskCompleted, outcome: str, now: dt.datetime
 ) -> None:
     """Check the list that goes to the committee, or seal the list on which it has resolved.
@@ -56,15 +61,15 @@ def check_list(
     Raises:
         DomainError: The list is empty, or something in it blocks this step.
     """
-    if SendingStep(event.process_id, event.element_id) != RESOLVING:
+    if SendingStep(event.process_id, event.element_id) != ACTION_PLAN_RESOLUTION_STEP:
         for error in generated_file_errors(
-            session, files_of(session, _get_edition_with_projects(session, document)), RANKING
+            session, files_of(session, _get_edition_with_projects(session, document)), RANK_PROJECTS_STEP
         ):
             raise error
     elif outcome not in _NOT_APPROVED:
         submit_edition(session, document, _get_edition_with_projects(session, document), event, now)
     elif edition := last_edition(session, document):
-        seal(session, edition, EditionState.SUBMITTED, now=now)
+        seal_edition(session, edition, EditionState.SUBMITTED, now=now)
 
 
 def _get_edition_with_projects(session: Session, document: Document) -> Edition:
@@ -77,5 +82,5 @@ def _get_edition_with_projects(session: Session, document: Document) -> Edition:
 
 
 def _meeting_state(session: Session, document: Document) -> str | None:
-    meetings = select(PlanStep.state).filter_by(document_id=document.id, element_id=COMMITTEE)
+    meetings = select(PlanStep.state).filter_by(document_id=document.id, element_id=COMMITTEE_STEP)
     return session.scalar(meetings.order_by(PlanStep.id.desc()).limit(1))

@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 import engine
 from workflows.core.errors import DomainError
 from workflows.core.files.errors import FileRefused
-from workflows.core.form_values import points_of, text
+from workflows.core.form_values import split_stored_points, text
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.duplicate_files import NamedTwice, duplicate_file_names
 from workflows.plans.editions.generated_files import generated_file_errors
@@ -26,23 +26,23 @@ from workflows.plans.editions.lifecycle import (
     find_edition,
     has_content,
     lock_edition,
-    seal,
+    seal_edition,
 )
 from workflows.plans.editions.required_files import (
-    MEETING,
+    PLAN_MEETING_STEP,
     SENDING_STEPS,
-    SIGNING,
+    SIGN_SUBMISSION_STEP,
     Demand,
     EnclosuresMissing,
     SendingStep,
-    missing_at,
+    missing_files_at_step,
 )
 from workflows.plans.errors import NothingSent, ReasonRequired
 from workflows.plans.handover.custom_steps import is_sent_back
-from workflows.plans.handover.omitted_files import OMISSION_REASON, carried_reason, explained_files
+from workflows.plans.handover.omitted_files import OMISSION_REASON, explained_files, previous_omission_reason
 from workflows.plans.models import Decision, Document, Edition, Observation, PlanStep, Sending
 from workflows.plans.records import EDITIONS, SENDINGS, STEPS, standing_decisions
-from workflows.plans.signing.document_evidence import SENT, edition_evidence
+from workflows.plans.signing.document_evidence import EDITION_SENT, edition_evidence
 from workflows.plans.states import DecisionSubject, DocumentState, EditionState, FileRole, StepState
 
 
@@ -62,7 +62,7 @@ def submit_edition(
     step = SendingStep(event.process_id, event.element_id)
     for error in submission_errors(session, step, document, edition, reason=reason):
         raise error
-    missing = list(missing_at(session, step, document, edition))
+    missing = list(missing_files_at_step(session, step, document, edition))
     if explained := explained_files(session, document, edition, event):
         missing += [role for role in explained if role not in missing]
         reason = f"{reason}\n{text(event.variables, OMISSION_REASON)}".strip()
@@ -90,16 +90,16 @@ def submission_errors(
 
     The signing step checks only the required files and the content.
     """
-    is_before_signing = step.element_id != SIGNING
+    is_before_signing = step.element_id != SIGN_SUBMISSION_STEP
     files = files_of(session, edition) if is_before_signing or has_content(session, document.plan_key) else ()
     if is_before_signing and not files:
         yield FileRefused(f"Expected files in edition {edition.number}, but it has none.", edition=edition.number)
         return
     if is_before_signing and (names := duplicate_file_names(session, edition)):
         yield NamedTwice(names)
-    missing = missing_at(session, step, document, edition)
+    missing = missing_files_at_step(session, step, document, edition)
     if missing and not reason and not is_before_signing:
-        reason = carried_reason(session, document, edition)
+        reason = previous_omission_reason(session, document, edition)
     if missing and (not reason or Demand.REQUIRED in missing.values()):
         yield EnclosuresMissing(missing, document.level)
     if (
@@ -152,7 +152,7 @@ def has_newer_draft(session: Session, document: Document, number: int | None) ->
 def stays_in_consultation(session: Session, step: SendingStep, document: Document, edition: Edition) -> bool:
     """Return whether a meeting is called on the edition already in consultation, so nothing is submitted."""
     return (
-        step == MEETING
+        step == PLAN_MEETING_STEP
         and edition.state != EditionState.DRAFT
         and edition.number == last_submitted_number(session, document)
     )
@@ -166,11 +166,11 @@ def submit_signed_edition(
     Raises:
         EnclosuresMissing: A required file is missing, or neither the office nor the signer explained an omission.
     """
-    reason = "\n".join(filter(None, (carried_reason(session, document, edition), _reason(event))))
+    reason = "\n".join(filter(None, (previous_omission_reason(session, document, edition), _reason(event))))
     step = SendingStep(event.process_id, event.element_id)
     for error in submission_errors(session, step, document, edition, reason=reason):
         raise error
-    missing = missing_at(session, step, document, edition)
+    missing = missing_files_at_step(session, step, document, edition)
     if document.submitted_at == now:  # Otherwise the plan went back to the planners for lack of a plan book.
         _seal_and_record(
             session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing
@@ -189,7 +189,7 @@ def _seal_and_record(
     missing: Collection[FileRole] = (),
 ) -> None:
     """Seal an edition, store a `Sending` record, and attest the submitted documents in the audit log."""
-    seal(session, edition, EditionState.SUBMITTED, now=now)
+    seal_edition(session, edition, EditionState.SUBMITTED, now=now)
     last_return = next(_return_decisions(session, document), None)
     session.add(
         Sending(
@@ -208,7 +208,10 @@ def _seal_and_record(
     )
     session.flush()
     engine.attest(
-        session, SENT, edition_evidence(session, document, edition), by=engine.Actor(event.actor, event.capacity)
+        session,
+        EDITION_SENT,
+        edition_evidence(session, document, edition),
+        by=engine.Actor(event.actor, event.capacity),
     )
 
 
@@ -269,7 +272,7 @@ def _return_decisions(session: Session, document: Document) -> Iterator[Decision
 
 def remarks_of(session: Session, decision: Decision) -> Sequence[str]:
     """Return the remarks that came with a decision, in the order in which the decision lists them."""
-    positions = {remark: position for position, remark in enumerate(points_of(decision.remarks))}
+    positions = {remark: position for position, remark in enumerate(split_stored_points(decision.remarks))}
     query = select(Observation.text).where(Observation.decision_id == decision.id).order_by(Observation.id)
     return sorted(session.scalars(query), key=lambda remark: positions.get(remark, len(positions)))
 

@@ -25,7 +25,7 @@ from workflows.plans.editions.lifecycle import (
     find_document,
     find_documents,
     find_edition,
-    hash_of,
+    hash_files,
     lock_edition,
 )
 from workflows.plans.editions.submission_package import plan_level_files
@@ -56,16 +56,16 @@ class EditionDifference:
     """How a plan differs from what a page showed: in the edition, its files, or the files of the whole plan."""
 
     title: str
-    was: int | None  # the edition shown, or None if the page did not report one
+    shown_number: int | None  # the edition shown, or None if the page did not report one
     now: int | None  # the current edition, or None if there is no longer anything to decide on
-    since: dt.datetime | None
+    changed_at: dt.datetime | None
     files: tuple[str, ...] = ()  # the names of the edition's current files
     same_edition: bool = False  # the edition and its files are unchanged
     only_content: bool = False  # only the edition's content has changed
-    added: tuple[tuple[str, dt.datetime], ...] = ()  # name and upload time of new files of the whole plan
-    removed: int = 0  # the number of files removed from the whole plan
+    added_files: tuple[tuple[str, dt.datetime], ...] = ()  # name and upload time of new files of the whole plan
+    removed_count: int = 0  # the number of files removed from the whole plan
     # role and upload time of new files that the user may not read
-    unread: tuple[tuple[str, dt.datetime], ...] = ()
+    unreadable_files: tuple[tuple[str, dt.datetime], ...] = ()
 
 
 class ShownChanged(DomainError):
@@ -103,7 +103,7 @@ def ensure_shown_editions_unchanged(
     task: Task,
     seen: Collection[ShownEdition],
     *,
-    sends: int | None = None,
+    chosen_edition: int | None = None,
     capacity: str | None = None,
 ) -> None:
     """Check that the editions still match what a task page showed, and lock them until the transaction ends.
@@ -112,35 +112,39 @@ def ensure_shown_editions_unchanged(
         session: The session.
         task: The open task.
         seen: The editions as the page showed them.
-        sends: The number of the edition chosen in the form, if the task submits one.
+        chosen_edition: The number of the edition chosen in the form, if the task submits one.
         capacity: The user's position. The error names no file that is withheld from that position.
 
     Raises:
         ShownChanged: Something has changed. The error says what and when.
     """
-    if (error := changed_since(session, task, seen, sends=sends, capacity=capacity, holds=True)) is not None:
+    if (
+        error := find_changes_since_shown(
+            session, task, seen, chosen_edition=chosen_edition, capacity=capacity, lock=True
+        )
+    ) is not None:
         raise error
 
 
-def changed_since(
+def find_changes_since_shown(
     session: Session,
     task: Task,
     seen: Collection[ShownEdition],
     *,
-    sends: int | None,
+    chosen_edition: int | None,
     capacity: str | None,
-    holds: bool = False,
+    lock: bool = False,
 ) -> ShownChanged | None:
     """Return an error that lists what has changed since a task page was shown, or None.
 
     With `lock`, the editions are locked until the transaction ends.
     """
     edition_numbers = editions_for_task(session, task)
-    if not edition_numbers and sends is not None and task.business_key:
-        edition_numbers = {task.business_key: sends}
-        seen = [shown for shown in seen if shown.edition == sends]
+    if not edition_numbers and chosen_edition is not None and task.business_key:
+        edition_numbers = {task.business_key: chosen_edition}
+        seen = [shown for shown in seen if shown.edition == chosen_edition]
     editions = _load_editions(session, edition_numbers)
-    if holds:
+    if lock:
         _lock_editions(session, editions.values())
     seen_by_plan = {shown.plan_key: shown for shown in seen}
     current_by_plan = {shown.plan_key: shown for shown in _snapshot_editions(session, editions.items())}
@@ -198,12 +202,16 @@ def _snapshot_editions(session: Session, editions: Collection[tuple[str, Edition
     snapshots = []
     for key, edition in editions:
         edition_files = files[edition.document_id, edition.id]
-        non_content_hash = hash_of([file for file in edition_files if file.role != FileRole.CONTENT])[
+        non_content_hash = hash_files([file for file in edition_files if file.role != FileRole.CONTENT])[
             :_SHORT_HASH_LENGTH
         ]
         snapshots.append(
             ShownEdition(
-                key, edition.number, hash_of(edition_files), _hashes(files[edition.document_id, None]), non_content_hash
+                key,
+                edition.number,
+                hash_files(edition_files),
+                _hashes(files[edition.document_id, None]),
+                non_content_hash,
             )
         )
     return tuple(snapshots)
@@ -223,7 +231,7 @@ def _hashes(files: Sequence[PlanFile]) -> tuple[str, ...]:
 
 
 def _short_hash(file: PlanFile) -> str:
-    return hash_of([file])[:_SHORT_HASH_LENGTH]
+    return hash_files([file])[:_SHORT_HASH_LENGTH]
 
 
 def _difference(
@@ -235,7 +243,7 @@ def _difference(
     title = document.title if document is not None else plan_key
     if shown is None or current is None or document is None or edition is None:
         return EditionDifference(
-            title, shown.edition if shown else None, current.edition if current else None, since=None
+            title, shown.edition if shown else None, current.edition if current else None, changed_at=None
         )
     is_same_number = shown.edition == current.edition
     added_files = [
@@ -244,15 +252,15 @@ def _difference(
     readable_files = filter_readable_files(capacity, document, added_files)
     return EditionDifference(
         title=title,
-        was=shown.edition,
+        shown_number=shown.edition,
         now=current.edition,
-        since=edition.changed_at if is_same_number else edition.sealed_at or edition.changed_at,
+        changed_at=edition.changed_at if is_same_number else edition.sealed_at or edition.changed_at,
         files=tuple(file.name for file in filter_readable_files(capacity, document, files_of(session, edition))),
         same_edition=is_same_number and shown.hash == current.hash,
         only_content=is_same_number
         and shown.hash != current.hash
         and shown.non_content_hash == current.non_content_hash,
-        added=tuple((file.name, file.uploaded_at) for file in readable_files),
-        unread=tuple((file.role, file.uploaded_at) for file in added_files if file not in readable_files),
-        removed=len(set(shown.plan_file_hashes) - set(current.plan_file_hashes)),
+        added_files=tuple((file.name, file.uploaded_at) for file in readable_files),
+        unreadable_files=tuple((file.role, file.uploaded_at) for file in added_files if file not in readable_files),
+        removed_count=len(set(shown.plan_file_hashes) - set(current.plan_file_hashes)),
     )

@@ -103,7 +103,7 @@ class Effect(Base):
     observation_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_observation.id"))
     text: Mapped[Txt]
     proof: Mapped[Txt | None]  # JSON: the evidence of the change at the time of publication
-    reported_loss: Mapped[Txt | None]  # `EffectStatus.loss` at the last submission; None before the first.
+    reported_loss: Mapped[Txt | None]  # `EffectStatus.loss_hash` at the last submission; None before the first.
 
 
 IS_ADMITTED: Final = Opinion.state == OpinionState.IN

@@ -21,7 +21,14 @@ from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.structure.installation_scope import adopted_on
 from workflows.plans import commands
-from workflows.plans.editions.lifecycle import drafters_of, files_of, get_document, hash_of, last_edition, last_number
+from workflows.plans.editions.lifecycle import (
+    files_of,
+    get_document,
+    hash_files,
+    last_edition,
+    latest_edition_status,
+    planner_group_of,
+)
 from workflows.plans.models import (
     Consultation,
     Cycle,
@@ -41,7 +48,7 @@ from workflows.plans.paper_records.errors import (
     ProcessBlocked,
     StageMissing,
 )
-from workflows.plans.rules.plan_types import kind_of, plans_in_family
+from workflows.plans.rules.plan_types import cycle_kind_of, plans_in_family
 from workflows.plans.rules.steps import PlanStage, stages_of
 from workflows.plans.states import CycleKind, DecisionSubject, DocumentState, FileRole, PlanLevel, StepState
 
@@ -62,10 +69,10 @@ _TASKS_BY_STAGE: Final[Mapping[str, tuple[str, ...]]] = {
     "submission": ("sign_submission",),
 }
 """The tasks that recording a stage completes. After a consultation the plan waits for its amended draft."""
-NEEDS_FILE: Final = frozenset({"review_decision", "draft", "consultation", "committee", "submission"})
+STAGES_REQUIRING_FILE: Final = frozenset({"review_decision", "draft", "consultation", "committee", "submission"})
 """The stages whose evidence must be a file. For the other stages, a description is enough."""
 # These stages end automatically if no office is asked.
-_COLLECTIONS: Final = frozenset({"data_returns", "cluster_inputs"})
+_DATA_COLLECTION_STAGES: Final = frozenset({"data_returns", "cluster_inputs"})
 _FILE_ROLE_BY_STAGE: Final = {
     "survey": FileRole.SURVEY,
     "consultation": FileRole.MINUTES,
@@ -100,18 +107,18 @@ class RecordEarlierWork(Command):
 
     plan_key: str
     stages: tuple[DoneStage, ...]
-    edition_hash: str = ""  # `present_hash` when the request was made
+    edition_hash: str = ""  # `latest_edition_hash` when the request was made
     amended_book: Attachment | None = None  # what the committee approved, if it differs from the consulted draft
 
     @override
     def check(self, uow: UnitOfWork) -> ApprovalTarget:
         document = get_document(uow.session, self.plan_key)
-        recording.ensure_position(uow, drafters_of(document))
-        remaining_codes = [stage.code for stage in stages_ahead(uow, document)]
+        recording.ensure_position(uow, planner_group_of(document))
+        remaining_codes = [stage.code for stage in recordable_stages(uow, document)]
         requested_codes = [done_stage.stage for done_stage in self.stages]
         if not remaining_codes or not set(requested_codes) <= set(remaining_codes):
             raise PlanMovedOn
-        if "committee" in requested_codes and self.edition_hash != present_hash(uow, document):
+        if "committee" in requested_codes and self.edition_hash != latest_edition_hash(uow, document):
             raise PlanMovedOn
         if "consultation" not in requested_codes and "draft" in remaining_codes and _is_revision(uow, document):
             remaining_codes.remove("consultation")  # not needed if a revision does not change the substance
@@ -119,7 +126,7 @@ class RecordEarlierWork(Command):
             first_missing = next((code for code in remaining_codes if code not in requested_codes), remaining_codes[0])
             raise StageMissing(field=f"{first_missing}_date")
         self._check_stages(uow, document)
-        return ApprovalTarget(document.unit, subject_of(document), document.title)
+        return ApprovalTarget(document.unit, earlier_work_subject(document), document.title)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
@@ -176,7 +183,7 @@ class RecordEarlierWork(Command):
             recording.ensure_date(uow, done_stage.done_on, earliest=earliest, field=f"{done_stage.stage}_date")
             if done_stage.done_on >= adoption_date:
                 raise NotBeforeAdoption(field=f"{done_stage.stage}_date", limit=adoption_date)
-            if done_stage.file is None and done_stage.stage in NEEDS_FILE:
+            if done_stage.file is None and done_stage.stage in STAGES_REQUIRING_FILE:
                 raise EvidenceMissing(field=f"{done_stage.stage}_file")
             if not done_stage.reference.strip() and (done_stage.file is None or done_stage.stage == "submission"):
                 raise PaperIncomplete(field=f"{done_stage.stage}_reference")
@@ -190,13 +197,13 @@ class RecordEarlierWork(Command):
             if book := self._book_for(element, done_stage):
                 _replace_book(uow, document, book)
             outcome = str(_OUTCOMES[element]) if element in _OUTCOMES else None
-            answers = self._answers(element, paper, edition=last_number(uow.session, document)[0])
+            answers = self._answers(element, paper, edition=latest_edition_status(uow.session, document)[0])
             recording.complete(uow, task, paper, answers, outcome=outcome, comment=_NOTE)
             with uow.as_system():  # a called process normally starts and returns after the commit
                 # Run the jobs that this transaction has queued.
                 for job in uow.woken:
                     uow.jobs.run(job, wait=True)
-        if task is None and done_stage.stage not in _COLLECTIONS:
+        if task is None and done_stage.stage not in _DATA_COLLECTION_STAGES:
             raise ProcessBlocked(field=f"{done_stage.stage}_date")
 
     def _book_for(self, element: str, done_stage: DoneStage) -> Attachment | None:
@@ -219,23 +226,26 @@ class RecordEarlierWork(Command):
             "hold_meeting": {"held_on": paper.dated},
             "amend_draft": {"edition": edition},
             "committee_resolution": {"meeting_date": paper.dated},
-            "sign_submission": {recording.NUMBER: paper.reference, recording.DATE: paper.dated},
+            "sign_submission": {
+                recording.LETTER_NUMBER_FIELD: paper.reference,
+                recording.LETTER_DATE_FIELD: paper.dated,
+            },
         }
         return answers.get(element, {})
 
 
-def subject_of(document: Document) -> str:
+def earlier_work_subject(document: Document) -> str:
     """Return the subject of approval requests about the earlier work of a plan."""
     return f"before-adoption:{document.plan_key}"
 
 
-def present_hash(read: UnitOfWork, document: Document) -> str:
+def latest_edition_hash(read: UnitOfWork, document: Document) -> str:
     """Return the hash of the plan's latest edition. A committee's approval is confirmed on that edition only."""
     edition = last_edition(read.session, document)
-    return hash_of(files_of(read.session, edition)) if edition is not None else ""
+    return hash_files(files_of(read.session, edition)) if edition is not None else ""
 
 
-def stages_ahead(read: UnitOfWork, document: Document) -> list[PlanStage]:
+def recordable_stages(read: UnitOfWork, document: Document) -> list[PlanStage]:
     """Return the stages that can still be recorded as done before adoption, starting at the current stage."""
     if document.is_action_plan or document.state != DocumentState.DRAFTING or not _began_on_paper(read, document):
         return []
@@ -259,7 +269,7 @@ def _began_on_paper(read: UnitOfWork, document: Document) -> bool:
     session = read.session
     circular_date = session.get_one(Cycle, document.cycle_id).circular_date
     earlier_plan = select(PlanStep.id).join(Document).where(Document.unit == document.unit, Document.id < document.id)
-    earlier_plan = earlier_plan.where(plans_in_family(kind_of(session, document)))
+    earlier_plan = earlier_plan.where(plans_in_family(cycle_kind_of(session, document)))
     cycle_predates_adoption = circular_date is not None and circular_date < adopted_on(session, document.unit, read.now)
     earlier_work = select(PaperRecord.id).where(
         PaperRecord.document_id == document.id, PaperRecord.kind == PaperRecordKind.BEFORE_ADOPTION
@@ -292,7 +302,7 @@ def _is_revision(read: UnitOfWork, document: Document) -> bool:
 def _open_task(uow: UnitOfWork, document: Document, element: str) -> Task | None:
     conditions = (PlanStep.document_id == document.id, PlanStep.state == StepState.OPEN, PlanStep.element_id == element)
     task_id = uow.session.scalar(select(PlanStep.task_id).where(*conditions).limit(1))
-    return recording.open_task(uow, task_id)[0] if task_id is not None else None
+    return recording.lock_open_task(uow, task_id)[0] if task_id is not None else None
 
 
 def _replace_book(uow: UnitOfWork, document: Document, book: Attachment) -> None:

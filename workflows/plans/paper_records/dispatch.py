@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from typing import Final
 
-from workflows.plans.editions.required_files import SIGNINGS
+from workflows.plans.editions.required_files import SIGNING_STEP_IDS
 from workflows.plans.queries import PlanPage, StepView
 from workflows.plans.rules.paper_source import RECORD_LETTER
 
@@ -17,8 +17,10 @@ def signature_to_dispatch(page: PlanPage, now: dt.datetime) -> StepView | None:
 
     Nobody records the dispatch, so the reminder stays until the deadline has passed or a reply is recorded.
     """
-    completed_steps = [step for step in page.steps if step.done_at and step.element_id in {*SIGNINGS, RECORD_LETTER[1]}]
-    if not completed_steps or completed_steps[-1].element_id not in SIGNINGS:
+    completed_steps = [
+        step for step in page.steps if step.done_at and step.element_id in {*SIGNING_STEP_IDS, RECORD_LETTER[1]}
+    ]
+    if not completed_steps or completed_steps[-1].element_id not in SIGNING_STEP_IDS:
         return None
     signature = completed_steps[-1]
     is_recent = signature.finished_at is not None and now <= signature.finished_at + _MIN_REMINDER_PERIOD

@@ -2,7 +2,7 @@
 
 A province or cluster whose reviewers do not use this installation learns their decisions by letter. A planner enters
 the letter with `RecordDecisions`, and a second person confirms it. The process then calls `store_decisions` as a
-service task. An outcome in `FORWARD` passes the plan on to the next body.
+service task. An outcome in `ADVANCING_OUTCOMES` passes the plan on to the next body.
 """
 
 from __future__ import annotations
@@ -25,24 +25,24 @@ from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.geography import NATION
 from workflows.organization.roles import group
 from workflows.plans.editions.integrity import ensure_intact
-from workflows.plans.editions.lifecycle import drafters_of, get_document, get_edition
+from workflows.plans.editions.lifecycle import get_document, get_edition, planner_group_of
 from workflows.plans.errors import LetterRequired, ObservationRequired, ReasonRequired
 from workflows.plans.models import IS_CURRENT_DECISION, Cycle, CycleUnit, Decision, Document, PaperRecordKind
 from workflows.plans.paper_records import recording
 from workflows.plans.paper_records.errors import DateOutOfOrder, OutcomeNotPossible, PaperIncomplete, PlanMovedOn
-from workflows.plans.paper_records.recording import DATE, NUMBER, Letter
+from workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD, Letter
 from workflows.plans.queries.letters import submission_letters
 from workflows.plans.review import decisions
 from workflows.plans.review.decision_sources import ensure_decided_by
-from workflows.plans.review.national_review import message_of
+from workflows.plans.review.national_review import build_review_message
 from workflows.plans.rules.paper_source import RECORD_LETTER, paper_record_of_latest_step
-from workflows.plans.states import CONSENTING, FORWARD, NATIONAL, ReviewStage
+from workflows.plans.states import ADVANCING_OUTCOMES, CONSENTING_OUTCOMES, NATIONAL_BODIES, ReviewStage
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 # The type of the service task that `store_decisions` handles.
-WORK: Final = "review.record_letter"
+RECORD_LETTER_TASK_TYPE: Final = "review.record_letter"
 _STAGE_AFTER_BODY: Final = {
     DecisionBody.CENTRAL_TEAM: ReviewStage.SCREENED,
     DecisionBody.REGIONAL_SUBCOMMITTEE: ReviewStage.REGIONAL,
@@ -100,12 +100,12 @@ class RecordDecisions(Command):
 
     @override
     def check(self, uow: UnitOfWork) -> ApprovalTarget:
-        task, document = recording.open_task(uow, self.task_id)
+        task, document = recording.lock_open_task(uow, self.task_id)
         if (task.process_id, task.element_id) != RECORD_LETTER:
             raise PlanMovedOn
-        recording.ensure_position(uow, drafters_of(document))
-        recording.ensure_new(uow, document, self.letter, kind=PaperRecordKind.EXTERNAL_DECISION, sender=NATION)
-        remaining_bodies = bodies_ahead(document)
+        recording.ensure_position(uow, planner_group_of(document))
+        recording.ensure_new_letter(uow, document, self.letter, kind=PaperRecordKind.EXTERNAL_DECISION, sender=NATION)
+        remaining_bodies = remaining_review_bodies(document)
         earliest = _last_event_date(uow, document)
         if not self.decisions:
             raise PaperIncomplete(field=f"{remaining_bodies[0]}_outcome")
@@ -113,15 +113,17 @@ class RecordDecisions(Command):
             _check_decision(uow, document, decision, remaining_bodies)
             recording.ensure_date(uow, decision.decided_on, earliest=earliest, field=f"{decision.body}_date")
             remaining_bodies = (
-                remaining_bodies[remaining_bodies.index(decision.body) + 1 :] if decision.outcome in FORWARD else []
+                remaining_bodies[remaining_bodies.index(decision.body) + 1 :]
+                if decision.outcome in ADVANCING_OUTCOMES
+                else []
             )
             earliest = decision.decided_on
-        recording.ensure_date(uow, self.letter.dated, earliest=earliest, field=DATE)
+        recording.ensure_date(uow, self.letter.dated, earliest=earliest, field=LETTER_DATE_FIELD)
         if self.fix_by is not None and self.fix_by < self.letter.dated:
             raise DateOutOfOrder(field="fix_by", limit=self.letter.dated)
-        if any(decision.outcome in CONSENTING for decision in self.decisions):
+        if any(decision.outcome in CONSENTING_OUTCOMES for decision in self.decisions):
             ensure_intact(uow.session, document, number(task.variables, "edition"))
-        return recording.target_of(task, document)
+        return recording.task_approval_target(task, document)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
@@ -141,21 +143,26 @@ class RecordDecisions(Command):
             }
             for decision in self.decisions
         ]
-        recording.complete(uow, task, paper, {NUMBER: paper.reference, DATE: paper.dated, "decisions": reported})
+        recording.complete(
+            uow,
+            task,
+            paper,
+            {LETTER_NUMBER_FIELD: paper.reference, LETTER_DATE_FIELD: paper.dated, "decisions": reported},
+        )
 
     @override
     def attachments(self) -> Sequence[Attachment]:
         return [self.letter.scan]
 
 
-def bodies_ahead(document: Document) -> list[DecisionBody]:
+def remaining_review_bodies(document: Document) -> list[DecisionBody]:
     """Return the national bodies that the submitted edition has not passed yet."""
     stages = list(ReviewStage)
     reached = stages.index(ReviewStage(document.review_stage))
     return [body for body, stage in _STAGE_AFTER_BODY.items() if stages.index(stage) > reached]
 
 
-def outcomes_of(session: Session, document: Document, body: DecisionBody) -> Mapping[DecisionOutcome, str]:
+def outcome_labels_for_body(session: Session, document: Document, body: DecisionBody) -> Mapping[DecisionOutcome, str]:
     """Return the outcomes that a body can give, each with the word that official letters use."""
     labels = {DecisionBody.CENTRAL_TEAM: _SCREENING_OUTCOMES, DecisionBody.CABINET: _CABINET_OUTCOMES}.get(
         body, _COMMITTEE_OUTCOMES
@@ -184,7 +191,7 @@ def store_decisions(context: HandlerContext) -> Mapping[str, object]:
     if paper is None:
         if letter.get("outcome") != DecisionOutcome.SKIPPED:
             raise LetterRequired
-        reported = [{**letter, "body": body} for body in bodies_ahead(document)]
+        reported = [{**letter, "body": body} for body in remaining_review_bodies(document)]
     cycle = session.get_one(Cycle, document.cycle_id)
     edition = get_edition(session, document, number(context.variables, "edition") or 0)
     review: dict[str, object] = {}
@@ -194,11 +201,16 @@ def store_decisions(context: HandlerContext) -> Mapping[str, object]:
             cycle=cycle, body=body, document=document, edition=edition, paper_record=paper
         )
         # "words" holds the outcomes' labels, and `context.after` is the user task that preceded this one.
-        source = {"words": outcomes_of(session, document, body), "task_id": context.after.id if context.after else None}
-        decision = decisions.record(session, target, {**values, **source}, actor=actor, now=context.now)
+        source = {
+            "words": outcome_labels_for_body(session, document, body),
+            "task_id": context.after.id if context.after else None,
+        }
+        decision = decisions.record_decision(session, target, {**values, **source}, actor=actor, now=context.now)
         if decision.outcome != DecisionOutcome.DEFER:
-            document.review_stage = _STAGE_AFTER_BODY[body] if decision.outcome in FORWARD else ReviewStage.AWAITED
-        review = message_of(decision, final=document.review_stage == ReviewStage.FINAL)
+            document.review_stage = (
+                _STAGE_AFTER_BODY[body] if decision.outcome in ADVANCING_OUTCOMES else ReviewStage.AWAITED
+            )
+        review = build_review_message(decision, final=document.review_stage == ReviewStage.FINAL)
     return {"review": {**review, "circular": paper.reference if paper and review["final"] else None}}
 
 
@@ -206,7 +218,7 @@ def _check_decision(
     uow: UnitOfWork, document: Document, decision: ReportedDecision, remaining_bodies: Sequence[DecisionBody]
 ) -> None:
     body = decision.body
-    if body not in remaining_bodies or decision.outcome not in outcomes_of(uow.session, document, body):
+    if body not in remaining_bodies or decision.outcome not in outcome_labels_for_body(uow.session, document, body):
         raise OutcomeNotPossible(field=f"{body}_outcome")
     region = uow.session.get_one(CycleUnit, (document.cycle_id, document.unit)).region
     position = group(body, region if body is DecisionBody.REGIONAL_SUBCOMMITTEE else NATION)
@@ -221,6 +233,6 @@ def _check_decision(
 def _last_event_date(uow: UnitOfWork, document: Document) -> dt.date | None:
     """Return the date of the submission letter, or of the last national decision if that is later."""
     submitted_on = next((dated for _number, dated in submission_letters(uow, document)), None)
-    conditions = (Decision.document_id == document.id, Decision.body.in_(NATIONAL), IS_CURRENT_DECISION)
+    conditions = (Decision.document_id == document.id, Decision.body.in_(NATIONAL_BODIES), IS_CURRENT_DECISION)
     decided_on = uow.session.scalar(select(func.max(Decision.meeting_date)).where(*conditions))
     return max(filter(None, (submitted_on, decided_on)), default=None)

@@ -14,11 +14,11 @@ from engine import Task, TaskFilter
 from workflows.organization.approvals.commands import Command
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.approvals.requests import expire
-from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.editions.lifecycle import planner_group_of
 from workflows.plans.models import Document, PaperRecord
 from workflows.plans.paper_records.external_decisions import RecordDecisions
-from workflows.plans.paper_records.recording import subject_of
-from workflows.plans.paper_records.task_letters import REPLIES, RecordClusterLetter, RecordReply
+from workflows.plans.paper_records.recording import task_request_subject
+from workflows.plans.paper_records.task_letters import AGENCY_REPLY_STEPS, RecordClusterLetter, RecordReply
 from workflows.plans.paper_records.wet_signatures import SIGNATURE_STEPS, RecordSignature, is_signature, secretary_of
 from workflows.plans.rules.paper_source import FROM_MEMBER, RECORD_LETTER, TO_CLUSTER
 
@@ -30,27 +30,27 @@ _PLANNER_COMMANDS: Final[dict[tuple[str, str], type[Command]]] = {
     RECORD_LETTER: RecordDecisions,
     TO_CLUSTER: RecordClusterLetter,
     FROM_MEMBER: RecordClusterLetter,
-    **dict.fromkeys(REPLIES, RecordReply),
+    **dict.fromkeys(AGENCY_REPLY_STEPS, RecordReply),
 }
 LETTER_TASKS: Final = SIGNATURE_STEPS | {RECORD_LETTER[1], TO_CLUSTER[1], FROM_MEMBER[1]}
 """The tasks that a letter completes once a second person confirms it."""
 _MAX_TASKS: Final = 1_000  # more than the offices of the largest province
 
 
-def command_for(task: Task, document: Document, groups: Collection[str]) -> type[Command] | None:
+def paper_command_for_task(task: Task, document: Document, groups: Collection[str]) -> type[Command] | None:
     """Return the command with which these positions record a task from paper, if there is one."""
     if is_signature(task, document):
         return RecordSignature if secretary_of(document) in groups else None
-    return _PLANNER_COMMANDS.get((task.process_id, task.element_id)) if drafters_of(document) in groups else None
+    return _PLANNER_COMMANDS.get((task.process_id, task.element_id)) if planner_group_of(document) in groups else None
 
 
-def recordable(read: UnitOfWork, document: Document, groups: Collection[str]) -> list[tuple[Task, type[Command]]]:
+def recordable_tasks(read: UnitOfWork, document: Document, groups: Collection[str]) -> list[tuple[Task, type[Command]]]:
     """Return the open tasks of a plan that these positions can record from paper."""
     tasks = read.tasks.find(TaskFilter(business_key=document.plan_key), limit=_MAX_TASKS)
-    return [(task, command) for task in tasks if (command := command_for(task, document, groups))]
+    return [(task, command) for task in tasks if (command := paper_command_for_task(task, document, groups))]
 
 
-def records_of(session: Session, document: Document) -> list[tuple[str, PaperRecord]]:
+def list_paper_records(session: Session, document: Document) -> list[tuple[str, PaperRecord]]:
     """Return the records of a plan, newest first, each with the kind of its command."""
     query = select(ApprovalRequest.kind, PaperRecord).join(PaperRecord).where(PaperRecord.document_id == document.id)
     return [(kind, paper) for kind, paper in session.execute(query.order_by(PaperRecord.id.desc()).limit(_MAX_TASKS))]
@@ -62,4 +62,4 @@ def expire_requests(session: Session, event: object, now: dt.datetime) -> None:
         isinstance(event, engine.events.TaskCompleted | engine.events.TaskCancelled)
         and event.element_id in LETTER_TASKS
     ):
-        expire(session, subject_of(event.task_id), now)
+        expire(session, task_request_subject(event.task_id), now)

@@ -42,8 +42,8 @@ from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER, paper_audit_
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-NUMBER: Final = "document_number"
-DATE: Final = "document_date"
+LETTER_NUMBER_FIELD: Final = "document_number"
+LETTER_DATE_FIELD: Final = "document_date"
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,17 +55,17 @@ class Letter:
     scan: Attachment
 
 
-def subject_of(task_id: str) -> str:
+def task_request_subject(task_id: str) -> str:
     """Return the subject of approval requests about a task."""
     return f"task:{task_id}"
 
 
-def target_of(task: Task, document: Document) -> ApprovalTarget:
+def task_approval_target(task: Task, document: Document) -> ApprovalTarget:
     """Return the target of a command that completes a task."""
-    return ApprovalTarget(document.unit, subject_of(task.id), document.title)
+    return ApprovalTarget(document.unit, task_request_subject(task.id), document.title)
 
 
-def open_task(uow: UnitOfWork, task_id: str) -> tuple[Task, Document]:
+def lock_open_task(uow: UnitOfWork, task_id: str) -> tuple[Task, Document]:
     """Lock an open task and return it with its plan, or raise `PlanMovedOn`."""
     try:
         task = uow.tasks.hold(task_id)
@@ -97,7 +97,7 @@ def ensure_date(uow: UnitOfWork, date: dt.date, *, earliest: dt.date | None, fie
         raise DateOutOfOrder(field=field, limit=earliest)
 
 
-def ensure_new(
+def ensure_new_letter(
     uow: UnitOfWork,
     document: Document,
     letter: Letter,
@@ -107,7 +107,7 @@ def ensure_new(
 ) -> None:
     """Reject a letter that has no number or is already recorded. Offices restart their numbers each year."""
     if is_blank_letter_number(letter.number):
-        raise PaperIncomplete(field=NUMBER)
+        raise PaperIncomplete(field=LETTER_NUMBER_FIELD)
     same_sender = (PaperRecord.document_id == document.id, PaperRecord.kind == kind, PaperRecord.sender == sender)
     papers = uow.session.scalars(select(PaperRecord).where(*same_sender, *conditions))
     recorded_letters = [(paper.reference, paper.dated) for paper in papers]
@@ -115,7 +115,7 @@ def ensure_new(
         recorded_letters += submission_letters(uow, document)
     for reference, dated in recorded_letters:
         if is_same_letter(reference, dated, letter.number, letter.dated):
-            raise LetterRecordedAlready(field=NUMBER)
+            raise LetterRecordedAlready(field=LETTER_NUMBER_FIELD)
 
 
 def store(

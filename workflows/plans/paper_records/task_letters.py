@@ -19,12 +19,12 @@ from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.roles import unit_of
 from workflows.plans.data_requests import agency_files
 from workflows.plans.data_requests.inputs import save_external_input
-from workflows.plans.editions.lifecycle import drafters_of, find_document
-from workflows.plans.editions.required_files import OPINING
+from workflows.plans.editions.lifecycle import find_document, planner_group_of
+from workflows.plans.editions.required_files import GIVE_OPINION_STEP
 from workflows.plans.models import Document, PaperRecordKind
 from workflows.plans.paper_records import recording
 from workflows.plans.paper_records.errors import BodyWorksHere, PaperIncomplete, PlanMovedOn
-from workflows.plans.paper_records.recording import DATE, NUMBER, Letter
+from workflows.plans.paper_records.recording import LETTER_DATE_FIELD, LETTER_NUMBER_FIELD, Letter
 from workflows.plans.rules.paper_source import FROM_MEMBER, TO_CLUSTER
 from workflows.plans.schedule.cycles import plan_key
 from workflows.plans.states import PlanLevel
@@ -32,7 +32,7 @@ from workflows.plans.states import PlanLevel
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-REPLIES: Final = frozenset({agency_files.RETURN_DATA_STEP, OPINING})
+AGENCY_REPLY_STEPS: Final = frozenset({agency_files.RETURN_DATA_STEP, GIVE_OPINION_STEP})
 """The tasks of agencies that a planner can complete from a paper reply."""
 
 
@@ -51,7 +51,7 @@ class TaskLetter(Command):
     @property
     def variables(self) -> dict[str, Any]:
         """The variables with which the task is completed: the answers, and the letter's number and date."""
-        return {**self.answers, NUMBER: self.letter.number, DATE: self.letter.dated}
+        return {**self.answers, LETTER_NUMBER_FIELD: self.letter.number, LETTER_DATE_FIELD: self.letter.dated}
 
 
 @dataclass(frozen=True)
@@ -63,14 +63,14 @@ class RecordReply(TaskLetter):
 
     @override
     def check(self, uow: UnitOfWork) -> ApprovalTarget:
-        task, document = recording.open_task(uow, self.task_id)
-        if (task.process_id, task.element_id) not in REPLIES:
+        task, document = recording.lock_open_task(uow, self.task_id)
+        if (task.process_id, task.element_id) not in AGENCY_REPLY_STEPS:
             raise PlanMovedOn
-        recording.ensure_position(uow, drafters_of(document))
-        recording.ensure_date(uow, self.letter.dated, earliest=None, field=DATE)
+        recording.ensure_position(uow, planner_group_of(document))
+        recording.ensure_date(uow, self.letter.dated, earliest=None, field=LETTER_DATE_FIELD)
         sender = unit_of(task.candidate_groups)
-        recording.ensure_new(uow, document, self.letter, kind=PaperRecordKind.AGENCY_REPLY, sender=sender)
-        return recording.target_of(task, document)
+        recording.ensure_new_letter(uow, document, self.letter, kind=PaperRecordKind.AGENCY_REPLY, sender=sender)
+        return recording.task_approval_target(task, document)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
@@ -94,20 +94,20 @@ class RecordClusterLetter(TaskLetter):
 
     @override
     def check(self, uow: UnitOfWork) -> ApprovalTarget:
-        task, document = recording.open_task(uow, self.task_id)
+        task, document = recording.lock_open_task(uow, self.task_id)
         kind, sender, external_unit = _parties(task, document)
-        recording.ensure_position(uow, drafters_of(document))
+        recording.ensure_position(uow, planner_group_of(document))
         if find_document(uow.session, plan_key(text(task.variables, "cycle"), external_unit)) is not None:
-            raise BodyWorksHere(field=NUMBER)
-        recording.ensure_date(uow, self.letter.dated, earliest=None, field=DATE)
-        recording.ensure_new(uow, document, self.letter, kind=kind, sender=sender)
+            raise BodyWorksHere(field=LETTER_NUMBER_FIELD)
+        recording.ensure_date(uow, self.letter.dated, earliest=None, field=LETTER_DATE_FIELD)
+        recording.ensure_new_letter(uow, document, self.letter, kind=kind, sender=sender)
         if not text(self.answers, "projects"):
             raise PaperIncomplete(field="projects")
-        return recording.target_of(task, document)
+        return recording.task_approval_target(task, document)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
-        task, document = recording.open_task(uow, self.task_id)
+        task, document = recording.lock_open_task(uow, self.task_id)
         kind, sender, _external_unit = _parties(task, document)
         paper = recording.store_letter(uow, request, task, self.letter, kind=kind, sender=sender)
         recording.complete(uow, task, paper, self.variables)

@@ -19,20 +19,20 @@ from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.positions.capacities import holders_of, may_act_in
 from workflows.organization.roles import group
 from workflows.plans.editions.lifecycle import signer_of
-from workflows.plans.editions.required_files import INVITING, SIGNINGS
+from workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGNING_STEP_IDS
 from workflows.plans.handover.shown_content import ensure_shown_editions_unchanged, parse_shown_editions
 from workflows.plans.models import Document, PaperRecordKind, WetSignatureConsent
 from workflows.plans.paper_records import recording
 from workflows.plans.paper_records.errors import PlanMovedOn, WetSignaturesOff
-from workflows.plans.paper_records.recording import DATE
+from workflows.plans.paper_records.recording import LETTER_DATE_FIELD
 from workflows.plans.paper_records.task_letters import TaskLetter
-from workflows.plans.schedule.reference_dates import PlanDay, TaskDays
+from workflows.plans.schedule.reference_dates import PlanDay, TaskMilestones
 from workflows.plans.states import PlanLevel
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-SIGNATURE_STEPS: Final = SIGNINGS | {INVITING}
+SIGNATURE_STEPS: Final = SIGNING_STEP_IDS | {SIGN_INVITATION_STEP}
 _DATES_BEFORE_SIGNATURE: Final = (PlanDay.COMMITTEE, PlanDay.REGIONAL, PlanDay.NATIONAL, PlanDay.CABINET)
 
 
@@ -47,21 +47,23 @@ class RecordSignature(TaskLetter):
 
     @override
     def check(self, uow: UnitOfWork) -> ApprovalTarget:
-        task, document = recording.open_task(uow, self.task_id)
+        task, document = recording.lock_open_task(uow, self.task_id)
         if not is_signature(task, document):
             raise PlanMovedOn
         recording.ensure_position(uow, secretary_of(document))
-        if not are_allowed(uow.session, document, uow.now):
+        if not wet_signatures_allowed(uow.session, document, uow.now):
             raise WetSignaturesOff
-        days = TaskDays(uow.session, task, today=day_of(uow.now))
+        days = TaskMilestones(uow.session, task, today=day_of(uow.now))
         earliest = max(filter(None, map(days.of, _DATES_BEFORE_SIGNATURE)), default=None)
-        recording.ensure_date(uow, self.letter.dated, earliest=earliest, field=DATE)
+        recording.ensure_date(uow, self.letter.dated, earliest=earliest, field=LETTER_DATE_FIELD)
         if self.outcome != DecisionOutcome.RETURN:  # a returned letter never got a number
-            recording.ensure_new(uow, document, self.letter, kind=PaperRecordKind.WET_SIGNATURE, sender=document.unit)
+            recording.ensure_new_letter(
+                uow, document, self.letter, kind=PaperRecordKind.WET_SIGNATURE, sender=document.unit
+            )
         ensure_shown_editions_unchanged(
             uow.session, task, parse_shown_editions(self.shown), capacity=uow.actor.capacity
         )
-        return recording.target_of(task, document)
+        return recording.task_approval_target(task, document)
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
@@ -86,29 +88,29 @@ def secretary_of(document: Document) -> str:
     )
 
 
-def are_allowed(session: Session, document: Document, at: dt.datetime) -> bool:
+def wet_signatures_allowed(session: Session, document: Document, at: dt.datetime) -> bool:
     """Return whether the current signer allows wet signatures. Consent does not pass to a successor."""
     consents = select(WetSignatureConsent).where(WetSignatureConsent.position == _signer_position(document))
     last = session.scalar(consents.order_by(WetSignatureConsent.id.desc()).limit(1))
     return last is not None and last.allowed and last.person_id in _signers_in_office(session, document, at)
 
 
-def may_set(read: UnitOfWork, document: Document, actor: Actor, *, allowed: bool) -> bool:
+def may_set_wet_signature_consent(read: UnitOfWork, document: Document, actor: Actor, *, allowed: bool) -> bool:
     """Return whether a user may allow or forbid wet signatures. The signer's substitute may only forbid them."""
     if allowed:
         return actor.id in _signers_in_office(read.session, document, read.now)
     return may_act_in(read.session, actor.id, [_signer_position(document)], read.now)
 
 
-def allow(uow: UnitOfWork, document: Document, *, allowed: bool) -> None:
+def set_wet_signature_consent(uow: UnitOfWork, document: Document, *, allowed: bool) -> None:
     """Allow or forbid wet signatures on all plans of a unit.
 
     Raises:
         NotAuthorized: The actor is not the signer.
     """
-    if not may_set(uow, document, uow.actor, allowed=allowed):
+    if not may_set_wet_signature_consent(uow, document, uow.actor, allowed=allowed):
         raise NotAuthorized(act="allow_wet_signatures")
-    if allowed != are_allowed(uow.session, document, uow.now):
+    if allowed != wet_signatures_allowed(uow.session, document, uow.now):
         consent = WetSignatureConsent(
             position=_signer_position(document), person_id=uow.actor.id, allowed=allowed, at=uow.now
         )

@@ -39,8 +39,8 @@ from workflows.plans.models import (
     Observation,
     PlanStep,
 )
-from workflows.plans.rules.steps import ANSWERS_REJECTION, CLOSING
-from workflows.plans.schedule.cycles import due_row, find_cycle, get_cycle
+from workflows.plans.rules.steps import ANSWER_REJECTION_STEP, COLLECTION_CLOSING_STEPS
+from workflows.plans.schedule.cycles import find_cycle, find_cycle_due, get_cycle
 from workflows.plans.schedule.imposed_dates import last_return, resubmission_deadline
 from workflows.plans.states import CarriedBy, DocumentState, PlanLevel, ReviewStage, StepState
 from workflows.processes.calendar_steps import CALENDAR_NAMES
@@ -69,7 +69,7 @@ class SideEffectKind(StrEnum):
     AGAIN = "again"  # an ended task is reopened
 
 
-class Owed(StrEnum):
+class OutstandingStep(StrEnum):
     """The step that a plan still needs before it can join a later batch."""
 
     SENDING = "sending"
@@ -90,7 +90,7 @@ class Effect:
     subject: str | None = None  # The business key of the affected plan or cycle.
     due: dt.datetime | None = None
     new_due: dt.datetime | None = None
-    owed: Owed | None = None  # the step to which `due` applies
+    owed: OutstandingStep | None = None  # the step to which `due` applies
     key: str = ""  # distinguishes this effect from similar ones
     # Whether the task has a saved draft. `Effects.mark` ignores this.
     is_typed: bool = field(default=False, repr=False)
@@ -121,21 +121,23 @@ ExtraEffects = Callable[["UnitOfWork"], Iterable[Effect]]
 """A function that reads, in an action's transaction, the effects that the engine's events do not show."""
 
 
-def effects_of(uow: UnitOfWork, *, since: int = 0, further: ExtraEffects | None = None) -> Effects:
+def collect_side_effects(
+    uow: UnitOfWork, *, first_event_index: int = 0, extra_effects: ExtraEffects | None = None
+) -> Effects:
     """Return the effects that this transaction has had on other people.
 
     Args:
         uow: The transaction of the action.
-        since: The number of events that occurred before the action.
-        further: Reads additional effects, besides those of the completed step.
+        first_event_index: The number of events that occurred before the action.
+        extra_effects: Reads additional effects, besides those of the completed step.
     """
-    events = uow.happened[since:]
+    events = uow.happened[first_event_index:]
     effects = [*_task_effects(events, uow.actor), *_suspension_effects(uow, events)]
     for event in events:
         if isinstance(event, engine.events.TaskCompleted) and event.actor == uow.actor.id:
             effects += _EFFECTS_BY_STEP.get((event.process_id, event.element_id), _no_effects)(uow, event)
-    if further is not None:
-        effects += further(uow)
+    if extra_effects is not None:
+        effects += extra_effects(uow)
     return Effects(tuple(sorted(effects, key=_effect_sort_key)))
 
 
@@ -149,12 +151,12 @@ def already_due_jobs(uow: UnitOfWork) -> frozenset[int]:
     return frozenset(uow.jobs.due(_MAX_JOBS))
 
 
-def run_follow_up_jobs(uow: UnitOfWork, *, besides: frozenset[int]) -> None:
+def run_follow_up_jobs(uow: UnitOfWork, *, skipped_jobs: frozenset[int]) -> None:
     """Run, in a trial run, the jobs that would follow an action at once in their own transactions.
 
     These are messages, signals and expired timers. The jobs in `skipped_jobs` are not run.
     """
-    seen = set(besides)
+    seen = set(skipped_jobs)
     for _ in range(_MAX_JOBS):
         waiting = [job for job in (*uow.woken, *uow.jobs.due(len(seen) + 1)) if job not in seen]
         if not waiting:
@@ -174,7 +176,7 @@ def _task_effects(events: Sequence[engine.events.Event], actor: Actor) -> Iterat
         if isinstance(event, engine.events.TaskCancelled) and not event.handed_on and not _is_actors_task(event, actor):
             cancelled_ids.add(event.task_id)
             # A task that only serves to close an intake is not worth reporting.
-            if (event.process_id, event.element_id) not in CLOSING:
+            if (event.process_id, event.element_id) not in COLLECTION_CLOSING_STEPS:
                 yield _task_effect(event, event.task_id, SideEffectKind.ENDS, event.due_at)
         elif isinstance(event, engine.events.TaskReopened) and not _is_actors_task(event, actor):
             yield _task_effect(event, event.task_id, SideEffectKind.AGAIN, event.due_at)
@@ -260,21 +262,21 @@ def _plans_missing_batch(uow: UnitOfWork, event: engine.events.TaskCompleted) ->
         )
 
 
-def _pending_step(uow: UnitOfWork, cycle: Cycle, plan: Document) -> tuple[Owed, dt.datetime | None]:
+def _pending_step(uow: UnitOfWork, cycle: Cycle, plan: Document) -> tuple[OutstandingStep, dt.datetime | None]:
     """Return the step that a plan needs before it can join a batch, and its unit's due date for that."""
     if plan.review_stage == ReviewStage.ARRIVED or plan.state == DocumentState.SUBMITTED:
-        return Owed.SCREENING, None
+        return OutstandingStep.SCREENING, None
     if resubmit_by := resubmission_deadline(uow.session, plan.plan_key):
-        return Owed.CORRECTION, end_of(resubmit_by)
+        return OutstandingStep.CORRECTION, end_of(resubmit_by)
     if last_return(uow.session, plan) is not None:
         correcting = (
             PlanStep.document_id == plan.id,
             PlanStep.element_id == "correct",
             PlanStep.state == StepState.OPEN,
         )
-        return Owed.CORRECTION, uow.session.scalar(select(PlanStep.due).where(*correcting).limit(1))
-    submission_deadline = due_row(uow.session, cycle, "submission", plan.unit)
-    return Owed.SENDING, submission_deadline.due if submission_deadline else None
+        return OutstandingStep.CORRECTION, uow.session.scalar(select(PlanStep.due).where(*correcting).limit(1))
+    submission_deadline = find_cycle_due(uow.session, cycle, "submission", plan.unit)
+    return OutstandingStep.SENDING, submission_deadline.due if submission_deadline else None
 
 
 def _closed_cluster_intake_effects(uow: UnitOfWork, event: engine.events.TaskCompleted) -> Iterator[Effect]:
@@ -287,7 +289,7 @@ def _closed_cluster_intake_effects(uow: UnitOfWork, event: engine.events.TaskCom
     for member in members_without_input(uow.session, cycle, cluster):
         yield Effect(fate=SideEffectKind.CLOSED, name=cluster.title, unit=member.unit, subject=key, key=key)
     for offer in filter_current_offers(offers_to(uow.session, cluster)).values():
-        if offer.waits:
+        if offer.awaits_answer:
             yield Effect(
                 fate=SideEffectKind.UNANSWERED,
                 name=offer.row.name,
@@ -318,9 +320,9 @@ def _ended_plan_effects(uow: UnitOfWork, event: engine.events.TaskCompleted) -> 
 _EFFECTS_BY_STEP: Final[Mapping[tuple[str, str], Callable[..., Iterable[Effect]]]] = {
     ("national-review", "close_intake"): _plans_missing_batch,
     ("cluster-plan", "close_gathering"): _closed_cluster_intake_effects,
-    ("provincial-plan", ANSWERS_REJECTION): _ended_plan_effects,
-    ("cluster-plan", ANSWERS_REJECTION): _ended_plan_effects,
-    ("action-plan", ANSWERS_REJECTION): _ended_plan_effects,
+    ("provincial-plan", ANSWER_REJECTION_STEP): _ended_plan_effects,
+    ("cluster-plan", ANSWER_REJECTION_STEP): _ended_plan_effects,
+    ("action-plan", ANSWER_REJECTION_STEP): _ended_plan_effects,
 }
 
 

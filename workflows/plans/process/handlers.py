@@ -19,14 +19,19 @@ from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.consultation.parties import Parties
 from workflows.plans.data_requests import inputs
 from workflows.plans.editions import lifecycle
-from workflows.plans.editions.printed_documents import print_signed
-from workflows.plans.editions.submission_package import package_of
+from workflows.plans.editions.printed_documents import queue_signed_documents
+from workflows.plans.editions.submission_package import build_submission_package
 from workflows.plans.handover.ranked_list_sealing import resolved_edition
 from workflows.plans.models import Cycle, Document
 from workflows.plans.process import plan_endings
 from workflows.plans.review import batches, decisions
 from workflows.plans.review import national_review as review
-from workflows.plans.review.decision_sources import as_decided, ensure_decided, ensure_decided_by, ensure_once
+from workflows.plans.review.decision_sources import (
+    decision_with_source,
+    ensure_authorised_once,
+    ensure_decided,
+    ensure_decided_by,
+)
 from workflows.plans.schedule import cycles
 from workflows.plans.signing.decision_authority import ensure_review_recorded, one_plan_per_position
 from workflows.plans.states import DecisionSubject, DocumentState, PlanLevel
@@ -50,7 +55,7 @@ class Handlers:
             "cycle.close": self.close_cycle,
             "plan.open": self.open_plan,
             "plan.ask_agencies": self.ask_agencies,
-            "plan.keep_return": self.keep_return,
+            "plan.keep_return": self.store_agency_data,
             "plan.record_decision": self.record_decision,
             "plan.submit": self.submit,
             "plan.keep_unchanged": self.keep_unchanged,
@@ -61,16 +66,16 @@ class Handlers:
             "cluster.read_cut_off": self.read_cut_off,
             "cluster.close_inputs": self.close_inputs,
             "cluster.settle_addendum": self.settle_addendum,
-            "review.open_bundle": self.open_bundle,
+            "review.open_bundle": self.open_batch,
             "review.log_arrival": self.log_arrival,
             "review.record_screening": self.record_screening,
             "review.place": self.place,
-            "review.form_bundle": self.form_bundle,
+            "review.form_bundle": self.close_intake,
             "review.agenda": self.agenda,
-            "review.make_bundle": self.make_bundle,
+            "review.make_bundle": self.group_batch_by_region,
             "review.national_item": self.national_item,
             "review.record": self.record_outcomes,
-            "review.count_rest": self.count_rest,
+            "review.count_rest": self.check_remaining_plans,
         }
 
     # --- the cycle
@@ -115,7 +120,7 @@ class Handlers:
         if document.level == PlanLevel.CLUSTER:
             external = inputs.external_members(context.session, cycle, document)
             return {
-                "members": inputs.members_of(context.session, cycle, document),
+                "members": inputs.list_member_provinces(context.session, cycle, document),
                 "external_members": [{"unit": member.unit, "name": member.name} for member in external],
             }
         cluster = inputs.external_cluster(context.session, document, context.now)
@@ -129,7 +134,7 @@ class Handlers:
         inputs.ask_for_data(context.session, document, agencies)
         return {"agencies": agencies}
 
-    def keep_return(self, context: HandlerContext) -> HandlerResult:
+    def store_agency_data(self, context: HandlerContext) -> HandlerResult:
         """Store an agency's data.
 
         If the diagram skipped the agency's task, the agency counts as not having answered.
@@ -172,15 +177,15 @@ class Handlers:
             cycle=cycle, body=lifecycle.signer_of(document), document=document, edition=edition
         )
         signer = ensure_decided(context, target)
-        package = package_of(context.session, document, edition)
+        package = build_submission_package(context.session, document, edition)
         if not package.has_plan:
             raise BpmnError("package_incomplete", "Expected the plan itself in the package, but there is no file.")
         signature = context.variables.get("signature")
         is_skipped = mapping(signature).get("outcome") == DecisionOutcome.SKIPPED
         decision_values = dict(mapping(signature)) | ({} if is_skipped else {"outcome": DecisionOutcome.SIGN})
-        decisions.record(context.session, target, decision_values, actor=signer, now=context.now)
+        decisions.record_decision(context.session, target, decision_values, actor=signer, now=context.now)
         lifecycle.submit(context.session, document, edition, signature, now=context.now)
-        print_signed(context.session, edition, context.now)
+        queue_signed_documents(context.session, edition, context.now)
         if document.level == PlanLevel.CLUSTER:
             inputs.carry_over_inputs_after_sealing(context.session, document, now=context.now)
         return {"submission": {"edition": edition.number, "missing": list(package.missing), "unchanged": False}}
@@ -188,9 +193,9 @@ class Handlers:
     def keep_unchanged(self, context: HandlerContext) -> HandlerResult:
         """Keep the plan in force for this cycle."""
         _, document = _get_cycle_and_plan(context)
-        ensure_once(context, document, lambda _step: document.state == DocumentState.UNCHANGED)
+        ensure_authorised_once(context, document, lambda _step: document.state == DocumentState.UNCHANGED)
         lifecycle.keep_unchanged(context.session, document, context.variables.get("signature"), now=context.now)
-        plan_endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
+        plan_endings.finalise_ended_plan(context.session, document, self._parties, actor=context.actor, now=context.now)
         return {"submission": {"edition": None, "missing": [], "unchanged": True}}
 
     def note_outcome(self, context: HandlerContext) -> HandlerResult:
@@ -200,8 +205,8 @@ class Handlers:
         ensure_review_recorded(context.session, document, review)
         # Without this header, a rejection ends the plan.
         can_answer_rejection = context.headers.get("rejection") == "answered"
-        decisions.note_outcome(context.session, document, review, answered=can_answer_rejection)
-        plan_endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
+        decisions.note_outcome(context.session, document, review, can_answer_rejection=can_answer_rejection)
+        plan_endings.finalise_ended_plan(context.session, document, self._parties, actor=context.actor, now=context.now)
         if (outcome := review.get("outcome")) == DecisionOutcome.RETURN or (
             can_answer_rejection and outcome == DecisionOutcome.REJECT
         ):
@@ -211,16 +216,16 @@ class Handlers:
     def end_plan(self, context: HandlerContext) -> HandlerResult:
         """End a rejected plan whose unit neither revises it nor objects."""
         _, document = _get_cycle_and_plan(context)
-        lifecycle.end(context.session, document)
-        plan_endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
+        lifecycle.end_rejected_plan(context.session, document)
+        plan_endings.finalise_ended_plan(context.session, document, self._parties, actor=context.actor, now=context.now)
         return None
 
     def announce(self, context: HandlerContext) -> HandlerResult:
         """Publish the approved plan."""
         _, document = _get_cycle_and_plan(context)
-        ensure_once(context, document, lambda _step: document.state == DocumentState.ANNOUNCED)
+        ensure_authorised_once(context, document, lambda _step: document.state == DocumentState.ANNOUNCED)
         lifecycle.announce(context.session, document, context.variables.get("announcement"))
-        plan_endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
+        plan_endings.finalise_ended_plan(context.session, document, self._parties, actor=context.actor, now=context.now)
         return None
 
     # --- the cluster's inputs
@@ -252,7 +257,7 @@ class Handlers:
 
     # --- the national review
 
-    def open_bundle(self, context: HandlerContext) -> HandlerResult:
+    def open_batch(self, context: HandlerContext) -> HandlerResult:
         """Open the next batch."""
         return review.open_bundle(context.session, _get_cycle(context))
 
@@ -271,7 +276,7 @@ class Handlers:
             cycle,
             document,
             context.variables.get("arrival"),
-            as_decided(context),
+            decision_with_source(context),
             actor=ensure_decided_by(context, DecisionBody.CENTRAL_TEAM, document),
             now=context.now,
         )
@@ -281,7 +286,7 @@ class Handlers:
         """Return where a screened plan goes next."""
         return {"place": batches.assign_to_batch(context.session, *_get_cycle_and_plan(context))}
 
-    def form_bundle(self, context: HandlerContext) -> HandlerResult:
+    def close_intake(self, context: HandlerContext) -> HandlerResult:
         """Close the intake, and send the screened plans to the regional subcommittees."""
         return batches.close_intake(context.session, _get_cycle(context), now=context.now)
 
@@ -290,7 +295,7 @@ class Handlers:
         body = code(DecisionBody, context.headers["body"])
         return batches.agenda(context.session, _get_cycle(context), context.variables.get("formed"), body)
 
-    def make_bundle(self, context: HandlerContext) -> HandlerResult:
+    def group_batch_by_region(self, context: HandlerContext) -> HandlerResult:
         """Group the batch by region."""
         return review.make_bundle(context.session, _get_cycle(context))
 
@@ -301,7 +306,7 @@ class Handlers:
     def record_outcomes(self, context: HandlerContext) -> HandlerResult:
         """Record a body's outcome for each plan."""
         body = code(DecisionBody, context.headers["body"])
-        decision = as_decided(context)
+        decision = decision_with_source(context)
         actor = context.actor
         keys = [text(row, "plan_key") for row in rows(decision.get("plans"))]
         for key in one_plan_per_position(context.session, body, keys):
@@ -310,12 +315,12 @@ class Handlers:
         defers_to_next_meeting = context.headers.get("postponed") == "next_meeting"
         record = batches.record_meeting if defers_to_next_meeting else review.record_outcomes
         cycle = _get_cycle(context)
-        can_answer_rejection = partial(plan_endings.answers_rejections, context)
+        can_answer_rejection = partial(plan_endings.allows_rejection_answer, context)
         return record(
             context.session, cycle, body, decision, answers=can_answer_rejection, actor=actor, now=context.now
         )
 
-    def count_rest(self, context: HandlerContext) -> HandlerResult:
+    def check_remaining_plans(self, context: HandlerContext) -> HandlerResult:
         """Return whether plans remain for a later batch."""
         return review.count_rest(context.session, _get_cycle(context))
 
@@ -340,6 +345,6 @@ def _edition_number(context: HandlerContext) -> int | None:
 
 
 def _record_decision(context: HandlerContext, target: decisions.DecisionTarget) -> None:
-    decisions.record(
-        context.session, target, as_decided(context), actor=ensure_decided(context, target), now=context.now
+    decisions.record_decision(
+        context.session, target, decision_with_source(context), actor=ensure_decided(context, target), now=context.now
     )

@@ -6,7 +6,7 @@ from typing import Final
 
 import engine
 from engine import Task, UnitOfWork
-from workflows.plans.editions.required_files import SIGNINGS
+from workflows.plans.editions.required_files import SIGNING_STEP_IDS
 
 # A step is recognised by its form or by its ID, so that it stays protected when an office replaces one of them.
 _FORMS: Final = frozenset(
@@ -25,7 +25,7 @@ _FORMS: Final = frozenset(
         "review-circular",
     }
 )
-_STEPS: Final = SIGNINGS | {"announce", "publish_answers", "sign_invitation"}
+_STEPS: Final = SIGNING_STEP_IDS | {"announce", "publish_answers", "sign_invitation"}
 _POSTPONING_OUTCOME: Final = "amend"  # the outcome that postpones a publication
 
 

@@ -20,12 +20,12 @@ from workflows.organization.geography import NATION
 from workflows.plans.errors import CalendarRefused, CycleOutdated, CycleRefused
 from workflows.plans.models import Cycle, CycleDue, Document
 from workflows.plans.review.national_review import awaited_plan
-from workflows.plans.rules.steps import calendar_row, steps_of
+from workflows.plans.rules.steps import calendar_row, calendar_steps_for
 from workflows.plans.schedule import cycles
-from workflows.plans.schedule.cycle_permissions import ensure_served, managing
+from workflows.plans.schedule.cycle_permissions import as_cycle_manager, ensure_served
 from workflows.plans.schedule.local_calendar import proposed_calendar
 from workflows.plans.states import CycleState
-from workflows.plans.tracking.waiting_for import REVIEW
+from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 from workflows.processes.calendar_steps import CalendarStep
 
 if TYPE_CHECKING:
@@ -34,7 +34,7 @@ if TYPE_CHECKING:
 # The names of the BPMN messages to the cycle's process and to the national review.
 UNITS_JOINED: Final = "units-joined"
 PLANS_JOINED: Final = "plans-joined"
-JOINED: Final = "cycle_joined"
+CYCLE_JOINED_AUDIT_KIND: Final = "cycle_joined"
 """The kind of the audit entry that records new units in a cycle's history."""
 _NATIONAL_STEPS: Final = frozenset({"central_screening", "regional_review", "policy_committee", "notification"})
 """The steps whose date applies to all plans.
@@ -94,7 +94,9 @@ def join_cycle(uow: UnitOfWork, code: str, units: Sequence[cycles.UnitOfCycle], 
     session = uow.session
     cycle = cycles.get_cycle(uow.session, code)
     audit_entry = {"units": [unit.unit for unit in units]}
-    uow.history.attest(str(cycle.process_instance_id), JOINED, audit_entry, element_id=None)  # locks the cycle
+    uow.history.attest(
+        str(cycle.process_instance_id), CYCLE_JOINED_AUDIT_KIND, audit_entry, element_id=None
+    )  # locks the cycle
     session.refresh(cycle)
     ensure_joinable(uow, cycle)
     ensure_served(session, units, uow.now)
@@ -107,14 +109,14 @@ def join_cycle(uow: UnitOfWork, code: str, units: Sequence[cycles.UnitOfCycle], 
     # `joining` numbers the additions to the cycle. The original units have 0.
     new_members = cycles.add_units(session, cycle, units, joining=max(member.joining for member in members) + 1)
     _set_unit_dates(session, cycle, [unit.unit for unit in units], _dates_by_step(calendar), today=as_day(uow.now))
-    with managing(uow, cycle):
+    with as_cycle_manager(uow, cycle):
         _start_plans(uow, cycle, cycles.open_plans(session, cycle, new_members))
 
 
 def _start_plans(uow: UnitOfWork, cycle: Cycle, plans: Sequence[Document]) -> None:
     uow.messages.correlate(UNITS_JOINED, cycle.code, {"joining": cycles.plans_to_start(uow.session, cycle, plans)})
     if _review_instance_id(uow, cycle) is None:  # the review ended with the last of the other plans
-        uow.instances.start(REVIEW, {"cycle": cycle.code, "kind": cycle.kind}, cycle.code)
+        uow.instances.start(NATIONAL_REVIEW_PROCESS, {"cycle": cycle.code, "kind": cycle.kind}, cycle.code)
     else:
         uow.messages.correlate(PLANS_JOINED, cycle.code, {"awaited": [awaited_plan(plan) for plan in plans]})
 
@@ -148,9 +150,11 @@ def _review_instance_id(read: UnitOfWork, cycle: Cycle) -> str | None:
     Raises:
         CycleRefused: The review is paused.
     """
-    if read.instances.find(process_id=REVIEW, business_key=cycle.code, state="suspended", limit=1):
+    if read.instances.find(process_id=NATIONAL_REVIEW_PROCESS, business_key=cycle.code, state="suspended", limit=1):
         raise CycleRefused(f"Expected a review under way, but that of {cycle.code} is paused.", cycle=cycle.code)
-    instances = read.instances.find(process_id=REVIEW, business_key=cycle.code, state="active", limit=1)
+    instances = read.instances.find(
+        process_id=NATIONAL_REVIEW_PROCESS, business_key=cycle.code, state="active", limit=1
+    )
     return instances[0].id if instances else None
 
 
@@ -159,7 +163,7 @@ def _has_element(read: UnitOfWork, instance_id: str, element: str) -> bool:
 
 
 def _unit_steps(cycle: Cycle) -> list[CalendarStep]:
-    return [step for step in steps_of(cycle.kind) if step.code not in _NATIONAL_STEPS]
+    return [step for step in calendar_steps_for(cycle.kind) if step.code not in _NATIONAL_STEPS]
 
 
 def _dates_by_step(calendar: object) -> dict[str, dt.date]:

@@ -15,9 +15,9 @@ import engine
 from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.roles import group
 from workflows.plans.consultation.parties import Parties
-from workflows.plans.data_requests.inputs import carry_over_the_rest
+from workflows.plans.data_requests.inputs import carry_over_remaining_inputs
 from workflows.plans.models import Decision, Document
-from workflows.plans.rules.steps import ANSWERS_REJECTION
+from workflows.plans.rules.steps import ANSWER_REJECTION_STEP
 from workflows.plans.states import FINAL_STATES, CarriedBy, DocumentState
 from workflows.plans.tracking.carried_remarks import carry_over_open_remarks
 from workflows.plans.tracking.decision_notifications import notify_plan_ended
@@ -29,16 +29,18 @@ _ENDING_OUTCOME_BY_STATE = {
 }
 
 
-def answers_rejections(context: engine.HandlerContext, document: Document) -> bool:
+def allows_rejection_answer(context: engine.HandlerContext, document: Document) -> bool:
     """Return whether a plan's diagram lets its unit answer a rejection. Otherwise a rejection ends the plan."""
     if context.process_of is None or document.process_instance_id is None:
         return True
     steps = context.process_of(document.process_instance_id).elements
     headers = (step.work.headers for step in steps.values() if step.work is not None)
-    return ANSWERS_REJECTION in steps or any(header.get("rejection") == "answered" for header in headers)
+    return ANSWER_REJECTION_STEP in steps or any(header.get("rejection") == "answered" for header in headers)
 
 
-def wind_up(session: Session, document: Document, parties: Parties, *, actor: engine.Actor, now: dt.datetime) -> None:
+def finalise_ended_plan(
+    session: Session, document: Document, parties: Parties, *, actor: engine.Actor, now: dt.datetime
+) -> None:
     """Carry forward an ended plan's open remarks and inputs, and notify the offices that took part.
 
     A plan has ended if it is announced, kept unchanged or rejected.
@@ -52,7 +54,7 @@ def wind_up(session: Session, document: Document, parties: Parties, *, actor: en
     notify_plan_ended(session, document, groups, reason=reason, actor=actor, now=now)
 
 
-def wind_up_stopped(session: Session, event: object, now: dt.datetime) -> None:
+def finalise_terminated_plan(session: Session, event: object, now: dt.datetime) -> None:
     """Carry forward the remarks and inputs of a plan whose instance an administrator ends (engine listener)."""
     if not isinstance(event, engine.events.InstanceEnded) or event.state == engine.InstanceState.COMPLETED:
         return
@@ -64,7 +66,7 @@ def wind_up_stopped(session: Session, event: object, now: dt.datetime) -> None:
 def _carry_forward(session: Session, document: Document, *, reason: str, actor: engine.Actor, now: dt.datetime) -> None:
     cause = _CARRY_CAUSE_BY_STATE.get(DocumentState(document.state), CarriedBy.END)
     carry_over_open_remarks(session, document, cause, reason=reason, actor=actor, now=now)
-    carry_over_the_rest(session, document, now=now)
+    carry_over_remaining_inputs(session, document, now=now)
 
 
 def _ending_reason(session: Session, document: Document) -> str:

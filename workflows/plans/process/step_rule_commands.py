@@ -60,7 +60,9 @@ class _ChangeStepRules(ChangeCommand[int]):
     @override
     def validate(self, uow: UnitOfWork) -> None:
         require_valid(
-            rules=all(rule.step in required_files.STEPS and rule.code in self.codes for rule in self.rules),
+            rules=all(
+                rule.step in required_files.STEPS_WITH_FILE_RULES and rule.code in self.codes for rule in self.rules
+            ),
             reason=self.reason.strip() or not self.relaxes,
         )
 
@@ -95,13 +97,19 @@ class ChangeRequiredFiles(_ChangeStepRules):
 
     @override
     def _current_demand(self, session: Session, rule: RuleChange) -> Demand:
-        return required_files.rules_of(session, rule.step)[FileRole(rule.code)].demand
+        return required_files.file_rules_for_step(session, rule.step)[FileRole(rule.code)].demand
 
     @override
     def apply(self, uow: UnitOfWork) -> int:
         return sum(
             required_files.change_rule(
-                uow.session, rule.step, FileRole(rule.code), rule.demand, seen=rule.seen, actor=uow.actor, now=uow.now
+                uow.session,
+                rule.step,
+                FileRole(rule.code),
+                rule.demand,
+                expected_demand=rule.seen,
+                actor=uow.actor,
+                now=uow.now,
             )
             for rule in self._last_per_item()
         )

@@ -31,18 +31,18 @@ from workflows.plans.editions.lifecycle import (
 )
 from workflows.plans.editions.printed_documents import ensure_printed
 from workflows.plans.editions.required_files import (
-    ANNOUNCING,
-    DECIDING,
-    INVITING,
-    LIST_STEPS,
-    MEETING,
+    ANNOUNCE_STEP,
+    PLAN_MEETING_STEP,
+    RANKED_LIST_STEPS,
     SENDING_STEPS,
-    SIGNING,
+    SIGN_INVITATION_STEP,
+    SIGN_SUBMISSION_STEP,
+    UNIT_DECISION_STEPS,
     SendingStep,
 )
 from workflows.plans.errors import CalendarRefused, InputTooLate, LetterRequired, NoticeTooShort
 from workflows.plans.handover.omitted_files import BEFORE_SIGNATURE
-from workflows.plans.handover.ranked_list_sealing import check_list
+from workflows.plans.handover.ranked_list_sealing import validate_or_seal_ranked_list
 from workflows.plans.handover.seal_on_send import (
     ensure_sent,
     last_submitted_number,
@@ -52,9 +52,9 @@ from workflows.plans.handover.seal_on_send import (
     submit_signed_edition,
 )
 from workflows.plans.models import Cycle, Document, Edition, PaperRecordKind, PlanStep
-from workflows.plans.review.decisions import DecisionTarget, ensure_complete, ensure_may_end, record
+from workflows.plans.review.decisions import DecisionTarget, ensure_complete, ensure_may_end, record_decision
 from workflows.plans.review.national_review import screened_edition
-from workflows.plans.review.pinned_remarks import pinned_in
+from workflows.plans.review.pinned_remarks import plan_keys_with_pins
 from workflows.plans.rules.paper_source import (
     RECORD_LETTER,
     is_before_adoption,
@@ -65,8 +65,8 @@ from workflows.plans.schedule.cycles import find_cycle
 from workflows.plans.schedule.local_calendar import required_steps
 from workflows.plans.schedule.reference_dates import first_meeting_day
 from workflows.plans.signing.decision_authority import ensure_may_decide
-from workflows.plans.signing.document_evidence import DECIDED, authority_details, edition_evidence
-from workflows.plans.states import CONSENTING, ENDING
+from workflows.plans.signing.document_evidence import EDITION_DECIDED, authority_details, edition_evidence
+from workflows.plans.states import CONSENTING_OUTCOMES, ENDING_OUTCOMES
 from workflows.processes.calendar_steps import CALENDAR
 
 Values = Mapping[str, object]
@@ -92,24 +92,28 @@ def check_submission(session: Session, event: object, now: dt.datetime) -> None:
     check = _CHECKS.get((event.process_id, event.element_id))
     if check is not None:
         check(session, event, now)
-    if (event.process_id, event.element_id) in LIST_STEPS and (document := _find_plan(session, event)):
-        check_list(session, document, event, outcome, now)
+    if (event.process_id, event.element_id) in RANKED_LIST_STEPS and (document := _find_plan(session, event)):
+        validate_or_seal_ranked_list(session, document, event, outcome, now)
         return
     _submit_named_edition(session, event, now)
-    if event.element_id in DECIDING and outcome != DecisionOutcome.RETURN and (document := _find_plan(session, event)):
+    if (
+        event.element_id in UNIT_DECISION_STEPS
+        and outcome != DecisionOutcome.RETURN
+        and (document := _find_plan(session, event))
+    ):
         ensure_sent(session, document)
         _ensure_ready_for_decision(session, event, document)
-        if outcome in CONSENTING and (event.process_id, event.element_id) in BEFORE_SIGNATURE:
+        if outcome in CONSENTING_OUTCOMES and (event.process_id, event.element_id) in BEFORE_SIGNATURE:
             record_omission_reason(session, document, event, now)
     _ensure_intact(session, event, outcome)
-    if event.element_id == SIGNING:
+    if event.element_id == SIGN_SUBMISSION_STEP:
         _handle_signing(session, event, now, outcome=outcome)
 
 
 def _ensure_complete(session: Session, event: engine.events.TaskCompleted, outcome: str, answers: Values) -> None:
     """Reject a decision that lacks its reason or remarks. Remarks pinned to objects count as given."""
     if outcome == DecisionOutcome.APPROVE_WITH_OBSERVATIONS and not text(answers, "observations"):
-        pinned = pinned_in(session, event.task_id)
+        pinned = plan_keys_with_pins(session, event.task_id)
         if pinned and text(answers, "plan_key") in {"", *pinned}:
             return
     ensure_complete(outcome, answers)
@@ -119,7 +123,7 @@ def _ensure_ready_for_decision(session: Session, event: engine.events.TaskComple
     """Reject a decision if the content's seal is broken or its documents are still being generated."""
     edition_number = last_submitted_number(session, document) if has_content(session, document.plan_key) else None
     files = files_of(session, get_edition(session, document, edition_number)) if edition_number is not None else ()
-    if event.element_id != SIGNING:  # the signing step validates the content itself
+    if event.element_id != SIGN_SUBMISSION_STEP:  # the signing step validates the content itself
         for error in generated_file_errors(session, files, SendingStep(event.process_id, event.element_id)):
             raise error
     # A decision from before the unit began to use the application needs no generated documents.
@@ -133,14 +137,16 @@ def _ensure_intact(session: Session, event: engine.events.TaskCompleted, outcome
     This includes the approval of each plan on an agenda.
     """
     for row in rows(event.variables.get("outcomes")):
-        if text(row, "decision") not in CONSENTING:
+        if text(row, "decision") not in CONSENTING_OUTCOMES:
             continue
         plan_key = text(row, "plan_key")
         if has_content(session, plan_key):
             plan = get_document(session, plan_key)
             edition = screened_edition(session, plan)
             ensure_intact(session, plan, edition.number if edition else None)
-    if (outcome in CONSENTING or event.element_id == ANNOUNCING) and event.element_id not in DECIDING:
+    if (
+        outcome in CONSENTING_OUTCOMES or event.element_id == ANNOUNCE_STEP
+    ) and event.element_id not in UNIT_DECISION_STEPS:
         document = _find_plan(session, event)
         if document is not None and has_content(session, document.plan_key):
             ensure_intact(session, document, last_submitted_number(session, document))
@@ -150,7 +156,7 @@ def _ensure_body_may_end_plan(session: Session, event: engine.events.TaskComplet
     """Reject an outcome that ends a plan if the body may not end it, even if its form offered that outcome."""
     outcomes = {outcome, *(text(row, "decision") for row in rows(event.variables.get("outcomes")))}
     # The process "planning-cycle" decides on criteria only, and so ends no plan.
-    if outcomes.isdisjoint(ENDING) or event.process_id == "planning-cycle":
+    if outcomes.isdisjoint(ENDING_OUTCOMES) or event.process_id == "planning-cycle":
         return
     step = session.scalar(select(PlanStep).where(PlanStep.task_id == event.task_id))
     if step is not None:
@@ -180,7 +186,7 @@ def _submit_named_edition(session: Session, event: engine.events.TaskCompleted, 
         submit_edition(
             session, document, get_edition(session, document, number(event.variables, "edition") or 0), event, now
         )
-    elif step == MEETING:
+    elif step == PLAN_MEETING_STEP:
         chosen_edition = get_edition(session, document, number(event.variables, "edition") or 0)
         if not stays_in_consultation(session, step, document, chosen_edition):
             submit_edition(session, document, chosen_edition, event, now)
@@ -202,7 +208,7 @@ def _handle_signing(session: Session, event: engine.events.TaskCompleted, now: d
         return
     target = DecisionTarget(cycle=cycle, body=signer_of(document), document=document, edition=edition)
     answers = {"outcome": DecisionOutcome.RETURN, "comment": text(event.variables, "comment") or event.comment}
-    record(session, target, answers, actor=engine.Actor(event.actor, event.capacity), now=now)
+    record_decision(session, target, answers, actor=engine.Actor(event.actor, event.capacity), now=now)
 
 
 def _known_edition(session: Session, document: Document, edition_variable: object) -> Edition | None:
@@ -242,7 +248,7 @@ def _attest_invitation(session: Session, event: engine.events.TaskCompleted, now
         evidence = edition_evidence(session, document, edition) | authority_details(session, actor, now)
         if paper is not None:
             evidence["paper"] = paper_audit_details(session, paper)
-        engine.attest(session, DECIDED, evidence | decision, by=actor)
+        engine.attest(session, EDITION_DECIDED, evidence | decision, by=actor)
 
 
 def _require_letter(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
@@ -268,6 +274,6 @@ _CHECKS: Mapping[tuple[str, str], Callable[[Session, engine.events.TaskCompleted
     ("planning-cycle", "adopt_criteria"): _check_calendar,
     ("cluster-plan", "settle_addendum"): _check_addendum,
     ("consultation", "plan_meeting"): _check_notice_period,
-    ("consultation", INVITING): _attest_invitation,
+    ("consultation", SIGN_INVITATION_STEP): _attest_invitation,
     RECORD_LETTER: _require_letter,
 }

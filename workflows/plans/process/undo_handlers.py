@@ -29,7 +29,7 @@ def _reopen_intake(context: HandlerContext) -> None:
     """Reopen an intake with the plans that it had passed on."""
     cycle = cycles.get_cycle(context.session, text(context.variables, "cycle"))
     batch_number = number(mapping(context.variables.get("formed")), "number")
-    batches.resume_gathering(
+    batches.undo_intake_closing(
         context.session, cycle, batch_number, number(context.variables, "bundle") or 0, now=context.now
     )
 

@@ -19,12 +19,12 @@ from workflows.core.errors import DomainError
 from workflows.plans import commands
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Document, PlanStep
-from workflows.plans.schedule.cycles import due_row, get_cycle
+from workflows.plans.schedule.cycles import find_cycle_due, get_cycle
 from workflows.plans.schedule.rescheduling import affected_units, find_following_tasks
 from workflows.plans.states import StepState
 
 # The calendar step at which a cluster stops waiting for its provinces' input.
-CUT_OFF = "cluster_inputs"
+CUT_OFF_STEP = "cluster_inputs"
 
 
 class ConsequenceKind(StrEnum):
@@ -98,7 +98,7 @@ def undo_rescheduling(uow: UnitOfWork, code: str, rescheduling_id: int, *, reaso
         unit=deadline.unit,
         withdraws=rescheduling.id,
     )
-    cycle_deadline = due_row(session, cycle, deadline.step, "")
+    cycle_deadline = find_cycle_due(session, cycle, deadline.step, "")
     # If the original dates differ, the unit joined the cycle with a date of its own.
     followed_cycle = cycle_deadline is not None and cycle_deadline.original_due == deadline.original_due
     # Undoing a unit's first own date makes it follow the cycle's date again.
@@ -130,7 +130,7 @@ def find_consequence(
     step = session.scalar(completed_steps.order_by(PlanStep.id).limit(1))
     if step is not None and step.done_at is not None:
         return ReschedulingConsequence(ConsequenceKind.DONE, step.name, step.done_at, step.actor)
-    if deadline.step == CUT_OFF:
+    if deadline.step == CUT_OFF_STEP:
         units = affected_units(session.get_one(Cycle, deadline.cycle_id), deadline.step, deadline.unit)
         closed = select(Document).where(
             Document.cycle_id == deadline.cycle_id,

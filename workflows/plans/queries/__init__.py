@@ -2,7 +2,16 @@
 
 from __future__ import annotations
 
-from workflows.plans.queries.board import ACTIVE, Board, BoardCell, BoardRow, CellState, UnitBoardStatus, board, tally
+from workflows.plans.queries.board import (
+    ACTIVE,
+    Board,
+    BoardCell,
+    BoardRow,
+    CellState,
+    UnitBoardStatus,
+    board,
+    count_by_status,
+)
 from workflows.plans.queries.consultation_opinions import OpinionView
 from workflows.plans.queries.cycle import (
     CyclePage,
@@ -62,6 +71,7 @@ __all__ = [
     "any_cycle",
     "board",
     "choices",
+    "count_by_status",
     "cycle_page",
     "cycles",
     "edition_choices",
@@ -73,5 +83,4 @@ __all__ = [
     "plan_page",
     "plan_summaries",
     "subjects",
-    "tally",
 ]

@@ -32,12 +32,12 @@ class DoneByOrder:
     task_id: str
 
 
-def count_done_by_order(session: Session, position: str) -> int:
+def count_substitute_steps(session: Session, position: str) -> int:
     """Count the steps that substitutes completed in a position."""
     return session.scalar(select(func.count()).select_from(PlanStep).where(_done_by_substitute(position))) or 0
 
 
-def done_by_order(
+def list_substitute_steps(
     session: Session, position: str, *, limit: int, skip: int, holder: PositionAppointment | None = None
 ) -> list[DoneByOrder]:
     """Return the steps that substitutes completed in a position, newest first.
@@ -67,7 +67,9 @@ def done_by_order(
     ]
 
 
-def task_done_as(session: Session, capacity: str, plan_key: str, *, name: str, until: dt.datetime) -> str | None:
+def last_task_done_in_capacity(
+    session: Session, capacity: str, plan_key: str, *, name: str, until: dt.datetime
+) -> str | None:
     """Return the ID of a plan's last task completed in a capacity by a given time, optionally filtered by name."""
     query = (
         select(PlanStep.task_id)

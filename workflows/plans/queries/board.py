@@ -27,11 +27,11 @@ from workflows.plans.queries.skipped_decisions import LeftOutView, skip_of_decis
 from workflows.plans.rules.steps import STAGE_NAMES, PlanStage, board_stages, stages_of
 from workflows.plans.schedule.cycles import get_cycle
 from workflows.plans.states import FINAL_STATES, DocumentState, PlanLevel
-from workflows.plans.tracking.plan_status import INTAKE, REFUSED, WITH_SKIPS, Pending
+from workflows.plans.tracking.plan_status import CLUSTER_INPUTS_STAGE, REFUSED, SKIPPED_REVIEW_STATUSES, Pending
 from workflows.plans.tracking.progress import WorkingDays
 from workflows.processes.definitions import stages
 
-DUE_SOON = 3
+DUE_SOON_WORKING_DAYS = 3
 """A step is due soon if at most this many working days remain."""
 
 
@@ -98,7 +98,7 @@ class BoardRow:
     plan_key: str | None
     plan_state: str
     cells: tuple[BoardCell, ...]
-    worst: int  # the longest delay of an open step, in working days
+    max_days_late: int  # the longest delay of an open step, in working days
     overall_status: UnitBoardStatus
     # The steps that the plan waits for, the most urgent first.
     pending: tuple[Pending, ...] = ()
@@ -107,7 +107,7 @@ class BoardRow:
     @property
     def has_skipped_review(self) -> bool:
         """Whether the plan is past the national review although a review step was skipped."""
-        return self.plan_state in WITH_SKIPS.values()
+        return self.plan_state in SKIPPED_REVIEW_STATUSES.values()
 
     @property
     def active(self) -> tuple[BoardCell, ...]:
@@ -152,7 +152,7 @@ def board(
     return Board(cycle.code, board_stages(cycle.kind), tuple(rows))
 
 
-def tallies(
+def count_statuses_by_cycle(
     session: Session, cycle_codes: Collection[str], *, now: dt.datetime, working_days: WorkingDays, visibility: Sight
 ) -> dict[str, dict[UnitBoardStatus, int]]:
     """Count the visible units of several cycles by status, with as many statements as for one cycle."""
@@ -160,7 +160,7 @@ def tallies(
         return {}
     cycles = session.scalars(select(Cycle).where(Cycle.code.in_(cycle_codes))).all()
     rows = _rows_by_cycle(session, cycles, [visibility.of_units()], now=now, working_days=working_days)
-    return {code: tally(rows_of_cycle) for code, rows_of_cycle in rows.items()}
+    return {code: count_by_status(rows_of_cycle) for code, rows_of_cycle in rows.items()}
 
 
 def _rows_by_cycle(
@@ -181,7 +181,7 @@ def _rows_by_cycle(
     )
     return {
         cycle.code: [
-            _build_row(facts[cycle.id], unit, with_added=True)
+            _build_row(facts[cycle.id], unit, with_custom_steps=True)
             for unit, _plan in units_with_plans
             if unit.cycle_id == cycle.id
         ]
@@ -189,20 +189,24 @@ def _rows_by_cycle(
     }
 
 
-def row_of(session: Session, document: Document, *, now: dt.datetime, working_days: WorkingDays) -> BoardRow:
+def board_row_for_plan(
+    session: Session, document: Document, *, now: dt.datetime, working_days: WorkingDays
+) -> BoardRow:
     """Return a plan's board row for the plan page. Custom steps are omitted, as that page gives them a stage."""
     cycle = shared_row(session, Cycle, document.cycle_id)
     unit = shared_row(session, CycleUnit, (document.cycle_id, document.unit))
-    return _build_row(read_facts(session, [cycle], now, working_days, [document])[cycle.id], unit, with_added=False)
+    return _build_row(
+        read_facts(session, [cycle], now, working_days, [document])[cycle.id], unit, with_custom_steps=False
+    )
 
 
-def tally(rows: Iterable[BoardRow]) -> dict[UnitBoardStatus, int]:
+def count_by_status(rows: Iterable[BoardRow]) -> dict[UnitBoardStatus, int]:
     """Count units by status."""
     counts = Counter(row.overall_status for row in rows)
     return {status: counts[status] for status in UnitBoardStatus}
 
 
-def _build_row(facts: BoardFacts, unit: CycleUnit, *, with_added: bool) -> BoardRow:
+def _build_row(facts: BoardFacts, unit: CycleUnit, *, with_custom_steps: bool) -> BoardRow:
     """Build a unit's row.
 
     With `with_custom_steps`, a pending step that an administrator added is shown in the stage that it delays.
@@ -234,7 +238,7 @@ def _build_row(facts: BoardFacts, unit: CycleUnit, *, with_added: bool) -> Board
             )
     has_ended = is_revision_waived or (document is not None and document.state in FINAL_STATES)
     cells = _with_skipped(stage_cells, ended=has_ended)
-    if with_added and (custom_step := next((step for step in pending if _is_custom_stage(step.stage)), None)):
+    if with_custom_steps and (custom_step := next((step for step in pending if _is_custom_stage(step.stage)), None)):
         delayed_stage = _next_stage(cells)
         if delayed_stage not in most_urgent or pending.index(custom_step) < pending.index(most_urgent[delayed_stage]):
             cells = tuple(
@@ -243,7 +247,7 @@ def _build_row(facts: BoardFacts, unit: CycleUnit, *, with_added: bool) -> Board
                 else cell
                 for cell in cells
             )
-    if unit.level == PlanLevel.PROVINCE and unit.cluster in facts.closed:
+    if unit.level == PlanLevel.PROVINCE and unit.cluster in facts.closed_clusters:
         cells = tuple(map(_with_closed_inputs, cells))
     return BoardRow(
         unit=unit.unit,
@@ -252,9 +256,9 @@ def _build_row(facts: BoardFacts, unit: CycleUnit, *, with_added: bool) -> Board
         region=unit.region,
         cluster=unit.cluster if unit.level == PlanLevel.PROVINCE else unit.unit,
         plan_key=document.plan_key if document is not None else None,
-        plan_state=facts.standings[document.id] if document is not None else DocumentState.PLANNED,
+        plan_state=facts.statuses[document.id] if document is not None else DocumentState.PLANNED,
         cells=cells,
-        worst=max((cell.working_days for cell in cells if cell.state is CellState.LATE), default=0),
+        max_days_late=max((cell.working_days for cell in cells if cell.state is CellState.LATE), default=0),
         overall_status=_overall_status(facts, cells, document),
         pending=tuple(pending),
         is_revision_waived=is_revision_waived,
@@ -268,7 +272,9 @@ def _has_input_task(facts: BoardFacts, document: Document | None) -> bool:
     """
     if document is None:
         return False
-    return (document.id, INTAKE) in facts.finished or any(step.stage == INTAKE for step in facts.pending[document.id])
+    return (document.id, CLUSTER_INPUTS_STAGE) in facts.finished_stages or any(
+        step.stage == CLUSTER_INPUTS_STAGE for step in facts.pending[document.id]
+    )
 
 
 def _is_custom_stage(stage: str) -> bool:
@@ -293,14 +299,14 @@ def _build_cell(
 ) -> BoardCell:
     if pending is not None:
         cell = _active_cell(facts, unit, stage, pending)
-        if document is not None and stage.code == "review" and facts.standings[document.id] == REFUSED:
-            body, reason = facts.rejected.get(document.id, ("", ""))
+        if document is not None and stage.code == "review" and facts.statuses[document.id] == REFUSED:
+            body, reason = facts.rejections.get(document.id, ("", ""))
             return replace(cell, body=body, reason=reason)
         return cell
     due = facts.due(stage.due_step, unit) if stage.due_step else None
     if document is not None and stage.code == "review":
         return _review_cell(facts, document, stage, due)
-    finished = facts.finished.get((document.id, stage.code)) if document is not None else None
+    finished = facts.finished_stages.get((document.id, stage.code)) if document is not None else None
     if (
         document
         and stage.code == "cluster_inputs"
@@ -367,27 +373,27 @@ def _active_cell(facts: BoardFacts, unit: str, stage: PlanStage, pending: Pendin
         return cell
     if due < facts.now:
         # A step due on Friday is late at the weekend, although no working day has passed yet.
-        days_late = facts.days(since, facts.now, unit)
+        days_late = facts.count_working_days(since, facts.now, unit)
         return replace(cell, state=CellState.LATE, due=due, working_days=days_late, arrived_overdue=pending.came_late)
-    days_left = facts.days(facts.now, due, unit)
-    state = CellState.DUE_SOON if days_left <= DUE_SOON else CellState.ON_TIME
+    days_left = facts.count_working_days(facts.now, due, unit)
+    state = CellState.DUE_SOON if days_left <= DUE_SOON_WORKING_DAYS else CellState.ON_TIME
     return replace(cell, state=state, due=due, working_days=days_left)
 
 
 def _review_cell(facts: BoardFacts, document: Document, stage: PlanStage, due: dt.datetime | None) -> BoardCell:
     """Return the national review's cell while no body has the plan: before or after review, or when returned."""
-    if document.state == DocumentState.REJECTED or facts.standings[document.id] == REFUSED:
+    if document.state == DocumentState.REJECTED or facts.statuses[document.id] == REFUSED:
         state = CellState.REJECTED if document.state == DocumentState.REJECTED else CellState.REFUSED
-        body, reason = facts.rejected.get(document.id, ("", ""))
+        body, reason = facts.rejections.get(document.id, ("", ""))
         return BoardCell(
             stage.code, state, due=None, working_days=0, task_id=None, task_name=stage.name, body=body, reason=reason
         )
     if document.state == DocumentState.RETURNED:
         return BoardCell(stage.code, CellState.RETURNED, due=None, working_days=0, task_id=None, task_name=stage.name)
     is_over = document.state == DocumentState.APPROVED or document.state in FINAL_STATES
-    if not is_over or document.id not in facts.reviewed:
+    if not is_over or document.id not in facts.cabinet_decisions:
         return _upcoming_cell(stage, due)
-    decided_at, paper = facts.reviewed[document.id]
+    decided_at, paper = facts.cabinet_decisions[document.id]
     if skipped := facts.skipped_nationally.get(document.id):
         skipped_step = skip_of_decision(skipped, facts.skipped_steps)
         return BoardCell(
@@ -399,7 +405,7 @@ def _review_cell(facts: BoardFacts, document: Document, stage: PlanStage, due: d
             task_name=stage.name,
             skipped_step=skipped_step,
         )
-    submission = facts.finished.get((document.id, "submission"))
+    submission = facts.finished_stages.get((document.id, "submission"))
     submitted_at = (
         submission.paper_record.happened_at if submission and submission.paper_record else document.submitted_at
     )
@@ -418,7 +424,11 @@ def _cell_from_dates(
     ended_at: dt.datetime,
 ) -> BoardCell:
     """Return the cell of a finished stage from its start and end times, instead of from its tasks."""
-    days_late = facts.days(late_from(due, started_at), ended_at, unit) if due is not None and due < ended_at else 0
+    days_late = (
+        facts.count_working_days(late_from(due, started_at), ended_at, unit)
+        if due is not None and due < ended_at
+        else 0
+    )
     if was_overdue_on_arrival(due, started_at):
         return BoardCell(
             stage.code, CellState.DONE, due, days_late, task_id=None, task_name=stage.name, arrived_overdue=True
@@ -455,6 +465,6 @@ def _overall_status(facts: BoardFacts, cells: Sequence[BoardCell], document: Doc
             return status
     if document is None or document.state not in FINAL_STATES:
         return UnitBoardStatus.WAITING
-    if facts.standings[document.id] in WITH_SKIPS.values():
+    if facts.statuses[document.id] in SKIPPED_REVIEW_STATUSES.values():
         return UnitBoardStatus.REVIEW_SKIPPED
     return UnitBoardStatus.REJECTED if document.state == DocumentState.REJECTED else UnitBoardStatus.DONE

@@ -19,7 +19,7 @@ from sqlalchemy.orm import Session, aliased
 from workflows.core.calendar import late_from, moment_of, was_overdue_on_arrival
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.models import Cycle, CycleUnit, Decision, Document, PaperRecordKind, PlanStep
-from workflows.plans.queries.provenance import Provenance, provenance_in
+from workflows.plans.queries.provenance import Provenance, provenance_for_plans
 from workflows.plans.queries.skipped_decisions import (
     CONSULTATION,
     LeftOutView,
@@ -28,9 +28,9 @@ from workflows.plans.queries.skipped_decisions import (
     skips_for_keys,
 )
 from workflows.plans.records import CYCLE_DUES, DECISIONS, STEPS
-from workflows.plans.rules.steps import ANSWERS_REJECTION
-from workflows.plans.states import NATIONAL, DecisionSubject, PlanLevel, StepState
-from workflows.plans.tracking.plan_status import WITH_SKIPS, Pending, pending_of, plan_statuses
+from workflows.plans.rules.steps import ANSWER_REJECTION_STEP
+from workflows.plans.states import NATIONAL_BODIES, DecisionSubject, PlanLevel, StepState
+from workflows.plans.tracking.plan_status import SKIPPED_REVIEW_STATUSES, Pending, pending_steps_by_plan, plan_statuses
 from workflows.plans.tracking.progress import WorkingDays
 from workflows.plans.tracking.skipped_reviews import skipped_decisions
 
@@ -64,17 +64,17 @@ class BoardFacts:
     # By unit.
     documents: Mapping[str, Document]
     # The plans' statuses, by document.
-    standings: Mapping[int, str]
+    statuses: Mapping[int, str]
     pending: Mapping[int, Sequence[Pending]]
-    finished: Mapping[tuple[int, str], FinishedStage]  # by document and stage
-    dues: Mapping[tuple[str, str], dt.datetime]  # by step and unit; the unit "" means all units
+    finished_stages: Mapping[tuple[int, str], FinishedStage]  # by document and stage
+    due_dates: Mapping[tuple[str, str], dt.datetime]  # by step and unit; the unit "" means all units
     # When the Cabinet decided, and the letter that reported it, by document.
-    reviewed: Mapping[int, tuple[dt.datetime, Provenance | None]]
-    rejected: Mapping[int, tuple[str, str]]  # the body and reason of the latest rejection, by document
-    closed: frozenset[str]  # the clusters that have closed their inputs
+    cabinet_decisions: Mapping[int, tuple[dt.datetime, Provenance | None]]
+    rejections: Mapping[int, tuple[str, str]]  # the body and reason of the latest rejection, by document
+    closed_clusters: frozenset[str]  # the clusters that have closed their inputs
     unrevised_document_ids: frozenset[int]  # the documents that are not to be revised
     clusters: Mapping[str | None, CycleUnit]
-    counted: dict[tuple[dt.datetime, dt.datetime, str], int] = field(default_factory=dict)
+    working_days_cache: dict[tuple[dt.datetime, dt.datetime, str], int] = field(default_factory=dict)
 
     @cached_property
     def skipped_steps(self) -> tuple[LeftOutView, ...]:
@@ -89,20 +89,20 @@ class BoardFacts:
     @cached_property
     def skipped_nationally(self) -> Mapping[int | None, Decision]:
         """The last national decision that was skipped, for each plan that is past its review."""
-        ids = [document for document, status in self.standings.items() if status in WITH_SKIPS.values()]
+        ids = [document for document, status in self.statuses.items() if status in SKIPPED_REVIEW_STATUSES.values()]
         skipped = skipped_decisions(self.session, ids) if ids else ()
-        return {decision.document_id: decision for decision in skipped if decision.body in NATIONAL}
+        return {decision.document_id: decision for decision in skipped if decision.body in NATIONAL_BODIES}
 
     def due(self, step: str, unit: str) -> dt.datetime | None:
         """Return a step's due date for a unit: the unit's own date, or otherwise the date for all units."""
-        return self.dues.get((step, unit)) or self.dues.get((step, ""))
+        return self.due_dates.get((step, unit)) or self.due_dates.get((step, ""))
 
-    def days(self, start: dt.datetime, end: dt.datetime, unit: str) -> int:
+    def count_working_days(self, start: dt.datetime, end: dt.datetime, unit: str) -> int:
         """Count working days. The result is cached, because a unit's stages often share dates."""
         key = (start, end, unit)
-        if key not in self.counted:
-            self.counted[key] = self.working_days(self.session, start, end, unit)
-        return self.counted[key]
+        if key not in self.working_days_cache:
+            self.working_days_cache[key] = self.working_days(self.session, start, end, unit)
+        return self.working_days_cache[key]
 
 
 def read_facts(
@@ -119,11 +119,11 @@ def read_facts(
     revision_outcomes = {row.document_id or 0: row.outcome for row in decisions if row.body != DecisionBody.CABINET}
     clusters = session.execute(_CLUSTERS, {"cycles": cycle_ids}).all()
     finished, ids_with_paper_steps = _load_finished_stages(session, cycle_ids, ids)
-    papers = provenance_in(session, ids_with_paper_steps)
+    papers = provenance_for_plans(session, ids_with_paper_steps)
     if papers:
         finished |= _stages_by_paper_dates(session, finished, papers, working_days)
     statuses = plan_statuses(session, documents)
-    pending = pending_of(session, documents, now)
+    pending = pending_steps_by_plan(session, documents, now)
     dues = CYCLE_DUES.of_each(session, cycle_ids)
     reviewed = {
         row.document_id or 0: (
@@ -140,17 +140,19 @@ def read_facts(
             now=now,
             working_days=working_days,
             documents={document.unit: document for document in documents if document.cycle_id == cycle.id},
-            standings=statuses,
+            statuses=statuses,
             pending=pending,
-            finished=finished,
-            dues={(row.step, row.unit): row.due for row in dues[cycle.id]},
-            reviewed=reviewed,
-            rejected={
+            finished_stages=finished,
+            due_dates={(row.step, row.unit): row.due for row in dues[cycle.id]},
+            cabinet_decisions=reviewed,
+            rejections={
                 row.document_id or 0: (row.body, row.comment)
                 for row in decisions
                 if row.outcome == DecisionOutcome.REJECT
             },
-            closed=frozenset(unit.unit for unit, closed_at in clusters if closed_at and unit.cycle_id == cycle.id),
+            closed_clusters=frozenset(
+                unit.unit for unit, closed_at in clusters if closed_at and unit.cycle_id == cycle.id
+            ),
             unrevised_document_ids=frozenset(
                 document for document, outcome in revision_outcomes.items() if outcome == DecisionOutcome.NO_CHANGE
             ),
@@ -198,7 +200,7 @@ def _finished_stages_query() -> Executable:
             func.max(PlanStep.paper_id).label("paper"),
         )
         .where(*plan_conditions, or_(PlanStep.state == StepState.DONE, PlanStep.outcome == DecisionOutcome.SKIPPED))
-        .where(PlanStep.element_id != ANSWERS_REJECTION)  # answering a rejection does not count as drafting
+        .where(PlanStep.element_id != ANSWER_REJECTION_STEP)  # answering a rejection does not count as drafting
         .group_by(PlanStep.document_id, PlanStep.stage)
         .subquery()
     )
@@ -247,7 +249,9 @@ def _stages_by_paper_dates(
     completed_steps = (
         step for steps in STEPS.of_each(session, plans).values() for step in steps if step.state == StepState.DONE
     )
-    relevant_steps = (step for step in completed_steps if step.stage in stages and step.element_id != ANSWERS_REJECTION)
+    relevant_steps = (
+        step for step in completed_steps if step.stage in stages and step.element_id != ANSWER_REJECTION_STEP
+    )
     steps: dict[tuple[int | None, str], list[PlanStep]] = defaultdict(list)
     for step in sorted(relevant_steps, key=lambda step: (step.done_at or step.opened_at, step.id)):
         steps[step.document_id, step.stage].append(step)

@@ -14,7 +14,7 @@ from typing import Final
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
-from workflows.core.form_values import unless_dash
+from workflows.core.form_values import blank_if_dash
 from workflows.core.personal_data.masking import STAFF
 from workflows.plans.consultation.consultations import BEFORE, MEETING
 from workflows.plans.models import IS_ADMITTED, Opinion
@@ -59,8 +59,8 @@ def list_round_opinions(
         OpinionView(
             id=opinion.id,
             sector=opinion.sector,
-            speaker=mask(unless_dash(opinion.speaker)),
-            on_what=mask(unless_dash(opinion.on_what)),
+            speaker=mask(blank_if_dash(opinion.speaker)),
+            on_what=mask(blank_if_dash(opinion.on_what)),
             text=mask(opinion.text),
             channel=opinion.channel,
             given_at=opinion.given_at,

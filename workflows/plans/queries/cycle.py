@@ -21,7 +21,7 @@ from workflows.plans.queries.path import StepView, step_view
 from workflows.plans.queries.registers import DecisionView, decision_views
 from workflows.plans.queries.skipped_decisions import skips_of_cycle
 from workflows.plans.records import CYCLE_DUES
-from workflows.plans.rules.steps import steps_of
+from workflows.plans.rules.steps import calendar_steps_for
 from workflows.plans.schedule.cycles import get_cycle
 from workflows.plans.states import CycleState, DecisionSubject, PlanLevel, StepState
 from workflows.plans.tracking.progress import WorkingDays
@@ -118,10 +118,10 @@ class CyclePage:
     circular_date: dt.date | None
     calendar: tuple[DueView, ...]
     decisions: tuple[DecisionView, ...]
-    waiting: tuple[StepView, ...]  # the open national tasks: criteria, screening and resolutions
+    open_steps: tuple[StepView, ...]  # the open national tasks: criteria, screening and resolutions
     units: tuple[UnitOfPage, ...]
     # The latest batch of plans in national review, or 0.
-    bundle: int
+    batch_number: int
 
 
 def cycles(session: Session, *, visibility: Sight | None = None, limit: int = MAX_CYCLES) -> list[CycleSummary]:
@@ -154,7 +154,7 @@ def next_dues(session: Session, codes: Collection[str], *, now: dt.datetime) -> 
     return {
         code: NextDue(step, CALENDAR_NAMES.get(step, step), due)
         for code, kind, step, due in rows
-        if step in {calendar_step.code for calendar_step in steps_of(kind)}  # older cycles have all steps
+        if step in {calendar_step.code for calendar_step in calendar_steps_for(kind)}  # older cycles have all steps
     }
 
 
@@ -184,9 +184,9 @@ def cycle_page(session: Session, code: str, *, now: dt.datetime, working_days: W
         circular_date=cycle.circular_date,
         calendar=_calendar(session, cycle),
         decisions=decision_views(list(criteria), skipped_steps),
-        waiting=tuple(step_view(session, step, "TH", now=now, working_days=working_days) for step in waiting),
+        open_steps=tuple(step_view(session, step, "TH", now=now, working_days=working_days) for step in waiting),
         units=tuple(UnitOfPage(unit.unit, _title(unit), unit.level) for unit in units),
-        bundle=cycle.bundle,
+        batch_number=cycle.bundle,
     )
 
 

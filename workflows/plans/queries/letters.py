@@ -12,7 +12,7 @@ from sqlalchemy import select
 
 from workflows.core.form_values import as_day, day, mapping, text, time_of_day
 from workflows.organization.bodies import SIGNERS, DecisionOutcome
-from workflows.plans.editions.required_files import INVITING, MEETING, SIGNING
+from workflows.plans.editions.required_files import PLAN_MEETING_STEP, SIGN_INVITATION_STEP, SIGN_SUBMISSION_STEP
 from workflows.plans.models import Consultation, Document, PlanStep
 from workflows.plans.queries.plan import PlanPage
 from workflows.plans.rules.registry_numbers import numbered_completions
@@ -35,10 +35,10 @@ class PlanSubmission:
 class InvitationDetails:
     """The details of an invitation that only the audit log has, including the meeting form's answers."""
 
-    planned: Mapping[str, object]
+    meeting_answers: Mapping[str, object]
     time: dt.time | None
     dated: dt.date | None  # the date of the letter, or None until it is signed
-    signed_in: str = ""
+    signing_task_id: str = ""
 
 
 def read_invitation_details(read: UnitOfWork, instance_id: str, *, until: str | None = None) -> InvitationDetails:
@@ -51,10 +51,10 @@ def read_invitation_details(read: UnitOfWork, instance_id: str, *, until: str | 
     signing_task_id = ""
     for entry in completions:
         answers = mapping(entry.details.get("variables"))
-        if entry.element_id == INVITING and answers.get("outcome") == DecisionOutcome.SIGN:
+        if entry.element_id == SIGN_INVITATION_STEP and answers.get("outcome") == DecisionOutcome.SIGN:
             dated = day(answers, "document_date") or as_day(entry.at)
             signing_task_id = text(entry.details, "task")
-        elif entry.element_id == MEETING.element_id:
+        elif entry.element_id == PLAN_MEETING_STEP.element_id:
             return InvitationDetails(answers, time_of_day(answers, "meeting_time"), dated, signing_task_id)
     return InvitationDetails({}, None, dated)
 
@@ -65,7 +65,7 @@ def invitation_of(read: UnitOfWork, consultation: Consultation) -> InvitationDet
     return read_invitation_details(read, str(instance_id)) if instance_id else InvitationDetails({}, None, None)
 
 
-def invitation_signed_in(read: UnitOfWork, document: Document, round_: int | None) -> Task | None:
+def find_invitation_signing_task(read: UnitOfWork, document: Document, round_: int | None) -> Task | None:
     """Return the task that issued a round's invitation, or None. Without `round_`, use the last invitation."""
     invited = select(Consultation).where(
         Consultation.document_id == document.id, Consultation.meeting_date.is_not(None), Consultation.paper_id.is_(None)
@@ -74,7 +74,9 @@ def invitation_signed_in(read: UnitOfWork, document: Document, round_: int | Non
     instance_ids = {
         str(consultation.process_instance_id) for consultation in rounds if round_ in {None, consultation.round}
     }
-    signing_tasks = select(PlanStep.task_id).where(PlanStep.document_id == document.id, PlanStep.element_id == INVITING)
+    signing_tasks = select(PlanStep.task_id).where(
+        PlanStep.document_id == document.id, PlanStep.element_id == SIGN_INVITATION_STEP
+    )
     signing_tasks = signing_tasks.where(PlanStep.outcome.in_((DecisionOutcome.SIGN, DecisionOutcome.SKIPPED))).order_by(
         PlanStep.id.desc()
     )
@@ -94,7 +96,7 @@ def list_plan_submissions(read: UnitOfWork, page: PlanPage) -> tuple[PlanSubmiss
     if len(signatures) <= 1 or page.summary.instance_id is None:
         return (PlanSubmission(page.submitted_at, page.submission_number or ""),)
     completions = numbered_completions(read, page.summary.instance_id)
-    signing_entries = [entry for entry in completions if entry.element_id == SIGNING]
+    signing_entries = [entry for entry in completions if entry.element_id == SIGN_SUBMISSION_STEP]
 
     def letter_number_at(at: dt.datetime) -> str:
         answers = next((entry.details.get("variables") for entry in signing_entries if entry.at <= at), None)
@@ -106,7 +108,7 @@ def list_plan_submissions(read: UnitOfWork, page: PlanPage) -> tuple[PlanSubmiss
     )
 
 
-def letter_of(read: UnitOfWork, task: Task) -> str:
+def letter_number_of_task(read: UnitOfWork, task: Task) -> str:
     """Return the letter number that was entered in a completed task, or an empty string."""
     completions = numbered_completions(read, task.instance_id)
     answers = next(
@@ -119,7 +121,9 @@ def submission_letters(read: UnitOfWork, document: Document) -> list[tuple[str, 
     """Return the number and date of each letter that submitted a plan, the latest first."""
     completions = numbered_completions(read, str(document.process_instance_id))
     signings = (
-        (mapping(entry.details.get("variables")), entry.at) for entry in completions if entry.element_id == SIGNING
+        (mapping(entry.details.get("variables")), entry.at)
+        for entry in completions
+        if entry.element_id == SIGN_SUBMISSION_STEP
     )
     return [
         (text(answers, "document_number"), day(answers, "document_date") or as_day(at))

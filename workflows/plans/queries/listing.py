@@ -13,16 +13,22 @@ from sqlalchemy.orm import Session
 from engine import UnitOfWork, find_subjects
 from workflows.plans.access.visibility import Sight
 from workflows.plans.models import Cycle, CycleUnit, Document
-from workflows.plans.queries.plan import PlanSummary, summary_of
+from workflows.plans.queries.plan import PlanSummary, build_plan_summary
 from workflows.plans.states import DocumentState
 from workflows.plans.tracking.main_line import side_task_ids
-from workflows.plans.tracking.plan_status import WITH_SKIPS, Pending, is_overdue, pending_of, plan_statuses
+from workflows.plans.tracking.plan_status import (
+    SKIPPED_REVIEW_STATUSES,
+    Pending,
+    is_overdue,
+    pending_steps_by_plan,
+    plan_statuses,
+)
 from workflows.plans.tracking.skipped_reviews import HAS_SKIPPED_REVIEW
 
 Columns = TypeVarTuple("Columns")
-PAGE = 50
-LAST_PAGE = 1_000
-SKIPPED_STATES = {WITH_SKIPS[state]: state for state in (DocumentState.APPROVED, DocumentState.ANNOUNCED)}
+PAGE_SIZE = 50
+MAX_PAGES = 1_000
+SKIPPED_STATES = {SKIPPED_REVIEW_STATUSES[state]: state for state in (DocumentState.APPROVED, DocumentState.ANNOUNCED)}
 """Maps each filter value for "with a skipped review" to the plan state that it refines.
 
 The filter for the plain state excludes those plans.
@@ -53,11 +59,11 @@ class PlanRow:
     plan: PlanSummary
     cycle_name: str
     pending: Sequence[Pending]  # steps that became overdue after opening come first, then by due date
-    others: int  # the number of open tasks besides the most urgent
+    other_task_count: int  # the number of open tasks besides the most urgent
     since: dt.datetime | dt.date | None  # when the plan reached its state; shown if nothing is pending
 
     @property
-    def waiting(self) -> Pending | None:
+    def most_urgent_step(self) -> Pending | None:
         """The most urgent step."""
         return next(iter(self.pending), None)
 
@@ -88,9 +94,9 @@ def list_plans(
     conditions = [visibility.of_units(), *_conditions(session, criteria, now)]
     cycles = _counted_by_cycle(session, conditions)
     total = sum(count for _, count in cycles)
-    pages = max(1, min(LAST_PAGE, -(-total // PAGE)))
+    pages = max(1, min(MAX_PAGES, -(-total // PAGE_SIZE)))
     page = max(1, min(page, pages))
-    cycle_ids, offset = _cycles_of_page(cycles, (page - 1) * PAGE)
+    cycle_ids, offset = _cycles_of_page(cycles, (page - 1) * PAGE_SIZE)
     page_rows = session.execute(
         _join_cycle_and_unit(select(Document, Cycle, CycleUnit))
         .where(*conditions, Document.cycle_id.in_(cycle_ids))
@@ -103,18 +109,18 @@ def list_plans(
             CycleUnit.level,
             Document.unit,
         )
-        .limit(PAGE)
+        .limit(PAGE_SIZE)
         .offset(offset)
     ).all()
     documents = [row[0] for row in page_rows]
-    pending = pending_of(session, documents, now, by_step=True)
+    pending = pending_steps_by_plan(session, documents, now, by_step=True)
     statuses = plan_statuses(session, documents)
     rows = tuple(
         PlanRow(
-            plan=summary_of(document, cycle, unit, statuses[document.id]),
+            plan=build_plan_summary(document, cycle, unit, statuses[document.id]),
             cycle_name=cycle.name,
             pending=pending[document.id],
-            others=max(0, sum(step.count for step in pending[document.id]) - 1),
+            other_task_count=max(0, sum(step.count for step in pending[document.id]) - 1),
             since=None
             if document.is_registered
             else document.announced_on or document.submitted_at or document.opened_at,
@@ -124,7 +130,7 @@ def list_plans(
     return PlanList(rows, total, page, pages)
 
 
-def on_main_line(read: UnitOfWork, plans: PlanList) -> PlanList:
+def without_side_tasks(read: UnitOfWork, plans: PlanList) -> PlanList:
     """Drop the tasks that run beside a plan's main path, so that each row names the same step as the plan's page.
 
     The dropped tasks still count in the number of other tasks.
@@ -160,7 +166,7 @@ def _cycles_of_page(cycles: Sequence[tuple[int, int]], offset: int) -> tuple[lis
     """
     cycle_ids: list[int] = []
     skipped = offset
-    free_rows = PAGE
+    free_rows = PAGE_SIZE
     for cycle, count in cycles:
         if not cycle_ids and skipped >= count:
             skipped -= count
@@ -179,7 +185,7 @@ def choices(session: Session, visibility: Sight) -> PlanFilterChoices:
         select(Cycle.code, Cycle.name)
         .where(select(CycleUnit.unit).where(CycleUnit.cycle_id == Cycle.id, is_visible).exists())
         .order_by(Cycle.fiscal_year.desc(), Cycle.id.desc())
-        .limit(PAGE)
+        .limit(PAGE_SIZE)
     )
     regions = session.scalars(select(CycleUnit.region).where(is_visible).distinct().order_by(CycleUnit.region))
     clusters = session.scalars(

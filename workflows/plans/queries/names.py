@@ -14,11 +14,11 @@ from sqlalchemy.orm import Session
 
 from engine import PreparedOfSome
 from workflows.plans.access.edition_access import filter_readable_files
-from workflows.plans.editions.edition_status import EditionVerdict, verdicts_on
+from workflows.plans.editions.edition_status import EditionVerdict, verdicts_by_edition
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.models import Cycle, CycleUnit, Document
 from workflows.plans.records import EDITIONS, FILES
-from workflows.plans.states import WRITTEN, PlanLevel
+from workflows.plans.states import GENERATED_FILE_ROLES, PlanLevel
 
 _VERDICT_NAMES = {
     EditionVerdict.DRAFT: "ร่าง",
@@ -87,7 +87,7 @@ def edition_choices(session: Session, plan_key: str) -> list[tuple[int, str]]:
     editions = [
         edition for edition in reversed(EDITIONS.of(session, document.id)) if edition.id in edition_ids_with_files
     ]
-    verdicts = verdicts_on(session, document, editions)
+    verdicts = verdicts_by_edition(session, document, editions)
     return [
         (edition.number, f"ฉบับที่ {edition.number} · {_VERDICT_NAMES[verdicts[edition.number]]}") for edition in editions
     ]
@@ -98,5 +98,7 @@ def file_choices(session: Session, plan_key: str, capacity: str | None = None) -
     document = find_document(session, plan_key)
     if document is None:
         return []
-    uploaded_files = (file for file in reversed(FILES.of(session, document.id)) if file.role not in WRITTEN)
+    uploaded_files = (
+        file for file in reversed(FILES.of(session, document.id)) if file.role not in GENERATED_FILE_ROLES
+    )
     return [(file.id, file.name) for file in filter_readable_files(capacity, document, uploaded_files)]

@@ -21,7 +21,7 @@ class MeetingNotice:
     invited_on: dt.date
     meeting_date: dt.date
     held_on: dt.date | None
-    asked: int  # In calendar days.
+    required_days: int  # In calendar days.
 
     @property
     def days(self) -> int:
@@ -36,10 +36,10 @@ class MeetingNotice:
     @property
     def is_short(self) -> bool:
         """Whether the notice was shorter than the cycle requires."""
-        return self.is_signed_after_meeting or self.days < self.asked
+        return self.is_signed_after_meeting or self.days < self.required_days
 
 
-def notices_of(session: Session, document_ids: Collection[int]) -> dict[int, MeetingNotice]:
+def meeting_notices_by_round(session: Session, document_ids: Collection[int]) -> dict[int, MeetingNotice]:
     """Return the notice for each round of these plans that has invitations, by consultation ID."""
     notices = {}
     for plan_id, records in ROUNDS.of_each(session, document_ids).items():

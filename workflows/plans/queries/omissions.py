@@ -17,7 +17,7 @@ from sqlalchemy.orm import Session, aliased
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.models import Consultation, Cycle, Decision, Document, PlanStep, SkippedPlanStep
 from workflows.plans.queries.skipped_decisions import (
-    CONSULTING,
+    CONSULT_STEP,
     LeftOutView,
     build_skip_view,
     group_skips_by_key,
@@ -49,7 +49,7 @@ def outstanding_skips(session: Session, plan_keys: Collection[str]) -> dict[str,
         PlanStep.done_at > SkippedPlanStep.at,
     )
     consulted_since = exists().where(
-        SkippedPlanStep.element_id == CONSULTING,
+        SkippedPlanStep.element_id == CONSULT_STEP,
         Consultation.document_id == Document.id,
         Consultation.opened_at > SkippedPlanStep.at,
         Consultation.closed_at.is_not(None),
@@ -89,7 +89,7 @@ def _consultation_progress_query() -> Executable:
         PlanStep.outcome.is_distinct_from(DecisionOutcome.SKIPPED),
     )
     skipped = exists().where(
-        SkippedPlanStep.business_key == Document.plan_key, SkippedPlanStep.element_id == CONSULTING
+        SkippedPlanStep.business_key == Document.plan_key, SkippedPlanStep.element_id == CONSULT_STEP
     )
     query = select(Document.id, Document.state, Cycle.kind, reached_committee, drafted & ~skipped)
     return query.join(Cycle, Cycle.id == Document.cycle_id).where(Document.id.in_(bindparam("documents")))

@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 from workflows.core.calendar import day_of, end_of, late_from, moment_of, was_overdue_on_arrival
 from workflows.organization.bodies import DecisionBody
 from workflows.plans.editions.edition_status import last_rejection
-from workflows.plans.editions.required_files import SIGNING
+from workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP
 from workflows.plans.models import Cycle, Decision, Document, PlanStep
 from workflows.plans.queries.board import ACTIVE, BoardCell, CellState
 from workflows.plans.queries.board_facts import days_late
@@ -24,8 +24,8 @@ from workflows.plans.queries.provenance import Provenance
 from workflows.plans.queries.skipped_decisions import LeftOutView
 from workflows.plans.records import CYCLE_DUES, DECISIONS
 from workflows.plans.rules.steps import (
-    ANSWERS_POSTPONEMENT,
-    ANSWERS_REJECTION,
+    ANSWER_POSTPONEMENT_STEP,
+    ANSWER_REJECTION_STEP,
     STAGE_NAMES,
     PlanStage,
     display_stage_of,
@@ -36,14 +36,14 @@ from workflows.plans.states import FINAL_STATES, DocumentState, PlanLevel, StepS
 from workflows.plans.tracking.progress import WorkingDays
 
 # The stage in which provinces send input to the plan of their cluster.
-INPUTS = "cluster_inputs"
-REVIEW = "review"
+CLUSTER_INPUTS_STAGE = "cluster_inputs"
+REVIEW_STAGE = "review"
 _STAGE_AFTER_CORRECTION = {"correct": "submission", "amend": "committee"}
 """The stage that follows each step in which a returned plan is corrected, unless the substance changes."""
 _RESUBMISSION_STAGES = {"draft": True, "consultation": False, "committee": False, "submission": True}
 """The stages from a return to the next submission, and whether every returned plan goes through them."""
 _LATE = frozenset({CellState.LATE, CellState.DONE_LATE})
-_REPEATABLE_STAGES = frozenset({"committee", "submission", REVIEW})
+_REPEATABLE_STAGES = frozenset({"committee", "submission", REVIEW_STAGE})
 
 
 class StageState(StrEnum):
@@ -142,20 +142,20 @@ class _StageProgress:
     rejection: Rejection | None = None
 
 
-def path_of(
+def build_stage_views(
     session: Session,
     cycle: Cycle,
     document: Document,
     steps: Sequence[StepView],
     *,
     cells: Mapping[str, BoardCell],
-    is_kept: bool = False,
+    is_revision_waived: bool = False,
 ) -> tuple[StageView, ...]:
     """Return a plan's stages in order. Each stage's delay is taken from its cell on the board."""
     stages = stages_of(
         PlanLevel(document.level),
         cycle.kind,
-        feeds_cluster=INPUTS in cells and cells[INPUTS].state is not CellState.NONE,
+        feeds_cluster=CLUSTER_INPUTS_STAGE in cells and cells[CLUSTER_INPUTS_STAGE].state is not CellState.NONE,
     )
     rows = CYCLE_DUES.of(session, cycle.id)
     # A unit's own date replaces the date for all units.
@@ -188,20 +188,22 @@ def path_of(
     stage_views = [
         _with_lateness(_with_resubmission_date(stage, steps, return_decision), steps) for stage in stage_views
     ]
-    return _reopen_repeated_stages(_with_skipped(stage_views, ended=is_kept or document.state in FINAL_STATES), steps)
+    return _reopen_repeated_stages(
+        _with_skipped(stage_views, ended=is_revision_waived or document.state in FINAL_STATES), steps
+    )
 
 
 def _reopen_repeated_stages(stages: Sequence[StageView], steps: Sequence[StepView]) -> tuple[StageView, ...]:
     """Reopen the finished stages that a returned plan must repeat."""
     stages_to_repeat: set[str] = set()
-    built_in_steps = [step for step in steps if step.stage in STAGE_NAMES and step.stage != INPUTS]
+    built_in_steps = [step for step in steps if step.stage in STAGE_NAMES and step.stage != CLUSTER_INPUTS_STAGE]
     before_custom_steps = {_previous_built_in_step(step, steps) for step in _open_custom_steps(steps)}
     # If a custom step is open, the plan counts as still being at the built-in step before it.
     held_by_custom_step = [
-        step for step in built_in_steps[-1:] if step in before_custom_steps and step.element_id != SIGNING
+        step for step in built_in_steps[-1:] if step in before_custom_steps and step.element_id != SIGN_SUBMISSION_STEP
     ]
     for step in (*(step for step in steps if step.state == StepState.OPEN), *held_by_custom_step):
-        if step.element_id in {ANSWERS_POSTPONEMENT, ANSWERS_REJECTION}:
+        if step.element_id in {ANSWER_POSTPONEMENT_STEP, ANSWER_REJECTION_STEP}:
             continue  # an answer submits no edition
         if step.stage in _RESUBMISSION_STAGES:
             stages_to_repeat.add("submission")
@@ -234,7 +236,7 @@ def with_custom_stages(stages: Sequence[StageView], steps: Sequence[StepView]) -
             continue  # another task of the same step has added it
         index = codes.index(previous_step.stage) if previous_step is not None and previous_step.stage in codes else 0
         while index < len(all_stages) and all_stages[index].state is not StageState.UPCOMING:
-            if all_stages[index].state is StageState.CURRENT and all_stages[index].code != INPUTS:
+            if all_stages[index].state is StageState.CURRENT and all_stages[index].code != CLUSTER_INPUTS_STAGE:
                 break
             index += 1
         custom_stage = StageView(
@@ -260,7 +262,7 @@ def _open_custom_steps(steps: Sequence[StepView]) -> list[StepView]:
 def _previous_built_in_step(custom_step: StepView, steps: Sequence[StepView]) -> StepView | None:
     """Return the built-in step that preceded a custom step."""
     earlier = reversed(steps[: steps.index(custom_step)])
-    return next((step for step in earlier if step.stage in STAGE_NAMES and step.stage != INPUTS), None)
+    return next((step for step in earlier if step.stage in STAGE_NAMES and step.stage != CLUSTER_INPUTS_STAGE), None)
 
 
 def _with_resubmission_date(stage: StageView, steps: Sequence[StepView], return_decision: Decision | None) -> StageView:
@@ -288,13 +290,13 @@ def _with_lateness(stage: StageView, steps: Sequence[StepView]) -> StageView:
 
 def next_stage(stages: Sequence[StageView], steps: Sequence[StepView]) -> StageView | None:
     """Return the next stage. After a return this can be a repeated stage, which then has no due date."""
-    path = [stage for stage in stages if stage.code != INPUTS]
+    path = [stage for stage in stages if stage.code != CLUSTER_INPUTS_STAGE]
     by_code = {stage.code: stage for stage in path}
     open_steps = [step for step in steps if step.state == StepState.OPEN and step.stage in by_code]
     for step in open_steps:
         if step.element_id in _STAGE_AFTER_CORRECTION:
             return replace(by_code[_STAGE_AFTER_CORRECTION[step.element_id]], due=None, may_consult_first=True)
-        if step.element_id == ANSWERS_REJECTION:
+        if step.element_id == ANSWER_REJECTION_STEP:
             return None  # the next stage depends on the answer
     current_index = max((path.index(by_code[step.stage]) for step in open_steps), default=len(path))
     following = path[current_index + 1] if current_index + 1 < len(path) else None
@@ -355,13 +357,13 @@ def _stage_progress(
     *,
     cell: BoardCell,
 ) -> _StageProgress:
-    if stage.code == REVIEW:
+    if stage.code == REVIEW_STAGE:
         if open_answers := [
-            step for step in steps if step.element_id == ANSWERS_REJECTION and step.state == StepState.OPEN
+            step for step in steps if step.element_id == ANSWER_REJECTION_STEP and step.state == StepState.OPEN
         ]:
             return _StageProgress(StageState.CURRENT, open_answers[0].opened_at)
         return _review_progress(session, document, cell)
-    if stage.code == INPUTS and document.level == PlanLevel.CLUSTER and cell.paper is None:
+    if stage.code == CLUSTER_INPUTS_STAGE and document.level == PlanLevel.CLUSTER and cell.paper is None:
         return _intake_progress(document)
     stage_steps = [step for step in steps if step.stage == stage.code]
     started = min((step.opened_at for step in stage_steps), default=None)
@@ -414,12 +416,14 @@ def _intake_progress(document: Document) -> _StageProgress:
 def _with_skipped(stages: Sequence[StageView], *, ended: bool) -> tuple[StageView, ...]:
     """Mark the stages that the plan has bypassed. Input to the cluster runs separately and may still follow."""
     started_indexes = [
-        index for index, stage in enumerate(stages) if stage.state is not StageState.UPCOMING and stage.code != INPUTS
+        index
+        for index, stage in enumerate(stages)
+        if stage.state is not StageState.UPCOMING and stage.code != CLUSTER_INPUTS_STAGE
     ]
     last = len(stages) if ended else max(started_indexes, default=-1)
     return tuple(
         replace(stage, state=StageState.SKIPPED)
-        if stage.state is StageState.UPCOMING and index < last and (ended or stage.code != INPUTS)
+        if stage.state is StageState.UPCOMING and index < last and (ended or stage.code != CLUSTER_INPUTS_STAGE)
         else stage
         for index, stage in enumerate(stages)
     )

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.plans.queries.path import INPUTS, StageState, StageView
+from workflows.plans.queries.path import CLUSTER_INPUTS_STAGE, StageState, StageView
 from workflows.plans.rules.steps import STAGE_NAMES
 from workflows.plans.states import PlanLevel
 from workflows.processes.stages.marks import overview_code
@@ -39,7 +39,7 @@ def phases_of(stages: Sequence[StageView], level: str, current: str) -> list[Pha
     """Return the phases. A step that an office has added is a phase while it is the `current` stage."""
     groups: dict[str, list[StageView]] = {}
     for stage in stages:
-        is_side = stage.code not in STAGE_NAMES or (stage.code == INPUTS and level == PlanLevel.PROVINCE)
+        is_side = stage.code not in STAGE_NAMES or (stage.code == CLUSTER_INPUTS_STAGE and level == PlanLevel.PROVINCE)
         if stage.code == current or not is_side:
             groups.setdefault(overview_code(stage.code), []).append(stage)
     return [_phase(code, group) for code, group in groups.items()]

@@ -18,13 +18,20 @@ from workflows.core.database.read_cache import shared_row
 from workflows.core.fiscal_years import fiscal_year_start
 from workflows.core.lazy_property import lazy_property
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.editions.required_files import SIGNINGS
+from workflows.plans.editions.required_files import SIGNING_STEP_IDS
 from workflows.plans.models import Cycle, CycleUnit, Document
-from workflows.plans.queries.board import BoardRow, row_of
+from workflows.plans.queries.board import BoardRow, board_row_for_plan
 from workflows.plans.queries.cycle import calendar_of
 from workflows.plans.queries.omissions import Unconsulted, why_unconsulted
-from workflows.plans.queries.path import StageView, StepView, next_stage, path_of, step_view, with_custom_stages
-from workflows.plans.queries.provenance import is_implied, provenance_in
+from workflows.plans.queries.path import (
+    StageView,
+    StepView,
+    build_stage_views,
+    next_stage,
+    step_view,
+    with_custom_stages,
+)
+from workflows.plans.queries.provenance import is_pre_adoption_preparation, provenance_for_plans
 from workflows.plans.queries.registers import (
     DecisionView,
     EditionView,
@@ -42,13 +49,20 @@ from workflows.plans.queries.registers import (
     inputs_to,
     sendings_of,
 )
-from workflows.plans.queries.remarks import ObservationView, RemarksOfPlan, observations, remarks_in
+from workflows.plans.queries.remarks import ObservationView, RemarksOfPlan, observations, remarks_for_plans
 from workflows.plans.queries.rounds import ConsultationView, RoundView, consultations_of, rounds_of
 from workflows.plans.queries.skipped_decisions import LeftOutView, skips_of_plan
 from workflows.plans.records import STEPS
 from workflows.plans.rules.steps import stages_of
 from workflows.plans.states import CycleKind, DocumentState, PlanLevel, StepState
-from workflows.plans.tracking.plan_status import RESOLVED, SET_BACK, UPCOMING, WITH_SKIPS, Pending, plan_statuses
+from workflows.plans.tracking.plan_status import (
+    RESOLVED,
+    SETBACK_STATUSES,
+    SKIPPED_REVIEW_STATUSES,
+    UPCOMING,
+    Pending,
+    plan_statuses,
+)
 from workflows.plans.tracking.progress import WorkingDays
 
 
@@ -77,17 +91,17 @@ class PlanSummary:
     @property
     def awaits_circular(self) -> bool:
         """Whether the national review is over, and the unit awaits the circular that announces the result."""
-        return self.standing in {RESOLVED, WITH_SKIPS[DocumentState.SUBMITTED]}
+        return self.standing in {RESOLVED, SKIPPED_REVIEW_STATUSES[DocumentState.SUBMITTED]}
 
     @property
     def has_skipped_review(self) -> bool:
         """Whether the plan is past the national review although a review step was skipped."""
-        return self.standing in WITH_SKIPS.values()
+        return self.standing in SKIPPED_REVIEW_STATUSES.values()
 
     @property
     def is_set_back(self) -> bool:
         """Whether a body has returned, rejected or postponed the plan."""
-        return self.standing in SET_BACK
+        return self.standing in SETBACK_STATUSES
 
     @property
     def unit_title(self) -> str:
@@ -118,7 +132,7 @@ class PlanPage:
     def summary(self) -> PlanSummary:
         """The plan as lists show it."""
         status = plan_statuses(self._session, [self._document])[self._document.id]
-        return summary_of(self._document, self._cycle, self._unit, status)
+        return build_plan_summary(self._document, self._cycle, self._unit, status)
 
     @property
     def current_standing(self) -> str:
@@ -131,12 +145,12 @@ class PlanPage:
         session = self._session
         document = self._document
         rows = sorted(STEPS.of(session, document.id), key=lambda step: step.opened_at)
-        papers = provenance_in(session, {document.id for step in rows if step.paper_id})
+        papers = provenance_for_plans(session, {document.id for step in rows if step.paper_id})
         with_papers = ((step, papers.get(step.paper_id or 0)) for step in rows)
         return tuple(
             step_view(session, step, document.unit, now=self._now, working_days=self._working_days, paper=paper)
             for step, paper in with_papers
-            if not is_implied(step, paper)
+            if not is_pre_adoption_preparation(step, paper)
         )
 
     @lazy_property
@@ -147,16 +161,18 @@ class PlanPage:
     @lazy_property
     def _row(self) -> BoardRow:
         """The plan's row on the board of its cycle."""
-        return row_of(self._session, self._document, now=self._now, working_days=self._working_days)
+        return board_row_for_plan(self._session, self._document, now=self._now, working_days=self._working_days)
 
     @lazy_property
-    def _shipped_stages(self) -> tuple[StageView, ...]:
+    def _built_in_stages(self) -> tuple[StageView, ...]:
         """The plan's stages, without those of custom steps."""
         session = self._session
         cycle = self._cycle
         unit = self._unit
         cells = {cell.stage: cell for cell in self._row.cells}
-        stages = path_of(session, cycle, self._document, self.steps, cells=cells, is_kept=self.is_kept)
+        stages = build_stage_views(
+            session, cycle, self._document, self.steps, cells=cells, is_revision_waived=self.is_kept
+        )
         if not unit.joining:
             return stages
         # For a unit that joined later, the original dates are those that applied when it joined.
@@ -170,12 +186,12 @@ class PlanPage:
     @lazy_property
     def stages(self) -> tuple[StageView, ...]:
         """The plan's stages in order."""
-        return with_custom_stages(self._shipped_stages, self.steps)
+        return with_custom_stages(self._built_in_stages, self.steps)
 
     @lazy_property
     def next_stage(self) -> StageView | None:
         """The stage that follows."""
-        return next_stage(self._shipped_stages, self.steps)
+        return next_stage(self._built_in_stages, self.steps)
 
     @lazy_property
     def pending(self) -> tuple[Pending, ...]:
@@ -226,7 +242,7 @@ class PlanPage:
     @lazy_property
     def remarks(self) -> RemarksOfPlan:
         """The remarks that concern this plan."""
-        return remarks_in(self._session, [self._document.plan_key])[0]
+        return remarks_for_plans(self._session, [self._document.plan_key])[0]
 
     @lazy_property
     def rounds(self) -> tuple[RoundView, ...]:
@@ -265,7 +281,9 @@ class PlanPage:
     @property
     def sent_at(self) -> dt.datetime | None:
         """When the plan was really submitted; after a signature on paper, `submitted_at` is the time of entry."""
-        signed = (step for step in self.steps if step.element_id in SIGNINGS and step.done_at == self.submitted_at)
+        signed = (
+            step for step in self.steps if step.element_id in SIGNING_STEP_IDS and step.done_at == self.submitted_at
+        )
         return next(reversed([step.finished_at for step in signed]), self.submitted_at)
 
 
@@ -285,7 +303,9 @@ def plan_summaries(
         query = query.where(Document.unit.in_(units))
     rows = session.execute(query).all()
     statuses = plan_statuses(session, [row[0] for row in rows])
-    return [summary_of(document, plan_cycle, unit, statuses[document.id]) for document, plan_cycle, unit in rows]
+    return [
+        build_plan_summary(document, plan_cycle, unit, statuses[document.id]) for document, plan_cycle, unit in rows
+    ]
 
 
 def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days: WorkingDays) -> PlanPage:
@@ -303,7 +323,7 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
     return page
 
 
-def summary_of(document: Document, cycle: Cycle, unit: CycleUnit, status: str) -> PlanSummary:
+def build_plan_summary(document: Document, cycle: Cycle, unit: CycleUnit, status: str) -> PlanSummary:
     """Return a plan as lists show it."""
     return PlanSummary(
         plan_key=document.plan_key,

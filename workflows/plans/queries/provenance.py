@@ -19,7 +19,7 @@ from workflows.core.calendar import moment_of
 from workflows.core.database.registers import Register
 from workflows.core.form_values import mapping, number, text
 from workflows.organization.approvals.models import ApprovalFile
-from workflows.plans.editions.required_files import AMENDING, INVITING, MEETING
+from workflows.plans.editions.required_files import AMEND_DRAFT_STEP, PLAN_MEETING_STEP, SIGN_INVITATION_STEP
 from workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
 
 
@@ -67,22 +67,26 @@ def _load_papers_of_plans(session: Session, document_ids: Collection[int]) -> li
 _PAPER_RECORDS: Final = Register(_load_papers_of_plans)
 
 
-def is_implied(step: PlanStep, paper: Provenance | None) -> bool:
+def is_pre_adoption_preparation(step: PlanStep, paper: Provenance | None) -> bool:
     """Return whether a step only prepared a meeting that was held before adoption.
 
     The minutes do not say when such a step was done.
     """
-    prepares_meeting = step.element_id in {MEETING.element_id, INVITING, AMENDING.element_id}
+    prepares_meeting = step.element_id in {
+        PLAN_MEETING_STEP.element_id,
+        SIGN_INVITATION_STEP,
+        AMEND_DRAFT_STEP.element_id,
+    }
     return prepares_meeting and paper is not None and paper.is_before_adoption
 
 
-def provenance_in(session: Session, document_ids: Collection[int]) -> dict[int, Provenance]:
+def provenance_for_plans(session: Session, document_ids: Collection[int]) -> dict[int, Provenance]:
     """Return the records of some plans by id, oldest first."""
     papers = [paper for papers in _PAPER_RECORDS.of_each(session, document_ids).values() for paper in papers]
     return {paper.id: paper for paper in sorted(papers, key=lambda paper: paper.id)}
 
 
-def provenance_around(session: Session, paper_id: int) -> dict[int, Provenance]:
+def provenance_for_same_plan(session: Session, paper_id: int) -> dict[int, Provenance]:
     """Return a record together with the others of its plan, which a page usually needs next."""
     plan = select(PaperRecord.document_id).where(PaperRecord.id == paper_id).correlate(None)
     return _read_provenance(session, PaperRecord.document_id.in_(plan))

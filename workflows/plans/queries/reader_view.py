@@ -23,13 +23,13 @@ from workflows.plans.access.edition_access import (
     PlanMilestones,
     ReadableEditions,
     Reader,
+    classify_reader,
     find_readable_editions,
     load_plan_milestones,
     may_read_file,
-    reader_of,
 )
 from workflows.plans.access.partner_masking import load_partner_mask
-from workflows.plans.editions.required_files import OPINING
+from workflows.plans.editions.required_files import GIVE_OPINION_STEP
 from workflows.plans.models import Document
 from workflows.plans.queries.consultation_opinions import redact_for_partner
 from workflows.plans.queries.path import StepView
@@ -78,7 +78,7 @@ class _ReaderView:
         self._unfiltered_page = page
         self._load_task_editions = load_task_editions
         self._hides_drafts = hides_drafts
-        self._reader = reader_of(capacity, document)
+        self._reader = classify_reader(capacity, document)
         self._position = split_capacity(capacity)[0]
 
     def __getattr__(self, name: str) -> Any:
@@ -94,10 +94,10 @@ class _ReaderView:
         if name == "editions":
             return tuple(self._readable_editions(attribute))
         if name == "files" and self._reader is Reader.OWN:
-            return _mark_partner_access(attribute, self._reached.stage_of_plan()) if attribute else ()
+            return _mark_partner_access(attribute, self._milestones.stage_of_plan()) if attribute else ()
         if name == "files":
             # `whole` says whether the reader may read the files that belong to no edition.
-            return _readable_files(attribute, self._reader) if self._readable.whole else ()
+            return _readable_files(attribute, self._reader) if self._readable.includes_plan_files else ()
         # "owed" lists the agencies that were asked for data, with their replies.
         if name == "owed" and self._reader not in AGENCY_DATA_READERS:
             reader_unit = split_group(self._position)[1]
@@ -109,11 +109,11 @@ class _ReaderView:
             if self._hides_drafts and edition.state == EditionState.DRAFT:
                 continue
             if self._reader is Reader.OWN:
-                predates_consultation = edition.number < (self._reached.consulted or 0)
+                predates_consultation = edition.number < (self._milestones.first_consulted_edition or 0)
                 yield replace(
                     edition,
                     files=_mark_partner_access(
-                        edition.files, self._reached.stage_of(edition), predates_consultation=predates_consultation
+                        edition.files, self._milestones.stage_of(edition), predates_consultation=predates_consultation
                     ),
                 )
             elif edition.number in self._readable.editions.values():
@@ -127,7 +127,7 @@ class _ReaderView:
         return attribute
 
     @lazy_property
-    def _reached(self) -> PlanMilestones:
+    def _milestones(self) -> PlanMilestones:
         return load_plan_milestones(self._session, self._document)
 
     @lazy_property
@@ -171,7 +171,7 @@ def _mark_partner_access(
 
 def _without_opinion_author(step: StepView, position: str) -> StepView:
     """Hide from a partner the person and the office of a step in which someone else gives an opinion."""
-    if (step.process_id, step.element_id) != OPINING or position in step.groups:
+    if (step.process_id, step.element_id) != GIVE_OPINION_STEP or position in step.groups:
         return step
     return replace(step, groups=(), actor=None, capacity=None)
 

@@ -18,12 +18,12 @@ from sqlalchemy.orm import Session
 
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.database.registers import Register, plain_register
-from workflows.core.form_values import points_of
+from workflows.core.form_values import split_stored_points
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.name_order import name_order
 from workflows.plans.data_requests.inputs import external_members
 from workflows.plans.editions.duplicate_files import multiple_book_names
-from workflows.plans.editions.edition_status import EditionVerdict, verdicts_on
+from workflows.plans.editions.edition_status import EditionVerdict, verdicts_by_edition
 from workflows.plans.editions.files import Upload, sealed_until, with_successors
 from workflows.plans.editions.generated_minutes import generated_minutes
 from workflows.plans.editions.lifecycle import find_document
@@ -44,7 +44,7 @@ from workflows.plans.queries.skipped_decisions import LeftOutView, skip_of_decis
 from workflows.plans.records import DECISIONS, EDITIONS, FILES, SENDINGS
 from workflows.plans.rules.plan_types import plans_of_family
 from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import AGAINST, DecisionSubject, DocumentState, FileRole, InputState
+from workflows.plans.states import NON_CONSENTING_OUTCOMES, DecisionSubject, DocumentState, FileRole, InputState
 
 _YEARS_BACK = 10
 _INPUTS: Final[Register[int, ClusterInput]] = plain_register(
@@ -127,7 +127,7 @@ class DecisionView:
     @property
     def consents(self) -> bool:
         """Whether the outcome is favourable."""
-        return self.outcome not in AGAINST
+        return self.outcome not in NON_CONSENTING_OUTCOMES
 
     @property
     def is_receipt(self) -> bool:
@@ -217,7 +217,7 @@ def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]
     editions = EDITIONS.of(session, document.id)[::-1]
     files = FILES.of(session, document.id)
     numbers = {edition.id: edition.number for edition in editions}
-    verdicts = verdicts_on(session, document, editions)
+    verdicts = verdicts_by_edition(session, document, editions)
 
     def missing_in(edition: Edition) -> tuple[FileRole, ...]:
         edition_files = (file for file in files if file.edition_id in {edition.id, None})
@@ -286,7 +286,7 @@ def decision_views(decisions: Sequence[Decision], left_out: tuple[LeftOutView, .
             left_out=skip_of_decision(row, left_out),
             id=row.id,
             word=row.word,
-            remarks=tuple(points_of(row.remarks)),
+            remarks=tuple(split_stored_points(row.remarks)),
             correction=row.correction,
             is_replaced=row.id in replaced_ids,
             fix_by=row.fix_by,

@@ -8,12 +8,12 @@ from __future__ import annotations
 import datetime as dt
 from typing import TYPE_CHECKING, Final
 
-from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION
+from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP, ANSWER_REJECTION_STEP
 
 if TYPE_CHECKING:
     from engine import HistoryEntry, UnitOfWork
 
-ANSWERS: Final = (ANSWERS_REJECTION, ANSWERS_POSTPONEMENT)
+ANSWER_STEP_IDS: Final = (ANSWER_REJECTION_STEP, ANSWER_POSTPONEMENT_STEP)
 _MAX_AUDIT_ENTRIES: Final = 200  # enough, because few steps follow a rejection
 
 
@@ -22,17 +22,17 @@ def recent_task_completions(read: UnitOfWork, instance_id: str) -> list[HistoryE
     return list(read.history.latest(instance_id, limit=_MAX_AUDIT_ENTRIES, kinds=("task_completed",)))
 
 
-def answers_in(read: UnitOfWork, instance_id: str) -> list[HistoryEntry]:
+def recent_answer_entries(read: UnitOfWork, instance_id: str) -> list[HistoryEntry]:
     """Return the recent audit entries that answer a rejection or postponement, newest first."""
-    return [entry for entry in recent_task_completions(read, instance_id) if entry.element_id in ANSWERS]
+    return [entry for entry in recent_task_completions(read, instance_id) if entry.element_id in ANSWER_STEP_IDS]
 
 
 def explanation_since(read: UnitOfWork, instance_id: str, postponed_at: dt.datetime) -> str:
     """Return the unit's explanation after a postponement without remarks, or "" if it gave none."""
     answers = (
         entry
-        for entry in answers_in(read, instance_id)
-        if entry.element_id == ANSWERS_POSTPONEMENT and entry.at >= postponed_at
+        for entry in recent_answer_entries(read, instance_id)
+        if entry.element_id == ANSWER_POSTPONEMENT_STEP and entry.at >= postponed_at
     )
     return next((str(entry.details.get("comment") or "") for entry in answers), "")
 
@@ -42,7 +42,7 @@ def answer_to_rejection(read: UnitOfWork, instance_id: str, *, recorded_in: str 
 
     `recorded_in` is the id of the task that recorded the rejection. Without it, the latest answer is returned.
     """
-    answers = [entry for entry in answers_in(read, instance_id) if entry.element_id == ANSWERS_REJECTION]
+    answers = [entry for entry in recent_answer_entries(read, instance_id) if entry.element_id == ANSWER_REJECTION_STEP]
     if recorded_in:
         answers = [entry for entry in reversed(answers) if int(str(entry.details["task"])) > int(recorded_in)]
     return next(iter(answers), None)

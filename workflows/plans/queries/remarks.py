@@ -19,13 +19,13 @@ from sqlalchemy import ColumnElement, Select, bindparam, func, or_, select
 from sqlalchemy.orm import Session
 
 from workflows.core.database.read_cache import once_per_reading, shared_row
-from workflows.core.form_values import points_of
+from workflows.core.form_values import split_stored_points
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.lifecycle import find_documents
 from workflows.plans.models import IS_CURRENT_DECISION, Carrying, Cycle, Decision, Document, Observation
 from workflows.plans.rules.plan_types import families_of, remarks_in_family
 from workflows.plans.states import FINAL_STATES, CarriedBy, CycleKind, CycleState, ObservationState
-from workflows.plans.tracking.carried_remarks import PROMISED_IN
+from workflows.plans.tracking.carried_remarks import CONSULTATION_PROMISE_BODY
 
 MAX_REMARKS_PER_UNIT: Final = 500
 """At most this many remarks are read for each unit, starting with the open ones."""
@@ -110,7 +110,7 @@ class ObservationView:
             carry_over.fiscal_year == fiscal_year and carry_over.document_id != self.document_id
             for carry_over in self.carried
         )
-        return self.body == PROMISED_IN and self.due_fiscal_year > fiscal_year and not was_due
+        return self.body == CONSULTATION_PROMISE_BODY and self.due_fiscal_year > fiscal_year and not was_due
 
 
 @dataclass(frozen=True, slots=True)
@@ -119,7 +119,7 @@ class RemarkInPlan:
 
     remark: ObservationView
     status: RemarkStatus
-    is_named: bool
+    was_open_at_announcement: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -143,7 +143,7 @@ class RemarksOfPlan:
     @property
     def named(self) -> list[ObservationView]:
         """The remarks that were still open when the plan was announced."""
-        return [entry.remark for entry in self.remarks if entry.is_named]
+        return [entry.remark for entry in self.remarks if entry.was_open_at_announcement]
 
 
 def observations(
@@ -154,7 +154,7 @@ def observations(
     return tuple(sorted(remarks, key=lambda remark: remark.state != ObservationState.OPEN))
 
 
-def remarks_in(session: Session, plan_keys: Collection[str]) -> list[RemarksOfPlan]:
+def remarks_for_plans(session: Session, plan_keys: Collection[str]) -> list[RemarksOfPlan]:
     """Return the remarks that are due in, answered in, carried over from or made on each plan.
 
     Unknown plan keys are ignored.
@@ -203,7 +203,9 @@ def _classify_remarks(document: Document, year: int, remarks: Sequence[Observati
             carry_causes.clear()  # earlier releases carried promises over with the announcement
         status = _status_in_plan(remark, document, year, carry_causes)
         if status is not None:
-            plan_remarks.append(RemarkInPlan(remark, status, is_named=CarriedBy.ANNOUNCEMENT in carry_causes))
+            plan_remarks.append(
+                RemarkInPlan(remark, status, was_open_at_announcement=CarriedBy.ANNOUNCEMENT in carry_causes)
+            )
     plan_remarks.sort(key=lambda entry: entry.status is RemarkStatus.NEW)
     return RemarksOfPlan(document.plan_key, document.title, tuple(plan_remarks))
 
@@ -327,7 +329,7 @@ def _sort_as_written(rows: Sequence[tuple[Observation, str]]) -> list[Observatio
     """Sort remarks by decision and by their position in its text, regardless of their state."""
 
     def sort_key(row: Observation, decision_remarks: str) -> tuple[int, int, int]:
-        points = points_of(decision_remarks)
+        points = split_stored_points(decision_remarks)
         return row.decision_id or 0, points.index(row.text) if row.text in points else len(points), row.id
 
     return [row for row, _decision_remarks in sorted(rows, key=lambda pair: sort_key(*pair))]

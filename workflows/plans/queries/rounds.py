@@ -19,7 +19,7 @@ from workflows.core.calendar import day_of
 from workflows.core.database.registers import Register, mapped_register
 from workflows.core.personal_data.masking import STAFF
 from workflows.organization.name_order import name_order
-from workflows.plans.consultation.consultations import offices_among
+from workflows.plans.consultation.consultations import office_positions_by_name
 from workflows.plans.models import (
     IS_ADMITTED,
     IS_COUNTED,
@@ -30,7 +30,7 @@ from workflows.plans.models import (
     Opinion,
 )
 from workflows.plans.queries.consultation_opinions import FROM_TASKS, OpinionView, list_round_opinions
-from workflows.plans.queries.notice_period import MeetingNotice, notices_of
+from workflows.plans.queries.notice_period import MeetingNotice, meeting_notices_by_round
 from workflows.plans.queries.skipped_decisions import RoundSkips, skips_of_rounds
 from workflows.plans.records import ATTENDANCE, INVITATIONS, ROUNDS, consultations
 from workflows.plans.states import Presence, Sector
@@ -48,7 +48,7 @@ class AnswerCount(NamedTuple):
 
     disposition: str | None
     opinions: int
-    spoken: int
+    opinions_from_tasks: int
 
 
 ANSWER_COUNTS: Final[Register[int, AnswerCount]] = mapped_register(
@@ -129,7 +129,7 @@ def rounds_of(session: Session, document: Document) -> tuple[RoundView, ...]:
 def consultations_of(session: Session, document: Document) -> tuple[ConsultationView, ...]:
     """Return a plan's consultation rounds with their participants and opinions."""
     records = ROUNDS.of(session, document.id)
-    notices = notices_of(session, [document.id])
+    notices = meeting_notices_by_round(session, [document.id])
     skips_by_round = skips_of_rounds(session, [record.consultation for record in records])
     invited = INVITATIONS.of_each(session, [record.consultation.id for record in records if record.invited_at])
     attended = ATTENDANCE.of_each(session, [record.consultation.id for record in records if record.has_attendance])
@@ -176,8 +176,8 @@ def _consultation_view(
     invited = Counter(invitation.sector for invitation in invitations)
     attended = Counter(attendee.sector for attendee in attendance if attendee.presence != Presence.ABSENT)
     uninvited = Counter(attendee.sector for attendee in attendance if attendee.invitation_id is None)
-    task_opinion_count = sum(count.spoken for count in answer_counts)
-    offices = offices_among(invitations)
+    task_opinion_count = sum(count.opinions_from_tasks for count in answer_counts)
+    offices = office_positions_by_name(invitations)
     return ConsultationView(
         **_dates_of(row),
         edition=row.edition_number,

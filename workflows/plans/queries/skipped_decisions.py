@@ -19,9 +19,9 @@ from workflows.core.database.registers import Register, plain_register
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.models import Consultation, Cycle, Decision, Document, PlanStep, SkippedPlanStep
 from workflows.plans.rules.paper_source import RECORD_LETTER
-from workflows.plans.states import NATIONAL
+from workflows.plans.states import NATIONAL_BODIES
 
-CONSULTING: Final = "consult"  # the step of a plan that calls its consultation
+CONSULT_STEP: Final = "consult"  # the step of a plan that calls its consultation
 CONSULTATION: Final = "consultation"  # the stage of that step
 _MEETING: Final = "hold_meeting"
 _REQUIRED_ROUND_STEPS: Final = frozenset({"sign_invitation", _MEETING, "answer", "publish_answers"})  # required by law
@@ -48,10 +48,10 @@ class LeftOutView:
 
 @dataclass(frozen=True, slots=True)
 class RoundSkips:
-    """The skipped steps of a consultation round. `whole` is the skip that cancelled the entire round."""
+    """The skipped steps of a consultation round. `whole_round_skip` is the skip that cancelled the entire round."""
 
     steps: tuple[LeftOutView, ...] = ()
-    whole: LeftOutView | None = None
+    whole_round_skip: LeftOutView | None = None
 
 
 def skips_of_plan(session: Session, document: Document) -> tuple[LeftOutView, ...]:
@@ -73,7 +73,7 @@ def skips_for_keys(session: Session, keys: Collection[str]) -> tuple[LeftOutView
 def find_skipped_consultations(session: Session, plan_keys: Collection[str]) -> dict[str, tuple[LeftOutView, ...]]:
     """Return by plan key the consultations that were skipped entirely."""
     skips_by_plan = {
-        key: tuple(skip for skip in skips if skip.element_id == CONSULTING)
+        key: tuple(skip for skip in skips if skip.element_id == CONSULT_STEP)
         for key, skips in group_skips_by_key(session, plan_keys).items()
     }
     return {key: skips for key, skips in skips_by_plan.items() if skips}
@@ -118,7 +118,7 @@ def consultations_without_tasks(documents: BindParameter[int]) -> Select[int, st
         .join(SkippedPlanStep, SkippedPlanStep.business_key == Document.plan_key)
         .where(
             Document.id.in_(documents),
-            SkippedPlanStep.element_id == CONSULTING,
+            SkippedPlanStep.element_id == CONSULT_STEP,
             SkippedPlanStep.task_id == "",
             ~completed_later,
         )
@@ -143,7 +143,7 @@ def _replaces(skip: LeftOutView, body: str) -> bool:
 
     Skipping the task that records a letter covers all national bodies.
     """
-    return body in NATIONAL if skip.element_id == RECORD_LETTER[1] else skip.body.partition("@")[0] == body
+    return body in NATIONAL_BODIES if skip.element_id == RECORD_LETTER[1] else skip.body.partition("@")[0] == body
 
 
 def skip_by_decision_id(session: Session, decision_id: int) -> LeftOutView | None:

@@ -21,7 +21,7 @@ from workflows.core.errors import DomainError
 from workflows.organization.geography import NATION
 from workflows.organization.roles import UnitKind
 from workflows.organization.units import get_unit
-from workflows.plans.references.models import WITHDRAWS, TreeNode, TreeVersion
+from workflows.plans.references.models import WITHDRAWAL_PREFIX, TreeNode, TreeVersion
 from workflows.plans.references.shipped import shipped_trees
 from workflows.plans.references.trees import all_versions
 
@@ -124,13 +124,15 @@ def withdraw_version(session: Session, version: TreeVersion, *, now: dt.datetime
     The withdrawal row starts in `MAXYEAR`, so that it never applies to a plan itself.
     """
     copied_columns = {name: getattr(version, name) for name in ("code", "title", "area", "source")}
-    session.add(TreeVersion(**copied_columns, from_year=dt.MAXYEAR, sha256=f"{WITHDRAWS}{version.id}", imported_at=now))
+    session.add(
+        TreeVersion(**copied_columns, from_year=dt.MAXYEAR, sha256=f"{WITHDRAWAL_PREFIX}{version.id}", imported_at=now)
+    )
 
 
-def current_version(session: Session, heading: TreeHeading, *, without: int | None = None) -> TreeVersion | None:
+def current_version(session: Session, heading: TreeHeading, *, excluded_id: int | None = None) -> TreeVersion | None:
     """Return the imported or built-in version that an import with this heading replaces."""
     built_in = [tree.version for tree in shipped_trees().values() if heading.from_year <= tree.last_year]
-    versions = [*built_in, *(version for version in all_versions(session) if version.id != without)]
+    versions = [*built_in, *(version for version in all_versions(session) if version.id != excluded_id)]
     same_tree = (
         version for version in reversed(versions) if (version.code, version.area) == (heading.code, heading.area)
     )

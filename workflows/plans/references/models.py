@@ -13,7 +13,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 from engine import Base
 from workflows.core.database.columns import Key, Moment, Ref, Txt
 
-WITHDRAWS: Final = "withdraws:"
+WITHDRAWAL_PREFIX: Final = "withdraws:"
 """Rows cannot be deleted, so an undo adds a row whose `sha256` is this prefix and the id of the withdrawn version."""
 
 

@@ -39,7 +39,7 @@ def similar_nodes(
 
     def matches(text: str) -> list[int]:
         subject = _without_general_words(text)
-        similar = [position for position in matcher.likeliest(subject) if _share_word(titles[position], subject)]
+        similar = [position for position in matcher.closest_topics(subject) if _share_word(titles[position], subject)]
         return similar + [
             position
             for position, node_keywords in enumerate(keywords_by_node)

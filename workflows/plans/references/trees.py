@@ -15,7 +15,7 @@ from sqlalchemy import bindparam, func, or_, select
 from sqlalchemy.orm import Session
 
 from workflows.organization.geography import NATION, areas_or_nation
-from workflows.plans.references.models import WITHDRAWS, TreeNode, TreeVersion
+from workflows.plans.references.models import WITHDRAWAL_PREFIX, TreeNode, TreeVersion
 from workflows.plans.references.shipped import shipped_trees
 
 MAX_VERSIONS: Final = 1_000
@@ -63,9 +63,11 @@ def all_versions(session: Session, *, known_at: dt.datetime | None = None) -> Se
     """Return the versions that were imported and not withdrawn, now or by `known_at`, oldest first."""
     rows = [version for version in session.scalars(_NEWEST) if known_at is None or version.imported_at <= known_at]
     # A withdrawal is a row whose `sha256` names the withdrawn version. Both rows are omitted.
-    withdrawals = {version.sha256 for version in rows if version.sha256.startswith(WITHDRAWS)}
+    withdrawals = {version.sha256 for version in rows if version.sha256.startswith(WITHDRAWAL_PREFIX)}
     return [
-        version for version in reversed(rows) if withdrawals.isdisjoint((version.sha256, f"{WITHDRAWS}{version.id}"))
+        version
+        for version in reversed(rows)
+        if withdrawals.isdisjoint((version.sha256, f"{WITHDRAWAL_PREFIX}{version.id}"))
     ]
 
 

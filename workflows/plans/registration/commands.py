@@ -24,11 +24,11 @@ from workflows.organization.approvals.commands import ApprovalTarget, Attachment
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.structure.installation_scope import adopt, adopted_on
 from workflows.organization.units import get_unit
-from workflows.plans.content.linking.offices import LEDGER_LINKER, with_offices
-from workflows.plans.content.objects.rows import as_file, read_file
+from workflows.plans.content.linking.offices import LEDGER_LINKER, with_linked_offices
+from workflows.plans.content.objects.rows import file_from_rows, read_file
 from workflows.plans.content.storage.sealing import update_draft_content_file
 from workflows.plans.content.storage.working_copy import WorkingCopy
-from workflows.plans.editions.lifecycle import add_edition, seal
+from workflows.plans.editions.lifecycle import add_edition, seal_edition
 from workflows.plans.models import Cycle, Document, PlanFile
 from workflows.plans.registration import audit, errors
 from workflows.plans.registration.lists import Lists
@@ -38,8 +38,8 @@ from workflows.plans.registration.queries import (
     RegisteredPlan,
     check_permission,
     check_unit,
+    current_registrations,
     find_registered,
-    registered_for,
 )
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from workflows.plans.schedule.cycles import add_units, open_plans, unit_of_cycle
@@ -146,7 +146,7 @@ class RegisterPlan(Command):
         return earlier
 
     def _check_other_plans(self, session: Session) -> None:
-        for registration, document, *_rest in registered_for(session, [self.unit]):
+        for registration, document, *_rest in current_registrations(session, [self.unit]):
             is_repeated = is_same_letter(registration.letter, registration.approved_on, self.letter, self.approved_on)
             if is_repeated and document.plan_key != self.supersedes:
                 raise errors.LetterRepeated(field="letter", registered=document.plan_key)
@@ -212,10 +212,10 @@ class RegisterPlan(Command):
             )
         if self.lists.reports:
             # Mark the changes as coming from an imported list.
-            working_copy.by_list = True
-            for content_object in with_offices(session, read_file(self.lists.content.encode())).items.values():
+            working_copy.is_import = True
+            for content_object in with_linked_offices(session, read_file(self.lists.content.encode())).items.values():
                 working_copy.add(content_object)
             working_copy.save()
         else:
-            update_draft_content_file(session, edition, as_file(working_copy.frame, ()), actor=actor, now=now)
-        seal(session, edition, EditionState.DECIDED, now=now, with_papers=False)
+            update_draft_content_file(session, edition, file_from_rows(working_copy.frame, ()), actor=actor, now=now)
+        seal_edition(session, edition, EditionState.DECIDED, now=now, generate_documents=False)

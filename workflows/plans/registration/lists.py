@@ -24,14 +24,14 @@ from workflows.imports.readers.interpretation.choices import Choices
 from workflows.organization.units import get_unit
 from workflows.plans.content.errors import ContentTooLarge
 from workflows.plans.content.imports.lines import Doubt, ImportOutcomeState, ListKind
-from workflows.plans.content.imports.preview import ListImportProposal, propose
+from workflows.plans.content.imports.preview import ListImportProposal, propose_list_import
 from workflows.plans.content.imports.reading import read_list
-from workflows.plans.content.linking.issues import unlinked_issue_names, with_issues
-from workflows.plans.content.objects.codec import clean, validated_body
+from workflows.plans.content.linking.issues import unlinked_issue_names, with_derived_issues
+from workflows.plans.content.objects.codec import clean_content_text, validated_body
 from workflows.plans.content.objects.kinds import Indicator, Project
-from workflows.plans.content.objects.name_matching import Surroundings
+from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 from workflows.plans.content.objects.rows import MAX_OBJECTS, file_of_items
-from workflows.plans.content.objects.tree import Content, Frame
+from workflows.plans.content.objects.tree import Content, PlanFrame
 from workflows.plans.registration.errors import RowsRejected
 from workflows.plans.registration.period import FiscalYearRange
 
@@ -90,11 +90,13 @@ def read_lists(session: Session, unit: str, period: FiscalYearRange, files: Mapp
     first = to_common_year(period.first)
     last = to_common_year(period.last)
     level = get_unit(session, unit).kind
-    content = Content(Frame(plan="", unit=unit, level=level, first_year=first, last_year=last, fiscal_year=first), ())
-    surroundings = Surroundings.of(session, unit)
+    content = Content(
+        PlanFrame(plan="", unit=unit, level=level, first_year=first, last_year=last, fiscal_year=first), ()
+    )
+    surroundings = OfficeAndAreaMatcher.of(session, unit)
     reports = []
     for kind, file in sorted(files.items()):  # indicators come first, because projects refer to them
-        name = clean(file.name)[:_MAX_FILE_NAME_LENGTH]
+        name = clean_content_text(file.name)[:_MAX_FILE_NAME_LENGTH]
         try:
             proposal = _propose_import(content, kind, file, surroundings)
         except DomainError as error:
@@ -105,7 +107,7 @@ def read_lists(session: Session, unit: str, period: FiscalYearRange, files: Mapp
         sha256 = hashlib.sha256(file.data).hexdigest()
         choices = tuple(sorted(file.choices.items()))
         reports.append(ListReport(str(kind), name, sha256, len(file.data), findings, choices))
-    content = with_issues(content)
+    content = with_derived_issues(content)
     projects = content.every(Project)
     return Lists(
         reports=tuple(_with_unlinked_issues(report, content) for report in reports),
@@ -117,13 +119,15 @@ def read_lists(session: Session, unit: str, period: FiscalYearRange, files: Mapp
     )
 
 
-def _propose_import(content: Content, kind: ListKind, file: ListFile, surroundings: Surroundings) -> ListImportProposal:
+def _propose_import(
+    content: Content, kind: ListKind, file: ListFile, surroundings: OfficeAndAreaMatcher
+) -> ListImportProposal:
     parsed_list = read_list(file.data, content.frame, kind, choices=file.choices)
     require_answered(parsed_list.interpretation)
     if not parsed_list.lines:
         raise no_table(str(kind), [])
     # The ids in an exported workbook belong to the plan that it was exported from.
-    proposal = propose(
+    proposal = propose_list_import(
         content, replace(parsed_list, lines=[replace(row, uid=None) for row in parsed_list.lines]), surroundings
     )
     # `LEFT` marks a row that the import would leave out.

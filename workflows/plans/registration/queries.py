@@ -57,7 +57,7 @@ def find_registered(session: Session, plan_key: str) -> RegisteredPlan | None:
     )
 
 
-def registered_for(session: Session, units: Collection[str]) -> list[RegisteredPlan]:
+def current_registrations(session: Session, units: Collection[str]) -> list[RegisteredPlan]:
     """Return the registrations of these units that are not superseded, newest first."""
     return _find_registrations(session, Document.unit.in_(units), Document.state == DocumentState.ANNOUNCED)
 
@@ -67,7 +67,7 @@ def successor_of(session: Session, document: Document) -> RegisteredPlan | None:
     return next(iter(_find_registrations(session, Registration.supersedes_id == document.id)), None)
 
 
-def units_for(read: UnitOfWork, actor: Actor) -> set[str]:
+def registrable_units(read: UnitOfWork, actor: Actor) -> set[str]:
     """Return the units for which somebody may register a plan."""
     return _permitted_units(read, actor, _installation_units(read))
 

@@ -17,32 +17,32 @@ from workflows.core.form_values import mapping, rows, text
 from workflows.plans.errors import AgendasChanged
 from workflows.plans.models import Document, PlanStep
 from workflows.plans.review import batches
-from workflows.plans.review.national_review import documents_of
+from workflows.plans.review.national_review import plans_of_cycle
 from workflows.plans.schedule.cycles import get_cycle
 from workflows.plans.states import StepState
-from workflows.plans.tracking.waiting_for import REVIEW
+from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-UNITED: Final = "agendas_united"
+AGENDAS_MERGED_AUDIT_KIND: Final = "agendas_united"
 """The kind of the audit entry that records a merge of agendas."""
 MERGE_REASON: Final = "แผนของงานนี้รวมไว้ในงานเดียวกับแผนอื่นที่รออยู่ในขั้นตอนเดียวกันแล้ว"
 """The reason given for the repairs that merge agendas. It distinguishes them from recalls in the history."""
-REGIONAL: Final = "regional_review"  # this step ends by its own condition when no plan is left
+REGIONAL_REVIEW_STEP: Final = "regional_review"  # this step ends by its own condition when no plan is left
 # Sends the official letter with the Cabinet's results.
-CIRCULAR: Final = "circulate"
+CIRCULAR_STEP: Final = "circulate"
 _WHEN_EMPTY: Final = {
     "policy_resolution": (RepairAct.REPEAT, "national_item"),
     "cabinet_resolution": (RepairAct.REPEAT, "cabinet_item"),
-    CIRCULAR: (RepairAct.MOVE, "bundle_ended"),
+    CIRCULAR_STEP: (RepairAct.MOVE, "bundle_ended"),
 }
 """For each step, the repair action and target step for a batch whose last plan has been removed."""
-AGENDA_STEPS: Final = (REGIONAL, *_WHEN_EMPTY)
+AGENDA_STEPS: Final = (REGIONAL_REVIEW_STEP, *_WHEN_EMPTY)
 _MAX_AGENDAS: Final = 200  # per body; each agenda has a plan, and there are fewer provinces and clusters
 
 
-def plans_of(task: Task) -> list[str]:
+def agenda_plan_keys(task: Task) -> list[str]:
     """Return the keys of the plans on an agenda, in its order."""
     return [text(row, "plan_key") for row in rows(task.variables.get("plans"))]
 
@@ -53,7 +53,7 @@ def follow_up_tasks(read: UnitOfWork, task: Task) -> list[Task] | None:
     One instance reviews all plans of a cycle, so its other open tasks do not follow from the finished task.
     """
     screened_key = text(mapping(task.variables.get("plan")), "plan_key")
-    plan_keys = {screened_key, *plans_of(task)} - {""} if task.process_id == REVIEW else set()
+    plan_keys = {screened_key, *agenda_plan_keys(task)} - {""} if task.process_id == NATIONAL_REVIEW_PROCESS else set()
     if not plan_keys:
         return None
     steps = (*AGENDA_STEPS, "close_intake") if screened_key else AGENDA_STEPS
@@ -61,7 +61,7 @@ def follow_up_tasks(read: UnitOfWork, task: Task) -> list[Task] | None:
         read.tasks.find(TaskFilter(instance_id=task.instance_id, element_id=step), limit=_MAX_AGENDAS) for step in steps
     )
     open_tasks = [read.tasks.get(open_task.id) for step_tasks in tasks_per_step for open_task in step_tasks]
-    on_agenda = [open_task for open_task in open_tasks if not plan_keys.isdisjoint(plans_of(open_task))]
+    on_agenda = [open_task for open_task in open_tasks if not plan_keys.isdisjoint(agenda_plan_keys(open_task))]
     return on_agenda or [open_task for open_task in open_tasks if open_task.element_id not in AGENDA_STEPS]
 
 
@@ -72,7 +72,7 @@ def supports_separate_batches(read: UnitOfWork, task: Task) -> bool:
 
 def parallel_agenda_tasks(read: UnitOfWork, task: Task) -> list[Task]:
     """Return the same body's other open agenda tasks at the same step, oldest first."""
-    if task.process_id != REVIEW or task.element_id not in AGENDA_STEPS or task.ended_at is not None:
+    if task.process_id != NATIONAL_REVIEW_PROCESS or task.element_id not in AGENDA_STEPS or task.ended_at is not None:
         return []
     step_tasks = read.tasks.find(
         TaskFilter(instance_id=task.instance_id, element_id=task.element_id), limit=_MAX_AGENDAS
@@ -110,13 +110,15 @@ def merge_agendas(uow: UnitOfWork, task_id: str, others: Collection[str]) -> tup
     for agenda_task in agenda_tasks:
         uow.tasks.check("complete" if agenda_task.assignee == uow.actor.id else "claim", agenda_task)
     cycle = get_cycle(uow.session, task.business_key or "")
-    task_by_plan = {key: agenda_task for agenda_task in agenda_tasks for key in plans_of(agenda_task)}
-    plans = [plan for plan in documents_of(uow.session, cycle) if plan.plan_key in task_by_plan]
+    task_by_plan = {key: agenda_task for agenda_task in agenda_tasks for key in agenda_plan_keys(agenda_task)}
+    plans = [plan for plan in plans_of_cycle(uow.session, cycle) if plan.plan_key in task_by_plan]
     oldest_plan = min(plans, key=lambda plan: plan.bundle)
     for plan in plans:
         plan.bundle = oldest_plan.bundle
     uow.session.flush()
-    uow.history.attest(task.instance_id, UNITED, {"plans": sorted(task_by_plan)}, element_id=task.element_id)
+    uow.history.attest(
+        task.instance_id, AGENDAS_MERGED_AUDIT_KIND, {"plans": sorted(task_by_plan)}, element_id=task.element_id
+    )
     surviving_task = task_by_plan[oldest_plan.plan_key]
     with uow.as_system():
         for agenda_task in agenda_tasks:
@@ -161,10 +163,10 @@ def _reopen_with_plans(uow: UnitOfWork, task: Task, agenda_tasks: Sequence[Task]
     tokens = uow.instances.tokens(task.instance_id)
     position = next(position for position, token in enumerate(tokens) if token.task == task.id)
     scope_ids = {token.element_id: token.id for token in tokens[:position]}  # a scope is listed before what is in it
-    if task.element_id == REGIONAL:
-        (region,) = batches.by_region(uow.session, get_cycle(uow.session, task.business_key or ""), plans)
+    if task.element_id == REGIONAL_REVIEW_STEP:
+        (region,) = batches.build_regional_agendas(uow.session, get_cycle(uow.session, task.business_key or ""), plans)
         setup_steps = [RepairStep(RepairAct.SET, variables={"region": region}, scope=scope_ids["by_region"])]
-    elif task.element_id == CIRCULAR:
+    elif task.element_id == CIRCULAR_STEP:
         settled = [row for agenda_task in agenda_tasks for row in rows(agenda_task.variables.get("plans"))]
         setup_steps = [RepairStep(RepairAct.SET, variables={"settled": settled}, scope=scope_ids["meetings"])]
     else:

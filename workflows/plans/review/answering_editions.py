@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session
 
 from workflows.core.database.read_cache import shared_row
 from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.editions.edition_status import EditionVerdict, verdicts_on
+from workflows.plans.editions.edition_status import EditionVerdict, verdicts_by_edition
 from workflows.plans.models import Cycle, Document, Observation
 from workflows.plans.queries.remarks import ObservationView
 from workflows.plans.records import DECISIONS, EDITIONS, UNIT_PLANS
@@ -29,14 +29,14 @@ class AnsweringEditions:
     document_id: int
     numbers: tuple[int, ...]
     later_plans: frozenset[int]  # the ids of the same unit's later plans
-    of_postponements: frozenset[int]  # the ids of this plan's remarks that came with a postponement
+    postponement_remark_ids: frozenset[int]  # the ids of this plan's remarks that came with a postponement
 
     def of(self, remark: Observation | ObservationView) -> tuple[int, ...]:
         """Return the numbers of the editions that can answer a remark made on this plan or another."""
         if remark.document_id in self.later_plans:
             return ()
         raised_on = (remark.raised_on or 0) if remark.document_id == self.document_id else 0
-        first = raised_on if remark.id in self.of_postponements else raised_on + 1
+        first = raised_on if remark.id in self.postponement_remark_ids else raised_on + 1
         return tuple(number for number in self.numbers if number >= first)
 
 
@@ -48,7 +48,7 @@ def find_answering_editions(session: Session, document: Document) -> AnsweringEd
         excluded_verdicts.add(EditionVerdict.DRAFT)
     numbers = [
         number
-        for number, verdict in verdicts_on(session, document, editions).items()
+        for number, verdict in verdicts_by_edition(session, document, editions).items()
         if verdict not in excluded_verdicts
     ]
     year = shared_row(session, Cycle, document.cycle_id).fiscal_year

@@ -22,16 +22,16 @@ from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.geography import regions
 from workflows.plans.editions.edition_status import last_outcomes
 from workflows.plans.models import IS_CURRENT_DECISION, Cycle, Decision, Document, PlanStep
-from workflows.plans.review.national_review import CanAnswerRejection, agenda_items, documents_of, record_outcomes
-from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT
+from workflows.plans.review.national_review import CanAnswerRejection, agenda_items, plans_of_cycle, record_outcomes
+from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
 from workflows.plans.schedule.cycles import units_of
 from workflows.plans.states import ReviewStage, StepState
 from workflows.plans.tracking.decision_notifications import notify_intake_closed, withdraw_intake_closed
 
-NEXT: Final = "next"
+NEXT_BATCH_SUFFIX: Final = "next"
 """The suffix of the message key that notifies the intake that the next batch is open."""
 _PENDING_STAGES: Final = (ReviewStage.AWAITED, ReviewStage.ARRIVED)
-WAITS_FOR: Final = {
+STAGE_BEFORE_BODY: Final = {
     DecisionBody.REGIONAL_SUBCOMMITTEE: ReviewStage.SCREENED,
     DecisionBody.POLICY_COMMITTEE: ReviewStage.REGIONAL,
     DecisionBody.CABINET: ReviewStage.POLICY,
@@ -51,21 +51,21 @@ def assign_to_batch(session: Session, cycle: Cycle, document: Document) -> dict[
     if not _unbatched_plans(session, cycle, *_PENDING_STAGES):
         if cycle.gathering:
             return {"formed": None, "turn": _intake_message(cycle, str(cycle.gathering))}
-        return form_bundle(session, cycle) | {"turn": None}
+        return form_batch(session, cycle) | {"turn": None}
     if document.review_stage == ReviewStage.FINAL or cycle.gathering:
         return {"formed": None, "turn": None}
-    return {"formed": None, "turn": open_next(session, cycle)}
+    return {"formed": None, "turn": open_next_batch(session, cycle)}
 
 
-def open_next(session: Session, cycle: Cycle) -> dict[str, object]:
+def open_next_batch(session: Session, cycle: Cycle) -> dict[str, object]:
     """Open the next batch for first-time plans, and return the message for the intake."""
     cycle.bundle += 1
     cycle.gathering = cycle.bundle
     session.flush()
-    return _intake_message(cycle, NEXT)
+    return _intake_message(cycle, NEXT_BATCH_SUFFIX)
 
 
-def form_bundle(session: Session, cycle: Cycle) -> dict[str, object]:
+def form_batch(session: Session, cycle: Cycle) -> dict[str, object]:
     """Close the intake and form a batch of the screened plans for the regional subcommittees.
 
     In the result, `more` is true if further plans are expected.
@@ -81,12 +81,12 @@ def close_intake(session: Session, cycle: Cycle, *, now: dt.datetime) -> dict[st
     """Form the batch, and notify the drafters of each plan that missed it."""
     for document in _unbatched_plans(session, cycle, *_PENDING_STAGES):
         notify_intake_closed(session, document, cycle.gathering, now=now)
-    return form_bundle(session, cycle)
+    return form_batch(session, cycle)
 
 
-def resume_gathering(session: Session, cycle: Cycle, formed: int | None, opened: int, *, now: dt.datetime) -> None:
+def undo_intake_closing(session: Session, cycle: Cycle, formed: int | None, opened: int, *, now: dt.datetime) -> None:
     """Reopen intake number `opened`, and dissolve the batch `formed` that closing it created."""
-    for document in documents_of(session, cycle):
+    for document in plans_of_cycle(session, cycle):
         if formed is not None and document.bundle == formed:
             document.bundle = 0
     if formed is not None and cycle.bundle == formed:
@@ -105,9 +105,11 @@ def create_batch(
     batch_plans = list(documents)
     for document in batch_plans:
         document.bundle = cycle.bundle
-        document.review_stage = WAITS_FOR[body]
+        document.review_stage = STAGE_BEFORE_BODY[body]
     session.flush()
-    regional_agendas = by_region(session, cycle, batch_plans) if body is DecisionBody.REGIONAL_SUBCOMMITTEE else []
+    regional_agendas = (
+        build_regional_agendas(session, cycle, batch_plans) if body is DecisionBody.REGIONAL_SUBCOMMITTEE else []
+    )
     return {"number": cycle.bundle, "body": body, "regions": regional_agendas}
 
 
@@ -120,15 +122,15 @@ def agenda(session: Session, cycle: Cycle, formed: object, body: DecisionBody) -
     batch_number = number(mapping(formed), "number")
     waiting = [
         document
-        for document in documents_of(session, cycle)
-        if document.bundle == batch_number and document.review_stage == WAITS_FOR[body]
+        for document in plans_of_cycle(session, cycle)
+        if document.bundle == batch_number and document.review_stage == STAGE_BEFORE_BODY[body]
     ]
     default_outcome = (
         code(DecisionOutcome, cycle.cabinet_verb)
         if body is DecisionBody.CABINET
         else DecisionOutcome.APPROVE_WITH_OBSERVATIONS
     )
-    latest_outcomes = last_outcomes(session, waiting, besides=(DecisionOutcome.DEFER,))
+    latest_outcomes = last_outcomes(session, waiting, ignored_outcomes=(DecisionOutcome.DEFER,))
     plans = [
         agenda_item | {"objected": latest_outcomes.get(document.id) == DecisionOutcome.REJECT}
         for document, agenda_item in zip(waiting, agenda_items(session, waiting, default_outcome), strict=True)
@@ -147,7 +149,7 @@ def record_meeting(
     body: DecisionBody,
     decision: object,
     *,
-    answers: CanAnswerRejection,
+    can_answer_rejection: CanAnswerRejection,
     actor: Actor,
     now: dt.datetime,
 ) -> dict[str, object]:
@@ -157,8 +159,12 @@ def record_meeting(
         `told` holds the results that units receive at once. `settled` holds the Cabinet's final results, which units
             receive by circular. `again` holds the batch of postponed plans, if any, for the body's next meeting.
     """
-    results = rows(record_outcomes(session, cycle, body, decision, answers=answers, actor=actor, now=now)["told"])
-    documents = {document.plan_key: document for document in documents_of(session, cycle)}
+    results = rows(
+        record_outcomes(
+            session, cycle, body, decision, can_answer_rejection=can_answer_rejection, actor=actor, now=now
+        )["told"]
+    )
+    documents = {document.plan_key: document for document in plans_of_cycle(session, cycle)}
     awaiting_answer = _asked_to_answer(session, cycle)
     immediate = []
     settled = []
@@ -186,21 +192,21 @@ def _asked_to_answer(session: Session, cycle: Cycle) -> set[int | None]:
     conditions = (
         PlanStep.cycle_id == cycle.id,
         PlanStep.state == StepState.OPEN,
-        PlanStep.element_id == ANSWERS_POSTPONEMENT,
+        PlanStep.element_id == ANSWER_POSTPONEMENT_STEP,
     )
     return set(session.scalars(select(PlanStep.document_id).where(*conditions)))
 
 
 def _unbatched_plans(session: Session, cycle: Cycle, *stages: ReviewStage) -> list[Document]:
     """Return the plans at these stages that have never been in a batch."""
-    return [plan for plan in documents_of(session, cycle) if not plan.bundle and plan.review_stage in stages]
+    return [plan for plan in plans_of_cycle(session, cycle) if not plan.bundle and plan.review_stage in stages]
 
 
 def _returned_by(session: Session, document: Document) -> DecisionBody:
     """Return the body that last sent a plan back, which is the body that reviews it again."""
     body = session.scalar(
         select(Decision.body)
-        .where(Decision.document_id == document.id, Decision.body.in_(tuple(WAITS_FOR)))
+        .where(Decision.document_id == document.id, Decision.body.in_(tuple(STAGE_BEFORE_BODY)))
         .where(Decision.outcome.in_((DecisionOutcome.RETURN, DecisionOutcome.REJECT)), IS_CURRENT_DECISION)
         .order_by(Decision.id.desc())
         .limit(1)
@@ -208,7 +214,7 @@ def _returned_by(session: Session, document: Document) -> DecisionBody:
     return DecisionBody(body) if body is not None else DecisionBody.REGIONAL_SUBCOMMITTEE
 
 
-def by_region(session: Session, cycle: Cycle, batch_plans: Sequence[Document]) -> list[dict[str, object]]:
+def build_regional_agendas(session: Session, cycle: Cycle, batch_plans: Sequence[Document]) -> list[dict[str, object]]:
     """Group plans into one agenda for each region."""
     region_by_unit = {unit.unit: unit.region for unit in units_of(session, cycle)}
     return [
@@ -220,13 +226,13 @@ def by_region(session: Session, cycle: Cycle, batch_plans: Sequence[Document]) -
                 [plan for plan in batch_plans if region_by_unit[plan.unit] == region],
                 DecisionOutcome.APPROVE_WITH_OBSERVATIONS,
             ),
-            "missing": missing_in(session, cycle, region),
+            "missing": outstanding_plan_titles(session, cycle, region),
         }
         for region in sorted({region_by_unit[plan.unit] for plan in batch_plans})
     ]
 
 
-def missing_in(session: Session, cycle: Cycle, region: str) -> list[str]:
+def outstanding_plan_titles(session: Session, cycle: Cycle, region: str) -> list[str]:
     """Return the titles of a region's plans that are still expected for their first batch."""
     region_units = {unit.unit for unit in units_of(session, cycle) if unit.region == region}
     return [plan.title for plan in _unbatched_plans(session, cycle, *_PENDING_STAGES) if plan.unit in region_units]

@@ -1,7 +1,7 @@
 """The steps that the diagrams of the national review must keep, so that every plan gets its result.
 
 A contract limits how administrators may edit a diagram. An `Action` pairs a purpose with the ID of the built-in step
-that serves it. `follows(a, b, reason, c)` requires step a after step b and before step c, and a `Reason` is the
+that serves it. `required_after(a, b, reason, c)` requires step a after step b and before step c, and a `Reason` is the
 explanation that the editor shows in English and Thai.
 
 The intake collects submitted plans into a "bundle" (batch), which goes to the regional subcommittees, the policy
@@ -13,7 +13,7 @@ from __future__ import annotations
 from typing import Final
 
 from workflows.plans.rules.process_contracts import GIVES_ANSWERS, STORES_DECISION
-from workflows.processes.contracts import Action, Contract, Ground, Reason, Required, follows
+from workflows.processes.contracts import Action, Contract, Ground, Reason, Required, required_after
 
 OPEN_BUNDLE: Final = Action("review.open_bundle", "open_bundle")
 RECEIVE_PLANS: Final = Action("review.receive_plans", "by_plan")
@@ -82,8 +82,8 @@ _SETTLES: Final = Reason(
     "This step ends the review of an approved plan. Without it, the cycle never ends.",
     "ขั้นตอนนี้ปิดการพิจารณาแผนที่ได้รับความเห็นชอบแล้ว หากไม่มี รอบการจัดทำแผนจะไม่สิ้นสุด",
 )
-_BUNDLES: Final = "bundle"  # the sub-process in which batches go to the bodies in parallel
-_LETTERS: Final = "desk_here"  # the gateway that asks whether the review comes by letter
+_BATCH_SUBPROCESS: Final = "bundle"  # the sub-process in which batches go to the bodies in parallel
+_BY_LETTER_GATEWAY: Final = "desk_here"  # the gateway that asks whether the review comes by letter
 # Sample process variables. A requirement with `when` applies only on the paths that such values select.
 _ARRIVED_BY_LETTER: Final = {"arrival.recorders": "the planning office"}
 _FOR_REGIONS: Final = {"formed.body": "regional_subcommittee"}
@@ -128,40 +128,44 @@ NATIONAL_REVIEW: Final = Contract(
     ),
     (
         Required(OPEN_BUNDLE, _RECEIVES, before=(RECEIVE_PLANS,)),
-        follows(RECEIVE_PLANS, OPEN_BUNDLE, _RECEIVES),
+        required_after(RECEIVE_PLANS, OPEN_BUNDLE, _RECEIVES),
         Required(LOG_ARRIVAL, _RECEIVES, before=(REVIEW_BY_LETTER, RECORD_SCREENING), after=AWAIT_PLAN),
-        follows(REVIEW_BY_LETTER, LOG_ARRIVAL, _BY_LETTER, AWAIT_PLAN, when=_ARRIVED_BY_LETTER, only_with=_LETTERS),
+        required_after(
+            REVIEW_BY_LETTER, LOG_ARRIVAL, _BY_LETTER, AWAIT_PLAN, when=_ARRIVED_BY_LETTER, only_with=_BY_LETTER_GATEWAY
+        ),
         Required(SCREEN, GIVES_ANSWERS, before=(RECORD_SCREENING,)),
-        follows(RECORD_SCREENING, SCREEN, STORES_DECISION, REPORT_SCREENING),
-        follows(REPORT_SCREENING, RECORD_SCREENING, _NOTIFIES_PLAN),
+        required_after(RECORD_SCREENING, SCREEN, STORES_DECISION, REPORT_SCREENING),
+        required_after(REPORT_SCREENING, RECORD_SCREENING, _NOTIFIES_PLAN),
         Required(PLACE, _REACHES_AGENDA, before=(SEND_OWN_BUNDLE, NOTIFY_INTAKE)),
-        follows(SEND_OWN_BUNDLE, PLACE, _REACHES_AGENDA, when={"place.formed": "a bundle"}),
-        follows(NOTIFY_INTAKE, PLACE, _REACHES_AGENDA, when={"place.formed": None, "place.turn": "the next bundle"}),
+        required_after(SEND_OWN_BUNDLE, PLACE, _REACHES_AGENDA, when={"place.formed": "a bundle"}),
+        required_after(
+            NOTIFY_INTAKE, PLACE, _REACHES_AGENDA, when={"place.formed": None, "place.turn": "the next bundle"}
+        ),
         Required(FORM_BUNDLE, _REACHES_AGENDA, before=(SEND_BUNDLE,)),
-        follows(SEND_BUNDLE, FORM_BUNDLE, _REACHES_AGENDA, when={"formed": "a bundle"}),
+        required_after(SEND_BUNDLE, FORM_BUNDLE, _REACHES_AGENDA, when={"formed": "a bundle"}),
         Required(AWAIT_NEXT_BUNDLE, _WAITS, before=(FORM_BUNDLE,), after=FORM_BUNDLE),
-        follows(ASK_REGIONS, TAKE_BUNDLE, _REACHES_AGENDA, POLICY_AGENDA, when=_FOR_REGIONS),
-        follows(RECORD_REGION, REGION_DECIDES, STORES_DECISION, REPORT_REGION),
-        follows(REPORT_REGION, RECORD_REGION, _NOTIFIES_PLAN),
-        follows(POSTPONE_REGION, RECORD_REGION, _REACHES_AGENDA, only_with=_BUNDLES),
-        Required(POLICY_AGENDA, _REACHES_AGENDA, before=(POLICY_DECIDES,), only_with=_BUNDLES),
-        follows(RECORD_POLICY, POLICY_DECIDES, STORES_DECISION, REPORT_POLICY),
-        follows(REPORT_POLICY, RECORD_POLICY, _NOTIFIES_PLAN),
+        required_after(ASK_REGIONS, TAKE_BUNDLE, _REACHES_AGENDA, POLICY_AGENDA, when=_FOR_REGIONS),
+        required_after(RECORD_REGION, REGION_DECIDES, STORES_DECISION, REPORT_REGION),
+        required_after(REPORT_REGION, RECORD_REGION, _NOTIFIES_PLAN),
+        required_after(POSTPONE_REGION, RECORD_REGION, _REACHES_AGENDA, only_with=_BATCH_SUBPROCESS),
+        Required(POLICY_AGENDA, _REACHES_AGENDA, before=(POLICY_DECIDES,), only_with=_BATCH_SUBPROCESS),
+        required_after(RECORD_POLICY, POLICY_DECIDES, STORES_DECISION, REPORT_POLICY),
+        required_after(REPORT_POLICY, RECORD_POLICY, _NOTIFIES_PLAN),
         Required(RECORD_POLICY, STORES_DECISION, before=(POSTPONE_POLICY,)),
-        follows(POSTPONE_POLICY, RECORD_POLICY, _REACHES_AGENDA, only_with=_BUNDLES),
-        Required(CABINET_AGENDA, _REACHES_AGENDA, before=(CABINET_DECIDES,), only_with=_BUNDLES),
-        follows(RECORD_CABINET, CABINET_DECIDES, STORES_DECISION, REPORT_CABINET),
-        follows(REPORT_CABINET, RECORD_CABINET, _NOTIFIES_PLAN, only_with=_BUNDLES),
-        follows(POSTPONE_CABINET, RECORD_CABINET, _REACHES_AGENDA, only_with=_BUNDLES),
-        follows(REPORT_APPROVAL, RECORD_CABINET, _NOTIFIES_PLAN, when=_APPROVED, only_with=_BUNDLES),
-        follows(SETTLE, RECORD_CABINET, _SETTLES, when=_APPROVED, only_with=_BUNDLES),
+        required_after(POSTPONE_POLICY, RECORD_POLICY, _REACHES_AGENDA, only_with=_BATCH_SUBPROCESS),
+        Required(CABINET_AGENDA, _REACHES_AGENDA, before=(CABINET_DECIDES,), only_with=_BATCH_SUBPROCESS),
+        required_after(RECORD_CABINET, CABINET_DECIDES, STORES_DECISION, REPORT_CABINET),
+        required_after(REPORT_CABINET, RECORD_CABINET, _NOTIFIES_PLAN, only_with=_BATCH_SUBPROCESS),
+        required_after(POSTPONE_CABINET, RECORD_CABINET, _REACHES_AGENDA, only_with=_BATCH_SUBPROCESS),
+        required_after(REPORT_APPROVAL, RECORD_CABINET, _NOTIFIES_PLAN, when=_APPROVED, only_with=_BATCH_SUBPROCESS),
+        required_after(SETTLE, RECORD_CABINET, _SETTLES, when=_APPROVED, only_with=_BATCH_SUBPROCESS),
     ),
 )
 EXTERNAL_REVIEW: Final = Contract(
     "external-review",
     (ENTER_LETTER, RECORD_LETTER, REPORT_LETTER),
     (
-        follows(RECORD_LETTER, ENTER_LETTER, STORES_DECISION, REPORT_LETTER),
-        follows(REPORT_LETTER, RECORD_LETTER, _NOTIFIES_PLAN),
+        required_after(RECORD_LETTER, ENTER_LETTER, STORES_DECISION, REPORT_LETTER),
+        required_after(REPORT_LETTER, RECORD_LETTER, _NOTIFIES_PLAN),
     ),
 )

@@ -1,7 +1,7 @@
 """Corrects a recorded decision by adding a new version, as long as nobody has acted on it.
 
 The old version is kept. A change that would send the plan along a different path needs a recall instead (see
-`recalls`). All outcomes in `FORWARD` pass the plan on to the next deciding body, so one may replace another. A
+`recalls`). All outcomes in `ADVANCING_OUTCOMES` pass the plan on to the next deciding body, so one may replace another. A
 decision's `word` is its outcome's label, and `fix_by` is the deadline that it sets.
 """
 
@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 
 from engine import Task, TaskNotActive
 from workflows.core.errors import ValueRefused
-from workflows.core.form_values import code, day, join_points, lines, points_of, text
+from workflows.core.form_values import code, day, join_points, split_into_points, split_stored_points, text
 from workflows.organization.authority import CORRECT_ACTION
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.editions.lifecycle import find_edition
@@ -24,10 +24,10 @@ from workflows.plans.errors import NotCorrectable, ReasonRequired
 from workflows.plans.models import Carrying, Cycle, Decision, Edition, Observation, PlanStep
 from workflows.plans.review.decisions import DecisionTarget, add_observation, ensure_complete
 from workflows.plans.review.postponements import resend_postponement
-from workflows.plans.review.recorded_decisions import RecordedDecision, recorded_in, steps_after
+from workflows.plans.review.recorded_decisions import RecordedDecision, decisions_recorded_in_task, steps_after
 from workflows.plans.rules.meeting_numbers import meeting_number
-from workflows.plans.signing.document_evidence import DECIDED, decision_evidence
-from workflows.plans.states import FORWARD, DecisionSubject, ObservationState, StepState
+from workflows.plans.signing.document_evidence import EDITION_DECIDED, decision_evidence
+from workflows.plans.states import ADVANCING_OUTCOMES, DecisionSubject, ObservationState, StepState
 from workflows.plans.tracking.decision_notifications import notify_decision
 
 if TYPE_CHECKING:
@@ -52,7 +52,9 @@ _COPIED_COLUMNS: Final = (
 
 def follows_same_path(recorded: str, other: str) -> bool:
     """Return whether `other` can replace the recorded outcome without changing the plan's path."""
-    return other == recorded or (recorded in FORWARD and other in FORWARD and other != DecisionOutcome.SKIPPED)
+    return other == recorded or (
+        recorded in ADVANCING_OUTCOMES and other in ADVANCING_OUTCOMES and other != DecisionOutcome.SKIPPED
+    )
 
 
 def correct(uow: UnitOfWork, task: Task, decision_id: int, answers: Mapping[str, object], *, why: str) -> bool:
@@ -79,7 +81,7 @@ def correct(uow: UnitOfWork, task: Task, decision_id: int, answers: Mapping[str,
     ensure_complete(outcome, answers)
     meeting = {"meeting_no": meeting_number(text(answers, "meeting_no")), "meeting_date": day(answers, "meeting_date")}
     outcome_fields = {"outcome": outcome, "word": text(answers, "word"), "comment": text(answers, "comment")}
-    changed = meeting | outcome_fields | {"remarks": join_points(lines(answers.get("observations")))}
+    changed = meeting | outcome_fields | {"remarks": join_points(split_into_points(answers.get("observations")))}
     if outcome is DecisionOutcome.DEFER and "fix_by" in answers:  # A return's `fix_by` is already a task's due date.
         changed |= {"fix_by": day(answers, "fix_by")}
     if not _differs(recorded, changed):
@@ -109,17 +111,17 @@ def lock_correctable(
     decision = uow.session.get(Decision, decision_id)
     if decision is not None and decision.task_id == task.id:
         open_task_ids = [open_task.id for open_task in uow.tasks.open_in(task.instance_id, limit=1)]
-        for task_id in (*open_task_ids, *(step.task_id for step in open_after(uow.session, decision))):
+        for task_id in (*open_task_ids, *(step.task_id for step in open_steps_after_decision(uow.session, decision))):
             with suppress(TaskNotActive):  # A task that was completed in the meantime is detected below.
                 uow.tasks.hold(task_id)
-    correctable = [recorded for recorded in recorded_in(uow.session, task.id) if recorded.is_open]
+    correctable = [recorded for recorded in decisions_recorded_in_task(uow.session, task.id) if recorded.is_correctable]
     target = next((recorded for recorded in correctable if recorded.current_version.id == decision_id), None)
     if target is None:
         raise NotCorrectable(decision=decision_id)
     return target, [recorded for recorded in correctable if recorded is not target]
 
 
-def open_after(session: Session, decision: Decision) -> Sequence[PlanStep]:
+def open_steps_after_decision(session: Session, decision: Decision) -> Sequence[PlanStep]:
     """Return the open steps of the plan or the cycle that follow from a decision."""
     return session.scalars(steps_after(decision.task_id or "", [decision], StepState.OPEN).order_by(PlanStep.id)).all()
 
@@ -145,7 +147,7 @@ def add_version(
         edition = find_edition(uow.session, recorded.document, number) if number is not None else None
         if edition is not None:
             details = decision_evidence(uow.session, recorded.document, edition, new)
-            uow.history.attest(task.instance_id, DECIDED, details, element_id=task.element_id)
+            uow.history.attest(task.instance_id, EDITION_DECIDED, details, element_id=task.element_id)
         _sync_remarks(uow, recorded, new, edition)
         notify_decision(uow.session, recorded.document, new)
         if new.outcome == DecisionOutcome.DEFER:
@@ -161,7 +163,7 @@ def _sync_remarks(uow: UnitOfWork, recorded: RecordedDecision, new: Decision, ed
     session = uow.session
     document = recorded.document
     assert document is not None
-    remarks_to_add = points_of(new.remarks)
+    remarks_to_add = split_stored_points(new.remarks)
     conditions = (Observation.document_id == document.id, Observation.decision_id == recorded.current_version.id)
     carried = set(session.scalars(select(Carrying.observation_id).join(Observation).where(*conditions)))
     for observation in session.scalars(select(Observation).where(*conditions).with_for_update()).all():

@@ -22,14 +22,14 @@ from workflows.plans.editions.lifecycle import signer_of
 from workflows.plans.editions.task_edition import last_submitted_edition_at
 from workflows.plans.models import Cycle, CycleUnit, Decision, Document, PlanStep, SkippedPlanStep
 from workflows.plans.review.decisions import DecisionTarget
-from workflows.plans.signing.decision_authority import has_authority, position_of
-from workflows.plans.states import FORWARD, DecisionSubject, StepState
+from workflows.plans.signing.decision_authority import deciding_position, has_authority
+from workflows.plans.states import ADVANCING_OUTCOMES, DecisionSubject, StepState
 from workflows.processes.decision_tasks import DECISION_INPUTS, tasks_deciding
 
 _MAX_STEPS: Final = 1_000  # per kind of step in a cycle
 _MEETING: Final = "hold_meeting"  # follows every invitation
 # The decision variables of letters, for which a refusal means "not signed".
-_LETTERS: Final = frozenset({"signature", "invitation"})
+_LETTER_VARIABLES: Final = frozenset({"signature", "invitation"})
 _REFUSALS: Final = frozenset(
     {DecisionOutcome.RETURN, DecisionOutcome.REJECT, DecisionOutcome.DEFER, DecisionOutcome.DISAGREE}
 )
@@ -52,7 +52,7 @@ def ensure_decided(context: HandlerContext, target: DecisionTarget, is_recorded:
     if process is None or work is None or (variable := DECISION_INPUTS.get(work.type.text)) is None:
         raise _no_decision_error(context, target)
     deciding_elements = tasks_deciding(process, context.element_id)
-    position = None if variable == "announcement" else position_of(session, target.body, target.document)
+    position = None if variable == "announcement" else deciding_position(session, target.body, target.document)
     outcome = text(mapping(context.variables.get(variable)), "outcome")
     document_id = target.document.id if target.document is not None else None
     query = select(PlanStep).where(PlanStep.cycle_id == target.cycle.id, PlanStep.process_id == context.process_id)
@@ -61,7 +61,9 @@ def ensure_decided(context: HandlerContext, target: DecisionTarget, is_recorded:
     if context.after is not None and (step := session.scalar(query.where(PlanStep.task_id == context.after.id))):
         chosen = context.after.outcome
         # A refusal in the task must not be recorded as a signature or an approval.
-        is_reversed = chosen in _REFUSALS and (variable in _LETTERS or (outcome != chosen and outcome in FORWARD))
+        is_reversed = chosen in _REFUSALS and (
+            variable in _LETTER_VARIABLES or (outcome != chosen and outcome in ADVANCING_OUTCOMES)
+        )
         if not is_reversed and has_authority(session, step, position, context.actor, context.now):
             return context.actor
     # National review has many plans, so any unrecorded task of the cycle may be the source.
@@ -74,7 +76,7 @@ def ensure_decided(context: HandlerContext, target: DecisionTarget, is_recorded:
         ]:
             return _identify_decider(context, unrecorded, target.document)
     elif step := session.scalar(query.where(PlanStep.document_id == document_id).limit(1)):
-        is_void = (variable in _LETTERS and step.outcome in _REFUSALS) or (is_recorded and is_recorded(step))
+        is_void = (variable in _LETTER_VARIABLES and step.outcome in _REFUSALS) or (is_recorded and is_recorded(step))
         is_source = (
             not is_void
             and _ended_with_outcome(session, step, target, outcome)
@@ -111,7 +113,7 @@ def ensure_decided_by(context: HandlerContext, body: DecisionBody, document: Doc
     return ensure_decided(context, DecisionTarget(cycle=cycle, body=body, document=document))
 
 
-def ensure_once(context: HandlerContext, document: Document, is_recorded: IsRecorded) -> None:
+def ensure_authorised_once(context: HandlerContext, document: Document, is_recorded: IsRecorded) -> None:
     """Check that a task authorised a unit's letter or announcement, and that it is not repeated.
 
     Raises:
@@ -128,7 +130,7 @@ def has_invited(session: Session, signed: PlanStep) -> bool:
     return session.scalar(later.where(PlanStep.element_id == _MEETING).limit(1)) is not None
 
 
-def as_decided(context: HandlerContext) -> Mapping[str, object]:
+def decision_with_source(context: HandlerContext) -> Mapping[str, object]:
     """Return the `decision` variable, with the id and the outcome labels of the deciding task."""
     task = context.after
     source = {"task_id": task.id if task else None, "words": task.words if task else None}

@@ -14,20 +14,20 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Actor, attest
-from workflows.core.form_values import code, day, join_points, lines, mapping, text
+from workflows.core.form_values import code, day, join_points, mapping, split_into_points, text
 from workflows.organization.bodies import SIGNERS, DecisionBody, DecisionOutcome
-from workflows.plans.editions.lifecycle import drafters_of, files_of, hash_of, lock_edition, seal
-from workflows.plans.editions.required_files import COMMITTEE, SIGNING
+from workflows.plans.editions.lifecycle import files_of, hash_files, lock_edition, planner_group_of, seal_edition
+from workflows.plans.editions.required_files import COMMITTEE_STEP, SIGN_SUBMISSION_STEP
 from workflows.plans.errors import NotTheEndingBody, ObservationRequired, ProofRequired, ReasonRequired
 from workflows.plans.models import Cycle, Decision, Document, Edition, Observation, PaperRecord, Pin
 from workflows.plans.review.pinned_remarks import as_remark, find_pending_pins
 from workflows.plans.rules.meeting_numbers import meeting_number
 from workflows.plans.rules.paper_source import paper_record_of_latest_step
-from workflows.plans.signing.document_evidence import DECIDED, decision_evidence
+from workflows.plans.signing.document_evidence import EDITION_DECIDED, decision_evidence
 from workflows.plans.states import (
-    ENDING,
-    FORWARD,
-    NATIONAL,
+    ADVANCING_OUTCOMES,
+    ENDING_OUTCOMES,
+    NATIONAL_BODIES,
     NEEDS_REASON,
     DecisionSubject,
     DocumentState,
@@ -61,7 +61,7 @@ def ensure_complete(outcome: str, answers: Mapping[str, object]) -> None:
     """
     if outcome in NEEDS_REASON and not text(answers, "comment"):
         raise ReasonRequired(f"Expected a reason for {outcome}, but there is none.", outcome=outcome)
-    if outcome == DecisionOutcome.APPROVE_WITH_OBSERVATIONS and not lines(
+    if outcome == DecisionOutcome.APPROVE_WITH_OBSERVATIONS and not split_into_points(
         answers.get("observations", answers.get("comment"))
     ):
         raise ObservationRequired
@@ -73,21 +73,21 @@ def ensure_may_end(cycle: Cycle, body: str) -> None:
     Raises:
         NotTheEndingBody: The cycle names another body.
     """
-    if body in NATIONAL and body != cycle.ending_body:
+    if body in NATIONAL_BODIES and body != cycle.ending_body:
         raise NotTheEndingBody(
             f"Expected {cycle.ending_body} to end a plan, but {body} would; return it, or pass it on with an opinion.",
             ending_body=cycle.ending_body,
         )
 
 
-def record(
+def record_decision(
     session: Session,
-    about: DecisionTarget,
+    target: DecisionTarget,
     decision: object,
     *,
     actor: Actor,
     now: dt.datetime,
-    of_agenda: bool = False,
+    is_agenda_item: bool = False,
 ) -> Decision:
     """Record a decision, mark its edition as decided, and open its remarks.
 
@@ -101,28 +101,28 @@ def record(
     """
     values = mapping(decision)
     outcome = code(DecisionOutcome, values.get("outcome"))
-    if about.document is not None and outcome in ENDING:
-        ensure_may_end(about.cycle, about.body)
+    if target.document is not None and outcome in ENDING_OUTCOMES:
+        ensure_may_end(target.cycle, target.body)
     comment = text(values, "comment")
     if outcome in NEEDS_REASON and not comment:
         raise ReasonRequired(f"Expected a reason for {outcome}, but there is none.", outcome=outcome)
-    remarks = lines(values.get("observations"))
-    pins = _pending_pins(session, about) if outcome not in {DecisionOutcome.SKIPPED, DecisionOutcome.RECALLED} else ()
+    remarks = split_into_points(values.get("observations"))
+    pins = _pending_pins(session, target) if outcome not in {DecisionOutcome.SKIPPED, DecisionOutcome.RECALLED} else ()
     uid_by_remark = {as_remark(pin): pin.uid for pin in pins}
     remarks += uid_by_remark
     if outcome is DecisionOutcome.APPROVE_WITH_OBSERVATIONS and not remarks and comment:
         remarks = [comment]
-    edition = about.edition
+    edition = target.edition
     if edition is not None:
         lock_edition(session, edition)
     recorded = Decision(
-        cycle_id=about.cycle.id,
-        document_id=about.document.id if about.document is not None else None,
-        body=about.body,
-        subject=about.subject,
+        cycle_id=target.cycle.id,
+        document_id=target.document.id if target.document is not None else None,
+        body=target.body,
+        subject=target.subject,
         outcome=outcome,
         edition_number=edition.number if edition is not None else None,
-        edition_hash=hash_of(files_of(session, edition)) if edition is not None else None,
+        edition_hash=hash_files(files_of(session, edition)) if edition is not None else None,
         comment=comment,
         meeting_no=meeting_number(text(values, "meeting_no")),
         meeting_date=day(values, "meeting_date"),
@@ -134,41 +134,45 @@ def record(
         remarks=join_points(remarks),
         task_id=text(values, "task_id") or None,
         fix_by=day(values, "fix_by") if outcome in {DecisionOutcome.RETURN, DecisionOutcome.DEFER} else None,
-        paper_id=paper.id if (paper := _source_paper(session, about)) else None,
+        paper_id=paper.id if (paper := _source_paper(session, target)) else None,
     )
     session.add(recorded)
     if edition is not None:
-        seal(session, edition, EditionState.DECIDED, now=now)
+        seal_edition(session, edition, EditionState.DECIDED, now=now)
     session.flush()
-    if about.document is not None:
+    if target.document is not None:
         if edition is not None:
-            attest(session, DECIDED, decision_evidence(session, about.document, edition, recorded), by=actor)
+            attest(session, EDITION_DECIDED, decision_evidence(session, target.document, edition, recorded), by=actor)
         reopen_answered_remarks(session, recorded)
         for remark in remarks:
-            add_observation(session, about, remark, decision=recorded, now=now).about = uid_by_remark.get(remark)
+            add_observation(session, target, remark, decision=recorded, now=now).about = uid_by_remark.get(remark)
         for pin in pins:
             pin.decision_id = recorded.id
         notify_decision(
-            session, about.document, recorded, notify_related=not of_agenda, letter=text(values, "document_number")
+            session,
+            target.document,
+            recorded,
+            notify_related=not is_agenda_item,
+            letter=text(values, "document_number"),
         )
     return recorded
 
 
 def _source_paper(session: Session, target: DecisionTarget) -> PaperRecord | None:
     """Return the paper record from which a decision is being entered, if any."""
-    if target.body in NATIONAL or target.document is None:
+    if target.body in NATIONAL_BODIES or target.document is None:
         return target.paper_record
     if target.subject is DecisionSubject.REVIEW:
         step = "decide_review"
     elif target.body in SIGNERS:
-        step = SIGNING
+        step = SIGN_SUBMISSION_STEP
     else:
-        step = COMMITTEE
+        step = COMMITTEE_STEP
     return paper_record_of_latest_step(session, target.document, [step])
 
 
 def _pending_pins(session: Session, target: DecisionTarget) -> Sequence[Pin]:
-    if target.body not in NATIONAL or target.document is None or target.edition is None:
+    if target.body not in NATIONAL_BODIES or target.document is None or target.edition is None:
         return ()
     return find_pending_pins(session, target.document, target.edition.number, target.body)
 
@@ -185,7 +189,7 @@ def add_observation(
         unit=document.unit,
         body=target.body,
         text=remark,
-        owner=drafters_of(document),
+        owner=planner_group_of(document),
         raised_on=target.edition.number if target.edition is not None else None,
         due_fiscal_year=due_year(target.cycle, decision),
         state=ObservationState.OPEN,
@@ -243,7 +247,7 @@ def latest(session: Session, document: Document, body: DecisionBody) -> Decision
     )
 
 
-def note_outcome(session: Session, document: Document, review: object, *, answered: bool) -> None:
+def note_outcome(session: Session, document: Document, review: object, *, can_answer_rejection: bool) -> None:
     """Set a plan's state from a national body's result.
 
     With `can_answer_rejection`, a rejection only returns the plan, because the unit may still respond to it.
@@ -253,7 +257,7 @@ def note_outcome(session: Session, document: Document, review: object, *, answer
     if outcome is DecisionOutcome.RETURN:
         document.state = DocumentState.RETURNED
     elif outcome is DecisionOutcome.REJECT:
-        document.state = DocumentState.RETURNED if answered else DocumentState.REJECTED
-    elif values.get("final") is True and outcome in FORWARD:
+        document.state = DocumentState.RETURNED if can_answer_rejection else DocumentState.REJECTED
+    elif values.get("final") is True and outcome in ADVANCING_OUTCOMES:
         document.state = DocumentState.APPROVED
     session.flush()

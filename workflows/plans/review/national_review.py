@@ -22,14 +22,21 @@ from workflows.organization.geography import NATION
 from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.editions.edition_status import signature_on
 from workflows.plans.editions.integrity import ensure_intact
-from workflows.plans.editions.lifecycle import drafters_of, get_edition
+from workflows.plans.editions.lifecycle import get_edition, planner_group_of
 from workflows.plans.editions.submission_package import SIGNED_LETTER
 from workflows.plans.models import Cycle, Decision, Document, Edition
-from workflows.plans.review.decisions import DecisionTarget, record
+from workflows.plans.review.decisions import DecisionTarget, record_decision
 from workflows.plans.schedule.cycles import units_of
-from workflows.plans.states import CONSENTING, FORWARD, NATIONAL, DecisionSubject, DocumentState, ReviewStage
+from workflows.plans.states import (
+    ADVANCING_OUTCOMES,
+    CONSENTING_OUTCOMES,
+    NATIONAL_BODIES,
+    DecisionSubject,
+    DocumentState,
+    ReviewStage,
+)
 from workflows.plans.tracking.decision_notifications import notify_meeting_results, notify_objection
-from workflows.plans.tracking.plan_status import DEFERRED, REFUSED, WITH_SKIPS, plan_statuses
+from workflows.plans.tracking.plan_status import DEFERRED, REFUSED, SKIPPED_REVIEW_STATUSES, plan_statuses
 from workflows.plans.tracking.skipped_reviews import skipped_decisions
 
 CanAnswerRejection = Callable[[Document], bool]
@@ -38,7 +45,7 @@ CanAnswerRejection = Callable[[Document], bool]
 In earlier process versions, a rejection ends the plan.
 """
 
-_STATUS_NAMES = {
+_REVIEW_STAGE_LABELS = {
     ReviewStage.AWAITED: "ยังไม่ส่ง",
     ReviewStage.ARRIVED: "ส่งพิจารณาแล้ว รอกลั่นกรอง",
     ReviewStage.SCREENED: "ผ่านการกลั่นกรอง",
@@ -50,7 +57,7 @@ _STATUS_LABELS: Mapping[str, str] = {
     DocumentState.RETURNED: "ส่งแล้ว ถูกส่งกลับแก้ไข",
     REFUSED: "ไม่ได้รับความเห็นชอบ หน่วยงานยังไม่เสนอใหม่",
     DEFERRED: "เลื่อนการพิจารณา",
-    **dict.fromkeys((DecisionOutcome.SKIPPED, *WITH_SKIPS.values()), "ข้ามขั้นตอนการพิจารณา"),
+    **dict.fromkeys((DecisionOutcome.SKIPPED, *SKIPPED_REVIEW_STATUSES.values()), "ข้ามขั้นตอนการพิจารณา"),
     DocumentState.REJECTED: "ไม่ได้รับความเห็นชอบ ยุติในรอบนี้",
     DocumentState.UNCHANGED: "ไม่ทบทวน ใช้แผนเดิม",
 }
@@ -72,7 +79,7 @@ def open_bundle(session: Session, cycle: Cycle) -> dict[str, object]:
     by_letter = served_unit_code(session) != NATION
     # `gathering` is the number of the batch that is collecting plans, or 0 for none.
     cycle.gathering = 0 if by_letter else cycle.bundle
-    awaited = [awaited_plan(plan) for plan in documents_of(session, cycle) if plan.review_stage != ReviewStage.FINAL]
+    awaited = [awaited_plan(plan) for plan in plans_of_cycle(session, cycle) if plan.review_stage != ReviewStage.FINAL]
     session.flush()
     return {"bundle": cycle.bundle, "awaited": awaited, "by_letter": by_letter}
 
@@ -94,13 +101,13 @@ def drop_bundle(session: Session, cycle: Cycle) -> None:
     session.flush()
 
 
-def intake_now(session: Session, cycle: Cycle) -> list[dict[str, object]]:
+def list_intake_statuses(session: Session, cycle: Cycle) -> list[dict[str, object]]:
     """Return every plan of a cycle with its current status, for the person who closes the intake."""
-    documents = documents_of(session, cycle)
+    documents = plans_of_cycle(session, cycle)
     statuses = plan_statuses(session, documents)
     submitted = {plan.id: plan.submitted_at for plan in documents if statuses[plan.id] == DocumentState.SUBMITTED}
     for skip in skipped_decisions(session, list(submitted)):
-        if skip.document_id and skip.body in NATIONAL and skip.at >= (submitted[skip.document_id] or skip.at):
+        if skip.document_id and skip.body in NATIONAL_BODIES and skip.at >= (submitted[skip.document_id] or skip.at):
             statuses[skip.document_id] = DecisionOutcome.SKIPPED
     return [{**awaited_plan(plan), "status": _status_label(plan, statuses[plan.id])} for plan in documents]
 
@@ -129,7 +136,7 @@ def log_arrival(
         target = DecisionTarget(
             cycle=cycle, body=DecisionBody.CENTRAL_TEAM, subject=DecisionSubject.REVIEW, document=document
         )
-        record(session, target, {"outcome": DecisionOutcome.NOTE}, actor=actor, now=now)
+        record_decision(session, target, {"outcome": DecisionOutcome.NOTE}, actor=actor, now=now)
     session.flush()
     reported_missing = values.get("missing")
     edition = number(values, "edition")
@@ -147,7 +154,7 @@ def log_arrival(
         "settled": unchanged or ended,
         "objection": values.get("objection") is True,
         # The position that records the national bodies' letters.
-        "recorders": drafters_of(document) if is_external and not (unchanged or ended) else None,
+        "recorders": planner_group_of(document) if is_external and not (unchanged or ended) else None,
     }
 
 
@@ -162,7 +169,7 @@ def record_screening(
     now: dt.datetime,
 ) -> dict[str, object]:
     """Record the central team's result on one plan, and return the message for the plan's process."""
-    if text(mapping(decision), "outcome") in CONSENTING:
+    if text(mapping(decision), "outcome") in CONSENTING_OUTCOMES:
         ensure_intact(session, document, number(mapping(arrival), "edition"))
     target = DecisionTarget(
         cycle=cycle,
@@ -170,17 +177,17 @@ def record_screening(
         document=document,
         edition=_optional_edition(session, document, number(mapping(arrival), "edition")),
     )
-    recorded = record(session, target, decision, actor=actor, now=now)
+    recorded = record_decision(session, target, decision, actor=actor, now=now)
     document.review_stage = ReviewStage.AWAITED if recorded.outcome == DecisionOutcome.RETURN else ReviewStage.SCREENED
     session.flush()
-    return message_of(recorded, final=False)
+    return build_review_message(recorded, final=False)
 
 
 def make_bundle(session: Session, cycle: Cycle) -> dict[str, object]:
     """Group the screened plans by region, and name each region's missing plans."""
     region_by_unit = {unit.unit: unit.region for unit in units_of(session, cycle)}
     regions: dict[str, dict[str, list[object]]] = {}
-    for document in documents_of(session, cycle):
+    for document in plans_of_cycle(session, cycle):
         region = regions.setdefault(region_by_unit[document.unit], {"plans": [], "missing": []})
         if document.review_stage == ReviewStage.SCREENED:
             region["plans"].append(_agenda_item(session, document, DecisionOutcome.APPROVE_WITH_OBSERVATIONS))
@@ -203,7 +210,7 @@ def record_outcomes(
     body: DecisionBody,
     decision: object,
     *,
-    answers: CanAnswerRejection,
+    can_answer_rejection: CanAnswerRejection,
     actor: Actor,
     now: dt.datetime,
 ) -> dict[str, object]:
@@ -215,17 +222,17 @@ def record_outcomes(
     values = mapping(decision)
     messages: list[dict[str, object]] = []
     decided: list[tuple[Document, Decision]] = []
-    documents = {document.plan_key: document for document in documents_of(session, cycle)}
+    documents = {document.plan_key: document for document in plans_of_cycle(session, cycle)}
     for row in rows(values.get("plans")):
         document = documents[text(row, "plan_key")]
         target = DecisionTarget(cycle=cycle, body=body, document=document, edition=screened_edition(session, document))
-        if row.get("decision") == DecisionOutcome.REJECT and not answers(document):
+        if row.get("decision") == DecisionOutcome.REJECT and not can_answer_rejection(document):
             document.state = DocumentState.REJECTED
         recorded = _record_agenda_item(session, target, row, values, actor=actor, now=now)
         decided.append((document, recorded))
-        final = body is DecisionBody.CABINET and recorded.outcome in FORWARD
+        final = body is DecisionBody.CABINET and recorded.outcome in ADVANCING_OUTCOMES
         plan = {"plan_key": document.plan_key, "unit": document.unit, "name": document.title}
-        messages.append({**plan, "review": message_of(recorded, final=final)})
+        messages.append({**plan, "review": build_review_message(recorded, final=final)})
     session.flush()
     notify_meeting_results(session, cycle, decided)
     result: dict[str, object] = {"told": messages}
@@ -238,10 +245,10 @@ def record_outcomes(
 
 def count_rest(session: Session, cycle: Cycle) -> dict[str, object]:
     """Return in `more` whether another batch is needed for plans whose review is unfinished."""
-    return {"more": any(document.review_stage != ReviewStage.FINAL for document in documents_of(session, cycle))}
+    return {"more": any(document.review_stage != ReviewStage.FINAL for document in plans_of_cycle(session, cycle))}
 
 
-def documents_of(session: Session, cycle: Cycle) -> Sequence[Document]:
+def plans_of_cycle(session: Session, cycle: Cycle) -> Sequence[Document]:
     """Return the plans of a cycle."""
     return session.scalars(select(Document).where(Document.cycle_id == cycle.id).order_by(Document.unit)).all()
 
@@ -262,10 +269,10 @@ def _record_agenda_item(
         "observations": row.get("observations"),
         **{name: meeting.get(name) for name in ("meeting_no", "meeting_date", "fix_by", "task_id", "words")},
     }
-    recorded = record(session, target, decision, actor=actor, now=now, of_agenda=True)
+    recorded = record_decision(session, target, decision, actor=actor, now=now, is_agenda_item=True)
     document = target.document
     assert document is not None
-    if recorded.outcome in FORWARD:
+    if recorded.outcome in ADVANCING_OUTCOMES:
         document.review_stage = _STAGE_AFTER_APPROVAL[target.body]
     elif document.state == DocumentState.REJECTED:
         document.review_stage = ReviewStage.FINAL
@@ -281,10 +288,10 @@ def _status_label(document: Document, status: str) -> str:
     """Return a plan's status label for the intake. Only a plan never submitted shows as "not sent"."""
     is_in_transit = status == DocumentState.SUBMITTED and document.review_stage == ReviewStage.AWAITED
     stage = ReviewStage.ARRIVED if is_in_transit else ReviewStage(document.review_stage)
-    return _STATUS_LABELS.get(status, _STATUS_NAMES[stage])
+    return _STATUS_LABELS.get(status, _REVIEW_STAGE_LABELS[stage])
 
 
-def message_of(decision: Decision, *, final: bool) -> dict[str, object]:
+def build_review_message(decision: Decision, *, final: bool) -> dict[str, object]:
     """Return the message that reports a decision to the plan's process.
 
     `asks` is true for a postponement with remarks or a deadline, which the unit must answer.
@@ -305,7 +312,7 @@ def _agenda_items_at_stage(
     session: Session, cycle: Cycle, stage: ReviewStage, default_outcome: DecisionOutcome
 ) -> list[dict[str, object]]:
     return agenda_items(
-        session, (plan for plan in documents_of(session, cycle) if plan.review_stage == stage), default_outcome
+        session, (plan for plan in plans_of_cycle(session, cycle) if plan.review_stage == stage), default_outcome
     )
 
 
@@ -328,7 +335,7 @@ def screened_edition(session: Session, document: Document) -> Edition | None:
     """Return the edition that the central team screened last, on which the higher bodies decide."""
     screened = session.scalar(
         select(Decision.edition_number)
-        .where(Decision.document_id == document.id, Decision.body.in_(NATIONAL))
+        .where(Decision.document_id == document.id, Decision.body.in_(NATIONAL_BODIES))
         .where(
             (Decision.body == DecisionBody.CENTRAL_TEAM) | Decision.paper_id.is_not(None)
         )  # a letter may omit the screening

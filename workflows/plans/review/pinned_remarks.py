@@ -60,7 +60,7 @@ def add_pin(session: Session, document: Document, pin: Pin) -> None:
     session.flush()
 
 
-def pinned_in(session: Session, task_id: str) -> list[str]:
+def plan_keys_with_pins(session: Session, task_id: str) -> list[str]:
     """Return the keys of the plans to which remarks were pinned in a task."""
     plans = select(Document.plan_key).join(Pin, Pin.document_id == Document.id).where(Pin.task_id == task_id)
     return list(session.scalars(plans.distinct()))

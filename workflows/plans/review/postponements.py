@@ -14,10 +14,10 @@ from sqlalchemy import select
 
 from engine import InstanceNotActive, TaskNotActive
 from workflows.plans.models import Decision, Document, PlanStep
-from workflows.plans.review.national_review import message_of
+from workflows.plans.review.national_review import build_review_message
 from workflows.plans.review.remark_answers import remarks_to_answer
-from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT
-from workflows.plans.states import NATIONAL, StepState
+from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
+from workflows.plans.states import NATIONAL_BODIES, StepState
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -25,15 +25,15 @@ if TYPE_CHECKING:
 
 def resend_postponement(uow: UnitOfWork, document: Document, old: Decision, new: Decision) -> None:
     """Resend a corrected postponement to the plan if it changes whether or by when the unit must answer."""
-    before = message_of(old, final=False)
-    after = message_of(new, final=False)
-    if new.body in NATIONAL and any(before[name] != after[name] for name in ("asks", "fix_by")):
+    before = build_review_message(old, final=False)
+    after = build_review_message(new, final=False)
+    if new.body in NATIONAL_BODIES and any(before[name] != after[name] for name in ("asks", "fix_by")):
         with uow.as_system():
             uow.messages.correlate("review-outcome", document.plan_key, {"review": after})
 
 
 @contextmanager
-def ending_with_last_answer(uow: UnitOfWork, plan_key: str) -> Iterator[None]:
+def complete_task_after_last_remark(uow: UnitOfWork, plan_key: str) -> Iterator[None]:
     """Complete the task of answering a postponement if the `with` block settles its last remark.
 
     A task that a colleague has claimed stays open.
@@ -44,7 +44,7 @@ def ending_with_last_answer(uow: UnitOfWork, plan_key: str) -> Iterator[None]:
         .where(Document.plan_key == plan_key)
     )
     query = query.where(PlanStep.cycle_id == Document.cycle_id, PlanStep.state == StepState.OPEN)
-    task_id = uow.session.scalar(query.where(PlanStep.element_id == ANSWERS_POSTPONEMENT))
+    task_id = uow.session.scalar(query.where(PlanStep.element_id == ANSWER_POSTPONEMENT_STEP))
     task = None
     if task_id is not None and remarks_to_answer(uow.session, plan_key, before_meeting=True):
         with suppress(TaskNotActive, InstanceNotActive):

@@ -14,10 +14,10 @@ from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.errors import NotCorrectable
 from workflows.plans.models import Cycle, Decision, Document
 from workflows.plans.review import agendas, batches
-from workflows.plans.review.corrections import add_version, lock_correctable, open_after
-from workflows.plans.states import FORWARD, DocumentState, ReviewStage
+from workflows.plans.review.corrections import add_version, lock_correctable, open_steps_after_decision
+from workflows.plans.states import ADVANCING_OUTCOMES, DocumentState, ReviewStage
 from workflows.plans.tracking.carried_remarks import restore_remark_answers
-from workflows.plans.tracking.waiting_for import REVIEW
+from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -33,8 +33,8 @@ def can_recall(read: UnitOfWork, task: Task, decision: Decision) -> bool:
     """
     if decision.outcome == DecisionOutcome.DEFER:
         return False
-    if task.process_id != REVIEW:
-        return bool(open_after(read.session, decision))
+    if task.process_id != NATIONAL_REVIEW_PROCESS:
+        return bool(open_steps_after_decision(read.session, decision))
     return agendas.supports_separate_batches(read, task)
 
 
@@ -55,12 +55,12 @@ def recall(uow: UnitOfWork, task: Task, decision_id: int, *, why: str) -> None:
     add_version(uow, task, recorded, recalled, why=why)
     restore_remark_answers(uow.session, decision)
     with uow.as_system():
-        if task.process_id != REVIEW or recorded.document is None:
+        if task.process_id != NATIONAL_REVIEW_PROCESS or recorded.document is None:
             _rewind_instance(uow, decision, task.instance_id, task.element_id, why)
             return
         document = recorded.document
         _resubmit_to_body(uow, task, decision, document)
-        if decision.outcome in FORWARD:
+        if decision.outcome in ADVANCING_OUTCOMES:
             agendas.remove_from_agenda(uow, document, why)
         else:
             _rewind_instance(uow, decision, str(document.process_instance_id), _AWAIT_OUTCOME_STEP, why)
@@ -69,7 +69,7 @@ def recall(uow: UnitOfWork, task: Task, decision_id: int, *, why: str) -> None:
 
 def _rewind_instance(uow: UnitOfWork, decision: Decision, instance_id: str, target: str, reason: str) -> None:
     """End the tasks that followed from a decision, and move their instance back to the step `target`."""
-    task_ids = {step.task_id for step in open_after(uow.session, decision)}
+    task_ids = {step.task_id for step in open_steps_after_decision(uow.session, decision)}
     tokens = tuple(token.id for token in uow.instances.tokens(instance_id) if token.task in task_ids)
     if not tokens:  # The unit has not received the decision yet, and would receive it after the recall.
         raise NotCorrectable(decision=decision.id)

@@ -26,7 +26,7 @@ class RecordedDecision:
 
     document: Document | None
     versions: tuple[Decision, ...]
-    is_open: bool  # True while nobody has acted on the decision.
+    is_correctable: bool  # True while nobody has acted on the decision.
 
     @property
     def current_version(self) -> Decision:
@@ -34,7 +34,7 @@ class RecordedDecision:
         return self.versions[-1]
 
 
-def recorded_in(session: Session, task_id: str) -> list[RecordedDecision]:
+def decisions_recorded_in_task(session: Session, task_id: str) -> list[RecordedDecision]:
     """Return the decisions that a task recorded, in order, with a fixed number of queries."""
     query = select(Decision, Document).outerjoin(Document, Document.id == Decision.document_id)
     versions: dict[Document | None, list[Decision]] = defaultdict(list)
@@ -49,7 +49,7 @@ def recorded_in(session: Session, task_id: str) -> list[RecordedDecision]:
         RecordedDecision(
             document,
             tuple(history),
-            is_open=history[0].document_id not in advanced_plan_ids
+            is_correctable=history[0].document_id not in advanced_plan_ids
             and history[-1].paper_id is None
             and history[-1].outcome != DecisionOutcome.RECALLED
             and (document is None or document.state not in _SETTLED),

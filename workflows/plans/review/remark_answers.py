@@ -16,10 +16,10 @@ from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.errors import EditionCannotAnswer
 from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.models import Observation
-from workflows.plans.queries.remarks import RemarkStatus, remarks_in
+from workflows.plans.queries.remarks import RemarkStatus, remarks_for_plans
 from workflows.plans.review.answering_editions import find_answering_editions
 from workflows.plans.review.decisions import close_observation
-from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT
+from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
 from workflows.plans.states import ObservationState
 from workflows.plans.tracking.carried_remarks import carry_remark_over
 
@@ -31,13 +31,13 @@ def remarks_to_answer(session: Session, plan_key: str, *, before_meeting: bool =
     """
     return [
         {"id": remark.id, "row_place": remark.id, "text": remark.text}
-        for plan in remarks_in(session, [plan_key])
+        for plan in remarks_for_plans(session, [plan_key])
         for remark in plan.that_are(RemarkStatus.OPEN)
         if remark.before_meeting or not before_meeting
     ]
 
 
-def keep_answers(session: Session, event: object, now: dt.datetime) -> None:
+def store_remark_answers(session: Session, event: object, now: dt.datetime) -> None:
     """Store a completed task's answers to remarks, citing the submitted edition (an engine listener).
 
     Raises:
@@ -51,7 +51,7 @@ def keep_answers(session: Session, event: object, now: dt.datetime) -> None:
     document = find_document(session, event.business_key or "") if answers else None
     if document is None:
         return
-    keeps_edition = event.element_id == ANSWERS_POSTPONEMENT
+    keeps_edition = event.element_id == ANSWER_POSTPONEMENT_STEP
     edition = last_submitted_number(session, document) if keeps_edition else number(event.variables, "edition")
     if edition is None:
         return

@@ -49,12 +49,12 @@ def families_of(session: Session, units: Collection[str], kind: str) -> dict[str
     }
 
 
-def kind_of(session: Session, document: Document) -> str:
+def cycle_kind_of(session: Session, document: Document) -> str:
     """Return the kind of a plan's cycle."""
     return shared_row(session, Cycle, document.cycle_id).kind
 
 
-def concerns(session: Session, remark: Observation, document: Document) -> bool:
+def remark_concerns_plan(session: Session, remark: Observation, document: Document) -> bool:
     """Return whether a remark was made on a plan of the same unit and family."""
     origin = session.get_one(Document, remark.document_id)
     return remark.unit == document.unit and origin.is_action_plan == document.is_action_plan

@@ -1,7 +1,7 @@
 """The steps that the diagrams of provincial and cluster plans must keep, so that a plan can be recorded.
 
 A contract limits how administrators may edit a diagram. An `Action` pairs a purpose with the ID of the built-in step
-that serves it. `follows(a, b, reason, c)` requires step a after step b and before step c, and a `Reason` is the
+that serves it. `required_after(a, b, reason, c)` requires step a after step b and before step c, and a `Reason` is the
 explanation that the editor shows in English and Thai.
 
 The steps that the law requires are marked in the diagrams, and a change of law can lift them. Here they only serve as
@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.processes.contracts import Action, Contract, Ground, Reason, Required, follows
+from workflows.processes.contracts import Action, Contract, Ground, Reason, Required, required_after
 
 OPEN: Final = Action("plan.open", "open")
 DECIDE_REVIEW: Final = Action("plan.decide_review", "decide_review")
@@ -43,7 +43,7 @@ AWAIT_ADDENDUM: Final = Action("cluster.await_addendum", "addendum_arrives")
 DECIDE_ADDENDUM: Final = Action("cluster.decide_addendum", "settle_addendum")
 SETTLE_ADDENDUM: Final = Action("cluster.settle_addendum", "keep_addendum")
 
-OPENS_FILE: Final = Reason(
+OPENS_PLAN_RECORD: Final = Reason(
     Ground.RECORD,
     "This step opens the plan's file and links it to the case. The later steps write into that file.",
     "ขั้นตอนนี้เปิดแฟ้มแผนและเชื่อมกับเรื่อง ขั้นตอนถัดไปบันทึกข้อมูลลงในแฟ้มแผนนี้",
@@ -101,15 +101,17 @@ SUBMISSION_ACTIONS: Final = (
 )
 """The actions that every kind of plan has, from its committee's resolution to its announcement."""
 SUBMISSION_REQUIREMENTS: Final = (
-    follows(RECORD_RESOLUTION, RESOLVE, STORES_DECISION, SUBMIT),
-    follows(SUBMIT, SIGN, _SETS_STATE, REPORT_SUBMISSION),
-    follows(REPORT_SUBMISSION, SUBMIT, _NOTIFIES_REVIEW, AWAIT_OUTCOME),
-    follows(NOTE_OUTCOME, AWAIT_OUTCOME, _SETS_STATE, ANNOUNCE),
-    follows(REPORT_OBJECTION, ANSWER_REJECTION, _NOTIFIES_REVIEW, AWAIT_OUTCOME, when={"answer.outcome": "object"}),
-    follows(END, ANSWER_REJECTION, _SETS_STATE, when={"answer.outcome": "end"}),
-    follows(REPORT_END, ANSWER_REJECTION, _NOTIFIES_REVIEW, when={"answer.outcome": "end"}),
+    required_after(RECORD_RESOLUTION, RESOLVE, STORES_DECISION, SUBMIT),
+    required_after(SUBMIT, SIGN, _SETS_STATE, REPORT_SUBMISSION),
+    required_after(REPORT_SUBMISSION, SUBMIT, _NOTIFIES_REVIEW, AWAIT_OUTCOME),
+    required_after(NOTE_OUTCOME, AWAIT_OUTCOME, _SETS_STATE, ANNOUNCE),
+    required_after(
+        REPORT_OBJECTION, ANSWER_REJECTION, _NOTIFIES_REVIEW, AWAIT_OUTCOME, when={"answer.outcome": "object"}
+    ),
+    required_after(END, ANSWER_REJECTION, _SETS_STATE, when={"answer.outcome": "end"}),
+    required_after(REPORT_END, ANSWER_REJECTION, _NOTIFIES_REVIEW, when={"answer.outcome": "end"}),
     Required(ENTER_ANNOUNCEMENT, GIVES_ANSWERS, before=(ANNOUNCE,)),
-    follows(ANNOUNCE, ENTER_ANNOUNCEMENT, _SETS_STATE),
+    required_after(ANNOUNCE, ENTER_ANNOUNCEMENT, _SETS_STATE),
 )
 _ACTIONS: Final = (
     OPEN,
@@ -122,10 +124,10 @@ _ACTIONS: Final = (
     *SUBMISSION_ACTIONS,
 )
 _REQUIREMENTS: Final = (
-    Required(OPEN, OPENS_FILE, before=(RECORD_REVIEW, RECORD_RESOLUTION, SUBMIT)),
-    follows(RECORD_REVIEW, DECIDE_REVIEW, STORES_DECISION),
-    follows(KEEP_UNCHANGED, SIGN_UNCHANGED, _SETS_STATE, REPORT_UNCHANGED),
-    follows(REPORT_UNCHANGED, KEEP_UNCHANGED, _NOTIFIES_REVIEW),
+    Required(OPEN, OPENS_PLAN_RECORD, before=(RECORD_REVIEW, RECORD_RESOLUTION, SUBMIT)),
+    required_after(RECORD_REVIEW, DECIDE_REVIEW, STORES_DECISION),
+    required_after(KEEP_UNCHANGED, SIGN_UNCHANGED, _SETS_STATE, REPORT_UNCHANGED),
+    required_after(REPORT_UNCHANGED, KEEP_UNCHANGED, _NOTIFIES_REVIEW),
     Required(DRAFT, _NAMES_EDITION, before=(RECORD_RESOLUTION, SUBMIT)),
     *SUBMISSION_REQUIREMENTS,
 )
@@ -135,9 +137,9 @@ PROVINCIAL_PLAN: Final = Contract(
     (REQUEST_DATA, RETURN_DATA, KEEP_RETURN, WRITE_INPUT, SUBMIT_INPUT, *_ACTIONS),
     (
         *_REQUIREMENTS,
-        follows(KEEP_RETURN, RETURN_DATA, STORES_ANSWERS),
+        required_after(KEEP_RETURN, RETURN_DATA, STORES_ANSWERS),
         Required(WRITE_INPUT, GIVES_ANSWERS, before=(SUBMIT_INPUT,)),
-        follows(SUBMIT_INPUT, WRITE_INPUT, STORES_ANSWERS),
+        required_after(SUBMIT_INPUT, WRITE_INPUT, STORES_ANSWERS),
     ),
 )
 CLUSTER_PLAN: Final = Contract(
@@ -146,6 +148,6 @@ CLUSTER_PLAN: Final = Contract(
     (
         *_REQUIREMENTS,
         Required(AWAIT_ADDENDUM, _RECEIVES_ADDENDUM, before=(DECIDE_ADDENDUM,)),
-        follows(SETTLE_ADDENDUM, DECIDE_ADDENDUM, STORES_DECISION),
+        required_after(SETTLE_ADDENDUM, DECIDE_ADDENDUM, STORES_DECISION),
     ),
 )

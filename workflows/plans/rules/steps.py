@@ -27,7 +27,7 @@ class PlanStage:
     due_step: str  # the calendar step; empty if the stage has no date of its own
 
 
-_PROVINCE: Final = (
+_PROVINCE_STAGES: Final = (
     PlanStage("review_decision", "พิจารณาทบทวนแผน", "review_decision"),
     PlanStage("work_plan", "วางแผนงาน", "work_plan"),
     PlanStage("data_returns", "รวบรวมข้อมูล", "data_returns"),
@@ -41,7 +41,7 @@ _PROVINCE: Final = (
     PlanStage("review", "ส่วนกลางพิจารณา", "cabinet"),
     PlanStage("announcement", "ประกาศ", "announcement"),
 )
-_CLUSTER: Final = (
+_CLUSTER_STAGES: Final = (
     PlanStage("review_decision", "พิจารณาทบทวนแผน", "review_decision"),
     PlanStage("cluster_inputs", "รับข้อมูลจังหวัด", "cluster_inputs"),
     PlanStage("consolidate", "รวมโครงการ", "cluster_draft"),
@@ -52,14 +52,17 @@ _CLUSTER: Final = (
     PlanStage("review", "ส่วนกลางพิจารณา", "cabinet"),
     PlanStage("announcement", "ประกาศ", "announcement"),
 )
-_REQUEST: Final = (
+_ACTION_PLAN_STAGES: Final = (
     PlanStage("proposals", "รับข้อเสนอโครงการ", "proposals"),
     PlanStage("ranking", "จัดลำดับโครงการ", "ranking"),
 )
-STAGES: Final[Mapping[PlanLevel, tuple[PlanStage, ...]]] = {PlanLevel.PROVINCE: _PROVINCE, PlanLevel.CLUSTER: _CLUSTER}
-BOARD_STAGES: Final = (*_PROVINCE[:6], _CLUSTER[2], *_PROVINCE[6:])
+STAGES: Final[Mapping[PlanLevel, tuple[PlanStage, ...]]] = {
+    PlanLevel.PROVINCE: _PROVINCE_STAGES,
+    PlanLevel.CLUSTER: _CLUSTER_STAGES,
+}
+BOARD_STAGES: Final = (*_PROVINCE_STAGES[:6], _CLUSTER_STAGES[2], *_PROVINCE_STAGES[6:])
 """The columns of the board: every stage once, in the order of the path."""
-CLOSING: Final = frozenset(
+COLLECTION_CLOSING_STEPS: Final = frozenset(
     {
         ("provincial-plan", "close_collection"),
         ("cluster-plan", "close_gathering"),
@@ -68,13 +71,13 @@ CLOSING: Final = frozenset(
     }
 )
 """The tasks that close a collection, by process and element. They also end when the last reply arrives."""
-ANSWERS_REJECTION: Final = "answer_rejection"
+ANSWER_REJECTION_STEP: Final = "answer_rejection"
 """The task in which a unit revises a plan that was not approved, objects, or lets it end."""
-CORRECTING: Final = "correct"
+CORRECT_PLAN_STEP: Final = "correct"
 """The task in which a unit corrects a plan that a national body has returned."""
-ANSWERS_POSTPONEMENT: Final = "answer_postponement"
+ANSWER_POSTPONEMENT_STEP: Final = "answer_postponement"
 """The task in which a unit answers a body's postponement. The next meeting does not wait for it."""
-STAGE_NAMES: Final[Mapping[str, str]] = {stage.code: stage.name for stage in (*BOARD_STAGES, *_REQUEST)}
+STAGE_NAMES: Final[Mapping[str, str]] = {stage.code: stage.name for stage in (*BOARD_STAGES, *_ACTION_PLAN_STAGES)}
 
 
 def display_stage_of(stage: str, element_id: str) -> str:
@@ -82,7 +85,7 @@ def display_stage_of(stage: str, element_id: str) -> str:
 
     Answering a rejection belongs to the review stage, because redrafting starts only afterwards.
     """
-    return "review" if element_id == ANSWERS_REJECTION else stage
+    return "review" if element_id == ANSWER_REJECTION_STEP else stage
 
 
 def board_stages(kind: str) -> tuple[PlanStage, ...]:
@@ -94,14 +97,14 @@ def stages_of(level: PlanLevel, kind: str, *, feeds_cluster: bool) -> tuple[Plan
     """Return a plan's stages in a kind of cycle. `feeds_cluster` means that its cluster is in the cycle."""
     if kind == CycleKind.ACTION_PLAN:
         # An annual action plan shares the last four stages, from the committee to the announcement.
-        return (*_REQUEST, *STAGES[level][-4:])
+        return (*_ACTION_PLAN_STAGES, *STAGES[level][-4:])
     omitted = set() if kind == CycleKind.REVISION else {"review_decision"}
     if level is PlanLevel.PROVINCE and not feeds_cluster:
         omitted.add("cluster_inputs")
     return tuple(stage for stage in STAGES[level] if stage.code not in omitted)
 
 
-def steps_of(kind: str) -> tuple[CalendarStep, ...]:
+def calendar_steps_for(kind: str) -> tuple[CalendarStep, ...]:
     """Return the steps that have a date in a cycle of a kind."""
     if kind == CycleKind.ACTION_PLAN:
         return ACTION_CALENDAR
@@ -112,7 +115,7 @@ def usual_calendar(
     start: dt.date, days_off: DaysOff = _WEEKENDS, *, kind: str = CycleKind.REVISION
 ) -> list[dict[str, object]]:
     """Return a default calendar from a start date, with due dates on working days, for the issuer to edit."""
-    dues = {step: days_off.next_working(start + dt.timedelta(days=step.days)) for step in steps_of(kind)}
+    dues = {step: days_off.next_working(start + dt.timedelta(days=step.days)) for step in calendar_steps_for(kind)}
     return [calendar_row(step, due) for step, due in dues.items()]
 
 

@@ -1,7 +1,7 @@
 """The steps that the diagram of a planning cycle must keep, so that the cycle can be recorded.
 
 A contract limits how administrators may edit a diagram. An `Action` pairs a purpose with the ID of the built-in step
-that serves it. `follows(a, b, reason, c)` requires step a after step b and before step c, and a `Reason` is the
+that serves it. `required_after(a, b, reason, c)` requires step a after step b and before step c, and a `Reason` is the
 explanation that the editor shows in English and Thai.
 """
 
@@ -10,7 +10,7 @@ from __future__ import annotations
 from typing import Final
 
 from workflows.plans.rules.process_contracts import GIVES_ANSWERS, STORES_ANSWERS, STORES_DECISION
-from workflows.processes.contracts import Action, Contract, Ground, NotFollowedBy, Reason, Required, follows
+from workflows.processes.contracts import Action, Contract, Ground, NotFollowedBy, Reason, Required, required_after
 
 ADOPT_CRITERIA: Final = Action("cycle.adopt_criteria", "adopt_criteria")
 KEEP_ADOPTED: Final = Action("cycle.set_calendar", "keep_announced")
@@ -45,7 +45,7 @@ CYCLE_ACTIONS: Final = (ISSUE, RUN_PLANS, CLOSE)
 """The actions that every kind of cycle has."""
 CYCLE_REQUIREMENTS: Final = (
     Required(ISSUE, _OPENS_PLANS, before=(RUN_PLANS,)),
-    follows(CLOSE, RUN_PLANS, _CLOSES_CYCLE),
+    required_after(CLOSE, RUN_PLANS, _CLOSES_CYCLE),
 )
 PLANNING_CYCLE: Final = Contract(
     "planning-cycle",
@@ -63,13 +63,13 @@ PLANNING_CYCLE: Final = Contract(
     ),
     (
         Required(ADOPT_CRITERIA, GIVES_ANSWERS, before=(KEEP_ADOPTED,)),
-        follows(KEEP_ADOPTED, ADOPT_CRITERIA, STORES_ANSWERS),
+        required_after(KEEP_ADOPTED, ADOPT_CRITERIA, STORES_ANSWERS),
         Required(DRAFT_CRITERIA, GIVES_ANSWERS, before=(KEEP_DRAFTED,)),
-        follows(KEEP_DRAFTED, DRAFT_CRITERIA, STORES_ANSWERS),
+        required_after(KEEP_DRAFTED, DRAFT_CRITERIA, STORES_ANSWERS),
         Required(POLICY_DECIDES, GIVES_ANSWERS, before=(RECORD_POLICY,)),
-        follows(RECORD_POLICY, POLICY_DECIDES, STORES_DECISION),
+        required_after(RECORD_POLICY, POLICY_DECIDES, STORES_DECISION),
         Required(CABINET_DECIDES, GIVES_ANSWERS, before=(RECORD_CABINET,)),
-        follows(RECORD_CABINET, CABINET_DECIDES, STORES_DECISION),
+        required_after(RECORD_CABINET, CABINET_DECIDES, STORES_DECISION),
         NotFollowedBy(ISSUE, _STORES_CIRCULAR, (ENTER_CIRCULAR,)),
         *CYCLE_REQUIREMENTS,
     ),

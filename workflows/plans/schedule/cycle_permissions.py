@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session
 
 from workflows.organization.authority import may_perform
 from workflows.organization.positions.capacities import Directory
-from workflows.organization.structure.installation_scope import is_own_planner, served_units, staffed_units
+from workflows.organization.structure.installation_scope import plans_for_served_unit, served_units, staffed_units
 from workflows.plans.errors import CycleRefused
 from workflows.plans.models import Cycle
 from workflows.plans.schedule.cycles import UnitOfCycle, units_of
@@ -26,17 +26,17 @@ if TYPE_CHECKING:
 
 def may_open_cycle(session: Session, groups: Collection[str]) -> bool:
     """Return whether these positions may open a cycle."""
-    return may_perform("start", groups) or is_own_planner(session, groups)
+    return may_perform("start", groups) or plans_for_served_unit(session, groups)
 
 
 def is_own_cycle(session: Session, groups: Collection[str], cycle: Cycle) -> bool:
     """Return whether these positions plan for the served unit, and the cycle has no unit outside it."""
-    if not is_own_planner(session, groups):
+    if not plans_for_served_unit(session, groups):
         return False
     return {member.unit for member in units_of(session, cycle)} <= (staffed_units(session) or frozenset())
 
 
-def managing(uow: UnitOfWork, cycle: Cycle) -> AbstractContextManager[None]:
+def as_cycle_manager(uow: UnitOfWork, cycle: Cycle) -> AbstractContextManager[None]:
     """Return a context in which the cycle's own planner moves tasks and sends messages as the system.
 
     For every other user, the engine checks permissions as usual.

@@ -23,7 +23,7 @@ from workflows.organization.structure.calendar_areas import areas_of
 from workflows.organization.units import cluster_at, get_unit
 from workflows.plans.errors import CalendarRefused, CycleRefused, PlanNotFound, ReasonRequired
 from workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Document
-from workflows.plans.rules.steps import calendar_row, steps_of
+from workflows.plans.rules.steps import calendar_row, calendar_steps_for
 from workflows.plans.schedule.local_calendar import required_steps
 from workflows.plans.states import CycleKind, CycleState, DocumentState, PlanLevel, ReviewStage
 from workflows.processes.calendar_steps import CALENDAR_NAMES
@@ -188,7 +188,9 @@ def set_calendar(session: Session, cycle: Cycle, calendar: object) -> None:
         raise CalendarRefused(f"Expected a date for every step, but not so for: {wrong}.", steps=wrong)
     days_off = cycle_non_working_days(session, cycle)
     stored_dues = {due.step: due for due in session.scalars(select(CycleDue).where(CycleDue.cycle_id == cycle.id))}
-    for step in (calendar_step.code for calendar_step in steps_of(cycle.kind) if dates_by_step.get(calendar_step.code)):
+    for step in (
+        calendar_step.code for calendar_step in calendar_steps_for(cycle.kind) if dates_by_step.get(calendar_step.code)
+    ):
         due_date = dates_by_step[step]
         assert due_date is not None
         moment = end_of(days_off.next_working(due_date))
@@ -242,7 +244,7 @@ def close(session: Session, cycle: Cycle) -> None:
     session.flush()
 
 
-def due_row(session: Session, cycle: Cycle, step: str, unit: str) -> CycleDue | None:
+def find_cycle_due(session: Session, cycle: Cycle, step: str, unit: str) -> CycleDue | None:
     """Return a unit's own due date for a step, or else the date that applies to all units."""
     dues = session.scalars(
         select(CycleDue)
@@ -275,7 +277,7 @@ def reschedule_step(
     """
     if not reason.strip() or not order_ref.strip():
         raise ReasonRequired("Expected a reason and the order behind it, but one is missing.")
-    row = due_row(session, cycle, step, unit)
+    row = find_cycle_due(session, cycle, step, unit)
     if row is None:
         raise CalendarRefused(f"Expected a step of the calendar, but {step!r} is none.", steps=step)
     session.refresh(row, with_for_update=True)  # The lock serialises concurrent reschedulings.
@@ -309,7 +311,7 @@ def calendar_rows(session: Session, cycle: Cycle) -> list[dict[str, object]]:
     """Return the current calendar as rows for the process and its forms."""
     dues = session.scalars(select(CycleDue).where(CycleDue.cycle_id == cycle.id, CycleDue.unit == ""))
     by_step = {due.step: as_day(due.due) for due in dues}
-    return [calendar_row(step, by_step[step.code]) for step in steps_of(cycle.kind) if step.code in by_step]
+    return [calendar_row(step, by_step[step.code]) for step in calendar_steps_for(cycle.kind) if step.code in by_step]
 
 
 def units_of(session: Session, cycle: Cycle) -> Sequence[CycleUnit]:

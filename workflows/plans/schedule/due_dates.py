@@ -22,13 +22,13 @@ from workflows.plans.models import Cycle, CycleDue
 from workflows.plans.schedule.imposed_dates import last_day_of_notice, resubmission_deadline
 from workflows.processes.cycle_dates import CycleDate, read_cycle_date
 
-WITHOUT_DATE: Final = CalendarPeriod(10, Unit.WORKING)
+FALLBACK_PERIOD: Final = CalendarPeriod(10, Unit.WORKING)
 """The period for a task whose calendar step has no date yet. A task without a due date would be overlooked."""
 
-NOTICE_OF: Final = "gives_notice_of"
+MEETING_DATE_VARIABLE: Final = "gives_notice_of"
 """The task variable with the date of a meeting that the task announces. The task is due in time to give notice."""
 
-PREPARES: Final = "prepares"
+PREPARED_STEP_VARIABLE: Final = "prepares"
 """The task variable naming the calendar date that the task prepares for, such as `cycle:consultation`.
 
 The task is due on that date at the latest.
@@ -49,7 +49,7 @@ _DUE: Final = Prepared(
 )
 
 
-class _Spelled(str):
+class _CheckedDueDate(str):
     """A due date that `spell` has already checked, so no imposed date overrides it."""
 
     __slots__ = ()
@@ -58,8 +58,8 @@ class _Spelled(str):
 class CycleDueDates:
     """Resolves `cycle:<step>` dates, with optional offsets, and passes other dates to another calendar."""
 
-    def __init__(self, otherwise: DueDateCalendar) -> None:
-        self._fallback_calendar = otherwise
+    def __init__(self, fallback_calendar: DueDateCalendar) -> None:
+        self._fallback_calendar = fallback_calendar
 
     def resolve(self, session: Session, value: object, *, now: dt.datetime, variables: Variables) -> dt.datetime:
         """Return the due time in UTC, which is the end of the due day in the unit.
@@ -67,7 +67,9 @@ class CycleDueDates:
         For a value that `spell` returned, the imposed dates are not read again.
         """
         imposed = (
-            None if isinstance(value, CountedDate | _Spelled) else self._imposed_date(session, value, now, variables)
+            None
+            if isinstance(value, CountedDate | _CheckedDueDate)
+            else self._imposed_date(session, value, now, variables)
         )
         return self._resolve(session, imposed or value, now, variables)
 
@@ -99,13 +101,13 @@ class CycleDueDates:
 
     def _prepared_step_date(self, session: Session, now: dt.datetime, variables: Variables) -> dt.date | None:
         """Return the date of the step that a task prepares, or None if there is none or it has passed."""
-        step = text(variables, PREPARES)
+        step = text(variables, PREPARED_STEP_VARIABLE)
         day = day_of(self._resolve(session, step, now, variables)) if read_cycle_date(step) else None
         return day if day is not None and day >= day_of(now) else None
 
     def _notice_deadline(self, session: Session, now: dt.datetime, variables: Variables) -> dt.date | None:
         """Return the last working day to give notice of a meeting, or today if only holidays remain."""
-        meeting = day_in(variables, NOTICE_OF)
+        meeting = day_in(variables, MEETING_DATE_VARIABLE)
         last_day = last_day_of_notice(session, text(variables, "cycle"), meeting) if meeting else None
         if last_day is None:
             return None
@@ -136,13 +138,13 @@ class CycleDueDates:
         if cycle_date is not None:
             day, period = self._base_day_and_offset(session, cycle_date, now, variables)
             if period is None:
-                return _Spelled(value)
+                return _CheckedDueDate(value)
             return CountedDate(
                 str(value), replace(period, calendar_unit=period.calendar_unit or text(variables, "unit")), day
             )
         if isinstance(self._fallback_calendar, SpelledDueDates):
             value = self._fallback_calendar.spell(session, value, now=now, variables=variables)
-        return _Spelled(value) if isinstance(value, str) else value
+        return _CheckedDueDate(value) if isinstance(value, str) else value
 
     def _base_day_and_offset(
         self, session: Session, cycle_date: CycleDate, now: dt.datetime, variables: Variables
@@ -150,7 +152,7 @@ class CycleDueDates:
         """Return a step's date and the period to count from it. The period is None if an order set the exact day."""
         calendar_day = self._calendar_day(session, cycle_date.step, variables)
         if calendar_day is None:
-            return day_of(now), WITHOUT_DATE
+            return day_of(now), FALLBACK_PERIOD
         day, by_order = calendar_day
         return day, cycle_date.distance or (None if by_order else SAME_DAY)
 

@@ -12,13 +12,13 @@ from sqlalchemy.orm import Session
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.models import IS_CURRENT_DECISION, Cycle, Decision, Document
 from workflows.plans.records import standing_decisions
-from workflows.plans.states import NATIONAL, DocumentState
+from workflows.plans.states import NATIONAL_BODIES, DocumentState
 
 _RETURN_DATES: Final = (
     select(Document.plan_key, Decision.fix_by)
     .join(Document, Document.id == Decision.document_id)
     .where(Document.plan_key.in_(bindparam("keys")), Document.state != DocumentState.SUBMITTED)
-    .where(Decision.body.in_(sorted(NATIONAL)), IS_CURRENT_DECISION)
+    .where(Decision.body.in_(sorted(NATIONAL_BODIES)), IS_CURRENT_DECISION)
     .order_by(Decision.id)
 )
 
@@ -39,7 +39,7 @@ def last_return(session: Session, document: Document) -> Decision | None:
     returns = (
         row for row in reversed(standing_decisions(session, document.id)) if row.outcome == DecisionOutcome.RETURN
     )
-    return next((decision for decision in returns if decision.body in NATIONAL), None)
+    return next((decision for decision in returns if decision.body in NATIONAL_BODIES), None)
 
 
 def last_day_of_notice(session: Session, cycle: str, meeting: dt.date) -> dt.date | None:

@@ -13,15 +13,15 @@ from workflows.core.calendar import DaysOff
 from workflows.organization.geography import NATION, clusters
 from workflows.organization.structure.installation_scope import served_at
 from workflows.plans.models import Cycle
-from workflows.plans.rules.steps import calendar_row, steps_of
+from workflows.plans.rules.steps import calendar_row, calendar_steps_for
 from workflows.processes.calendar_steps import CALENDAR, CalendarStep
 
-_EXTERNAL: Final = frozenset({"central_screening", "regional_review", "policy_committee", "cabinet"})
-_ALWAYS: Final = frozenset({"cluster_inputs", "notification", "announcement"})
+_NATIONAL_STEPS: Final = frozenset({"central_screening", "regional_review", "policy_committee", "cabinet"})
+_ALWAYS_DATED_STEPS: Final = frozenset({"cluster_inputs", "notification", "announcement"})
 # Without the national steps, these steps directly follow the submission.
-_AFTER: Final = {"notification": "submission", "announcement": "submission"}
+_LOCAL_PREDECESSORS: Final = {"notification": "submission", "announcement": "submission"}
 _USUAL_DAYS: Final = {step.code: step.days for step in CALENDAR}
-_FIRST_DAYS: Final = 14
+_FIRST_STEP_DAYS: Final = 14
 """The days proposed for the step with which an office starts mid-cycle."""
 _INVITATION_DAYS: Final = 3 + 2
 """The working days to plan the meeting and to sign its invitation."""
@@ -29,12 +29,12 @@ _RESOLUTION_DAYS: Final = 5 + 3 + 2
 """The working days to answer the opinions, to publish the answers and to hold the committee's meeting."""
 
 
-def own_steps(unit: str, kind: str, first_step: str = "") -> list[CalendarStep]:
+def local_calendar_steps(unit: str, kind: str, first_step: str = "") -> list[CalendarStep]:
     """Return the steps that need a date: the unit's own from `first_step` on, and its exchanges with other bodies."""
-    steps = [step for step in steps_of(kind) if step.code not in _EXTERNAL]
+    steps = [step for step in calendar_steps_for(kind) if step.code not in _NATIONAL_STEPS]
     steps = [step for step in steps if step.code != "cluster_draft" or unit in clusters()]
     start = next((position for position, step in enumerate(steps) if step.code == first_step), 0)
-    return [step for position, step in enumerate(steps) if position >= start or step.code in _ALWAYS]
+    return [step for position, step in enumerate(steps) if position >= start or step.code in _ALWAYS_DATED_STEPS]
 
 
 def proposed_calendar(
@@ -44,15 +44,18 @@ def proposed_calendar(
 
     An interval that is too short for the shipped consultation is extended, and the later dates move with it.
     """
-    steps = list(steps_of(kind))
+    steps = list(calendar_steps_for(kind))
     elapsed_days = 0
     if unit != NATION:
-        steps = [replace(step, after=_AFTER.get(step.code, step.after)) for step in own_steps(unit, kind, first_step)]
-        elapsed_days = max(_USUAL_DAYS.get(first_step, 0) - _FIRST_DAYS, 0)
+        steps = [
+            replace(step, after=_LOCAL_PREDECESSORS.get(step.code, step.after))
+            for step in local_calendar_steps(unit, kind, first_step)
+        ]
+        elapsed_days = max(_USUAL_DAYS.get(first_step, 0) - _FIRST_STEP_DAYS, 0)
     dates: dict[str, dt.date] = {}
     delay = dt.timedelta()
     for step in steps:
-        usual = today + delay + dt.timedelta(days=max(step.days - elapsed_days, min(step.days, _FIRST_DAYS)))
+        usual = today + delay + dt.timedelta(days=max(step.days - elapsed_days, min(step.days, _FIRST_STEP_DAYS)))
         needed = usual
         if step.code == "consultation":
             drafted = dates.get("cluster_draft") or dates.get("draft") or today
@@ -73,10 +76,10 @@ def required_steps(session: Session, cycle: Cycle, dates_by_step: Mapping[str, o
     """
     unit = served_at(session, cycle.opened_at)
     if unit == NATION:
-        return steps_of(cycle.kind)
+        return calendar_steps_for(cycle.kind)
     dated = (
         step.code
-        for step in own_steps(unit, cycle.kind)
+        for step in local_calendar_steps(unit, cycle.kind)
         if step.code in dates_by_step and step.code != "cluster_inputs"
     )
-    return tuple(own_steps(unit, cycle.kind, next(dated, "")))
+    return tuple(local_calendar_steps(unit, cycle.kind, next(dated, "")))

@@ -14,10 +14,10 @@ from engine import Task
 from workflows.core.form_values import as_day, mapping, rows, text
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.editions.lifecycle import find_document, find_edition
-from workflows.plans.editions.required_files import SIGNING
+from workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP
 from workflows.plans.models import IS_CURRENT_DECISION, Consultation, Cycle, Decision, Document, Invitation
 from workflows.plans.rules.paper_source import paper_record_of_latest_step
-from workflows.plans.schedule.cycles import due_row, find_cycle
+from workflows.plans.schedule.cycles import find_cycle, find_cycle_due
 from workflows.plans.states import DecisionSubject
 
 PLAN_DAY: Final = "plan:"
@@ -47,7 +47,7 @@ _BODIES: Final[Mapping[PlanDay, tuple[DecisionBody, ...]]] = {
     PlanDay.NATIONAL: (DecisionBody.POLICY_COMMITTEE,),
     PlanDay.CABINET: (DecisionBody.CABINET,),
 }
-DAYS_BEFORE: Final[Mapping[str, tuple[PlanDay, ...]]] = {
+PRECEDING_MILESTONES: Final[Mapping[str, tuple[PlanDay, ...]]] = {
     DecisionBody.PROVINCE_COMMITTEE: (PlanDay.CONSULTED,),
     DecisionBody.CLUSTER_COMMITTEE: (PlanDay.CONSULTED,),
     DecisionBody.REGIONAL_SUBCOMMITTEE: (PlanDay.SUBMITTED,),
@@ -64,7 +64,7 @@ def first_meeting_day(cycle: Cycle, today: dt.date) -> dt.date:
     return today + dt.timedelta(days=cycle.notice_days)
 
 
-class TaskDays:
+class TaskMilestones:
     """The milestone dates of a task's plan, of the plans on its agenda, or else of its cycle's criteria."""
 
     def __init__(self, session: Session, task: Task, *, today: dt.date, plans: Collection[str] = ()) -> None:
@@ -81,7 +81,7 @@ class TaskDays:
     def due(self, step: str) -> dt.date | None:
         """Return the due date of a step in the cycle's calendar."""
         row = (
-            due_row(self._session, self.cycle, step, self._document.unit if self._document else "")
+            find_cycle_due(self._session, self.cycle, step, self._document.unit if self._document else "")
             if self.cycle
             else None
         )
@@ -103,7 +103,7 @@ class TaskDays:
         if (
             milestone is PlanDay.SUBMITTED
             and self._document
-            and (paper := paper_record_of_latest_step(self._session, self._document, [SIGNING]))
+            and (paper := paper_record_of_latest_step(self._session, self._document, [SIGN_SUBMISSION_STEP]))
         ):
             return paper.dated
         if milestone in {PlanDay.SUBMITTED, PlanDay.INVITED, PlanDay.EDITION}:

@@ -14,13 +14,13 @@ from typing import Final
 from sqlalchemy import Select, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.core.calendar import CalendarPeriod, due_of, end_of, read_calendar
+from workflows.core.calendar import CalendarPeriod, end_of, period_due_moment, read_calendar
 from workflows.core.hooks import Hook
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.plans.errors import CalendarRefused
 from workflows.plans.models import Cycle, CycleDue, CycleRescheduling, CycleUnit, Document, PlanStep
-from workflows.plans.rules.steps import steps_of
-from workflows.plans.schedule.cycles import due_row
+from workflows.plans.rules.steps import calendar_steps_for
+from workflows.plans.schedule.cycles import find_cycle_due
 from workflows.plans.states import CycleState, StepState
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 from workflows.processes.cycle_dates import CYCLE_DUE, read_cycle_date
@@ -37,7 +37,7 @@ class FollowingTask:
     level: str
     groups: tuple[str, ...]
     due: dt.datetime | None
-    distance: CalendarPeriod | None = None  # the offset from that step's date
+    offset: CalendarPeriod | None = None  # the offset from that step's date
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,15 +49,15 @@ class ReschedulingPreview:
     old_due: dt.datetime
     new_due: dt.datetime
     moved: tuple[FollowingTask, ...]
-    own_dates: tuple[str, ...]  # names of the units that keep a date of their own
+    units_with_own_date: tuple[str, ...]  # names of the units that keep a date of their own
     expired: bool  # the old date has passed
     in_the_past: bool  # the new date has passed
     late_before: int  # how many of the moved tasks are overdue now
     late_after: int
-    stay_closed: tuple[str, ...]  # titles of the plans whose collection has closed and will not reopen
+    closed_plan_titles: tuple[str, ...]  # titles of the plans whose collection has closed and will not reopen
     # name and date of later steps that would be due before this one
-    overtaken: tuple[tuple[str, dt.datetime], ...]
-    undercut: tuple[tuple[str, dt.datetime], ...]  # earlier steps that would be due after this one
+    conflicting_later_steps: tuple[tuple[str, dt.datetime], ...]
+    conflicting_earlier_steps: tuple[tuple[str, dt.datetime], ...]  # earlier steps that would be due after this one
 
 
 @dataclass(frozen=True, slots=True)
@@ -106,7 +106,7 @@ def find_following_tasks(session: Session, cycle: Cycle, step: str, unit: str = 
             level=level or "",
             groups=tuple(filter(None, groups.split(","))),
             due=due,
-            distance=_offset_from_step(due_step, owner or ""),
+            offset=_offset_from_step(due_step, owner or ""),
         )
         for task_id, name, owner, title, level, groups, due, due_step in session.execute(query)
     ]
@@ -132,12 +132,14 @@ def _offset_from_step(due_step: str, unit: str) -> CalendarPeriod | None:
 
 def _new_due_time(session: Session, task: FollowingTask, day: dt.date) -> dt.datetime:
     """Return a task's due time if its calendar step is due on `day`."""
-    calendar_unit = task.unit if task.distance is None else task.distance.calendar_unit
+    calendar_unit = task.unit if task.offset is None else task.offset.calendar_unit
     calendar = read_calendar(session, areas_of(session, calendar_unit))
-    return calendar.due_moment(day) if task.distance is None else due_of(task.distance, day, calendar)
+    return calendar.due_moment(day) if task.offset is None else period_due_moment(task.offset, day, calendar)
 
 
-def dates_on(session: Session, days: Collection[dt.date], *, limit: int = 50) -> list[tuple[str, str, dt.datetime]]:
+def cycle_deadlines_on_days(
+    session: Session, days: Collection[dt.date], *, limit: int = 50
+) -> list[tuple[str, str, dt.datetime]]:
     """Return the cycle code, step name and due time of running cycles' dates that fall on these days.
 
     If the days become holidays, the tasks move to the next working day, so a user may want to reschedule the steps.
@@ -161,7 +163,7 @@ def preview(
     Raises:
         CalendarRefused: The cycle has no such step.
     """
-    row = due_row(session, cycle, step, unit)
+    row = find_cycle_due(session, cycle, step, unit)
     if row is None:
         raise CalendarRefused(f"Expected a step of the calendar, but {step!r} is none.", steps=step)
     new_due = end_of(due)
@@ -173,14 +175,14 @@ def preview(
         old_due=row.due,
         new_due=new_due,
         moved=tuple(task for task, _moment in moved),
-        own_dates=() if unit else tuple(_names_with_own_date(session, cycle, step)),
+        units_with_own_date=() if unit else tuple(_names_with_own_date(session, cycle, step)),
         expired=row.due < now,
         in_the_past=new_due < now,
         late_before=sum(task.due is not None and task.due < now for task, _moment in moved),
         late_after=sum(moment < now for _task, moment in moved),
-        stay_closed=tuple(_closed_collections(session, cycle, step, unit)),
-        overtaken=tuple((name, date) for name, date in later if date < new_due),
-        undercut=tuple((name, date) for name, date in earlier if date > new_due),
+        closed_plan_titles=tuple(_closed_collections(session, cycle, step, unit)),
+        conflicting_later_steps=tuple((name, date) for name, date in later if date < new_due),
+        conflicting_earlier_steps=tuple((name, date) for name, date in earlier if date > new_due),
     )
 
 
@@ -191,7 +193,7 @@ def _other_dates(
     rows = select(CycleDue).where(CycleDue.cycle_id == cycle.id, CycleDue.unit.in_(["", unit]))
     # The unit's own date sorts last and wins.
     dates = {row.step: row.due for row in session.scalars(rows.order_by(CycleDue.unit))}
-    codes = [calendar_step.code for calendar_step in steps_of(cycle.kind) if calendar_step.code in dates]
+    codes = [calendar_step.code for calendar_step in calendar_steps_for(cycle.kind) if calendar_step.code in dates]
     if step not in codes:
         return [], []
     named_dates = [(CALENDAR_NAMES[code], dates[code]) for code in codes]

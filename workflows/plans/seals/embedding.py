@@ -24,7 +24,7 @@ from workflows.plans.seals.errors import DocumentTooLarge, DocumentUnreadable
 from workflows.plans.seals.statement import EmbeddedData
 
 MAX_DATA_BYTES: Final = 64 * 1024**2
-_PART: Final = re.compile(rb"(?<=<pdfaid:part>)2(?=</pdfaid:part>)")
+_PDFA_PART_NUMBER: Final = re.compile(rb"(?<=<pdfaid:part>)2(?=</pdfaid:part>)")
 
 
 def embed(pdf: bytes, data: EmbeddedData, now: dt.datetime) -> bytes:
@@ -51,7 +51,7 @@ def embed(pdf: bytes, data: EmbeddedData, now: dt.datetime) -> bytes:
     catalog["/Names"].update(_dictionary(EmbeddedFiles=_dictionary(Names=ArrayObject([name, specification]))))
     if "/Metadata" in catalog:
         metadata = catalog["/Metadata"]
-        metadata.set_data(_PART.sub(b"3", metadata.get_data()))
+        metadata.set_data(_PDFA_PART_NUMBER.sub(b"3", metadata.get_data()))
     output = io.BytesIO()
     writer.write(output)
     return output.getvalue()

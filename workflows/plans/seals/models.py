@@ -12,7 +12,7 @@ from engine import Base
 from workflows.core.database.columns import Key, Moment, Txt
 from workflows.core.database.running_command import FromRequest
 
-OWN: Final = ""
+OWN_INSTALLATION: Final = ""
 """The unit of this installation's own certificates, which seal for every unit that it serves."""
 
 

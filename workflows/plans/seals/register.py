@@ -13,12 +13,12 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
-from workflows.core.thai import arabic
+from workflows.core.thai import to_arabic_digits
 from workflows.organization.geography import clusters, containing_units, provinces
 from workflows.organization.safeguards.last_administrator import lock_administration
 from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
 from workflows.plans.seals.errors import CertificateKnown, CertificateNotFound, CertificateOfAnotherUnit
-from workflows.plans.seals.models import OWN, KeyChange, KeyState, SealCertificate
+from workflows.plans.seals.models import OWN_INSTALLATION, KeyChange, KeyState, SealCertificate
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -42,7 +42,7 @@ def registrations(session: Session, fingerprint: str) -> dict[str, SealCertifica
 
 def own_certificate(session: Session, now: dt.datetime) -> SealCertificate | None:
     """Return the certificate with which this installation seals, if it is active."""
-    row = session.scalar(select(SealCertificate).filter_by(unit=OWN, replaced_at=None))
+    row = session.scalar(select(SealCertificate).filter_by(unit=OWN_INSTALLATION, replaced_at=None))
     return row if row is not None and row.state(now) is KeyState.ACTIVE else None
 
 
@@ -50,9 +50,9 @@ def record_own(uow: UnitOfWork, certificate: SealCertificate) -> KeyState:
     """Record the certificate of the key file as the current one, and return its state."""
     lock_administration(uow.session)
     others = update(SealCertificate).where(SealCertificate.fingerprint != certificate.fingerprint)
-    uow.session.execute(others.filter_by(unit=OWN, replaced_at=None).values(replaced_at=uow.now))
-    row = uow.session.get(SealCertificate, (certificate.fingerprint, OWN)) or certificate
-    row.unit = OWN
+    uow.session.execute(others.filter_by(unit=OWN_INSTALLATION, replaced_at=None).values(replaced_at=uow.now))
+    row = uow.session.get(SealCertificate, (certificate.fingerprint, OWN_INSTALLATION)) or certificate
+    row.unit = OWN_INSTALLATION
     row.replaced_at = None
     uow.session.add(row)
     return row.state(uow.now)
@@ -61,7 +61,7 @@ def record_own(uow: UnitOfWork, certificate: SealCertificate) -> KeyState:
 def ensure_new(session: Session, fingerprint: str, unit: str) -> None:
     """Raise `CertificateKnown` unless the certificate can be registered for the unit."""
     rows = registrations(session, fingerprint)
-    if unit in rows or OWN in rows:
+    if unit in rows or OWN_INSTALLATION in rows:
         raise CertificateKnown(field="certificate")
 
 
@@ -129,7 +129,7 @@ def has_newer_key(session: Session, printed_at: dt.datetime, now: dt.datetime) -
 
 def normalize_fingerprint(typed: str) -> str:
     """Return a typed fingerprint as it is stored."""
-    return "".join(filter(str.isalnum, arabic(typed))).lower()
+    return "".join(filter(str.isalnum, to_arabic_digits(typed))).lower()
 
 
 def format_fingerprint(fingerprint: str) -> str:

@@ -17,7 +17,7 @@ from sqlalchemy.orm import Session
 from workflows.plans.seals import errors
 from workflows.plans.seals.commands import units_awaiting_approval
 from workflows.plans.seals.later_changes import LaterChanges, later_changes
-from workflows.plans.seals.models import OWN, KeyState, SealCertificate
+from workflows.plans.seals.models import OWN_INSTALLATION, KeyState, SealCertificate
 from workflows.plans.seals.register import registrations
 from workflows.plans.seals.statement import CATALOG_KEY, EmbeddedData, SealStatement
 
@@ -43,7 +43,7 @@ class SealedDocument:
     @property
     def is_own(self) -> bool:
         """Whether this installation sealed it."""
-        return self.certificate.unit == OWN
+        return self.certificate.unit == OWN_INSTALLATION
 
     @property
     def refusal(self) -> errors.SealRefused | None:
@@ -121,7 +121,7 @@ def read_seal(session: Session, pdf: bytes, now: dt.datetime, *, limit: int = MA
     except Exception as error:  # pypdf raises built-in errors of many types for a damaged file.
         raise errors.DocumentUnreadable from error
     by_unit = registrations(session, signature.fingerprint)
-    certificate = by_unit.get(OWN) or by_unit.get(statement.unit)
+    certificate = by_unit.get(OWN_INSTALLATION) or by_unit.get(statement.unit)
     if certificate is None:
         if statement.unit in units_awaiting_approval(session, signature.fingerprint):
             raise errors.KeyAwaitsApproval

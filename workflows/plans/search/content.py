@@ -19,17 +19,17 @@ from workflows.core.search.models import SearchEntry
 from workflows.core.search.queries import SearchHit, find_entries
 from workflows.core.search.sources import Changes, IndexableEntry, IndexSource
 from workflows.core.search.terms import SearchTerms, correct_typing
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 from workflows.organization.directory.search_scope import unit_keywords
 from workflows.plans.access.edition_access import Reader
 from workflows.plans.content.models import ContentObject
-from workflows.plans.content.objects.issue_numbers import label_of
+from workflows.plans.content.objects.issue_numbers import item_label
 from workflows.plans.content.objects.kinds import Activity, AnnualBasis, Body, Issue, Project, ProjectSet, Section
-from workflows.plans.content.objects.rows import item_of, read_file
+from workflows.plans.content.objects.rows import item_from_row, read_file
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
 from workflows.plans.content.ownership.office_shares import OfficeShare
-from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.change_log import erased_names
 from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.models import Document, PlanFile
@@ -47,9 +47,9 @@ PASSAGE: Final = "passage"
 class ReadableContent:
     """The versions that a user searches: the working copy of a plan in progress, or else its newest edition."""
 
-    drafts: list[int]
+    draft_plan_ids: list[int]
     files: list[int]
-    assigned: Mapping[int, list[str]]  # the objects that an office reads in others' working copies, by plan
+    assigned_uids: Mapping[int, list[str]]  # the objects that an office reads in others' working copies, by plan
 
     @classmethod
     def of(cls, read: UnitOfWork, plans: Collection[VisiblePlan], groups: Collection[str], *, drafts: bool) -> Self:
@@ -65,8 +65,8 @@ class ReadableContent:
         """Return the matching objects, drafts first."""
         in_drafts = f"draft_{category}"
         find = partial(find_entries, session, terms, limit=limit, distinct=_without_namesake_activities)
-        hits = find(in_drafts, self.drafts)
-        for plan_id, uids in self.assigned.items():
+        hits = find(in_drafts, self.draft_plan_ids)
+        for plan_id, uids in self.assigned_uids.items():
             hits += find(in_drafts, [plan_id], SearchEntry.part.in_(uids))
         return hits + find(category, self.files)
 
@@ -83,10 +83,10 @@ def _plan_and_name(hit: SearchHit) -> tuple[int, str]:
 
 def _assigned_objects(read: UnitOfWork, plan_id: int, groups: Collection[str]) -> list[str]:
     document = read.session.get_one(Document, plan_id)
-    parts = assigned_parts(read, document, to=groups)
+    parts = assigned_parts(read, document, positions=groups)
     if not parts:
         return []
-    content = content_of(read.session, document)
+    content = get_working_content(read.session, document)
     share = OfficeShare.of(read.session, content, parts)
     return [uid for uid in content.items if share.has(content, uid)]
 
@@ -95,7 +95,7 @@ def _draft_entries(read: UnitOfWork, changes: Changes) -> Iterator[IndexableEntr
     for document in read.session.scalars(select(Document).where(Document.id.in_(changes))).all():
         objects = select(ContentObject).filter_by(document_id=document.id)
         for content_object in map(
-            item_of, read.session.scalars(objects.where(ContentObject.uid.in_(changes[document.id])))
+            item_from_row, read.session.scalars(objects.where(ContentObject.uid.in_(changes[document.id])))
         ):
             if entry := _entry(document, content_object.uid, content_object.body):
                 yield replace(entry, category=f"draft_{entry.category}")
@@ -110,7 +110,7 @@ def _edition_entries(read: UnitOfWork, changes: Changes) -> Iterator[IndexableEn
             content = read_file(sealed_bytes(session, session.get_one(PlanFile, file_id).sha256))
             for content_object in content.items.values():
                 if entry := _entry(document, content_object.uid, content_object.body):
-                    title = _remove_names(label_of(content, content_object), erased)
+                    title = _remove_names(item_label(content, content_object), erased)
                     yield replace(entry, scope=file_id, title=title, text=_remove_names(entry.text, erased))
 
 
@@ -130,7 +130,7 @@ def _entry(document: Document, uid: str, body: Body) -> IndexableEntry | None:
         category=PROJECT if isinstance(body, ProjectSet | Project | Activity) else PASSAGE,
         scope=document.id,
         kind=body.kind,
-        title=body.called,
+        title=body.display_name,
         text=" · ".join(filter(None, _searchable_texts(body))),
         keywords=unit_keywords(document.unit),
     )
@@ -141,7 +141,7 @@ def _searchable_texts(body: Body) -> Iterator[str]:
         yield from (text.text for block in body.blocks for text in texts(block) if text.role != "link")
     if isinstance(body, Project | Activity):
         yield from (party.name for party in body.parties)
-        yield from (place.text or full_name(place.area or "") for place in body.places)
+        yield from (place.text or thai_area_name(place.area or "") for place in body.places)
     if isinstance(body, Project | Issue):
         yield body.objectives
     if isinstance(body, Project):

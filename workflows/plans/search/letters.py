@@ -17,7 +17,7 @@ from workflows.core.search.terms import SearchTerms
 from workflows.organization.directory.search_scope import unit_keywords
 from workflows.plans.access.edition_access import Reader
 from workflows.plans.documents.official_letters.facts import printed_number
-from workflows.plans.documents.official_letters.printing import letters_in, may_read_letter
+from workflows.plans.documents.official_letters.printing import list_plan_letters, may_read_letter
 from workflows.plans.documents.rendering.letter_kinds import LETTER_DEFINITIONS
 from workflows.plans.models import Document, PaperRecord, PaperRecordKind
 from workflows.plans.search.scope import VisiblePlan
@@ -48,7 +48,7 @@ def _entries(read: UnitOfWork, changes: Changes) -> Iterator[IndexableEntry]:
 
 
 def _issued_letter_entries(read: UnitOfWork, document: Document) -> Iterator[IndexableEntry]:
-    for letter in letters_in(read, document):
+    for letter in list_plan_letters(read, document):
         if letter.is_draft:
             continue
         number = printed_number(

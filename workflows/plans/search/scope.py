@@ -14,12 +14,12 @@ from sqlalchemy import ColumnElement, func, select, true
 from sqlalchemy.orm import Session
 
 from workflows.core.database.read_cache import once_per_reading
-from workflows.plans.access.edition_access import READERS_BY_STAGE, PlanMilestones, Reader, reader_of
+from workflows.plans.access.edition_access import READERS_BY_STAGE, PlanMilestones, Reader, classify_reader
 from workflows.plans.access.visibility import Sight
 from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
 from workflows.plans.states import DocumentState, EditionState, FileRole
 
-_MAX_LISTED: Final = 200
+_MAX_IDS_IN_QUERY: Final = 200
 
 
 class VisiblePlan(NamedTuple):
@@ -52,7 +52,7 @@ def visible_plans(session: Session, visibility: Sight, capacity: str) -> dict[in
     )
     rows = session.connection().execute(plans).all()
     row_by_unit = {row[1]: row for row in rows}
-    readers = {unit: reader_of(capacity, row) for unit, row in row_by_unit.items()}
+    readers = {unit: classify_reader(capacity, row) for unit, row in row_by_unit.items()}
     return {row[0]: VisiblePlan._make((*row, readers[row[1]])) for row in rows}
 
 
@@ -85,7 +85,7 @@ def readable_files(session: Session, plans: Iterable[VisiblePlan]) -> dict[int, 
     """Return by plan the newest sealed content file that the user may read."""
     readers = {plan.id: plan.reader for plan in plans}
     # Reading the files of all plans is faster than sending a long list of IDs.
-    files = newest_files(session, Document.id.in_(readers) if len(readers) <= _MAX_LISTED else true())
+    files = newest_files(session, Document.id.in_(readers) if len(readers) <= _MAX_IDS_IN_QUERY else true())
     return {
         plan_id: file_id
         for plan_id, reader in readers.items()

@@ -58,7 +58,7 @@ def access_events_of(session: Session, person: str, until: dt.datetime) -> tuple
 
     This grouping prevents a harmless event from hiding a suspicious one.
     """
-    query = ACCOUNT_ACCESS_GRANTS.of(session)
+    query = ACCOUNT_ACCESS_GRANTS.query_for(session)
     if query is None:
         return ()
     owner, kind, requester, approver, at = query.selected_columns

@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor
 from workflows.core.form_values import rows, text
-from workflows.organization.approvals.authors import authors_of, authors_of_changes
+from workflows.organization.approvals.authors import authors_of_changes, authors_of_terms
 from workflows.organization.models import ActingOrder, PositionAppointment, RegisterCorrection, covers
 from workflows.organization.positions.capacities import split_capacity
 from workflows.organization.positions.term_history import TermDates, TermHistory, is_term_change
@@ -48,7 +48,7 @@ class AuthorityEvidence:
     asked_by: str = ""
     approved_by: str = ""
     # When the term was entered in the staff register.
-    entered: dt.datetime | None = None
+    granted_at: dt.datetime | None = None
     account_access_events: tuple[AccountAccessEvent, ...] = ()
 
     def to_audit_details(self) -> dict[str, object]:
@@ -58,7 +58,7 @@ class AuthorityEvidence:
             "given": str(self.grant_method),
             "asked_by": self.asked_by,
             "approved_by": self.approved_by,
-            "entered": self.entered.isoformat() if self.entered else "",
+            "entered": self.granted_at.isoformat() if self.granted_at else "",
             "ways_in": [event.to_audit_details() for event in self.account_access_events],
         }
 
@@ -72,7 +72,7 @@ def read_authority_evidence(details: Mapping[str, object]) -> AuthorityEvidence:
         grant_method=next((origin for origin in GrantOrigin if origin == origin_code), GrantOrigin.UNKNOWN),
         asked_by=text(details, "asked_by"),
         approved_by=text(details, "approved_by"),
-        entered=dt.datetime.fromisoformat(entered) if entered else None,
+        granted_at=dt.datetime.fromisoformat(entered) if entered else None,
         account_access_events=tuple(map(read_access_event, rows(details.get("ways_in")))),
     )
 
@@ -111,7 +111,7 @@ def authority_evidence_of(session: Session, actor: Actor, at: dt.datetime) -> Au
     if term is None:
         return AuthorityEvidence(administrator, GrantOrigin.UNKNOWN, account_access_events=access_events)
     change = _correction_extending_term(session, term, at)
-    ((requester, approver),) = authors_of_changes(session, [change]) if change else authors_of(session, [term])
+    ((requester, approver),) = authors_of_changes(session, [change]) if change else authors_of_terms(session, [term])
     entered = change.recorded_at if change else term.recorded_at
     origin = classify_grant(actor.id, requester, approver)
     return AuthorityEvidence(

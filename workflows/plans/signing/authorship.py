@@ -13,7 +13,7 @@ from engine import Task
 from workflows.core.database.read_cache import once_per_reading
 from workflows.organization.bodies import DecisionBody
 from workflows.organization.safeguards.barred_signers import includes_signer
-from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.editions.lifecycle import planner_group_of
 from workflows.plans.models import Document, Edition, PlanFile, PlanStep, Sending
 from workflows.plans.records import UNIT_PLANS
 from workflows.plans.states import FINAL_STATES, StepState
@@ -22,27 +22,27 @@ from workflows.plans.tracking.progress import PLAN_OF_TASK
 # Given a person's ID, returns the SQL condition that they changed an edition's content.
 ChangedBy = Callable[[ColumnElement[str]], ColumnElement[bool]]
 
-WRITING: Final = ("draft", "consolidate", "consultation", "ranking")
+WRITING_STAGES: Final = ("draft", "consolidate", "consultation", "ranking")
 """The stages in which the drafting office writes the text that is signed next."""
 
 _PLAN: Final = bindparam("plan", type_=Document.id.type)
 _LAST_WRITER: Final = (
     select(PlanStep.actor)
-    .where(PlanStep.document_id == _PLAN, PlanStep.state == StepState.DONE, PlanStep.stage.in_(WRITING))
+    .where(PlanStep.document_id == _PLAN, PlanStep.state == StepState.DONE, PlanStep.stage.in_(WRITING_STAGES))
     .where(PlanStep.groups == bindparam("drafters"))
     .order_by(PlanStep.done_at.desc(), PlanStep.id.desc())
     .limit(1)
 )
 
 
-def as_author(capacity: SQLColumnExpression[str]) -> ColumnElement[bool]:
+def is_own_work(capacity: SQLColumnExpression[str]) -> ColumnElement[bool]:
     """Return the condition that a change is a person's own work, and not one that they entered for their committee."""
     return ~capacity.startswith(f"{DecisionBody.PROVINCE_COMMITTEE}@") & ~capacity.startswith(
         f"{DecisionBody.CLUSTER_COMMITTEE}@"
     )
 
 
-def wrote(session: Session, task: Task, person: str, *, changed_by: ChangedBy) -> bool:
+def is_author_of_task_plan(session: Session, task: Task, person: str, *, changed_by: ChangedBy) -> bool:
     """Return whether a person, in any position, wrote the plan that they would sign in a task.
 
     An author is anyone who created the newest or the last submitted edition, added a file or content (`changed_by`) to
@@ -65,19 +65,19 @@ def authors_among(session: Session, unit: str, people: Collection[str], *, chang
 
 @once_per_reading
 def _has_written(session: Session, document: Document, person: str, changed_by: ChangedBy) -> bool:
-    values = {"plan": document.id, "drafters": drafters_of(document), "person": person}
-    return bool(session.scalar(_is_author(changed_by), values))
+    values = {"plan": document.id, "drafters": planner_group_of(document), "person": person}
+    return bool(session.scalar(_authorship_query(changed_by), values))
 
 
 @cache
-def _is_author(changed_by: ChangedBy) -> Select[bool]:
+def _authorship_query(changed_by: ChangedBy) -> Select[bool]:
     plan = _PLAN
     person = bindparam("person", type_=Text())
     newest = select(func.max(Edition.number)).where(Edition.document_id == plan)
     sent = select(Sending.edition_number).where(Sending.document_id == plan).order_by(Sending.id.desc()).limit(1)
     is_relevant = Edition.number.in_([newest.correlate(None).scalar_subquery(), sent.scalar_subquery()])
     added = select(PlanFile.id).where(PlanFile.edition_id == Edition.id, PlanFile.uploaded_by == person)
-    began = (Edition.created_by == person) & as_author(Edition.capacity)
-    written = began | added.where(as_author(PlanFile.capacity)).exists() | changed_by(person)
+    began = (Edition.created_by == person) & is_own_work(Edition.capacity)
+    written = began | added.where(is_own_work(PlanFile.capacity)).exists() | changed_by(person)
     wrote_edition = select(Edition.id).where(Edition.document_id == plan, is_relevant, written).exists()
     return select((_LAST_WRITER.scalar_subquery() == person) | wrote_edition)

@@ -20,7 +20,7 @@ from workflows.organization.positions.capacities import Directory, split_capacit
 from workflows.organization.roles import split_group
 from workflows.plans.models import CycleUnit, Decision, Document, PlanStep
 from workflows.plans.rules.paper_source import RECORD_LETTER
-from workflows.plans.states import FORWARD, NATIONAL, DecisionSubject
+from workflows.plans.states import ADVANCING_OUTCOMES, NATIONAL_BODIES, DecisionSubject
 from workflows.processes.decision_tasks import SHIPPED_DECISIONS
 
 
@@ -30,12 +30,12 @@ class NoAuthority(DecidedByOthers):
     code = "no_authority"
 
 
-def position_of(session: Session, body: DecisionBody, document: Document | None) -> str:
+def deciding_position(session: Session, body: DecisionBody, document: Document | None) -> str:
     """Return the position that records a body's decisions on a plan, or without a plan on a cycle's criteria."""
     if document is not None and body is DecisionBody.REGIONAL_SUBCOMMITTEE:
         region = select(CycleUnit.region).filter_by(cycle_id=document.cycle_id, unit=document.unit)
         return f"{body}@{session.scalar(region)}"
-    return f"{body}@{NATION if document is None or body in NATIONAL else document.unit}"
+    return f"{body}@{NATION if document is None or body in NATIONAL_BODIES else document.unit}"
 
 
 def one_plan_per_position(session: Session, body: DecisionBody, plan_keys: Sequence[str]) -> Sequence[str]:
@@ -73,7 +73,9 @@ def ensure_may_decide(session: Session, task_id: str, element: tuple[str, str], 
     if step.document_id is None:
         positions = [group for group in step.groups.split(",") if split_group(group)[0] in bodies]
     else:
-        positions = [position_of(session, body, session.get(Document, step.document_id)) for body in sorted(bodies)]
+        positions = [
+            deciding_position(session, body, session.get(Document, step.document_id)) for body in sorted(bodies)
+        ]
     if not any(has_authority(session, step, position, actor, at) for position in positions):
         raise NoAuthority(
             f"Expected a person who acts for {' or '.join(sorted(bodies))}, but {actor.id!r} does not. If the diagram "
@@ -89,7 +91,9 @@ def ensure_review_recorded(session: Session, document: Document, review: Mapping
         DecidedByOthers: There is no such decision, or a final approval does not come from the cabinet.
     """
     outcome = text(review, "outcome")
-    bodies = {DecisionBody.CABINET} if review.get("final") is True and outcome in FORWARD else NATIONAL
+    bodies = (
+        {DecisionBody.CABINET} if review.get("final") is True and outcome in ADVANCING_OUTCOMES else NATIONAL_BODIES
+    )
     recorded = select(Decision.id).filter_by(document_id=document.id, subject=DecisionSubject.PLAN, outcome=outcome)
     recorded = recorded.where(Decision.body.in_(bodies))
     if document.submitted_at is not None:

@@ -32,27 +32,27 @@ from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.positions.capacities import holders_of_any
 from workflows.plans.models import Document, PlanStep, SkippedPlanStep
 from workflows.plans.rules.paper_source import RECORD_LETTER
-from workflows.plans.rules.steps import ANSWERS_REJECTION
+from workflows.plans.rules.steps import ANSWER_REJECTION_STEP
 from workflows.plans.states import DocumentState
 from workflows.plans.subjects import messages_of, subjects_of
 from workflows.processes.decision_tasks import IDENTIFIER, decision_variables, last_steps_before
 
-MESSAGES: Final = frozenset({"plan-submitted", "review-outcome", "bundle-formed"})
+DECISION_MESSAGES: Final = frozenset({"plan-submitted", "review-outcome", "bundle-formed"})
 """The messages between processes that carry a decision or present plans to a body."""
 
 _ISSUE_TASK_TYPE: Final = "cycle.issue"
 _SUBMISSION_MESSAGE: Final = "plan-submitted"
 _OUTCOME_MESSAGE: Final = "review-outcome"
 _THROWS: Final = frozenset({ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT, ElementKind.SEND_TASK})
-_ROLES: Final = frozenset(map(str, DecisionBody))
+_BODY_ROLES: Final = frozenset(map(str, DecisionBody))
 # How a body's position begins in a candidate group expression.
-_BODIES: Final = tuple(f'"{body}@' for body in DecisionBody)
+_BODY_GROUP_PREFIXES: Final = tuple(f'"{body}@' for body in DecisionBody)
 
 
-class BodiesDecide:
+class ReservedDecisionSteps:
     """Declares to the engine the steps and variables that are reserved for bodies (`engine.Reserved`)."""
 
-    messages = MESSAGES
+    messages = DECISION_MESSAGES
 
     def __init__(self, required: Callable[[Process], Collection[str]] = lambda _process: ()) -> None:
         self._required = required
@@ -71,12 +71,14 @@ class BodiesDecide:
                 decision_names
                 and not element.outputs
                 and groups is not None
-                and any(body in groups.text for body in _BODIES)
+                and any(body in groups.text for body in _BODY_GROUP_PREFIXES)
             ):
                 # Form fields become variables of the same names.
                 variables_by_step[element.id] = decision_names
             elif (
-                element.id in required and groups is not None and not _ROLES.isdisjoint(IDENTIFIER.findall(groups.text))
+                element.id in required
+                and groups is not None
+                and not _BODY_ROLES.isdisjoint(IDENTIFIER.findall(groups.text))
             ):
                 variables_by_step[element.id] = set()
         return variables_by_step
@@ -97,7 +99,9 @@ class BodiesDecide:
         """Return the variables that determine which body decides on what, if any body decides in this version."""
         if not (recording_steps := decision_variables(process)):
             return ()
-        messaging_steps = (element.id for element in process.elements.values() if messages_of(element) & MESSAGES)
+        messaging_steps = (
+            element.id for element in process.elements.values() if messages_of(element) & DECISION_MESSAGES
+        )
         return subjects_of(process, self.steps(process), [*recording_steps, *messaging_steps])
 
     def required(self, process: Process) -> Collection[str]:
@@ -117,7 +121,7 @@ class BodiesDecide:
         This applies when migrating to a version that lets units answer a rejection, because no review would receive the
         answer.
         """
-        if ANSWERS_REJECTION in old.elements or ANSWERS_REJECTION not in new.elements:
+        if ANSWER_REJECTION_STEP in old.elements or ANSWER_REJECTION_STEP not in new.elements:
             return ""
         if (
             session.scalar(select(Document.state).where(Document.process_instance_id == run_id))

@@ -16,7 +16,7 @@ from sqlalchemy.orm import Session
 from engine import Actor
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.files import Upload, with_successors
-from workflows.plans.editions.lifecycle import files_of, hash_of
+from workflows.plans.editions.lifecycle import files_of, hash_files
 from workflows.plans.editions.printed_documents import list_generated_documents
 from workflows.plans.editions.submission_package import plan_level_files
 from workflows.plans.models import Decision, Document, Edition, PaperRecord, PlanFile
@@ -27,8 +27,8 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 # The kinds of audit entry.
-SENT: Final = "edition_sent"
-DECIDED: Final = "edition_decided"
+EDITION_SENT: Final = "edition_sent"
+EDITION_DECIDED: Final = "edition_decided"
 PLAN_FILES_CHANGED: Final = "kept_files_changed"
 LETTER_STORED: Final = "letter_kept"
 # Keys in an entry's details.
@@ -44,7 +44,7 @@ def edition_evidence(session: Session, document: Document, edition: Edition) -> 
     return {
         "plan": document.plan_key,
         "edition": edition.number,
-        "hash": hash_of(files),
+        "hash": hash_files(files),
         "files": [_file_details(file) for file in files],
         "kept": [
             _file_details(file, successors) for file, successors in with_successors(plan_level_files(session, document))

@@ -16,10 +16,10 @@ from engine import Actor
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.errors import ObservationClosed, ObservationNotDue, ReasonRequired
 from workflows.plans.models import Carrying, Cycle, Decision, Document, Observation
-from workflows.plans.rules.plan_types import kind_of, remarks_in_family
+from workflows.plans.rules.plan_types import cycle_kind_of, remarks_in_family
 from workflows.plans.states import FINAL_STATES, CarriedBy, ObservationState
 
-PROMISED_IN: Final = "consultation"
+CONSULTATION_PROMISE_BODY: Final = "consultation"
 """The `body` of a remark that records a promise from a consultation report."""
 _REVIEWED_AGAIN: Final = frozenset({DecisionOutcome.RETURN, DecisionOutcome.REJECT, DecisionOutcome.DEFER})
 _SENDS_BACK: Final = frozenset({DecisionOutcome.RETURN, DecisionOutcome.REJECT})
@@ -56,10 +56,10 @@ def carry_over_open_remarks(
     is_outstanding = Observation.due_fiscal_year <= _year_of(session, document)
     if why is CarriedBy.ANNOUNCEMENT:
         carried = select(Carrying.observation_id).where(Carrying.document_id == document.id)
-        from_reviewers = (Observation.document_id == document.id) & (Observation.body != PROMISED_IN)
+        from_reviewers = (Observation.document_id == document.id) & (Observation.body != CONSULTATION_PROMISE_BODY)
         is_outstanding = or_(is_outstanding, from_reviewers, Observation.id.in_(carried))
     query = select(Observation).where(Observation.unit == document.unit, Observation.state == ObservationState.OPEN)
-    query = query.where(remarks_in_family(kind_of(session, document)))
+    query = query.where(remarks_in_family(cycle_kind_of(session, document)))
     for remark in session.scalars(query.where(is_outstanding).order_by(Observation.id).with_for_update()).all():
         _carry(session, remark, document, why, reason=reason, actor=actor, now=now)
 

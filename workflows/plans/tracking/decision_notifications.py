@@ -26,7 +26,7 @@ from workflows.organization.positions.capacities import holders_of_any, split_ca
 from workflows.organization.roles import group
 from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.editions.edition_status import last_rejection
-from workflows.plans.editions.lifecycle import drafters_of, signer_of
+from workflows.plans.editions.lifecycle import planner_group_of, signer_of
 from workflows.plans.models import (
     Carrying,
     ClusterInput,
@@ -38,7 +38,7 @@ from workflows.plans.models import (
     PaperRecord,
     PaperRecordKind,
 )
-from workflows.plans.states import NATIONAL, CarriedBy, DecisionSubject, DocumentState, InputState, PlanLevel
+from workflows.plans.states import NATIONAL_BODIES, CarriedBy, DecisionSubject, DocumentState, InputState, PlanLevel
 from workflows.plans.tracking.skipped_reviews import finished_with_skips
 
 
@@ -88,7 +88,7 @@ _UNIT_ROLES: Final = {
     PlanLevel.PROVINCE: ("province_strategy", "province_office_head", "province_committee", "governor"),
     PlanLevel.CLUSTER: ("cluster_office", "cluster_committee", "cluster_head"),
 }
-_BY_OUTCOME: Final[Mapping[str, NextAction]] = {
+_NEXT_ACTION_BY_OUTCOME: Final[Mapping[str, NextAction]] = {
     DecisionOutcome.REVISE: NextAction.REVISE,
     DecisionOutcome.NO_CHANGE: NextAction.SIGN_UNCHANGED,
     DecisionOutcome.RETURN: NextAction.CORRECT,
@@ -96,7 +96,7 @@ _BY_OUTCOME: Final[Mapping[str, NextAction]] = {
     DecisionOutcome.DEFER: NextAction.NEXT_MEETING,
     DecisionOutcome.RECALLED: NextAction.DECIDES_AGAIN,
 }
-_BY_BODY: Final[Mapping[str, NextAction]] = {
+_NEXT_ACTION_BY_BODY: Final[Mapping[str, NextAction]] = {
     DecisionBody.PROVINCE_COMMITTEE: NextAction.SIGN,
     DecisionBody.CLUSTER_COMMITTEE: NextAction.SIGN,
     DecisionBody.CABINET: NextAction.ANNOUNCE,
@@ -128,19 +128,21 @@ def notify_decision(
         _unit_positions(document.level, document.unit),
         facts,
         key=key,
-        by=decision.actor,
+        actor_id=decision.actor,
         now=decision.at,
-        with_task=_position_with_next_task(document, next_action) if decision.corrects is None else "",
-        at_once=drafters_of(document) if next_action is NextAction.NEXT_MEETING and facts["remarks"] else "",
+        task_position=_position_with_next_task(document, next_action) if decision.corrects is None else "",
+        urgent_position=planner_group_of(document)
+        if next_action is NextAction.NEXT_MEETING and facts["remarks"]
+        else "",
     )
-    if decision.body in NATIONAL and decision.subject == DecisionSubject.PLAN:
+    if decision.body in NATIONAL_BODIES and decision.subject == DecisionSubject.PLAN:
         _notify_positions(
             session,
             document.plan_key,
             [_NESDC],
             _facts_for_other_offices(facts),
             key=key,
-            by=decision.actor,
+            actor_id=decision.actor,
             now=decision.at,
         )
         if notify_related:
@@ -179,7 +181,7 @@ def notify_meeting_results(session: Session, cycle: Cycle, decided: Sequence[tup
         }
         facts |= _decider_facts(first)
         _notify_positions(
-            session, cycle.code, [position], facts, key=f"meeting:{first.id}", by=first.actor, now=first.at
+            session, cycle.code, [position], facts, key=f"meeting:{first.id}", actor_id=first.actor, now=first.at
         )
 
 
@@ -227,9 +229,16 @@ def notify_custom_step_return(
 ) -> None:
     """Notify a unit that a custom step has returned its plan."""
     unit_positions = _unit_positions(document.level, document.unit)
-    drafters = drafters_of(document)
+    drafters = planner_group_of(document)
     _notify_positions(
-        session, document.plan_key, unit_positions, facts, key=f"check:{task_id}", by=by, now=now, with_task=drafters
+        session,
+        document.plan_key,
+        unit_positions,
+        facts,
+        key=f"check:{task_id}",
+        actor_id=by,
+        now=now,
+        task_position=drafters,
     )
 
 
@@ -243,7 +252,9 @@ def notify_objection(session: Session, document: Document, reason: str, *, now: 
     """Notify everyone who was informed of a rejection that the plan's drafters object to it, and why."""
     if (rejection := last_rejection(session, document)) is not None:
         others = [
-            position for position in _unit_positions(document.level, document.unit) if position != drafters_of(document)
+            position
+            for position in _unit_positions(document.level, document.unit)
+            if position != planner_group_of(document)
         ]
         facts = {"outcome": DecisionOutcome.OBJECT, "reason": reason, "next": NextAction.NEXT_MEETING}
         key = f"objection:{rejection.id}"
@@ -252,7 +263,7 @@ def notify_objection(session: Session, document: Document, reason: str, *, now: 
             ([_NESDC], facts),
             (_related_planners(session, document), facts | {"beside": RelatedPlanAction.GO_ON}),
         ):
-            _notify_positions(session, document.plan_key, groups, group_facts, key=key, by="", now=now)
+            _notify_positions(session, document.plan_key, groups, group_facts, key=key, actor_id="", now=now)
 
 
 def notify_plan_ended(
@@ -273,9 +284,11 @@ def notify_plan_ended(
         "review_skipped": bool(finished_with_skips(session, [document])),
         "named": list(open_remarks[:_MAX_QUOTED_REMARKS]),
     }
-    _notify_positions(session, document.plan_key, groups, facts, key=f"ended:{document.id}", by=actor.id, now=now)
+    _notify_positions(session, document.plan_key, groups, facts, key=f"ended:{document.id}", actor_id=actor.id, now=now)
     facts["next"] = NextAction.WATCH_REMARKS if open_remarks else NextAction.NOTHING
-    _notify_positions(session, document.plan_key, [_NESDC], facts, key=f"ended:{document.id}", by=actor.id, now=now)
+    _notify_positions(
+        session, document.plan_key, [_NESDC], facts, key=f"ended:{document.id}", actor_id=actor.id, now=now
+    )
 
 
 def notify_input_result(session: Session, cluster: Document, cluster_input: ClusterInput, *, now: dt.datetime) -> None:
@@ -284,7 +297,13 @@ def notify_input_result(session: Session, cluster: Document, cluster_input: Clus
     facts = {"outcome": cluster_input.state, "reason": cluster_input.comment, "next": next_action}
     groups = [group("province_strategy", cluster_input.province)]
     _notify_positions(
-        session, cluster.plan_key, groups, facts, key=f"input:{cluster_input.id}:{cluster_input.state}", by="", now=now
+        session,
+        cluster.plan_key,
+        groups,
+        facts,
+        key=f"input:{cluster_input.id}:{cluster_input.state}",
+        actor_id="",
+        now=now,
     )
 
 
@@ -292,7 +311,7 @@ def notify_inputs_closed(session: Session, cluster: Document, missing: Collectio
     """Notify provinces that their cluster is continuing without their input."""
     facts = {"outcome": MissedCutoff.INPUTS, "next": NextAction.SEND_ADDENDUM}
     groups = [group("province_strategy", province) for province in missing]
-    _notify_positions(session, cluster.plan_key, groups, facts, key=f"inputs:{cluster.id}", by="", now=now)
+    _notify_positions(session, cluster.plan_key, groups, facts, key=f"inputs:{cluster.id}", actor_id="", now=now)
 
 
 def notify_intake_closed(session: Session, document: Document, batch_number: int, *, now: dt.datetime) -> None:
@@ -301,17 +320,17 @@ def notify_intake_closed(session: Session, document: Document, batch_number: int
     _notify_positions(
         session,
         document.plan_key,
-        [drafters_of(document)],
+        [planner_group_of(document)],
         facts,
         key=_intake_key(document, batch_number),
-        by="",
+        actor_id="",
         now=now,
     )
 
 
 def withdraw_intake_closed(session: Session, document: Document, batch_number: int, *, now: dt.datetime) -> None:
     """Withdraw the notifications that an intake was closed, after the closing was undone."""
-    people = {holder.person for holder in holders_of_any(session, [drafters_of(document)], now)}
+    people = {holder.person for holder in holders_of_any(session, [planner_group_of(document)], now)}
     withdraw(session, people, f"result:{_intake_key(document, batch_number)}", now=now)
 
 
@@ -320,14 +339,14 @@ def _intake_key(document: Document, batch_number: int) -> str:
 
 
 def _next_action_for_decision(decision: Decision) -> NextAction:
-    if decision.outcome in _BY_OUTCOME:
-        return _BY_OUTCOME[decision.outcome]
+    if decision.outcome in _NEXT_ACTION_BY_OUTCOME:
+        return _NEXT_ACTION_BY_OUTCOME[decision.outcome]
     # Either the central team noted "no revision", or a skip leads to revision.
     if decision.subject == DecisionSubject.REVIEW:
         return NextAction.NOTHING if decision.body == DecisionBody.CENTRAL_TEAM else NextAction.REVISE
     if decision.body == DecisionBody.CABINET and decision.paper_id is not None:
         return NextAction.ANNOUNCE_NOW
-    return _BY_BODY.get(decision.body, NextAction.NEXT_BODY)
+    return _NEXT_ACTION_BY_BODY.get(decision.body, NextAction.NEXT_BODY)
 
 
 def _position_with_next_task(document: Document, next_action: NextAction) -> str:
@@ -337,7 +356,9 @@ def _position_with_next_task(document: Document, next_action: NextAction) -> str
     # A cluster waits for its members before it revises.
     revises_now = next_action is NextAction.REVISE and document.level == PlanLevel.PROVINCE
     return (
-        drafters_of(document) if revises_now or next_action in {NextAction.CORRECT, NextAction.ANSWER_REJECTION} else ""
+        planner_group_of(document)
+        if revises_now or next_action in {NextAction.CORRECT, NextAction.ANSWER_REJECTION}
+        else ""
     )
 
 
@@ -361,7 +382,13 @@ def _notify_related_planners(session: Session, document: Document, decision: Dec
         "beside": _related_plan_action([decision.outcome]),
     }
     _notify_positions(
-        session, document.plan_key, groups, facts, key=f"decision:{decision.id}", by=decision.actor, now=decision.at
+        session,
+        document.plan_key,
+        groups,
+        facts,
+        key=f"decision:{decision.id}",
+        actor_id=decision.actor,
+        now=decision.at,
     )
 
 
@@ -380,10 +407,10 @@ def _notify_positions(
     facts: Mapping[str, object],
     *,
     key: str,
-    by: str,
+    actor_id: str,
     now: dt.datetime,
-    with_task: str = "",
-    at_once: str = "",
+    task_position: str = "",
+    urgent_position: str = "",
 ) -> None:
     """Notify each holder of these positions once, except the actor who caused the result.
 
@@ -392,8 +419,8 @@ def _notify_positions(
     """
     holders = holders_of_any(session, groups, now)
     positions = {holder.person: holder.position for holder in holders}
-    task_recipients = {holder.person for holder in holders if holder.position == with_task}
-    must_answer = {holder.person for holder in holders if holder.position == at_once}
+    task_recipients = {holder.person for holder in holders if holder.position == task_position}
+    must_answer = {holder.person for holder in holders if holder.position == urgent_position}
     # If a substitute decided, the position's appointed holder learns that it was done on their behalf.
     acted_in = split_capacity(str(facts.get("capacity", "")))[0]
     acted_for = {
@@ -415,6 +442,6 @@ def _notify_positions(
             with_task=person in task_recipients,
         )
         for person, position in sorted(positions.items())
-        if person != by
+        if person != actor_id
     ]
     notify(session, notices, now=now)

@@ -18,7 +18,7 @@ from workflows.organization.bodies import SIGNERS, DecisionOutcome
 from workflows.organization.positions.capacities import holders_of_any, split_capacity
 from workflows.organization.roles import group, split_group
 from workflows.plans.editions.lifecycle import signer_of
-from workflows.plans.editions.required_files import INVITING, SIGNING, SIGNINGS
+from workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGN_SUBMISSION_STEP, SIGNING_STEP_IDS
 from workflows.plans.models import Document, PaperRecord, PaperRecordKind, PlanStep
 from workflows.plans.rules.paper_source import paper_record_of_task
 from workflows.plans.tracking.decision_notifications import NextAction
@@ -29,7 +29,10 @@ def notify_signed_on_behalf(session: Session, event: object, now: dt.datetime) -
 
     Submissions are omitted, because `decision_notifications.py` reports them as decisions, with their signer.
     """
-    if not isinstance(event, engine.events.TaskCompleted | engine.events.TaskReopened) or event.element_id == SIGNING:
+    if (
+        not isinstance(event, engine.events.TaskCompleted | engine.events.TaskReopened)
+        or event.element_id == SIGN_SUBMISSION_STEP
+    ):
         return
     positions = [candidate for candidate in event.candidate_groups if split_group(candidate)[0] in SIGNERS]
     key = f"result:signed-for:{event.task_id}"
@@ -40,7 +43,7 @@ def notify_signed_on_behalf(session: Session, event: object, now: dt.datetime) -
     position, acting_order_id = split_capacity(event.capacity)
     paper = (
         paper_record_of_task(session, event.task_id)
-        if positions and event.element_id in {INVITING, *SIGNINGS}
+        if positions and event.element_id in {SIGN_INVITATION_STEP, *SIGNING_STEP_IDS}
         else None
     )
     source: dict[str, object]

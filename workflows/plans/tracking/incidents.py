@@ -7,7 +7,7 @@ from typing import Final
 
 from engine import Incident, Instance, InstanceState, JobState, UnitOfWork
 
-_WAITS: Final = frozenset({"user_task", "timer", "job", "message", "signal", "child", "condition"})
+_WAITING_TOKEN_KINDS: Final = frozenset({"user_task", "timer", "job", "message", "signal", "child", "condition"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,6 +28,6 @@ def find_stuck_instance(read: UnitOfWork, plan_key: str, *, has_tasks: bool) -> 
     for instance in instances:
         if any(job.state is JobState.FAILED for job in read.jobs.find(instance_id=instance.id, troubled=True)):
             tokens = read.instances.tokens(instance.id)
-            if tokens and _WAITS.isdisjoint(token.kind for token in tokens):
+            if tokens and _WAITING_TOKEN_KINDS.isdisjoint(token.kind for token in tokens):
                 return StuckInstance(instance, tokens[-1].element_id)
     return None

@@ -34,27 +34,27 @@ from workflows.plans.editions.edition_status import last_outcomes
 from workflows.plans.models import IS_CURRENT_DECISION, Consultation, CycleDue, CycleUnit, Decision, Document, PlanStep
 from workflows.plans.records import CYCLE_DUES
 from workflows.plans.rules.paper_source import RECORD_LETTER
-from workflows.plans.rules.steps import ANSWERS_REJECTION, display_stage_of
-from workflows.plans.states import FINAL_STATES, NATIONAL, DocumentState, PlanLevel, ReviewStage, StepState
+from workflows.plans.rules.steps import ANSWER_REJECTION_STEP, display_stage_of
+from workflows.plans.states import FINAL_STATES, NATIONAL_BODIES, DocumentState, PlanLevel, ReviewStage, StepState
 from workflows.plans.tracking.skipped_reviews import finished_with_skips
 
 RESOLVED: Final = "resolved"  # the plan has passed the Cabinet, and its unit awaits the circular
 UPCOMING: Final = "upcoming"  # the plan is announced, but its period has not started
 REFUSED: Final = "refused"  # the plan was rejected and is back with its unit
 DEFERRED: Final = "deferred"  # a body has postponed the plan to its next meeting
-SET_BACK: Final = (DocumentState.RETURNED.value, REFUSED, DEFERRED)
+SETBACK_STATUSES: Final = (DocumentState.RETURNED.value, REFUSED, DEFERRED)
 """The statuses that every list of plans shows, because the current step does not reveal them."""
-WITH_SKIPS: Final[Mapping[str, str]] = {
+SKIPPED_REVIEW_STATUSES: Final[Mapping[str, str]] = {
     DocumentState.SUBMITTED: "skipped_awaiting_circular",
     DocumentState.APPROVED: "skipped_to_publish",
     DocumentState.ANNOUNCED: "skipped_published",
 }
 """The status, by state, of a plan that is past the national review although a review step was skipped."""
-REVIEW: Final = "review"
-INTAKE: Final = "cluster_inputs"
-WINDOW: Final = "window_closes"  # the meeting is over, but the public comment period is still open
+REVIEW_STAGE: Final = "review"
+CLUSTER_INPUTS_STAGE: Final = "cluster_inputs"
+COMMENT_PERIOD_STEP: Final = "window_closes"  # the meeting is over, but the public comment period is still open
 
-_REVIEWS: Final[Mapping[str, tuple[str, str]]] = {
+_REVIEWER_BY_STAGE: Final[Mapping[str, tuple[str, str]]] = {
     ReviewStage.AWAITED: ("central_team@TH", "central_screening"),
     ReviewStage.ARRIVED: ("central_team@TH", "central_screening"),
     ReviewStage.SCREENED: ("regional_subcommittee@{region}", "regional_review"),
@@ -75,10 +75,10 @@ _OPEN_INTAKE: Final = and_(
 """Matches an open task of closing the intake. Screened plans without a batch wait for it, not for a region."""
 _AWAITS_LETTER: Final = and_(PlanStep.state == StepState.OPEN, PlanStep.process_id == RECORD_LETTER[0])
 """Matches a wait for a letter, during which it is unknown which external body has the plan or if it is late."""
-_IS_NATIONAL_DECISION: Final = and_(Decision.body.in_(sorted(NATIONAL)), IS_CURRENT_DECISION)
+_IS_NATIONAL_DECISION: Final = and_(Decision.body.in_(sorted(NATIONAL_BODIES)), IS_CURRENT_DECISION)
 _OBJECTION: Final = and_(
     PlanStep.process_id.in_(("provincial-plan", "cluster-plan", "action-plan")),
-    PlanStep.element_id == ANSWERS_REJECTION,
+    PlanStep.element_id == ANSWER_REJECTION_STEP,
     PlanStep.state == StepState.DONE,
     PlanStep.outcome == DecisionOutcome.OBJECT,
 )
@@ -118,14 +118,14 @@ class Pending:
 
 
 def plan_statuses(session: Session, documents: Sequence[Document]) -> dict[int, str]:
-    """Return each plan's status, which is its state, `RESOLVED`, `REFUSED`, `DEFERRED` or one of `WITH_SKIPS`."""
+    """Return each plan's status, which is its state, `RESOLVED`, `REFUSED`, `DEFERRED` or one of `SKIPPED_REVIEW_STATUSES`."""
     latest_outcomes = last_outcomes(session, documents)
     skipped = finished_with_skips(session, documents)
     statuses = {}
     for plan in documents:
         statuses[plan.id] = plan.state
         if plan.id in skipped:
-            statuses[plan.id] = WITH_SKIPS[plan.state]
+            statuses[plan.id] = SKIPPED_REVIEW_STATUSES[plan.state]
         elif plan.state == DocumentState.SUBMITTED and plan.review_stage == ReviewStage.FINAL:
             statuses[plan.id] = RESOLVED
         elif plan.state == DocumentState.RETURNED and latest_outcomes.get(plan.id) == DecisionOutcome.REJECT:
@@ -135,20 +135,22 @@ def plan_statuses(session: Session, documents: Sequence[Document]) -> dict[int, 
     return statuses
 
 
-def pending_of(
+def pending_steps_by_plan(
     session: Session, documents: Sequence[Document], now: dt.datetime, *, by_step: bool = False
 ) -> dict[int, list[Pending]]:
     """Return what plans wait for in order of urgency, with one entry for each stage or, if asked, for each step."""
     waits_by_plan: dict[int, list[Pending]] = {plan.id: [] for plan in documents}
     tasks = list(_pending_tasks(session, documents, now, by_step=by_step))
-    by_letter = _awaiting_letters(session, [plan_id for plan_id, pending in tasks if pending.stage == REVIEW])
+    by_letter = _awaiting_letters(session, [plan_id for plan_id, pending in tasks if pending.stage == REVIEW_STAGE])
     for plan_id, pending in (
         *tasks,
         *_waits_for_others(session, [plan for plan in documents if plan.id not in by_letter]),
     ):
         waits_by_plan[plan_id].append(pending)
     with_drafters = (plan for plan in documents if plan.state in {DocumentState.DRAFTING, DocumentState.RETURNED})
-    if idle := [plan.id for plan in with_drafters if all(wait.stage == INTAKE for wait in waits_by_plan[plan.id])]:
+    if idle := [
+        plan.id for plan in with_drafters if all(wait.stage == CLUSTER_INPUTS_STAGE for wait in waits_by_plan[plan.id])
+    ]:
         for plan_id, pending in _open_comment_periods(session, idle, now):
             waits_by_plan[plan_id].append(pending)
     for waits in waits_by_plan.values():
@@ -157,7 +159,7 @@ def pending_of(
 
 
 def is_overdue(now: dt.datetime, *, by_own_fault: bool = False) -> ColumnElement[bool]:
-    """Return the SQL condition that a `Document` has an overdue wait, as listed by `pending_of`.
+    """Return the SQL condition that a `Document` has an overdue wait, as listed by `pending_steps_by_plan`.
 
     With `by_own_fault`, a wait counts only if it began by its due date.
     """
@@ -167,7 +169,7 @@ def is_overdue(now: dt.datetime, *, by_own_fault: bool = False) -> ColumnElement
         PlanStep.document_id == Document.id,
         PlanStep.due < now,
     )
-    step = case({stage: step for stage, (_group, step) in _REVIEWS.items()}, value=Document.review_stage)
+    step = case({stage: step for stage, (_group, step) in _REVIEWER_BY_STAGE.items()}, value=Document.review_stage)
     intake_due = (
         select(func.min(PlanStep.due)).where(PlanStep.cycle_id == Document.cycle_id, _OPEN_INTAKE).scalar_subquery()
     )
@@ -175,7 +177,7 @@ def is_overdue(now: dt.datetime, *, by_own_fault: bool = False) -> ColumnElement
     review_due = func.coalesce(case((awaits_batch, intake_due)), _due_of(step))
     by_letter = select(PlanStep.id).where(PlanStep.document_id == Document.id, _AWAITS_LETTER).exists()
     review_overdue = and_(Document.state == DocumentState.SUBMITTED, review_due < now, ~by_letter)
-    inputs_overdue = and_(_TAKES_INPUTS, _due_of(INTAKE) < now)
+    inputs_overdue = and_(_TAKES_INPUTS, _due_of(CLUSTER_INPUTS_STAGE) < now)
     if by_own_fault:
         decided = select(func.max(Decision.at)).where(Decision.document_id == Document.id, _IS_NATIONAL_DECISION)
         objected = select(func.max(PlanStep.done_at)).where(PlanStep.document_id == Document.id, _OBJECTION)
@@ -185,7 +187,7 @@ def is_overdue(now: dt.datetime, *, by_own_fault: bool = False) -> ColumnElement
             func.coalesce(query.scalar_subquery(), submitted_at) <= review_due for query in (decided, objected)
         )
         review_overdue = and_(review_overdue, submitted_at <= review_due, *arrived_in_time)
-        inputs_overdue = and_(inputs_overdue, Document.opened_at <= _due_of(INTAKE))
+        inputs_overdue = and_(inputs_overdue, Document.opened_at <= _due_of(CLUSTER_INPUTS_STAGE))
     return func.coalesce(
         or_(task.exists(), review_overdue, inputs_overdue), false()
     )  # A wait without a date is not late.
@@ -273,7 +275,15 @@ def _waits_for_others(session: Session, documents: Sequence[Document]) -> Iterat
 
     for document in collecting:
         assert document.opened_at is not None
-        yield document.id, Pending(stage=INTAKE, since=document.opened_at, due=due_of(document, INTAKE), step=INTAKE)
+        yield (
+            document.id,
+            Pending(
+                stage=CLUSTER_INPUTS_STAGE,
+                since=document.opened_at,
+                due=due_of(document, CLUSTER_INPUTS_STAGE),
+                step=CLUSTER_INPUTS_STAGE,
+            ),
+        )
     if not submitted:
         return
     region_query = select(CycleUnit.cycle_id, CycleUnit.unit, CycleUnit.region).where(CycleUnit.cycle_id.in_(cycles))
@@ -281,14 +291,14 @@ def _waits_for_others(session: Session, documents: Sequence[Document]) -> Iterat
     last_activity = _last_review_activity(session, submitted)
     intakes = _open_intakes(session, submitted)
     for document in submitted:
-        group, step = _REVIEWS[document.review_stage]
+        group, step = _REVIEWER_BY_STAGE[document.review_stage]
         groups = (group.format(region=regions[document.cycle_id, document.unit]),)
         since = max(
             filter(None, (document.opened_at, document.submitted_at, last_activity.get(document.id))), default=None
         )
         if since is None:
             continue
-        pending = Pending(stage=REVIEW, since=since, due=due_of(document, step), step=step, groups=groups)
+        pending = Pending(stage=REVIEW_STAGE, since=since, due=due_of(document, step), step=step, groups=groups)
         if _awaits_batch(document) and (intake := intakes.get(document.cycle_id)):
             intake_groups = tuple(intake.groups.split(","))
             pending = replace(
@@ -308,7 +318,13 @@ def _open_comment_periods(
         name = "ครบกำหนดรับความเห็นจากประชาชน"
         yield (
             consultation.document_id,
-            Pending(stage="consultation", since=since, due=consultation.window_closes_at, step=WINDOW, name=name),
+            Pending(
+                stage="consultation",
+                since=since,
+                due=consultation.window_closes_at,
+                step=COMMENT_PERIOD_STEP,
+                name=name,
+            ),
         )
 
 

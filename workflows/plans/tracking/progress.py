@@ -73,7 +73,7 @@ _EVENT_COLUMNS: Final = (
     "due",
 )
 # One statement per new task. It inserts nothing if the task belongs to neither a plan nor a cycle.
-_ADD: Final = Prepared(
+_INSERT_STEP: Final = Prepared(
     insert(PlanStep).from_select(
         ["cycle_id", "document_id", "original_due", *_EVENT_COLUMNS],
         select(
@@ -87,7 +87,7 @@ _ADD: Final = Prepared(
     )
 )
 _OF_TASK: Final = _STEP.task_id == bindparam("task")
-_DONE: Final = Prepared(
+_COMPLETE_STEP: Final = Prepared(
     update(PlanStep)
     .where(_OF_TASK)
     .values(
@@ -108,7 +108,7 @@ _REOPEN: Final = Prepared(
     )
 )
 PLAN_OF_TASK: Final = Prepared(select(_STEP.document_id).where(_OF_TASK))
-_OPENED: Final = Prepared(select(_STEP.opened_at).where(_OF_TASK))
+_SELECT_OPENED_AT: Final = Prepared(select(_STEP.opened_at).where(_OF_TASK))
 _SET_DUE: Final = Prepared(update(PlanStep).where(_OF_TASK).values(due=bindparam("new_due")))
 
 
@@ -147,8 +147,8 @@ class PlanProgressListener:
         opened_at = now
         # Restarting a task does not reset its delay.
         if event.resumes is not None and was_overdue_on_arrival(event.due_at, now):
-            opened_at = _OPENED.scalar(session.connection(), {"task": event.resumes}) or now
-        _ADD.put(
+            opened_at = _SELECT_OPENED_AT.scalar(session.connection(), {"task": event.resumes}) or now
+        _INSERT_STEP.put(
             session.connection(),
             {
                 "key": event.business_key,
@@ -183,9 +183,9 @@ class PlanProgressListener:
         unit = event.candidate_groups[0].rpartition("@")[2] if event.candidate_groups else ""
         days_late = 0
         if due is not None and due < now:
-            opened_at = _OPENED.scalar(session.connection(), {"task": event.task_id})
+            opened_at = _SELECT_OPENED_AT.scalar(session.connection(), {"task": event.task_id})
             days_late = self._working_days(session, late_from(due, opened_at), now, unit)
-        _DONE.put(
+        _COMPLETE_STEP.put(
             session.connection(),
             {
                 "task": event.task_id,

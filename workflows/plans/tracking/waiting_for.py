@@ -20,8 +20,10 @@ from workflows.plans.tracking.incidents import find_stuck_instance
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-REVIEW: Final = "national-review"
-_INPUTS: Final = "cluster_inputs"  # this stage runs in parallel to a province's plan and does not advance it
+NATIONAL_REVIEW_PROCESS: Final = "national-review"
+_CLUSTER_INPUTS_STAGE: Final = (
+    "cluster_inputs"  # this stage runs in parallel to a province's plan and does not advance it
+)
 
 FindFilledPositions = Callable[[Session, Collection[str], dt.datetime], Collection[str]]
 """A function that returns which of the given positions have a holder."""
@@ -50,7 +52,7 @@ class PendingStep:
     title: str
     unit: str
     cycle: str
-    by: WaitKind
+    wait_kind: WaitKind
     step: str = ""
     task_id: str = ""
     groups: tuple[str, ...] = ()
@@ -59,12 +61,12 @@ class PendingStep:
     @property
     def is_stuck(self) -> bool:
         """Whether the plan cannot advance until something is fixed."""
-        return self.by in STUCK
+        return self.wait_kind in STUCK
 
     @property
     def is_unreported(self) -> bool:
         """Whether the plan is stuck, and no incident says so already."""
-        return self.is_stuck and self.by is not WaitKind.INCIDENT
+        return self.is_stuck and self.wait_kind is not WaitKind.INCIDENT
 
 
 def find_pending_steps(read: UnitOfWork, filled: FindFilledPositions, *, cycle: str | None = None) -> list[PendingStep]:
@@ -105,7 +107,7 @@ def _candidates_in_cycle(read: UnitOfWork, cycle: Cycle) -> Iterator[Sequence[Pe
         steps = [
             open_step
             for open_step in steps_by_plan.get(document.id, ())
-            if document.level == PlanLevel.CLUSTER or open_step.stage != _INPUTS
+            if document.level == PlanLevel.CLUSTER or open_step.stage != _CLUSTER_INPUTS_STAGE
         ]
         if steps:
             yield [_build_pending_step(cycle, document, step, WaitKind.TASK) for step in steps]
@@ -122,7 +124,7 @@ def _review_steps_by_plan(read: UnitOfWork, cycle: Cycle, documents: Sequence[Do
     steps = [
         open_step
         for open_step in _open_steps(read.session, cycle, PlanStep.document_id.is_(None))
-        if open_step.process_id == REVIEW
+        if open_step.process_id == NATIONAL_REVIEW_PROCESS
     ]
     for step in steps:
         variables = read.tasks.get(step.task_id).variables
@@ -173,7 +175,7 @@ def _build_pending_step(
         return PendingStep(*plan_fields, fallback_kind, since=document.submitted_at)
     groups = tuple(filter(None, step.groups.split(",")))
     return PendingStep(
-        *plan_fields, by=WaitKind.TASK, step=step.name, task_id=step.task_id, groups=groups, since=step.opened_at
+        *plan_fields, wait_kind=WaitKind.TASK, step=step.name, task_id=step.task_id, groups=groups, since=step.opened_at
     )
 
 
@@ -185,7 +187,9 @@ def _first_actionable(
     A task can proceed if one of its positions is filled or a user is named for it.
     """
     for pending_step in candidates:
-        if pending_step.by is not WaitKind.TASK or any(group in filled_positions for group in pending_step.groups):
+        if pending_step.wait_kind is not WaitKind.TASK or any(
+            group in filled_positions for group in pending_step.groups
+        ):
             return pending_step
     tasks = read.tasks.named([pending_step.task_id for pending_step in candidates])
     with_named_users = (
@@ -193,4 +197,4 @@ def _first_actionable(
         for pending_step in candidates
         if tasks[pending_step.task_id].assignee or tasks[pending_step.task_id].candidate_users
     )
-    return next(with_named_users, replace(candidates[0], by=WaitKind.VACANT))
+    return next(with_named_users, replace(candidates[0], wait_kind=WaitKind.VACANT))

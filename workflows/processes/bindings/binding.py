@@ -28,7 +28,7 @@ from workflows.processes.definitions import bundle
 from workflows.processes.shipped.commands import deploy_if_missing
 
 Record = TypeVar("Record")
-STARTING: Final = "starting_record"
+STARTING_RECORD_KEY: Final = "starting_record"
 """The key in `Session.info` of the binding and the record whose instance is starting."""
 MAX_TASKS: Final = 100
 
@@ -54,9 +54,9 @@ class Binding(Generic[Record]):
     lock: Callable[[ActorContext, Record], object] | None = None  #: Runs before any effect.
     # Runs when the record's instance ends.
     ended: Callable[[ActorContext, Record, engine.events.InstanceEnded], None] | None = None
-    missing: Callable[[Session, Record, Action], Action | None] | None = None
+    missing_prerequisite: Callable[[Session, Record, Action], Action | None] | None = None
     """Returns the action that the record lacks, if the given action cannot be completed without it."""
-    moved: Callable[[UnitOfWork, Record], None] | None = None
+    after_task_change: Callable[[UnitOfWork, Record], None] | None = None
     """Runs before a transaction commits in which a task opened or ended. It may send messages and complete tasks."""
 
     def start(
@@ -67,22 +67,22 @@ class Binding(Generic[Record]):
         subject: str,
         variables: Mapping[str, object],
         *,
-        whose: str = "",
+        displayed_unit: str = "",
     ) -> None:
         """Start a record's instance, and add the record to the session. The caller checks the permission.
 
         Lists show the case as `subject`, with the name of `displayed_unit`, which is `unit` by default.
         """
         title = shortened(" ".join(subject.split()), MAX_SUBJECT_LENGTH)
-        business_key = case_business_key(title, get_unit(uow.session, whose or unit).name_th)
+        business_key = case_business_key(title, get_unit(uow.session, displayed_unit or unit).name_th)
         process_id = self.contract.process_id
-        uow.session.info[STARTING] = self, record
+        uow.session.info[STARTING_RECORD_KEY] = self, record
         try:
             with uow.as_system():
                 deploy_if_missing(uow, process_id, bundle)
                 uow.instances.start(process_id, {**unit_variables(unit), **variables}, business_key)
         finally:
-            uow.session.info.pop(STARTING, None)
+            uow.session.info.pop(STARTING_RECORD_KEY, None)
 
     def link(self, session: Session, record: Record, instance_id: str) -> None:
         """Store the ID of a record's new instance, before any of its actions runs."""
@@ -97,7 +97,7 @@ class Binding(Generic[Record]):
         )
         return record
 
-    def of_task(self, session: Session, task: Task) -> Record | None:
+    def record_of_task(self, session: Session, task: Task) -> Record | None:
         """Return the record that a task is about, or None for a task of another process."""
         return self.find(session, task.instance_id) if task.process_id == self.contract.process_id else None
 

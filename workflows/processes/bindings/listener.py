@@ -16,9 +16,9 @@ from sqlalchemy.orm import Session
 import engine
 from engine import Actor, EventListener, InstanceState, InvalidArgument, UnitOfWork
 from workflows.core.database.handler_context import ActorContext
-from workflows.core.process_listeners import by_process, for_processes
+from workflows.core.process_listeners import dispatch_by_process, for_processes
 from workflows.organization.assignees import FEATURE_PROCESSES
-from workflows.processes.bindings.binding import STARTING, ActionEffects, Binding, unit_variables
+from workflows.processes.bindings.binding import STARTING_RECORD_KEY, ActionEffects, Binding, unit_variables
 from workflows.processes.bindings.missing_steps import report_missing_steps
 from workflows.processes.contracts import APPROVE, Action
 
@@ -36,21 +36,25 @@ _Effect = Callable[[ActorContext, Any, Any], None]
 
 def action_listener(bindings: Iterable[Binding[Any]]) -> EventListener:
     """Return the listener for these bindings. An error in an action rejects the command that caused the event."""
-    return by_process(*(for_processes(binding.contract.process_id)(partial(_handle, binding)) for binding in bindings))
+    return dispatch_by_process(
+        *(for_processes(binding.contract.process_id)(partial(_handle, binding)) for binding in bindings)
+    )
 
 
 def _handle(binding: Binding[Any], session: Session, event: object, now: dt.datetime) -> None:
     if isinstance(event, engine.events.InstanceMigrated | engine.events.InstanceResumed):
-        engine.before_commit(session, (binding, event.instance_id, "adopt"), partial(adopt, binding, event.instance_id))
+        engine.before_commit(
+            session, (binding, event.instance_id, "adopt"), partial(upgrade_case, binding, event.instance_id)
+        )
     if not isinstance(event, (engine.events.InstanceStarted, engine.events.InstanceEnded, *_TASK_EVENTS)):
         return
     context = ActorContext(session, Actor(event.actor, event.capacity), now)
     if isinstance(event, engine.events.InstanceStarted):
-        starting_binding, record = session.info.get(STARTING, (None, None))
+        starting_binding, record = session.info.get(STARTING_RECORD_KEY, (None, None))
         if starting_binding and starting_binding.column is binding.column and event.parent_id is None:
             binding.link(session, record, event.instance_id)
     elif isinstance(event, engine.events.InstanceEnded):
-        _apply(binding, context, event, [binding.ended])
+        _run_effects(binding, context, event, [binding.ended])
         if event.process_id in FEATURE_PROCESSES:
             _review_later(binding, session, event.instance_id)
     else:
@@ -58,8 +62,8 @@ def _handle(binding: Binding[Any], session: Session, event: object, now: dt.date
         if action and isinstance(event, engine.events.TaskCompleted):
             _expect_one_outcome(action, event)
         if effects := binding.effects.get(action):
-            _apply(binding, context, event, _effects_of(effects, event))
-        if binding.missing or binding.moved:
+            _run_effects(binding, context, event, _effects_of(effects, event))
+        if binding.missing_prerequisite or binding.after_task_change:
             _review_later(binding, session, event.instance_id)
 
 
@@ -83,7 +87,7 @@ def _effects_of(effects: ActionEffects[Any], event: engine.events.TaskEvent) -> 
     return []
 
 
-def _apply(
+def _run_effects(
     binding: Binding[Any], context: ActorContext, event: engine.events.InstanceEvent, effects: list[_Effect | None]
 ) -> None:
     record = binding.find(context.session, event.instance_id) if any(effects) else None
@@ -97,21 +101,21 @@ def _apply(
 
 
 def _review_later(binding: Binding[Any], session: Session, instance_id: str) -> None:
-    engine.before_commit(session, (binding, instance_id), partial(review, binding, instance_id))
+    engine.before_commit(session, (binding, instance_id), partial(review_case, binding, instance_id))
 
 
-def review(binding: Binding[Any], instance_id: str, uow: UnitOfWork) -> None:
+def review_case(binding: Binding[Any], instance_id: str, uow: UnitOfWork) -> None:
     """Run the binding's callback for changed tasks, and open or close the incidents about missing steps."""
     record = binding.find(uow.session, instance_id)
     if record is None:
         return
     with uow.as_system():
-        if binding.moved:
-            binding.moved(uow, record)
+        if binding.after_task_change:
+            binding.after_task_change(uow, record)
         report_missing_steps(uow, binding, record)
 
 
-def adopt(binding: Binding[Any], instance_id: str, uow: UnitOfWork) -> None:
+def upgrade_case(binding: Binding[Any], instance_id: str, uow: UnitOfWork) -> None:
     """Give an instance of an earlier release the variables with which edited steps name their roles, and review it."""
     uow.instances.hold(instance_id)
     instance = uow.instances.get(instance_id)
@@ -121,4 +125,4 @@ def adopt(binding: Binding[Any], instance_id: str, uow: UnitOfWork) -> None:
         if lacking:
             with uow.as_system():
                 uow.instances.set_variables(instance_id, lacking, reason=_ADOPTION_REASON)
-        review(binding, instance_id, uow)
+        review_case(binding, instance_id, uow)

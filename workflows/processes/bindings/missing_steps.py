@@ -15,7 +15,7 @@ from workflows.processes.bindings.binding import Binding
 from workflows.processes.contracts import APPROVE, Action, Required
 
 STEP_MISSING: Final = "step_missing"
-_NAME: Final = re.compile("has not passed the step “(.+)”")
+_STEP_NAME_IN_MESSAGE: Final = re.compile("has not passed the step “(.+)”")
 _MAX_ENTRIES: Final = 1_000
 
 
@@ -26,7 +26,7 @@ def missing_step_message(name: str) -> str:
 
 def missing_step_in(message: str) -> str:
     """Return the name of the step that an incident's message reports as missing."""
-    match = _NAME.search(message)
+    match = _STEP_NAME_IN_MESSAGE.search(message)
     return match[1] if match else ""
 
 
@@ -35,7 +35,9 @@ def report_missing_steps(uow: UnitOfWork, binding: Binding[Any], record: object)
     instance_id = binding.instance_id(record)
     instance = uow.instances.get_many([instance_id])[instance_id]
     lacking = (
-        _find_blocked_steps(uow, binding, record) if instance.ended_at is None else _never_done(uow, binding, instance)
+        _find_blocked_steps(uow, binding, record)
+        if instance.ended_at is None
+        else _find_skipped_actions(uow, binding, instance)
     )
     needed_incidents = {(step, missing_step_message(binding.contract.title(action))) for step, action in lacking}
     for incident in uow.incidents.find(instance_id=instance_id) if instance.has_incident else ():
@@ -52,11 +54,17 @@ def _find_blocked_steps(uow: UnitOfWork, binding: Binding[Any], record: object) 
     """Yield each open step that cannot be completed, with the action that should have come before it."""
     for task in binding.open_tasks(uow, record):
         action = binding.action_of(uow, task)
-        if action and binding.missing and (missing := binding.missing(uow.session, record, action)):
+        if (
+            action
+            and binding.missing_prerequisite
+            and (missing := binding.missing_prerequisite(uow.session, record, action))
+        ):
             yield task.element_id, missing
 
 
-def _never_done(uow: UnitOfWork, binding: Binding[Any], instance: Instance) -> Iterator[tuple[str | None, Action]]:
+def _find_skipped_actions(
+    uow: UnitOfWork, binding: Binding[Any], instance: Instance
+) -> Iterator[tuple[str | None, Action]]:
     """Yield the actions without which a case has ended, although nobody refused, interrupted or repaired it."""
     required = [
         requirement.action

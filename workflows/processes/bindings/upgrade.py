@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 from engine import Instance, InstanceState
 from workflows.organization.assignees import FEATURE_PROCESSES
 from workflows.processes.bindings.binding import Binding
-from workflows.processes.bindings.listener import adopt
+from workflows.processes.bindings.listener import upgrade_case
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
@@ -28,7 +28,7 @@ def adopt_running_cases(engine: ProcessEngine, bindings: Iterable[Binding[Any]])
         if binding.contract.process_id in FEATURE_PROCESSES:
             for instance in _running(engine, binding.contract.process_id):
                 with engine.unit_of_work() as uow:
-                    adopt(binding, instance.id, uow)
+                    upgrade_case(binding, instance.id, uow)
 
 
 def _running(engine: ProcessEngine, process_id: str) -> Iterator[Instance]:

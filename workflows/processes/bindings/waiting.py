@@ -113,7 +113,7 @@ def added_decisions(
     return decisions
 
 
-def waiting_of(read: UnitOfWork, binding: Binding[Record], records: Sequence[Record]) -> list[Waiting]:
+def load_waiting_states(read: UnitOfWork, binding: Binding[Record], records: Sequence[Record]) -> list[Waiting]:
     """Return what each record waits for. Only a case without a task, or with an incident, costs its own queries."""
     ids = [binding.instance_id(record) for record in records]
     instances = read.instances.get_many([key for key in ids if key]) if any(ids) else {}

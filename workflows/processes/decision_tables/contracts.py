@@ -46,7 +46,7 @@ class Contract:
 
 
 # The main kind of work in a project.
-WORKS: Final = {
+WORK_KIND_LABELS: Final = {
     UNANSWERED: "ยังไม่ได้ตอบ",
     "construction": "ก่อสร้างหรือปรับปรุง",
     "equipment": "จัดซื้อครุภัณฑ์",
@@ -57,7 +57,7 @@ WORKS: Final = {
 _LEVEL: Final = Input("ระดับของแผน", {"province": "จังหวัด", "cluster": "กลุ่มจังหวัด"})
 _AMOUNTS: Final = (100_000_00, 5_000_000_00, 300_000_000_00)
 PROJECT_INPUTS: Final = {
-    "works": Input("ลักษณะงานหลัก", WORKS),
+    "works": Input("ลักษณะงานหลัก", WORK_KIND_LABELS),
     "handouts": Input("ซื้อของเพื่อแจกจ่าย"),
     "routine_equipment": Input("ซื้อครุภัณฑ์สำหรับงานประจำ"),
     "own_premises": Input("สร้างหรือซ่อมอาคารของหน่วยงาน"),

@@ -56,13 +56,13 @@ class CompiledDecisionTable:
         self._files = list(decisions.files.values())
         self._decision = self._files[0].decidable(key) if self._files else None
         self.grid: Grid | None = None
-        self.mentioned: set[str] = set()  # The inputs that the file names. No others can affect the results.
+        self.mentioned_inputs: set[str] = set()  # The inputs that the file names. No others can affect the results.
         with suppress(engine.DeploymentRejected):
             file = engine.DecisionGrids(data)
             self.grid = next((grid for grid in file.grids() if grid.id == key), None)
             text = file.written().decode()
-            self.mentioned = {name for name in self.contract.inputs if name in text}
-        self.names = {rule.id: _names_in(self.grid, rule) for rule in self.grid.rules} if self.grid else {}
+            self.mentioned_inputs = {name for name in self.contract.inputs if name in text}
+        self.names_by_rule = {rule.id: _names_in(self.grid, rule) for rule in self.grid.rules} if self.grid else {}
 
     def hits(self, inputs: Mapping[str, object]) -> list[DecisionTableHit] | None:
         """Return the results, or None if the evaluation fails or its results break the contract."""
@@ -95,7 +95,7 @@ class CompiledDecisionTable:
         )
 
 
-compiled: Final = lru_cache(maxsize=32)(CompiledDecisionTable)
+compile_decision_table: Final = lru_cache(maxsize=32)(CompiledDecisionTable)
 
 
 def latest_version(session: Session, process_id: str) -> int:
@@ -104,7 +104,7 @@ def latest_version(session: Session, process_id: str) -> int:
 
 
 @once_per_reading
-def table(session: Session, key: str, version: int | None = None) -> CompiledDecisionTable:
+def load_decision_table(session: Session, key: str, version: int | None = None) -> CompiledDecisionTable:
     """Return a decision table from a version of its process, by default the latest."""
     process = CONTRACTS[key].process
     data = session.scalar(
@@ -116,7 +116,7 @@ def table(session: Session, key: str, version: int | None = None) -> CompiledDec
             _RESOURCE.sha256 == _FILE.sha256,
         )
     )
-    return compiled(key, bytes(data or b""))
+    return compile_decision_table(key, bytes(data or b""))
 
 
 def _names_in(grid: Grid, rule: GridRule) -> frozenset[str]:

@@ -1,6 +1,6 @@
 """Loads the shipped diagrams with their forms, and reads the stage and legal basis of their elements.
 
-The main planning processes, which `ORDER` lists, are in this folder. The other shipped processes are in `parts`, and
+The main planning processes, which `PLANNING_CYCLE_PROCESSES` lists, are in this folder. The other shipped processes are in `parts`, and
 the editor's building blocks are in `pieces`. A stage is a named phase of planning that groups several elements.
 """
 
@@ -12,7 +12,7 @@ from typing import Final
 
 from lxml import etree
 
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 
 TABLES: Final = {"action-plan": ("saanphaen-eligibility", "saanphaen-readiness", "saanphaen-envelope")}
 """The decision tables that the application evaluates outside the steps of their process."""
@@ -24,7 +24,7 @@ _SAANPHAEN: Final = "{https://saanphaen.org/schema/1.0}"
 
 def bundle(process_id: str) -> dict[str, bytes]:
     """Return the files of any shipped process by name: its diagram, forms and decision tables."""
-    return _files(_FOLDER if process_id in ORDER else _FOLDER / "parts", process_id)
+    return _files(_FOLDER if process_id in PLANNING_CYCLE_PROCESSES else _FOLDER / "parts", process_id)
 
 
 def form(form_id: str) -> bytes | None:
@@ -41,28 +41,35 @@ def building_block_files(name: str) -> dict[str, bytes]:
 @cache
 def messages() -> frozenset[str]:
     """Return the names of the messages between the shipped processes, which are deployed one by one."""
-    message_nodes = (node for process_id in ORDER for node in _tree(process_id).iter(f"{_BPMN}message"))
+    message_nodes = (
+        node for process_id in PLANNING_CYCLE_PROCESSES for node in _tree(process_id).iter(f"{_BPMN}message")
+    )
     return frozenset(str(message.get("name")) for message in message_nodes)
 
 
 @cache
 def legal_bases() -> tuple[str, ...]:
     """Return the distinct laws that steps of the shipped processes cite as their legal basis."""
-    nodes = (node for process_id in ORDER for node in _tree(process_id).iter() if isinstance(node.tag, str))
+    nodes = (
+        node
+        for process_id in PLANNING_CYCLE_PROCESSES
+        for node in _tree(process_id).iter()
+        if isinstance(node.tag, str)
+    )
     return tuple(sorted({law for node in nodes if (law := node.get(f"{_SAANPHAEN}legalBasis"))}))
 
 
 @cache
-def required_by(process_id: str) -> dict[str, str]:
+def legally_required_steps(process_id: str) -> dict[str, str]:
     """Map each legally required step of a shipped process to its law. Other processes have no such steps."""
-    nodes = _tree(process_id).iter("*") if process_id in ORDER else ()
+    nodes = _tree(process_id).iter("*") if process_id in PLANNING_CYCLE_PROCESSES else ()
     return {str(node.get("id")): law for node in nodes if (law := node.get(f"{_SAANPHAEN}requiredBy"))}
 
 
 @cache
 def flows_of(process_id: str) -> frozenset[tuple[str, str, str]]:
     """Return the source, target and condition of each flow of a shipped process, or nothing for other processes."""
-    flows = _tree(process_id).iter(f"{_BPMN}sequenceFlow") if process_id in ORDER else ()
+    flows = _tree(process_id).iter(f"{_BPMN}sequenceFlow") if process_id in PLANNING_CYCLE_PROCESSES else ()
     flow_conditions = (
         (flow, flow.findtext(f"{_BPMN}conditionExpression", "").strip().removeprefix("=")) for flow in flows
     )
@@ -77,7 +84,7 @@ def stages() -> dict[tuple[str, str], str]:
     """Return the stage of each element that has one, by process and element."""
     return {
         (process_id, str(node.get("id"))): str(node.get(f"{_SAANPHAEN}stage"))
-        for process_id in ORDER
+        for process_id in PLANNING_CYCLE_PROCESSES
         for node in _tree(process_id).iter()
         if isinstance(node.tag, str) and node.get(f"{_SAANPHAEN}stage") and node.get("id")
     }
@@ -92,13 +99,13 @@ def stage_of(process_id: str, element_id: str) -> str:
 def _bases_by_element() -> dict[tuple[str, str], str]:
     return {
         (process_id, str(parent.get("id"))): parent.get(f"{_SAANPHAEN}legalBasis") or " ".join(str(node.text).split())
-        for process_id in ORDER
+        for process_id in PLANNING_CYCLE_PROCESSES
         for node in _tree(process_id).iter(f"{_BPMN}documentation")
         if node.text and (parent := node.getparent()) is not None and parent.get("id")
     }
 
 
-def basis_of(process_id: str, element_id: str) -> str:
+def legal_basis_of(process_id: str, element_id: str) -> str:
     """Return an element's legal basis in the shipped diagram, or else its documentation, or an empty string."""
     return _bases_by_element().get((process_id, element_id), "")
 

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from engine import Problem
 from workflows.organization.positions.role_names import renamings_of, role_names
-from workflows.organization.roles import is_added
+from workflows.organization.roles import is_custom_role
 from workflows.processes.deploy_rules.validation import UNKNOWN_ROLE
 
 if TYPE_CHECKING:
@@ -39,5 +39,5 @@ def added_roles(session: Session, file: str, process: Process, _in_force: Proces
         for step in process.elements.values()
         for role in roles_of(step)
         # An added role exists here if its name has been recorded at least once.
-        if is_added(role) and not renamings_of(session, role, limit=1)
+        if is_custom_role(role) and not renamings_of(session, role, limit=1)
     ]

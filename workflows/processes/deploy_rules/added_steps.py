@@ -38,7 +38,7 @@ class Bypass:
     branching: Sequence[Edge]  # Edges that branch off earlier and can reach an end without the task.
 
 
-def bypasses(process: Process, in_force: Process | None) -> list[Bypass]:
+def find_bypasses(process: Process, in_force: Process | None) -> list[Bypass]:
     """Return each task that the version in force does not have, with the paths that avoid it."""
     if in_force is None:
         return []
@@ -64,7 +64,7 @@ def find_bypassed_steps(
             target=bypass.joining[0].target,
             flows=", ".join(flow.id for flow in bypass.joining),
         )
-        for bypass in bypasses(process, in_force)
+        for bypass in find_bypasses(process, in_force)
         if bypass.joining
     ]
 
@@ -72,8 +72,8 @@ def find_bypassed_steps(
 def repeating_flows(graph: ProcessGraph, step: str) -> list[SequenceFlow]:
     """Return the flows that bring work back to a step after another task. Postponements and returns do not count."""
     process = graph.process
-    blocked_edges = graph.leaving(step)
-    earlier = graph.reached(blocked_edges)
+    blocked_edges = graph.edges_leaving(step)
+    earlier = graph.reachable(blocked_edges)
     tasks = {element.id for element in graph.elements if element.user_task is not None} - earlier
     flows = (process.flows[flow] for flow in process.elements[step].incoming)
     return [
@@ -92,12 +92,12 @@ def _bypass(step: Element, graph: ProcessGraph, in_force: Process) -> Bypass:
         {(flow.source, flow.target) for flow in version.flows.values()} for version in (in_force, process)
     )
     sources, targets = (
-        nearest_neighbours(step.id, process, common_ids, ahead=is_forward) for is_forward in (False, True)
+        nearest_neighbours(step.id, process, common_ids, forward=is_forward) for is_forward in (False, True)
     )
     # The target is the existing step before which the task was inserted. The flow that led there is gone.
     target = min((end for start, end in old_edges - new_edges if start in sources and end in targets), default=step.id)
-    blocked_edges = graph.leaving(step.id) | graph.leaving(target)
-    earlier = graph.reached(blocked_edges)
+    blocked_edges = graph.edges_leaving(step.id) | graph.edges_leaving(target)
+    earlier = graph.reachable(blocked_edges)
     joining = list[SequenceFlow]()
     repeating = list[SequenceFlow]()
     if target != step.id and not process.elements[target].kind.endswith(("Event", "Gateway")):
@@ -111,20 +111,20 @@ def _bypass(step: Element, graph: ProcessGraph, in_force: Process) -> Bypass:
             repeating.extend(repeating_flows(graph, target))
     # Find the earlier choices from which a case can end without returning to the new task.
     upstream = earlier & graph.leading_to([step.id], blocked_edges)
-    upstream_edges = {edge for element_id in upstream - {process.id} for edge in graph.leaving(element_id)}
+    upstream_edges = {edge for element_id in upstream - {process.id} for edge in graph.edges_leaving(element_id)}
     reported = {(flow.source, flow.target) for flow in joining}
-    can_end_without_step = graph.leading_to(graph.ends(), upstream_edges | reported) - upstream
+    can_end_without_step = graph.leading_to(graph.end_event_ids(), upstream_edges | reported) - upstream
     choices = (
         edge
         for element in graph.elements
         if element.id in upstream and element is not step
-        for edge in _choices(element, process)
+        for edge in _alternative_edges(element, process)
     )
     branching = [edge for edge in choices if edge[1] in can_end_without_step and edge not in reported]
     return Bypass(step, joining, repeating, branching)
 
 
-def _choices(element: Element, process: Process) -> Iterator[Edge]:
+def _alternative_edges(element: Element, process: Process) -> Iterator[Edge]:
     """Yield the edges from an element that are alternatives to another edge, as opposed to parallel ones."""
     flows = [process.flows[flow] for flow in element.outgoing]
     chooses = element.kind.endswith("Gateway") and element.kind is not ElementKind.PARALLEL_GATEWAY

@@ -25,7 +25,7 @@ ANSWER_MAY_BE_BLANK: Final = Rule(
     "Open the form of this step, and make this question required.",
     Severity.WARNING,
 )
-_TABLE: Final = "called decision"
+_DECISION_SETTING: Final = "called decision"
 _ORDERED_FIELD_TYPES: Final = frozenset({"number", "datetime"})
 _CHECKED_FIELD_TYPES: Final = _ORDERED_FIELD_TYPES | {"textfield", "textarea", "radio", "select"}
 _HANDLES_BLANKS: Final = re.compile(r"\bnull\b|is defined|get or else|instance of")
@@ -50,7 +50,7 @@ def blank_answers(
         _CELL_FOR_BLANKS.search(content) for name, content in files.items() if name.endswith(".dmn")
     )
     for element_id, _line, setting_name, text in expressions_read(process, files):
-        is_table = setting_name == _TABLE
+        is_table = setting_name == _DECISION_SETTING
         if not (
             setting_name.endswith("condition") or (is_table and not tables_handle_blanks)
         ) or _HANDLES_BLANKS.search(text):
@@ -81,7 +81,7 @@ def _optional_answers_of(step: Element, forms: Mapping[str, Field]) -> Iterator[
     """Yield the optional questions of a step, by the names under which later steps read their answers."""
     if step.user_task is None or step.multi_instance is not None:
         return
-    fields = {str(field["key"]): field for field in _optional_in(forms.get(step.user_task.form_id or "", {}))}
+    fields = {str(field["key"]): field for field in _optional_fields(forms.get(step.user_task.form_id or "", {}))}
     # All answers become variables, unless output mappings select some of them.
     if step.brings_all or not step.outputs:
         yield from fields.items()
@@ -90,7 +90,7 @@ def _optional_answers_of(step: Element, forms: Mapping[str, Field]) -> Iterator[
             yield mapping.target, fields[source]
 
 
-def _optional_in(form: Field) -> Iterator[Field]:
+def _optional_fields(form: Field) -> Iterator[Field]:
     for field in fields_of(form):
         if (
             field["key"]

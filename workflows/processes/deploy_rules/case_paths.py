@@ -31,11 +31,11 @@ KnownValues = Mapping[str, object]
 
 _TOKEN: Final = re.compile(r'"(?:\\.|[^"\\])*"|[()\[\]{}]|\w+')
 # After these FEEL keywords, an `and` or `or` may belong to the construct, so the condition is not split.
-_TAKES_THE_REST: Final = frozenset({"if", "between", "some", "every", "for", "function"})
+_UNSPLITTABLE_KEYWORDS: Final = frozenset({"if", "between", "some", "every", "for", "function"})
 _READS_THE_CLOCK: Final = re.compile(r"\b(now|today)\s*\(")
 _ANY_MOMENT: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
 
-_PART: Final = re.compile(r"[{,]\s*([^\s:,{}]+)\s*:\s*([^\s,{}]+)\s*(?=[,}])")
+_CONTEXT_ENTRY: Final = re.compile(r"[{,]\s*([^\s:,{}]+)\s*:\s*([^\s,{}]+)\s*(?=[,}])")
 _CHOOSING: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.EVENT_BASED_GATEWAY})
 
 
@@ -47,8 +47,8 @@ class CasePaths:
         self.process = process
         self.forms = read_forms(files)
         self._graph = ProcessGraph(process)
-        self._results = StepResults(process, files).outwards
-        self._approved: dict[str, KnownValues] = {}
+        self._variables_by_writer = StepResults(process, files).exported_variables
+        self._approval_values_by_step: dict[str, KnownValues] = {}
         self._closed_by_values: dict[str, frozenset[Edge]] = {}
         self._actions = {step.id: action for step in process.elements.values() if (action := self._action_of(step))}
 
@@ -63,45 +63,47 @@ class CasePaths:
         """
         steps = self.steps(action)
         approving = self.process.elements if after else self._actions
-        known = {**self._approvals(approving.keys() - steps), **self._trusted(case)}
-        closed = {edge for step in steps for edge in self._graph.leaving(step)} | self._closed_edges(known)
+        known = {**self._values_after_approvals(approving.keys() - steps), **self._stable_values(case)}
+        closed = {edge for step in steps for edge in self._graph.edges_leaving(step)} | self._closed_edges(known)
         if after is None:
             return self._graph.reached_through_joins(closed)
         closed |= {(step, event) for step in steps for event in self.process.elements[step].boundary}
-        edges = {edge for step in self.steps(after) for edge in self._graph.leaving(step)} - closed
-        return {step for _source, start in edges for step in self._graph.reached(closed, start)}
+        edges = {edge for step in self.steps(after) for edge in self._graph.edges_leaving(step)} - closed
+        return {step for _source, start in edges for step in self._graph.reachable(closed, start)}
 
     def reached_after(self, action: Action) -> set[str]:
         """Return the steps that any case can reach after an action."""
-        starts = (target for step in self.steps(action) for _step, target in self._graph.leaving(step))
+        starts = (target for step in self.steps(action) for _step, target in self._graph.edges_leaving(step))
         closed = self._closed_edges({})
-        return {step for start in starts for step in self._graph.reached(closed, start)}
+        return {step for start in starts for step in self._graph.reachable(closed, start)}
 
     def reached_when_refused(self, action: Action, case: KnownValues) -> set[str]:
         """Return the steps that a case can reach after an outcome other than approval, before it is decided again."""
         steps = self.steps(action)
-        approvals = {**self._trusted(case), **self._approvals(self._actions.keys() - steps)}
+        approvals = {**self._stable_values(case), **self._values_after_approvals(self._actions.keys() - steps)}
         reentries = {(source, step) for source in self.process.elements for step in steps}
         reached: set[str] = set()
-        for step in self._graph.reached(self._closed_edges(approvals)).intersection(steps):
+        for step in self._graph.reachable(self._closed_edges(approvals)).intersection(steps):
             interruptions = {(step, event) for event in self.process.elements[step].boundary}
             for outcome in self.outcomes(step):
                 if outcome != APPROVE:
-                    closed = self._closed_edges({**approvals, **self._decided(step, outcome)})
-                    reached |= self._graph.reached(closed | reentries | interruptions, step)
+                    closed = self._closed_edges({**approvals, **self._values_after_outcome(step, outcome)})
+                    reached |= self._graph.reachable(closed | reentries | interruptions, step)
         return reached
 
     def can_finish_without(self, action: Action, case: KnownValues, after: Action | None = None) -> bool:
         """Return whether a case that nobody rejects or interrupts can end without an action."""
         steps = self.steps(action)
-        closed = self._closed_edges({**self._approvals(self.process.elements.keys() - steps), **self._trusted(case)})
+        closed = self._closed_edges(
+            {**self._values_after_approvals(self.process.elements.keys() - steps), **self._stable_values(case)}
+        )
         moves = {
             source: [target for target in self._regular_moves(source) if (source, target) not in closed]
             for source in (self.process.id, *self.process.elements)
             if source not in steps
         }
         ends = (step.id for step in self.process.elements.values() if step.kind is ElementKind.END_EVENT)
-        ending = {end for end in ends if not self._graph.following(end)} - set(steps)
+        ending = {end for end in ends if not self._graph.successors_of(end)} - set(steps)
         starts = self.steps(after) if after else [self.process.id]
         reachable = [source for source in walk_from(starts, lambda source: moves.get(source, ())) if source in moves]
         while newly_ending := [
@@ -115,14 +117,14 @@ class CasePaths:
         reached: set[str] = set()
         for step in self.steps(action):
             for outcome in set(outcomes).intersection(map(str, self.outcomes(step))):
-                closed = self._closed_edges(self._decided(step, outcome))
-                for _step, start in self._graph.leaving(step) - closed:
-                    reached |= self._graph.reached(closed, start)
+                closed = self._closed_edges(self._values_after_outcome(step, outcome))
+                for _step, start in self._graph.edges_leaving(step) - closed:
+                    reached |= self._graph.reachable(closed, start)
         return reached
 
     def writers(self, step: str, names: Collection[str]) -> set[str]:
         """Return the elements that can change what a step reads under these names."""
-        writers = {writer for writer, results in self._results.items() if not results.isdisjoint(names)}
+        writers = {writer for writer, results in self._variables_by_writer.items() if not results.isdisjoint(names)}
         for element in self.with_scopes(step):
             local = (*element.data_objects, *(mapping.target.partition(".")[0] for mapping in element.inputs))
             if not set(local).isdisjoint(names):
@@ -146,7 +148,7 @@ class CasePaths:
 
     def _regular_moves(self, source: str) -> Iterator[str]:
         """Yield an element's successors, except boundary events and event sub-processes."""
-        for target in self._graph.following(source):
+        for target in self._graph.successors_of(source):
             element = self.process.elements[target]
             if element.attached_to is None and not element.triggered_by_event:
                 yield target
@@ -158,10 +160,10 @@ class CasePaths:
             return None
         return action
 
-    def _trusted(self, case: KnownValues) -> KnownValues:
+    def _stable_values(self, case: KnownValues) -> KnownValues:
         """Return a case's values, except those that one of the office's own steps can overwrite."""
-        own_steps = self._results.keys() - self._actions.keys()
-        overwritten = {name for step in own_steps for name in self._results[step]}
+        own_steps = self._variables_by_writer.keys() - self._actions.keys()
+        overwritten = {name for step in own_steps for name in self._variables_by_writer[step]}
         return {name: value for name, value in case.items() if name.partition(".")[0] not in overwritten}
 
     def outcomes(self, step: str) -> list[object]:
@@ -170,20 +172,20 @@ class CasePaths:
         options = field["values"] if field else ()
         return [option.get("value") for option in options if isinstance(option, Mapping)]
 
-    def _approvals(self, steps: Collection[str]) -> KnownValues:
+    def _values_after_approvals(self, steps: Collection[str]) -> KnownValues:
         """Return the variable values after these steps approve. A step without `approve` uses its first outcome."""
         known: dict[str, object] = {}
         for step in steps:
-            if step not in self._approved:
-                self._approved[step] = self._approval(step)
-            known |= self._approved[step]
+            if step not in self._approval_values_by_step:
+                self._approval_values_by_step[step] = self._values_after_approval(step)
+            known |= self._approval_values_by_step[step]
         return known
 
-    def _approval(self, step: str) -> KnownValues:
+    def _values_after_approval(self, step: str) -> KnownValues:
         outcomes = self.outcomes(step)
-        return self._decided(step, APPROVE if APPROVE in outcomes else outcomes[0]) if outcomes else {}
+        return self._values_after_outcome(step, APPROVE if APPROVE in outcomes else outcomes[0]) if outcomes else {}
 
-    def _decided(self, step: str, outcome: object) -> KnownValues:
+    def _values_after_outcome(self, step: str, outcome: object) -> KnownValues:
         """Return the variables that hold a step's outcome, and that no other step writes."""
         element = self.process.elements[step]
         field = outcome_field(element, self.forms)
@@ -193,8 +195,8 @@ class CasePaths:
             source = mapping.source.text.strip()
             if source == key:
                 names.append(mapping.target)
-            names += [f"{mapping.target}.{part}" for part, value in _PART.findall(source) if value == key]
-        shared = {name for other, results in self._results.items() if other != step for name in results}
+            names += [f"{mapping.target}.{part}" for part, value in _CONTEXT_ENTRY.findall(source) if value == key]
+        shared = {name for other, results in self._variables_by_writer.items() if other != step for name in results}
         return {name: outcome for name in names if name.partition(".")[0] not in shared}
 
     def _closed_edges(self, known: KnownValues) -> frozenset[Edge]:
@@ -216,7 +218,7 @@ class CasePaths:
         is_taken = False
         for flow in (self.process.flows[flow] for flow in element.outgoing if flow != element.default_flow):
             is_conditional = flow.condition is not None and element.kind is not ElementKind.PARALLEL_GATEWAY
-            result = holds(flow.condition.text, known) if flow.condition and is_conditional else True
+            result = evaluate_condition(flow.condition.text, known) if flow.condition and is_conditional else True
             if result is not False:
                 yield flow.target
             if result and element.kind is ElementKind.EXCLUSIVE_GATEWAY:
@@ -238,16 +240,16 @@ def _essential_settings(step: Element) -> tuple[object, ...]:
     )
 
 
-def holds(condition: str, known: KnownValues) -> bool | None:
+def evaluate_condition(condition: str, known: KnownValues) -> bool | None:
     """Return whether a condition is true, or None if that depends on something that is not known."""
     for operator, decisive in (("or", True), ("and", False)):
         operands = _operands(condition, operator)
         if len(operands) > 1:
-            results = {holds(operand, known) for operand in operands}
+            results = {evaluate_condition(operand, known) for operand in operands}
             if decisive in results:
                 return decisive
             return None if None in results else not decisive
-    if _READS_THE_CLOCK.search(condition) or not all(name in known for name in _leaves(condition)):
+    if _READS_THE_CLOCK.search(condition) or not all(name in known for name in _leaf_names(condition)):
         return None
     try:
         return compile_expression(condition).evaluate(_nested(known), now=_ANY_MOMENT, zone=dt.UTC) is True
@@ -266,7 +268,7 @@ def _operands(condition: str, operator: str) -> tuple[str, ...]:
             depth += 1
         elif word in ")]}":
             depth -= 1
-        elif depth == 0 and word in _TAKES_THE_REST:
+        elif depth == 0 and word in _UNSPLITTABLE_KEYWORDS:
             return (condition,)
         elif depth == 0 and word == operator:
             operands.append(condition[start : token.start()])
@@ -275,7 +277,7 @@ def _operands(condition: str, operator: str) -> tuple[str, ...]:
 
 
 @lru_cache(maxsize=1024)
-def _leaves(condition: str) -> frozenset[str]:
+def _leaf_names(condition: str) -> frozenset[str]:
     """Return the names that a condition reads, with `committee.outcome` in the place of `committee`."""
     names = names_read(condition)
     return frozenset(names - {name.partition(".")[0] for name in names if "." in name})

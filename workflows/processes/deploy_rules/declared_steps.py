@@ -149,7 +149,7 @@ def _breach(paths: CasePaths, requirement: Requirement) -> Breach | None:
         case Required():
             return order_breach(paths, requirement) or _refusal_breach(paths, requirement)
         case NotFollowedBy():
-            return _repetition_breach(paths, requirement)
+            return _not_followed_by_breach(paths, requirement)
         case FixedRole():
             return _role_breach(paths, requirement)
 
@@ -185,7 +185,7 @@ def _refusal_breach(paths: CasePaths, required: Required) -> Breach | None:
     return None
 
 
-def _repetition_breach(paths: CasePaths, requirement: NotFollowedBy) -> Breach | None:
+def _not_followed_by_breach(paths: CasePaths, requirement: NotFollowedBy) -> Breach | None:
     action = requirement.action
     outcomes = requirement.outcomes
     reached = paths.reached_after_outcomes(action, outcomes) if outcomes else paths.reached_after(action)

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from engine import Element, Process, SequenceFlow
     from workflows.processes.deploy_rules.lost_results import Version
 
-_RESULT: Final = re.compile(r"(?<![\w.])(\w+)\.outcome\b")
+_OUTCOME_VARIABLE: Final = re.compile(r"(?<![\w.])(\w+)\.outcome\b")
 
 
 def default_outcomes(problems: Sequence[Problem], file: str, new: Version, in_force: Version | None) -> list[Problem]:
@@ -28,7 +28,9 @@ def default_outcomes(problems: Sequence[Problem], file: str, new: Version, in_fo
     outcomes = outcomes_of(*new)
     previous_outcomes = outcomes_of(*in_force) if in_force else None
     findings = [
-        (task, facts) for task in new[0].elements.values() for facts in outcomes.without_flow(task, previous_outcomes)
+        (task, facts)
+        for task in new[0].elements.values()
+        for facts in outcomes.find_outcomes_without_flow(task, previous_outcomes)
     ]
     if in_force and previous_outcomes:
         findings += _deleted_flows(new[0], in_force[0], previous_outcomes.variables())
@@ -51,14 +53,14 @@ def _deleted_flows(new: Process, old: Process, from_forms: set[str]) -> Iterator
     for flow in old.flows.values():
         gateway = new.elements.get(flow.source)
         text = _condition(flow)
-        results = set(_RESULT.findall(text)) - from_forms
+        results = set(_OUTCOME_VARIABLE.findall(text)) - from_forms
         if not results or flow.id in new.flows or gateway is None or gateway.default_flow is None:
             continue
         default = new.flows[gateway.default_flow]
         values = re.findall(r'"[^"]*"', text)
         candidates = rewritten | ({text} & {_condition(new.flows[flow_id]) for flow_id in gateway.outgoing})
         is_still_handled = any(
-            results <= set(_RESULT.findall(condition)) and all(value in condition for value in values)
+            results <= set(_OUTCOME_VARIABLE.findall(condition)) and all(value in condition for value in values)
             for condition in candidates
         )
         if not is_still_handled and default.target != flow.target:

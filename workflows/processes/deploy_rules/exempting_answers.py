@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from workflows.processes.deploy_rules.exemptions import Exemptions
 from workflows.processes.deploy_rules.lost_results import StepResults, names_read
 from workflows.processes.deploy_rules.paths import ProcessGraph
-from workflows.processes.deploy_rules.required_steps import REQUIRED_STEP_EXEMPTED, laws_of
+from workflows.processes.deploy_rules.required_steps import REQUIRED_STEP_EXEMPTED, laws_by_step
 
 if TYPE_CHECKING:
     from engine import Problem, Process
@@ -21,14 +21,15 @@ if TYPE_CHECKING:
 
 def exempting_answers(file: str, new: Version, in_force: Version) -> list[Problem]:
     """Report required steps whose exemptions read a variable that a form newly sets (engine.VersionRule)."""
-    laws = laws_of(in_force[0])
+    laws = laws_by_step(in_force[0])
     if not laws:
         return []
     old_results = StepResults(*in_force)
     new_results = StepResults(*new)
     tasks = (element.id for element in new[0].elements.values() if element.user_task is not None)
     newly_exported_answers = {
-        task: new_results.own[task] & new_results.outwards[task] - old_results.outwards.get(task, set())
+        task: new_results.local_variables[task]
+        & new_results.exported_variables[task] - old_results.exported_variables.get(task, set())
         for task in tasks
     }
     if not any(newly_exported_answers.values()):
@@ -37,7 +38,7 @@ def exempting_answers(file: str, new: Version, in_force: Version) -> list[Proble
     new_graph = ProcessGraph(new[0])
     problems = []
     for step in (element for element in new[0].elements.values() if element.id in laws):
-        exemption_variables = Exemptions(step.id, old_graph, new_graph, laws).names
+        exemption_variables = Exemptions(step.id, old_graph, new_graph, laws).condition_variables
         exemption_variables |= set(_source_variables(exemption_variables, new[0], new_results))
         if source := next(
             (task for task, names in newly_exported_answers.items() if names & exemption_variables), None
@@ -51,4 +52,6 @@ def _source_variables(names: Collection[str], process: Process, results: StepRes
     """Yield the variables from which output mappings compute `names`, except each step's own answers."""
     for step in process.elements.values():
         for mapping in (output for output in step.outputs if output.target in names):
-            yield from {name.partition(".")[0] for name in names_read(mapping.source.text)} - results.own[step.id]
+            yield from {name.partition(".")[0] for name in names_read(mapping.source.text)} - results.local_variables[
+                step.id
+            ]

@@ -13,7 +13,7 @@ from functools import cache
 from typing import TYPE_CHECKING
 
 from engine import validate
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules.lost_results import names_read
 from workflows.processes.deploy_rules.paths import Edge, ProcessGraph
@@ -34,7 +34,7 @@ class Exemptions:
         self._old = old
         self._new = new
         self._shipped = shipped = shipped_graph(old.process.id) or old
-        self._checkpoints = {*required, *old.ends()} & new.process.elements.keys()
+        self._checkpoints = {*required, *old.end_event_ids()} & new.process.elements.keys()
         guards = {old.guard_of(flow) for flow in old.exempting_flows(step)}
         # Shipped exemptions remain valid even if steps were inserted after the gateway.
         if step in shipped.process.elements:
@@ -46,28 +46,30 @@ class Exemptions:
             if flow.source in self._gateways and old.guard_of(flow) in guards
         ]
         bypass_edges = {(flow.source, flow.target) for flow in flows}
-        closed = old.leaving(step) | bypass_edges
-        earlier = old.reached(closed) & old.leading_to({step}, closed) & self._checkpoints
+        closed = old.edges_leaving(step) | bypass_edges
+        earlier = old.reachable(closed) & old.leading_to({step}, closed) & self._checkpoints
         return_points = {step, *self._gateways, *earlier}
-        self._allowed = {old.guard_of(flow): old.first(flow.target, self._checkpoints, return_points) for flow in flows}
-        joined = old.reached(bypass_edges, step).intersection(flow.target for flow in flows) - self._checkpoints
+        self._checkpoints_by_guard = {
+            old.guard_of(flow): old.first(flow.target, self._checkpoints, return_points) for flow in flows
+        }
+        joined = old.reachable(bypass_edges, step).intersection(flow.target for flow in flows) - self._checkpoints
         self._return_points = return_points | joined  # From a join onwards, exempt instances follow the common path.
         texts = {
             text
-            for _gateway, condition, other_conditions in self._allowed
+            for _gateway, condition, other_conditions in self._checkpoints_by_guard
             for text in (condition, *other_conditions)
             if text
         }
-        self._names = {name.partition(".")[0] for text in texts for name in names_read(text)}
+        self._variable_names = {name.partition(".")[0] for text in texts for name in names_read(text)}
 
     def closed_edges(self, graph: ProcessGraph) -> set[Edge]:
         """Return the edges of a version to ignore when searching for a forbidden bypass of the step."""
-        return graph.closed_edges(self._step, self._allowed, self._checkpoints, self._return_points)
+        return graph.closed_edges(self._step, self._checkpoints_by_guard, self._checkpoints, self._return_points)
 
     @property
-    def names(self) -> frozenset[str]:
+    def condition_variables(self) -> frozenset[str]:
         """The variables that the exemption conditions read."""
-        return frozenset(self._names)
+        return frozenset(self._variable_names)
 
     def find_changed_writer(self) -> str | None:
         """Return a step that now computes an exemption variable differently. The shipped expression is allowed."""
@@ -84,7 +86,7 @@ class Exemptions:
 
     def find_new_overwriter(self) -> str | None:
         """Return a step that can newly overwrite an exemption variable while the required step is still pending."""
-        if not self._names:
+        if not self._variable_names:
             return None
         origins = [self._old.process.id, *self._writers(self._old)]
         new_overwrites = self._overwritten(self._new, origins) - self._overwritten(self._old, origins)
@@ -100,12 +102,16 @@ class Exemptions:
         return {
             (origin, writer)
             for origin in origins
-            for writer in effective_writers & graph.reached(closed, origin)
+            for writer in effective_writers & graph.reachable(closed, origin)
             if writer != origin
         }
 
     def _writers(self, graph: ProcessGraph) -> list[str]:
-        return [element.id for element in graph.elements if self._exemption_assignments(element)] if self._names else []
+        return (
+            [element.id for element in graph.elements if self._exemption_assignments(element)]
+            if self._variable_names
+            else []
+        )
 
     def _exemption_assignments(self, element: Element) -> dict[str, list[str]]:
         """Return the expressions that an element assigns to exemption variables, each split at `or`.
@@ -124,14 +130,14 @@ class Exemptions:
         return {
             name: [term for term in text.split(" or ") if term not in pending_terms]
             for name, text in assignments
-            if name.partition(".")[0] in self._names
+            if name.partition(".")[0] in self._variable_names
         }
 
 
 @cache
 def shipped_graph(process_id: str) -> ProcessGraph | None:
     """Return the graph of a shipped process, or None for any other process."""
-    if process_id not in ORDER:
+    if process_id not in PLANNING_CYCLE_PROCESSES:
         return None
     file = f"{process_id}.bpmn"
     return ProcessGraph(validate({file: bundle(process_id)[file]}).definitions[0].processes[0])

@@ -24,7 +24,7 @@ class StepMissing(Exception):
     """A handler has failed, and its diagram leads around a step that it needs. The message becomes the incident's."""
 
 
-def naming_missing_steps(
+def with_missing_step_errors(
     handlers: Mapping[str, TaskHandler], contracts: Mapping[str, Contract]
 ) -> dict[str, TaskHandler]:
     """Return the handlers, each of which adds the missing step to its error if the diagram explains the failure."""

@@ -43,33 +43,37 @@ ANSWER_GONE: Final = Rule(
     "If later steps or papers need it, put the question back into the form.",
     Severity.WARNING,
 )
-_PARTS: Final = re.compile(r"[{,]\s*([^\s:,{}]+)\s*:([^,{}]+)")
-_PATH: Final = re.compile(rf"{ONE_WORD}\.{ONE_WORD}")
+_CONTEXT_ENTRY: Final = re.compile(r"[{,]\s*([^\s:,{}]+)\s*:([^,{}]+)")
+_DOTTED_PATH: Final = re.compile(rf"{ONE_WORD}\.{ONE_WORD}")
 
 
 def lost_results(file: str, new: Version, in_force: Version) -> list[Problem]:
     """Report expressions that read a value which only the current version supplies (engine.VersionRule)."""
     old_results = StepResults(*in_force)
     new_results = StepResults(*new)
-    removed_names = old_results.everywhere.keys() - new_results.everywhere.keys()
+    removed_names = old_results.supplier_by_variable.keys() - new_results.supplier_by_variable.keys()
     removed_answers = {
-        step: old_names - new_results.everywhere.keys() - new_results.own.get(step, set())
-        for step, old_names in old_results.own.items()
+        step: old_names - new_results.supplier_by_variable.keys() - new_results.local_variables.get(step, set())
+        for step, old_names in old_results.local_variables.items()
     }
-    supplier_ids = {name: old_results.everywhere[name] for name in removed_names} | dict(
-        _left_empty(new[0], old_results, new_results)
+    supplier_ids = {name: old_results.supplier_by_variable[name] for name in removed_names} | dict(
+        _find_emptied_variables(new[0], old_results, new_results)
     )
     if not supplier_ids and not any(removed_answers.values()):
         return []
     problems: dict[tuple[str, str], Problem] = {}
     for element_id, line, setting_name, text in expressions_read(*new):
-        local_names = new_results.own.get(element_id, set())
+        local_names = new_results.local_variables.get(element_id, set())
         names = names_read(text) if supplier_ids or removed_answers.get(element_id) else set()
         is_output_mapping = setting_name.startswith("output mapping")
         lost = {name: (RESULT_GONE, supplier_ids[name]) for name in names & supplier_ids.keys() - local_names}
         # The step's own answers get a separate warning. Later readers are reported at their steps.
         if is_output_mapping:
-            lost = {name: finding for name, finding in lost.items() if name not in old_results.own.get(element_id, ())}
+            lost = {
+                name: finding
+                for name, finding in lost.items()
+                if name not in old_results.local_variables.get(element_id, ())
+            }
             lost |= dict.fromkeys(names & removed_answers.get(element_id, set()), (ANSWER_GONE, element_id))
         for name, (rule, step) in sorted(lost.items()):
             supplier = in_force[0].elements[step]
@@ -78,18 +82,20 @@ def lost_results(file: str, new: Version, in_force: Version) -> list[Problem]:
     return list(problems.values())
 
 
-def _left_empty(process: Process, old_results: StepResults, new_results: StepResults) -> Iterator[tuple[str, str]]:
+def _find_emptied_variables(
+    process: Process, old_results: StepResults, new_results: StepResults
+) -> Iterator[tuple[str, str]]:
     """Yield each variable or dotted path that only copies a removed answer, together with its step."""
     # For each name, the steps that write it and whether they still have a value for it.
     writers: dict[str, list[tuple[str, bool]]] = {}
     for step in process.elements.values():
-        local_names = new_results.own[step.id]
-        removed_answers = old_results.own.get(step.id, set()) - local_names
+        local_names = new_results.local_variables[step.id]
+        removed_answers = old_results.local_variables.get(step.id, set()) - local_names
         for name in local_names if step.brings_all or not step.outputs else ():
             writers.setdefault(name, []).append((step.id, True))
         for mapping in step.outputs:
             source = mapping.source.text.strip()
-            parts = [(f"{mapping.target}.{part}", inner.strip()) for part, inner in _PARTS.findall(source)]
+            parts = [(f"{mapping.target}.{part}", inner.strip()) for part, inner in _CONTEXT_ENTRY.findall(source)]
             for name, expression in (*parts, (mapping.target, source)):
                 writers.setdefault(name, []).append((step.id, expression not in removed_answers))
     yield from (
@@ -102,20 +108,22 @@ class StepResults:
 
     def __init__(self, process: Process, files: Mapping[str, bytes]) -> None:
         forms = {form: files[name] for form, name in form_ids(files).items()}
-        self.everywhere: dict[str, str] = {}  # Maps each exported variable to the first step that supplies it.
+        self.supplier_by_variable: dict[
+            str, str
+        ] = {}  # Maps each exported variable to the first step that supplies it.
         # Each step's form answers and result variables.
-        self.own: dict[str, set[str]] = {}
-        self.outwards: dict[str, set[str]] = {}  # The variables that each step exports to other steps.
+        self.local_variables: dict[str, set[str]] = {}
+        self.exported_variables: dict[str, set[str]] = {}  # The variables that each step exports to other steps.
         for step in process.elements.values():
             form = forms.get(step.user_task.form_id or "") if step.user_task is not None else None
             results = [settings.result_variable for settings in (step.decision, step.script) if settings is not None]
-            self.own[step.id] = local_names = {*_answers(form), *filter(None, results)}
+            self.local_variables[step.id] = local_names = {*_answers(form), *filter(None, results)}
             exported = list(_output_targets(step))
             if step.brings_all or not step.outputs:
                 exported.extend(local_names)
-            self.outwards[step.id] = {name.partition(".")[0] for name in exported}
-            for name in self.outwards[step.id]:
-                self.everywhere.setdefault(name, step.id)
+            self.exported_variables[step.id] = {name.partition(".")[0] for name in exported}
+            for name in self.exported_variables[step.id]:
+                self.supplier_by_variable.setdefault(name, step.id)
 
 
 def _output_targets(step: Element) -> Iterator[str]:
@@ -171,4 +179,4 @@ def names_read(text: str) -> set[str]:
     except FeelError:  # Validation reports an invalid expression.
         return set()
     names = {name.partition(".")[0] for name in compiled.names | compiled.like_functions}
-    return names | {path for path in _PATH.findall(text) if path.partition(".")[0] in names}
+    return names | {path for path in _DOTTED_PATH.findall(text) if path.partition(".")[0] in names}

@@ -109,14 +109,14 @@ class Outcomes:
             if len(group) - len(conflicting) > 1:
                 yield OUTCOMES_ALIKE, {"outcomes": labels}
 
-    def without_flow(self, task: Element, before: Outcomes | None) -> Iterator[dict[str, str]]:
+    def find_outcomes_without_flow(self, task: Element, before: Outcomes | None) -> Iterator[dict[str, str]]:
         """Yield the facts of each outcome that shares another's default flow, unless it did so in version `before`."""
         field = next(filter(_is_outcome, self._form_fields(task)), None)
-        named, unnamed = self.by_naming(task.id)
+        named, unnamed = self.split_named_and_unnamed(task.id)
         # A flow cannot fix an unrecordable outcome.
         if field is None or not unnamed[1:] or self._unrecordable(task):
             return
-        was_named, was_unnamed = before.by_naming(task.id) if before else ([], [])
+        was_named, was_unnamed = before.split_named_and_unnamed(task.id) if before else ([], [])
         if not named and not was_named:  # The task only records an answer.
             return
         accepted = [option.get("value") for option in was_unnamed]
@@ -147,7 +147,7 @@ class Outcomes:
         fields = ((task, field) for task in tasks for field in self._form_fields(task) if _is_outcome(field))
         return {name for task, field in fields for name in self._variables_after_outcome(task, field, _UNKNOWN)}
 
-    def by_naming(self, task_id: str) -> tuple[list[Form], list[Form]]:
+    def split_named_and_unnamed(self, task_id: str) -> tuple[list[Form], list[Form]]:
         """Return the outcomes that a condition names, and those that go wherever an unknown outcome would go.
 
         The second list is empty if a table or script decides, or if an unknown outcome gets stuck.
@@ -196,11 +196,11 @@ class Outcomes:
         form = self._forms.get(task.user_task.form_id or "", {}) if task.user_task else {}
         options = [option for option in _agenda_options(form) if option.get("value") not in _RECORDABLE]
         for field in filter(_is_outcome, self._form_fields(task)):
-            custom = (option for option in _objects(field["values"]) if option.get("value") not in _RECORDABLE)
-            options += [option for option in custom if self._is_rejected(task, {field["key"]: option.get("value")})]
+            custom = (option for option in _json_objects(field["values"]) if option.get("value") not in _RECORDABLE)
+            options += [option for option in custom if self._fails_to_record(task, {field["key"]: option.get("value")})]
         return list(dict.fromkeys(map(_label_of, options)))
 
-    def _is_rejected(self, task: Element, answer: Values) -> bool:
+    def _fails_to_record(self, task: Element, answer: Values) -> bool:
         """Return whether an answer reaches a step that records decisions but does not know the answer's code."""
         process = self._process
         variables = _variables_from_answer(task, answer)
@@ -227,7 +227,7 @@ class Outcomes:
             for mapping in step.inputs
             if mapping.target == _DECISION
         ]
-        return any(decision.get(_OUTCOME) not in (None, *_RECORDABLE) for decision in _objects(decisions))
+        return any(decision.get(_OUTCOME) not in (None, *_RECORDABLE) for decision in _json_objects(decisions))
 
     def _variables_after_outcome(self, task: Element, field: Form, value: object) -> Values:
         """Return the variables after an outcome. A handler that records it next repeats it in its own result."""
@@ -275,7 +275,7 @@ class Outcomes:
         for element in self._following(task, names):
             if element.decision is not None and any(name in self._tables for name in names):
                 return []
-            for text in self._expressions_at(element, is_behind=element is not task):
+            for text in self._expressions_at(element, is_later_step=element is not task):
                 if any(name in text for name in names):
                     signatures = [
                         f"{signature}{_evaluate(text, case)!r},"
@@ -331,27 +331,27 @@ class Outcomes:
             written if element.outputs and not element.brings_all else field_keys | written
         )
 
-    def _expressions_at(self, element: Element, *, is_behind: bool) -> Iterator[str]:
+    def _expressions_at(self, element: Element, *, is_later_step: bool) -> Iterator[str]:
         """Yield the expressions of a step and its flows, except those that read a later task's own answers."""
         has_form = bool(self._form_fields(element))
-        if is_behind:
+        if is_later_step:
             yield from _expressions(dataclasses.replace(element, outputs=()) if has_form else element)
-        if not (is_behind and any(map(_is_outcome, self._form_fields(element)))):
+        if not (is_later_step and any(map(_is_outcome, self._form_fields(element)))):
             yield from _expressions(tuple(self._process.flows.get(flow) for flow in element.outgoing))
 
 
-def _objects(entries: object) -> list[Form]:
+def _json_objects(entries: object) -> list[Form]:
     return [entry for entry in entries if isinstance(entry, Mapping)] if isinstance(entries, list) else []
 
 
 def _agenda_options(form: Form) -> Iterator[Form]:
     """Yield the outcomes that a form offers for each plan on an agenda, also those written out in an expression."""
-    for part in _objects(form.get("components")):
+    for part in _json_objects(form.get("components")):
         if part.get("type") != "dynamiclist" or "outcomes" not in (part.get("path"), part.get("key")):
             continue
         for field in fields_of({"components": part.get("components")}):
             if field["key"] == _DECISION:
-                yield from _objects(field.get("values"))
+                yield from _json_objects(field.get("values"))
                 codes = re.findall(r'\bvalue:\s*"([^"]*)"\s*[,}]', str(field.get("valuesExpression")))
                 yield from ({"value": code} for code in codes)
 

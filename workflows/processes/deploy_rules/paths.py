@@ -36,13 +36,13 @@ class ProcessGraph:
             self._successors[source].append(target)
             self._predecessors[target].append(source)
 
-    def reached(self, closed: Collection[Edge] = (), start: str = "") -> set[str]:
+    def reachable(self, closed: Collection[Edge] = (), start: str = "") -> set[str]:
         """Return the elements reachable from `start`, by default the process start, without the `closed` edges."""
         return _traverse(
             [start or self.process.id], self._successors, lambda current, neighbour: (current, neighbour) not in closed
         )
 
-    def following(self, element: str) -> Sequence[str]:
+    def successors_of(self, element: str) -> Sequence[str]:
         """Return the elements that an instance can reach in one move."""
         return self._successors.get(element, ())
 
@@ -56,7 +56,9 @@ class ProcessGraph:
         """Return the elements from which one of `targets` is reachable without the `closed` edges."""
         return _traverse(targets, self._predecessors, lambda current, neighbour: (neighbour, current) not in closed)
 
-    def shortest(self, sources: Collection[str], targets: Iterable[str], closed: Collection[Edge]) -> Edge | None:
+    def shortest_path_ends(
+        self, sources: Collection[str], targets: Iterable[str], closed: Collection[Edge]
+    ) -> Edge | None:
         """Return both ends of the shortest path from `sources` to `targets` that avoids the `closed` edges."""
         leads_to = {target: target for target in sorted(targets)}
         queue = deque(leads_to)
@@ -103,7 +105,7 @@ class ProcessGraph:
         leading_only_to_step = _traverse(
             [step], self._predecessors, lambda _near, neighbour: len(self._successors[neighbour]) == 1
         )
-        before = self.reached(self.leaving(step))
+        before = self.reachable(self.edges_leaving(step))
         for gateway in self.elements:
             flows = [self.process.flows[flow] for flow in gateway.outgoing]
             if (
@@ -111,10 +113,12 @@ class ProcessGraph:
                 and gateway.id in before
                 and any(flow.target in leading_only_to_step for flow in flows)
             ):
-                ending = self.leading_to(self.ends(), self.leaving(step) | self.leaving(gateway.id))
+                ending = self.leading_to(
+                    self.end_event_ids(), self.edges_leaving(step) | self.edges_leaving(gateway.id)
+                )
                 yield from (flow for flow in flows if flow.target in ending and flow.target not in leading_only_to_step)
 
-    def ends(self) -> set[str]:
+    def end_event_ids(self) -> set[str]:
         """Return the end events of the process itself, excluding those of sub-processes."""
         return {
             element.id
@@ -134,7 +138,7 @@ class ProcessGraph:
         These are the edges that leave the step, the `allowed` exemptions, and the edges that leave joins which wait for
         the step.
         """
-        closed = self.leaving(step)
+        closed = self.edges_leaving(step)
         for gateway in {guard[0] for guard in allowed} & self.process.elements.keys():
             flows = [self.process.flows[flow] for flow in self.process.elements[gateway].outgoing]
             non_exempt_targets = {
@@ -147,7 +151,7 @@ class ProcessGraph:
         _reached, waiting_joins = self._traverse_with_joins(
             self.process.id, lambda current, neighbour: (current, neighbour) not in closed
         )
-        return closed | {edge for join in waiting_joins for edge in self.leaving(join)}
+        return closed | {edge for join in waiting_joins for edge in self.edges_leaving(join)}
 
     def _traverse_with_joins(self, start: str, can_pass: Callable[[str, str], bool]) -> tuple[set[str], set[str]]:
         """Return the reachable elements if parallel joins wait for all their flows, and the joins still waiting."""
@@ -164,7 +168,7 @@ class ProcessGraph:
         reached = _traverse([start], self._successors, can_enter)
         return reached, arrivals.keys() - reached
 
-    def leaving(self, step: str) -> set[Edge]:
+    def edges_leaving(self, step: str) -> set[Edge]:
         """Return the edges taken when a step completes, which excludes those to its boundary events."""
         attached = self.process.elements[step].boundary
         return {(step, target) for target in self._successors[step] if target not in attached}

@@ -12,7 +12,7 @@ from typing import Final
 from engine import Cache, DefinitionRule, Definitions, Problem
 
 _MAX_CACHED_RESULTS: Final = 4
-_LARGEST_RESOURCES: Final = 1_000_000  # bytes
+_MAX_CACHED_RESOURCE_BYTES: Final = 1_000_000  # bytes
 
 
 class RecentFindings:
@@ -31,12 +31,12 @@ class RecentFindings:
         return list(problems)
 
 
-def checked_once(rule: DefinitionRule) -> DefinitionRule:
+def with_cached_findings(rule: DefinitionRule) -> DefinitionRule:
     """Return a rule that does not check the same diagram with the same resources again."""
     recent = RecentFindings()
 
     def check(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
-        if sum(map(len, resources.values())) > _LARGEST_RESOURCES:
+        if sum(map(len, resources.values())) > _MAX_CACHED_RESOURCE_BYTES:
             return rule(definitions, resources)
         # An upload and its stored draft list the same files in different orders.
         contents = tuple((name, bytes(content)) for name, content in sorted(resources.items()))

@@ -13,8 +13,8 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
 from engine import ElementKind, Problem, Rule, Severity
-from workflows.organization.assignees import UNIT, fixed_to_a_unit
-from workflows.processes.definitions import flows_of, required_by
+from workflows.organization.assignees import UNIT_VARIABLE, fixed_to_a_unit
+from workflows.processes.definitions import flows_of, legally_required_steps
 from workflows.processes.deploy_rules.exemptions import Exemptions, shipped_graph
 from workflows.processes.deploy_rules.moved_steps import moved_steps
 from workflows.processes.deploy_rules.paths import Edge, ProcessGraph
@@ -80,7 +80,7 @@ _AGAINST_THE_LAW: Final = (
 LAW_RULES: Final = (*_AGAINST_THE_LAW, STEP_WITH_BASIS_GONE)
 # A proposal may break these rules only with a justification, which the approver must confirm.
 NEED_GROUNDS: Final = frozenset(rule.code for rule in _AGAINST_THE_LAW)
-MARK: Final = "saanphaen:requiredBy"
+REQUIRED_BY_ATTRIBUTE: Final = "saanphaen:requiredBy"
 _BASIS: Final = "saanphaen:legalBasis"
 # Tasks are assigned to `role@unit`. This matches the unit: a literal code, or an expression appended with `+`.
 _UNIT: Final = re.compile(r'@([\w-]*)"?((?:\s*\+\s*[^\s,\])]+)*)')
@@ -96,7 +96,7 @@ def required_steps(_session: Session | None, file: str, process: Process, in_for
 
 
 def _compare(file: str, process: Process, in_force: Process) -> list[Problem]:
-    laws = laws_of(in_force)
+    laws = laws_by_step(in_force)
 
     def finding(rule: Rule, step: str, law: str, facts: Mapping[str, str]) -> Problem:
         name = " ".join((in_force.elements[step].name or step).split())
@@ -128,7 +128,7 @@ def _rerouted_as_shipped(laws: Collection[str], in_force: Process, process: Proc
         return laws
     if (shipped := shipped_graph(process.id)) is None:
         return ()
-    shipped_laws = required_by(process.id)
+    shipped_laws = legally_required_steps(process.id)
     rerouted = shipped_laws.keys() & _find_violations(laws, in_force, shipped.process).keys()
     return rerouted if rerouted and not _find_violations(shipped_laws, shipped.process, process) else ()
 
@@ -139,8 +139,8 @@ def _find_violations(
     """Return the rule that each required step violates. A bypass caused by a move is reported at the moved step."""
     old_graph = ProcessGraph(in_force)
     new_graph = ProcessGraph(process)
-    new_laws = laws_of(process)
-    unreachable = old_graph.reached() - new_graph.reached()
+    new_laws = laws_by_step(process)
+    unreachable = old_graph.reachable() - new_graph.reachable()
     moved = moved_steps(laws, in_force, process)
 
     def bypass_of(step: str, ignored: Collection[str] = ()) -> Edge | None:
@@ -193,21 +193,24 @@ def _first_end_event(process: Process) -> str:
     return next((element.id for element in ends if element.scope == process.id), process.id)
 
 
-def laws_of(process: Process) -> dict[str, str]:
+def laws_by_step(process: Process) -> dict[str, str]:
     """Map each legally required step of a version to the law that requires it."""
-    shipped = required_by(process.id)
+    shipped = legally_required_steps(process.id)
     laws = (
-        (element.id, element.properties.get(MARK) or shipped.get(element.id)) for element in process.elements.values()
+        (element.id, element.properties.get(REQUIRED_BY_ATTRIBUTE) or shipped.get(element.id))
+        for element in process.elements.values()
     )
     return {step: law for step, law in laws if law}
 
 
-def lawful_steps(process: Process) -> list[str]:
+def legally_protected_steps(process: Process) -> list[str]:
     """Return the legally required steps, and those that call a shipped process which has such steps."""
     calls = (
-        element for element in process.elements.values() if element.call and required_by(element.call.process_id.text)
+        element
+        for element in process.elements.values()
+        if element.call and legally_required_steps(element.call.process_id.text)
     )
-    return [*laws_of(process), *(element.id for element in calls)]
+    return [*laws_by_step(process), *(element.id for element in calls)]
 
 
 def _with_scopes(step: str, old: Process, new: Process) -> Iterator[str]:
@@ -239,7 +242,9 @@ def _units(step: Element) -> set[str]:
     groups = task.candidate_groups.text if task and task.candidate_groups else ""
     units = {"".join((literal + expression).split()) for literal, expression in _UNIT.findall(groups)}
     return units | {
-        mapping.source.text for mapping in step.inputs if mapping.target == UNIT and mapping.source.text.strip() != UNIT
+        mapping.source.text
+        for mapping in step.inputs
+        if mapping.target == UNIT_VARIABLE and mapping.source.text.strip() != UNIT_VARIABLE
     }
 
 
@@ -256,14 +261,14 @@ def _find_bypass(
     ends = {element.id for element in old.elements if element.kind is ElementKind.END_EVENT}
     exemptions = Exemptions(step, old, new, required)
     old_closed = exemptions.closed_edges(old)
-    unguarded = old.reached(old_closed)
+    unguarded = old.reachable(old_closed)
     # Guarded elements are the required steps, ends and service tasks that could be reached only through the step.
     guarded = (
         {element.id for element in old.elements if element.id in required or element.id in ends or element.work}
         - unguarded
         - {step}
     )
-    guarded &= old.reached()
+    guarded &= old.reachable()
     guarded_job_types = old.work(guarded) - old.work(unguarded)
     scope = old.process.elements[step].scope
     must_pass = not any(old.process.elements[end].scope == scope for end in ends & unguarded)
@@ -276,4 +281,4 @@ def _find_bypass(
     }
     tasks = {element.id for element in old.elements if element.user_task is not None and element.id not in laws}
     origins = ({old.process.id} | tasks) & (old.leading_to({step}, old_closed) - old.leading_to(guarded, old_closed))
-    return new.shortest(origins, guarded_now, exemptions.closed_edges(new))
+    return new.shortest_path_ends(origins, guarded_now, exemptions.closed_edges(new))

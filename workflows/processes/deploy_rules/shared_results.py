@@ -59,7 +59,9 @@ def shared_results(
                     yield process.elements[step], other, sorted(writers[step].keys() & writers[other].keys() or [name])
 
 
-def not_collected(process: Process, answers: Mapping[str, Collection[str]]) -> Iterator[tuple[Element, list[str]]]:
+def find_uncollected_answers(
+    process: Process, answers: Mapping[str, Collection[str]]
+) -> Iterator[tuple[Element, list[str]]]:
     """Yield the parallel multi-instance tasks that keep only the last person's answers, with those variables."""
     for step in process.elements.values():
         multi_instance = step.multi_instance
@@ -70,7 +72,9 @@ def not_collected(process: Process, answers: Mapping[str, Collection[str]]) -> I
             or multi_instance.output_collection
         ):
             continue
-        if not step.outputs and (names := _results(step, answers)):  # Output mappings may combine the answers.
+        if not step.outputs and (
+            names := _exported_variables(step, answers)
+        ):  # Output mappings may combine the answers.
             yield step, sorted(names)
 
 
@@ -78,7 +82,7 @@ def _shared_writers(process: Process, answers: Mapping[str, Collection[str]]) ->
     """For each element, map the variables it exports to the steps that write them, if they have several writers."""
     steps: dict[str, list[Element]] = {}
     for step in process.elements.values():
-        for name in _results(step, answers):
+        for name in _exported_variables(step, answers):
             steps.setdefault(name, []).append(step)
     writers: dict[str, dict[str, str]] = {}
     for name, writing_steps in steps.items():
@@ -91,7 +95,7 @@ def _shared_writers(process: Process, answers: Mapping[str, Collection[str]]) ->
     return writers
 
 
-def _results(step: Element, answers: Mapping[str, Collection[str]]) -> set[str]:
+def _exported_variables(step: Element, answers: Mapping[str, Collection[str]]) -> set[str]:
     # For events and messages, the latest value should win.
     if step.events or step.kind is ElementKind.RECEIVE_TASK:
         return set()

@@ -21,7 +21,7 @@ from typing import TYPE_CHECKING, Final
 
 from engine import GATE_RULES, DecisionGrids, DeploymentRejected, Problem, Rule, Severity
 from workflows.processes.decision_tables.contracts import CONTRACTS, contracts_of
-from workflows.processes.decision_tables.evaluation import CompiledDecisionTable, compiled
+from workflows.processes.decision_tables.evaluation import CompiledDecisionTable, compile_decision_table
 from workflows.processes.deploy_rules.lost_results import StepResults, names_read
 
 if TYPE_CHECKING:
@@ -71,8 +71,8 @@ DECISION_MISTAKES: Final = frozenset(
 )
 """The engine's warnings about decisions that certainly give no result or a wrong one. They block a proposal."""
 _EXPLAIN_A_FAILURE: Final = DECISION_MISTAKES | {"decision_cell"}
-_SAMPLES: Final = 200
-_TEXT: Final = re.compile(r'"([^"\\]*)"')
+_SAMPLE_COUNT: Final = 200
+_STRING_LITERAL: Final = re.compile(r'"([^"\\]*)"')
 
 
 def table_contracts(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
@@ -88,7 +88,7 @@ def contract_problems(key: str, data: bytes) -> tuple[Problem, ...]:
 
     A mistake is an error if the table fails on a sample, and otherwise a warning.
     """
-    table = compiled(key, data)
+    table = compile_decision_table(key, data)
     file = f"{key}.dmn"
     if table.grid is None:
         return (TABLE_MISSING.problem(file=file, name=key),)
@@ -106,10 +106,10 @@ def contract_problems(key: str, data: bytes) -> tuple[Problem, ...]:
 def _failing_inputs(table: CompiledDecisionTable) -> str | None:
     """Describe the first sample of inputs for which a table fails, or return None if all succeed."""
     generator = random.Random(0)  # noqa: S311 - repeatable samples
-    for _ in range(_SAMPLES):
+    for _ in range(_SAMPLE_COUNT):
         inputs = {name: generator.choice(expected.samples) for name, expected in table.contract.inputs.items()}
         if table.hits(inputs) is None:
-            used_names = {name for names in table.names.values() for name in names} or inputs.keys()
+            used_names = {name for names in table.names_by_rule.values() for name in names} or inputs.keys()
             return ", ".join(f"{name} = {json.dumps(value)}" for name, value in inputs.items() if name in used_names)
     return None
 
@@ -117,7 +117,7 @@ def _failing_inputs(table: CompiledDecisionTable) -> str | None:
 def _input_problems(table: CompiledDecisionTable, grid: Grid, file: str) -> Iterator[Problem]:
     known = table.contract.inputs.keys()
     for number, rule in enumerate(grid.rules, 1):
-        for name in sorted(table.names[rule.id] - known):
+        for name in sorted(table.names_by_rule[rule.id] - known):
             yield TABLE_INPUT.problem(file=file, element_id=rule.id, rule=number, name=name, known=", ".join(known))
 
 
@@ -152,7 +152,7 @@ def _unknown_codes(table: CompiledDecisionTable, grid: Grid, file: str) -> Itera
         allowed = ", ".join(map(json.dumps, codes))
         cells = [(rule.id, f"rule {number}", _cell(rule, index)) for number, rule in enumerate(grid.rules, 1)]
         for element_id, place, cell in (*cells, (column.id, "a default output", column.otherwise)):
-            if codes and (code := _TEXT.fullmatch(cell)) and code[1] not in {*codes, *reported}:
+            if codes and (code := _STRING_LITERAL.fullmatch(cell)) and code[1] not in {*codes, *reported}:
                 yield _OUTPUT_VALUE.problem(
                     file=file, element_id=element_id, place=place, text=code[1], allowed=allowed
                 )
@@ -202,7 +202,7 @@ def _misspellings(file: str, grid: Grid, supplied: set[str]) -> Iterator[Problem
 
 
 def _supplied_names(process: Process, resources: Mapping[str, bytes]) -> set[str]:
-    names = set(StepResults(process, resources).everywhere)
+    names = set(StepResults(process, resources).supplier_by_variable)
     for step in process.elements.values():
         names |= {mapping.target.partition(".")[0] for mapping in step.inputs}
         if step.multi_instance is not None and step.multi_instance.input_element:

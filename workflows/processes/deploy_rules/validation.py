@@ -20,7 +20,7 @@ from workflows.core.fiscal_years import to_common_year
 from workflows.organization.assignees import fixed_to_a_unit, has_instances_per_unit, roles_at_variables, unit_kinds_of
 from workflows.organization.bodies import SIGNERS
 from workflows.organization.directory.vacancies import filter_existing_positions
-from workflows.organization.roles import WITHOUT_TASKS, find_role, is_added, role_of, split_group
+from workflows.organization.roles import READ_ONLY_ROLES, find_role, is_custom_role, role_of, split_group
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 from workflows.processes.contracts import Contract
 from workflows.processes.cycle_dates import read_cycle_date
@@ -44,12 +44,12 @@ from workflows.processes.deploy_rules.outcomes import (
     OUTCOMES_ALIKE,
     Outcomes,
 )
-from workflows.processes.deploy_rules.recent_findings import checked_once
+from workflows.processes.deploy_rules.recent_findings import with_cached_findings
 from workflows.processes.deploy_rules.required_steps import LAW_RULES
 from workflows.processes.deploy_rules.shared_results import (
     ANSWERS_NOT_COLLECTED,
     RESULT_SHARED,
-    not_collected,
+    find_uncollected_answers,
     shared_results,
 )
 from workflows.processes.deploy_rules.table_contracts import TABLE_RULES, table_contracts
@@ -179,16 +179,16 @@ NOT_APPROVED: Final = frozenset(
 """Warnings that block a proposal, because the diagram would run but not do what it appears to do."""
 
 # A date whose year is 2400 to 2699, written as `2570-01-31` or `date(2570, …)`.
-_BUDDHIST = re.compile(r"(?<!\d)(2[4-6]\d\d)-\d\d-\d\d|\bdate\(\s*(2[4-6]\d\d)\s*,", re.ASCII)
-_GROUP = re.compile(r"\"([^\"@]*)@[^\"]*\"|'([^'@]*)@[^']*'")
+_BUDDHIST_DATE = re.compile(r"(?<!\d)(2[4-6]\d\d)-\d\d-\d\d|\bdate\(\s*(2[4-6]\d\d)\s*,", re.ASCII)
+_QUOTED_GROUP = re.compile(r"\"([^\"@]*)@[^\"]*\"|'([^'@]*)@[^']*'")
 # A complete `"role@unit"` string that is not concatenated with anything.
-_WHOLE_GROUP = re.compile(r'(?<!\+)(?<!\+ )"([^"@]+@[^"]+)"(?!\s*\+)')
-_ONLY_TEXTS = re.compile(r'[\s\[]*"[^"]*"(?:\s*,\s*"[^"]*")*[\s\]]*')
+_LITERAL_GROUP = re.compile(r'(?<!\+)(?<!\+ )"([^"@]+@[^"]+)"(?!\s*\+)')
+_ONLY_STRING_LITERALS = re.compile(r'[\s\[]*"[^"]*"(?:\s*,\s*"[^"]*")*[\s\]]*')
 _ROLE: Final = re.compile(r"\b(\w+)@")
 # These two parse `if <answer> then <group> else if … else <group>`. The first detects branches without a group, and the
 # second extracts the groups.
-_ANSWER = re.compile(r" then (null else)?")
-_CHOSEN = re.compile(r" then (.+?) else (?:(?!if )(.+))?")
+_THEN_BRANCH = re.compile(r" then (null else)?")
+_BRANCH_GROUPS = re.compile(r" then (.+?) else (?:(?!if )(.+))?")
 
 
 def definition_rules(
@@ -212,7 +212,7 @@ def definition_rules(
         known_due_steps,
         check_buddhist_years,
     )
-    return tuple(map(checked_once, rules))
+    return tuple(map(with_cached_findings, rules))
 
 
 class KnownRoles:
@@ -227,8 +227,8 @@ class KnownRoles:
         for element in _elements(definitions):
             named_roles = {role for text in _group_expressions(element) for role in _roles_in(text)}
             # Roles that an administrator added are checked by `added_roles`.
-            unknown = {role for role in named_roles - self._roles if not is_added(role)}
-            read_only_roles = sorted(named_roles & WITHOUT_TASKS)
+            unknown = {role for role in named_roles - self._roles if not is_custom_role(role)}
+            read_only_roles = sorted(named_roles & READ_ONLY_ROLES)
             problems += [_problem(definitions, element, ROLE_WITHOUT_TASKS, role_name=role) for role in read_only_roles]
             problems += [
                 self._unknown(definitions, element, role) for role in (*sorted(unknown), *_without_unit(element))
@@ -255,7 +255,7 @@ def known_offices(session: Session, file: str, process: Process, _in_force: Proc
         (element, group)
         for element in process.elements.values()
         for text in _group_expressions(element)
-        for group in _WHOLE_GROUP.findall(text)
+        for group in _LITERAL_GROUP.findall(text)
         if find_role(split_group(group)[0]) is not None
     ]
     existing_groups = (
@@ -321,7 +321,7 @@ def check_shared_results(definitions: Definitions, resources: Mapping[str, bytes
     ] + [
         _problem(definitions, step, ANSWERS_NOT_COLLECTED, value="`, `".join(names))
         for process in definitions.processes
-        for step, names in not_collected(process, answers)
+        for step, names in find_uncollected_answers(process, answers)
     ]
 
 
@@ -392,7 +392,7 @@ def check_buddhist_years(definitions: Definitions, resources: Mapping[str, bytes
             int(first or second)
             for expression in expressions
             if expression
-            for first, second in _BUDDHIST.findall(expression.text)
+            for first, second in _BUDDHIST_DATE.findall(expression.text)
         }
         problems += [
             _problem(definitions, element, BUDDHIST_YEAR, year=str(year), common=str(to_common_year(year)))
@@ -422,7 +422,7 @@ def _without_unit(element: Element) -> list[str]:
     if groups is None:
         return []
     if groups.is_feel:
-        names = re.findall(r'"([^"]*)"', groups.text) if _ONLY_TEXTS.fullmatch(groups.text) else []
+        names = re.findall(r'"([^"]*)"', groups.text) if _ONLY_STRING_LITERALS.fullmatch(groups.text) else []
     else:
         names = [name.strip() for name in groups.text.split(",")]
     return [name for name in names if name and not name.partition("@")[2]]
@@ -433,7 +433,7 @@ def _feel(expression: Expression) -> str:
 
 
 def _roles_in(text: str) -> set[str]:
-    return {first or second for first, second in _GROUP.findall(text)} - {""}
+    return {first or second for first, second in _QUOTED_GROUP.findall(text)} - {""}
 
 
 def _problem(definitions: Definitions, element: Element, rule: Rule, **facts: str) -> Problem:
@@ -442,12 +442,12 @@ def _problem(definitions: Definitions, element: Element, rule: Rule, **facts: st
 
 def answer_findings(groups: str) -> Iterator[tuple[Rule, dict[str, str]]]:
     """Yield the findings for a candidate group expression that selects a role by an answer."""
-    for row, is_empty in enumerate(_ANSWER.findall(groups), 1):
+    for row, is_empty in enumerate(_THEN_BRANCH.findall(groups), 1):
         if is_empty:
             yield ANSWER_WITHOUT_ROLE, {"row": str(row)}
     if groups.rstrip().endswith(" else null"):
         yield OTHER_ANSWER_WITHOUT_ROLE, {}
-    branch_groups = {group.strip() for branches in _CHOSEN.findall(groups) for group in branches if group}
+    branch_groups = {group.strip() for branches in _BRANCH_GROUPS.findall(groups) for group in branches if group}
     if len(branch_groups) == 1 and branch_groups != {"null"}:
         yield ROLES_ALIKE, {}
 

@@ -8,9 +8,9 @@ from workflows.processes.repairs.requests import (
     ask_for_repair,
     close_request,
     find_duplicate_request,
+    get_repair_request,
+    list_repair_requests,
     needs_second_approver,
-    request_of,
-    requests,
     with_current_state,
 )
 
@@ -20,8 +20,8 @@ __all__ = [
     "ask_for_repair",
     "close_request",
     "find_duplicate_request",
+    "get_repair_request",
+    "list_repair_requests",
     "needs_second_approver",
-    "request_of",
-    "requests",
     "with_current_state",
 ]

@@ -29,7 +29,7 @@ from workflows.organization.safeguards.two_person_rule import (
 from workflows.processes.repairs.models import RepairRequest
 from workflows.processes.repairs.task_reassignment import offer_unassignable_tasks
 
-_R: Final = RepairRequest.__table__.c
+_REQUEST_COLUMNS: Final = RepairRequest.__table__.c
 _RESUBMISSION_WINDOW: Final = dt.timedelta(minutes=2)
 """The period in which a repeated form counts as a duplicate, caused by a double click or a lost connection."""
 
@@ -110,28 +110,28 @@ def ask_for_repair(uow: UnitOfWork, plan: RepairPlan, *, reason: str) -> RepairR
         places=json.dumps(places, ensure_ascii=False),
         reason=reason,
     )
-    return request_of(uow.session, _QUEUE.add(uow, row).id)
+    return get_repair_request(uow.session, _QUEUE.add(uow, row).id)
 
 
 def find_duplicate_request(
     session: Session, plan: RepairPlan, *, reason: str, person: str, now: dt.datetime
 ) -> RepairRequested | None:
     """Return the person's identical request if it is pending, or if they have just carried it out alone."""
-    is_pending = _R.state == str(RequestState.WAITING)
-    is_self_approved = (_R.state == str(RequestState.APPROVED)) & (_R.answered_by == person)
+    is_pending = _REQUEST_COLUMNS.state == str(RequestState.WAITING)
+    is_self_approved = (_REQUEST_COLUMNS.state == str(RequestState.APPROVED)) & (_REQUEST_COLUMNS.answered_by == person)
     query = (
-        select(_R.id)
+        select(_REQUEST_COLUMNS.id)
         .where(
-            _R.instance_id == int(plan.instance_id),
-            _R.plan == _serialise_plan(plan),
-            _R.asked_by == person,
-            _R.reason == reason,
+            _REQUEST_COLUMNS.instance_id == int(plan.instance_id),
+            _REQUEST_COLUMNS.plan == _serialise_plan(plan),
+            _REQUEST_COLUMNS.asked_by == person,
+            _REQUEST_COLUMNS.reason == reason,
         )
-        .where(is_pending | (is_self_approved & (_R.answered_at > now - _RESUBMISSION_WINDOW)))
-        .order_by(_R.id.desc())
+        .where(is_pending | (is_self_approved & (_REQUEST_COLUMNS.answered_at > now - _RESUBMISSION_WINDOW)))
+        .order_by(_REQUEST_COLUMNS.id.desc())
     )
     request_id = session.connection().execute(query).scalar()
-    return None if request_id is None else request_of(session, request_id)
+    return None if request_id is None else get_repair_request(session, request_id)
 
 
 def needs_second_approver(session: Session, plan: RepairPlan) -> bool:
@@ -177,7 +177,7 @@ def close_request(uow: UnitOfWork, request_id: int, state: RequestState, *, note
         RequestAnswered: Someone has already answered the request.
         NotAuthorized: The actor may not answer, or is withdrawing another person's request.
     """
-    return request_of(uow.session, _QUEUE.close(uow, request_id, state, note).id)
+    return get_repair_request(uow.session, _QUEUE.close(uow, request_id, state, note).id)
 
 
 def with_current_state(uow: UnitOfWork, request: RepairRequested) -> RepairRequested:
@@ -190,29 +190,34 @@ def with_current_state(uow: UnitOfWork, request: RepairRequested) -> RepairReque
     return replace(request, state=RequestState.OUTDATED)
 
 
-def request_of(session: Session, request_id: int) -> RepairRequested:
+def get_repair_request(session: Session, request_id: int) -> RepairRequested:
     """Return a request.
 
     Raises:
         RequestNotFound: The request does not exist.
     """
-    row = session.connection().execute(select(RepairRequest.__table__).where(_R.id == request_id)).mappings().first()
+    row = (
+        session.connection()
+        .execute(select(RepairRequest.__table__).where(_REQUEST_COLUMNS.id == request_id))
+        .mappings()
+        .first()
+    )
     if row is None:
         raise RequestNotFound(request_id=request_id)
     return _request_from_row(row)
 
 
-def requests(
+def list_repair_requests(
     session: Session, *, waiting: bool = False, instance_id: str = "", limit: int = 50, before: int | None = None
 ) -> Sequence[RepairRequested]:
     """Return requests, newest first. `waiting` selects pending ones, and `before` is a request ID for paging."""
-    statement = select(RepairRequest.__table__).order_by(_R.id.desc()).limit(limit)
+    statement = select(RepairRequest.__table__).order_by(_REQUEST_COLUMNS.id.desc()).limit(limit)
     if waiting:
-        statement = statement.where(_R.state == str(RequestState.WAITING))
+        statement = statement.where(_REQUEST_COLUMNS.state == str(RequestState.WAITING))
     if instance_id:
-        statement = statement.where(_R.instance_id == int(instance_id))
+        statement = statement.where(_REQUEST_COLUMNS.instance_id == int(instance_id))
     if before is not None:
-        statement = statement.where(_R.id < before)
+        statement = statement.where(_REQUEST_COLUMNS.id < before)
     return [_request_from_row(row) for row in session.connection().execute(statement).mappings()]
 
 

@@ -19,7 +19,7 @@ _MAX_TASKS: Final = 500
 def _evaluate_candidate_groups(step: Element, variables: Mapping[str, object], now: dt.datetime) -> list[str]:
     """Return the positions that a step's candidate group expression yields for these variables."""
     try:
-        groups = compile_expression(_formula(step)).evaluate(variables, now=now, zone=BANGKOK)
+        groups = compile_expression(_candidate_group_expression(step)).evaluate(variables, now=now, zone=BANGKOK)
     except FeelError:
         return []
     names = groups.split(",") if isinstance(groups, str) else groups
@@ -30,7 +30,11 @@ def _evaluate_candidate_groups(step: Element, variables: Mapping[str, object], n
 
 def missing_assignment_variables(step: Element, variables: Mapping[str, object]) -> list[str]:
     """Return the missing or empty variables that a step's candidate group expression reads."""
-    return sorted(name for name in compile_expression(_formula(step)).names if variables.get(name) in (None, "", []))
+    return sorted(
+        name
+        for name in compile_expression(_candidate_group_expression(step)).names
+        if variables.get(name) in (None, "", [])
+    )
 
 
 def offer_unassignable_tasks(uow: UnitOfWork, instance_id: str, *, reason: str) -> None:
@@ -41,7 +45,7 @@ def offer_unassignable_tasks(uow: UnitOfWork, instance_id: str, *, reason: str) 
             uow.tasks.offer(task.id, groups, reason=reason)
 
 
-def _formula(step: Element) -> str:
+def _candidate_group_expression(step: Element) -> str:
     """Return the FEEL expression for a step's candidate groups, or "null" if the step has no such expression."""
     groups = step.user_task.candidate_groups if step.user_task is not None else None
     return groups.text if groups is not None and groups.is_feel else "null"

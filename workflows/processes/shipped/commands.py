@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Final
 from engine import SYSTEM, Actor, DraftState
 from workflows.core.process_ids import SHIPPED
 from workflows.processes import definitions
-from workflows.processes.shipped.history import Files, Update, mark_shipped, updates_of, version_in_force
+from workflows.processes.shipped.history import Files, UpdateDraft, find_update_drafts, mark_shipped, version_in_force
 
 if TYPE_CHECKING:
     from engine import Deployment, Draft, ProcessDefinition, ProcessEngine, UnitOfWork
@@ -37,7 +37,7 @@ def upgrade_all(
 ) -> list[Deployment | KeptVersion]:
     """Upgrade all shipped processes in one transaction, and call `on_draft` in it for each new draft."""
     with engine.unit_of_work(actor) as uow:
-        results = [upgrade(uow, process_id, files) for process_id, files in _shipped()]
+        results = [upgrade(uow, process_id, files) for process_id, files in _shipped_releases()]
         for result in results:
             if on_draft and isinstance(result, KeptVersion) and result.draft and result.is_new_draft:
                 on_draft(uow, result.draft)
@@ -46,7 +46,7 @@ def upgrade_all(
 
 def customised_versions(uow: UnitOfWork) -> list[ProcessDefinition]:
     """Return the office's own versions of shipped processes that are in force."""
-    versions = ((version_in_force(uow, key, updates_of(uow, key)), files) for key, files in _shipped())
+    versions = ((version_in_force(uow, key, find_update_drafts(uow, key)), files) for key, files in _shipped_releases())
     return [
         version.definition
         for version, files in versions
@@ -65,16 +65,16 @@ def deploy_if_missing(uow: UnitOfWork, process_id: str, load_files: Callable[[st
 def upgrade(uow: UnitOfWork, process_id: str, release: Files) -> Deployment | KeptVersion:
     """Deploy a shipped release unless the version in force is customised. Each release is offered only once."""
     uow.deployments.lock()
-    updates = updates_of(uow, process_id)
+    updates = find_update_drafts(uow, process_id)
     current = version_in_force(uow, process_id, updates)
     if current is None or not current.is_customised or current.files == release:
-        _discard_untouched(uow, updates)
+        _discard_unedited_drafts(uow, updates)
         deployment = uow.deployments.deploy(release)
         for definition in deployment.definitions:
             mark_shipped(uow, definition)
         return deployment
     customised = current.definition
-    _discard_untouched(uow, [update for update in updates if update.release != release])
+    _discard_unedited_drafts(uow, [update for update in updates if update.release != release])
     if current.release == release:
         return KeptVersion(customised)
     offered = next((update.draft for update in updates if update.release == release), None)
@@ -87,12 +87,12 @@ def upgrade(uow: UnitOfWork, process_id: str, release: Files) -> Deployment | Ke
     return KeptVersion(customised, draft, is_new_draft=draft is not offered, conflicts=conflicts)
 
 
-def _shipped() -> Iterator[tuple[str, Files]]:
+def _shipped_releases() -> Iterator[tuple[str, Files]]:
     for process_id in SHIPPED:
         yield process_id, definitions.bundle(process_id)
 
 
-def _discard_untouched(uow: UnitOfWork, outdated: Sequence[Update]) -> None:
+def _discard_unedited_drafts(uow: UnitOfWork, outdated: Sequence[UpdateDraft]) -> None:
     """Discard the outdated update drafts that nobody has worked on."""
     for draft in (update.draft for update in outdated if update.draft.state is DraftState.EDITING):
         actors = {event.actor for event in uow.drafts.events(draft.id)}

@@ -22,7 +22,7 @@ Files = Mapping[str, bytes]
 
 
 @dataclass(frozen=True, slots=True)
-class Version:
+class VersionWithOrigin:
     """A deployed version and the shipped release that it derives from; `release` is empty if none is known."""
 
     definition: ProcessDefinition
@@ -32,7 +32,7 @@ class Version:
 
 
 @dataclass(frozen=True, slots=True)
-class Update:
+class UpdateDraft:
     """A draft that offered a shipped release."""
 
     draft: Draft
@@ -50,21 +50,21 @@ def mark_shipped(uow: UnitOfWork, definition: ProcessDefinition) -> None:
     uow.session.merge(Setting(name=_shipped_setting_name(definition), value=definition.bundle_hash))
 
 
-def updates_of(uow: UnitOfWork, process_id: str) -> list[Update]:
+def find_update_drafts(uow: UnitOfWork, process_id: str) -> list[UpdateDraft]:
     """Return the drafts that offered shipped releases of a process, newest first."""
-    updates: list[Update] = []
+    updates: list[UpdateDraft] = []
     after = None
     while page := uow.drafts.find(process_id=process_id, after=after):
-        updates += [Update(draft, files) for draft in page if (files := uow.drafts.offered_release(draft.id))]
+        updates += [UpdateDraft(draft, files) for draft in page if (files := uow.drafts.offered_release(draft.id))]
         after = page[-1].id
     return updates
 
 
-def version_in_force(uow: UnitOfWork, process_id: str, updates: Sequence[Update]) -> Version | None:
+def version_in_force(uow: UnitOfWork, process_id: str, updates: Sequence[UpdateDraft]) -> VersionWithOrigin | None:
     """Return the newest version of a process with its origin, or None if the process is not deployed."""
-    definitions = list(_definitions(uow, process_id))[::-1]
+    definitions = list(_iter_definitions(uow, process_id))[::-1]
     approved = _approved_releases(definitions, updates)
-    versions: list[Version] = []
+    versions: list[VersionWithOrigin] = []
     releases: list[Files] = []  # in the order in which the installation adopted them
     for definition in definitions:
         files = uow.deployments.files(definition.id)
@@ -75,15 +75,15 @@ def version_in_force(uow: UnitOfWork, process_id: str, updates: Sequence[Update]
         elif is_marked or fingerprint(files) in _unmarked_releases():
             release = files
         else:
-            release = _parent(uow, definition, files, versions).release if versions else {}
+            release = _find_parent_version(uow, definition, files, versions).release if versions else {}
         if is_marked or release not in releases:
             releases.append(release)
         # A rollback to an older shipped release is the office's decision too.
-        versions.append(Version(definition, files, release, is_customised=files != releases[-1]))
+        versions.append(VersionWithOrigin(definition, files, release, is_customised=files != releases[-1]))
     return versions[-1] if versions else None
 
 
-def _definitions(uow: UnitOfWork, process_id: str) -> Iterator[ProcessDefinition]:
+def _iter_definitions(uow: UnitOfWork, process_id: str) -> Iterator[ProcessDefinition]:
     """Yield all deployed versions of a process, newest first."""
     after = None
     while page := uow.deployments.find(process_id=process_id, after=after):
@@ -91,7 +91,7 @@ def _definitions(uow: UnitOfWork, process_id: str) -> Iterator[ProcessDefinition
         after = page[-1].id
 
 
-def _approved_releases(definitions: Sequence[ProcessDefinition], updates: Sequence[Update]) -> dict[int, Files]:
+def _approved_releases(definitions: Sequence[ProcessDefinition], updates: Sequence[UpdateDraft]) -> dict[int, Files]:
     """Map versions to the release merged into them. An update that changed nothing counts for the version it kept."""
     releases = {}
     for update in reversed(updates):
@@ -101,7 +101,9 @@ def _approved_releases(definitions: Sequence[ProcessDefinition], updates: Sequen
     return releases
 
 
-def _parent(uow: UnitOfWork, definition: ProcessDefinition, files: Files, earlier: Sequence[Version]) -> Version:
+def _find_parent_version(
+    uow: UnitOfWork, definition: ProcessDefinition, files: Files, earlier: Sequence[VersionWithOrigin]
+) -> VersionWithOrigin:
     """Return the version that another was made from: its draft's base, or else the most similar one."""
     newest_first = earlier[::-1]
     if identical := next((version for version in newest_first if version.files == files), None):
@@ -112,13 +114,15 @@ def _parent(uow: UnitOfWork, definition: ProcessDefinition, files: Files, earlie
         if base := next((version for version in earlier if version.definition.id == base_id), None):
             return base
     # Comparing is slow, so each release takes part only as shipped and in its latest customised version.
-    candidates: dict[tuple[str, bool], Version] = {}
+    candidates: dict[tuple[str, bool], VersionWithOrigin] = {}
     for version in newest_first:
         candidates.setdefault((fingerprint(version.release), version.is_customised), version)
-    return min(candidates.values(), key=lambda version: _distance(version.files, files, f"{definition.key}.bpmn"))
+    return min(
+        candidates.values(), key=lambda version: _count_differences(version.files, files, f"{definition.key}.bpmn")
+    )
 
 
-def _distance(before: Files, after: Files, diagram: str) -> int:
+def _count_differences(before: Files, after: Files, diagram: str) -> int:
     """Count the diagram elements and other files that differ between two versions, ignoring layout."""
     from engine import touched_parts
 

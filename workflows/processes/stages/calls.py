@@ -12,7 +12,7 @@ def called_processes(process: Process) -> dict[str, str]:
     return {element_id: called.text for element_id, called in calls if not called.is_feel}
 
 
-def sole_call(process: Process, stage: DiagramStage) -> str | None:
+def sole_call_activity(process: Process, stage: DiagramStage) -> str | None:
     """Return the call activity of a stage that has no other work. Such a stage opens as the called diagram."""
     elements = (process.elements[key] for key in stage.elements)
     steps = [element for element in elements if not element.kind.endswith(("Event", "Gateway"))]

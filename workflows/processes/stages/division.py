@@ -14,7 +14,7 @@ from itertools import takewhile
 from typing import Final
 
 from engine import Element, ElementKind, Process
-from workflows.processes.stages.marks import marks_of
+from workflows.processes.stages.marks import find_stage_marks
 from workflows.processes.stages.reading_order import reading_order
 
 MAX_UNMARKED_STAGES: Final = 8
@@ -42,13 +42,13 @@ class DiagramStage:
     is_parallel: bool  #: Whether it begins a branch that runs alongside the stages before it.
 
 
-def stages_of(process: Process) -> tuple[DiagramStage, ...]:
+def divide_into_stages(process: Process) -> tuple[DiagramStage, ...]:
     """Return the stages of a process in reading order. Every element is in exactly one."""
     order = reading_order(process)
     if not order:
         return ()
-    starts, names = _starts(process, order)
-    stage_of = _assign(process, order, starts)
+    starts, names = _find_stage_starts(process, order)
+    stage_of = _assign_stages(process, order, starts)
     codes = list(dict.fromkeys(stage_of.values()))
     links = {(stage_of[source], stage_of[target]) for target, sources in order.items() for source in sources}
     returns = {
@@ -78,9 +78,9 @@ def stages_of(process: Process) -> tuple[DiagramStage, ...]:
     return tuple(stages)
 
 
-def _starts(process: Process, order: Mapping[str, list[str]]) -> tuple[dict[str, str], dict[str, str]]:
+def _find_stage_starts(process: Process, order: Mapping[str, list[str]]) -> tuple[dict[str, str], dict[str, str]]:
     """Return the stage code of each element that begins a stage, and the names that the diagram gives to stages."""
-    starts, custom_names = marks_of(process, order)
+    starts, custom_names = find_stage_marks(process, order)
     names: dict[str, str] = {}
     if not starts:
         unmarked = [
@@ -108,7 +108,7 @@ def _only_leads_back(process: Process, step: Element, order: list[str]) -> bool:
     return bool(targets) and targets.issubset(order[: order.index(step.id)])
 
 
-def _assign(process: Process, order: Mapping[str, list[str]], starts: Mapping[str, str]) -> dict[str, str]:
+def _assign_stages(process: Process, order: Mapping[str, list[str]], starts: Mapping[str, str]) -> dict[str, str]:
     """Return the stage code of every element, in reading order."""
     position = {element_id: index for index, element_id in enumerate(order)}
     marked = dict(starts)

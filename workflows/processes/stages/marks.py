@@ -13,9 +13,9 @@ from typing import Final
 from engine import Process
 from workflows.processes import definitions
 
-_MARK: Final = "saanphaen:stage"
-_OWN_NAME: Final = "saanphaen:stageName"
-_MERGED: Final[Mapping[str, str]] = {
+_STAGE_PROPERTY: Final = "saanphaen:stage"
+_CUSTOM_NAME_PROPERTY: Final = "saanphaen:stageName"
+_MERGED_STAGES: Final[Mapping[str, str]] = {
     "review_decision": "work_plan",
     "analysis": "data_returns",
     "survey": "data_returns",
@@ -23,17 +23,17 @@ _MERGED: Final[Mapping[str, str]] = {
     "closed": "planning",
 }
 """The stages of a plan's calendar that an overview shows as part of another."""
-_PLAN: Final = {
+_COMMON_PLAN_MARKS: Final = {
     "sign_unchanged": "work_plan",
     "keep_unchanged": "work_plan",
     "must_consult": "consultation",
     "amend": "committee",
     "answer_rejection": "review",
 }
-_SHIPPED: Final[Mapping[str, Mapping[str, str]]] = {
-    "provincial-plan": {**_PLAN, "has_cluster": "cluster_inputs"},
-    "cluster-plan": {**_PLAN, "addendum_arrives": "other_inputs", "record_member_input": "other_inputs"},
-    "action-plan": _PLAN,
+_SHIPPED_MARKS: Final[Mapping[str, Mapping[str, str]]] = {
+    "provincial-plan": {**_COMMON_PLAN_MARKS, "has_cluster": "cluster_inputs"},
+    "cluster-plan": {**_COMMON_PLAN_MARKS, "addendum_arrives": "other_inputs", "record_member_input": "other_inputs"},
+    "action-plan": _COMMON_PLAN_MARKS,
     "consultation": {"open": "invitation", "hearing": "hearing", "any_opinions": "answers", "any_answers": "report"},
     "national-review": {
         "plan_settled": "screening",
@@ -61,23 +61,23 @@ _SHIPPED: Final[Mapping[str, Mapping[str, str]]] = {
 
 def overview_code(calendar_stage: str) -> str:
     """Return the stage of the overview that contains a stage of a plan's calendar."""
-    return _MERGED.get(calendar_stage, calendar_stage)
+    return _MERGED_STAGES.get(calendar_stage, calendar_stage)
 
 
-def marks_of(process: Process, order: Iterable[str]) -> tuple[dict[str, str], dict[str, str]]:
+def find_stage_marks(process: Process, order: Iterable[str]) -> tuple[dict[str, str], dict[str, str]]:
     """Return the codes of built-in stages and the names of custom stages, each by element ID.
 
     A calendar stage begins only once. A later step with the same mark, such as the correction of a draft, stays in
     the stage that asks for it. A calendar stage that covers the whole diagram does not divide it.
     """
     calendar_stages = set(definitions.stages().values())
-    marks = {key: process.elements[key].properties.get(_MARK, "").strip() for key in order}
+    marks = {key: process.elements[key].properties.get(_STAGE_PROPERTY, "").strip() for key in order}
     has_several_stages = len(calendar_stages.intersection(marks.values())) > 1
-    shipped = _SHIPPED.get(process.id, {})
+    shipped = _SHIPPED_MARKS.get(process.id, {})
     codes: dict[str, str] = {}
     names: dict[str, str] = {}
     for element_id, mark in marks.items():
-        if name := process.elements[element_id].properties.get(_OWN_NAME, "").strip():
+        if name := process.elements[element_id].properties.get(_CUSTOM_NAME_PROPERTY, "").strip():
             names[element_id] = name
         elif element_id in shipped:
             codes[element_id] = shipped[element_id]

@@ -16,10 +16,10 @@ def reading_order(process: Process) -> dict[str, list[str]]:
         for target in targets:
             predecessors[target].append(source)
     ordered: dict[str, list[str]] = {}
-    for entry in (*_entries(process, process.id), *process.elements):
+    for entry in (*_entry_elements(process, process.id), *process.elements):
         reached = [] if entry in ordered else [entry]
         while reached:
-            current = _next(reached, predecessors, ordered)
+            current = _choose_next_element(reached, predecessors, ordered)
             ordered[current] = predecessors[current]
             reached = [key for key in dict.fromkeys([*successors[current], *reached]) if key not in ordered]
     return ordered
@@ -33,7 +33,7 @@ def _successors(process: Process, element: Element) -> list[str]:
         targets += [
             link.id for link in siblings if _catches_link(link) and link.events[0].name == element.events[0].name
         ]
-    following = (*_entries(process, element.id), *element.boundary, *element.handlers, *targets)
+    following = (*_entry_elements(process, element.id), *element.boundary, *element.handlers, *targets)
     return [key for key in following if key in process.elements]
 
 
@@ -41,7 +41,7 @@ def _catches_link(element: Element) -> bool:
     return element.event_kind is EventKind.LINK and element.kind is ElementKind.INTERMEDIATE_CATCH_EVENT
 
 
-def _entries(process: Process, scope: str) -> list[str]:
+def _entry_elements(process: Process, scope: str) -> list[str]:
     """Return the elements of a scope to which nothing leads, with start events first."""
     children = (process.elements[key] for key in process.children.get(scope, ()))
     entries = [
@@ -52,7 +52,9 @@ def _entries(process: Process, scope: str) -> list[str]:
     return [entry.id for entry in sorted(entries, key=lambda entry: entry.kind is not ElementKind.START_EVENT)]
 
 
-def _next(reached: Sequence[str], predecessors: Mapping[str, list[str]], ordered: Collection[str]) -> str:
+def _choose_next_element(
+    reached: Sequence[str], predecessors: Mapping[str, list[str]], ordered: Collection[str]
+) -> str:
     """Choose a reached element to which no other leads. In a loop, the longest path counts as the return path."""
     distances: dict[str, int] = {}
     candidate = reached[0]

@@ -12,15 +12,15 @@ from typing import Final
 
 from workflows.organization.assignees import (
     AT_LEVEL,
-    BOTH_LEVELS,
     FEATURE_PROCESSES,
-    OFFICE,
-    PLANNING,
-    UNIT,
+    OFFICE_VARIABLE,
+    PLANNING_PROCESSES,
+    PROCESSES_FOR_BOTH_LEVELS,
+    UNIT_VARIABLE,
     unit_kinds_of,
 )
 from workflows.organization.geography import NATION
-from workflows.organization.roles import IN_PROVINCES, WITHOUT_TASKS, UnitKind, find_role
+from workflows.organization.roles import IN_PROVINCES, READ_ONLY_ROLES, UnitKind, find_role
 from workflows.processes.step_edits.edit import StepEditRefused
 from workflows.processes.step_edits.outline import SelectedStep
 
@@ -28,7 +28,7 @@ from workflows.processes.step_edits.outline import SelectedStep
 _POSITION: Final = re.compile(r'"(\w+)(@[\w-]+"|@"\s*\+\s*[\w.]+)')
 
 
-def role_levels(selected: SelectedStep) -> dict[UnitKind, str]:
+def group_templates_by_level(selected: SelectedStep) -> dict[UnitKind, str]:
     """Return the kinds of units whose roles can work here, each with a template of their candidate group."""
     process = selected.process
     # For each kind of unit, the part of the expression that follows the role.
@@ -45,23 +45,23 @@ def role_levels(selected: SelectedStep) -> dict[UnitKind, str]:
                 unit_suffixes.setdefault(role.level, match[2])
     unit_suffixes |= {kind: f'@" + {variable}' for variable, kind in kinds.items() if kind is not None}
     # In a custom process, a variable whose kind of unit is not known may hold any of several kinds.
-    if process.id not in {*PLANNING, *FEATURE_PROCESSES}:
-        if kinds[UNIT] is None:
+    if process.id not in {*PLANNING_PROCESSES, *FEATURE_PROCESSES}:
+        if kinds[UNIT_VARIABLE] is None:
             for kind in (UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.REGION):
-                unit_suffixes.setdefault(kind, f'@" + {UNIT}')
-        if kinds[OFFICE] is None and kinds[UNIT] in (None, UnitKind.PROVINCE):
+                unit_suffixes.setdefault(kind, f'@" + {UNIT_VARIABLE}')
+        if kinds[OFFICE_VARIABLE] is None and kinds[UNIT_VARIABLE] in (None, UnitKind.PROVINCE):
             for kind in IN_PROVINCES:
-                unit_suffixes.setdefault(kind, f'@" + {OFFICE}')
+                unit_suffixes.setdefault(kind, f'@" + {OFFICE_VARIABLE}')
     unit_suffixes[UnitKind.NATION] = f'@{NATION}"'
     templates = {kind: f'="{{role}}{unit}' for kind, unit in unit_suffixes.items()}
     # These processes run for both provinces and clusters, so the expression must suit either level.
-    if process.id in BOTH_LEVELS:
+    if process.id in PROCESSES_FOR_BOTH_LEVELS:
         shared = dict.fromkeys((UnitKind.PROVINCE, UnitKind.CLUSTER), AT_LEVEL)
         return shared | {kind: template for kind, template in templates.items() if kind not in shared}
     return templates
 
 
-def same_assignee(selected: SelectedStep) -> str:
+def selected_candidate_group(selected: SelectedStep) -> str:
     """Return the selected step's candidate group, or an empty string if it depends on the step's own loop."""
     step = selected.step
     groups = step.user_task.candidate_groups if step.user_task and step.multi_instance is None else None
@@ -70,16 +70,16 @@ def same_assignee(selected: SelectedStep) -> str:
     return f"={groups.text}" if groups.is_feel else groups.text
 
 
-def assignee(selected: SelectedStep, role_code: str) -> str:
+def candidate_group_for_role(selected: SelectedStep, role_code: str) -> str:
     """Return the candidate group for a role. Without a role, it is that of the selected step.
 
     Raises:
         StepEditRefused: The role cannot work here.
     """
-    if not role_code and (current_group := same_assignee(selected)):
+    if not role_code and (current_group := selected_candidate_group(selected)):
         return current_group
     role = find_role(role_code)
-    templates = role_levels(selected)
-    if role is None or role_code in WITHOUT_TASKS or role.level not in templates:
+    templates = group_templates_by_level(selected)
+    if role is None or role_code in READ_ONLY_ROLES or role.level not in templates:
         raise StepEditRefused(f"Expected a role that can work in this process, but got {role_code!r}.", field="role")
     return templates[role.level].format(role=role_code, level=role.level)

@@ -16,18 +16,18 @@ from typing import Final
 from engine import ChangeRefused, DiagramSteps, Step
 from workflows.organization.assignees import role_at_level
 from workflows.organization.positions.lane_roles import role_named
-from workflows.organization.positions.role_names import SHIPPED, RoleNames
+from workflows.organization.positions.role_names import SHIPPED_ROLE_NAMES, RoleNames
 from workflows.processes.deploy_rules.lost_results import names_read
 from workflows.processes.step_edits import templates
-from workflows.processes.step_edits.assignees import assignee, same_assignee
+from workflows.processes.step_edits.assignees import candidate_group_for_role, selected_candidate_group
 from workflows.processes.step_edits.edit import Edit, StepEditRefused
 from workflows.processes.step_edits.outline import CORRECTION, SelectedStep
 
 MAX_NAME: Final = 255
 MAX_DAYS: Final = 999
 _DEFAULT_DUE: Final = "working-days:5"
-_DUE: Final = re.compile(r"(?:working|calendar)-days:[1-9][0-9]{0,2}|cycle:\w+", re.ASCII)
-_NOT_XML: Final = re.compile("[\x00-\x1f\ud800-\udfff\ufffe\uffff]")
+_DUE_PATTERN: Final = re.compile(r"(?:working|calendar)-days:[1-9][0-9]{0,2}|cycle:\w+", re.ASCII)
+_INVALID_XML_CHARACTERS: Final = re.compile("[\x00-\x1f\ud800-\udfff\ufffe\uffff]")
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,7 +48,7 @@ def insert_step(
     *,
     before: str = "",
     after: str = "",
-    names: RoleNames = SHIPPED,
+    names: RoleNames = SHIPPED_ROLE_NAMES,
 ) -> Edit:
     """Insert a step before or after another one in the diagram `file`. `names` is used to find the role's lane.
 
@@ -58,14 +58,14 @@ def insert_step(
     """
     selected = SelectedStep(files, file, before or after)
     name = " ".join(new.name.split())
-    if not 0 < len(name) <= MAX_NAME or _NOT_XML.search(name):
+    if not 0 < len(name) <= MAX_NAME or _INVALID_XML_CHARACTERS.search(name):
         raise StepEditRefused(f"Expected a name of 1 to {MAX_NAME} printable characters.", field="name")
-    if new.due and not _DUE.fullmatch(new.due):
+    if new.due and not _DUE_PATTERN.fullmatch(new.due):
         raise StepEditRefused(f"Expected a due date such as {_DEFAULT_DUE}, but got {new.due!r}.", field="due")
-    candidate_group = assignee(selected, new.role)
+    candidate_group = candidate_group_for_role(selected, new.role)
     if before and _depends_on_selected_step(selected, candidate_group):
         raise ChangeRefused(why="too_early")
-    flows = [flow.id for flow in selected.flows(before=bool(before), approval=new.approval)]
+    flows = [flow.id for flow in selected.insertion_flows(before=bool(before), approval=new.approval)]
     diagram = DiagramSteps(files[file], file)
     forms = dict[str, bytes]()
 
@@ -74,7 +74,7 @@ def insert_step(
         key = _unused_key("approval" if approval else "step", {**files, **forms}, file, title)
         forms[f"{key}.form"] = templates.form(key, approval=approval)
         fragment = templates.fragment(key, approval=approval)
-        lane = _lane(diagram, selected.step.id, group, names)
+        lane = _choose_lane(diagram, selected.step.id, group, names)
         task = diagram.insert(fragment, places[0], name=title, lane=lane, joining=places[1:])
         diagram.assign(task, "role", group)
         diagram.assign(task, "due", f'="{due}"' if due else "")
@@ -84,7 +84,7 @@ def insert_step(
     if new.approval:
         target = _return_target(selected, new.return_to, before=bool(before))
         # `ways` are a step's outgoing flows. An approval's only flow leads to its gateway.
-        gateway = _step(diagram, task).ways[0].target
+        gateway = _find_step(diagram, task).ways[0].target
         return_flow = diagram.connect(gateway, task if target == CORRECTION else target)
         diagram.decide(return_flow, f'={result_variable}.outcome = "return"')
         diagram.rename(return_flow, templates.RETURN)
@@ -92,7 +92,7 @@ def insert_step(
             add_task(
                 [return_flow],
                 templates.CORRECT,
-                same_assignee(selected) or candidate_group,
+                selected_candidate_group(selected) or candidate_group,
                 _DEFAULT_DUE,
                 approval=False,
             )
@@ -118,9 +118,9 @@ def _return_target(selected: SelectedStep, requested_target: str, *, before: boo
     return requested_target or targets[0]
 
 
-def _lane(diagram: DiagramSteps, selected: str, group: str, names: RoleNames) -> str:
+def _choose_lane(diagram: DiagramSteps, selected: str, group: str, names: RoleNames) -> str:
     """Return the name of the role's lane, which may be new. Lanes that are not named after roles are left alone."""
-    selected_lane = _step(diagram, selected).lane
+    selected_lane = _find_step(diagram, selected).lane
     role = role_at_level(group) or group.lstrip('="').partition("@")[0]
     lanes = {role_named(lane, names): lane for lane in diagram.inner_lanes()}
     if not selected_lane or role not in names.roles or not any(lanes):
@@ -129,7 +129,7 @@ def _lane(diagram: DiagramSteps, selected: str, group: str, names: RoleNames) ->
     return lanes.get(role) or next(used_lanes, names.roles[role].name_th)
 
 
-def _step(diagram: DiagramSteps, step_id: str) -> Step:
+def _find_step(diagram: DiagramSteps, step_id: str) -> Step:
     return next(step for step in diagram.steps() if step.id == step_id)
 
 

@@ -30,9 +30,9 @@ class OutcomeBranching:
     """The gateway that branches on a task's outcome, and the automatic steps that store the outcome before it."""
 
     gateway: Element
-    onward: SequenceFlow
-    others: Sequence[SequenceFlow]
-    recorders: Sequence[str]
+    approved_flow: SequenceFlow
+    other_flows: Sequence[SequenceFlow]
+    recording_step_ids: Sequence[str]
 
 
 class SelectedStep:
@@ -46,12 +46,12 @@ class SelectedStep:
         self.process = process
         self.step = process.elements[step]
         # The variables that each step passes on, by step ID.
-        self._results = StepResults(process, files).outwards
+        self._results = StepResults(process, files).exported_variables
         self._graph = ProcessGraph(process)
         # The elements that an instance can reach without passing through the selected step.
-        self._earlier = self._graph.reached(self._graph.leaving(step))
+        self._earlier = self._graph.reachable(self._graph.edges_leaving(step))
 
-    def decision(self, task: Element) -> OutcomeBranching | None:
+    def outcome_branching(self, task: Element) -> OutcomeBranching | None:
         """Return the gateway that only this task leads to and that branches on its outcome."""
         results = self._results[task.id]
         recorders = list[str]()
@@ -67,7 +67,7 @@ class SelectedStep:
                 }
                 if not condition_variables <= results or not any(_OUTCOME.search(_condition(flow)) for flow in flows):
                     break
-                approved_flow = self._onward(task, element, flows)
+                approved_flow = self._choose_approved_flow(task, element, flows)
                 return OutcomeBranching(
                     element, approved_flow, [flow for flow in flows if flow is not approved_flow], recorders
                 )
@@ -77,7 +77,7 @@ class SelectedStep:
                 recorders.append(element.id)
         return None
 
-    def flows(self, *, before: bool, approval: bool) -> list[SequenceFlow]:
+    def insertion_flows(self, *, before: bool, approval: bool) -> list[SequenceFlow]:
         """Return the flows that will lead to a new step. The list is empty after a step that leads nowhere yet.
 
         A plain step is done once, while an approval is also needed when corrected work comes back.
@@ -103,26 +103,28 @@ class SelectedStep:
                 filter(self._can_repeat, (self.process.flows[flow_id].source for flow_id in elements[step].incoming))
             )
 
-        flows = self.flows(before=before, approval=True)
+        flows = self.insertion_flows(before=before, approval=True)
         sources = list(filter(self._can_repeat, [flow.source for flow in flows] or [self.step.id]))
         # Walk backwards to collect the user tasks from which the work can safely be repeated.
         tasks = [step_id for step_id in walk_from(sources, preceding) if elements[step_id].user_task is not None]
         tasks = [step_id for step_id in tasks if step_id not in {flow.target for flow in flows}]
         earlier = [step_id for step_id in tasks if step_id in self._earlier]
         # First choice: the tasks to which the selected step or an adjacent decision already returns work.
-        previous = filter(None, (self.decision(elements[step_id]) for step_id in earlier))
+        previous = filter(None, (self.outcome_branching(elements[step_id]) for step_id in earlier))
         adjacent = (
             decision for decision in previous if decision.gateway.id in {*sources, *(flow.target for flow in flows)}
         )
-        decisions = filter(None, (self.decision(self.step), *adjacent))
+        decisions = filter(None, (self.outcome_branching(self.step), *adjacent))
         existing_targets = [
-            flow.target for decision in decisions for flow in decision.others if '"return"' in _condition(flow)
+            flow.target for decision in decisions for flow in decision.other_flows if '"return"' in _condition(flow)
         ]
         # Second choice: the tasks that are separated from the approval only by gateways and decide nothing.
         nearest = walk_from(
             sources, lambda step_id: preceding(step_id) if elements[step_id].kind.endswith("Gateway") else ()
         )
-        direct = [step_id for step_id in nearest if step_id in earlier and not self.decision(elements[step_id])]
+        direct = [
+            step_id for step_id in nearest if step_id in earlier and not self.outcome_branching(elements[step_id])
+        ]
         recommended = [step_id for step_id in existing_targets if step_id in tasks]
         return list(dict.fromkeys((*recommended, *direct, CORRECTION, *earlier)))
 
@@ -151,9 +153,9 @@ class SelectedStep:
         """Return the flows to redirect to a step that is inserted after the selected one."""
         if self.step.kind is ElementKind.END_EVENT or len(self.step.outgoing) > 1:
             raise ChangeRefused(why="several" if self.step.outgoing else "end")
-        decision = self.decision(self.step)
+        decision = self.outcome_branching(self.step)
         if decision is not None:
-            return [decision.onward]
+            return [decision.approved_flow]
         flows = [self.process.flows[flow] for flow in self.step.outgoing]
         # A message that ends the step and leads to the same place is another way in which its work gets done.
         events = (self.process.elements[event] for event in self.step.boundary)
@@ -161,13 +163,13 @@ class SelectedStep:
         others = (self.process.flows[flow] for event in ending for flow in event.outgoing)
         return [*flows, *(other for other in others if flows and other.target == flows[0].target)]
 
-    def _onward(self, task: Element, gateway: Element, flows: Sequence[SequenceFlow]) -> SequenceFlow:
+    def _choose_approved_flow(self, task: Element, gateway: Element, flows: Sequence[SequenceFlow]) -> SequenceFlow:
         """Choose the flow that approved work takes.
 
         Prefer a flow that can reach an end without repeating the task, then one whose condition tests for approval,
         then the default flow.
         """
-        ending = self._graph.leading_to(self._graph.ends(), self._graph.leaving(task.id))
+        ending = self._graph.leading_to(self._graph.end_event_ids(), self._graph.edges_leaving(task.id))
         return max(
             flows,
             key=lambda flow: (

@@ -20,11 +20,11 @@ def remove_step(files: Mapping[str, bytes], file: str, step: str) -> Edit:
     selected = SelectedStep(files, file, step)
     diagram = DiagramSteps(files[file], file)
     original = diagram.steps()
-    decision = selected.decision(selected.step)
+    decision = selected.outcome_branching(selected.step)
     if decision is not None:
-        for flow in decision.others:
+        for flow in decision.other_flows:
             diagram.disconnect(flow.id)
-        for part in (decision.gateway.id, *decision.recorders):
+        for part in (decision.gateway.id, *decision.recording_step_ids):
             diagram.remove(part)
     diagram.remove(step)
     # The starts are the elements to which no flow leads. `ways` are an element's outgoing flows.
@@ -33,7 +33,7 @@ def remove_step(files: Mapping[str, bytes], file: str, step: str) -> Edit:
     }
     if step not in starts:
         remaining = diagram.steps()
-        unreachable = _reached(original, starts) - _reached(remaining, starts)
+        unreachable = _reachable_step_ids(original, starts) - _reachable_step_ids(remaining, starts)
         orphans = [element for element in remaining if element.id in unreachable]
         for orphan_flow in (orphan_flow for element in orphans for orphan_flow in element.ways):
             diagram.disconnect(orphan_flow.id)
@@ -47,7 +47,7 @@ def remove_step(files: Mapping[str, bytes], file: str, step: str) -> Edit:
     return Edit(files, {**changed, **dict.fromkeys(sorted(forms))}, removed=removed)
 
 
-def _reached(steps: Sequence[Step], starts: Collection[str]) -> set[str]:
+def _reachable_step_ids(steps: Sequence[Step], starts: Collection[str]) -> set[str]:
     """Return the IDs that can be reached from `starts` through flows and boundary events."""
     following = {step.id: [flow.target for flow in step.ways] for step in steps}
     for step in steps:

@@ -17,11 +17,11 @@ _FRAGMENT: Final = """<bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN
 <bpmn:userTask id="task"><bpmn:extensionElements><zeebe:userTask /><zeebe:formDefinition formId="{key}" />
 <zeebe:ioMapping><zeebe:output source="={{{answers}}}" target="{key}" /></zeebe:ioMapping>
 </bpmn:extensionElements></bpmn:userTask>{rest}</bpmn:process></bpmn:definitions>"""
-_ONWARD: Final = '<bpmn:sequenceFlow id="flow" sourceRef="task" targetRef="next" />'
-_DECISION: Final = f"""<bpmn:sequenceFlow id="flow" sourceRef="task" targetRef="decided" />
+_PLAIN_FLOW_XML: Final = '<bpmn:sequenceFlow id="flow" sourceRef="task" targetRef="next" />'
+_APPROVAL_GATEWAY_XML: Final = f"""<bpmn:sequenceFlow id="flow" sourceRef="task" targetRef="decided" />
 <bpmn:exclusiveGateway id="decided" name="ผลตรวจ" default="approved" />
 <bpmn:sequenceFlow id="approved" name="{APPROVE}" sourceRef="decided" targetRef="next" />"""
-_OUTCOME: Final = {
+_OUTCOME_FIELD: Final = {
     "id": "outcome",
     "type": "radio",
     "key": "outcome",
@@ -33,7 +33,7 @@ _OUTCOME: Final = {
     ],
     "saanphaen": {"role": "outcome", "reason": "comment"},
 }
-_COMMENT: Final = {
+_COMMENT_FIELD: Final = {
     "id": "comment",
     "type": "textarea",
     "key": "comment",
@@ -45,11 +45,13 @@ _COMMENT: Final = {
 def fragment(key: str, *, approval: bool) -> bytes:
     """Return a task whose form and result are named `key`. An approval includes its gateway."""
     answers = "outcome: outcome, comment: comment" if approval else "comment: comment"
-    return _FRAGMENT.format(key=key, answers=answers, rest=_DECISION if approval else _ONWARD).encode()
+    return _FRAGMENT.format(
+        key=key, answers=answers, rest=_APPROVAL_GATEWAY_XML if approval else _PLAIN_FLOW_XML
+    ).encode()
 
 
 def form(key: str, *, approval: bool) -> bytes:
     """Return the form with the ID `key`."""
-    components = [_OUTCOME, _COMMENT] if approval else [_COMMENT]
+    components = [_OUTCOME_FIELD, _COMMENT_FIELD] if approval else [_COMMENT_FIELD]
     schema = {"type": "default", "id": key, "schemaVersion": 17, "components": components}
     return json.dumps(schema, ensure_ascii=False, indent=2).encode()

@@ -22,8 +22,8 @@ from workflows.plans.content.objects.annual_values import Evidence, Request
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.rule_facts import Facts, Works
 from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.storage.cache import content_of
-from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.content.storage.cache import get_working_content
+from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.editions.lifecycle import get_document
 from workflows.simulation.demo.data_catalogue import UNIT
 from workflows.simulation.demo.nation import NEIGHBOURS
@@ -33,7 +33,7 @@ from workflows.simulation.replay.sample_plans import Round, SamplePlan, SampleSp
 
 # a fiscal year of the Buddhist Era
 _YEAR: Final = 2571
-KEY: Final = f"{action_cycle(_YEAR).code}/{UNIT}"
+ACTION_PLAN_KEY: Final = f"{action_cycle(_YEAR).code}/{UNIT}"
 
 
 def add_action_plan(engine: ProcessEngine, now: dt.datetime) -> None:
@@ -43,20 +43,20 @@ def add_action_plan(engine: ProcessEngine, now: dt.datetime) -> None:
         units = units_for_cycle(uow.session, [UNIT, *NEIGHBOURS], now)
         open_action_plans(uow, _YEAR, units, envelopes={UNIT: annual_spec["envelope"] * MILLION_BAHT})
     with engine.unit_of_work(office_holder(engine, planner_of(UNIT), now).actor) as uow:
-        propose(uow, KEY, annual_spec["proposals"])
+        enter_sample_proposals(uow, ACTION_PLAN_KEY, annual_spec["proposals"])
         _override_checks(uow, annual_spec["proposals"])
-        (call_for_proposals,) = uow.tasks.find(TaskFilter(business_key=KEY, element_id="call"))
+        (call_for_proposals,) = uow.tasks.find(TaskFilter(business_key=ACTION_PLAN_KEY, element_id="call"))
         uow.tasks.complete(call_for_proposals.id, {"asks_agencies": False})
 
 
-def propose(uow: UnitOfWork, plan_key: str, proposals: SampleSpec) -> None:
+def enter_sample_proposals(uow: UnitOfWork, plan_key: str, proposals: SampleSpec) -> None:
     """Enter invented proposals in rank order.
 
     A proposal with a `name` is a new project. The others are copied from the five-year plan.
     """
     new_proposals = {key: spec for key, spec in proposals.items() if "name" in spec}
     propose_from_plan(uow, plan_key, [invented_uid(UNIT, key) for key in proposals if key not in new_proposals])
-    with writing(uow, plan_key) as working_copy:
+    with edit_working_copy(uow, plan_key) as working_copy:
         plan = SamplePlan(working_copy.frame, Round.NEXT, {})
         plan.specs.update(new_proposals)
         for key, spec in new_proposals.items():
@@ -90,10 +90,10 @@ def _budget_request(spec: SampleSpec, rank: int) -> Request:
 
 def _override_checks(uow: UnitOfWork, proposals: SampleSpec) -> None:
     """Override the check result of each proposal whose specification gives a reason for doing so."""
-    document = get_document(uow.session, KEY)
-    checks = edition_checks(uow.session, document, content_of(uow.session, document))
+    document = get_document(uow.session, ACTION_PLAN_KEY)
+    checks = edition_checks(uow.session, document, get_working_content(uow.session, document))
     for key, spec in proposals.items():
         if "override" in spec:
             uid = invented_uid(UNIT, key)
             (result,) = checks[uid].results
-            override_rule(uow, KEY, uid, result.key, amount=checks[uid].amount, reason=spec["override"])
+            override_rule(uow, ACTION_PLAN_KEY, uid, result.key, amount=checks[uid].amount, reason=spec["override"])

@@ -19,8 +19,8 @@ from workflows.budget.ledger.statements import NewLine, NewStatement, record_sta
 from workflows.budget.ledger.states import Expense, ScreeningOutcome, StatementKind
 from workflows.budget.ledger.years import ActivityRow, ProjectRow, activities_of, open_year, set_screening
 from workflows.budget.monitoring.national.commands import set_targets
-from workflows.budget.monitoring.national.targets import TargetSlot, targets_of
-from workflows.budget.monitoring.releases.commands import release_year
+from workflows.budget.monitoring.national.targets import TargetSlot, load_spending_targets
+from workflows.budget.monitoring.releases.commands import publish_year_progress
 from workflows.budget.monitoring.reports.recording import NewReport, Spending, record_reports
 from workflows.budget.monitoring.reports.states import Milestone, ReportSource
 from workflows.budget.monitoring.year_end.commands import release_leftover
@@ -28,7 +28,7 @@ from workflows.core.calendar.local_time import day_of
 from workflows.core.fiscal_years import fiscal_year
 from workflows.core.money import MILLION_BAHT
 from workflows.organization.structure.installation_scope import planner_of
-from workflows.plans.content.objects.issue_numbers import at_position
+from workflows.plans.content.objects.issue_numbers import issue_at_position
 from workflows.simulation.demo.data_catalogue import UNIT
 from workflows.simulation.replay.people import office_holder
 from workflows.simulation.replay.sample_plans import Round, SampleSpec, invented_uid, load_sample, offices_of
@@ -60,7 +60,7 @@ def add_budget_year(engine: ProcessEngine, now: dt.datetime) -> None:
         record_reports(uow, year.id, list(_reports(year, funded, day_of(now))))
         _set_targets(uow, year)
         # Show the year's figures to the public.
-        release_year(uow, year.id)
+        publish_year_progress(uow, year.id)
 
 
 def _satang(spec: SampleSpec, name: str = "budget") -> int:
@@ -76,7 +76,7 @@ def _project_row(uid: str, spec: SampleSpec, rank: int) -> ProjectRow:
         spec["name"],
         [ActivityRow(uid, spec["name"], _satang(spec))],
         issue_uid=invented_uid(UNIT, spec["issue"]),
-        issue_name=at_position(int(spec["issue"].removeprefix("i")), issue["name"]).label,
+        issue_name=issue_at_position(int(spec["issue"].removeprefix("i")), issue["name"]).label,
         owner=owner,
         owner_name=offices_of(UNIT)[owner],
         district=spec.get("district", ""),
@@ -124,7 +124,7 @@ def _reports(year: BudgetYear, funded: _FundedActivities, today: dt.date) -> Ite
 
 def _set_targets(uow: UnitOfWork, year: BudgetYear) -> None:
     """Invent spending targets, unless the real ones of that year are shipped."""
-    if not targets_of(uow.session, UNIT, year.fiscal_year).slots:
+    if not load_spending_targets(uow.session, UNIT, year.fiscal_year).slots:
         targets = {
             TargetSlot(3 * quarter, "all", measure): Decimal(percent)
             for measure, percents in _TARGETS.items()

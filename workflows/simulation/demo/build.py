@@ -44,11 +44,19 @@ from workflows.simulation.replay.participation.invitations import add_replies
 from workflows.simulation.replay.participation.partnerships import add_partnership
 from workflows.simulation.replay.participation.stakeholders import add_stakeholders
 from workflows.simulation.replay.participation.surveys import add_survey
-from workflows.simulation.replay.people import LOCAL, NU1, PROVINCES, agency_of, district_of, office_holder, seed
+from workflows.simulation.replay.people import (
+    LOCAL_GOVERNMENT_ROLE,
+    NU1,
+    PROVINCES,
+    agency_position,
+    district_office_position,
+    office_holder,
+    seed_invented_people,
+)
 from workflows.simulation.replay.player import Player
 from workflows.simulation.replay.sample_plans import Round, invented_uid, load_sample
-from workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS, meeting
-from workflows.simulation.replay.script import Scene, Writing, at
+from workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS, meeting_answers
+from workflows.simulation.replay.script import EditingScene, Scene, at
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
@@ -117,7 +125,7 @@ def load(
     opened = at(_workday(today, -_OPENED_DAYS_AGO).isoformat(), "09:00")
     history = list(with_claims(last_year()))
     has_history = history[-1].at < opened
-    clock = ScriptClock(fy2570.OPENED if has_history else opened)
+    clock = ScriptClock(fy2570.CYCLE_OPENED_AT if has_history else opened)
     engine = install.open_engine(database_url, clock=clock, migrate=True)
     try:
         if is_demo(engine):
@@ -129,13 +137,13 @@ def load(
         install.deploy_definitions(engine)
         with engine.unit_of_work() as uow:
             uow.session.add(Setting(name=DEMO_SETTING, value=_LOADING))
-            seed(uow.session, uow.now)
+            seed_invented_people(uow.session, uow.now)
             plan_content.seed_references(uow.session, uow.now)
             units = install.units_for_cycle(uow.session, [*PROVINCES, NU1], uow.now)
         player = Player(
             engine,
             clock=clock,
-            cast=lambda office, when: office_holder(engine, office, when),
+            find_performer=lambda office, when: office_holder(engine, office, when),
             store=store,
             site=site,
             pool=pool,
@@ -198,7 +206,7 @@ def _report_progress(progress: Progress | None, done: int, total: int) -> None:
         progress(done, total)
 
 
-def _scenes(today: dt.date, store: FileStore) -> Iterator[Scene | Writing]:
+def _scenes(today: dt.date, store: FileStore) -> Iterator[Scene | EditingScene]:
     """Yield all scenes of the current cycle. They are not sorted by time."""
     yield from _criteria_scenes(today)
     for unit in PROVINCES:
@@ -209,31 +217,31 @@ def _scenes(today: dt.date, store: FileStore) -> Iterator[Scene | Writing]:
     yield from _offer_scenes(today)
     yield from _catalogue_scenes(today)
     yield from _consultation_scenes(today)
-    yield Writing(at=_moment(today, -3), key=f"{CYCLE}/TH-50", action=add_replies)
+    yield EditingScene(at=_moment(today, -3), key=f"{CYCLE}/TH-50", action=add_replies)
     opinion_times = [_moment(today, days) for days in range(-4, 0)]
-    yield from opinions.this_year(f"{CYCLE}/{opinions.UNIT}", opinion_times, due=_workday(today, 4))
-    yield Writing(at=_moment(today, -1), key=f"{CYCLE}/TH-51", action=opinions.send_late_opinion)
+    yield from opinions.this_years_opinion_scenes(f"{CYCLE}/{opinions.UNIT}", opinion_times, due=_workday(today, 4))
+    yield EditingScene(at=_moment(today, -1), key=f"{CYCLE}/TH-51", action=opinions.send_late_opinion)
 
 
-def _content_scenes(today: dt.date) -> Iterator[Writing]:
+def _content_scenes(today: dt.date) -> Iterator[EditingScene]:
     """Yield the scenes in which the units write their plans.
 
     The late province has only begun, and has assigned one part to an agency. The cluster starts from its last plan.
     """
     for unit, days in (("TH-50", -18), ("TH-51", -18), ("TH-52", -27), (NU1, -11), ("TH-58", -4)):
-        begin = partial(plan_content.begin, until=Round.NEXT, looks_at_all=unit != "TH-58")
-        yield Writing(at=_moment(today, days), key=f"{CYCLE}/{unit}", action=begin)
+        begin = partial(plan_content.begin_sample_plan, until=Round.NEXT, mark_reviewed=unit != "TH-58")
+        yield EditingScene(at=_moment(today, days), key=f"{CYCLE}/{unit}", action=begin)
     assign_part = partial(
         assign,
         uid=invented_uid("TH-58", "i2"),
-        position=agency_of("TH-58"),
+        position=agency_position("TH-58"),
         due=_workday(today, 5),
         note="ขอให้ปรับข้อมูลฐานและค่าเป้าหมายรายปีของตัวชี้วัดด้านการเกษตรให้เป็นปัจจุบัน",
     )
-    yield Writing(at=_moment(today, -3), key=f"{CYCLE}/TH-58", action=assign_part)
+    yield EditingScene(at=_moment(today, -3), key=f"{CYCLE}/TH-58", action=assign_part)
 
 
-def _offer_scenes(today: dt.date) -> Iterator[Scene | Writing]:
+def _offer_scenes(today: dt.date) -> Iterator[Scene | EditingScene]:
     """Yield the scenes in which three provinces offer projects to the cluster in time.
 
     Answering and consolidating the offers is left to the demo's visitor.
@@ -241,19 +249,23 @@ def _offer_scenes(today: dt.date) -> Iterator[Scene | Writing]:
     for unit, offer_offset in (("TH-50", -17), ("TH-51", -16), ("TH-52", -27)):
         plan = load_sample(unit)
         names = [plan[Round.DRAFT][project]["name"] for project in plan["offered"]["projects"]]
-        yield Writing(at=_moment(today, offer_offset), key=f"{CYCLE}/{unit}", action=plan_content.offer_shared)
+        yield EditingScene(
+            at=_moment(today, offer_offset), key=f"{CYCLE}/{unit}", action=plan_content.offer_projects_to_cluster
+        )
         yield _scene(
             today, offer_offset, unit, "cluster_input", projects="\n".join(names), summary=plan["offered"]["note"]
         )
 
 
-def _catalogue_scenes(today: dt.date) -> Iterator[Writing]:
+def _catalogue_scenes(today: dt.date) -> Iterator[EditingScene]:
     """Yield the scenes in which Lampang cites a provisional value, which changes after its draft is frozen."""
     key = f"{CYCLE}/{data_catalogue.UNIT}"
-    yield Writing(at=_moment(today, -3), key=key, action=partial(data_catalogue.fill_catalogue, today=today))
-    yield Writing(at=_moment(today, -3), key=key, action=data_catalogue.link_indicators)
-    yield Writing(at=_moment(today, -3), key=key, action=plan_book.write_chapters)
-    yield Writing(at=_moment(today, -1), key=key, action=partial(data_catalogue.revise, today=today))
+    yield EditingScene(at=_moment(today, -3), key=key, action=partial(data_catalogue.fill_catalogue, today=today))
+    yield EditingScene(at=_moment(today, -3), key=key, action=data_catalogue.link_indicators)
+    yield EditingScene(at=_moment(today, -3), key=key, action=plan_book.write_chapters)
+    yield EditingScene(
+        at=_moment(today, -1), key=key, action=partial(data_catalogue.finalise_provisional_values, today=today)
+    )
 
 
 def _criteria_scenes(today: dt.date) -> Iterator[Scene]:
@@ -274,7 +286,7 @@ def _criteria_scenes(today: dt.date) -> Iterator[Scene]:
             key=CYCLE,
             element=element,
             outcome="approve",
-            variables=meeting(number, _workday(today, days).isoformat()),
+            variables=meeting_answers(number, _workday(today, days).isoformat()),
         )
     yield Scene(
         at=_moment(today, -37),
@@ -284,12 +296,12 @@ def _criteria_scenes(today: dt.date) -> Iterator[Scene]:
     )
 
 
-def _scenes_until_survey(today: dt.date, unit: str, store: FileStore) -> Iterator[Scene | Writing]:
+def _scenes_until_survey(today: dt.date, unit: str, store: FileStore) -> Iterator[Scene | EditingScene]:
     """Yield a province's scenes from the work plan to the survey."""
     requested_measures: dict[str, str] = {}  # filled while the scenes run, when the measures get their IDs
     if unit == data_catalogue.REQUEST_UNIT:
-        prepare = partial(data_catalogue.prepare_request, today=today, asked=requested_measures)
-        yield Writing(at=_moment(today, -34), key=f"{CYCLE}/{unit}", action=prepare)
+        prepare = partial(data_catalogue.prepare_request, today=today, owner_by_measure_id=requested_measures)
+        yield EditingScene(at=_moment(today, -34), key=f"{CYCLE}/{unit}", action=prepare)
     yield _scene(
         today,
         -34,
@@ -300,9 +312,9 @@ def _scenes_until_survey(today: dt.date, unit: str, store: FileStore) -> Iterato
         questions="ผลการดำเนินงาน ปัญหาและความต้องการของพื้นที่",
     )
     is_late = unit == "TH-58"  # An agency's data and the province's input to the cluster are overdue.
-    offices = [f"{LOCAL}@{unit}-PAO", district_of(unit)]
+    offices = [f"{LOCAL_GOVERNMENT_ROLE}@{unit}-PAO", district_office_position(unit)]
     if not is_late:
-        offices.append(agency_of(unit))
+        offices.append(agency_position(unit))
     answers = {
         "summary": "ผลการดำเนินงานเป็นไปตามเป้าหมายร้อยละ 82",
         "needs": "แหล่งน้ำเพื่อการเกษตร",
@@ -312,7 +324,9 @@ def _scenes_until_survey(today: dt.date, unit: str, store: FileStore) -> Iterato
         moment = _moment(today, days)
         key = f"{CYCLE}/{unit}"
         if is_late and office == offices[0]:
-            yield Writing(at=moment, key=key, action=partial(record_reply, office=office, answers=answers, store=store))
+            yield EditingScene(
+                at=moment, key=key, action=partial(record_reply, office=office, answers=answers, store=store)
+            )
         else:
             yield Scene(at=moment, key=key, element="return_data", office=office, variables=answers)
     if not is_late:

@@ -27,8 +27,8 @@ from workflows.data.releases.commands import release
 from workflows.data.releases.preview import default_terms
 from workflows.data.states import Channel, Direction, Status
 from workflows.organization.geography import NATION, provinces
-from workflows.plans.content.baselines.choices import first_choices, fit_values_to_indicators
-from workflows.plans.content.baselines.commands import add_indicator, take_baseline
+from workflows.plans.content.baselines.choices import fit_values_to_indicators, representative_values
+from workflows.plans.content.baselines.commands import add_indicator, set_baseline_from_catalogue
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.simulation.replay.sample_plans import invented_uid
 
@@ -44,7 +44,7 @@ TOUR_INDICATOR: Final = invented_uid(UNIT, "k1")
 SOURCE: Final = "ข้อมูลสมมติสำหรับการสาธิต (invented demo data)"
 _ORIGIN: Final = ObservationOrigin(Channel.MANUAL, SOURCE, invented=True)
 _MEANING: Final = "ตัวเลขสมมติสำหรับการสาธิต ไม่ใช่สถิติจริง / Invented for the demo; not real statistics."
-_REQUESTED: Final = ("harvest", "farms")
+_REQUESTED_MEASURE_KEYS: Final = ("harvest", "farms")
 _DELAY_DAYS: Final = 300
 """The measures' publication delay, which is long enough that no further value expires during the tour."""
 
@@ -64,31 +64,31 @@ def fill_catalogue(uow: UnitOfWork, _plan_key: str, *, today: dt.date) -> None:
             release(uow, measure.id, replace(default_terms(uow.session, measure), contact_email="data@demo.example"))
 
 
-def prepare_request(uow: UnitOfWork, _plan_key: str, *, today: dt.date, asked: dict[str, str]) -> None:
+def prepare_request(uow: UnitOfWork, _plan_key: str, *, today: dt.date, owner_by_measure_id: dict[str, str]) -> None:
     """Record the measures that the pending data request asks for.
 
     The office that owns each measure is added to `owner_by_measure_id`.
     """
-    for key in _REQUESTED:
+    for key in _REQUESTED_MEASURE_KEYS:
         spec = {**_specs()[key], "values": [number // 3 for number in _specs()[key]["values"][:-1]], "behind": 1}
         measure = _add_demo_measure(uow, REQUEST_UNIT, spec, today, grace_days=365)
         record(uow.session, REQUEST_UNIT, _observations(spec, measure, today), _ORIGIN, actor=uow.actor, now=uow.now)
-        asked[str(measure.id)] = measure.owner
+        owner_by_measure_id[str(measure.id)] = measure.owner
 
 
 def link_indicators(uow: UnitOfWork, plan_key: str) -> None:
     """Take the baselines of Lampang's indicators from the catalogue."""
     for key, spec in _specs().items():
         if "indicator" in spec:
-            (value,) = first_choices(uow.session, [_measure(uow.session, spec).id], UNIT)
-            take_baseline(uow, plan_key, invented_uid(UNIT, spec["indicator"]), value.key)
+            (value,) = representative_values(uow.session, [_measure(uow.session, spec).id], UNIT)
+            set_baseline_from_catalogue(uow, plan_key, invented_uid(UNIT, spec["indicator"]), value.key)
         elif spec.get("in_library"):
-            (latest,) = first_choices(uow.session, [_measure(uow.session, spec).id], UNIT)
+            (latest,) = representative_values(uow.session, [_measure(uow.session, spec).id], UNIT)
             (yearly,) = fit_values_to_indicators(uow.session, [(Indicator(name=spec["name"]), latest)])
             add_indicator(uow, plan_key, invented_uid(UNIT, key), yearly.key)
 
 
-def revise(uow: UnitOfWork, _plan_key: str, *, today: dt.date) -> None:
+def finalise_provisional_values(uow: UnitOfWork, _plan_key: str, *, today: dt.date) -> None:
     """Replace provisional values with final ones, after the plan has cited them."""
     for spec in _specs().values():
         if "revised" in spec:

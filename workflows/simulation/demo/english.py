@@ -8,8 +8,8 @@ from functools import cache, lru_cache
 from pathlib import Path
 from typing import Final
 
-from workflows.core.thai import arabic
-from workflows.organization.translations.catalogue import SHIPPED, has_thai, source_key
+from workflows.core.thai import to_arabic_digits
+from workflows.organization.translations.catalogue import SHIPPED_CATALOGUE, has_thai, source_key
 from workflows.simulation.replay.people import PROVINCES
 
 _THAI_LETTER: Final = re.compile("[ก-๎]")
@@ -43,7 +43,7 @@ def in_english(line: str) -> str | None:
     if not has_thai(line):
         return None
     translated = ""
-    rest = source_key(arabic(line))
+    rest = source_key(to_arabic_digits(line))
     while letter := _THAI_LETTER.search(rest):
         translated += rest[: letter.start()]
         rest = rest[letter.start() :]
@@ -70,7 +70,7 @@ def _longest_phrase(text: str) -> tuple[int, str] | None:
 def _translate_phrase(phrase: str) -> str | None:
     """Translate a known phrase, or an excerpt that ends in an ellipsis and matches only one text."""
     texts = _translations()
-    if english := texts.get(phrase) or SHIPPED.find(phrase):
+    if english := texts.get(phrase) or SHIPPED_CATALOGUE.find(phrase):
         return english
     if guideline := texts.get(phrase.removeprefix(_PURPOSE)):  # A project's objective repeats its guideline.
         return f"To {guideline[0].lower()}{guideline[1:]}"

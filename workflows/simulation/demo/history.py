@@ -15,10 +15,10 @@ from typing import Final
 from workflows.core.calendar import day_of, shipped_calendar
 from workflows.organization.geography import NATION
 from workflows.simulation.replay import fy2570, opinions
-from workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS, PlanYear, meeting
-from workflows.simulation.replay.script import Claim, ReschedulingScene, Scene, Writing, at
+from workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS, PlanTimeline, meeting_answers
+from workflows.simulation.replay.script import Claim, EditingScene, ReschedulingScene, Scene, at
 
-_CLUSTER_INPUTS: Final = {"TH-50": "2025-06-24", "TH-51": "2025-06-26", "TH-52": "2025-06-27"}
+_CLUSTER_INPUT_DATES: Final = {"TH-50": "2025-06-24", "TH-51": "2025-06-26", "TH-52": "2025-06-27"}
 _WAITING_SHARE: Final = {
     "work_plan": 0.5,
     "analysis": 0.3,
@@ -31,17 +31,17 @@ _WAITING_SHARE: Final = {
 """The share of the time since the plan's previous step that passes before a task is claimed."""
 
 
-def last_year() -> list[Scene | ReschedulingScene | Writing]:
+def last_year() -> list[Scene | ReschedulingScene | EditingScene]:
     """Return the script of fiscal year 2570, changed so that the provinces wait longest for their committees."""
-    years = [_with_slow_committee(year) for year in fy2570.YEARS]
-    scenes = list(opinions.with_last_year(fy2570.script_with_content(years)))
-    scenes = list(opinions.with_last_year(scenes, "TH-52"))
+    years = [_with_slow_committee(year) for year in fy2570.PLAN_TIMELINES]
+    scenes = list(opinions.with_last_years_opinions(fy2570.script_with_content(years)))
+    scenes = list(opinions.with_last_years_opinions(scenes, "TH-52"))
     return sorted([*scenes, *_return_scenes(scenes)], key=lambda scene: scene.at)
 
 
 def with_claims(
-    scenes: Iterable[Scene | ReschedulingScene | Writing],
-) -> Iterator[Scene | ReschedulingScene | Writing | Claim]:
+    scenes: Iterable[Scene | ReschedulingScene | EditingScene],
+) -> Iterator[Scene | ReschedulingScene | EditingScene | Claim]:
     """Add a claim before the longer tasks, so that they have both waiting and working time."""
     days_off = shipped_calendar((NATION,)).non_working_days
     previous: dict[str, dt.datetime] = {}
@@ -57,22 +57,22 @@ def with_claims(
         yield scene
 
 
-def _with_slow_committee(year: PlanYear) -> PlanYear:
+def _with_slow_committee(year: PlanTimeline) -> PlanTimeline:
     """Widen the gap between a province's consultation and its committee's decision."""
     unit = year.key.rpartition("/")[2]
-    year = replace(year, cluster_input=_CLUSTER_INPUTS.get(unit, year.cluster_input))
+    year = replace(year, cluster_input=_CLUSTER_INPUT_DATES.get(unit, year.cluster_input))
     if unit == "TH-50":
         return replace(year, committee="2025-09-09", sign="2025-09-12", announce="2026-08-31")
     if unit == "TH-51":
         return replace(year, committee="2025-09-01", sign="2025-09-03", announce="2026-08-28")
-    if unit in {"TH-52", "TH-58"} and year.hearing is not None:
-        amended = "2025-07-30" if year.hearing.amended else None
-        on_time = replace(year.hearing, held=year.hearing.meeting, answered="2025-07-25", amended=amended)
-        return replace(year, hearing=on_time)
+    if unit in {"TH-52", "TH-58"} and year.consultation is not None:
+        amended = "2025-07-30" if year.consultation.amended else None
+        on_time = replace(year.consultation, held=year.consultation.meeting, answered="2025-07-25", amended=amended)
+        return replace(year, consultation=on_time)
     return year
 
 
-def _return_scenes(scenes: Iterable[Scene | ReschedulingScene | Writing]) -> Iterator[Scene]:
+def _return_scenes(scenes: Iterable[Scene | ReschedulingScene | EditingScene]) -> Iterator[Scene]:
     """Yield the scenes in which Mae Hong Son's invitation and plan are returned and corrected."""
     key = f"{fy2570.CYCLE}/TH-58"
     planned = next(
@@ -91,7 +91,7 @@ def _return_scenes(scenes: Iterable[Scene | ReschedulingScene | Writing]) -> Ite
         key=key,
         element="committee_resolution",
         outcome="return",
-        variables=meeting("พิเศษ 1/2568", "2025-08-28"),
+        variables=meeting_answers("พิเศษ 1/2568", "2025-08-28"),
         comment="ให้ปรับรายงานผลการสำรวจให้ครบทุกอำเภอ",
     )
     yield Scene(

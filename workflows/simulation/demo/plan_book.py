@@ -16,12 +16,12 @@ from typing import TYPE_CHECKING, Any, Final
 from sqlalchemy.orm import Session
 
 from workflows.core.richtext.blocks import Align, Block, BlockKind, Cell, NumberFormat, Run
-from workflows.core.richtext.grid import table_of
+from workflows.core.richtext.grid import build_table
 from workflows.core.richtext.walk import map_blocks
 from workflows.plans.content.live.building import build_live_query, text_cell
-from workflows.plans.content.live.task_answers import waiting_answers
+from workflows.plans.content.live.task_answers import unused_answer_blocks
 from workflows.plans.content.new_plan.default_chapters import numbered_chapters
-from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.simulation.demo.data_catalogue import SOURCE, UNIT, measure_id
 
 if TYPE_CHECKING:
@@ -37,10 +37,10 @@ def task_answers(unit: str, task: str) -> dict[str, Any]:
 
 def write_chapters(uow: UnitOfWork, plan_key: str) -> None:
     """Extend the chapters that the plan took over from last year."""
-    with writing(uow, plan_key) as working_copy:
+    with edit_working_copy(uow, plan_key) as working_copy:
         content = working_copy.content()
         # The answers from completed tasks that no chapter contains yet, as blocks.
-        answers = waiting_answers(uow, working_copy.document, content)
+        answers = unused_answer_blocks(uow, working_copy.document, content)
         for number, chapter in numbered_chapters(content):
             existing_blocks = {**answers, "last_year": list(chapter.body.blocks)}
             blocks: list[Block] = []
@@ -83,7 +83,7 @@ def _build_blocks(session: Session, spec: Mapping[str, Any]) -> Iterator[Block]:
             [_cell(cell_spec, is_header=index < spec["header"]) for cell_spec in row]
             for index, row in enumerate(spec["rows"])
         ]
-        table = table_of(rows, header_rows=spec["header"])
+        table = build_table(rows, header_rows=spec["header"])
         yield Block(kind=BlockKind.TABLE, table=table, caption=spec["caption"], source=SOURCE)
     for query, view, *measure_key in map(str.split, spec.get("live", ())):
         measure = measure_id(session, *measure_key) if measure_key else None

@@ -9,7 +9,7 @@ from workflows.simulation.lifecycle import planning, running_year
 from workflows.simulation.lifecycle.simulation import Simulation
 from workflows.simulation.replay.clock import ScriptClock
 from workflows.simulation.replay.empty_database import fresh_installation
-from workflows.simulation.replay.fy2570 import OPENED
+from workflows.simulation.replay.fy2570 import CYCLE_OPENED_AT
 from workflows.simulation.replay.report import ReplayResult, StepLine
 
 _STAGES = (
@@ -27,7 +27,7 @@ _STAGES = (
 
 def replay(database_url: str, *, files: Path | None = None) -> Generator[tuple[int, int, StepLine], None, ReplayResult]:
     """Yield each step with the numbers of finished and total stages. Raise `NotFresh` if the database is in use."""
-    clock = ScriptClock(OPENED)
+    clock = ScriptClock(CYCLE_OPENED_AT)
     with fresh_installation(database_url, clock, files) as (engine, store):
         simulation = Simulation(engine, clock, store)
         steps: list[StepLine] = []

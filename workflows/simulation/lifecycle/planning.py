@@ -12,7 +12,7 @@ from typing import Final
 
 from workflows.budget.action_plans.process.opening import action_cycle, open_action_plans
 from workflows.budget.action_plans.screening.commands import record_results
-from workflows.budget.action_plans.screening.results import Y1, as_requested
+from workflows.budget.action_plans.screening.results import Y1, result_for_full_request
 from workflows.budget.action_plans.screening.submission import get_submission
 from workflows.budget.evaluation.next_plan import answer_lesson, lessons_for
 from workflows.core.money import MILLION_BAHT
@@ -30,13 +30,13 @@ from workflows.plans.paper_records.recording import Letter
 from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle
 from workflows.plans.states import CycleKind
-from workflows.simulation.demo.action_plan import propose
+from workflows.simulation.demo.action_plan import enter_sample_proposals
 from workflows.simulation.demo.data_catalogue import UNIT
 from workflows.simulation.lifecycle.simulation import SECRETARY, SOURCE, YEAR, Simulation
 from workflows.simulation.replay import fy2570
 from workflows.simulation.replay.player import sample_pdf
 from workflows.simulation.replay.sample_plans import load_sample
-from workflows.simulation.replay.scenes import scenes_of
+from workflows.simulation.replay.scenes import plan_scenes
 from workflows.simulation.replay.script import Scene, at
 
 PLAN: Final = f"{fy2570.CYCLE}/{UNIT}"
@@ -50,8 +50,8 @@ def development_plan(simulation: Simulation) -> None:
     with simulation.engine.unit_of_work() as uow:
         set_served_unit(uow.session, UNIT, actor=uow.actor, now=uow.now)
     _open_cycle(simulation, "2025-06-13", YEAR, CycleKind.REVISION, YEAR - 4)
-    year = replace(next(plan_year for plan_year in fy2570.YEARS if plan_year.key == PLAN), cluster_input=None)
-    scenes = [scene for scene in scenes_of(year) if scene.element != "announce"]
+    year = replace(next(plan_year for plan_year in fy2570.PLAN_TIMELINES if plan_year.key == PLAN), cluster_input=None)
+    scenes = [scene for scene in plan_scenes(year) if scene.element != "announce"]
     no_letter = {"comment": "ปีนี้ไม่มีโครงการเสนอกลุ่มจังหวัด (สมมติ)"}
     scenes.append(Scene(at=at("2025-07-10"), key=PLAN, element="record_cluster_letter", variables=no_letter))
     simulation.play(fy2570.with_content(scenes))
@@ -65,10 +65,10 @@ def action_plan(simulation: Simulation) -> None:
         units = units_for_cycle(uow.session, [UNIT], uow.now)
         open_action_plans(uow, YEAR, units, envelopes={UNIT: annual_spec["envelope"] * MILLION_BAHT})
     with simulation.acting() as uow:
-        propose(uow, ACTION_PLAN, {key: annual_spec["proposals"][key] for key in _PROJECTS})
+        enter_sample_proposals(uow, ACTION_PLAN, {key: annual_spec["proposals"][key] for key in _PROJECTS})
     simulation.complete("2025-11-24", "call", asks_agencies=False)
     simulation.complete("2025-12-08", "rank")
-    simulation.meet("2025-12-17", "committee_resolution")
+    simulation.approve_in_meeting("2025-12-17", "committee_resolution")
     simulation.complete("2025-12-19", "sign_submission", "sign", document_number="ลป 0017.2/2104")
     simulation.go_to("2026-01-20")
     with simulation.acting() as uow:
@@ -76,7 +76,10 @@ def action_plan(simulation: Simulation) -> None:
         activities = get_submission(uow.session, document).activities
         # The screening result Y1 means that the request is supported.
         record_results(
-            uow, document.id, {uid: as_requested(activity, Y1) for uid, activity in activities.items()}, source=SOURCE
+            uow,
+            document.id,
+            {uid: result_for_full_request(activity, Y1) for uid, activity in activities.items()},
+            source=SOURCE,
         )
     _approve_and_announce(simulation, "2026-02-17")
 

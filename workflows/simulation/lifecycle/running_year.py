@@ -50,7 +50,7 @@ def budget(simulation: Simulation) -> None:
 def partnership(simulation: Simulation) -> None:
     """Agree on a co-investment in a project, and record that the partners delivered."""
     partnership_id, task = partnerships.propose(simulation.engine, UNIT, simulation.actor())
-    simulation.meet("2026-10-28", task.element_id)
+    simulation.approve_in_meeting("2026-10-28", task.element_id)
     simulation.go_to("2026-11-03")
     partnerships.sign(simulation.engine, partnership_id, simulation.actor())
     simulation.go_to("2026-12-15")
@@ -108,7 +108,7 @@ def _report_quarter(simulation: Simulation, day: str, milestone: Milestone, *, p
         answers: dict[str, dict[str, str]] = {}
         balances = load_year_position(uow.session, year_id)
         for activity in activities_of(uow.session, year_id).values():
-            amount = balances.of(activity.id).budget or 0
+            amount = balances.activity_or_pool(activity.id).budget or 0
             spent = amount * paid // 100
             contracted = amount * committed // 100
             lines.append(NewLine(activity.name, amount, shares={activity.id: amount}, paid=spent, committed=contracted))

@@ -26,7 +26,7 @@ from workflows.simulation.replay.participation.committees import hold_meeting
 from workflows.simulation.replay.people import office_holder
 from workflows.simulation.replay.player import Player, SceneImpossible
 from workflows.simulation.replay.report import StepLine
-from workflows.simulation.replay.script import ReschedulingScene, Scene, Writing, at
+from workflows.simulation.replay.script import EditingScene, ReschedulingScene, Scene, at
 
 # a fiscal year of the Buddhist Era
 YEAR: Final = 2570
@@ -44,10 +44,10 @@ class Simulation:
         self.engine = engine
         self.clock = clock
         self.store = store
-        self._player = Player(engine, clock=clock, cast=partial(office_holder, engine), store=store)
+        self._player = Player(engine, clock=clock, find_performer=partial(office_holder, engine), store=store)
         # Who closed a task through `working_on` instead of its form, by task ID.
         self._closed_by_command: dict[str, Actor] = {}
-        self._reported: set[str] = set()
+        self._reported_task_ids: set[str] = set()
 
     @property
     def today(self) -> dt.date:
@@ -66,7 +66,7 @@ class Simulation:
         """Open a transaction for the holder of a position."""
         return self.engine.unit_of_work(self.actor(position))
 
-    def play(self, scenes: Iterable[Scene | ReschedulingScene | Writing]) -> None:
+    def play(self, scenes: Iterable[Scene | ReschedulingScene | EditingScene]) -> None:
         """Complete scripted steps of a plan."""
         list(self._player.play(scenes))
 
@@ -89,7 +89,7 @@ class Simulation:
         # Render the official forms that this step has queued.
         FormRenderer(self.engine, site="").print_due()
 
-    def meet(self, day: str, element: str) -> None:
+    def approve_in_meeting(self, day: str, element: str) -> None:
         """Hold a committee meeting that approves the waiting task of a step."""
         self.go_to(day)
         answers = {self.task(element).id: {"outcome": "approve"}}
@@ -113,8 +113,8 @@ class Simulation:
             *self.engine.tasks(state="completed", limit=_QUERY_LIMIT),
             *map(self.engine.task, self._closed_by_command),
         ]
-        new_tasks = {task.id: task for task in tasks if task.id not in self._reported}
-        self._reported |= new_tasks.keys()
+        new_tasks = {task.id: task for task in tasks if task.id not in self._reported_task_ids}
+        self._reported_task_ids |= new_tasks.keys()
         return sorted(
             (self._describe_step(new_tasks[task_id]) for task_id in sorted(new_tasks, key=int)),
             key=lambda step: step.done,

@@ -14,7 +14,7 @@ from workflows import install
 from workflows.core.errors import DomainError
 from workflows.core.files.store import DirectoryStore
 from workflows.plans.models import Cycle
-from workflows.simulation.replay.people import seed
+from workflows.simulation.replay.people import seed_invented_people
 from workflows.simulation.replay.plan_content import seed_references
 
 if TYPE_CHECKING:
@@ -44,7 +44,7 @@ def fresh_installation(url: str, clock: Clock, files: Path | None) -> Iterator[t
             raise NotFresh
         install.deploy_definitions(engine)
         with engine.unit_of_work() as uow:
-            seed(uow.session, uow.now)
+            seed_invented_people(uow.session, uow.now)
             seed_references(uow.session, uow.now)
         with tempfile.TemporaryDirectory(prefix="saanphaen-replay-") as folder:
             yield engine, DirectoryStore(files or Path(folder))

@@ -26,20 +26,27 @@ from workflows.processes.calendar_steps import CALENDAR
 from workflows.simulation.replay import plan_content
 from workflows.simulation.replay.clock import ScriptClock
 from workflows.simulation.replay.empty_database import fresh_installation
-from workflows.simulation.replay.people import LOCAL, NU1, PROVINCES, agency_of, district_of, office_holder
+from workflows.simulation.replay.people import (
+    LOCAL_GOVERNMENT_ROLE,
+    NU1,
+    PROVINCES,
+    agency_position,
+    district_office_position,
+    office_holder,
+)
 from workflows.simulation.replay.player import NATION, Player
 from workflows.simulation.replay.report import ReplayResult, StepLine
 from workflows.simulation.replay.sample_plans import Round, invented_uid, load_sample
 from workflows.simulation.replay.scenes import (
     FILES_WITHOUT_FORMS,
     ConsultationDates,
-    PlanYear,
+    PlanTimeline,
     day,
-    meeting,
+    meeting_answers,
     outcomes,
-    scenes_of,
+    plan_scenes,
 )
-from workflows.simulation.replay.script import PlanAction, ReschedulingScene, Scene, Writing, at
+from workflows.simulation.replay.script import EditingScene, PlanAction, ReschedulingScene, Scene, at
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
@@ -47,8 +54,8 @@ if TYPE_CHECKING:
 CYCLE = "FY2570-REV"
 # the position (role@unit) of the national planning agency
 NESDC = "nesdc@TH"
-OPENED = at("2025-05-06", "09:00")
-_CALENDAR = {
+CYCLE_OPENED_AT = at("2025-05-06", "09:00")
+_DUE_DATE_BY_STEP = {
     "review_decision": "2025-06-20",
     "work_plan": "2025-06-24",
     "data_returns": "2025-07-04",
@@ -67,75 +74,75 @@ _CALENDAR = {
     "notification": "2026-09-04",
     "announcement": "2026-09-30",
 }
-YEARS = (
-    PlanYear(
+PLAN_TIMELINES = (
+    PlanTimeline(
         key=f"{CYCLE}/TH-50",
-        letter="ชม 0017.2",
+        letter_prefix="ชม 0017.2",
         review="2025-06-18",
         work_plan="2025-06-19",
-        returns=(
-            (agency_of("TH-50"), "2025-06-26"),
-            (district_of("TH-50"), "2025-06-27"),
-            (f"{LOCAL}@TH-50-PAO", "2025-06-30"),
+        data_replies=(
+            (agency_position("TH-50"), "2025-06-26"),
+            (district_office_position("TH-50"), "2025-06-27"),
+            (f"{LOCAL_GOVERNMENT_ROLE}@TH-50-PAO", "2025-06-30"),
         ),
         analysis="2025-07-03",
         survey="2025-07-08",
         cluster_input="2025-07-04",
         draft="2025-07-14",
-        hearing=ConsultationDates(
+        consultation=ConsultationDates(
             planned="2025-07-14",
             signed="2025-07-15",
             meeting="2025-07-21",
             held="2025-07-21",
             answered="2025-07-22",
             amended="2025-07-22",
-            written=((agency_of("TH-50"), "2025-07-17"),),
+            written_opinions=((agency_position("TH-50"), "2025-07-17"),),
         ),
         committee="2025-07-24",
         sign="2025-07-31",
         announce="2026-09-07",
     ),
-    PlanYear(
+    PlanTimeline(
         key=f"{CYCLE}/TH-51",
-        letter="ลพ 0017.2",
+        letter_prefix="ลพ 0017.2",
         review="2025-06-17",
         work_plan="2025-06-20",
-        returns=(
-            (agency_of("TH-51"), "2025-06-27"),
-            (district_of("TH-51"), "2025-06-30"),
-            (f"{LOCAL}@TH-51-PAO", "2025-07-01"),
+        data_replies=(
+            (agency_position("TH-51"), "2025-06-27"),
+            (district_office_position("TH-51"), "2025-06-30"),
+            (f"{LOCAL_GOVERNMENT_ROLE}@TH-51-PAO", "2025-07-01"),
         ),
         analysis="2025-07-04",
         survey="2025-07-09",
         cluster_input="2025-07-07",
         draft="2025-07-15",
-        hearing=None,
+        consultation=None,
         committee="2025-07-23",
         sign="2025-07-30",
         announce="2026-09-04",
     ),
-    PlanYear(
+    PlanTimeline(
         key=f"{CYCLE}/TH-52",
-        letter="ลป 0017.2",
+        letter_prefix="ลป 0017.2",
         review="2025-06-19",
         work_plan="2025-06-24",
-        returns=(
-            (agency_of("TH-52"), "2025-07-02"),
-            (district_of("TH-52"), "2025-07-02"),
-            (f"{LOCAL}@TH-52-PAO", "2025-07-03"),
+        data_replies=(
+            (agency_position("TH-52"), "2025-07-02"),
+            (district_office_position("TH-52"), "2025-07-02"),
+            (f"{LOCAL_GOVERNMENT_ROLE}@TH-52-PAO", "2025-07-03"),
         ),
         analysis="2025-07-07",
         survey="2025-07-09",
         cluster_input="2025-07-09",
         draft="2025-07-16",
-        hearing=ConsultationDates(
+        consultation=ConsultationDates(
             planned="2025-07-17",
             signed="2025-07-18",
             meeting="2025-07-23",
             held="2025-09-09",
             answered="2025-09-12",
             amended="2025-09-15",
-            written=((agency_of("TH-52"), "2025-07-21"),),
+            written_opinions=((agency_position("TH-52"), "2025-07-21"),),
         ),
         committee="2025-09-19",
         sign="2025-09-26",
@@ -143,18 +150,18 @@ YEARS = (
     ),
     # This province is late. It gets no data from its local government, sends its input to the cluster after the cut-off
     # date, and submits its plan after the extended deadline.
-    PlanYear(
+    PlanTimeline(
         key=f"{CYCLE}/TH-58",
-        letter="มส 0017.2",
+        letter_prefix="มส 0017.2",
         review="2025-06-20",
         work_plan="2025-06-24",
-        returns=((district_of("TH-58"), "2025-07-02"), (agency_of("TH-58"), "2025-07-03")),
-        closes_returns="2025-07-04",
+        data_replies=((district_office_position("TH-58"), "2025-07-02"), (agency_position("TH-58"), "2025-07-03")),
+        data_collection_closed="2025-07-04",
         analysis="2025-07-08",
         survey="2025-07-09",
         cluster_input="2025-07-21",
         draft="2025-07-16",
-        hearing=ConsultationDates(
+        consultation=ConsultationDates(
             planned="2025-07-17",
             signed="2025-07-18",
             meeting="2025-07-23",
@@ -165,13 +172,13 @@ YEARS = (
         sign="2025-10-03",
         announce="2026-09-14",
     ),
-    PlanYear(
+    PlanTimeline(
         key=f"{CYCLE}/{NU1}",
-        letter="ชม 0017.3",
+        letter_prefix="ชม 0017.3",
         review="2025-06-20",
         consolidate="2025-07-14",
         draft="2025-07-16",
-        hearing=ConsultationDates(
+        consultation=ConsultationDates(
             planned="2025-07-16",
             signed="2025-07-17",
             meeting="2025-07-22",
@@ -195,11 +202,11 @@ _EXTENSION_REASON = "อุทกภัยและสถานการณ์�
 _EXTENSION_ORDER = "มติคณะรัฐมนตรี 19 สิงหาคม 2568"
 
 
-def script(years: Sequence[PlanYear] = YEARS) -> list[Scene | ReschedulingScene]:
+def script(years: Sequence[PlanTimeline] = PLAN_TIMELINES) -> list[Scene | ReschedulingScene]:
     """Return the scenes of the year. The editions have uploaded files but no structured content."""
     scenes: list[Scene | ReschedulingScene] = list(_criteria_scenes())
     for timeline in years:
-        scenes += scenes_of(timeline)
+        scenes += plan_scenes(timeline)
     # The cluster accepts an addendum, which is the input that the late province sent after the cut-off date.
     scenes.append(
         Scene(
@@ -231,26 +238,28 @@ def script(years: Sequence[PlanYear] = YEARS) -> list[Scene | ReschedulingScene]
     return sorted(scenes, key=lambda scene: scene.at)
 
 
-def script_with_content(years: Sequence[PlanYear] = YEARS) -> list[Scene | ReschedulingScene | Writing]:
+def script_with_content(
+    years: Sequence[PlanTimeline] = PLAN_TIMELINES,
+) -> list[Scene | ReschedulingScene | EditingScene]:
     """Return the scenes of `script`, adding the writing of the plans and the screener's remarks."""
     return with_content(script(years))
 
 
-def with_content(steps: Iterable[Scene | ReschedulingScene]) -> list[Scene | ReschedulingScene | Writing]:
+def with_content(steps: Iterable[Scene | ReschedulingScene]) -> list[Scene | ReschedulingScene | EditingScene]:
     """Add the writing of the plans and the screener's remarks to scripted steps."""
-    scenes: list[Scene | ReschedulingScene | Writing] = []
+    scenes: list[Scene | ReschedulingScene | EditingScene] = []
     for scene in steps:
         if not isinstance(scene, Scene):
             scenes.append(scene)
         elif scene.upload:
             actions: list[PlanAction] = []
             if scene.element == "draft":
-                actions.append(partial(plan_content.begin, until=Round.DRAFT))
+                actions.append(partial(plan_content.begin_sample_plan, until=Round.DRAFT))
             else:
                 actions.append(plan_content.amend)
             if scene.key.endswith(NU1):
                 actions.append(plan_content.adopt_member_projects)
-            scenes += [Writing(at=scene.at, key=scene.key, action=action) for action in actions]
+            scenes += [EditingScene(at=scene.at, key=scene.key, action=action) for action in actions]
             scenes.append(replace(scene, upload=FILES_WITHOUT_FORMS))
         elif scene.plan is not None:
             unit = scene.plan.rpartition("/")[2]
@@ -265,7 +274,7 @@ def with_content(steps: Iterable[Scene | ReschedulingScene]) -> list[Scene | Res
 def open_cycle(engine: ProcessEngine, units: Sequence[UnitOfCycle]) -> None:
     """Open the cycle as the holder of the NESDC position."""
     new_cycle = NewCycle(fiscal_year=2570, kind=CycleKind.REVISION, plan_from=2566, plan_to=2570, units=units)
-    with engine.unit_of_work(office_holder(engine, NESDC, OPENED).actor) as uow:
+    with engine.unit_of_work(office_holder(engine, NESDC, CYCLE_OPENED_AT).actor) as uow:
         commands.open_cycle(uow, new_cycle)
 
 
@@ -277,12 +286,14 @@ def replay(database_url: str, *, files: Path | None = None) -> Generator[tuple[i
     Raises:
         NotFresh: The database already contains work.
     """
-    clock = ScriptClock(OPENED)
+    clock = ScriptClock(CYCLE_OPENED_AT)
     with fresh_installation(database_url, clock, files) as (engine, store):
         with engine.unit_of_work() as uow:
             units = install.units_for_cycle(uow.session, [*PROVINCES, NU1], uow.now)
         open_cycle(engine, units)
-        player = Player(engine, clock=clock, cast=lambda office, when: office_holder(engine, office, when), store=store)
+        player = Player(
+            engine, clock=clock, find_performer=lambda office, when: office_holder(engine, office, when), store=store
+        )
         scenes = script_with_content()
         steps: list[StepLine] = []
         for done, scene_steps in enumerate(player.play(scenes), start=1):
@@ -296,7 +307,7 @@ def replay(database_url: str, *, files: Path | None = None) -> Generator[tuple[i
 
 def _criteria_scenes() -> Iterator[Scene]:
     labels = {step.code: step.name for step in CALENDAR}
-    calendar = [{"step": code, "label": labels[code], "due": day(due)} for code, due in _CALENDAR.items()]
+    calendar = [{"step": code, "label": labels[code], "due": day(due)} for code, due in _DUE_DATE_BY_STEP.items()]
     yield Scene(
         at=at("2025-05-12"),
         key=CYCLE,
@@ -308,7 +319,7 @@ def _criteria_scenes() -> Iterator[Scene]:
         key=CYCLE,
         element="criteria_resolution",
         outcome="approve",
-        variables=meeting("1/2568", "2025-05-22"),
+        variables=meeting_answers("1/2568", "2025-05-22"),
         assumed=False,
     )
     yield Scene(
@@ -316,7 +327,7 @@ def _criteria_scenes() -> Iterator[Scene]:
         key=CYCLE,
         element="cabinet_criteria",
         outcome="approve",
-        variables=meeting("23/2568", "2025-06-10"),
+        variables=meeting_answers("23/2568", "2025-06-10"),
     )
     yield Scene(
         at=at("2025-06-13"),
@@ -340,20 +351,20 @@ def _national_review_scenes() -> Iterator[Scene]:
         at=at("2026-03-19"),
         key=CYCLE,
         element="regional_review",
-        variables={**meeting("1/2569", "2026-03-19"), "outcomes": outcomes("agree")},
+        variables={**meeting_answers("1/2569", "2026-03-19"), "outcomes": outcomes("agree")},
     )
     yield Scene(
         at=at("2026-05-21"),
         key=CYCLE,
         element="policy_resolution",
-        variables={**meeting("1/2569", "2026-05-21"), "outcomes": outcomes("agree")},
+        variables={**meeting_answers("1/2569", "2026-05-21"), "outcomes": outcomes("agree")},
     )
     exceptions = {"TH-52": {"decision": "approve_with_observations", "observations": _REMARK}}
     yield Scene(
         at=at("2026-08-18"),
         key=CYCLE,
         element="cabinet_resolution",
-        variables={**meeting("33/2569", "2026-08-18"), "outcomes": outcomes("approve", exceptions)},
+        variables={**meeting_answers("33/2569", "2026-08-18"), "outcomes": outcomes("approve", exceptions)},
     )
     yield Scene(
         at=at("2026-08-25"),

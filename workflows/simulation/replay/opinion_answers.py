@@ -22,14 +22,14 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
-def answer_rest(uow: UnitOfWork, key: str, answer_fields: Mapping[str, object]) -> None:
+def answer_remaining_opinions(uow: UnitOfWork, key: str, answer_fields: Mapping[str, object]) -> None:
     """Group the unanswered opinions of a round by subject, and give each group this answer."""
     round_ = get_round(uow.session, key)
     is_unanswered = Opinion.disposition.is_(None)
     topics = select(Opinion.on_what).where(Opinion.consultation_id == round_.id, IS_ADMITTED, is_unanswered).distinct()
     for topic in sorted(uow.session.scalars(topics)):
-        group_id = groups.make_group(uow, round_, topic or "ร่างแผนโดยรวม").id
-        groups.sort_into(uow, round_, group_id, is_unanswered, Opinion.on_what == topic)
+        group_id = groups.get_or_create_group(uow, round_, topic or "ร่างแผนโดยรวม").id
+        groups.move_to_group(uow, round_, group_id, is_unanswered, Opinion.on_what == topic)
         answer = groups.GroupAnswer(code(Disposition, answer_fields.get("disposition")), text(answer_fields, "reason"))
         groups.answer_group(uow, round_, group_id, answer)
 
@@ -39,7 +39,7 @@ def record_missing_effects(uow: UnitOfWork, key: str) -> None:
     round_ = get_round(uow.session, key)
     drafts = ConsultationDiff(uow.session, round_)
     effect_fields = {"kind": EffectKind.OBSERVATION, "text": "สำนักงานจังหวัดจะนำไปปรับแผนในปีถัดไป"}
-    if drafts.has_other_book:
+    if drafts.has_new_upload:
         effect_fields = {"kind": EffectKind.BOOK, "text": "บทที่ 3"}
     elif changed := drafts.changed():
         effect_fields = {"kind": EffectKind.CHANGED, "uid": next(iter(changed))}

@@ -24,12 +24,12 @@ from workflows.participation.opinions.intake.rate_limits import Doubt, Submissio
 from workflows.participation.opinions.public_queries import find_draft
 from workflows.participation.opinions.register import NewOpinion
 from workflows.participation.opinions.rounds import Round, get_round
-from workflows.plans.editions.required_files import AMENDING, ANSWERING
+from workflows.plans.editions.required_files import AMEND_DRAFT_STEP, ANSWER_OPINIONS_STEP
 from workflows.plans.models import Effect, Opinion
 from workflows.plans.states import Disposition, EffectKind, OpinionChannel
-from workflows.simulation.replay.people import agency_of
+from workflows.simulation.replay.people import agency_position
 from workflows.simulation.replay.sample_plans import SampleSpec, invented_uid, load_sample
-from workflows.simulation.replay.script import ReschedulingScene, Scene, Writing
+from workflows.simulation.replay.script import EditingScene, ReschedulingScene, Scene
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -38,33 +38,33 @@ if TYPE_CHECKING:
 UNIT: Final = "TH-50"
 
 
-def with_last_year(
-    script: Sequence[Scene | ReschedulingScene | Writing], unit: str = UNIT
-) -> Iterator[Scene | ReschedulingScene | Writing]:
+def with_last_years_opinions(
+    script: Sequence[Scene | ReschedulingScene | EditingScene], unit: str = UNIT
+) -> Iterator[Scene | ReschedulingScene | EditingScene]:
     """Yield a script with last year's public opinions, their answers and their effects on the plan added."""
     topics = load_sample(f"{unit}-opinions")["last_year"]
-    # `ANSWERING` is a pair of a process ID and an element ID.
-    action_before_step = {ANSWERING[1]: _process_opinions, AMENDING.element_id: _record_effects}
+    # `ANSWER_OPINIONS_STEP` is a pair of a process ID and an element ID.
+    action_before_step = {ANSWER_OPINIONS_STEP[1]: _process_opinions, AMEND_DRAFT_STEP.element_id: _record_effects}
     for scene in script:
         if isinstance(scene, Scene) and scene.key.endswith(unit):
             if scene.element == "sign_invitation":
                 yield from _intake_scenes(scene.key, topics, [scene.at + dt.timedelta(days=days) for days in (1, 2, 3)])
             elif scene.element in action_before_step:
-                yield Writing(
+                yield EditingScene(
                     at=scene.at, key=scene.key, action=partial(action_before_step[scene.element], topics=topics)
                 )
         yield scene
 
 
-def this_year(key: str, days: Sequence[dt.datetime], due: dt.date) -> Iterator[Writing]:
+def this_years_opinion_scenes(key: str, days: Sequence[dt.datetime], due: dt.date) -> Iterator[EditingScene]:
     """Yield the scenes in which this year's opinions arrive on the given days.
 
     On the last day, the planners process some of the opinions and ask an agency to answer by `due`.
     """
     topics = load_sample(f"{UNIT}-opinions")["this_year"]
     yield from _intake_scenes(key, topics, days)
-    yield Writing(at=days[-1], key=key, action=partial(_process_opinions, topics=topics))
-    yield Writing(at=days[-1], key=key, action=partial(_ask_agency, topics=topics, due=due))
+    yield EditingScene(at=days[-1], key=key, action=partial(_process_opinions, topics=topics))
+    yield EditingScene(at=days[-1], key=key, action=partial(_ask_agency, topics=topics, due=due))
 
 
 def send_late_opinion(uow: UnitOfWork, key: str) -> None:
@@ -77,11 +77,11 @@ def send_late_opinion(uow: UnitOfWork, key: str) -> None:
     )
 
 
-def _intake_scenes(key: str, topics: Sequence[SampleSpec], days: Sequence[dt.datetime]) -> Iterator[Writing]:
+def _intake_scenes(key: str, topics: Sequence[SampleSpec], days: Sequence[dt.datetime]) -> Iterator[EditingScene]:
     """Yield one scene for each day, spreading the topics' opinions evenly over the days."""
     opinions = [(topic, fields) for topic in topics for fields in _parse_opinions(topic)]
     for number, day in enumerate(days):
-        yield Writing(at=day, key=key, action=partial(_receive_opinions, lines=opinions[number :: len(days)]))
+        yield EditingScene(at=day, key=key, action=partial(_receive_opinions, lines=opinions[number :: len(days)]))
 
 
 def _receive_opinions(uow: UnitOfWork, key: str, lines: Sequence[tuple[SampleSpec, list[str]]]) -> None:
@@ -140,7 +140,7 @@ def _process_opinions(uow: UnitOfWork, key: str, topics: Sequence[SampleSpec]) -
         if "withheld" in topic:
             moderation.withhold(uow, round_, opinion_ids, *topic["withheld"])
         if "topic" in topic:
-            groups.sort_into(uow, round_, _group_id_for(uow, round_, topic), _belongs_to_topic(topic))
+            groups.move_to_group(uow, round_, _group_id_for(uow, round_, topic), _belongs_to_topic(topic))
             public_text.release_as_proposed(uow, round_, opinion_ids)
         if "answer" in topic:
             disposition, *answer_texts = topic["answer"]
@@ -156,7 +156,7 @@ def _ask_agency(uow: UnitOfWork, key: str, topics: Sequence[SampleSpec], due: dt
     round_ = get_round(uow.session, key)
     for topic in (candidate for candidate in topics if "request" in candidate):
         group = _group_id_for(uow, round_, topic)
-        agency_tasks.assign_group(uow, round_, group, position=agency_of(UNIT), due=due, request=topic["request"])
+        agency_tasks.assign_group(uow, round_, group, position=agency_position(UNIT), due=due, request=topic["request"])
 
 
 def _record_effects(uow: UnitOfWork, key: str, topics: Sequence[SampleSpec]) -> None:
@@ -167,7 +167,7 @@ def _record_effects(uow: UnitOfWork, key: str, topics: Sequence[SampleSpec]) -> 
 
 
 def _group_id_for(uow: UnitOfWork, round_: Round, topic: SampleSpec) -> int:
-    return groups.make_group(uow, round_, topic["topic"], about=_subject_uid(round_, topic)).id
+    return groups.get_or_create_group(uow, round_, topic["topic"], about=_subject_uid(round_, topic)).id
 
 
 def _belongs_to_topic(topic: SampleSpec) -> ColumnElement[bool]:

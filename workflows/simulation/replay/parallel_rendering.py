@@ -14,7 +14,7 @@ from typing_extensions import override
 
 from workflows.plans.documents.forms import Format, render_forms
 from workflows.plans.documents.models import Printing
-from workflows.plans.documents.print_data import FailureCallback, Manuscript, manuscript_of
+from workflows.plans.documents.print_data import FailureCallback, Manuscript, load_manuscript
 from workflows.plans.documents.render_job import FormRenderer
 from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.models import Document, PlanFile
@@ -29,7 +29,7 @@ class ParallelRenderer(FormRenderer):
     def __init__(self, engine: ProcessEngine, *, site: str, pool: Executor | None) -> None:
         super().__init__(engine, site=site)
         self._pool = pool
-        self._plans: dict[int, str] = {}
+        self._plan_key_by_file_id: dict[int, str] = {}
         self._results: dict[tuple[int, Format], Future[bytes]] = {}
 
     def start(self) -> None:
@@ -39,10 +39,10 @@ class ParallelRenderer(FormRenderer):
             return
         with self._engine.reading() as read:
             due_file_ids = set(read.session.scalars(select(Printing.file_id).where(Printing.due_at <= read.now)))
-            for file_id in sorted(due_file_ids - self._plans.keys()):
+            for file_id in sorted(due_file_ids - self._plan_key_by_file_id.keys()):
                 file = read.session.get_one(PlanFile, file_id)
-                self._plans[file_id] = read.session.get_one(Document, file.document_id).plan_key
-                manuscript = manuscript_of(read.session, file, site=self._site, now=read.now)
+                self._plan_key_by_file_id[file_id] = read.session.get_one(Document, file.document_id).plan_key
+                manuscript = load_manuscript(read.session, file, site=self._site, now=read.now)
                 if manuscript.annual:  # `finish` renders action plans
                     continue
                 for file_format in Format:
@@ -53,9 +53,9 @@ class ParallelRenderer(FormRenderer):
 
     def finish(self, plan_key: str | None = None) -> None:
         """Wait for the files of one plan, or of all plans, and store them."""
-        for file_id in [file_id for file_id, key in self._plans.items() if plan_key in {None, key}]:
+        for file_id in [file_id for file_id, key in self._plan_key_by_file_id.items() if plan_key in {None, key}]:
             self.print_due(file_id)
-            del self._plans[file_id]
+            del self._plan_key_by_file_id[file_id]
 
     @override
     def _render(

@@ -35,11 +35,11 @@ if TYPE_CHECKING:
 NU1: Final = "NU1"
 # Chiang Mai, Lamphun, Lampang, Mae Hong Son
 PROVINCES: Final = ("TH-50", "TH-51", "TH-52", "TH-58")
-LOCAL: Final = "local_government"
+LOCAL_GOVERNMENT_ROLE: Final = "local_government"
 _BANGKOK: Final = dt.timezone(dt.timedelta(hours=7))
-_SINCE: Final = dt.datetime(2024, 10, 1, tzinfo=_BANGKOK)
-_RETIRED: Final = dt.datetime(2025, 10, 1, tzinfo=_BANGKOK)  # the end of a fiscal year
-_SUCCEEDED: Final = dt.datetime(2025, 11, 17, tzinfo=_BANGKOK)
+_DEFAULT_START: Final = dt.datetime(2024, 10, 1, tzinfo=_BANGKOK)
+_GOVERNOR_RETIRES_AT: Final = dt.datetime(2025, 10, 1, tzinfo=_BANGKOK)  # the end of a fiscal year
+_SUCCESSOR_STARTS_AT: Final = dt.datetime(2025, 11, 17, tzinfo=_BANGKOK)
 _BASINS: Final = {"TH-50": "ลุ่มน้ำปิง", "TH-51": "ลุ่มน้ำกวง", "TH-52": "ลุ่มน้ำวัง", "TH-58": "ลุ่มน้ำปาย"}
 
 
@@ -59,7 +59,7 @@ class _InventedPerson:
     id: str
     name: str
     positions: tuple[str, ...]
-    since: dt.datetime = _SINCE
+    since: dt.datetime = _DEFAULT_START
     until: dt.datetime | None = None
 
 
@@ -76,12 +76,12 @@ class _InventedActingOrder:
     until: dt.datetime | None = None
 
 
-def agency_of(unit: str) -> str:
+def agency_position(unit: str) -> str:
     """Return the position (role@unit) of the province's agricultural agency, which must supply data."""
     return group("agency", f"{unit}-AGRI")
 
 
-def district_of(unit: str) -> str:
+def district_office_position(unit: str) -> str:
     """Return the position (role@unit) of the office of the province's first district."""
     return group("district_office", districts_of(unit)[0].code)
 
@@ -102,7 +102,7 @@ def office_holder(engine: ProcessEngine, office: str, when: dt.datetime) -> Perf
     return Performer(holder.actor, holder.name, f"{title}{acting}")
 
 
-def seed(session: Session, now: dt.datetime) -> None:
+def seed_invented_people(session: Session, now: dt.datetime) -> None:
     """Create the units and the invented people, appointments and acting orders. Existing people stay unchanged."""
     seed_units(session)
     for unit in PROVINCES:
@@ -139,7 +139,7 @@ def seed(session: Session, now: dt.datetime) -> None:
 
 def _effective_start(since: dt.datetime, now: dt.datetime) -> dt.datetime:
     """Return when an appointment or order starts. The default start moves back to `now` if that is earlier."""
-    return min(since, now) if since == _SINCE else since
+    return min(since, now) if since == _DEFAULT_START else since
 
 
 def people() -> list[str]:
@@ -224,14 +224,16 @@ def _people_of_province(unit: str, *names: str) -> Iterator[_InventedPerson]:
         governor_positions += (group("cluster_head", NU1),)
         deputy_positions += (group("cluster_committee", NU1),)
     if unit == "TH-58":
-        yield _InventedPerson(f"{prefix}-governor-before", "นายประสิทธิ์ ธรรมวงศ์", governor_positions, until=_RETIRED)
-        yield _InventedPerson(f"{prefix}-governor", governor, governor_positions, since=_SUCCEEDED)
+        yield _InventedPerson(
+            f"{prefix}-governor-before", "นายประสิทธิ์ ธรรมวงศ์", governor_positions, until=_GOVERNOR_RETIRES_AT
+        )
+        yield _InventedPerson(f"{prefix}-governor", governor, governor_positions, since=_SUCCESSOR_STARTS_AT)
     else:
         yield _InventedPerson(f"{prefix}-governor", governor, governor_positions)
     yield _InventedPerson(f"{prefix}-deputy", deputy, deputy_positions)
-    yield _InventedPerson(f"{prefix}-agency", agency, (agency_of(unit),))
-    yield _InventedPerson(f"{prefix}-district", district, (district_of(unit),))
-    yield _InventedPerson(f"{prefix}-local", local, (group(LOCAL, f"{unit}-PAO"),))
+    yield _InventedPerson(f"{prefix}-agency", agency, (agency_position(unit),))
+    yield _InventedPerson(f"{prefix}-district", district, (district_office_position(unit),))
+    yield _InventedPerson(f"{prefix}-local", local, (group(LOCAL_GOVERNMENT_ROLE, f"{unit}-PAO"),))
     yield _InventedPerson(f"{prefix}-business", business, (group("business", f"{unit}-CHAMBER"),))
     yield _InventedPerson(f"{prefix}-civil", civil, (group("civil_society", f"{unit}-BASIN"),))
 
@@ -299,7 +301,7 @@ _ORDERS: Final = (
         kind=ActingKind.ON_BEHALF,
         number="2145/2567",
         dated=dt.date(2024, 10, 1),
-        since=_SINCE,
+        since=_DEFAULT_START,
     ),
     _InventedActingOrder(
         person="demo-th58-deputy",
@@ -307,7 +309,7 @@ _ORDERS: Final = (
         kind=ActingKind.IN_PLACE,
         number="2310/2568",
         dated=dt.date(2025, 9, 29),
-        since=_RETIRED,
-        until=_SUCCEEDED,
+        since=_GOVERNOR_RETIRES_AT,
+        until=_SUCCESSOR_STARTS_AT,
     ),
 )

@@ -19,14 +19,14 @@ from workflows.plans.content.objects.kinds import Project, Section
 from workflows.plans.content.objects.tree import ObjectOrigin
 from workflows.plans.content.offers.answering import take_from_edition
 from workflows.plans.content.offers.sending import offer_projects
-from workflows.plans.content.storage.working_copy import WorkingCopy, writing
+from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.references.importing import TreeHeading, import_tree, read_nodes
 from workflows.simulation.replay.people import PROVINCES
 from workflows.simulation.replay.sample_plans import (
-    FOLDER,
-    TREE,
+    REGIONAL_TARGETS_TREE,
+    SAMPLE_PLANS_FOLDER,
     Round,
     SamplePlan,
     invented_uid,
@@ -46,12 +46,16 @@ def seed_references(session: Session, now: dt.datetime) -> None:
         for code, name in offices_of(unit).items():
             add_unit(session, code, kind=UnitKind.AGENCY, parent=unit, sector="regional", name_th=name, name_en=name)
     heading = TreeHeading(
-        code=TREE, title="เป้าหมายการพัฒนาภาคเหนือ (สมมติ)", from_year=2027, source="ข้อมูลสมมติ", area="NORTH"
+        code=REGIONAL_TARGETS_TREE,
+        title="เป้าหมายการพัฒนาภาคเหนือ (สมมติ)",
+        from_year=2027,
+        source="ข้อมูลสมมติ",
+        area="NORTH",
     )
-    import_tree(session, heading, read_nodes((FOLDER / "region.json").read_bytes()), now=now)
+    import_tree(session, heading, read_nodes((SAMPLE_PLANS_FOLDER / "region.json").read_bytes()), now=now)
 
 
-def begin(uow: UnitOfWork, key: str, until: Round, *, looks_at_all: bool = True) -> None:
+def begin_sample_plan(uow: UnitOfWork, key: str, until: Round, *, mark_reviewed: bool = True) -> None:
     """Start a plan from the last announced plan, and write the sample content of the round `until`.
 
     If there is no earlier plan, write all rounds up to `until`. With `mark_reviewed`, mark all content as reviewed.
@@ -61,20 +65,20 @@ def begin(uow: UnitOfWork, key: str, until: Round, *, looks_at_all: bool = True)
         carry_over(uow, key)
     else:
         begin_with_chapters(uow, key)
-    with writing(uow, key) as working_copy:
-        _write_sample_content(working_copy, until, whole=not is_carried)
-        if looks_at_all:
+    with edit_working_copy(uow, key) as working_copy:
+        _write_sample_content(working_copy, until, all_rounds=not is_carried)
+        if mark_reviewed:
             for uid in working_copy.content().items:
                 working_copy.mark_seen(uid)
 
 
 def amend(uow: UnitOfWork, key: str) -> None:
     """Apply the sample changes that result from a plan's consultation."""
-    with writing(uow, key) as working_copy:
-        _write_sample_content(working_copy, Round.AMENDED, whole=False)
+    with edit_working_copy(uow, key) as working_copy:
+        _write_sample_content(working_copy, Round.AMENDED, all_rounds=False)
 
 
-def offer_shared(uow: UnitOfWork, key: str) -> None:
+def offer_projects_to_cluster(uow: UnitOfWork, key: str) -> None:
     """Offer the cluster the projects that the province's sample file lists."""
     unit = key.rpartition("/")[2]
     offer_spec = load_sample(unit)["offered"]
@@ -99,7 +103,7 @@ def adopt_member_projects(uow: UnitOfWork, key: str) -> None:
         assert edition is not None
         origin = ObjectOrigin(plan=member_key, edition=edition, uid=invented_uid(spec["from"], spec["project"]))
         uid = take_from_edition(uow, key, origin)
-        with writing(uow, key) as working_copy:
+        with edit_working_copy(uow, key) as working_copy:
             content = working_copy.content()
             sibling = content.items[invented_uid(unit, spec["beside"])]
             assert isinstance(sibling.body, Project)
@@ -107,12 +111,12 @@ def adopt_member_projects(uow: UnitOfWork, key: str) -> None:
             working_copy.move(uid, sibling.parent)
 
 
-def _write_sample_content(working_copy: WorkingCopy, until: Round, *, whole: bool) -> None:
+def _write_sample_content(working_copy: WorkingCopy, until: Round, *, all_rounds: bool) -> None:
     """Write the sample content of the round `until`, or with `all_rounds` that of all rounds up to it."""
     titles = chapters_for(working_copy.frame)
     uid_by_title = {section.body.name: section.uid for section in working_copy.content().every(Section)}
     plan = SamplePlan(working_copy.frame, until, {number: uid_by_title[title] for number, title in titles.items()})
-    keys = plan.specs if whole else load_sample(working_copy.frame.unit)[until]
+    keys = plan.specs if all_rounds else load_sample(working_copy.frame.unit)[until]
     for key in keys:
         for content_object in plan.items(key, titles.get(key, "")):
             if working_copy.find(content_object.uid) is None:

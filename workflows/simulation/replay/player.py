@@ -23,19 +23,24 @@ from workflows.notifications.new_tasks import OWN_TASK_DELAY
 from workflows.organization.roles import split_group
 from workflows.plans import commands
 from workflows.plans.content.queries import edition_content
-from workflows.plans.editions.lifecycle import drafters_of, get_document
-from workflows.plans.editions.required_files import AMENDING, ANSWERING, DECIDING, PUBLISHING
+from workflows.plans.editions.lifecycle import get_document, planner_group_of
+from workflows.plans.editions.required_files import (
+    AMEND_DRAFT_STEP,
+    ANSWER_OPINIONS_STEP,
+    PUBLISH_ANSWERS_STEP,
+    UNIT_DECISION_STEPS,
+)
 from workflows.plans.models import Pin, PlanStep
 from workflows.plans.queries import subjects
 from workflows.plans.review.pinned_remarks import add_pin
-from workflows.plans.schedule.cycles import due_row, get_cycle
+from workflows.plans.schedule.cycles import find_cycle_due, get_cycle
 from workflows.plans.states import FileRole
 from workflows.simulation.replay.clock import ScriptClock
-from workflows.simulation.replay.opinion_answers import answer_rest, record_missing_effects
+from workflows.simulation.replay.opinion_answers import answer_remaining_opinions, record_missing_effects
 from workflows.simulation.replay.parallel_rendering import ParallelRenderer
 from workflows.simulation.replay.people import Performer
 from workflows.simulation.replay.report import StepLine
-from workflows.simulation.replay.script import Claim, ReschedulingScene, Scene, Writing
+from workflows.simulation.replay.script import Claim, EditingScene, ReschedulingScene, Scene
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
@@ -60,7 +65,7 @@ class SceneImpossible(DomainError):
     code = "scene_impossible"
 
 
-Cast = Callable[[str, dt.datetime], Performer]
+PerformerLookup = Callable[[str, dt.datetime], Performer]
 """A function that returns the holder of a position (role@unit) at a given time."""
 
 
@@ -72,18 +77,18 @@ class Player:
         engine: ProcessEngine,
         *,
         clock: ScriptClock,
-        cast: Cast,
+        find_performer: PerformerLookup,
         store: FileStore,
         site: str = "",
         pool: Executor | None = None,
     ) -> None:
         self._engine = engine
         self._clock = clock
-        self._cast = cast
+        self._find_performer = find_performer
         self._store = store
         self._renderer = ParallelRenderer(engine, site=site, pool=pool)
 
-    def play(self, scenes: Iterable[Scene | ReschedulingScene | Writing | Claim]) -> Iterator[Sequence[StepLine]]:
+    def play(self, scenes: Iterable[Scene | ReschedulingScene | EditingScene | Claim]) -> Iterator[Sequence[StepLine]]:
         """Play scenes in chronological order, and yield the steps that each scene finished.
 
         Raises:
@@ -93,10 +98,12 @@ class Player:
             self.pass_time(scene.at)
             if isinstance(scene, Claim):
                 task = self._find_task(scene.scene)
-                self._engine.claim(task.id, self._cast(scene.scene.office or task.candidate_groups[0], scene.at).actor)
+                self._engine.claim(
+                    task.id, self._find_performer(scene.scene.office or task.candidate_groups[0], scene.at).actor
+                )
                 yield ()
                 continue
-            if isinstance(scene, Writing):
+            if isinstance(scene, EditingScene):
                 self._write(scene)
                 yield ()
                 continue
@@ -121,11 +128,11 @@ class Player:
             self._engine.run_due()
 
     def _complete(self, scene: Scene) -> Sequence[StepLine]:
-        if scene.element in DECIDING:
+        if scene.element in UNIT_DECISION_STEPS:
             # Whoever decides on a plan needs its rendered forms.
             self._renderer.finish(scene.key)
         task = self._find_task(scene)
-        performer = self._cast(scene.office or task.candidate_groups[0], scene.at)
+        performer = self._find_performer(scene.office or task.candidate_groups[0], scene.at)
         variables = dict(scene.variables)
         if scene.upload:
             variables["edition"] = self._upload(scene, performer.actor)
@@ -137,7 +144,7 @@ class Player:
         # each.
         if isinstance(task.variables.get("unanswered"), int) and "answers" in variables:
             with self._engine.unit_of_work(performer.actor) as uow:
-                answer_rest(uow, scene.key, mapping(mapping(variables.pop("answers")).get("*")))
+                answer_remaining_opinions(uow, scene.key, mapping(mapping(variables.pop("answers")).get("*")))
         self._fill_rows(task, variables)
         if scene.pins:
             self._pin_remarks(scene, task, performer.actor)
@@ -152,18 +159,18 @@ class Player:
 
         Scripts omit this step, because older diagrams lack it.
         """
-        # `ANSWERING` and `PUBLISHING` are pairs of a process ID and an element ID.
-        is_ready = scene.element in {ANSWERING[1], AMENDING.element_id}
-        if not is_ready or not self._engine.tasks(business_key=scene.key, element_id=PUBLISHING[1]):
+        # `ANSWER_OPINIONS_STEP` and `PUBLISH_ANSWERS_STEP` are pairs of a process ID and an element ID.
+        is_ready = scene.element in {ANSWER_OPINIONS_STEP[1], AMEND_DRAFT_STEP.element_id}
+        if not is_ready or not self._engine.tasks(business_key=scene.key, element_id=PUBLISH_ANSWERS_STEP[1]):
             return ()
         with self._engine.unit_of_work(actor) as uow:
             record_missing_effects(uow, scene.key)
-        return self._complete(Scene(at=scene.at, key=scene.key, element=PUBLISHING[1], outcome="publish"))
+        return self._complete(Scene(at=scene.at, key=scene.key, element=PUBLISH_ANSWERS_STEP[1], outcome="publish"))
 
-    def _write(self, scene: Writing) -> None:
+    def _write(self, scene: EditingScene) -> None:
         with self._engine.reading() as read:
-            writers = drafters_of(get_document(read.session, scene.key))
-        with self._engine.unit_of_work(self._cast(writers, scene.at).actor) as uow:
+            writers = planner_group_of(get_document(read.session, scene.key))
+        with self._engine.unit_of_work(self._find_performer(writers, scene.at).actor) as uow:
             scene.action(uow, scene.key)
 
     def _pin_remarks(self, scene: Scene, task: Task, actor: Actor) -> None:
@@ -234,9 +241,9 @@ class Player:
         return edition
 
     def _reschedule(self, scene: ReschedulingScene) -> Sequence[StepLine]:
-        performer = self._cast(scene.office, scene.at)
+        performer = self._find_performer(scene.office, scene.at)
         with self._engine.reading() as read:
-            calendar_row = due_row(read.session, get_cycle(read.session, scene.cycle), scene.step, "")
+            calendar_row = find_cycle_due(read.session, get_cycle(read.session, scene.cycle), scene.step, "")
             original_due = calendar_row.original_due if calendar_row is not None else None
         with self._engine.unit_of_work(performer.actor) as uow:
             change = commands.reissue_due(

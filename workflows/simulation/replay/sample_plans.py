@@ -17,8 +17,8 @@ from pathlib import Path
 from typing import Any, Final
 
 from workflows.core.money import MILLION_BAHT
-from workflows.imports.readers.values.areas import Areas
-from workflows.organization.geography import provinces, provinces_around
+from workflows.imports.readers.values.areas import AreaLookup
+from workflows.organization.geography import provinces, provinces_overlapping
 from workflows.plans.content.objects.kinds import (
     Activity,
     Body,
@@ -31,7 +31,7 @@ from workflows.plans.content.objects.kinds import (
     Section,
     Target,
 )
-from workflows.plans.content.objects.tree import Frame, Item
+from workflows.plans.content.objects.tree import Item, PlanFrame
 from workflows.plans.content.objects.values import (
     Alignment,
     Baseline,
@@ -46,11 +46,11 @@ from workflows.plans.content.objects.values import (
     Run,
     YearValue,
 )
-from workflows.plans.content.storage.working_copy import uid_of
+from workflows.plans.content.storage.working_copy import derive_uid
 
-FOLDER: Final = Path(__file__).with_name("plans")
+SAMPLE_PLANS_FOLDER: Final = Path(__file__).with_name("plans")
 # the code of the hierarchy of regional targets with which plans align
-TREE: Final = "region"
+REGIONAL_TARGETS_TREE: Final = "region"
 _FIRST_MEASURED: Final = 2023  # the year of the first value in an indicator's `reached` list
 _LINK_KIND_BY_PREFIX: Final = {"n": Kind.NEED, "g": Kind.GUIDELINE, "k": Kind.INDICATOR}
 
@@ -68,7 +68,7 @@ class Round(StrEnum):
 @cache
 def load_sample(name: str) -> SampleSpec:
     """Return the parsed content of `plans/<name>.toml`."""
-    return tomllib.loads((FOLDER / f"{name}.toml").read_text("utf-8"), parse_float=Decimal)
+    return tomllib.loads((SAMPLE_PLANS_FOLDER / f"{name}.toml").read_text("utf-8"), parse_float=Decimal)
 
 
 def offices_of(province: str) -> dict[str, str]:
@@ -84,11 +84,11 @@ class SamplePlan:
     project's activities with their amounts, and `at` lists its places. The `frame` gives the plan's unit and years.
     """
 
-    def __init__(self, frame: Frame, until: Round, uids: Mapping[str, str]) -> None:
+    def __init__(self, frame: PlanFrame, until: Round, uids: Mapping[str, str]) -> None:
         """Merge the rounds up to `until`. `uids` maps chapter numbers to the uids of the plan's chapters."""
         self._frame = frame
         self._uids = uids
-        self._areas = Areas(frame.unit, provinces_around(frame.unit))
+        self._areas = AreaLookup(frame.unit, provinces_overlapping(frame.unit))
         self.specs: dict[str, SampleSpec] = {}
         rounds = list(Round)
         for round_ in rounds[: rounds.index(until) + 1]:
@@ -131,7 +131,9 @@ class SamplePlan:
                 source = NeedSource(spec["heard"])
                 return Need(name=name, place=place, urgency=spec["urgency"], who_can_act=spec["who"], source=source)
             case "i":
-                alignments = tuple(Alignment(tree=tree, node=spec[tree]) for tree in (TREE, "master") if tree in spec)
+                alignments = tuple(
+                    Alignment(tree=tree, node=spec[tree]) for tree in (REGIONAL_TARGETS_TREE, "master") if tree in spec
+                )
                 return Issue(name=name, links=links, objectives=spec["aim"], alignments=alignments)
             case "k":
                 return self._indicator(spec)
@@ -197,4 +199,4 @@ class SamplePlan:
 
 def invented_uid(unit: str, key: str) -> str:
     """Return the uid of an invented object, which is the same in all editions and years of a unit."""
-    return uid_of("invented", unit, key)
+    return derive_uid("invented", unit, key)

@@ -29,11 +29,11 @@ class ConsultationDates:
     held: str
     answered: str
     amended: str | None = None  # None: no opinion was accepted
-    written: tuple[tuple[str, str], ...] = ()  # the position and date of each opinion given before the meeting
+    written_opinions: tuple[tuple[str, str], ...] = ()  # the position and date of each opinion given before the meeting
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class PlanYear:
+class PlanTimeline:
     """The ISO dates on which the plan of a province or cluster went through its steps."""
 
     # the plan's key, `cycle/unit`
@@ -44,11 +44,11 @@ class PlanYear:
     committee: str
     sign: str
     announce: str
-    hearing: ConsultationDates | None
-    letter: str  # the prefix of the unit's document numbers
+    consultation: ConsultationDates | None
+    letter_prefix: str  # the prefix of the unit's document numbers
     work_plan: str | None = None  # only for a province
-    returns: tuple[tuple[str, str], ...] = ()  # the position and date of each reply to the data request
-    closes_returns: str | None = None
+    data_replies: tuple[tuple[str, str], ...] = ()  # the position and date of each reply to the data request
+    data_collection_closed: str | None = None
     analysis: str | None = None
     survey: str | None = None
     # when the province sent its projects to its cluster
@@ -56,7 +56,7 @@ class PlanYear:
     consolidate: str | None = None  # only for a cluster
 
 
-def scenes_of(timeline: PlanYear) -> Iterator[Scene]:
+def plan_scenes(timeline: PlanTimeline) -> Iterator[Scene]:
     """Return the scenes of a plan from the review decision to its announcement."""
     key = timeline.key
     yield Scene(
@@ -64,28 +64,28 @@ def scenes_of(timeline: PlanYear) -> Iterator[Scene]:
         key=key,
         element="decide_review",
         outcome="revise",
-        variables=meeting("1/2568", timeline.review),
+        variables=meeting_answers("1/2568", timeline.review),
     )
     yield from _preparation_scenes(timeline)
-    changed = timeline.hearing is not None
+    changed = timeline.consultation is not None
     yield Scene(
         at=at(timeline.draft), key=key, element="draft", upload=ALL_PLAN_FILES, variables={"substance_changed": changed}
     )
-    if timeline.hearing is not None:
-        yield from _consultation_scenes(key, timeline.hearing, timeline.letter)
+    if timeline.consultation is not None:
+        yield from _consultation_scenes(key, timeline.consultation, timeline.letter_prefix)
     yield Scene(
         at=at(timeline.committee),
         key=key,
         element="committee_resolution",
         outcome="approve",
-        variables=meeting("2/2568", timeline.committee),
+        variables=meeting_answers("2/2568", timeline.committee),
     )
     yield Scene(
         at=at(timeline.sign, "15:30"),
         key=key,
         element="sign_submission",
         outcome="sign",
-        variables={"document_number": f"{timeline.letter}/1570", "document_date": day(timeline.sign)},
+        variables={"document_number": f"{timeline.letter_prefix}/1570", "document_date": day(timeline.sign)},
     )
     yield Scene(
         at=at(timeline.announce),
@@ -101,7 +101,7 @@ def scenes_of(timeline: PlanYear) -> Iterator[Scene]:
     )
 
 
-def meeting(number: str, held_on: str) -> dict[str, object]:
+def meeting_answers(number: str, held_on: str) -> dict[str, object]:
     """Return the form answers for the number and date of a committee meeting."""
     return {"meeting_no": number, "meeting_date": day(held_on)}
 
@@ -116,7 +116,7 @@ def outcomes(default_decision: str, exceptions: Mapping[str, Mapping[str, object
     return {"*": {"decision": default_decision}, **(exceptions or {})}
 
 
-def _preparation_scenes(timeline: PlanYear) -> Iterable[Scene]:
+def _preparation_scenes(timeline: PlanTimeline) -> Iterable[Scene]:
     key = timeline.key
     if timeline.work_plan is not None:
         yield Scene(
@@ -128,7 +128,7 @@ def _preparation_scenes(timeline: PlanYear) -> Iterable[Scene]:
                 "questions": "ผลการดำเนินงานที่ผ่านมา ปัญหาและความต้องการของพื้นที่ โครงการที่พร้อมดำเนินการ",
             },
         )
-    for office, returned in timeline.returns:
+    for office, returned in timeline.data_replies:
         yield Scene(
             at=at(returned, "14:00"),
             key=key,
@@ -140,9 +140,9 @@ def _preparation_scenes(timeline: PlanYear) -> Iterable[Scene]:
                 "source": "ทะเบียนของหน่วยงาน ณ 31 พ.ค. 2568",
             },
         )
-    if timeline.closes_returns is not None:
+    if timeline.data_collection_closed is not None:
         yield Scene(
-            at=at(timeline.closes_returns, "16:00"),
+            at=at(timeline.data_collection_closed, "16:00"),
             key=key,
             element="close_collection",
             comment="ปิดรับตามกำหนด หน่วยงานที่ยังไม่ส่งให้ส่งเป็นข้อมูลเพิ่มเติม",
@@ -202,7 +202,7 @@ def _consultation_scenes(key: str, consultation: ConsultationDates, letter_prefi
         outcome="sign",
         variables={"document_number": f"{letter_prefix}/ว 812", "document_date": day(consultation.signed)},
     )
-    for office, written_on in consultation.written:
+    for office, written_on in consultation.written_opinions:
         yield Scene(
             at=at(written_on, "15:00"),
             key=key,

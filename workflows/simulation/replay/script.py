@@ -47,7 +47,7 @@ class Claim:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Writing:
+class EditingScene:
     """A scene in which the planners change a plan's content or opinions. It is not a step of the process."""
 
     at: dt.datetime

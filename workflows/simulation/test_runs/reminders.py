@@ -44,7 +44,7 @@ def reminders(session: Session, task: engine.events.TaskCreated, until: dt.datet
     days_off = read_calendar(session, areas_of(session, unit_of(groups))).non_working_days
     last_offset = None
     due = late_from(task.due_at, task.at)
-    while (upcoming := next_step(policy.steps, due, days_off, climbed=last_offset, since=task.at)) is not None:
+    while (upcoming := next_step(policy.steps, due, days_off, last_fired_days=last_offset, since=task.at)) is not None:
         if upcoming.at > until:
             return
         last_offset = upcoming.step.days

@@ -40,7 +40,7 @@ from workflows.processes.definitions import messages
 from workflows.simulation.test_runs.environment import TrialRunEnvironment
 from workflows.simulation.test_runs.script import (
     AdvanceClock,
-    LastDay,
+    AdvanceToLastDay,
     MessageMove,
     Move,
     OptionalStepMove,
@@ -69,7 +69,7 @@ class EventRecorder:
         self.ended: dict[str, dt.datetime] = {}
         """The time at which each task was completed or cancelled, by task ID."""
         self.messages: dict[int, engine.events.MessagePublished] = {}
-        self.run = ""
+        self.instance_id = ""
         """The ID of the first top-level instance. It is empty until an instance starts."""
 
     def __call__(self, session: Session, event: object, now: dt.datetime) -> None:  # noqa: ARG002
@@ -81,7 +81,7 @@ class EventRecorder:
         elif isinstance(event, engine.events.MessagePublished):
             self.messages[event.message_id] = event
         elif isinstance(event, engine.events.InstanceStarted) and event.parent_id is None:
-            self.run = self.run or event.instance_id
+            self.instance_id = self.instance_id or event.instance_id
 
 
 class RefusalReason(StrEnum):
@@ -130,7 +130,7 @@ class Trial:
         self._timeout_at = time.monotonic() + seconds
         self._latest_moment = script.begins + MAX_SIMULATED_TIME
         self._recorder = EventRecorder()
-        self.done: list[AppliedMove] = []
+        self.applied_moves: list[AppliedMove] = []
         self.refused: MoveRefused | None = None
         """The refusal that stopped the script before its end, if any."""
         self._stubs = StubHandlers(script.answers)
@@ -161,7 +161,7 @@ class Trial:
         Raises:
             MoveRefused: The move cannot be applied.
         """
-        if len(self.done) >= MAX_MOVES:
+        if len(self.applied_moves) >= MAX_MOVES:
             raise MoveRefused(RefusalReason.TOO_MANY)
         at = self.now
         try:
@@ -169,7 +169,7 @@ class Trial:
             self._complete_external_jobs()
         except EngineError as error:
             raise MoveRefused(RefusalReason.REFUSED, error.code) from error
-        self.done.append(AppliedMove(at, move, step))
+        self.applied_moves.append(AppliedMove(at, move, step))
 
     def close(self) -> None:
         """Discard the test run and its temporary store."""
@@ -183,9 +183,9 @@ class Trial:
         return self._rehearsal.now
 
     @property
-    def run(self) -> Instance | None:
+    def instance(self) -> Instance | None:
         """The process instance, or None if it has not started yet."""
-        return self._rehearsal.engine.instance(self._recorder.run) if self._recorder.run else None
+        return self._rehearsal.engine.instance(self._recorder.instance_id) if self._recorder.instance_id else None
 
     @property
     def processes(self) -> Sequence[Process]:
@@ -197,7 +197,7 @@ class Trial:
     @property
     def is_over(self) -> bool:
         """Whether the process instance has ended."""
-        instance = self.run
+        instance = self.instance
         return instance is not None and instance.state in {InstanceState.COMPLETED, InstanceState.CANCELLED}
 
     @property
@@ -217,9 +217,9 @@ class Trial:
         return self._recorder
 
     @property
-    def answered(self) -> Mapping[str, Mapping[str, object]]:
+    def stub_results(self) -> Mapping[str, Mapping[str, object]]:
         """The results that the stubs have returned for automatic steps, by element ID."""
-        return self._stubs.given
+        return self._stubs.results_by_element
 
     @property
     def choices(self) -> list[tuple[str, AdHocChoice]]:
@@ -232,11 +232,11 @@ class Trial:
         return [(instance_id, choice) for instance_id, choice in all_choices if choice.elements or choice.may_conclude]
 
     @property
-    def sent(self) -> list[engine.events.MessagePublished]:
+    def sent_messages(self) -> list[engine.events.MessagePublished]:
         """The messages that the process itself has sent, in order."""
         from_outside = {
             (applied_move.at, applied_move.move.name)
-            for applied_move in self.done
+            for applied_move in self.applied_moves
             if isinstance(applied_move.move, MessageMove)
         }
         return [
@@ -244,19 +244,19 @@ class Trial:
         ]
 
     @property
-    def awaited(self) -> list[Awaited]:
+    def awaited_events(self) -> list[Awaited]:
         """The messages and signals being waited for. Start events count only until the instance has started."""
         with self.reading() as read:
             waits = read.messages.awaited(MAX_SHOWN)
-        return [wait for wait in waits if wait.instance_id is not None or not self._recorder.run]
+        return [wait for wait in waits if wait.instance_id is not None or not self._recorder.instance_id]
 
     @property
-    def expected(self) -> list[Awaited]:
+    def blocking_events(self) -> list[Awaited]:
         """The messages and signals that the instance needs to continue.
 
         Events that only a boundary event or an event subprocess listens for are excluded.
         """
-        waits = self.awaited
+        waits = self.awaited_events
         with self.reading() as read:
             return [wait for wait in waits if wait.instance_id is None or self._blocks_progress(read, wait)]
 
@@ -266,22 +266,24 @@ class Trial:
         return self._rehearsal.engine.incidents(limit=MAX_SHOWN)
 
     @property
-    def next_move(self) -> tuple[dt.datetime, AdvanceClock | LastDay] | None:
+    def next_clock_move(self) -> tuple[dt.datetime, AdvanceClock | AdvanceToLastDay] | None:
         """The next time at which something is due, and the move that advances the clock to it.
 
         That time is a timer, noon on a task's last day, or a task's deadline.
         """
-        candidates: list[tuple[dt.datetime, AdvanceClock | LastDay]] = []
+        candidates: list[tuple[dt.datetime, AdvanceClock | AdvanceToLastDay]] = []
         if (timer_due := self._rehearsal.engine.earliest_due()) is not None:
             candidates.append((timer_due, AdvanceClock(until=timer_due)))
         for answer, task in self.tasks:
             if task.due_at is not None:
-                candidates.append((noon_of(task.due_at), LastDay(element_id=answer.element_id, place=answer.place)))
+                candidates.append(
+                    (noon_of(task.due_at), AdvanceToLastDay(element_id=answer.element_id, place=answer.place))
+                )
                 candidates.append((task.due_at, AdvanceClock(until=task.due_at)))
         upcoming = (candidate for candidate in candidates if candidate[0] > self.now)
         return min(upcoming, key=lambda candidate: candidate[0], default=None)
 
-    def task(self, answer: TaskAnswer | LastDay) -> Task:
+    def task(self, answer: TaskAnswer | AdvanceToLastDay) -> Task:
         """Return the open task to which a move refers, with its variables.
 
         Raises:
@@ -343,7 +345,7 @@ class Trial:
         if isinstance(move, AdvanceClock):
             self._advance_clock(move.until)
             return ""
-        if isinstance(move, LastDay):
+        if isinstance(move, AdvanceToLastDay):
             task = self.task(move)
             if task.due_at is not None and noon_of(task.due_at) > self.now:
                 self._advance_clock(noon_of(task.due_at))

@@ -78,7 +78,7 @@ def hash_files(files: Mapping[str, bytes]) -> str:
 
 def outcome_of(trial_run: Trial, script: Script) -> TrialRunOutcome:
     """Return the outcome of a test run."""
-    instance = trial_run.run
+    instance = trial_run.instance
     path: list[tuple[str, str]] = []
     if instance is not None:
         with trial_run.reading() as read:
@@ -93,7 +93,7 @@ def outcome_of(trial_run: Trial, script: Script) -> TrialRunOutcome:
         ),
         ended=day_of(instance.ended_at) if instance is not None and instance.ended_at else None,
         # the moves that could not be applied
-        undone=len(script.moves) - len(trial_run.done),
+        undone=len(script.moves) - len(trial_run.applied_moves),
     )
 
 
@@ -142,8 +142,8 @@ def save_scenario(
     script: Script,
     outcome: TrialRunOutcome,
     *,
-    files: str,
-    by: str,
+    files_hash: str,
+    person_id: str,
     now: dt.datetime,
 ) -> bool:
     """Save a test run as a scenario, replacing the person's own scenario of the same name.
@@ -154,7 +154,7 @@ def save_scenario(
         ScenarioNameTaken: Somebody else saved or accepted the scenario of this name.
     """
     if session.scalar(
-        select(_COLUMNS.id).where(_COLUMNS.draft_id == draft_id, _COLUMNS.name == name, _COLUMNS.saved_by != by)
+        select(_COLUMNS.id).where(_COLUMNS.draft_id == draft_id, _COLUMNS.name == name, _COLUMNS.saved_by != person_id)
     ):
         raise ScenarioNameTaken
     count_others = select(func.count()).where(_COLUMNS.draft_id == draft_id, _COLUMNS.name != name)
@@ -167,9 +167,9 @@ def save_scenario(
         "script": serialize_script(script),
         "expected": outcome_json,
         "found": outcome_json,
-        "played_with": files,
+        "played_with": files_hash,
     }
-    session.execute(insert(TrialScenario).values(draft_id=draft_id, saved_by=by, saved_at=now, **row))
+    session.execute(insert(TrialScenario).values(draft_id=draft_id, saved_by=person_id, saved_at=now, **row))
     return True
 
 
@@ -181,14 +181,22 @@ def store_outcomes(session: Session, outcomes: Mapping[int, TrialRunOutcome], fi
 
 
 def accept_outcome(
-    session: Session, draft_id: int, scenario_id: int, *, by: str, now: dt.datetime, seen: str | None = None
+    session: Session,
+    draft_id: int,
+    scenario_id: int,
+    *,
+    person_id: str,
+    now: dt.datetime,
+    seen_version: str | None = None,
 ) -> bool:
     """Make a scenario's latest outcome the expected one. Return False if it is no longer `seen_version`."""
     conditions = (_COLUMNS.draft_id == draft_id, _COLUMNS.id == scenario_id)
     row = session.execute(select(TrialScenario.__table__).where(*conditions).with_for_update()).first()
-    if row is None or seen not in {None, _scenario_from_row(row).version}:
+    if row is None or seen_version not in {None, _scenario_from_row(row).version}:
         return False
-    session.execute(update(TrialScenario).where(*conditions).values(expected=_COLUMNS.found, saved_by=by, saved_at=now))
+    session.execute(
+        update(TrialScenario).where(*conditions).values(expected=_COLUMNS.found, saved_by=person_id, saved_at=now)
+    )
     return True
 
 
@@ -210,7 +218,7 @@ def inherit_scenarios(uow: UnitOfWork, draft: Draft, *, back_to: int | None = No
         copy_scenarios(uow.session, source, draft.id)
 
 
-def set_aside(uow: UnitOfWork, draft_id: int) -> None:
+def remove_changed_scenarios(uow: UnitOfWork, draft_id: int) -> None:
     """Remove the scenarios whose outcome has changed, and record that in the draft's history.
 
     The scenarios stay with the version for which they were saved, and return if that version is restored.

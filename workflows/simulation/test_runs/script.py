@@ -44,7 +44,7 @@ class AdvanceClock:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class LastDay:
+class AdvanceToLastDay:
     """A move that advances the clock to a task's last day, which is calculated anew on each replay."""
 
     element_id: str
@@ -63,12 +63,12 @@ class OptionalStepMove:
     chosen: str
 
 
-Move: TypeAlias = TaskAnswer | MessageMove | AdvanceClock | LastDay | OptionalStepMove
+Move: TypeAlias = TaskAnswer | MessageMove | AdvanceClock | AdvanceToLastDay | OptionalStepMove
 _KINDS: Final[Mapping[str, type[Move]]] = {
     "answer": TaskAnswer,
     "message": MessageMove,
     "date": AdvanceClock,
-    "last_day": LastDay,
+    "last_day": AdvanceToLastDay,
     "choice": OptionalStepMove,
 }
 _NAMES: Final = {kind: name for name, kind in _KINDS.items()}
@@ -84,11 +84,11 @@ class Script:
     answers: Mapping[str, Mapping[str, object]] = field(default_factory=dict)
     """The results that the user has chosen for automatic steps, by element ID."""
 
-    def then(self, *moves: Move) -> Script:
+    def with_moves(self, *moves: Move) -> Script:
         """Return the script with more moves."""
         return dataclasses.replace(self, moves=(*self.moves, *moves))
 
-    def upto(self, count: int) -> Script:
+    def truncated(self, count: int) -> Script:
         """Return a copy of the script with only its first `count` moves."""
         return dataclasses.replace(self, moves=self.moves[: max(0, count)])
 

@@ -9,7 +9,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import read_calendar
-from workflows.organization.assignees import OFFICE
+from workflows.organization.assignees import OFFICE_VARIABLE
 from workflows.organization.geography import NATION, cluster_of, clusters, provinces, regions
 from workflows.organization.models import Unit
 from workflows.organization.roles import UnitKind, group
@@ -53,7 +53,7 @@ def planning_data(session: Session, unit: str, cycle: str, day: dt.date) -> dict
         "secretariat": group("cluster_office" if is_cluster else "province_strategy", unit),
         "recorders": group("cluster_office" if is_cluster else "province_strategy", unit),
         "edition": 1,
-        OFFICE: session.scalar(agencies.order_by(Unit.name_order).limit(1)) or unit,
+        OFFICE_VARIABLE: session.scalar(agencies.order_by(Unit.name_order).limit(1)) or unit,
     }
 
 

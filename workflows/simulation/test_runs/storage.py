@@ -28,13 +28,13 @@ class StoredTrialRun:
     script: Script
     revision: int
     """The draft's revision when the test run started."""
-    stored: str
+    script_text: str
     """The script's stored text. An update succeeds only if the database still has this text."""
 
     @property
-    def mark(self) -> str:
+    def script_hash(self) -> str:
         """A hash of the script that forms send back, so that an outdated page cannot change the test run."""
-        return hashlib.sha256(self.stored.encode()).hexdigest()[:16]
+        return hashlib.sha256(self.script_text.encode()).hexdigest()[:16]
 
 
 def find_trial(session: Session, draft_id: int, person_id: str) -> StoredTrialRun | None:
@@ -64,7 +64,7 @@ def change_trial(session: Session, trial_run: StoredTrialRun, new_script: Script
         return False
     statement = (
         update(TrialRun)
-        .where(_COLUMNS.id == trial_run.id, _COLUMNS.script == trial_run.stored)
+        .where(_COLUMNS.id == trial_run.id, _COLUMNS.script == trial_run.script_text)
         .values(script=text, changed_at=now)
         .returning(_COLUMNS.id)
     )

@@ -44,7 +44,7 @@ class StubHandlers:
         """Create the handlers. `chosen` holds the results that the user wants instead of the samples, by step."""
         self._chosen = chosen or {}
         self._cut_off: dt.datetime | None = None
-        self.given: dict[str, Mapping[str, object]] = {}
+        self.results_by_element: dict[str, Mapping[str, object]] = {}
         """The latest result of each step, by element ID."""
 
     def table(self) -> dict[str, TaskHandler]:
@@ -56,8 +56,8 @@ class StubHandlers:
 
     def answer(self, element_id: str, example: Mapping[str, object]) -> Mapping[str, object]:
         """Record and return a step's result, which is the user's choice or else the sample."""
-        self.given[element_id] = self._chosen.get(element_id, example)
-        return self.given[element_id]
+        self.results_by_element[element_id] = self._chosen.get(element_id, example)
+        return self.results_by_element[element_id]
 
     def _handler(self, stub: Stub) -> TaskHandler:
         return lambda context: self.answer(context.element_id, stub(context.variables))

@@ -17,7 +17,7 @@ from workflows.data.errors import DataChanged, MeasureNotFound
 from workflows.data.models import Batch
 from workflows.plans.content import commands, queries
 from workflows.plans.content.baselines import choices
-from workflows.plans.content.baselines.commands import add_indicator, take_baseline
+from workflows.plans.content.baselines.commands import add_indicator, set_baseline_from_catalogue
 from workflows.plans.content.checks import finding_responses
 from workflows.plans.content.checks.blocking_rules import FindingsBlock, check_content_file
 from workflows.plans.content.checks.cited_baselines import baseline_updates
@@ -37,13 +37,13 @@ class Plan:
         """Record a number, and return the key of its series' latest value."""
         with self.story.engine.unit_of_work() as uow:
             series = record_values(uow.session, {str(self.year - years_ago): number}, now=uow.now, **fields)
-            return choices.latest_of(uow.session, [series.id])[0].key
+            return choices.latest_values_in_order(uow.session, [series.id])[0].key
 
     def last(self, column):
         return self.do(lambda uow, _key: uow.session.scalar(select(func.max(column))))
 
     def undo_batch(self, batch):
-        self.do(lambda uow, _key: decisions.undo(uow.session, [batch], actor=SYSTEM, now=uow.now))
+        self.do(lambda uow, _key: decisions.undo_batches(uow.session, [batch], actor=SYSTEM, now=uow.now))
 
     def updates(self):
         return self.do(lambda uow, key: baseline_updates(uow.session, queries.working_copy(uow, key)))
@@ -80,10 +80,10 @@ def test_a_sealed_edition_keeps_its_value_while_the_working_copy_is_told_of_chan
     latest = plan.last(Batch.id)
     assert plan.offered() == {"baseline_revised": 105, "baseline_newer": 120}
     with pytest.raises(DataChanged):
-        plan.do(take_baseline, "k", first)
+        plan.do(set_baseline_from_catalogue, "k", first)
     plan.undo_batch(revision)
     assert plan.offered() == {"baseline_newer": 120}
-    plan.do(take_baseline, "k", newer)
+    plan.do(set_baseline_from_catalogue, "k", newer)
     assert (plan.body.baseline.value, plan.offered()) == (120, {})
     plan.undo_batch(latest)
     assert plan.offered() == {"baseline_withdrawn": 100}
@@ -128,6 +128,6 @@ def test_only_values_of_the_own_catalogues_are_suggested_and_accepted(plan):
         with pytest.raises(MeasureNotFound):
             plan.do(add_indicator, "k", key)
     plan.do(add_indicator, "k", district)
-    assert plan.body.called == f"{NAME} (อ.งาว)"
-    plan.do(take_baseline, "k", women)
-    assert plan.body.called == f"{NAME} · หญิง"
+    assert plan.body.display_name == f"{NAME} (อ.งาว)"
+    plan.do(set_baseline_from_catalogue, "k", women)
+    assert plan.body.display_name == f"{NAME} · หญิง"

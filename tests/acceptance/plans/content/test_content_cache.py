@@ -11,13 +11,13 @@ from tests.acceptance.plans.test_sealed_editions import LAMPANG
 from tests.acceptance.story import Story
 from tests.unit.plans.content.plans import WHOLE
 from workflows.plans.content import queries
-from workflows.plans.content.checks.findings import findings_of
+from workflows.plans.content.checks.findings import list_open_findings
 from workflows.plans.content.models import ContentObject
 from workflows.plans.content.objects.kinds import Activity, Project, ProjectSet, Section
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, Link, Money
 from workflows.plans.content.projects.summaries import summary_of
-from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.content.storage.working_copy import edit_working_copy
 
 CHANGES = (
     lambda copy: [copy.add(replace(one, unseen=True)) for one in WHOLE],
@@ -38,10 +38,10 @@ CHANGES = (
 def told(content: Content) -> tuple:
     return (
         list(content.items.values()),
-        findings_of(content),
+        list_open_findings(content),
         content.money(),
-        content.with_typed,
-        [*content.of_projects(summary_of).items()],
+        content.items_with_unparsed_text,
+        [*content.map_projects(summary_of).items()],
     )
 
 
@@ -58,16 +58,16 @@ def test_a_copy_at_hand_follows_every_change_and_none_that_was_rolled_back(story
 
     for change in CHANGES:
         before = at_hand()
-        with story.engine.unit_of_work() as uow, writing(uow, key) as copy:
+        with story.engine.unit_of_work() as uow, edit_working_copy(uow, key) as copy:
             change(copy)
-    assert at_hand().of_projects(summary_of)["project"] is before.of_projects(summary_of)["project"]
+    assert at_hand().map_projects(summary_of)["project"] is before.map_projects(summary_of)["project"]
 
     with suppress(InterruptedError), story.engine.unit_of_work() as uow:
-        with writing(uow, key) as copy:
+        with edit_working_copy(uow, key) as copy:
             copy.change("chapter", Section(name="ไม่เก็บ"))
         assert queries.working_copy(uow, key).items["chapter"].body.name == "ไม่เก็บ"
         raise InterruptedError
-    with story.engine.unit_of_work() as uow, writing(uow, key) as copy:
+    with story.engine.unit_of_work() as uow, edit_working_copy(uow, key) as copy:
         copy.change("chapter", Section(name="เก็บ"))
     assert at_hand().items["chapter"].body.name == "เก็บ"
 

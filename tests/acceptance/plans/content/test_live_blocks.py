@@ -15,7 +15,7 @@ from tests.support.data.catalogue import NAME, SOURCE
 from tests.support.plans.live_blocks import live, recorded, rows_of
 from workflows.core.charts import from_json, standalone_svg
 from workflows.core.richtext.blocks import Block, Run
-from workflows.core.richtext.grid import table_of
+from workflows.core.richtext.grid import build_table
 from workflows.core.richtext.walk import full_text
 from workflows.data.releases.commands import withdraw
 from workflows.plans.commands import begin_edition
@@ -32,7 +32,7 @@ from workflows.plans.content.models import ContentChange
 from workflows.plans.content.new_plan import copying
 from workflows.plans.content.objects.kinds import Activity, Issue, Project, Section
 from workflows.plans.content.objects.values import Kind, Link, Money, Party, Place, Stage
-from workflows.plans.content.public_editions import find_sealed
+from workflows.plans.content.public_editions import find_public_content
 from workflows.plans.editions.lifecycle import get_document
 
 
@@ -109,7 +109,7 @@ def test_unreleased_numbers_block_the_edition_and_never_enter_it(plan):
 
 def test_data_withdrawn_after_sealing_is_hidden_from_the_public(plan):
     def public():
-        content = plan.do(lambda uow, key: find_sealed(uow.session, get_document(uow.session, key), 1))
+        content = plan.do(lambda uow, key: find_public_content(uow.session, get_document(uow.session, key), 1))
         return repr(blocks_of(content))
 
     measure = plan.data({"2023": 4321})
@@ -146,7 +146,7 @@ def test_sealing_older_numbers_needs_a_reason_after_each_change(plan):
 
 def test_results_cannot_be_forged_or_taken_from_another_province(plan):
     own, other = plan.data({"2023": 4321}), plan.data({"2023": 8765}, catalogue="TH-83")
-    forged = replace(live(measure=own), table=table_of([["forged"]]), chart="forged", source="forged")
+    forged = replace(live(measure=own), table=build_table([["forged"]]), chart="forged", source="forged")
     plan.write(forged, live(view="line", measure=other), live("unknown"), live("groups", measure="9" * 30))
     assert [one in plan.file() for one in (b"4,321", b"forged", b'"8765')] == [True, False, False]
     assert [(one.code, one.text) for one in plan.findings()] == [("live_broken", "")]

@@ -94,7 +94,7 @@ def test_content_is_sealed_with_its_edition_and_a_change_begins_the_next(story: 
     project = do(commands.add, Project(name="ฝาย")).item
     task = story.task("draft", LAMPANG)
     with pytest.raises(ShownChanged), story.engine.unit_of_work() as uow:
-        ensure_shown_editions_unchanged(uow.session, task, offered, sends=1)
+        ensure_shown_editions_unchanged(uow.session, task, offered, chosen_edition=1)
     drafted, working = edition(story, 1).hash, do(queries.edition_content)
     assert do(lambda uow, _key: uow.session.scalar(select(func.count()).select_from(ContentFile))) == 0
 
@@ -147,7 +147,7 @@ def test_last_years_plan_keeps_its_ids_and_a_clusters_copy_names_its_origin(stor
     announce(story, LAMPANG)
 
     uid = of_cluster(take_from_edition, origin)
-    copy, its_activity = of_cluster(queries.working_copy).within(uid)
+    copy, its_activity = of_cluster(queries.working_copy).subtree(uid)
     assert (copy.derived_from, its_activity.derived_from) == (origin, replace(origin, uid=activity.uid))
     assert (uid != project.uid, copy.body.links) == (True, (Link(kind=Kind.ISSUE, typed="น้ำ"),))
     with pytest.raises(PlanClosed):

@@ -22,8 +22,8 @@ from workflows.plans.content.projects.project_search import (
 )
 from workflows.plans.content.projects.summaries import summary_of
 from workflows.plans.content.similarity.similar_names import find_similar_in_sealed
-from workflows.plans.content.storage.working_copy import writing
-from workflows.plans.editions.lifecycle import get_document, last_edition, seal
+from workflows.plans.content.storage.working_copy import edit_working_copy
+from workflows.plans.editions.lifecycle import get_document, last_edition, seal_edition
 from workflows.plans.states import EditionState
 
 PLACES = {
@@ -39,10 +39,10 @@ def test_the_newest_readable_edition_of_each_plan_is_searched(story: Story) -> N
         for unit, places in PLACES.items():
             document = get_document(session, story.key(unit))
             for uid in "ab":
-                with writing(uow, document.plan_key) as copy:
+                with edit_working_copy(uow, document.plan_key) as copy:
                     copy.add(Item(uid=uid, body=Project(name=f"ฝายน้ำล้น {uid.upper()}", places=places)))
                     copy.add(Item(uid=f"{uid}1", parent=uid, body=Activity(money=(Money(year=2028, satang=10**12),))))
-                seal(session, last_edition(session, document), EditionState.DECIDED, now=uow.now)
+                seal_edition(session, last_edition(session, document), EditionState.DECIDED, now=uow.now)
         assert get_search_scope(session, Sight("TH"), "nesdc@TH") == SearchScope({}, []), (
             "not before they are submitted"
         )
@@ -57,7 +57,9 @@ def test_the_newest_readable_edition_of_each_plan_is_searched(story: Story) -> N
         assert every.by_area() == dict.fromkeys(("50", "52"), ProjectTally(2, 2 * 10**12))
         assert sorted(ProjectSearch(session, among, ProjectFilter(area="52")).by_area("52")) == ["5201", "5205"]
         assert sorted(every.points()) == [("ฝายน้ำล้น A", 18.29, 99.49), ("ฝายน้ำล้น B", 18.29, 99.49)]
-        found = ProjectSearch(session, among, ProjectFilter(text="b", area="50", least=10**12)).page(skip=0, limit=9)
+        found = ProjectSearch(session, among, ProjectFilter(text="b", area="50", min_amount=10**12)).page(
+            skip=0, limit=9
+        )
         assert [(one.name, among[one.sha256].document.unit) for one in found] == [("ฝายน้ำล้น B", "TH-50")]
         alike = find_similar_in_sealed(session, among, "โครงการฝายน้ำล้น B")
         assert ([one.name for one in alike], find_similar_in_sealed(session, among, "ถนนลาดยาง")) == (
@@ -65,12 +67,12 @@ def test_the_newest_readable_edition_of_each_plan_is_searched(story: Story) -> N
         )  # fmt: skip
         own = get_search_scope(session, Sight("TH-52"), "governor@TH-52", cycle="another")
         assert (own.sources, len(own.cycles)) == ({}, 1)
-        assert list(queries.working_copy(uow, document.plan_key).of_projects(summary_of)) == ["a", "b"]
-        assert list(queries.working_copy(uow, document.plan_key).around_project("b1").items) == ["b", "b1"]
+        assert list(queries.working_copy(uow, document.plan_key).map_projects(summary_of)) == ["a", "b"]
+        assert list(queries.working_copy(uow, document.plan_key).narrowed_to_project("b1").items) == ["b", "b1"]
 
-        with writing(uow, document.plan_key) as copy:
+        with edit_working_copy(uow, document.plan_key) as copy:
             copy.remove("a")
-        seal(session, last_edition(session, document), EditionState.DECIDED, now=uow.now + dt.timedelta(days=1))
+        seal_edition(session, last_edition(session, document), EditionState.DECIDED, now=uow.now + dt.timedelta(days=1))
         read = [
             get_search_scope(session, Sight("TH-50"), one).sources.values() for one in ("governor@TH-50", "nesdc@TH")
         ]

@@ -22,7 +22,7 @@ from tests.support.plans.rich_chapter import budget_table, numbered, paragraph, 
 from tests.support.plans.word_chapter import map_png
 from tests.support.plans.writing import add_content_object, save
 from workflows.core.richtext.blocks import Block, BlockKind, NumberFormat, Run
-from workflows.core.richtext.grid import table_of
+from workflows.core.richtext.grid import build_table
 from workflows.core.richtext.numbering import list_labels
 from workflows.core.richtext.walk import run_text
 from workflows.plans.content.objects.kinds import Section
@@ -30,7 +30,7 @@ from workflows.plans.content.objects.kinds import Section
 pytestmark = pytest.mark.browser
 
 WORD = Path(__file__).parents[3] / "fixtures/clipboard/word.html"
-GRID = Block(id="grid", kind=BlockKind.TABLE, table=table_of([["a1", "b1"], ["a2", "b2"]]))
+GRID = Block(id="grid", kind=BlockKind.TABLE, table=build_table([["a1", "b1"], ["a2", "b2"]]))
 
 
 @pytest.fixture
@@ -363,7 +363,7 @@ def test_tab_keeps_the_text_of_a_cell(editor: Editor) -> None:
 
 
 def test_a_wide_table_fits_and_text_goes_before_and_after_it(editor: Editor) -> None:
-    table = replace(GRID, source="คลังจังหวัด", table=table_of([["5,000,000"] * 9]))
+    table = replace(GRID, source="คลังจังหวัด", table=build_table([["5,000,000"] * 9]))
     editor.open([table])
     expect(editor.cell(0, 8)).to_be_in_viewport(ratio=1)
     editor.press("Control+End")

@@ -24,7 +24,7 @@ from tests.support.speedups.sampling import is_sampled
 from tests.support.web import Office
 from web.processes.editor.quick_fixes import REMEDIES, with_remedies
 from web.processes.text.findings import describe_problems
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.install import rules
 from workflows.processes.definitions import messages
 from workflows.processes.deploy_rules.added_steps import find_bypassed_steps
@@ -34,7 +34,9 @@ from workflows.processes.deploy_rules.validation import DOMAIN_RULES, known_offi
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 KNOWN = Known(
-    processes=frozenset({"known", "plan", *ORDER}), decisions=frozenset({"known"}), messages=messages() | {"own"}
+    processes=frozenset({"known", "plan", *PLANNING_CYCLE_PROCESSES}),
+    decisions=frozenset({"known"}),
+    messages=messages() | {"own"},
 )
 NOT_IN_THE_EDITOR = {"files", "none", "law"}  # these are healed in tests/web/processes/editing/test_file_remedies.py
 # Presses the button, and answers what it asks as somebody would: by a choice, or by typing into the field that opens.

@@ -12,7 +12,7 @@ from tests.support.pages.browser import edit_new_draft
 from tests.support.web import Office
 from web.processes.drafts.views import new_diagram
 from web.processes.editor.building_blocks import READY_BLOCKS
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.organization.roles import ROLES
 from workflows.processes import definitions
 from workflows.processes.calendar_steps import CALENDAR
@@ -48,7 +48,7 @@ DRAWN = """(labels) => {
 def _labels() -> list[str]:
     """Return what the shipped processes call their steps, with the roles and the dates of the calendar."""
     found = {role.name_th for role in ROLES.values()} | {str(step.name) for step in CALENDAR}
-    files = [*map(definitions.bundle, ORDER), *map(definitions.building_block_files, READY_BLOCKS)]
+    files = [*map(definitions.bundle, PLANNING_CYCLE_PROCESSES), *map(definitions.building_block_files, READY_BLOCKS)]
     for content in (content for bundle in files for name, content in bundle.items() if name.endswith(".bpmn")):
         found |= set(re.findall(r' name="([^"]*[\u0e00-\u0e7f][^"]*)"', content.decode()))
     return sorted(found)

@@ -40,7 +40,7 @@ def known_hosts(monkeypatch: pytest.MonkeyPatch) -> dict[str, tuple[str, int]]:
             raise OSError("nobody knows it")
         return [known[host]]
 
-    monkeypatch.setattr("web.core.outbound.http_client.addresses_of", look_up)
+    monkeypatch.setattr("web.core.outbound.http_client.resolve_host", look_up)
     return known
 
 
@@ -96,11 +96,11 @@ class Installation:
 
     def rows(self) -> dict[str, int]:
         """Count what there is; nothing where there is no table."""
-        from web.administration.backups.stores import counts_of
+        from web.administration.backups.stores import count_rows_by_table
 
         engine = open_database(self.url)
         with engine.connect() as connection:
-            found = counts_of(connection)
+            found = count_rows_by_table(connection)
         engine.dispose()
         return found
 

@@ -18,8 +18,8 @@ from tests.integration.administration.operations.conftest import Installation
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
 from tests.support.servers.scripted_smtp import ScriptedSmtp, scripted_smtp_server
-from web.administration.audit.anchors.delivery import Deliveries, channels_of
-from web.administration.audit.anchors.latest import undelivered
+from web.administration.audit.anchors.delivery import Deliveries, anchor_delivery_channels
+from web.administration.audit.anchors.latest import count_undelivered_anchors
 from web.administration.audit.anchors.models import AnchorDelivery
 from web.administration.audit.anchors.worker import Anchoring
 from web.core.config.settings import Settings
@@ -177,7 +177,7 @@ def test_a_mailbox_that_is_refused_keeps_no_other_from_its_anchors(
         sent.append(deliveries.send())
         clock.advance(minutes=6)
     with engine.reading() as read:
-        waiting = undelivered(read.session, channels_of(settings))
+        waiting = count_undelivered_anchors(read.session, anchor_delivery_channels(settings))
     clerk.answers.clear()
     sent.append(deliveries.send())
 

@@ -14,7 +14,7 @@ import pytest
 from engine import open_database
 from tests.integration.administration.operations.conftest import Installation
 from tests.soak.harness.oracle import examine
-from web.core.config.databases import make_folder
+from web.core.config.databases import create_sqlite_folder
 from workflows.install import open_engine
 
 
@@ -229,7 +229,7 @@ def test_loading_that_fails_half_way_leaves_the_old_database(
 def test_a_database_of_somebody_else_is_never_replaced(
     installation: Installation, other: Installation, backup: Path
 ) -> None:
-    make_folder(other.url)
+    create_sqlite_folder(other.url)
     engine = open_database(other.url)
     with engine.begin() as connection:
         connection.exec_driver_sql("CREATE TABLE payroll (name TEXT)")

@@ -14,7 +14,7 @@ from engine import SigningKey, SystemClock
 from tests.integration.administration.operations.conftest import Installation
 from web.administration.backups.archive import write_archive
 from web.administration.backups.manifest import AuditState, Manifest
-from web.administration.backups.nightly_folder import drop_old, last_good, list_backups
+from web.administration.backups.nightly_folder import delete_old_backups, last_intact_backup_at, list_backups
 
 
 def place(folder: Path, days_ago: int, *, is_sound: bool = True) -> Path:
@@ -41,15 +41,15 @@ def test_the_last_good_ones_stay_whatever_their_age(tmp_path: Path) -> None:
     (tmp_path / "saanphaen-cut.backup").write_bytes(days[90].read_bytes()[:100])
     (tmp_path / "notes.txt").write_text("theirs")
 
-    assert drop_old(tmp_path, keep=4) == []  # there are three good ones only
-    gone = drop_old(tmp_path, keep=2)
+    assert delete_old_backups(tmp_path, keep=4) == []  # there are three good ones only
+    gone = delete_old_backups(tmp_path, keep=2)
 
     assert sorted(gone) == sorted([days[400], days[500]])
     assert [one.path for one in list_backups(tmp_path)] == [days[1], days[2], days[90], days[300]]
-    found = last_good(tmp_path)
+    found = last_intact_backup_at(tmp_path)
     assert found is not None
     assert (SystemClock().now() - found).days == 90
-    assert last_good(tmp_path / "none") is None
+    assert last_intact_backup_at(tmp_path / "none") is None
     assert (tmp_path / "notes.txt").exists()
 
 

@@ -21,7 +21,7 @@ from web.cli.init.systemd import Service, write_units
 from web.core.config import disks, nightly_timer, service_files
 from web.core.config.settings import Settings
 from web.core.config.settings_file import MACHINE
-from web.core.config.system_user import own_account
+from web.core.config.system_user import effective_user_name
 from workflows.core.calendar.local_time import BANGKOK
 
 
@@ -119,7 +119,7 @@ def test_an_installation_in_its_own_folder_counts_its_own_jobs_alone(
     office.close()
     assert not re.search(r" /run/|>/var/log/", place.read_text())
     assert f">>{data}/saanphaen.log" in place.read_text()
-    assert set(re.findall(r"User=(.*)", own("init", "--print", "units").stdout)) == {own_account()}
+    assert set(re.findall(r"User=(.*)", own("init", "--print", "units").stdout)) == {effective_user_name()}
 
 
 def test_the_timers_of_another_installation_do_not_count(machine: Path, monkeypatch: pytest.MonkeyPatch) -> None:

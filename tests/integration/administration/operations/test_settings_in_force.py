@@ -8,7 +8,7 @@ from pathlib import Path
 
 from web.cli.doctor.findings import Status
 from web.cli.doctor.loaded_settings import settings_in_force
-from web.core.config.running_processes import forget_running, note_running
+from web.core.config.running_processes import register_running_process, unregister_running_process
 from web.core.config.settings import Settings
 
 
@@ -16,11 +16,11 @@ def test_what_runs_with_older_settings_is_told_until_it_has_ended(tmp_path: Path
     settings = Settings(data_dir=tmp_path, secret_key="k" * 40, smtp_url="smtp://user:hidden@mail", mail_from="a@b.th")
     changed = dataclasses.replace(settings, push_hosts=frozenset({"push.example.org"}))
 
-    note_running(settings)
+    register_running_process(settings)
     same, other = settings_in_force(settings), settings_in_force(changed)
     (file,) = (tmp_path / "running").iterdir()
     written = file.read_text("utf-8")
-    forget_running()
+    unregister_running_process()
 
     assert (same.status, other.status) == (Status.GOOD, Status.WARNING)
     assert other.facts["processes"] == str(os.getpid())

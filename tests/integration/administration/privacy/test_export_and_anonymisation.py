@@ -244,7 +244,7 @@ def test_the_preview_counts_what_goes_and_what_stays_and_changes_nothing(product
     assert goes["bpm_history"] is Treatment.ATTESTED
     assert goes["plan_opinion"] is Treatment.REPLACED
     assert goes["note_notification"] is Treatment.DELETED
-    assert [share.table for share in found.stays if share.table == "plan_decision"] == ["plan_decision"]
+    assert [share.table for share in found.rows_kept_by_law if share.table == "plan_decision"] == ["plan_decision"]
     assert whole_database(product) == before
 
 
@@ -304,8 +304,12 @@ def test_an_export_holds_what_the_person_did_and_what_names_them_but_no_secret(p
     leave_traces(product, name)
 
     with product.engine.reading() as read:
-        told = json.loads("".join(export(read.session, find_subject(read.session, PLANNER), read.now, texts=True)))
-        mine = json.loads("".join(export(read.session, find_subject(read.session, PLANNER), read.now, texts=False)))
+        told = json.loads(
+            "".join(export(read.session, find_subject(read.session, PLANNER), read.now, include_mentions=True))
+        )
+        mine = json.loads(
+            "".join(export(read.session, find_subject(read.session, PLANNER), read.now, include_mentions=False))
+        )
 
     tables = told["tables"]
     assert told["name"] == name

@@ -73,7 +73,7 @@ def test_what_holds_personal_data_has_a_reason_and_an_end() -> None:
             assert not personal, kept.table
         else:
             assert personal, kept.table
-            assert "–" not in (kept.why, kept.basis, kept.seen_by, kept.until), kept.table
+            assert "–" not in (kept.purpose, kept.basis, kept.seen_by, kept.retention), kept.table
             assert sections(kept.table).keys() <= TABLE_LABELS.keys(), kept.table
             assert sections(kept.table).keys() <= RETENTION_LABELS.keys(), kept.table
 
@@ -84,11 +84,11 @@ def test_the_engine_takes_names_out_of_just_what_the_inventory_calls_replaced() 
         for table in {*_JSON_COLUMNS, *_TEXT_COLUMNS}
     }
     wanted = {
-        kept.table: set(kept.of(ColumnKind.NAME, ColumnKind.TEXT, ColumnKind.DATA))
+        kept.table: set(kept.columns_of_kind(ColumnKind.NAME, ColumnKind.TEXT, ColumnKind.DATA))
         for kept in INVENTORY
         if kept.table.startswith("bpm_")
         and kept.treatment is Treatment.REPLACED
-        and kept.of(ColumnKind.NAME, ColumnKind.TEXT, ColumnKind.DATA)
+        and kept.columns_of_kind(ColumnKind.NAME, ColumnKind.TEXT, ColumnKind.DATA)
     }
 
     assert done == wanted

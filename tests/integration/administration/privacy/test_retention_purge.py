@@ -23,7 +23,7 @@ from web.processes.tasks.models import TaskDraft
 from workflows.core.files.store import DirectoryStore
 from workflows.notifications.models import Notification
 from workflows.plans.editions.files import add_file
-from workflows.plans.handover.file_copies import working_edition
+from workflows.plans.handover.file_copies import get_or_start_draft
 from workflows.plans.models import Document, FileRead
 from workflows.plans.states import FileRole
 
@@ -119,21 +119,21 @@ def test_bytes_in_use_stay_and_lost_ones_go_after_a_day(product: Product, store:
     used, lost, fresh = (store.put(io.BytesIO(content)) for content in (PDF, office(), PDF + b"%%EOF"))
     with product.engine.unit_of_work(SYSTEM) as uow:
         document = uow.session.scalars(select(Document).where(Document.unit == "TH-52")).one()
-        edition = working_edition(uow.session, document, actor=SYSTEM, now=uow.now)
+        edition = get_or_start_draft(uow.session, document, actor=SYSTEM, now=uow.now)
         add_file(
             uow.session, document, used, name="a.pdf", role=FileRole.PLAN, actor=SYSTEM, now=uow.now, edition=edition
         )  # fmt: skip
     for stored in (used, lost):
         age(store.path_of(stored.sha256))
     crashed = store.receive(io.BytesIO(office({"a.xml": b"<a/>"})))
-    (unfinished,) = store.unfinished()
+    (unfinished,) = store.unfinished_uploads()
     age(unfinished)
 
     swept = {each.kind: each.count for each in retention.purge_expired(product.engine, Settings(), store)}
 
     assert swept["files"] == 2
     assert sorted(path.name for path in store.stored_paths()) == sorted([used.sha256, fresh.sha256])
-    assert list(store.unfinished()) == []
+    assert list(store.unfinished_uploads()) == []
     crashed.drop()
 
 

@@ -8,13 +8,13 @@ import pytest
 from tests.support.data.catalogue import months, record_values
 from workflows.data.calculations.aggregation import aggregation_of
 from workflows.data.calculations.formulas import Formula
-from workflows.data.calculations.queries import figures_of, offered_formulas
+from workflows.data.calculations.queries import calculate_figures, offered_formulas
 from workflows.data.models import Measure
 
 
 def results(data, *steps):
     formula = Formula(data.series.id, *steps)
-    figures = figures_of(data.session, [formula])[formula]
+    figures = calculate_figures(data.session, [formula])[formula]
     return {figure.year: (figure.number, figure.is_complete) for figure in figures}
 
 
@@ -57,7 +57,7 @@ def test_a_rate_per_head_uses_the_population_of_the_same_area_and_year(data):
     record_values(data.session, {"2022-12": 9}, name="จำนวนประชากร", area="5205")
     record_values(data.session, {"2022-12": 9}, name="จำนวนประชากรแฝง")
 
-    _growth, (per_head,), (rate,) = figures_of(
+    _growth, (per_head,), (rate,) = calculate_figures(
         data.session, offered_formulas(data.session, data.measure, data.series)
     ).values()
 

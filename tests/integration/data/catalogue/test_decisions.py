@@ -4,14 +4,14 @@ import pytest
 
 from engine import SYSTEM
 from tests.support.data.catalogue import NOW
-from workflows.data.decisions import VersionChoice, choose, open_disagreements, undo
+from workflows.data.decisions import VersionChoice, choose_versions, open_disagreements, undo_batches
 from workflows.data.errors import DataChanged
 from workflows.data.models import Batch
 
 
 def pick(data, version, seen=None):
     choice = VersionChoice(data.series.id, "2022", version, seen)
-    choose(data.session, data.measure.id, [choice], actor=SYSTEM, now=NOW, note="full count")
+    choose_versions(data.session, data.measure.id, [choice], actor=SYSTEM, now=NOW, note="full count")
 
 
 def is_open(data):
@@ -19,7 +19,7 @@ def is_open(data):
 
 
 def revert(data, changes):
-    return undo(data.session, changes.batch_ids, actor=SYSTEM, now=NOW)
+    return undo_batches(data.session, changes.batch_ids, actor=SYSTEM, now=NOW)
 
 
 def test_both_sources_stay_the_owner_chooses_and_the_choice_is_recorded(data):

@@ -59,7 +59,7 @@ def test_a_period_stated_twice_counts_once_however_often_it_is_imported(data):
     rows = [row for number in (None, 5, 6, 5) for row in observations({"2022": number})]
 
     assert data.outcomes(rows) == ["new", "new", "duplicate", "unchanged"]
-    assert (data.record(rows).written, data.numbers) == (0, {"2022": 5})
+    assert (data.record(rows).written_count, data.numbers) == (0, {"2022": 5})
 
 
 def test_a_correction_survives_the_same_file_but_not_a_revised_one(data):
@@ -198,6 +198,6 @@ def test_a_later_edition_of_a_source_revises_its_number(data):
     for number, edition in enumerate(editions, 10):
         data.record({"2022": number}, f"สำนักงานเขต 1 {edition}")
         assert data.numbers == {"2022": number}
-    assert data.record({"2022": 15}, "สำนักงานเขต 1, 2568").written == 0
-    assert data.record({"2022": 15}, "สำนักงานเขต 1, 2568", channel=Channel.MANUAL).written == 1
+    assert data.record({"2022": 15}, "สำนักงานเขต 1, 2568").written_count == 0
+    assert data.record({"2022": 15}, "สำนักงานเขต 1, 2568", channel=Channel.MANUAL).written_count == 1
     assert data.record({"2022": 20}, "สำนักงานเขต 2").counts == {"disagrees": 1}

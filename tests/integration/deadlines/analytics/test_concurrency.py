@@ -4,17 +4,17 @@ from concurrent.futures import ThreadPoolExecutor
 
 from tests.integration.deadlines.analytics.conftest import complete, review, steps
 from workflows.deadlines.analytics import refresh, refreshing
-from workflows.deadlines.analytics.facts import derive
+from workflows.deadlines.analytics.facts import derive_facts
 
 
 def test_simultaneous_refreshes_share_a_backlog_and_miss_no_completion(engine, monkeypatch):
     def recorded(uow, ids, revision):
         derived.extend(ids)
-        derive(uow, ids, revision)
+        derive_facts(uow, ids, revision)
 
     derived = []
     monkeypatch.setattr(refreshing, "_BATCH_INSTANCES", 2)
-    monkeypatch.setattr(refreshing, "derive", recorded)
+    monkeypatch.setattr(refreshing, "derive_facts", recorded)
     engine.deploy(review())
     started = [int(engine.start("p").id) for _ in range(12)]
     with ThreadPoolExecutor(4) as pool:

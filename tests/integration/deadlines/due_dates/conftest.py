@@ -23,7 +23,7 @@ from workflows.deadlines.due_dates import (
     EscalationJob,
     find_deadline,
 )
-from workflows.deadlines.due_dates.revisions import revisions_of
+from workflows.deadlines.due_dates.revisions import due_date_revisions
 from workflows.notifications.messages import NotificationMessage, list_notifications
 from workflows.organization.geography import areas_or_nation
 
@@ -62,7 +62,7 @@ class Office:
     def superior_of(self, group: str) -> str | None:
         return self.above.get(group)
 
-    def near(self, role: str, unit: str) -> str | None:
+    def position_for_unit(self, role: str, unit: str) -> str | None:
         return {"governor": f"governor@{unit}", "nesdc": DESK}.get(role)
 
 
@@ -121,7 +121,7 @@ class Clockwork:
     def name_in_calendars(self, task_id: str) -> str:
         """Return by what a person's own calendar knows the due date of a task."""
         with self.driver.engine.reading() as read:
-            return revisions_of(read.session, [task_id])[task_id].clock
+            return due_date_revisions(read.session, [task_id])[task_id].clock
 
     def set_due(self, due: dt.datetime | None, *, reason: str = "", order_ref: str = "") -> None:
         task = self.driver.task("draft")

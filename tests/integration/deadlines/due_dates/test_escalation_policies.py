@@ -20,7 +20,7 @@ from workflows.deadlines.due_dates.escalation_policy import (
 from workflows.deadlines.due_dates.escalation_policy_changes import assign_escalation_policy, save_escalation_policy
 from workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget
 from workflows.organization.bodies import DecisionBody
-from workflows.organization.roles import DECIDING
+from workflows.organization.roles import DECIDING_ROLES
 
 ADMIN = Actor("admin", "system_admin@TH")
 PLUS_1, PLUS_2, PLUS_3, PLUS_4 = (dt.date(2026, 1, day) for day in (20, 21, 22, 23))
@@ -162,7 +162,7 @@ def test_no_rung_lets_others_decide_for_a_body(clockwork: Clockwork) -> None:
     clockwork.at(PLUS_2)
 
     assert clockwork.driver.task("sign").candidate_groups == ("governor@TH-52",)
-    assert set(DecisionBody) == DECIDING
+    assert set(DecisionBody) == DECIDING_ROLES
 
 
 @pytest.mark.repeats_sql

@@ -9,7 +9,7 @@ from tests.support.deadlines.earlier_calendar import CREMATION, PLOUGHING, make_
 from web.cli.doctor.calendar import holiday_calendar
 from workflows.core.calendar import HolidayKind, SeedHoliday, add_holidays, seed_holidays, withdraw_holiday
 from workflows.core.calendar.gaps import new_shipped_holidays
-from workflows.core.calendar.queries import holidays_of
+from workflows.core.calendar.queries import holidays_between
 
 AUTHOR = {"actor": "admin", "note": "ประกาศ", "now": NOW}
 
@@ -43,12 +43,12 @@ def test_new_days_are_offered_until_they_are_imported(upgraded):
     add_holidays(upgraded, new_shipped_holidays(upgraded), **AUTHOR)
 
     assert statuses(upgraded, "2026-10-01") == {"calendar": "good"}
-    assert HolidayKind.AWAITED not in {holiday.kind for holiday in holidays_of(upgraded, CREMATION, PLOUGHING)}
+    assert HolidayKind.AWAITED not in {holiday.kind for holiday in holidays_between(upgraded, CREMATION, PLOUGHING)}
 
 
 def test_a_withdrawn_day_is_not_offered_again(session):
     seed_holidays(session, NOW)
-    (holiday,) = holidays_of(session, CREMATION, CREMATION)
+    (holiday,) = holidays_between(session, CREMATION, CREMATION)
     withdraw_holiday(session, holiday.id, **AUTHOR)
 
     assert offered(session) == []

@@ -57,10 +57,10 @@ def play(trial, *, finish=None, values=None, outcome_on=None):
             answer = TaskAnswer(element_id=task.element_id, values={"outcome": "approve", **(values or {})})
             day = finish.get(task.element_id) or due or today
             moves.append((max(trial.now, noon(day(seen[task.id][1]) if callable(day) else day)), answer))
-        for wait in trial.expected if not tasks and outcome_on else ():
-            message = MessageMove(name=wait.name, key=trial.run.business_key, values=MESSAGES[wait.name])
+        for wait in trial.blocking_events if not tasks and outcome_on else ():
+            message = MessageMove(name=wait.name, key=trial.instance.business_key, values=MESSAGES[wait.name])
             moves.append((noon(outcome_on), message))
-        if upcoming := trial.next_move:
+        if upcoming := trial.next_clock_move:
             moves.append((upcoming[0], None))
         moment, move = min(moves, key=lambda one: one[0])
         trial.do(AdvanceClock(until=moment) if moment > trial.now else move)

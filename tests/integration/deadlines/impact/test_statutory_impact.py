@@ -10,7 +10,7 @@ from sqlalchemy import delete
 from engine import SYSTEM, DiagramSteps
 from tests.integration.deadlines.impact.support import impact_of, milestones, new_draft, noon, play, with_review
 from workflows.core.calendar import DaysOff
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.deadlines.impact.impact import draft_impact
 from workflows.deadlines.impact.results import Basis, DurationSource, MilestoneVerdict
 from workflows.organization.structure.installation_scope import set_served_unit
@@ -71,7 +71,7 @@ def test_every_date_equals_that_of_a_trial_run(product, days, before):
     assert (submission.earliest, submission.date) == (DaysOff().next_working(opened), signed)
 
 
-@pytest.mark.parametrize("process", ORDER)
+@pytest.mark.parametrize("process", PLANNING_CYCLE_PROCESSES)
 def test_an_unchanged_process_meets_every_milestone_in_a_fresh_installation(memory_driver, process):
     impact = impact_of(memory_driver.engine, bundle(process))
 

@@ -221,7 +221,7 @@ def test_each_owner_is_told_once_however_many_tasks_moved(office: Announcements)
 def test_what_is_killed_in_the_middle_goes_on_and_moves_each_once(
     office: Announcements, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(job, "BATCH", 2)
+    monkeypatch.setattr(job, "BATCH_SIZE", 2)
     office.deploy()
     for number in range(5):
         office.driver.start("p", {"unit": "TH-52"}, f"k{number}")
@@ -284,7 +284,7 @@ def test_the_preview_tells_what_will_happen_and_changes_nothing(office: Announce
     assert [(clock.old_due, clock.due, clock.unit) for clock in seen.moved] == [
         (end_of(DUE), end_of(DAY_LATER), "TH-52")
     ]
-    assert (seen.looked_at, dict(seen.units), seen.late_after) == (1, {"TH-52": 1}, 0)
+    assert (seen.checked_count, dict(seen.units), seen.late_after) == (1, {"TH-52": 1}, 0)
     assert office.clock().due == end_of(DUE)
 
 

@@ -13,7 +13,7 @@ from engine.bpmn.model import ElementKind, EventKind, TimerKind
 from engine.bpmn.vocabulary import EVENTS
 from engine.events import ElementEntered
 from engine.validation.timers import TIMER_POSITIONS
-from engine.validation.whitelist import EVENTS_AT, KINDS, MARKERS, EventPosition, Marker
+from engine.validation.whitelist import MARKERS, REJECTION_BY_EVENT_POSITION, REJECTION_BY_KIND, EventPosition, Marker
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn_xml import bpmn_file, flow, line
 from tests.unit.engine.decisions.models import decision, dmn, literal
@@ -160,12 +160,16 @@ def undone_at(position: EventPosition) -> bytes:
     return bpmn_file(START + done + throw + END + line("start", "y", "throw", "end"))
 
 
-@pytest.mark.parametrize("kind", [kind for kind, rule in KINDS.items() if rule is None and kind not in EVENTS])
+@pytest.mark.parametrize(
+    "kind", [kind for kind, rule in REJECTION_BY_KIND.items() if rule is None and kind not in EVENTS]
+)
 def test_each_executed_activity_and_gateway_runs(office: Office, kind: ElementKind):
     met(office, event_gateway() if kind is ElementKind.EVENT_BASED_GATEWAY else between(activity(kind)))
 
 
-@pytest.mark.parametrize(("event", "position"), [place for place, rule in EVENTS_AT.items() if rule is None])
+@pytest.mark.parametrize(
+    ("event", "position"), [place for place, rule in REJECTION_BY_EVENT_POSITION.items() if rule is None]
+)
 def test_each_executed_event_runs_at_each_place(office: Office, event: EventKind, position: EventPosition):
     catches = position in (*_EVENT_SUB_PROCESS, *_BOUNDARY)
     uncaught = (

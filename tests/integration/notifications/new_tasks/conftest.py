@@ -32,7 +32,7 @@ class Desk:
             ),
             duties=(
                 NewTaskNotifier(positions=self.office),
-                EscalationJob(areas_of=areas_of, positions=self.office, tells_with_task=True),
+                EscalationJob(areas_of=areas_of, positions=self.office, announces_new_tasks=True),
             ),
         )
 

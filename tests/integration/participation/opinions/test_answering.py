@@ -10,9 +10,9 @@ from tests.support.participation.opinion_pages import DESK, OpinionRegisterClien
 from tests.support.participation.opinions import WEIR, enter_opinions, group_opinions, round_transaction, uid_of
 from workflows.participation.opinions.answers.reason_templates import BUILT_IN_TEMPLATES
 from workflows.plans.models import Opinion, OpinionGroup
-from workflows.simulation.replay.people import agency_of
+from workflows.simulation.replay.people import agency_position
 
-AGENCY, NO = agency_of("TH-52"), {"disposition": "declined", "reason": "อยู่ในเขตป่า"}
+AGENCY, NO = agency_position("TH-52"), {"disposition": "declined", "reason": "อยู่ในเขตป่า"}
 
 
 def standing(product):

@@ -11,7 +11,7 @@ from workflows.plans.content.similarity.duplicate_search import (
     DuplicateQuery,
     DuplicateSearchRunner,
     SearchProgress,
-    progress_of,
+    get_search_progress,
     request_search,
 )
 from workflows.plans.models import Document
@@ -62,4 +62,4 @@ def test_a_search_that_was_queued_before_the_upgrade_runs(hearing, database_url)
     poll(hearing, DuplicateSearchRunner(hearing.engine), seconds=1)
 
     with hearing.engine.reading() as read:
-        assert progress_of(read.session, question.document_id, question.sha256) is SearchProgress.READY
+        assert get_search_progress(read.session, question.document_id, question.sha256) is SearchProgress.READY

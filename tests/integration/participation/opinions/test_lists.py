@@ -21,7 +21,7 @@ from tests.support.plans.drafting import LAMPANG
 from web.cli.language import use_language
 from web.core.text.imports.spreadsheets import FIELDS_OF_OPINIONS
 from web.core.text.labels import OPINION_CHANNELS, SECTORS
-from workflows.core.personal_data.masking import NO_NAME
+from workflows.core.personal_data.masking import NAME_PLACEHOLDER
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.plans.models import Opinion
 
@@ -63,7 +63,7 @@ def test_a_list_enters_once_however_it_is_saved_mended_and_grown(hearing, bring)
     assert kept(hearing, Opinion.id) == []
     assert bring(file, "--way", "line", status=1) == fates
     assert kept(hearing, Opinion.text, Opinion.about, Opinion.sector) == [
-        (f"ผม{NO_NAME} ขอฝาย โทร ๐๘๐-๐๐๐-๐๐๐๒", uid_of(hearing, WEIR), "local"),
+        (f"ผม{NAME_PLACEHOLDER} ขอฝาย โทร ๐๘๐-๐๐๐-๐๐๐๒", uid_of(hearing, WEIR), "local"),
         ("=1+1\nขอนํ้าเเละไฟ", None, ""),
         *[("เห็นด้วย", uid_of(hearing, ISSUE), "citizen")] * 2,
     ]

@@ -43,13 +43,13 @@ from workflows.participation.opinions.answers.report import REDACTED, AnswerRow,
 from workflows.participation.opinions.errors import EffectsLost, LossChanged, LossReasonRefused
 from workflows.participation.opinions.intake import importing
 from workflows.participation.opinions.intake.manual_entry import EnteredOpinion
-from workflows.participation.opinions.intake.moderation_queue import due_on
+from workflows.participation.opinions.intake.moderation_queue import moderation_due_date
 from workflows.participation.opinions.models import LossReason
 from workflows.participation.opinions.process.reminders import Reminder
 from workflows.participation.opinions.process.unanswered_check import tally_opinions
 from workflows.plans.commands import attach_file
 from workflows.plans.content import commands
-from workflows.plans.content.diff.substance import baselines_of
+from workflows.plans.content.diff.substance import find_baseline_editions
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.editions.lifecycle import get_edition
 from workflows.plans.handover.shown_content import editions_shown_by_task, serialise_shown_editions
@@ -189,7 +189,7 @@ def test_a_signature_on_paper_needs_the_reason_too(hearing, tmp_path):
     task, scan = hearing.task(LAMPANG, "sign_submission"), DirectoryStore(tmp_path / "files").put(io.BytesIO(A_PDF))
     letter = Letter("ลป 0017.2/1", hearing.day(), Attachment("scan.pdf", scan))
     with round_transaction(hearing, "governor@TH-52") as (uow, round_):
-        wet_signatures.allow(uow, round_.document, allowed=True)
+        wet_signatures.set_wet_signature_consent(uow, round_.document, allowed=True)
         seen = serialise_shown_editions(editions_shown_by_task(uow.session, uow.tasks.get(task.id)))
     with round_transaction(hearing, "province_committee@TH-52") as (uow, _round):
         asked = requests.submit(
@@ -210,7 +210,7 @@ def test_a_revert_after_the_national_review_reaches_deciders_and_the_sender(hear
     hearing.act(CYCLE, "screen", {"comment": "ปรับวงเงิน", "fix_by": hearing.day(8)}, "return")
     set_budget(hearing, BEFORE)
     with round_transaction(hearing) as (uow, round_):
-        found = baselines_of(uow.session, round_.document, get_edition(uow.session, round_.document, 3))
+        found = find_baseline_editions(uow.session, round_.document, get_edition(uow.session, round_.document, 3))
         assert [(one.edition.number, one.is_approved) for one in found] == [(1, False), (2, True)]
     with pytest.raises(EffectsLost):
         submit(hearing, 3, "correct")
@@ -266,7 +266,7 @@ def test_the_time_to_read_an_imported_opinion_starts_with_its_import(hearing):
     heard = EnteredOpinion(text="ขอฝาย", way="meeting", day=hearing.clock.now().date() - dt.timedelta(days=30))
     with round_transaction(hearing) as (uow, round_):
         importing.import_opinions(uow, round_, [importing.OpinionImportRow(None, heard, "text -", "")])
-        due = due_on(uow.session, round_, uow.now, 2).isoformat()
+        due = moderation_due_date(uow.session, round_, uow.now, 2).isoformat()
 
     assert {one.facts["read_by"] for one in reminders(hearing)} == {due}
 
@@ -318,14 +318,17 @@ def test_the_report_does_not_read_editions_again_that_are_too_large_to_cache(hea
     submit(hearing, 3)
 
     monkeypatch.setattr("workflows.plans.content.public_editions._contents", Cache(0))
-    monkeypatch.delattr("workflows.plans.content.public_editions.from_file")
+    monkeypatch.delattr("workflows.plans.content.public_editions.content_from_file")
 
     assert WHY in public_page_text(hearing, REPORT)
 
 
 def test_pages_and_report_files_say_the_same_in_thai(hearing):
     with hearing.app.test_request_context(), force_locale("th"):
-        assert (effect_texts.EFFECTS, effect_texts.NO_TOPIC) == (opinion_answers.EFFECTS, opinion_answers.NO_TOPIC)
+        assert (effect_texts.EFFECTS, effect_texts.NO_TOPIC) == (
+            opinion_answers.EFFECT_KIND_LABELS,
+            opinion_answers.NO_TOPIC,
+        )
         for standing, approved, skipped, reason in combinations(EffectState, (True, False), (True, False), ("", WHY)):
             row = AnswerRow(1, 1, "accepted", "", "", "", "", (), skipped)
             found = EffectStatus(standing, 3, approved, [ChangedLine("ชื่อ", "ฝาย", "")], "hash", reason)

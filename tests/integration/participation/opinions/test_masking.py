@@ -7,11 +7,11 @@ from tests.support.participation.opinions import (
     stored_opinion_values,
 )
 from tests.support.plans.writing import WRITERS
-from workflows.core.personal_data.masking import NO_NUMBER
+from workflows.core.personal_data.masking import NUMBER_PLACEHOLDER
 from workflows.imports.readers.values.opinion_hashes import digest_of
 from workflows.participation.opinions import listing
 from workflows.participation.opinions.intake.moderation_queue import ModerationQueue
-from workflows.participation.opinions.masking import read_as
+from workflows.participation.opinions.masking import round_for_reader
 from workflows.plans.access.masked_variables import masked_history
 
 TEXT, SUBJECT = "ขอฝาย 25 แห่ง บัตร 1-1017-00203-45-0", "ถนน (053) 123-456"
@@ -32,9 +32,9 @@ def test_lists_are_masked_for_everyone_but_the_moderators(hearing):
             subjects = [one[0] for one in listing.list_subjects(uow.session, round_, "in", limit=9)]
             return {one.text, one.on_what, one.digest, topic, wording.text, line.first.text, *topics, *subjects}
 
-        assert shown(read_as(uow.session, round_, [WRITERS])) == {TEXT, SUBJECT, digest_of(TEXT)}
-        for other in (round_, *(read_as(uow.session, round_, [position]) for position in OTHERS)):
-            assert shown(other) == {f"ขอฝาย 25 แห่ง บัตร {NO_NUMBER}", f"ถนน {NO_NUMBER}", ""}
+        assert shown(round_for_reader(uow.session, round_, [WRITERS])) == {TEXT, SUBJECT, digest_of(TEXT)}
+        for other in (round_, *(round_for_reader(uow.session, round_, [position]) for position in OTHERS)):
+            assert shown(other) == {f"ขอฝาย 25 แห่ง บัตร {NUMBER_PLACEHOLDER}", f"ถนน {NUMBER_PLACEHOLDER}", ""}
     assert stored_opinion_values(hearing, "text", ids) == [TEXT]
 
 
@@ -44,7 +44,7 @@ def test_search_matches_only_what_the_reader_can_see(hearing):
     with round_transaction(hearing) as (uow, round_):
 
         def counts(**sought):
-            readers = (read_as(uow.session, round_, [position]) for position in (WRITERS, "central_team@TH"))
+            readers = (round_for_reader(uow.session, round_, [position]) for position in (WRITERS, "central_team@TH"))
             filters = listing.OpinionFilter(**sought)
             return [
                 listing.count_opinions(uow.session, one, *filters.conditions(uow.session, one))[0] for one in readers
@@ -62,6 +62,6 @@ def test_the_history_gets_opinions_masked_and_the_details_of_a_meeting_as_typed(
 
     assert masked_history("consultation", details)["changes"][0][2] == {
         "place": phone,
-        "opinions": [{"text": NO_NUMBER}],
+        "opinions": [{"text": NUMBER_PLACEHOLDER}],
     }
     assert masked_history("leave-request", details) == details

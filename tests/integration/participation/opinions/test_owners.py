@@ -7,9 +7,9 @@ from tests.support.participation.opinions import enter_opinions, group_opinions,
 from tests.support.plans.writing import WRITERS
 from workflows.participation.opinions.answers import agency_tasks, groups
 from workflows.plans.states import Disposition
-from workflows.simulation.replay.people import agency_of
+from workflows.simulation.replay.people import agency_position
 
-AGENCY, NO = agency_of("TH-52"), groups.GroupAnswer(Disposition.DECLINED, "อยู่ในเขตป่า")
+AGENCY, NO = agency_position("TH-52"), groups.GroupAnswer(Disposition.DECLINED, "อยู่ในเขตป่า")
 
 
 def given(product, *topics, days=3):

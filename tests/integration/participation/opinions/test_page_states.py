@@ -18,7 +18,7 @@ from tests.support.participation.opinion_pages import DESK, OpinionRegisterClien
 from tests.support.participation.opinions import WEIR, enter_opinions, group_opinions, round_transaction, uid_of
 from tests.support.participation.public_client import PAGES, public_page_text, rows, send_public_opinion
 from tests.support.plans.drafting import LAMPANG
-from workflows.core.personal_data.masking import NO_NUMBER
+from workflows.core.personal_data.masking import NUMBER_PLACEHOLDER
 from workflows.participation.opinions.answers.report import answer_rows
 from workflows.plans.models import Opinion, PlanFile
 
@@ -111,7 +111,7 @@ def test_a_phone_number_in_the_minutes_is_masked_in_the_remarks_of_later_tasks(h
         pages = [browser.get(f"/tasks/{one.id}?detail=remarks").text for one in tasks]
         assert not any("555-0202" in one for one in pages), position
         if position.endswith("TH-52"):
-            assert NO_NUMBER in pages[-1], position
+            assert NUMBER_PLACEHOLDER in pages[-1], position
 
 
 def test_a_change_that_has_left_the_draft_is_refused_above_the_forms(hearing):

@@ -6,7 +6,7 @@ from tests.support.participation.opinion_pages import DESK, OpinionRegisterClien
 from tests.support.participation.opinions import CHAPTER, enter_opinions, group_opinions, stored_opinion_values, uid_of
 from tests.support.plans.drafting import LAMPANG
 from workflows.imports.readers.values.opinion_hashes import digest_of
-from workflows.simulation.replay.people import agency_of
+from workflows.simulation.replay.people import agency_position
 
 STAGE = "//main//*[@aria-current='step']"
 
@@ -56,7 +56,7 @@ def test_the_queue_skips_topics_assigned_to_another_office(hearing):
     me, day = OpinionRegisterClient(hearing), hearing.day(3)
     theirs, mine = (f"/topics/{group_opinions(hearing, one, enter_opinions(hearing, one))}" for one in ("ฝาย", "ถนน"))
     due = {"v:due:day": day.day, "v:due:month": day.month, "v:due:year": day.year + 543}
-    me.send(me.open(theirs), "/office", **due, **{"v:position": agency_of("TH-52")})
+    me.send(me.open(theirs), "/office", **due, **{"v:position": agency_position("TH-52")})
 
     page = me.send(me.open(mine), mine, disposition="noted", reason="ขอบคุณที่แจ้ง")
 

@@ -17,8 +17,8 @@ def test_an_answer_reaches_who_joins_and_leaves_who_is_taken_out(hearing):
     enter_opinions(hearing, "มาช้า", state="next", held_for="link")
 
     with round_transaction(hearing) as (uow, round_):
-        assert groups.sort_into(uow, round_, group, Opinion.id.in_([first, second])) == 1
-        groups.sort_into(uow, round_, None, Opinion.id == third)
+        assert groups.move_to_group(uow, round_, group, Opinion.id.in_([first, second])) == 1
+        groups.move_to_group(uow, round_, None, Opinion.id == third)
         carry_over_late_opinions(uow.session, round_)
 
         rows = [uow.session.get(Opinion, one) for one in (second, third)]

@@ -142,7 +142,7 @@ def test_the_report_says_what_the_approved_plan_has_kept(hearing):
         remark = uow.session.scalars(select(Observation)).one()
         assert (remark.text, remark.due_fiscal_year, remark.state) == ("ง: ชลประทานจะสำรวจ", 2572, "open")
         commands.remove(uow, LAMPANG, road, revision=1, with_parts=True)
-        lifecycle.seal(
+        lifecycle.seal_edition(
             uow.session, lifecycle.get_edition(uow.session, round_.document, 3), EditionState.DECIDED, now=uow.now
         )
         round_.document.state = DocumentState.APPROVED

@@ -206,7 +206,7 @@ class CommitmentCase(Case):
     def follow_commitment(self):
         with self.office.work() as uow:
             agreement = uow.session.get_one(Partnership, self.id)
-            if agreement.is_owed:
+            if agreement.has_open_commitments:
                 partnerships.deliver(uow, agreement)
                 return
         self.answer()
@@ -483,8 +483,8 @@ class AnswersCase(PartCase):
                 round_,
                 [NewOpinion(text="ขอให้ซ่อมฝาย", way=OpinionChannel.PUBLIC, channel="site", given_at=uow.now)],
             )
-            self.id = groups.make_group(uow, round_, "การซ่อมฝาย").id
-            groups.sort_into(uow, round_, self.id, Opinion.id.in_(select(Opinion.id)))
+            self.id = groups.get_or_create_group(uow, round_, "การซ่อมฝาย").id
+            groups.move_to_group(uow, round_, self.id, Opinion.id.in_(select(Opinion.id)))
             agency_tasks.assign_group(uow, round_, self.id, position=AGENCY, due=self.days_ahead(14))
 
     def answer_groups(self):

@@ -11,7 +11,7 @@ import pytest
 from engine import DiagramSteps
 from tests.support.processes.diagram_edits import DiagramEdit, deploy_without_contracts
 from tests.support.processes.planning_cases import PlanningCase, Route
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.install import CONTRACTS
 from workflows.plans.states import CycleKind
 from workflows.processes.bindings.missing_steps import missing_step_in
@@ -20,7 +20,7 @@ from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules.declared_steps import DeclaredSteps, step_name
 
 RELEASES = Path(__file__).parents[3] / "fixtures" / "releases"
-RELEASED = sorted(file for file in RELEASES.glob("*/files/*/*.bpmn") if file.stem in ORDER)
+RELEASED = sorted(file for file in RELEASES.glob("*/files/*/*.bpmn") if file.stem in PLANNING_CYCLE_PROCESSES)
 
 
 @pytest.mark.parametrize("file", RELEASED, ids=lambda file: f"{file.parts[-4]}-{file.parent.name}")

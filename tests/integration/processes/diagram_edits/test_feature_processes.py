@@ -15,7 +15,7 @@ from tests.support.speedups.database_cache import fill_once
 from tests.support.speedups.sampling import sample_cases
 from tests.upgrades.office import ACTION_PLAN, PLAN, Office
 from workflows.budget.ledger.models import YearProject
-from workflows.core.process_ids import ORDER, SHIPPED
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES, SHIPPED
 from workflows.plans.content import commands as content
 from workflows.plans.models import Document
 from workflows.processes.contracts import shipped_process
@@ -134,4 +134,4 @@ def test_a_role_of_provinces_falls_to_the_planners_of_a_cluster(open_office):
 
 
 def test_every_feature_process_has_a_case():
-    assert CASES.keys() == set(SHIPPED) - set(ORDER)
+    assert CASES.keys() == set(SHIPPED) - set(PLANNING_CYCLE_PROCESSES)

@@ -10,7 +10,7 @@ import pytest
 from tests.support.processes.diagram_edits import APPROVAL, edits_of, is_accepted
 from tests.support.processes.planning_cases import CLUSTER, LATECOMER, NATION, NEIGHBOUR, PROVINCE, PlanningCase, Route
 from tests.support.speedups.sampling import sample_cases
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.organization.bodies import DecisionBody
 from workflows.plans.editions.lifecycle import committee_of, signer_of
 from workflows.plans.models import (
@@ -137,7 +137,7 @@ OTHER_ROUTES = {
     "action-cycle": {"action joined": "joined_plans"},
 }
 """The steps that the usual route of their process does not pass or does not put to use, by the route that does."""
-EDITS = [edit for process_id in ORDER for edit in edits_of(process_id)]
+EDITS = [edit for process_id in PLANNING_CYCLE_PROCESSES for edit in edits_of(process_id)]
 _NATIONAL_STEPS = {
     DecisionBody.CENTRAL_TEAM: ("screen",),
     DecisionBody.REGIONAL_SUBCOMMITTEE: ("regional_review",),

@@ -22,7 +22,7 @@ from workflows.simulation.replay.clock import ScriptClock
 from workflows.simulation.replay.people import office_holder
 from workflows.simulation.replay.player import Player
 from workflows.simulation.replay.scenes import FILES_WITHOUT_FORMS
-from workflows.simulation.replay.script import Scene, Writing, at
+from workflows.simulation.replay.script import EditingScene, Scene, at
 
 START = at("2026-12-21")  # late enough for the demo to include last year's plans, which the pages compare with
 _SUBMIT_AN_EDITION = {"draft", "amend", "amend_draft", "correct"}
@@ -45,7 +45,7 @@ class DemoRun(Player):
         self.visit = lambda _task, _scene: None
         cast = partial(office_holder, self.engine)
         store = DirectoryStore(folder / "files")
-        super().__init__(self.engine, clock=self.clock, cast=cast, store=store)
+        super().__init__(self.engine, clock=self.clock, find_performer=cast, store=store)
 
     def actor(self, position):
         return office_holder(self.engine, position, self.clock.now()).actor
@@ -89,7 +89,7 @@ class DemoRun(Player):
 
     def write(self, key, act):
         """Change a plan's content or opinions as its drafter."""
-        self._write(Writing(at=self.clock.now(), key=key, action=act))
+        self._write(EditingScene(at=self.clock.now(), key=key, action=act))
 
     def _publish_answers(self, *_given):
         return ()  # the player would complete this task without a visit

@@ -30,7 +30,7 @@ from workflows.organization.approvals import requests
 from workflows.organization.structure.installation_scope import set_served_unit
 from workflows.participation.committees.agenda import remove_item
 from workflows.participation.committees.meetings import close
-from workflows.participation.committees.task_items import open_item
+from workflows.participation.committees.task_items import undecided_item_of_task
 from workflows.participation.opinions.intake.moderation import admit_opinions
 from workflows.participation.opinions.rounds import get_round
 from workflows.participation.partnerships import commands as agreements
@@ -42,7 +42,7 @@ from workflows.plans.schedule.cycles import NewCycle
 from workflows.plans.states import CycleKind
 from workflows.processes import definitions
 from workflows.simulation.demo.build import CYCLE
-from workflows.simulation.replay.opinion_answers import answer_rest, record_missing_effects
+from workflows.simulation.replay.opinion_answers import answer_remaining_opinions, record_missing_effects
 from workflows.simulation.replay.participation.committees import plan_today
 from workflows.simulation.replay.scenes import EVERYONE_ATTENDED
 
@@ -250,7 +250,7 @@ def _answer_opinions(uow, key):
     round_ = get_round(uow.session, key)
     held = select(Opinion.id).filter_by(consultation_id=round_.id, state="held")
     admit_opinions(uow, round_, uow.session.scalars(held).all())
-    answer_rest(uow, key, {"disposition": "accepted", "reason": REPLY})
+    answer_remaining_opinions(uow, key, {"disposition": "accepted", "reason": REPLY})
 
 
 def _submit(run, key):
@@ -380,5 +380,5 @@ def _take_off_agenda(run, key):
     """Remove a plan from the demo's next meeting, so that the task's own form can record the resolution."""
     (task,) = run.engine.tasks(business_key=key, element_id="committee_resolution")
     with run.engine.unit_of_work(SYSTEM) as uow:
-        item = open_item(uow.session, task.id)
+        item = undecided_item_of_task(uow.session, task.id)
         remove_item(uow, item.meeting_id, item.id)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import pairwise
 
 from engine.bpmn.layout.drawing import DiagramShape
-from engine.bpmn.layout.routes import crosses, name_boxes, route
+from engine.bpmn.layout.routes import event_and_gateway_label_boxes, route_edge, segment_crosses_shape
 
 ASK, UPPER, LOWER = DiagramShape(256, 138, 100, 80), DiagramShape(486, 138, 100, 80), DiagramShape(486, 258, 100, 80)
 GATEWAYS = [DiagramShape(396, 153, 50, 50), DiagramShape(626, 153, 50, 50), DiagramShape(606, 273, 50, 50)]
@@ -16,12 +16,16 @@ NAMES = [DiagramShape(379, 203, 84, 55), DiagramShape(614, 203, 75, 19), Diagram
 def test_two_ways_back_touch_no_step_and_no_name() -> None:
     spared = [*NAMES, *(DiagramShape(one.x - 5, one.y - 5, 110, 90) for one in (UPPER, LOWER))]
     lines: list[list[tuple[float, float]]] = []
-    names = name_boxes({str(shape): shape for shape in (*GATEWAYS, *EVENTS)}, {})
+    names = event_and_gateway_label_boxes({str(shape): shape for shape in (*GATEWAYS, *EVENTS)}, {})
     for source in GATEWAYS[1:]:
         lines.append(
-            route(source, ASK, [ASK, UPPER, LOWER, *GATEWAYS, *EVENTS], lines, None, from_boundary=False, labels=names)
+            route_edge(
+                source, ASK, [ASK, UPPER, LOWER, *GATEWAYS, *EVENTS], lines, None, from_boundary=False, labels=names
+            )
             or []
         )
 
     assert all(lines)
-    assert [box for line in lines for part in pairwise(line) for box in spared if crosses(*part, box)] == []
+    assert [
+        box for line in lines for part in pairwise(line) for box in spared if segment_crosses_shape(*part, box)
+    ] == []

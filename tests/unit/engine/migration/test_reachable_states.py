@@ -23,7 +23,7 @@ def _can(built: Builder, *elements: str, without: str = "") -> bool:
         name, _, source = element.partition("<")
         flows = [flow.id for flow in found.flows.values() if (flow.source, flow.target) == (source, name)]
         spots.append((name, flows[0] if source else ""))
-    return ReachableStates(found, found.id).is_reachable(spots, without=without)
+    return ReachableStates(found, found.id).is_reachable(spots, avoided_id=without)
 
 
 ROW = process("p").start().user_task("a").user_task("b").user_task("c").end()

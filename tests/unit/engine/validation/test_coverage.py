@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 
 from engine.feel import compile_expression
 from engine.validation import validate
-from engine.validation.condition_cases import missed_case
+from engine.validation.condition_cases import find_missed_case
 from engine.validation.gate import GateResult
 from tests.support.engine.bpmn import process
 from tests.support.engine.bpmn_xml import bpmn_file, flow, line
@@ -140,7 +140,7 @@ def test_the_verdict_is_that_of_trying_every_value(random: Random, count: int):
     def holds(case: dict[str, object]) -> bool:
         return any(each.evaluate(case, now=NOW, zone=dt.UTC) is True for each in compiled)
 
-    verdict = missed_case(conditions, {})
+    verdict = find_missed_case(conditions, {})
     cases = [dict(zip(GRID, values, strict=True)) for values in product(*GRID.values())]
     assert verdict.covered == all(map(holds, cases))
     assert bool(verdict.missed) != verdict.covered

@@ -44,11 +44,15 @@ def test_the_gate_names_rule_and_element(rule: str, element_id: str | None, data
 
 
 def test_no_rule_is_left_without_a_case():
-    from tests.unit.engine.validation.test_whitelist import EVENTS_AT, KINDS, MARKERS
+    from tests.unit.engine.validation.test_whitelist import MARKERS, REJECTION_BY_EVENT_POSITION, REJECTION_BY_KIND
 
     rows = {
         rule.code
-        for rule in (*EVENTS_AT.values(), *KINDS.values(), *(marker.rule for marker in MARKERS))
+        for rule in (
+            *REJECTION_BY_EVENT_POSITION.values(),
+            *REJECTION_BY_KIND.values(),
+            *(marker.rule for marker in MARKERS),
+        )
         if rule is not None
     }
     reader = {

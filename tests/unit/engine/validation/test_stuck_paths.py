@@ -7,7 +7,7 @@ import pytest
 from tests.support.engine.bpmn import process
 from tests.support.engine.stuck_paths import NO, YES, alternatives, choice, form, injected, strict_engine, stuck_in
 from tests.unit.engine.decisions.models import decision, dmn, table
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.processes.definitions import bundle
 
 JOIN, CASE = [("join_never_fires", "join")], [("case_missing", "g")]
@@ -178,7 +178,7 @@ def test_every_result_of_a_decision_table_needs_a_flow(found):
 
 
 def test_shipped_diagrams_pass_and_a_join_injected_into_a_plan_does_not(engine):
-    for process_id in ORDER:
+    for process_id in PLANNING_CYCLE_PROCESSES:
         assert stuck_in(engine, bundle(process_id)) == []
         engine.deploy(bundle(process_id))
     joins = [files for kind, _step, files in injected("cluster-plan") if kind == "join of alternatives"]

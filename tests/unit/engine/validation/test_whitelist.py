@@ -7,7 +7,7 @@ import pytest
 from engine.bpmn.model import ElementKind, EventKind
 from engine.bpmn.vocabulary import EVENTS
 from engine.validation import Known, validate
-from engine.validation.whitelist import EVENTS_AT, KINDS, MARKERS, EventPosition
+from engine.validation.whitelist import MARKERS, REJECTION_BY_EVENT_POSITION, REJECTION_BY_KIND, EventPosition
 from tests.support.engine.bpmn_xml import bpmn_file, flow, line
 
 ROOTS = """<bpmn:message id="M" name="plan"><bpmn:extensionElements><zeebe:subscription correlationKey="=key"/>
@@ -69,9 +69,9 @@ def event_gateway(attributes: str = "") -> bytes:
     return bpmn_file(START + gateway + END + catches + line("start", "x"), roots=ROOTS)
 
 
-@pytest.mark.parametrize("kind", [kind for kind in KINDS if kind not in EVENTS])
+@pytest.mark.parametrize("kind", [kind for kind in REJECTION_BY_KIND if kind not in EVENTS])
 def test_each_activity_and_gateway_is_executed_or_refused(kind: ElementKind):
-    rule = KINDS[kind]
+    rule = REJECTION_BY_KIND[kind]
     data = event_gateway() if kind is ElementKind.EVENT_BASED_GATEWAY else between(activity(kind))
 
     assert errors_of(data) == (set() if rule is None else {(rule.code, "x")})
@@ -118,7 +118,7 @@ def link_at(position: EventPosition) -> bytes:
 
 
 def event_at(event: EventKind, position: EventPosition) -> bytes:
-    executed = EVENTS_AT[event, position] is None
+    executed = REJECTION_BY_EVENT_POSITION[event, position] is None
     if executed and event is EventKind.COMPENSATE and position not in (EventPosition.THROW, EventPosition.END):
         return compensation_at(position)
     if executed and event is EventKind.CANCEL:
@@ -163,9 +163,9 @@ def plain_event_at(event: EventKind, position: EventPosition) -> bytes:
             return bpmn_file(START + boundary + END + line("start", "t", "end") + flow("x", "end"), roots=ROOTS)
 
 
-@pytest.mark.parametrize(("event", "position"), EVENTS_AT)
+@pytest.mark.parametrize(("event", "position"), REJECTION_BY_EVENT_POSITION)
 def test_each_event_at_each_place_is_executed_or_refused(event: EventKind, position: EventPosition):
-    rule = EVENTS_AT[event, position]
+    rule = REJECTION_BY_EVENT_POSITION[event, position]
     expected = set() if rule is None else {(rule.code, "x")}
 
     assert errors_of(event_at(event, position)) == expected

@@ -7,10 +7,10 @@ from dataclasses import replace
 from decimal import Decimal
 
 from workflows.plans.content.objects import kinds, values
-from workflows.plans.content.objects.tree import Content, Frame, Item
+from workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from workflows.plans.content.objects.values import Kind, Link, Money
 
-FRAME = Frame(
+FRAME = PlanFrame(
     plan="FY2571-NEW/TH-52", unit="TH-52", level="province", first_year=2028, last_year=2029, fiscal_year=2028
 )
 OFFICE = "สำนักงานเกษตรจังหวัดลำปาง"
@@ -39,7 +39,7 @@ WHOLE = (
 )  # fmt: skip
 
 
-def plan(*more: Item, without: str = "", frame: Frame = FRAME, **changed: dict) -> Content:
+def plan(*more: Item, without: str = "", frame: PlanFrame = FRAME, **changed: dict) -> Content:
     """Return it with further objects, without some, and with other fields in those that are named."""
     kept = (item for item in WHOLE if item.uid not in without.split())
     return Content(frame, [*(replace(one, body=replace(one.body, **changed.get(one.uid, {}))) for one in kept), *more])

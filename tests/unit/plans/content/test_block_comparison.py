@@ -9,7 +9,7 @@ import pytest
 from tests.support.plans.rich_chapter import MAP, frozen_blocks, paragraph, rich_blocks
 from web.plans.editions.block_labels import titled_differences
 from workflows.core.richtext.blocks import Block, BlockKind, Run
-from workflows.core.richtext.grid import cell_of, table_of
+from workflows.core.richtext.grid import build_cell, build_table
 from workflows.plans.content.diff.block_text import block_lines
 from workflows.plans.content.diff.blocks import block_changes
 
@@ -17,7 +17,7 @@ HEAD, RICE, CORN = ["crop", "2571", "2572"], ["rice", "1", "2"], ["corn", "3", "
 
 
 def table(*rows):
-    return Block(id="t", kind=BlockKind.TABLE, table=table_of(rows, header_rows=1))
+    return Block(id="t", kind=BlockKind.TABLE, table=build_table(rows, header_rows=1))
 
 
 def differences(old, new):
@@ -35,7 +35,7 @@ def differences(old, new):
             [("text", "tea", "", "tea |  | 9"), ("text", "rice", "2572", "2", "5")],
         ),
         ([HEAD, RICE, ["maize", "3", ""]], [("text", "maize", "crop", "corn", "maize")]),
-        ([HEAD, RICE, ["corn", cell_of("3", colspan=2)]], [("span", "corn", "2571", "1 × 1", "1 × 2")]),
+        ([HEAD, RICE, ["corn", build_cell("3", colspan=2)]], [("span", "corn", "2571", "1 × 1", "1 × 2")]),
         ([HEAD[::2], RICE[::2], CORN[::2]], [("text", row[0], "2571", row[1], "") for row in (HEAD, RICE, CORN)]),
     ],
 )
@@ -55,7 +55,7 @@ def test_everything_that_a_block_says_is_compared_in_cells_too(change, aspect):
     old = paragraph("a", "b") if "runs" in change else Block(id="b", kind=BlockKind.IMAGE, image=MAP)
     new = replace(old, **change)
 
-    for was, now in ((old, new), (table([cell_of([old])]), table([cell_of([new])]))):
+    for was, now in ((old, new), (table([build_cell([old])]), table([build_cell([new])]))):
         assert [one[0] for one in differences([was], [now])] == [aspect]
         assert block_lines(was) != block_lines(now)
 

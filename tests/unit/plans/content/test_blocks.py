@@ -9,19 +9,19 @@ import pytest
 
 from tests.support.plans.rich_chapter import MAP, budget_table, frozen_blocks, numbered, paragraph, rich_blocks
 from workflows.core.richtext.blocks import Block, BlockKind, NumberFormat, Run
-from workflows.core.richtext.grid import cell_of, table_of
+from workflows.core.richtext.grid import build_cell, build_table
 from workflows.core.richtext.numbering import format_number, list_labels, number_book
-from workflows.core.richtext.plain_text import as_lines
+from workflows.core.richtext.plain_text import blocks_to_lines
 from workflows.core.richtext.walk import full_text, texts
 from workflows.plans.content.editing.chapter_text import as_json, from_json, from_lines
 from workflows.plans.content.errors import ChapterTooLarge, ContentRefused
-from workflows.plans.content.objects.codec import dumps, plain, validated_body
+from workflows.plans.content.objects.codec import dumps, to_plain, validated_body
 from workflows.plans.content.objects.kinds import Section
 from workflows.plans.content.objects.rows import schema_of
 
 
 def table(rows):
-    return Block(id="t", kind=BlockKind.TABLE, table=table_of(rows))
+    return Block(id="t", kind=BlockKind.TABLE, table=build_table(rows))
 
 
 def test_a_rich_chapter_survives_json_and_a_working_copy_drops_frozen_results():
@@ -41,7 +41,7 @@ def test_a_rich_chapter_survives_json_and_a_working_copy_drops_frozen_results():
         lambda t: t["rows"][3]["cells"][0].update(rowspan=2),
         lambda t: t["rows"][3]["cells"][-1].update(colspan=2),
         lambda t: t["rows"][3]["cells"][0].update(colspan=0),
-        lambda t: t["rows"][3]["cells"][0].update(blocks=[plain(budget_table())]),
+        lambda t: t["rows"][3]["cells"][0].update(blocks=[to_plain(budget_table())]),
         lambda t: t["rows"][3]["cells"][0].update(blocks=[{"kind": "section_break"}]),
         lambda t: t["rows"][3]["cells"][0].update(blocks=[{"kind": "image"}]),
         lambda t: t["rows"][3]["cells"][0].update(blocks=[{"kind": "bullet", "level": 9}]),
@@ -52,14 +52,14 @@ def test_a_rich_chapter_survives_json_and_a_working_copy_drops_frozen_results():
     ],
 )
 def test_an_inconsistent_table_is_refused(damage):
-    block = plain(budget_table())
+    block = to_plain(budget_table())
     damage(block["table"])
     with pytest.raises(ContentRefused):
         from_json(orjson.dumps([block]).decode())
 
 
 def test_limits():
-    widest = table([[cell_of(rowspan=317, colspan=63)], *[[]] * 316])
+    widest = table([[build_cell(rowspan=317, colspan=63)], *[[]] * 316])
     assert validated_body(Section(blocks=(widest,))).blocks == (widest,)
     three = [replace(widest, id=one) for one in "abc"]
     for blocks in ([table([[""] * 64])], [table([[""]] * 2001)], three, [paragraph("ก" * 700_000, "p")]):
@@ -69,16 +69,16 @@ def test_limits():
 
 @pytest.mark.parametrize("link", ["javascript:alert(1)", " https://a.example", "//a.example", "file:///a", "https://"])
 def test_an_unsafe_link_is_never_stored_and_the_editor_keeps_its_text(link):
-    blocks = (table([[cell_of([Block(runs=(Run(text="a", link=link),))])]]),)
+    blocks = (table([[build_cell([Block(runs=(Run(text="a", link=link),))])]]),)
     assert from_json(as_json(blocks)) == [table([["a"]])]
     with pytest.raises(ContentRefused):
         validated_body(Section(blocks=blocks))
 
 
 def test_only_new_features_need_schema_2():
-    older = {one.id for one in (*rich_blocks(), *frozen_blocks()) if schema_of([dumps(plain(one))]) == 1}
+    older = {one.id for one in (*rich_blocks(), *frozen_blocks()) if schema_of([dumps(to_plain(one))]) == 1}
     assert older == {"h1", "end"}
-    assert schema_of([dumps(plain(paragraph('"table": "kind":"section_break"', "p")))]) == 1
+    assert schema_of([dumps(to_plain(paragraph('"table": "kind":"section_break"', "p")))]) == 1
 
 
 def test_list_labels():
@@ -105,7 +105,7 @@ def test_the_walker_finds_every_text_once():
 
 def test_editing_the_plain_field_keeps_formats_footnotes_and_tables():
     blocks = (*rich_blocks(), paragraph("12,534\nbelow", "broken"))
-    lines, expected = as_lines(blocks), as_json(blocks)
+    lines, expected = blocks_to_lines(blocks), as_json(blocks)
     for old, new in (("12,534", "12,535"), ("ข้าวอินทรีย์", "ลำไย"), ("งบประมาณรายปี", "วงเงิน")):
         lines, expected = lines.replace(old, new), expected.replace(old, new)
 

@@ -9,7 +9,7 @@ import pytest
 
 from tests.unit.plans.content.plans import plan
 from workflows.plans.content.checks.blocking_rules import filter_blocking
-from workflows.plans.content.checks.findings import Gap, findings_of
+from workflows.plans.content.checks.findings import Gap, list_open_findings
 from workflows.plans.content.checks.indicator_targets import surpassed_targets
 from workflows.plans.content.objects.kinds import Indicator, Issue
 from workflows.plans.content.objects.tree import Item
@@ -47,13 +47,13 @@ def test_a_guideline_must_belong_to_one_of_the_projects_issues(issues, count, na
         **{named_by: {"links": tuple(Link(kind=Kind.ISSUE, uid=uid) for uid in issues.split())}},
     )
 
-    assert sum(one.code is Gap.GUIDELINE_OF_OTHER_ISSUE for one in findings_of(content)) == count
+    assert sum(one.code is Gap.GUIDELINE_OF_OTHER_ISSUE for one in list_open_findings(content)) == count
 
 
 def test_consequences_are_not_reported_but_an_offices_rule_still_blocks_them() -> None:
     links = (Link(kind=Kind.ISSUE, typed="น้ำ"), Link(kind=Kind.GUIDELINE, typed="ฝาย"))
     content = plan(without="activity", project={"links": links, "stated_total": 10**8})
-    found = [one for one in findings_of(content) if one.uid == "project"]
+    found = [one for one in list_open_findings(content) if one.uid == "project"]
     rules = dict.fromkeys(Gap, FileRequirement(Demand.FREE)) | {Gap.NO_MONEY: FileRequirement(Demand.REQUIRED)}
 
     assert {one.cause: one.bears_on_decision for one in found if one.is_reported} == {
@@ -67,6 +67,6 @@ def test_consequences_are_not_reported_but_an_offices_rule_still_blocks_them() -
 
 def test_dismissing_a_cause_does_not_hide_its_consequence() -> None:
     answer = Answer(code="sum_mismatch", field="total", about="500", reason="รอราคา", by="p", on=dt.date(2026, 3, 11))
-    found = findings_of(plan(without="activity", project={"stated_total": 500, "answers": (answer,)}))
+    found = list_open_findings(plan(without="activity", project={"stated_total": 500, "answers": (answer,)}))
 
     assert [one.code for one in found if one.bears_on_decision] == [Gap.NO_MONEY]

@@ -13,7 +13,7 @@ from tests.unit.plans.documents.test_forms import SEALED, as_file
 from workflows.plans.content.document_reader.reader import read_text
 from workflows.plans.content.new_plan.copying import detach_with_parts, shift_years
 from workflows.plans.content.objects.citations import baseline_from
-from workflows.plans.content.objects.codec import dumps, plain, validated_body
+from workflows.plans.content.objects.codec import dumps, to_plain, validated_body
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.plans.content.objects.rows import read_file
 from workflows.plans.content.objects.values import Baseline, Citation, MeasureLink, Place
@@ -31,7 +31,7 @@ def linked(**cited):
 
 def test_an_unlinked_indicator_is_encoded_without_the_link_fields():
     body = validated_body(Indicator(name="a", source="b", baseline=Baseline(value=Decimal(5), year=2025)))
-    assert dumps(plain(body)) == '{"baseline":{"value":"5","year":2025},"name":"a","source":"b"}'
+    assert dumps(to_plain(body)) == '{"baseline":{"value":"5","year":2025},"name":"a","source":"b"}'
 
 
 def test_the_next_plan_and_a_cluster_keep_the_citation():

@@ -84,7 +84,7 @@ def test_paragraphs_are_paired_by_id_or_text_and_figures_tell_their_difference()
 
     with use_language("th"):
         (chapter,) = redlines(*read_object_versions(*files, "chapter"), "chapter")
-        (indicator,) = redlines(*read_object_versions(*files, "issue"), "issue", below=True)
+        (indicator,) = redlines(*read_object_versions(*files, "issue"), "issue", with_parts=True)
         assert redlines(old, new, "issue") == redlines(old, new, "none") == []
 
     assert [(one.title, [text for text, edit in one.segments if edit is not Edit.KEPT]) for one in chapter.lines] == [

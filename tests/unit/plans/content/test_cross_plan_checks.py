@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from tests.unit.plans.content.plans import FRAME, plan
 from tests.unit.plans.documents.test_forms import SEALED
-from workflows.plans.content.checks.findings import Gap, findings_of
+from workflows.plans.content.checks.findings import Gap, list_open_findings
 from workflows.plans.content.objects.rows import file_of_items
 from workflows.plans.content.projects.served_provinces import provinces_in
 from workflows.plans.content.similarity.across_plans import LocatedProject, Proximity, likely_duplicates
@@ -45,6 +45,6 @@ def test_a_clusters_project_serves_what_it_names_and_where_it_lies_and_its_forms
         rows = (row for sheet in (*forms.summary, *forms.briefs) for table in sheet.tables for row in table.rows)
         return [line for row in rows for cell in row for line in cell.text.splitlines() if "ได้รับประโยชน์" in line]
 
-    assert [Gap.ONE_PROVINCE in {one.code for one in findings_of(it)} for it in (alone, shared)] == [True, False]
+    assert [Gap.ONE_PROVINCE in {one.code for one in list_open_findings(it)} for it in (alone, shared)] == [True, False]
     assert (naming(shared), naming(plan())) == (["จังหวัดที่ได้รับประโยชน์: จ.ลำพูน จ.ลำปาง"] * 2, [])
     assert provinces_in(["NU1", "5206"]) == ["TH-50", "TH-51", "TH-52", "TH-58"]

@@ -10,7 +10,7 @@ import pytest
 
 from tests.unit.plans.content.plans import FRAME, plan
 from workflows.plans.content.checks.blocking_rules import filter_blocking
-from workflows.plans.content.checks.findings import Gap, all_findings, findings_of
+from workflows.plans.content.checks.findings import Gap, all_findings, list_open_findings
 from workflows.plans.content.diff.comparison import changes_between
 from workflows.plans.content.new_plan.copying import shift_years
 from workflows.plans.content.objects.kinds import Activity, Project
@@ -35,10 +35,10 @@ def project(uid: str, name: str, area: str | None, *, year: int = 2028, north: s
 
 def pairs(*items: Item) -> list[str]:
     content = Content(FRAME, items)
-    found = [one for one in findings_of(content) if one.other]
+    found = [one for one in list_open_findings(content) if one.other]
     for uid in {uid for one in found for uid in (one.uid, one.other)}:  # as a page of the list asks for them
         own = [one for one in found if uid in (one.uid, one.other)]
-        assert [one for one in all_findings(content, Trees(), among=[uid]) if one in own] == own
+        assert [one for one in all_findings(content, Trees(), project_uids=[uid]) if one in own] == own
     return [f"{one.code}:{one.likely}" for one in found]
 
 

@@ -13,16 +13,16 @@ from tests.unit.plans.content.plans import FRAME, OFFICE, plan
 from web.plans.projects.importing.exports import as_sheets
 from workflows.core.spreadsheets import as_workbook
 from workflows.organization.structure.office_names import unique_office_key
-from workflows.plans.content.checks.findings import Gap, findings_of
-from workflows.plans.content.imports.preview import ListImportProposal, propose
+from workflows.plans.content.checks.findings import Gap, list_open_findings
+from workflows.plans.content.imports.preview import ListImportProposal, propose_list_import
 from workflows.plans.content.imports.reading import read_list
-from workflows.plans.content.imports.workbook import tables_of
+from workflows.plans.content.imports.workbook import build_export_sheets
 from workflows.plans.content.objects.kinds import Activity, Indicator, Project
-from workflows.plans.content.objects.name_matching import Surroundings
+from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Baseline, Money, Place, Typed
 
-AROUND = Surroundings("TH-52", {"TH-52": {unique_office_key(OFFICE, province="ลำปาง"): "TH-52-AGRI"}})
+AROUND = OfficeAndAreaMatcher("TH-52", {"TH-52": {unique_office_key(OFFICE, province="ลำปาง"): "TH-52-AGRI"}})
 HEADS = ("ชื่อโครงการ", "แผนงาน", "ตัวชี้วัด", "หน่วยงาน", "พื้นที่", "ปี 2571", "ปี 2572", "รวม")
 
 
@@ -30,9 +30,11 @@ def lay(content: Content, file: bytes, *, confirms: bool = False) -> ListImportP
     """Propose a file; a second time it changes nothing."""
     listed = read_list(file, FRAME)
     if confirms:
-        listed = replace(listed, confirmed={one.key for one, _lines in propose(content, listed, AROUND).guesses()})
-    proposal = propose(content, listed, AROUND)
-    assert propose(proposal.after, listed, AROUND).items == []
+        listed = replace(
+            listed, confirmed={one.key for one, _lines in propose_list_import(content, listed, AROUND).guesses()}
+        )
+    proposal = propose_list_import(content, listed, AROUND)
+    assert propose_list_import(proposal.after, listed, AROUND).items == []
     return proposal
 
 
@@ -47,7 +49,7 @@ def told(proposal: ListImportProposal) -> list[tuple[str, dict[str, str]]]:
 
 
 def exported(content: Content, *edits: tuple[str, object], copies: bool = False) -> bytes:
-    book = load_workbook(io.BytesIO(as_workbook(as_sheets(tables_of(content)))))
+    book = load_workbook(io.BytesIO(as_workbook(as_sheets(build_export_sheets(content)))))
     page = book.worksheets[0]
     if copies:
         page.append([cell.value for cell in page[2]])
@@ -83,15 +85,17 @@ def test_a_like_name_or_money_with_the_place_and_office_of_an_unlisted_project_i
     name = "พัฒนาโรงคัดแยกผลผลิต หมู่ที่ 2"
     old = (name, OFFICE, "อ.งาว", 500_000, 0)
     new = (f"{name} (ระยะที่ 1)", *old[1:4], None)
-    content = propose(Content(FRAME, []), listed(old), AROUND).after
+    content = propose_list_import(Content(FRAME, []), listed(old), AROUND).after
     (project,), renamed = content.every(Project), listed(new)
 
-    assert told(propose(content, renamed, AROUND)) == [("new", {"name": "renamed"})]
+    assert told(propose_list_import(content, renamed, AROUND)) == [("new", {"name": "renamed"})]
     same = replace(renamed, lines=[replace(renamed.lines[0], same_as=project.uid)])
-    assert [(one.uid, one.body.name) for one in propose(content, same, AROUND).after.every(Project)] == [(project.uid, new[0])]  # fmt: skip
+    assert [(one.uid, one.body.name) for one in propose_list_import(content, same, AROUND).after.every(Project)] == [(project.uid, new[0])]  # fmt: skip
     for at, other in ((0, "ขุดลอกลำห้วย หมู่ที่ 2"), (0, name.replace("2", "3")), (1, "ชมรมชาวนา"), (2, "อ.เถิน")):
-        assert not propose(content, listed((*new[:at], other, *new[at + 1 :])), AROUND).lines[0].namesakes, other
-    both = propose(content, listed(new, old), AROUND)
+        assert (
+            not propose_list_import(content, listed((*new[:at], other, *new[at + 1 :])), AROUND).lines[0].namesakes
+        ), other
+    both = propose_list_import(content, listed(new, old), AROUND)
     assert ([one.code for one in both.findings], both.lines[0].namesakes) == (["assumed", "duplicate"], ())
     for was, now, money, is_asked in (
         ("ส่งเสริมการปลูกผักปลอดภัยในโรงเรือน", "ส่งเสริมการปลูกผักปลอดสารพิษในโรงเรือน", (7_000, 6_000), True),
@@ -100,8 +104,10 @@ def test_a_like_name_or_money_with_the_place_and_office_of_an_unlisted_project_i
         (f"{name} ระยะที่ 1", f"{name} ระยะที่ 2", (7_000, 6_000), False),
         ("ก่อสร้างถนนคอนกรีต บ้านป่า", "ก่อสร้างถนนคอนกรีต บ้านดง", (7_000, 6_000), False),
     ):
-        content = propose(Content(FRAME, []), listed((was, *old[1:3], 5_000, 6_000)), AROUND).after
-        assert propose(content, listed((now, *old[1:3], *money)), AROUND).lines[0].is_renamed == is_asked, now
+        content = propose_list_import(Content(FRAME, []), listed((was, *old[1:3], 5_000, 6_000)), AROUND).after
+        assert propose_list_import(content, listed((now, *old[1:3], *money)), AROUND).lines[0].is_renamed == is_asked, (
+            now
+        )
 
 
 def test_what_a_plan_has_none_of_is_said_once_and_is_no_doubt_of_a_line() -> None:
@@ -136,7 +142,7 @@ def test_money_is_read_as_people_write_it_and_what_is_none_is_kept() -> None:
     assert [state for state, _cells in told(found)] == ["new", "new", "new", "left"]
     assert (told(found)[1][1], found.is_whole) == ({"total": "doubtful"}, False)
     assert [(one.difference, one.computed) for one in found.findings if one.difference] == [(10_000_000, 250_000_000)]
-    of_money = [one for one in findings_of(found.after) if one.code in {Gap.SUM_MISMATCH, Gap.YEAR_OUTSIDE}]
+    of_money = [one for one in list_open_findings(found.after) if one.code in {Gap.SUM_MISMATCH, Gap.YEAR_OUTSIDE}]
     assert [(one.uid, one.field, one.difference) for one in of_money] == [(pond.uid, "total", 10_000_000), (pond.uid, "money.2032", None)]  # fmt: skip
     assert lay(found.after, exported(found.after)).items == []
 
@@ -148,7 +154,7 @@ def test_a_small_amount_keeps_its_digits_below_the_satang() -> None:
     found = lay(Content(FRAME, []), file)
 
     assert told(found)[0] == ("new", {"money.2028": "small_amount", "total": "small_amount"})
-    small = [(one.field, one.text) for one in findings_of(found.after) if one.code is Gap.SMALL_AMOUNT]
+    small = [(one.field, one.text) for one in list_open_findings(found.after) if one.code is Gap.SMALL_AMOUNT]
     assert small == [("money.2028", "1.2345"), ("total", "1.2345"), ("money.2028", "1.20")]
     assert found.after.money() == {2028: 500_120}
     assert lay(found.after, exported(found.after)).items == []

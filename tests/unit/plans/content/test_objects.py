@@ -10,9 +10,9 @@ import pytest
 
 from tests.unit.plans.content.plans import FRAME, WHOLE, plan
 from web.core.text.plan_content import GAPS, KINDS
-from workflows.plans.content.checks.findings import Gap, findings_of
+from workflows.plans.content.checks.findings import Gap, list_open_findings
 from workflows.plans.content.errors import ContentRefused
-from workflows.plans.content.objects.codec import dumps, plain, read, validated_body
+from workflows.plans.content.objects.codec import dumps, from_plain, to_plain, validated_body
 from workflows.plans.content.objects.kinds import Activity, AnnualBasis, Indicator, Project, ProjectSet, Section
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import (
@@ -34,13 +34,13 @@ def test_every_kind_comes_back_from_its_json_and_has_words() -> None:
     bodies = [*(one.body for one in WHOLE), AnnualBasis(source_edition=1, envelope=0)]
     assert {one.kind for one in bodies} == set(Kind) == set(KINDS)
     assert set(GAPS) == set(Gap)
-    assert [read(type(one), json.loads(dumps(plain(one)))) for one in bodies] == bodies
+    assert [from_plain(type(one), json.loads(dumps(to_plain(one)))) for one in bodies] == bodies
 
 
 def test_the_same_content_is_the_same_text() -> None:
     years = (YearValue(year=2029, actual=Decimal("-0.0")), YearValue(year=2028, target=Decimal("1.50E+3")))
 
-    said = dumps(plain(validated_body(Indicator(name="ก\x00\ud800\r\nข", values=years))))
+    said = dumps(to_plain(validated_body(Indicator(name="ก\x00\ud800\r\nข", values=years))))
 
     assert said == '{"name":"ก\\nข","values":[{"target":"1500","year":2028},{"actual":"0","year":2029}]}'
 
@@ -69,7 +69,7 @@ def test_what_a_field_cannot_hold_is_refused_with_its_name(body, field: str) -> 
 
 def test_sums_are_computed_by_stage_and_a_whole_plan_has_no_finding() -> None:
     assert (plan().money("set"), plan().money(stage=Stage.SPENT)) == ({2028: 100_000_050}, {2028: 7})
-    assert findings_of(plan()) == []
+    assert list_open_findings(plan()) == []
 
 
 @pytest.mark.parametrize(
@@ -98,13 +98,13 @@ def test_sums_are_computed_by_stage_and_a_whole_plan_has_no_finding() -> None:
     ids=range(19),
 )  # fmt: skip
 def test_a_finding_names_the_missing_link_in_both_directions(content, found: str) -> None:
-    assert [f"{one.uid}:{one.code}" for one in findings_of(content)] == found.split()
+    assert [f"{one.uid}:{one.code}" for one in list_open_findings(content)] == found.split()
 
 
 def test_a_sum_names_its_difference_and_a_double_its_other() -> None:
     first = plan().items["project"]
     again = replace(first, uid="again", body=replace(first.body, name="โครงการปลูกข้าวอินทรีย์"))
 
-    found = {one.code: one for one in findings_of(plan(again, project={"stated_total": 100_000_000}))}
+    found = {one.code: one for one in list_open_findings(plan(again, project={"stated_total": 100_000_000}))}
 
     assert (found[Gap.SUM_MISMATCH].difference, found[Gap.DUPLICATE].other) == (-50, "project")

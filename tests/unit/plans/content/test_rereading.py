@@ -5,16 +5,16 @@ from __future__ import annotations
 from dataclasses import replace
 
 from web.benchmarks.workloads.content_plans import FRAME, objects
-from workflows.plans.content.checks.findings import findings_of
+from workflows.plans.content.checks.findings import list_open_findings
 from workflows.plans.content.objects.kinds import Activity
-from workflows.plans.content.objects.rows import file_of_items, from_file, read_file
+from workflows.plans.content.objects.rows import content_from_file, file_of_items, read_file
 
 
 def _read(items):
     file = file_of_items(FRAME, items)
-    content, alone = from_file(file), read_file(file)
+    content, alone = content_from_file(file), read_file(file)
     assert list(content.items.values()) == items
-    assert (findings_of(content), content.money()) == (findings_of(alone), alone.money())
+    assert (list_open_findings(content), content.money()) == (list_open_findings(alone), alone.money())
     return content
 
 

@@ -12,9 +12,9 @@ from web.benchmarks.workloads import content_plans as plans
 from workflows.plans.content.diff.comparison import changes_between, requested_satang
 from workflows.plans.content.diff.file_comparison import compare_content_files
 from workflows.plans.content.objects import kinds, rows, values
-from workflows.plans.content.objects.codec import dumps, plain
+from workflows.plans.content.objects.codec import dumps, to_plain
 from workflows.plans.content.objects.kinds import Activity, Indicator, Project
-from workflows.plans.content.objects.rows import from_file, item_from_entry, split_entries
+from workflows.plans.content.objects.rows import content_from_file, item_from_entry, split_entries
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.projects.budget_totals import unread_amounts
@@ -23,11 +23,11 @@ from workflows.plans.content.projects.budget_totals import unread_amounts
 def as_file(items) -> bytes:
     written = (
         SimpleNamespace(
-            uid=one.uid, kind=one.body.kind, parent=one.parent, body=dumps(plain(one.body)), derived_from=None
+            uid=one.uid, kind=one.body.kind, parent=one.parent, body=dumps(to_plain(one.body)), derived_from=None
         )
-        for one in Content(plans.FRAME, items).within(None)
+        for one in Content(plans.FRAME, items).subtree(None)
     )
-    return rows.as_file(plans.FRAME, written)
+    return rows.file_from_rows(plans.FRAME, written)
 
 
 def test_a_file_is_cut_only_where_an_object_begins() -> None:
@@ -44,7 +44,7 @@ def test_a_file_is_cut_only_where_an_object_begins() -> None:
 
 def told(old: Content, new: Content) -> list[tuple[object, ...]]:
     def said(content: Content, uid: str) -> object:
-        parts = content.within(uid) if uid in content.items else []
+        parts = content.subtree(uid) if uid in content.items else []
         return requested_satang(content, uid), parts, [content.linked(link) for one in parts for link in one.body.links]
 
     return [(one, said(old, one.item.uid), said(new, one.item.uid)) for one in changes_between(old, new)]
@@ -69,9 +69,9 @@ def test_leaving_out_what_is_the_same_changes_nothing(seed: int) -> None:
     elsewhere = {plans.uid(Kind.GUIDELINE, seed): plans.uid(Kind.ISSUE, (seed + 1) % 5)}
     sides[1] = [replace(one, parent=elsewhere.get(one.uid, one.parent)) for one in sides[1]]
     files = [as_file(one) for one in sides]
-    whole = [from_file(one) for one in files]
+    whole = [content_from_file(one) for one in files]
 
-    found = compare_content_files(*files, known=whole[1] if seed % 2 else None)
+    found = compare_content_files(*files, new_content=whole[1] if seed % 2 else None)
 
     assert told(found.old, found.new) == told(*whole) != []
     assert list(found.years) == [one.money() for one in whole]

@@ -33,7 +33,7 @@ NAMES = {
 def test_names_are_found_however_they_are_spelt_the_most_alike_first(typed: str, but: str, found: str) -> None:
     content = plan(*(Item(uid=uid, body=Project(name=name)) for uid, name in NAMES.items()))
 
-    assert [one.uid for one in find_similar_in_plan(content, typed, but=but)] == found.split()
+    assert [one.uid for one in find_similar_in_plan(content, typed, excluded_uid=but)] == found.split()
 
 
 @pytest.mark.parametrize(

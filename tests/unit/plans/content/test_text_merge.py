@@ -10,12 +10,12 @@ import pytest
 
 from tests.support.plans.rich_chapter import MAP, paragraph
 from workflows.core.richtext.blocks import Block, BlockKind, Cell, Column
-from workflows.core.richtext.grid import fit_table, grid, table_of
+from workflows.core.richtext.grid import build_table, fit_table, grid
 from workflows.core.richtext.validation import validate
 from workflows.core.richtext.walk import cell_text, full_text
 from workflows.plans.content.objects.text_merge import merge_text
 
-BASE = Block(id="t", kind=BlockKind.TABLE, table=table_of(["abc", "def", "ghi"], header_rows=1))
+BASE = Block(id="t", kind=BlockKind.TABLE, table=build_table(["abc", "def", "ghi"], header_rows=1))
 ROW, COLUMN = 0, 1
 
 
@@ -109,7 +109,7 @@ def words(text):
 
 def choosing(side, merged):
     """Answer every conflict as the editor does, from the state that the last save returned."""
-    return merge_text(merged.base, merged.shown, merged.kept, [one.choice(side) for one in merged.clashes])
+    return merge_text(merged.base, merged.to_show, merged.kept, [one.choice(side) for one in merged.clashes])
 
 
 @pytest.mark.parametrize(
@@ -164,7 +164,7 @@ def test_random_changes_give_a_valid_table_and_lose_no_text_without_a_conflict()
     outcomes = Counter()
     for seed in range(400):
         dice = random.Random(seed)
-        start = replace(BASE, table=table_of(["abcd", "efgh", "ijkl", "mnop"]))
+        start = replace(BASE, table=build_table(["abcd", "efgh", "ijkl", "mnop"]))
         base = Editor(start).at_random(dice, "B").text
         yours, theirs = (Editor(base[0]).at_random(dice, name).text for name in "YT")
         was, mine, other = (set(words(text)) for text in (base, yours, theirs))
@@ -175,9 +175,9 @@ def test_random_changes_give_a_valid_table_and_lose_no_text_without_a_conflict()
         for text in merged[:4]:
             validate(text)
         assert other - was <= set(words(merged.kept)), seed
-        assert mine - was <= set(words(merged.shown)), seed
+        assert mine - was <= set(words(merged.to_show)), seed
         assert words(merge_text(base, yours, merged.kept).kept) == words(merged.kept), f"{seed}: sent twice"
-        for began, typed in ((merged.base, merged.shown), (merged.behind, yours)):
+        for began, typed in ((merged.base, merged.to_show), (merged.base_if_not_refreshed, yours)):
             again = merge_text(began, typed, merged.kept)
             assert (again.kept, bool(again.clashes)) == (merged.kept, bool(merged.clashes)), seed
         for side, own in (("yours", mine), ("theirs", other)):

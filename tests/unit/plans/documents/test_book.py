@@ -18,7 +18,7 @@ from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Baseline, Block, BlockKind, Place, Run, YearValue
 from workflows.plans.documents.errors import NotPrinted
 from workflows.plans.documents.forms import BookFormat, lay_out_book, render_book
-from workflows.plans.documents.plan_book.blocks import passages_of
+from workflows.plans.documents.plan_book.blocks import chapter_passages
 from workflows.plans.documents.rendering.filled_forms import Table
 from workflows.plans.documents.rendering.layout import fields_by_section, parse_layout
 from workflows.plans.documents.rendering.paragraphs import Paragraph
@@ -108,7 +108,7 @@ def test_projects_without_an_issue_are_named_after_the_issues() -> None:
 def test_lists_count_and_pasted_lines_are_tables_that_fit_the_page() -> None:
     wide = [" | ".join([name, *[cell] * 12]) for name, cell in (("อำเภอ", "ปี"), ("เถิน", "1,234,567"))]
 
-    made = passages_of(blocks("#หัว", "+ก", "+ข", "-ค", "+ง", "จ | ฉ", " ", "ตารางที่ 1", *wide), DocumentStyle())
+    made = chapter_passages(blocks("#หัว", "+ก", "+ข", "-ค", "+ง", "จ | ฉ", " ", "ตารางที่ 1", *wide), DocumentStyle())
 
     assert said(made[:7]) == ["หัว", "๑.ก", "๒.ข", "•ค", "๑.ง", "จ | ฉ", "ตารางที่ ๑"]
     assert [one.stays for one in made if isinstance(one, Paragraph)][-2:] == [False, True]

@@ -19,12 +19,12 @@ from tests.unit.plans.documents.test_book import blocks
 from tests.unit.plans.documents.test_forms import ODD, SEALED, as_file
 from workflows.core.files.reencoding import reencode
 from workflows.core.richtext.blocks import Block, BlockKind, Run
-from workflows.core.richtext.grid import cell_of, table_of
+from workflows.core.richtext.grid import build_cell, build_table
 from workflows.core.richtext.walk import map_blocks
 from workflows.plans.content.document_reader.reader import read_text
 from workflows.plans.content.imports.chapters import TextImportChoices, TextProposal, propose_text
 from workflows.plans.content.imports.edited_book import make_chapter_bookmark
-from workflows.plans.content.imports.paragraphs import blocks_of, text_of
+from workflows.plans.content.imports.paragraphs import blocks_from_passages, text_of
 from workflows.plans.content.objects.kinds import Section
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.documents.forms import lay_out_book
@@ -183,11 +183,12 @@ def test_text_typed_below_a_live_chart_is_imported_and_an_unreadable_image_stays
 @pytest.mark.parametrize("source", ["กรม", "ที่มา: กรม", "กรม\nกอง"])
 def test_an_imported_chapter_survives_the_book(source: str) -> None:
     imported = [
-        replace(one, source=source) if one.source else one for one in blocks_of(read_text(thai_chapter()).passages[1:])
+        replace(one, source=source) if one.source else one
+        for one in blocks_from_passages(read_text(thai_chapter()).passages[1:])
     ]
     photo = replace(imported[1], id="", caption="ฝาย")
-    photos = Block(id="photos", kind=BlockKind.TABLE, table=table_of([[cell_of([photo]), ""]]))
-    empty = Block(id="empty", kind=BlockKind.TABLE, table=table_of([[""]]))
+    photos = Block(id="photos", kind=BlockKind.TABLE, table=build_table([[build_cell([photo]), ""]]))
+    empty = Block(id="empty", kind=BlockKind.TABLE, table=build_table([[""]]))
     chapters = (
         chapter("a", None, "น้ำ", *imported, photos, empty),
         chapter("b", "a", "งบ", *imported[-6:-4]),

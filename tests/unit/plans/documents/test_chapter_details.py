@@ -18,15 +18,15 @@ from web.plans.checks.comparison.substance_changes import SubstanceAssessment
 from web.plans.checks.comparison.summaries import summarize_changes
 from web.plans.writing.editor import editor_facts
 from workflows.core.richtext.blocks import Align, Block, BlockKind, Live, Run
-from workflows.core.richtext.grid import cell_of, table_of
-from workflows.plans.content.checks.findings import findings_of
+from workflows.core.richtext.grid import build_cell, build_table
+from workflows.plans.content.checks.findings import list_open_findings
 from workflows.plans.content.diff.file_comparison import compare_content_files
 from workflows.plans.content.diff.substance import has_changed_tables
 from workflows.plans.content.document_reader.reader import read_text
 from workflows.plans.content.imports.edited_book import merge_book_edits
 from workflows.plans.content.live.building import number_row, number_table
 from workflows.plans.documents.forms import lay_out_book
-from workflows.plans.documents.plan_book.blocks import passages_of, svg_in_digits
+from workflows.plans.documents.plan_book.blocks import chapter_passages, svg_in_digits
 from workflows.plans.documents.plan_book.word import as_word_book
 from workflows.plans.documents.rendering.pdf import as_pdf_book
 from workflows.plans.documents.rendering.style import Digits, DocumentStyle, shipped_source
@@ -34,12 +34,12 @@ from workflows.plans.documents.rendering.text_widths import text_width
 
 
 def budget(amount: str) -> Block:
-    rows = [["โครงการ", "บาท"], ["ถนน", cell_of(amount, rowspan=2)], ["ท่อ"], ["ฝาย", "100"], ["รวม", "5,000,100"]]
+    rows = [["โครงการ", "บาท"], ["ถนน", build_cell(amount, rowspan=2)], ["ท่อ"], ["ฝาย", "100"], ["รวม", "5,000,100"]]
     return table(rows, caption="งบ")
 
 
 def findings(*blocks: Block) -> list[tuple[str, str]]:
-    return [(one.code, one.text) for one in findings_of(plan(chapter={"blocks": blocks}))]
+    return [(one.code, one.text) for one in list_open_findings(plan(chapter={"blocks": blocks}))]
 
 
 def test_an_edited_amount_makes_its_total_a_finding() -> None:
@@ -78,7 +78,7 @@ def test_live_blocks_follow_the_digits_of_the_template(digits: Digits, year: str
     style, live = DocumentStyle(digits=digits), Live(query="trend", view="table", automatic_caption=True)
     data = number_table(["ชื่อ"], "บาท", ["2571"], [number_row(["ถนนสาย 3"], ["2571"])])
 
-    caption, made = passages_of(
+    caption, made = chapter_passages(
         [Block(id="l", kind=BlockKind.LIVE, live=live, table=data, caption="PM2.5 ปี 2571")], style
     )
 
@@ -93,7 +93,7 @@ def test_section_numbers_units_and_notes_return_from_word_unchanged() -> None:
         replace(paragraph("หน่วย: บาท", "u"), align=Align.RIGHT), table([["1,000,000"] * 12] * 2, caption="งบ"),
         paragraph("หมายเหตุ: เบื้องต้น", "n"),
     )  # fmt: skip
-    heading, _bare, caption, unit, _table, note = passages_of(blocks, DocumentStyle())
+    heading, _bare, caption, unit, _table, note = chapter_passages(blocks, DocumentStyle())
     book = lay_out_book(file_with(*blocks), SEALED, DocumentStyle())
     returned = read_text(as_word_book(book, DocumentStyle(), [1] * len(book.entries))).passages
 
@@ -103,9 +103,9 @@ def test_section_numbers_units_and_notes_return_from_word_unchanged() -> None:
 
 
 def test_amounts_have_space_for_a_wider_font() -> None:
-    narrow = table_of([["รวม", "12,300,000"]], widths=(600, 20))
+    narrow = build_table([["รวม", "12,300,000"]], widths=(600, 20))
 
-    (made,) = passages_of([Block(kind=BlockKind.TABLE, table=narrow)], DocumentStyle())
+    (made,) = chapter_passages([Block(kind=BlockKind.TABLE, table=narrow)], DocumentStyle())
 
     assert made.widths[1] > 1.5 * made.scale * text_width("12,300,000")
 
@@ -115,7 +115,7 @@ def test_footnote_marks_and_table_notes_are_never_alone() -> None:
         Block(id=f"p{n}", runs=(Run(text="i" * (n % 8) + " ป่า" * (24 + n // 8)), Run(footnote="ก"))) for n in range(120)
     ]
     for n in range(14, 24):
-        last = cell_of([Block(runs=(Run(text="ก", link="https://example.org"),))])
+        last = build_cell([Block(runs=(Run(text="ก", link="https://example.org"),))])
         blocks += [
             Block(id=f"w{n}", kind=BlockKind.SECTION_BREAK, landscape=True), table([["ก"]] * n + [[last]], f"t{n}", source="ข"),
             Block(id=f"n{n}", runs=(Run(text="หมายเหตุ", link="https://example.org"),)),

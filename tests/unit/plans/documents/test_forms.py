@@ -18,14 +18,14 @@ from openpyxl import load_workbook
 from tests.unit.plans.content.plans import FRAME, OFFICE, plan
 from workflows.organization.geography import provinces
 from workflows.plans.content.objects import kinds
-from workflows.plans.content.objects.codec import dumps, plain
+from workflows.plans.content.objects.codec import dumps, to_plain
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Alignment, Kind, Link, Money, Typed
 from workflows.plans.documents.errors import FontRefused, NotPrinted, PrintProblem
 from workflows.plans.documents.forms import Format, fill_forms, render_forms
 from workflows.plans.documents.rendering import pdf
 from workflows.plans.documents.rendering.filled_forms import Imprint
-from workflows.plans.documents.rendering.line_breaks import EDGE, mark_word_boundaries
+from workflows.plans.documents.rendering.line_breaks import WORD_BOUNDARY, mark_word_boundaries
 from workflows.plans.documents.rendering.style import Digits, DocumentStyle, MoneyUnit, shipped_source
 
 DRAFT = Imprint(title="แผนพัฒนาจังหวัดลำปาง", unit="จังหวัดลำปาง", edition=2, day=dt.date(2026, 12, 26))
@@ -36,10 +36,10 @@ FONT = Path(pdf.__file__).with_name("fonts") / "Sarabun-Bold.ttf"
 
 def as_file(content: Content) -> bytes:
     objects = [
-        {"uid": one.uid, "kind": one.body.kind, "parent": one.parent, "derived_from": None, "body": plain(one.body)}
+        {"uid": one.uid, "kind": one.body.kind, "parent": one.parent, "derived_from": None, "body": to_plain(one.body)}
         for one in content.items.values()
     ]
-    return dumps({"schema": 1, "frame": plain(content.frame), "objects": objects}).encode()
+    return dumps({"schema": 1, "frame": to_plain(content.frame), "objects": objects}).encode()
 
 
 LOOSE = (
@@ -113,7 +113,7 @@ def test_the_forms_say_only_what_there_is_and_keep_words_together() -> None:
     assert short.briefs[0].lines[-1] == ("แผนงานหลัก", "แผนงานเกษตรปลอดภัย")
     assert forms.briefs[0].tables[0].rows[3][1].text.endswith("๒๕๗๒:\u00a0“ราวหก” (อ่านเป็นตัวเลขไม่ได้)")
     assert forms.summary[1].tables[1].rows[-2][2].text == "แผนแม่บทฯ ประเด็นที่\u00a0๓"
-    words = mark_word_boundaries("ประสิทธิภาพในโรงเรือนต่างๆ หมู่ที่ 1 ตำบลตาลชุม", places=True).split(EDGE)[1::2]
+    words = mark_word_boundaries("ประสิทธิภาพในโรงเรือนต่างๆ หมู่ที่ 1 ตำบลตาลชุม", places=True).split(WORD_BOUNDARY)[1::2]
     assert words == ["ประสิทธิภาพ", "ใน", "โรงเรือน", "ต่างๆ", "หมู่ที่ 1", "ตำบลตาลชุม"]
     for name in (one.name_th for one in provinces().values()):
         assert [name in mark_word_boundaries(f"สำนักงานจังหวัด{name}ได้", places=places) for places in (False, True)] == [
@@ -198,9 +198,9 @@ def test_the_typesetter_can_make_no_socket() -> None:
 
 
 def test_a_font_is_known_by_what_its_file_says() -> None:
-    assert pdf.family_of(FONT.read_bytes()) == "Sarabun"
+    assert pdf.read_font_family(FONT.read_bytes()) == "Sarabun"
     with pytest.raises(FontRefused):
-        pdf.family_of(b"no font")
+        pdf.read_font_family(b"no font")
 
 
 def test_a_total_that_begins_a_page_takes_the_last_row_with_it() -> None:

@@ -22,7 +22,7 @@ from workflows.plans.documents.rendering.letter_layout import (
     parse_letter_layout,
     sample_facts,
 )
-from workflows.plans.documents.rendering.line_breaks import EDGE, mark_word_boundaries
+from workflows.plans.documents.rendering.line_breaks import WORD_BOUNDARY, mark_word_boundaries
 from workflows.plans.documents.rendering.pdf import qr_code
 from workflows.plans.documents.rendering.style import Digits, DocumentStyle, shipped_source
 
@@ -84,17 +84,17 @@ def test_the_number_of_a_circular_has_its_mark_once(typed: str, prefix: str) -> 
 
 
 def test_no_line_breaks_within_a_year_or_the_number_of_an_edition() -> None:
-    assert mark_word_boundaries("แผนฉบับที่ ๒ พ.ศ. ๒๕๗๑–๒๕๗๕", places=True).split(EDGE)[1::2] == [
+    assert mark_word_boundaries("แผนฉบับที่ ๒ พ.ศ. ๒๕๗๑–๒๕๗๕", places=True).split(WORD_BOUNDARY)[1::2] == [
         "แผน",
         "ฉบับที่ ๒",
         "พ.ศ. ๒๕๗๑–๒๕๗๕",
     ]
-    assert mark_word_boundaries("ฉบับทบทวน เวลา ๐๙.๓๐ น.", places=True).split(EDGE)[1::2] == [
+    assert mark_word_boundaries("ฉบับทบทวน เวลา ๐๙.๓๐ น.", places=True).split(WORD_BOUNDARY)[1::2] == [
         "ฉบับทบทวน",
         "เวลา ๐๙.๓๐ น.",
     ]
     whole = ["๔,๗๕๐,๐๐๐.๕๐ บาท", "๑ ธันวาคม", "รายละเอียด"]
-    assert mark_word_boundaries(" ".join(whole), places=True).split(EDGE)[1::2] == whole
+    assert mark_word_boundaries(" ".join(whole), places=True).split(WORD_BOUNDARY)[1::2] == whole
 
 
 @pytest.mark.parametrize("kind", LetterKind)

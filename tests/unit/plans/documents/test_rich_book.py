@@ -19,20 +19,20 @@ from tests.support.plans.word_chapter import map_png
 from tests.unit.plans.content.plans import plan
 from tests.unit.plans.documents.test_forms import ODD, SEALED
 from workflows.core.richtext.blocks import Block, BlockKind, NumberFormat
-from workflows.core.richtext.grid import cell_of, table_of
+from workflows.core.richtext.grid import build_cell, build_table
 from workflows.core.richtext.numbering import format_number, list_labels
 from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.content.objects.rows import file_of_items
 from workflows.plans.documents.errors import PrintProblem
 from workflows.plans.documents.form_versions import sample_facts
 from workflows.plans.documents.forms import BookFormat, Format, lay_out_book, render_book, render_forms, render_letter
-from workflows.plans.documents.plan_book.blocks import passages_of, without_stranded_lines
-from workflows.plans.documents.plan_book.checks import warnings_of
+from workflows.plans.documents.plan_book.blocks import chapter_passages, without_stranded_lines
+from workflows.plans.documents.plan_book.checks import find_book_warnings
 from workflows.plans.documents.plan_book.word import as_word_book
 from workflows.plans.documents.posters import Notice, NoticeKind, render_notice
 from workflows.plans.documents.rendering.filled_forms import SMALL_TEXT_SCALE, Cell, Table
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.documents.rendering.line_breaks import EDGE, mark_word_boundaries
+from workflows.plans.documents.rendering.line_breaks import WORD_BOUNDARY, mark_word_boundaries
 from workflows.plans.documents.rendering.style import DocumentStyle, shipped_source
 from workflows.plans.documents.rendering.text_widths import INSETS, text_width
 
@@ -53,7 +53,7 @@ def file_with(*blocks: Block, **changes) -> bytes:
 
 
 def table(rows, block_id="t", **more) -> Block:
-    return Block(id=block_id, kind=BlockKind.TABLE, table=table_of(rows, header_rows=1), **more)
+    return Block(id=block_id, kind=BlockKind.TABLE, table=build_table(rows, header_rows=1), **more)
 
 
 def parts_of(docx: bytes) -> dict:
@@ -167,7 +167,7 @@ def test_a_wide_table_turns_to_landscape_with_its_heading_and_source() -> None:
     wide = table([["ปี"] * 10, ["12,345,678.50"] * 10], caption="รายได้", source="คลัง")
     blocks = [paragraph("ยาว" * 90), paragraph("หัวข้อ", kind=BlockKind.HEADING), wide, table([["ก"], ["1"]], "narrow")]
 
-    made = without_stranded_lines(passages_of(blocks, DocumentStyle()))
+    made = without_stranded_lines(chapter_passages(blocks, DocumentStyle()))
 
     assert [one.landscape for one in made] == ["", *["automatic"] * 4, ""]
     assert min(made[3].widths) - INSETS >= text_width("12,345,678.50") * made[3].scale
@@ -177,7 +177,8 @@ def test_a_wide_table_turns_to_landscape_with_its_heading_and_source() -> None:
 def test_unusual_tables_print_and_a_tall_row_continues_on_the_next_pages() -> None:
     blocks = (
         table(
-            [[cell_of("หัว", rowspan=2, colspan=2), "ก"], ["ข"], [cell_of("รวม", rowspan=2, colspan=3)], []], "merged"
+            [[build_cell("หัว", rowspan=2, colspan=2), "ก"], ["ข"], [build_cell("รวม", rowspan=2, colspan=3)], []],
+            "merged",
         ),
         table([[""]], "empty"),
         table([["1,000"] * 63], "widest"),
@@ -264,7 +265,7 @@ def test_tiny_tables_and_outdated_mentions_are_warnings() -> None:
         paragraph("ดังตารางที่ ๑ และภาพที่ 4", "wrong"), table([["1,000,000"] * 25], caption="กว้าง"),
     )  # fmt: skip
 
-    assert [(one.trouble, one.said) for one in warnings_of(lay_out_book(file, SEALED, DocumentStyle()))] == [
+    assert [(one.trouble, one.said) for one in find_book_warnings(lay_out_book(file, SEALED, DocumentStyle()))] == [
         (PrintProblem.SMALL_TABLE, "ตารางที่ ๒ กว้าง"),
         (PrintProblem.MENTION, "บทที่ ๑ ข้อมูล: ตารางที่ ๑; บทที่ ๑ ข้อมูล: ภาพที่ ๔"),
     ]
@@ -277,4 +278,4 @@ def test_other_numbered_names_lose_their_typed_numbers() -> None:
 
 
 def test_an_abbreviated_month_stays_on_one_line() -> None:
-    assert mark_word_boundaries("เม.ย. – ส.ค.", places=True).split(EDGE) == ["", "เม.ย.", " – ", "ส.ค.", ""]
+    assert mark_word_boundaries("เม.ย. – ส.ค.", places=True).split(WORD_BOUNDARY) == ["", "เม.ย.", " – ", "ส.ค.", ""]

@@ -14,7 +14,7 @@ from tests.unit.plans.content.plans import FRAME, plan
 from tests.unit.plans.documents.test_book import blocks
 from tests.unit.plans.documents.test_book_back import BOOK, back, chapter, texts
 from tests.unit.plans.documents.test_forms import SEALED, as_file
-from workflows.plans.content.checks.findings import Gap, findings_of
+from workflows.plans.content.checks.findings import Gap, list_open_findings
 from workflows.plans.content.objects.values import Alignment
 from workflows.plans.documents.forms import lay_out_book
 from workflows.plans.documents.plan_book.word import as_word_book
@@ -68,7 +68,7 @@ def test_the_links_fill_their_chapter_even_in_an_older_layout(removed: str) -> N
         ["ยุทธศาสตร์ชาติ (พ.ศ. ๒๕๖๑–๒๕๘๐)", "ด้านที่ ๑ ความมั่นคง", "ชายแดน"],
     ]
     assert all("ยังไม่มีเนื้อหา" not in text for _place, text in book.texts())
-    assert Gap.EMPTY_CHAPTER not in {finding.code for finding in findings_of(content)}
+    assert Gap.EMPTY_CHAPTER not in {finding.code for finding in list_open_findings(content)}
 
 
 def test_an_indicators_name_gets_two_fifths_of_its_table() -> None:

@@ -13,7 +13,7 @@ from tests.web.api.v1.test_submissions import send
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import YearValue
-from workflows.plans.content.storage.working_copy import uid_of, writing
+from workflows.plans.content.storage.working_copy import derive_uid, edit_working_copy
 
 SPEC = json.loads((Path(__file__).parents[4] / "docs/api/openapi.json").read_text("utf-8"))
 OPERATIONS = [(method, path) for path, item in SPEC["paths"].items() for method in item if method != "parameters"]
@@ -28,9 +28,9 @@ def client(office):
 def examples(office, client):
     """The path's ids, the query and the body of a request that finds data, for each operation."""
     project = office.add_project()
-    with office.engine.unit_of_work(office.actor("planner")) as uow, writing(uow, office.key) as copy:
+    with office.engine.unit_of_work(office.actor("planner")) as uow, edit_working_copy(uow, office.key) as copy:
         indicator = Indicator(name="พื้นที่รับน้ำ", values=(YearValue(year=2028, target=Decimal(5)),))
-        copy.add(Item(uid=uid_of("indicator"), parent=project, body=indicator))
+        copy.add(Item(uid=derive_uid("indicator"), parent=project, body=indicator))
     office.play_to("sign_submission")
     office.confirm(int(send(client, office.progress()).json["id"]), by="planner")
     ids = {"plan_id": office.document_id, "number": 1, "year_id": office.year.id, "measure_id": office.rice}

@@ -66,7 +66,7 @@ class Users:
         passed = []
         for _ in range(times):
             with self.work() as (session, now):
-                passed.append(lockout.charge(session, buckets, now) is None)
+                passed.append(lockout.count_attempt(session, buckets, now) is None)
         return passed
 
 

@@ -10,7 +10,7 @@ from sqlalchemy import select
 
 from engine import ProcessEngine
 from tests.support.command import Command
-from web.cli.context import begin_service
+from web.cli.context import prepare_service
 from web.cli.doctor.providers import single_sign_on
 from web.core.config.settings import Settings
 from web.organization.accounts import identities
@@ -33,7 +33,7 @@ class Installation(Command):
 
     @contextmanager
     def opened(self):
-        settings = Settings.from_env(self.environment, signs=False)
+        settings = Settings.from_env(self.environment, signs_cookies=False)
         with closing(ProcessEngine.open(settings.database_url)) as engine, engine.unit_of_work() as uow:
             yield uow, settings
 
@@ -131,7 +131,7 @@ def test_starting_a_service_completes_a_rotation(old, tmp_path, monkeypatch):
 
     monkeypatch.setattr("web.core.runtime.logs.configure_logging", lambda _settings: None)
     with click.Context(click.Command("worker")):
-        begin_service(Settings.from_env(old.environment, signs=True))
+        prepare_service(Settings.from_env(old.environment, signs_cookies=True))
 
     old.set(previous_key="")
     assert (old.knows(), old.findings()) == (True, ["thaid"])

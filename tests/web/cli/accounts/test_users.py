@@ -10,7 +10,7 @@ from sqlalchemy import select
 from engine import SYSTEM
 from tests.support.command import Command
 from web.organization.accounts import service
-from web.organization.accounts.credentials.password_hashing import is_password
+from web.organization.accounts.credentials.password_hashing import matches_password_hash
 from web.organization.accounts.models import AccountAction, SecondFactor
 from workflows.install import open_engine
 from workflows.organization.positions.appointments import record_departure
@@ -22,11 +22,11 @@ PASSWORD = "ดอกฝ้าย ลำปาง 2569"
 @pytest.fixture
 def staffed(prepared: Command) -> Command:
     """The same with the people of the demo in the organisation."""
-    from workflows.simulation.replay.people import seed
+    from workflows.simulation.replay.people import seed_invented_people
 
     engine = open_engine(prepared.url)
     with engine.unit_of_work() as uow:
-        seed(uow.session, uow.now)
+        seed_invented_people(uow.session, uow.now)
     engine.close()
     return prepared
 
@@ -49,7 +49,7 @@ def test_a_person_gets_an_account_a_password_and_loses_both(staffed: Command) ->
         0,
         "somsri may sign in.\nThe first sign-in asks for another password.\n",
     )
-    assert is_password(account(staffed, "somsri").password_hash, PASSWORD)
+    assert matches_password_hash(account(staffed, "somsri").password_hash, PASSWORD)
     assert account(staffed, "somsri").must_choose
     assert re.search(rf"somsri +{person}", staffed("users", "list").stdout)
 
@@ -57,7 +57,7 @@ def test_a_person_gets_an_account_a_password_and_loses_both(staffed: Command) ->
     changed = staffed("users", "set-password", "somsri", input=f"{other}\n{other}\n")
     assert changed.exit_code == 0
     assert other not in changed.output
-    assert is_password(account(staffed, "somsri").password_hash, other)
+    assert matches_password_hash(account(staffed, "somsri").password_hash, other)
 
     assert staffed("users", "disable", "somsri").exit_code == 0
     assert account(staffed, "somsri").disabled_at is not None

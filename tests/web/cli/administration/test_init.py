@@ -49,11 +49,11 @@ class Machine:
         return self("init", "--yes", "--language", "en", *places, *ADMINISTRATOR, *more)
 
     def count(self) -> dict[str, int]:
-        from web.administration.backups.stores import counts_of
+        from web.administration.backups.stores import count_rows_by_table
 
         database = open_database(self.url)
         with database.connect() as connection:
-            found = counts_of(connection)
+            found = count_rows_by_table(connection)
         database.dispose()
         return {name: rows for name, rows in found.items() if name != "web_one_time_link"}
 

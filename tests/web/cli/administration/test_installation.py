@@ -16,7 +16,7 @@ from engine import SigningKey
 from tests.support.command import Command
 from tests.support.servers.fake_dns import refusing_port
 from web.cli import cli
-from web.core.config.settings_file import VARIABLE
+from web.core.config.settings_file import SETTINGS_FILE_VARIABLE
 
 MAY_MAKE_ONE = {"db upgrade", "demo", "init", "restore"}
 NEED_NONE = {
@@ -159,7 +159,7 @@ def test_the_settings_file_names_the_database_and_results_stay_alone(prepared: C
         return CliRunner(env=environment).invoke(cli, list(arguments))
 
     by_flag = run("--settings", str(file), "calendar", "list", "--year", "2570", "--json")
-    by_variable = run("users", "list", **{VARIABLE: str(file)})
+    by_variable = run("users", "list", **{SETTINGS_FILE_VARIABLE: str(file)})
 
     assert (by_flag.exit_code, by_variable.exit_code) == (0, 0)
     assert by_flag.stdout.startswith("[")
@@ -186,7 +186,7 @@ def test_the_demo_reads_no_settings_file(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("environment", [None, {"PATH": os.environ["PATH"]}])
 def test_no_test_finds_the_settings_of_this_machine(environment: dict[str, str] | None) -> None:
-    script = f"import os; print(repr(os.environ.get({VARIABLE!r})))"
+    script = f"import os; print(repr(os.environ.get({SETTINGS_FILE_VARIABLE!r})))"
 
     answer = subprocess.run([sys.executable, "-c", script], env=environment, capture_output=True, text=True, check=True)
 

@@ -224,7 +224,7 @@ def test_the_draft_inherits_the_scenarios_of_the_office(engine, upgrade):
     customise(engine, plan(write=9))
     with engine.unit_of_work() as uow:
         trial = Script(begins=uow.now), TrialRunOutcome(path=(), dues=(), ended=None)
-        save_scenario(uow.session, uow.drafts.find()[0].id, "ปกติ", *trial, files="", by=FIRST, now=uow.now)
+        save_scenario(uow.session, uow.drafts.find()[0].id, "ปกติ", *trial, files_hash="", person_id=FIRST, now=uow.now)
     upgrade(plan(sign=6))
     with engine.reading() as read:
         update, _own = read.drafts.find()
@@ -273,5 +273,5 @@ def test_message_texts_ladders_and_print_templates_survive_an_upgrade(engine, co
     with engine.reading() as read:
         assert newest_wording(read.session, "overdue", "th").body == "own text"
         assert read_escalation_policies(read.session).policies_by_name[DEFAULT].levels == rungs
-        (style,) = (form_versions.style_of(read.session, one) for one in form_versions.list_versions(read.session))
+        (style,) = (form_versions.load_style(read.session, one) for one in form_versions.list_versions(read.session))
     assert (style.layout, style.letters) == ("own layout", "new letters")

@@ -25,11 +25,11 @@ from web.core.task_forms import BoundForm, FieldType, TaskForm, parse_form
 from web.core.task_forms.answer_checks import AnswerChecker
 from web.core.task_forms.date_limits import Days, KnownDay
 from web.core.task_forms.process_variables import UnreadableValue, feel_text, read_value
-from web.core.task_forms.values import show_value
+from web.core.task_forms.values import value_to_inputs
 from web.processes.editor.forms.document import FormDocument
-from web.processes.editor.forms.field_keys import rename
+from web.processes.editor.forms.field_keys import rename_key_references
 from web.processes.editor.forms.field_settings import apply_settings, open_settings, submit_settings
-from web.processes.tasks.page_sections.older_forms import schema_of
+from web.processes.tasks.page_sections.older_forms import upgraded_form_schema
 from web.processes.test_runs.forms import submit_with_examples
 from workflows.processes import definitions
 
@@ -118,7 +118,7 @@ def test_a_moment_keeps_the_name_of_its_zone(text: str) -> None:
     (field,) = parse_form(json.dumps({"components": [{**DATE, "subtype": "datetime"}]})).fields
     written = 'date and time("2026-12-01T01:30:00@Asia/Tokyo")'
 
-    assert [texts[0] for texts in show_value(field, text).values()] == ["23:30", "30", "11", "2569"]
+    assert [texts[0] for texts in value_to_inputs(field, text).values()] == ["23:30", "30", "11", "2569"]
     assert feel_text(evaluate(written, {})) == written
 
 
@@ -162,7 +162,7 @@ def test_the_form_of_a_run_from_before_the_limits_refuses_what_today_s_refuses()
     stored = next(Path(__file__).parents[3].glob("fixtures/releases/1a77777/files/*/plan-committee.form")).read_bytes()
 
     def said(form_id: str, content: bytes, day: dt.date) -> list[bool]:
-        made = TaskForm(schema_of(form_id, content), evaluate=evaluate, today=TODAY)
+        made = TaskForm(upgraded_form_schema(form_id, content), evaluate=evaluate, today=TODAY)
         bound = made.submit({}, {name: [text] for name, text in parts("meeting_date", day).items()})
         return [one.asked for one in bound.walk() if one.field.key == "meeting_date" and one.error]
 
@@ -180,7 +180,7 @@ def test_an_impossible_day_is_refused_in_every_form_of_a_release(release: str) -
     ahead = {"consultation-meeting": 365, "review-screening": 365}  # days to come: a year ago is impossible
     tried, taken = set(), []
     for name, path in stored.items():
-        schema = schema_of(name, path.read_bytes())
+        schema = upgraded_form_schema(name, path.read_bytes())
         doubter = AnswerChecker(schema, evaluate, lambda text, _scope: text, TODAY, Days())
         for field in (one for entry in schema.walk() for one in (entry, *entry.children)):
             if field.type is not FieldType.DATETIME or field.subtype == "time" or not definitions.form(name):
@@ -206,7 +206,7 @@ def test_limits_are_said_in_the_editor_and_follow_a_new_name(office: Office) -> 
         said |= typed(**{"limits:n0:day": "=start", "limits:n1:side": "latest", "limits:n1:day": "cycle:draft"})
         said |= typed(**{"limits:n1:days": "-5", "limits:n1:ask": "1"})
         apply_settings(document, part, submit_settings(read, document, part, said).values)
-        rename(document, "start", "begin")
+        rename_key_references(document, "start", "begin")
 
     assert json.loads(document.written())["components"][1]["saanphaen"] == {
         "dayOff": True,

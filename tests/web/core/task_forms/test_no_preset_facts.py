@@ -14,7 +14,7 @@ from tests.web.core.task_forms.test_entry_tables import KNOWN, evaluate, table
 from tests.web.plans.decisions.test_shown_editions import PLANNER, to_the_draft
 from tests.web.plans.test_effect_confirmation import begin, filled
 from web.core.task_forms import TaskForm, parse_form
-from web.processes.tasks.page_sections.older_forms import schema_of
+from web.processes.tasks.page_sections.older_forms import upgraded_form_schema
 from workflows.plans.models import Attendance
 from workflows.processes import definitions
 
@@ -41,7 +41,7 @@ def test_shipped_forms_prefill_only_a_proposal_that_was_returned_to_its_author()
 @pytest.mark.usefixtures("english")
 @pytest.mark.parametrize("path", MINUTES, ids=lambda path: path.parents[2].name)
 def test_the_minutes_of_every_release_ignore_stored_presets_but_show_recorded_answers(path):
-    minutes = TaskForm(schema_of(path.stem, path.read_bytes()), evaluate=evaluate, today=TODAY)
+    minutes = TaskForm(upgraded_form_schema(path.stem, path.read_bytes()), evaluate=evaluate, today=TODAY)
     variables = KNOWN | {"meeting": {"date": TODAY, "time": "09:30:00"}}
 
     shown = minutes.open(variables).controls[0].shown

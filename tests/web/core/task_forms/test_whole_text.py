@@ -18,7 +18,7 @@ from tests.web.plans.decisions.test_shown_editions import to_the_draft
 from web.core.task_forms import binding, field_tree
 from web.core.task_forms.values import clean_text
 from web.core.text.typed_text import as_typed
-from web.processes.tasks.completion.error_display import mark_refusal
+from web.processes.tasks.completion.error_display import attach_error_to_form
 from workflows.plans.errors import CalendarRefused, InputTooLate, NoticeTooShort, ReasonRequired
 from workflows.plans.models import Opinion
 
@@ -78,7 +78,7 @@ def test_a_refusal_of_the_domain_stands_at_its_field(refused: NoticeTooShort, at
     fields = ({"type": "datetime", "key": "meeting_date"}, {**TEXT, "key": "comment"}, {**LIST, "path": "calendar"})
     bound = form(*fields, outcome).open({})
 
-    assert mark_refusal(refused, bound) == []
+    assert attach_error_to_form(refused, bound) == []
     assert [(error.html_id, told in error.message) for error in bound.errors] == [(at, True)]
 
 

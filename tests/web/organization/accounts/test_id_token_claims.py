@@ -54,7 +54,7 @@ def test_a_token_without_amr_signs_in_but_proves_no_second_factor(site):
 
     provider, claims = site.provider.as_setting(second_factor=("mfa",)), {"sub": "a", "iat": 1}
     with site.app.test_request_context():
-        proven = [_visitor(provider, claims | more).has_second_step for more in ({}, {"acr": []}, {"amr": ["mfa"]})]
+        proven = [_visitor(provider, claims | more).has_second_factor for more in ({}, {"acr": []}, {"amr": ["mfa"]})]
     assert proven == [False, False, True]
 
 

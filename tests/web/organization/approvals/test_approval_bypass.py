@@ -26,7 +26,7 @@ from tests.web.organization.approvals.test_two_person_approval import (
 )
 from tests.web.plans.test_plan_pages import words
 from workflows.core.calendar import day_of, moment_of
-from workflows.core.calendar.queries import hours_of
+from workflows.core.calendar.queries import working_hours_in_force
 from workflows.deadlines.due_dates.escalation_policy import EscalationLevel
 from workflows.deadlines.due_dates.escalation_policy_changes import assign_escalation_policy, save_escalation_policy
 from workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget, read_escalation_policies
@@ -208,7 +208,7 @@ def test_a_day_off_is_not_given_to_one_province_after_the_other(two: Product, fi
             "/holidays/hours", typed | {"act": "confirm", "seen": seen(first.post("/holidays/hours", typed).text)}
         )
     with two.engine.reading() as read:
-        assert {one.area for one in hours_of(read.session)} - {"TH"} == {"TH-52"}, "nor are working hours"
+        assert {one.area for one in working_hours_in_force(read.session)} - {"TH"} == {"TH-52"}, "nor are working hours"
     assert "08:00–15:30" in approve(two, second, "days_off")
 
 

@@ -34,7 +34,7 @@ from workflows.organization.models import ActingOrder, Person, PositionAppointme
 from workflows.organization.positions.acting_orders import withdraw_order
 from workflows.organization.positions.appointments import appoint, end_appointment
 from workflows.plans.models import PlanStep
-from workflows.processes.repairs import requests
+from workflows.processes.repairs import list_repair_requests
 
 PLANNER, PLANNERS = "demo-th52-planner", "province_strategy@TH-52"
 NO_HOLDER = "ช่วงเวลานั้นไม่มีผู้ดำรงตำแหน่งที่จะมอบอำนาจ"
@@ -160,4 +160,4 @@ def test_a_repair_that_cannot_be_is_not_sent(two, first) -> None:
 
     assert first.post(f"/processes/runs/{run}/cancel", {"reason": "เปิดเรื่องซ้ำกัน"}).status_code == 409
     with two.engine.reading() as read:
-        assert requests(read.session, waiting=False) == []
+        assert list_repair_requests(read.session, waiting=False) == []

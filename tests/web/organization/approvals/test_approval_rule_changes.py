@@ -24,7 +24,7 @@ from tests.web.organization.approvals.test_account_change_approval import (
 from tests.web.organization.approvals.test_two_person_approval import TODAY, day
 from tests.web.plans.test_plan_pages import upload, words
 from web.core.text.formatting import bangkok_date
-from web.plans.plan_page.page import ALL
+from web.plans.plan_page.page import ALL_PARTS_TAB
 from workflows.organization.models import ActingOrder, Person, PositionAppointment
 from workflows.organization.positions.corrections import ANONYMISED_NAME_PREFIX
 from workflows.organization.positions.dates import start_of_day
@@ -54,7 +54,7 @@ def test_a_signature_keeps_the_name_of_its_time_and_who_is_renamed_is_told(two) 
 
     governor, history = two.browser(GOVERNOR), f"/plans/{LAMPANG}?tab=history"
     both = f"{signer} (ปัจจุบันชื่อ นายคนอื่น ไม่ได้ลงนาม)"
-    for page in (history, f"/plans/{LAMPANG}?tab={ALL}", f"/tasks/{task.id}"):
+    for page in (history, f"/plans/{LAMPANG}?tab={ALL_PARTS_TAB}", f"/tasks/{task.id}"):
         assert both in words(governor.get(page).text), page
     assert f"{name(two, FIRST)} เปลี่ยนชื่อของท่าน" in words(governor.get("/notifications").text)
     with two.engine.unit_of_work() as uow:

@@ -15,16 +15,16 @@ from tests.support.web import Browser
 from tests.web.organization.approvals.conftest import FIRST, SECOND
 from tests.web.organization.staffing.test_staff_list_pages import names
 from tests.web.plans.test_plan_pages import words
-from workflows.core.calendar.queries import holidays_of
+from workflows.core.calendar.queries import holidays_between
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import list_notifications
 from workflows.notifications.template_commands import ChangeMessageText
 from workflows.organization.approvals.change_queries import find_changes
 from workflows.organization.approvals.changes import submit
 from workflows.organization.models import Person, PositionAppointment
-from workflows.organization.people_search import Among, Others, find_choosable
+from workflows.organization.people_search import Among, Others, find_selectable_person
 from workflows.organization.positions.capacities import holders_of
-from workflows.plans.editions.required_files import SendingStep, rules_of
+from workflows.plans.editions.required_files import SendingStep, file_rules_for_step
 from workflows.plans.states import FileRole
 
 TODAY = dt.date(2026, 3, 11)
@@ -74,7 +74,7 @@ def test_which_files_a_step_asks_for_is_changed_by_two_and_not_over_the_change_o
 ) -> None:
     def plan_book() -> str:
         with two.engine.reading() as read:
-            return rules_of(read.session, SendingStep("provincial-plan", "draft"))[FileRole.PLAN].demand
+            return file_rules_for_step(read.session, SendingStep("provincial-plan", "draft"))[FileRole.PLAN].demand
 
     assert ask_for(first, "free") == 303
     assert plan_book() == "required"
@@ -110,7 +110,7 @@ def test_approvals_are_found_by_words_and_names_a_page_at_a_time(two: Product, f
         seen += listed(page)
     assert seen == [f"{number:02}" for number in reversed(range(60))]
     with two.engine.reading() as read:
-        name = find_choosable(read.session, FIRST, Among(others=Others.EVERYBODY), read.now).name.split()[-1]
+        name = find_selectable_person(read.session, FIRST, Among(others=Others.EVERYBODY), read.now).name.split()[-1]
     page = first.post("/approvals", {"all": "1", "text": f"งานด่วน {name}"}).text
     before = re.search(r'name="before" value="(\d+)"', page)
     assert before
@@ -133,7 +133,7 @@ def day_off(browser: Browser, area: str) -> str:
 
 def days_off(product: Product) -> set[str]:
     with product.engine.reading() as read:
-        return {one.area for one in holidays_of(read.session, NEW_YEAR, NEW_YEAR)}
+        return {one.area for one in holidays_between(read.session, NEW_YEAR, NEW_YEAR)}
 
 
 def test_a_day_off_of_one_province_takes_one_and_that_of_the_country_two(

@@ -38,7 +38,7 @@ def engine(sqlite_url: str, clock: ManualClock) -> Iterator[ProcessEngine]:
     def seed() -> None:
         with closing(install.open_engine(sqlite_url, clock=clock)) as first:
             with first.unit_of_work() as uow:
-                cast.seed(uow.session, uow.now)
+                cast.seed_invented_people(uow.session, uow.now)
             create_demo_accounts(first)
 
     fill_once(sqlite_url, ("cast with accounts", clock.now()), seed)

@@ -13,7 +13,7 @@ from sqlalchemy import func, select
 
 from tests.support.product import Product
 from tests.support.web import Browser
-from web.organization.staffing.staff_import.labels import REASONS
+from web.organization.staffing.staff_import.labels import REASON_MESSAGES
 from workflows.organization.models import Person
 from workflows.organization.positions.appointments import appoint, correct_person, register_person
 from workflows.organization.positions.capacities import holders_of
@@ -261,7 +261,7 @@ def test_a_file_that_is_no_list_is_told(drafting: Product, content: bytes, name:
 
 
 def test_every_reason_has_its_words() -> None:
-    assert set(REASONS) == set(StaffImportReason)
+    assert set(REASON_MESSAGES) == set(StaffImportReason)
 
 
 def test_the_importer_chooses_who_plans_and_who_is_secretary(drafting: Product) -> None:

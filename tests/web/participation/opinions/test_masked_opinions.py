@@ -7,7 +7,7 @@ from zipfile import ZipFile
 from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
 from tests.support.participation.opinions import enter_opinions, group_opinions, open_hearing
 from tests.support.plans.drafting import LAMPANG
-from workflows.core.personal_data.masking import NO_NUMBER
+from workflows.core.personal_data.masking import NUMBER_PLACEHOLDER
 from workflows.plans.states import OpinionState
 
 PART = "-00203-"
@@ -35,7 +35,7 @@ def test_numbers_are_masked_on_every_page_that_shows_opinions(sqlite_url, tmp_pa
             for page in (*pages, f"{run}/repair?value=minutes", "/audit", "/notifications"):
                 shown = browser.get(page).text
                 assert PART not in shown, (position, page)
-                masked |= {page} if NO_NUMBER in shown else set()
+                masked |= {page} if NUMBER_PLACEHOLDER in shown else set()
             assert "data-opinion=" not in browser.get(f"{DESK}/register?q={PART}").text
 
         assert pages - masked == set()
@@ -43,4 +43,4 @@ def test_numbers_are_masked_on_every_page_that_shows_opinions(sqlite_url, tmp_pa
 
         with OpinionRegisterClient(product, "auditor@TH").browser.post("/audit/export", {}) as export:
             history = ZipFile(io.BytesIO(export.data)).read("history.txt").decode()
-        assert (PART in history, NO_NUMBER in history) == (False, True)
+        assert (PART in history, NUMBER_PLACEHOLDER in history) == (False, True)

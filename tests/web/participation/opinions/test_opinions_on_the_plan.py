@@ -8,9 +8,9 @@ from tests.support.participation.opinions import enter_opinions, group_opinions,
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import WRITERS
 from workflows.participation.opinions.answers import agency_tasks
-from workflows.simulation.replay.people import agency_of
+from workflows.simulation.replay.people import agency_position
 
-AGENCY, DESK = agency_of("TH-52"), f"/plans/{LAMPANG}/opinions/1"
+AGENCY, DESK = agency_position("TH-52"), f"/plans/{LAMPANG}/opinions/1"
 
 
 def test_partners_page_through_the_meeting_and_tasks_lead_to_the_register(tmp_path):

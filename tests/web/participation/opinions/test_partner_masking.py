@@ -17,10 +17,10 @@ from tests.web.plans.test_effect_confirmation import PLANNER, begin, filled
 from tests.web.plans.test_plan_files import A_PDF, fetch, files_of, send
 from tests.web.plans.test_planner_input_mistakes import GOVERNOR
 from workflows.core.form_values import rows
-from workflows.core.personal_data.masking import NO_NAME, NO_NUMBER
+from workflows.core.personal_data.masking import NAME_PLACEHOLDER, NUMBER_PLACEHOLDER
 from workflows.plans.consultation.unamended_drafts import find_unamended_editions
 from workflows.plans.models import Consultation, Observation
-from workflows.simulation.replay.people import agency_of
+from workflows.simulation.replay.people import agency_position
 
 PARTNER, PART = "cluster_office@NU1", {"HX-Request": "true"}
 OPINION = "ให้ความเห็นต่อร่างแผน"
@@ -65,7 +65,12 @@ def test_texts_are_asked_about_once_and_partners_read_them_without_names(product
     product.act(key, "amend_draft", {"edition": 2, "comment": f"ปรับตาม{NAME}"})
     read = as_(product, PARTNER).get(f"{address}?tab=all").text
     assert [one for one in ("อินทร์", PHONE) if one in read] == []
-    for text in (f"{NO_NAME} คัดค้าน", f"ขอฝาย โทร {NO_NUMBER}", f"แจ้ง{NO_NAME}แล้ว", f"ปรับตาม{NO_NAME}"):
+    for text in (
+        f"{NAME_PLACEHOLDER} คัดค้าน",
+        f"ขอฝาย โทร {NUMBER_PLACEHOLDER}",
+        f"แจ้ง{NAME_PLACEHOLDER}แล้ว",
+        f"ปรับตาม{NAME_PLACEHOLDER}",
+    ):
         assert text in read
     assert f"ปรับตาม{NAME}" in planner.get(f"{address}?tab=all").text
 
@@ -80,7 +85,7 @@ def test_no_page_of_a_partner_holds_a_typed_name_or_who_gave_an_opinion(product:
     said, key = f"ชี้แจงพ่ออินทร์ โทร {PHONE}", f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
     note, met = {"comment": said}, {"meeting_no": "3/2569", "meeting_date": product.day(), "comment": said}
     product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
-    agency = agency_of(LAMPHUN)
+    agency = agency_position(LAMPHUN)
     (asked,) = (one for one in product.engine.tasks(business_key=key) if agency in one.candidate_groups)
     product.engine.complete(asked.id, {"summary": "ข้อมูล"}, product.holder(agency).actor)
     product.act(key, "close_collection", note)
@@ -111,7 +116,11 @@ def test_no_page_of_a_partner_holds_a_typed_name_or_who_gave_an_opinion(product:
                 beside = " ".join(one.text_content() for one in (lines if other == agency else [page]))
                 found.update((address, one) for one in ("อินทร์", PHONE) if one in html.tostring(page, encoding=str))
                 found.update((address, one) for one in who if one in beside)
-                seen.update(one for one in (NO_NAME, NO_NUMBER, "หน่วยงานที่ได้รับเชิญ") if one in page.text_content())
+                seen.update(
+                    one
+                    for one in (NAME_PLACEHOLDER, NUMBER_PLACEHOLDER, "หน่วยงานที่ได้รับเชิญ")
+                    if one in page.text_content()
+                )
 
     product.act(key, "sign_invitation", note, "sign")
     wishes, given = {chamber: "ขอตลาด", agency: "ขอฝาย"}, {}
@@ -142,7 +151,7 @@ def test_no_page_of_a_partner_holds_a_typed_name_or_who_gave_an_opinion(product:
     for seat, other in ((agency, chamber), (chamber, agency)):
         (own,) = at(browsers[seat], f"/plans/{key}?tab=consultations", "//li[p/@class][.//@data-own-opinion]")
         (answer,) = at(browsers[seat], given[seat], "//*[@data-answered]//li")
-        assert [wishes[seat] in one and f"ตามที่ {NO_NAME}" in one for one in (own, answer)] == [True, True]
+        assert [wishes[seat] in one and f"ตามที่ {NAME_PLACEHOLDER}" in one for one in (own, answer)] == [True, True]
         assert "data-answered" not in browsers[seat].get(given[other]).text
     product.act(key, "committee_resolution", met | {"observations": said}, "return")
     upload(product, key, "ร่างใหม่.pdf")

@@ -19,7 +19,7 @@ from web.benchmarks.application.public import publish_sample_plans
 from web.benchmarks.application.public_sending import Site, measure_flood, measure_steady_traffic, solve_page_challenge
 from web.benchmarks.run import BenchmarkRun
 from workflows.install import open_engine
-from workflows.participation.opinions.comment_period import open_window
+from workflows.participation.opinions.comment_period import open_comment_period
 from workflows.participation.opinions.intake import public_submission
 from workflows.participation.opinions.intake.rate_limits import Forgetting
 from workflows.participation.opinions.models import Counter, Receipt
@@ -195,7 +195,7 @@ def test_who_was_typing_has_half_an_hour_and_is_then_offered_the_next_round(hear
         second = Consultation(id=99, document_id=round_.document.id, round=2, opened_at=uow.now, **empty)
         uow.session.add(second)
         uow.session.flush()
-        open_window(uow.session, Round(second, round_.document), dt.date(2026, 4, 1), now=uow.now)
+        open_comment_period(uow.session, Round(second, round_.document), dt.date(2026, 4, 1), now=uow.now)
     send_public_opinion(hearing, "จากลิงก์เก่า", {"next": "1"})
     assert rows(hearing, Opinion.consultation_id, Opinion.state)[1:] == [(99, "in")] * 2
     assert public_page_text(hearing, waiting, "//h1") == "ได้รับความเห็นของท่านแล้ว"

@@ -8,7 +8,7 @@ from openpyxl import Workbook, load_workbook
 
 from tests.support.participation.surveys import HEADINGS, PROBLEMS, csv_file, form_rows, results_of, submit
 from workflows.imports.models import StoredImport
-from workflows.participation.surveys.imports.mapping import convert, infer_question, suggest_uses
+from workflows.participation.surveys.imports.mapping import convert_replies, infer_question, suggest_uses
 from workflows.participation.surveys.imports.reading import read_replies
 from workflows.participation.surveys.models import Survey, SurveyReply, WrittenAnswer
 
@@ -33,7 +33,7 @@ def zipped(rows):
 
 def converted(content):
     file = read_replies(content)
-    return convert(file, "TH-55", [], suggest_uses(file, "TH-55", []))
+    return convert_replies(file, "TH-55", [], suggest_uses(file, "TH-55", []))
 
 
 def upload(planner, content, survey=""):
@@ -183,13 +183,13 @@ def test_ticks_without_a_shared_heading_count_those_who_did_not_tick(first, seco
     result, file = converted(content), read_replies(content)
     assert chosen(result) == [{"เลือก"}, {"ไม่เลือก"}, {"เลือก"}]
     assert chosen(result, 1) == [{"ไม่เลือก"}, {"เลือก"}, {"ไม่เลือก"}]
-    assert convert(file, "TH-55", result.questions, suggest_uses(file, "TH-55", result.questions)) == result
+    assert convert_replies(file, "TH-55", result.questions, suggest_uses(file, "TH-55", result.questions)) == result
 
 
 def test_the_number_of_an_existing_option_is_not_a_tick():
     questions = converted(typed("ที่|ปัญหา|พอใจ¶1|น้ำ|5¶2|น้ำ|4")).questions
     file = read_replies(typed("ที่|ปัญหา|พอใจ¶1|1|¶2||1"))
-    result = convert(file, "TH-55", questions, suggest_uses(file, "TH-55", questions))
+    result = convert_replies(file, "TH-55", questions, suggest_uses(file, "TH-55", questions))
     assert [{key: one.options for key, one in reply.answers.items()} for reply in result.replies] == [
         {1: (1,)},
         {2: (1,)},

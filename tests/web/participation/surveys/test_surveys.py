@@ -19,7 +19,7 @@ from workflows.participation.surveys.results import Tally
 from workflows.plans.content.objects.kinds import Need
 from workflows.plans.content.queries import working_copy
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.editions.required_files import missing_at, signing_of
+from workflows.plans.editions.required_files import missing_files_at_step, signing_step_for
 from workflows.plans.models import PlanFile
 from workflows.simulation.replay.participation.surveys import add_survey
 
@@ -177,7 +177,7 @@ def test_the_survey_task_counts_every_survey_and_attaches_their_report(office, p
     assert bare("มีผู้ตอบน้อย") in printed, "two invited replies are too few to show"
     with office.engine.reading() as read:
         plan = get_document(read.session, office.key)
-        assert "survey" not in missing_at(read.session, signing_of(plan), plan, None)
+        assert "survey" not in missing_files_at_step(read.session, signing_step_for(plan), plan, None)
 
 
 def test_an_average_is_rounded_half_up():

@@ -17,19 +17,19 @@ from tests.web.plans.checks.test_findings import FINDINGS, WRITER, at
 from tests.web.plans.test_plan_files import send
 from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from workflows.plans.content import commands, queries
-from workflows.plans.content.checks.findings import findings_of
+from workflows.plans.content.checks.findings import list_open_findings
 from workflows.plans.content.checks.fixes.command import apply_bulk_fix
 from workflows.plans.content.history import undo
 from workflows.plans.content.models import ContentChange
 from workflows.plans.content.objects.kinds import Activity, Guideline, Issue, Project, ProjectSet
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Baseline, Kind, Link, Money, Party, Place, Typed, YearValue
-from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Observation
-from workflows.plans.queries.remarks import remarks_in
+from workflows.plans.queries.remarks import remarks_for_plans
 from workflows.plans.states import CarriedBy
-from workflows.plans.tracking.carried_remarks import PROMISED_IN, carry_over_open_remarks
+from workflows.plans.tracking.carried_remarks import CONSULTATION_PROMISE_BODY, carry_over_open_remarks
 
 
 def do(product, verb, *arguments, **more):
@@ -38,7 +38,7 @@ def do(product, verb, *arguments, **more):
 
 
 def fill(product, items) -> None:
-    with product.engine.unit_of_work(product.holder(WRITER).actor) as uow, writing(uow, PLAN) as copy:
+    with product.engine.unit_of_work(product.holder(WRITER).actor) as uow, edit_working_copy(uow, PLAN) as copy:
         for item in items:
             copy.add(item)
 
@@ -85,7 +85,7 @@ def test_an_invalid_value_saves_nothing_and_keeps_the_input(drafting) -> None:
     assert 'data-code="invalid_choice"' in open_form(planner, "no_place")({"p0:place": "5001"}).text
     assert do(drafting, queries.working_copy).money() == {}
     with pytest.raises(NotAuthorized), drafting.engine.unit_of_work(drafting.holder("governor@TH-52").actor) as uow:
-        apply_bulk_fix(uow, PLAN, "no_money", {}, seen=())
+        apply_bulk_fix(uow, PLAN, "no_money", {}, seen_versions=())
 
 
 def test_a_colleagues_edits_are_never_overwritten(drafting) -> None:
@@ -157,7 +157,7 @@ def test_each_table_repairs_its_cause(drafting) -> None:
         assert planner.post(url, {"seen": page("//*[@name='seen']/@value"), **values}).status_code == 303, cause
 
     fixed = do(drafting, queries.working_copy)
-    assert {one.cause for one in findings_of(fixed)} & answers.keys() == set()
+    assert {one.cause for one in list_open_findings(fixed)} & answers.keys() == set()
     assert fixed.money("project") == {2028: 250_000_000, 2030: 10**8}
     assert {one.uid for one in fixed.items["project"].body.links} == {"issue", "guideline", "indicator"}
     assert fixed.items["indicator"].body.baseline == Baseline(value=Decimal(3000), year=2025)
@@ -174,7 +174,7 @@ def test_all_unknown_names_are_added_with_guidelines_under_their_projects_issue(
         planner.post(url, {"add_rest": at(planner, url, "//*[@name='add_rest']/@value")})
 
     content = do(drafting, queries.working_copy)
-    assert {one.body.name: content.above(one).body.name for one in content.every(Guideline)} == {"ฝาย": "น้ำ", "ปลูก": "ป่า"}  # fmt: skip
+    assert {one.body.name: content.parent_of(one).body.name for one in content.every(Guideline)} == {"ฝาย": "น้ำ", "ปลูก": "ป่า"}  # fmt: skip
     assert at(planner, FINDINGS, "//*[@data-cause='guideline_of_other_issue']//*[@data-count]") == ["(1)"]
 
 
@@ -186,7 +186,7 @@ def test_a_promise_causes_a_warning_only_once_it_is_due(drafting) -> None:
         document = get_document(uow.session, PLAN).id
         uow.session.add_all(
             Observation(
-                document_id=document, unit="TH-52", body=PROMISED_IN, owner=WRITER, text=f"สัญญา{year}", about="p0",
+                document_id=document, unit="TH-52", body=CONSULTATION_PROMISE_BODY, owner=WRITER, text=f"สัญญา{year}", about="p0",
                 due_fiscal_year=year, state="open", raised_at=uow.now, raised_on=1, proof="",
             )
             for year in (2571, 2572)
@@ -201,8 +201,8 @@ def test_a_promise_causes_a_warning_only_once_it_is_due(drafting) -> None:
     with drafting.engine.unit_of_work() as uow:
         announced = get_document(uow.session, PLAN)
         carry_over_open_remarks(uow.session, announced, CarriedBy.ANNOUNCEMENT, reason="", actor=uow.actor, now=uow.now)
-        promise = remarks_in(uow.session, [PLAN])[0].remarks[-1]
-    assert (promise.remark.text, promise.status, promise.is_named, promise.remark.carried) == ("สัญญา2572", "new", False, ())  # fmt: skip
+        promise = remarks_for_plans(uow.session, [PLAN])[0].remarks[-1]
+    assert (promise.remark.text, promise.status, promise.was_open_at_announcement, promise.remark.carried) == ("สัญญา2572", "new", False, ())  # fmt: skip
 
 
 def test_an_implausible_amount_is_confirmed_first(drafting) -> None:

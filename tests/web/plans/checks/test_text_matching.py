@@ -7,7 +7,7 @@ from tests.web.plans.checks.test_findings import FINDINGS, at
 from tests.web.plans.writing.test_baselines import browser_of
 from workflows.plans.content.objects.kinds import Issue, Project
 from workflows.plans.content.objects.values import Party
-from workflows.plans.content.project_reader.duplicates import find_duplicates, identity_of
+from workflows.plans.content.project_reader.duplicates import find_duplicates, project_identity
 from workflows.plans.content.similarity.similar_pairs import areas_of, find_similar_pairs
 
 
@@ -24,7 +24,7 @@ def test_national_links_are_suggested_until_a_person_confirms_them(drafting):
 def test_only_the_same_college_counts_a_project_twice(drafting):
     colleges = ("วิทยาลัยเทคนิคปัว", "วิทยาลัยเทคนิคน่าน", "วิทยาลัยเทคนิคน่าน")
     uids = [add_content_object(drafting, Project(name="จัดการอาชีวะ", parties=(Party(name=name),))) for name in colleges]
-    assert [[pair.first.uid, pair.again.uid] for pair in find_similar_pairs(content_of(drafting))] == [uids[1:]]
+    assert [[pair.first.uid, pair.later.uid] for pair in find_similar_pairs(content_of(drafting))] == [uids[1:]]
 
 
 @pytest.mark.parametrize(
@@ -38,5 +38,5 @@ def test_only_the_same_college_counts_a_project_twice(drafting):
     ],
 )
 def test_works_at_different_institutions_or_villages_are_not_repeats(first, second, is_repeat):
-    projects = [identity_of(name, "", None, areas_of("TH-55"), office) for name, office in (first, second)]
+    projects = [project_identity(name, "", None, areas_of("TH-55"), office) for name, office in (first, second)]
     assert any(find_duplicates(projects)) == is_repeat

@@ -143,5 +143,8 @@ def test_the_preview_names_a_closed_collection_of_data_and_earlier_steps_that_co
             for unit in ("", "TH-50")
         ]
 
-    assert [[title.split()[0] for title in one.stay_closed] for one in seen] == [["แผนพัฒนาจังหวัดลำปาง"], []]
-    assert [name for name, _due in seen[0].undercut] == ["พิจารณาว่าทบทวนแผนหรือไม่", "วางแผนงานและมอบหมาย"]
+    assert [[title.split()[0] for title in one.closed_plan_titles] for one in seen] == [["แผนพัฒนาจังหวัดลำปาง"], []]
+    assert [name for name, _due in seen[0].conflicting_earlier_steps] == [
+        "พิจารณาว่าทบทวนแผนหรือไม่",
+        "วางแผนงานและมอบหมาย",
+    ]

@@ -18,7 +18,7 @@ from tests.support.product import Product
 from tests.unit.plans.documents.test_forms import SEALED
 from tests.web.plans.checks.test_findings import at
 from workflows.plans.content import commands, queries
-from workflows.plans.content.checks.findings import findings_of
+from workflows.plans.content.checks.findings import list_open_findings
 from workflows.plans.content.models import ContentChange
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.rows import file_of_items
@@ -28,7 +28,7 @@ from workflows.plans.content.similarity import duplicate_search
 from workflows.plans.content.similarity.duplicate_search import DuplicateSearchRunner
 from workflows.plans.documents.forms import fill_forms
 from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.editions.lifecycle import get_document, get_edition, seal
+from workflows.plans.editions.lifecycle import get_document, get_edition, seal_edition
 from workflows.plans.models import Document
 from workflows.plans.states import EditionState
 
@@ -79,9 +79,10 @@ def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_eac
     assert cluster.inputs() == [("ลำพูน", OFFERING, [f"{FIRE} บ้านก้อ"]), ("ลำปาง", OFFERING, [FIRE, ROAD])]
     assert "จังหวัดลำปางเสนอโครงการ 2 โครงการ" in cluster.told()
     assert (cluster.reads(f"{SEEKING} | //*[@data-alike]"), cluster.reads(SEEKING, first)) == (["waiting"], ["waiting"])
-    assert (DuplicateSearchRunner(cluster.product.engine).seek_due(), cluster.reads(SEEKING)) == (1, ["ready"]), (
-        "one for both pages"
-    )
+    assert (DuplicateSearchRunner(cluster.product.engine).run_due_searches(), cluster.reads(SEEKING)) == (
+        1,
+        ["ready"],
+    ), "one for both pages"
     assert ("ยังไม่เปิดเผย" in cluster.reads("//main")[0], len(cluster.reads("//*[@data-alike]"))) == (False, 2)
     assert lamphun.browser.get(f"{lamphun.offers}/{first}").status_code == 404
     assert lampang.send(f"{lampang.offers}/{first}", {"outcome": "taken", "reason": "รับเอง"})[0] == 404
@@ -298,7 +299,7 @@ def test_a_cluster_pays_nothing_twice_unwarned_and_provinces_hear_what_leaves_it
     cluster.write(ROAD, "5206", 9_000)
     assert [cluster.answer(one, "taken", "รับไว้")[0] for one in (first, second)] == [303, 303]
     _road, kept, copy = (one.uid for one in cluster.content().every(Project))
-    assert [(one.code, one.uid, one.other) for one in findings_of(cluster.content()) if one.other] == [
+    assert [(one.code, one.uid, one.other) for one in list_open_findings(cluster.content()) if one.other] == [
         ("alike", copy, kept)
     ]
     assert fair in at(cluster.browser, f"/plans/{CLUSTER}/findings?about={copy}", "//main")[0]
@@ -327,7 +328,7 @@ def test_a_cluster_pays_nothing_twice_unwarned_and_provinces_hear_what_leaves_it
     assert cluster.reads("//*[@data-next-edition]", second) == []
     with cluster.product.engine.unit_of_work() as uow:
         draft = get_edition(uow.session, get_document(uow.session, CLUSTER), 1)
-        seal(uow.session, draft, EditionState.SUBMITTED, now=uow.now - dt.timedelta(days=1))
+        seal_edition(uow.session, draft, EditionState.SUBMITTED, now=uow.now - dt.timedelta(days=1))
     assert "ฉบับที่ 1 ส่งแล้ว" in cluster.reads("//*[@data-next-edition]", second)[0]
     lines = at(cluster.browser, f"/plans/{CLUSTER}?tab=data", "//*[@data-after-seal]/..//@data-offer-state")
     assert lines == ["declined", "taken"]
@@ -383,19 +384,19 @@ def test_a_job_finds_a_provinces_duplicates_among_ministries_projects_and_again_
     (progress,) = lampang.reads("//*[@hx-trigger='every 2s']/@hx-get")
     assert (lampang.reads(pair), lampang.browser.get(progress).headers.get("HX-Trigger")) == ([], None)
 
-    assert (seeker.seek_due(), lampang.browser.get(progress).headers["HX-Trigger"]) == (1, "duplicates-sought")
+    assert (seeker.run_due_searches(), lampang.browser.get(progress).headers["HX-Trigger"]) == (1, "duplicates-sought")
 
     assert lampang.reads(pair) == ["–", "งบประมาณกรมป่าไม้", "1,000,000", "3,000,000"], "no neighbour's working copy"
     lampang.ask_for(fire, 2_000_000)
-    assert (lampang.reads(SEEKING), lampang.reads(pair)[2], seeker.seek_due()) == (["ready"], "2,000,000", 0)
+    assert (lampang.reads(SEEKING), lampang.reads(pair)[2], seeker.run_due_searches()) == (["ready"], "2,000,000", 0)
     lampang.write(FIRE, "5208", 5_000, "งบกระทรวง/กรม")
     assert (lampang.reads(SEEKING), len(lampang.reads(pair))) == (["waiting"], 4), "the last result stands meanwhile"
     with monkeypatch.context() as broken:
         broken.setattr(duplicate_search, "likely_duplicates", None)
-        assert (seeker.seek_due(), lampang.reads(SEEKING), seeker.seek_due()) == (1, ["failed"], 0)
+        assert (seeker.run_due_searches(), lampang.reads(SEEKING), seeker.run_due_searches()) == (1, ["failed"], 0)
     assert lampang.browser.post(f"{lampang.offers}/duplicates", {}).location == lampang.offers
     assert (lampang.reads(SEEKING), lampang.reads(pair)[3::4]) == (["ready"], ["5,000", "3,000,000"])
     lampang.offer(fire)
     lamphun.offer(theirs)
-    assert (cluster.reads(SEEKING), seeker.seek_due()) == (["waiting"], 1)
+    assert (cluster.reads(SEEKING), seeker.run_due_searches()) == (["waiting"], 1)
     assert ["ลำพูน (ใช้งบกระทรวง/กรม)" in one for one in cluster.reads("//*[@data-alike]")] == [False, True]

@@ -20,7 +20,7 @@ from tests.support.speedups.sampling import sample_cases
 from tests.web.plans.decisions.test_files_for_signing import SIGN, before_the_button, decided, refusal, words
 from tests.web.plans.decisions.test_shown_editions import A_PDF
 from workflows.plans import commands
-from workflows.plans.editions.lifecycle import drafters_of, files_of, get_document, get_edition
+from workflows.plans.editions.lifecycle import files_of, get_document, get_edition, planner_group_of
 from workflows.plans.errors import EditionFrozen
 from workflows.plans.handover.shown_content import parse_shown_editions
 from workflows.plans.models import Decision
@@ -38,7 +38,7 @@ class Way:
         story.open_cycle(unit)
         self.key, self._uploads = story.key(unit), 0
         self.admin = story.product.holder("system_admin@TH").actor
-        self.writer = story.browser(drafters_of(story.document(unit)))
+        self.writer = story.browser(planner_group_of(story.document(unit)))
         if unit == "NU1":
             story.do("decide_review", MEETING, "revise", unit=unit)
             if "close_gathering" in story.open(unit):

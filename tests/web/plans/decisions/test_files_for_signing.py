@@ -16,7 +16,7 @@ from engine import Task, downgrade, open_database, upgrade
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.plans.reviewing_bodies import ReviewStory, fields_of, story_after
 from tests.web.plans.decisions.test_shown_editions import A_PDF
-from workflows.participation.opinions.answers.lost_effects import explain_losses, losses_in, rounds_with_effects
+from workflows.participation.opinions.answers.lost_effects import explain_losses, list_lost_effects, rounds_with_effects
 from workflows.plans.models import Consultation, PlanFile, Sending
 from workflows.plans.states import uninvited
 from workflows.processes import definitions
@@ -104,7 +104,7 @@ def test_an_older_edition_needs_a_reason_and_its_signer_sees_it_and_is_told(stor
     assert story.open(LAMPANG) == ["correct"]  # edition 1 lacks the change that the public was promised
     with story.engine.unit_of_work(story.actor(story.task("correct", LAMPANG))) as uow:
         (round_,) = rounds_with_effects(uow.session, [story.key(LAMPANG)])
-        for loss in losses_in(uow.session, round_, edition=1):
+        for loss in list_lost_effects(uow.session, round_, edition=1):
             explain_losses(uow, round_, loss.effect.group_id, "ตัวชี้วัดไม่ผ่านการกลั่นกรอง", edition=1)
     story.send(story.task("correct", LAMPANG), {"v:edition": "1", "v:comment": "ฉบับแรกถูกต้องกว่า"})
 

@@ -12,7 +12,7 @@ import pytest
 from tests.support.product import Product
 from tests.support.speedups.scenario_cache import cached_scenario_step
 from tests.support.web import Browser
-from workflows.plans.editions.lifecycle import get_document, get_edition, seal
+from workflows.plans.editions.lifecycle import get_document, get_edition, seal_edition
 from workflows.plans.states import EditionState
 
 LAMPHUN = "TH-51"
@@ -136,7 +136,7 @@ def test_a_draft_from_another_device_is_told_once_whatever_was_typed_and_can_be_
     page = planner.get(f"/tasks/{task}")
     with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
         plan = get_document(uow.session, key)
-        seal(uow.session, get_edition(uow.session, plan, 1), EditionState.SUBMITTED, now=uow.now)
+        seal_edition(uow.session, get_edition(uow.session, plan, 1), EditionState.SUBMITTED, now=uow.now)
     upload(product, key, "จากโทรศัพท์.pdf")
 
     def send(edition: str):

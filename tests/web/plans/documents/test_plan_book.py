@@ -65,7 +65,7 @@ def test_a_book_is_made_when_asked_for_and_that_of_a_draft_is_not_the_editions(
     def over_their_time() -> list[int]:
         with engine.reading() as read:
             rule = next(one for one in rules(settings, read.now + dt.timedelta(days=2)) if one.table == "paper_book")
-            return list(read.session.scalars(select(BookPrinting.file_id).where(rule.over)))
+            return list(read.session.scalars(select(BookPrinting.file_id).where(rule.expired_condition)))
 
     monkeypatch.setattr(forms, "as_pdf_book", set_pages)  # tests/unit/plans/documents has the real ones
     monkeypatch.setattr(print_data, "render_forms", lambda *_given: b"form")

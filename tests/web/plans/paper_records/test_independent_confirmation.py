@@ -15,7 +15,7 @@ from web.organization.accounts.account_log import AccountActionKind, log_account
 from workflows.budget.project_changes.models import ProjectChange
 from workflows.imports.undo import UNDO_REASON
 from workflows.notifications.models import Notification
-from workflows.organization.approvals.authors import grants_between
+from workflows.organization.approvals.authors import account_access_grants_between
 from workflows.organization.models import ActingOrder, PositionAppointment
 from workflows.organization.positions.acting_orders import ActingKind
 from workflows.organization.positions.appointments import appoint, end_appointment
@@ -101,7 +101,7 @@ def test_an_independent_confirmation_is_not_flagged(nan):
 
 def grants(office, *people):
     with office.engine.reading() as read:
-        return grants_between(read.session, people)
+        return account_access_grants_between(read.session, people)
 
 
 def test_a_further_position_or_an_acting_order_is_not_flagged(lone):

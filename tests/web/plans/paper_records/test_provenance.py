@@ -20,9 +20,9 @@ from workflows.core.calendar import read_calendar
 from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.deadlines.overview.forecasts import _durations_of, _latest_plans
 from workflows.deadlines.overview.on_time_rates import Rate, months_until, on_time_rates
-from workflows.deadlines.overview.visibility import extent_of
+from workflows.deadlines.overview.visibility import find_visible_units
 from workflows.plans.access.visibility import NATION, Sight
-from workflows.plans.documents.official_letters.printing import letters_in
+from workflows.plans.documents.official_letters.printing import list_plan_letters
 from workflows.plans.models import Decision, Document, PlanStep
 from workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply
 from workflows.plans.states import CycleKind
@@ -57,7 +57,7 @@ def read(browser, path, part="//main"):
 
 def generated_letters(office):
     with office.engine.reading() as reading:
-        return {str(one.kind) for one in letters_in(reading, reading.session.scalars(select(Document)).one())}
+        return {str(one.kind) for one in list_plan_letters(reading, reading.session.scalars(select(Document)).one())}
 
 
 def test_staff_pages_give_the_source_and_the_real_dates_without_lateness(database_url, tmp_path):
@@ -143,14 +143,14 @@ def test_work_before_adoption_counts_in_no_rate_and_no_forecast(nan):
 
     with nan.engine.reading() as reading:
         session, days_off = reading.session, read_calendar(reading.session, ()).non_working_days
-        rates = on_time_rates(session, extent_of(session, Sight(NATION), now), months_until(now), now=now)
+        rates = on_time_rates(session, find_visible_units(session, Sight(NATION), now), months_until(now), now=now)
         learnt = [
             _durations_of(session, "provincial-plan", step, now=now, days_off=days_off)
             for step in ("draft", "announce")
         ]
 
         assert "draft" in met
-        assert [one.whole for one in rates] == [Rate(since_adoption, since_adoption)]
+        assert [one.overall for one in rates] == [Rate(since_adoption, since_adoption)]
         assert ([one.cases for one in learnt], _latest_plans(session, "province")) == ([0, 1], [])
 
 

@@ -13,12 +13,12 @@ from tests.web.plans.projects.test_project_lists import answer_questions, take, 
 from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from workflows.plans.content import queries
 from workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Project, ProjectSet
-from workflows.plans.content.objects.tree import Content, Frame, Item
-from workflows.plans.content.objects.unmatched_names import typed_names
+from workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from workflows.plans.content.objects.unmatched_names import list_unmatched_names
 from workflows.plans.content.objects.values import Answer, Kind, Link
 from workflows.plans.content.projects.project_issues import issue_ids_of
 
-FRAME = Frame(
+FRAME = PlanFrame(
     plan="FY2571-NEW/TH-52", unit="TH-52", level="province", first_year=2028, last_year=2032, fiscal_year=2028
 )
 INCOME = "รายได้เพิ่มขึ้นร้อยละ {}"
@@ -75,7 +75,7 @@ def test_a_final_number_that_is_not_the_figure_stays_in_the_name(wording) -> Non
     texts = [wording.format(number) for number in (3, 5)]
     items = [Item(uid=text, body=Project(links=(Link(kind=Kind.INDICATOR, typed=text),))) for text in texts]
 
-    assert [one.text for one in typed_names(Content(FRAME, items))] == texts
+    assert [one.text for one in list_unmatched_names(Content(FRAME, items))] == texts
 
 
 def test_dismissed_findings_are_grouped_by_cause_and_reason(drafting) -> None:

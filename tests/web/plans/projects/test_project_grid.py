@@ -14,7 +14,7 @@ from tests.web.plans.projects.test_project_lists import agency, said, take, uplo
 from tests.web.plans.projects.test_project_page import Window, plan
 from tests.web.plans.projects.test_projects_of_offices import AGRI, DUE, PROJECTS
 from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
-from workflows.plans.content.editing.name_resolution import NEW, resolve_names
+from workflows.plans.content.editing.name_resolution import CREATE_PREFIX, resolve_names
 from workflows.plans.content.objects.kinds import Activity, Issue, Project, ProjectSet
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.unmatched_names import typed_names_in_plan_order
@@ -219,7 +219,7 @@ def test_issues_named_by_projects_are_added_in_the_order_of_their_numbers(drafti
     content = plan(drafting, *(Item(uid=f"p{at}", body=body) for at, body in enumerate(bodies)))
     assert said(drafting.browser(PLANNER).get(PROJECTS), "//*[@data-no-issues]/a")
     with drafting.engine.unit_of_work() as uow:
-        resolve_names(uow, content.frame.plan, {one.key: NEW for one in typed_names_in_plan_order(content)})
+        resolve_names(uow, content.frame.plan, {one.key: CREATE_PREFIX for one in typed_names_in_plan_order(content)})
     assert [one.body.name for one in plan(drafting).every(Issue)] == ["สุขภาพ", "เกษตร", "ป่าไม้", "อุตสาหกรรม 4.0"]
 
 

@@ -25,8 +25,8 @@ from workflows.plans.content.objects.kinds import Activity, Guideline, Indicator
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Money, Place
 from workflows.plans.content.queries import working_copy
-from workflows.plans.content.storage.working_copy import writing
-from workflows.plans.editions.lifecycle import get_document, last_edition, seal
+from workflows.plans.content.storage.working_copy import edit_working_copy
+from workflows.plans.editions.lifecycle import get_document, last_edition, seal_edition
 from workflows.plans.states import EditionState
 
 HEADS = ("ชื่อโครงการ", "หน่วยงาน", "พื้นที่ดำเนินการ", "ปี 2571 (บาท)", "ปี 2572 (บาท)", "รวม (บาท)")
@@ -135,7 +135,7 @@ def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_ag
 
 
 def test_a_long_list_is_paged_summed_whole_and_not_read_again_while_it_stays(drafting: Product) -> None:
-    with drafting.engine.unit_of_work() as uow, writing(uow, PLAN) as copy:
+    with drafting.engine.unit_of_work() as uow, edit_working_copy(uow, PLAN) as copy:
         for number in range(120):
             copy.add(Item(uid=f"p{number}", body=Project(name=f"ฝายที่ {number}")))
             copy.add(Item(uid=f"a{number}", parent=f"p{number}", body=Activity(money=(Money(year=2028, satang=100),))))
@@ -152,7 +152,7 @@ def test_a_long_list_is_paged_summed_whole_and_not_read_again_while_it_stays(dra
     assert sum("FROM content_finding_rule" in one for one in statements) == 1
     statements.clear()
     assert (planner.get(f"{LAMPANG}/projects/p7").status_code, "content_object.body" in str(statements)) == (200, False)
-    with drafting.engine.unit_of_work() as uow, writing(uow, PLAN) as copy:
+    with drafting.engine.unit_of_work() as uow, edit_working_copy(uow, PLAN) as copy:
         copy.change("p7", Project(name="ขุดลอกลำห้วย"))
     statements.clear()
     assert said(planner.get(f"{LAMPANG}/similar-projects?name=ขุดลอกลำห้วย"), "//a") == ["ขุดลอกลำห้วย"]
@@ -221,7 +221,7 @@ def test_projects_are_found_and_mapped_in_the_sealed_editions_that_one_reads(dra
         key = PLAN.replace("TH-52", "NU1")
         commands.add(uow, key, Project(name="ท่องเที่ยว", places=(Place(area="5001"), Place(area="TH-52"))))
         edition = last_edition(uow.session, get_document(uow.session, key))
-        seal(uow.session, edition, EditionState.DECIDED, now=uow.now)
+        seal_edition(uow.session, edition, EditionState.DECIDED, now=uow.now)
     mapped = drafting.browser(drafting.holder("cluster_office@NU1").actor.id).get("/projects/map")
     shades = sorted(html.fromstring(mapped.text).xpath("//figure//path/@class"))
     assert shades == ["shade-0", "shade-0", "shade-1", "shade-4"]

@@ -16,12 +16,12 @@ from tests.support.plans.writing import form_in
 from tests.support.product import Product
 from tests.web.plans.projects.test_project_lists import agency, said
 from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
-from web.plans.projects.maps import MapMarker, draw_provinces, is_within_provinces, seat_of
+from web.plans.projects.maps import MapMarker, district_seat_position, draw_provinces, is_within_provinces
 from workflows.plans.content import queries
 from workflows.plans.content.objects.kinds import Activity, Guideline, Issue, Project, ProjectSet
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Code, Kind, Link, Money, Party, Place, Stage, Typed
-from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.content.storage.working_copy import edit_working_copy
 
 PAGE = f"{LAMPANG}/projects/p"
 
@@ -48,7 +48,7 @@ class Window:
 
 def plan(product: Product, *items: Item):
     with product.engine.unit_of_work() as uow:
-        with writing(uow, PLAN) as copy:
+        with edit_working_copy(uow, PLAN) as copy:
             for item in items:
                 copy.add(item)
         return queries.working_copy(uow, PLAN)
@@ -157,12 +157,12 @@ def test_coordinates_fall_into_their_province_in_every_corner_of_the_drawing(pro
         is_within_provinces([province], latitude, longitude),
         is_within_provinces(["TH-52"], latitude, longitude),
     ) == (True, False)
-    assert seat_of(f"{province[3:]}01") is not None
+    assert district_seat_position(f"{province[3:]}01") is not None
 
 
 def test_no_district_covers_the_number_of_another() -> None:
     drawn = draw_provinces(
-        {"TH-52": (0, "")}, [MapMarker(seat_of(str(code)), "", "9", 3) for code in range(5201, 5214)]
+        {"TH-52": (0, "")}, [MapMarker(district_seat_position(str(code)), "", "9", 3) for code in range(5201, 5214)]
     )
 
     assert min(math.dist(one.at, other.at) for one, other in combinations(drawn.marks, 2)) > 5.7 * drawn.unit

@@ -19,7 +19,7 @@ from tests.support.plans.writing import DESK, WRITERS
 from tests.web.plans.projects.test_projects_of_offices import AGRI
 from tests.web.plans.writing.test_bad_content import alarmed
 from tests.web.plans.writing.test_writing_together import two
-from web.administration.backups.stores import named_files
+from web.administration.backups.stores import referenced_upload_hashes
 from web.administration.privacy.retention import purge_expired
 from web.cli.doctor.database import chapter_images
 from web.core.composition import EXTENSION
@@ -135,7 +135,11 @@ def test_clean_up_and_backups_keep_the_images_that_an_undo_needs(database_url, t
             product.clock.advance(days=days)
             purge_expired(product.engine, settings, store)
             with product.engine.reading() as read:
-                assert {path.name for path in store.stored_paths()} == named_files(read.session.connection()) == kept
+                assert (
+                    {path.name for path in store.stored_paths()}
+                    == referenced_upload_hashes(read.session.connection())
+                    == kept
+                )
 
         store.path_of(image.sha256).unlink()
         with product.engine.reading() as read:

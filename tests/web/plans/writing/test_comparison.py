@@ -24,7 +24,7 @@ from workflows.plans.content.history.point_in_time import content_file_at
 from workflows.plans.content.new_plan import copying
 from workflows.plans.content.objects.kinds import Activity, Issue, ProjectSet, Target
 from workflows.plans.content.objects.values import Money
-from workflows.plans.content.storage.sealing import contents_of
+from workflows.plans.content.storage.sealing import editions_with_content
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Cycle, Edition, FileRead
 from workflows.plans.review.decisions import DecisionTarget, add_observation
@@ -42,7 +42,7 @@ def alter(product: Product, uid: str, **fields: object) -> None:
 
 def page_of(product: Product, number: int) -> str:
     with product.engine.reading() as read:
-        file = contents_of(read.session, get_document(read.session, PLAN))[number - 1][1]
+        file = editions_with_content(read.session, get_document(read.session, PLAN))[number - 1][1]
         return f"{LAMPANG}/files/{file.id}/content/compare"
 
 

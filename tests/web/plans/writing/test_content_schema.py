@@ -20,7 +20,7 @@ from workflows.plans.content.diff.file_comparison import compare_content_files
 from workflows.plans.content.new_plan.copying import carry_over
 from workflows.plans.content.objects.rows import file_of_items, read_file
 from workflows.plans.content.storage import sealing
-from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.editions import lifecycle
 from workflows.plans.states import DocumentState, EditionState
 
@@ -31,7 +31,7 @@ SHA256 = "2b0e83cd9135ba5276a6405c29e2eac9646194e2a8f695f7872b994b6626e3b2"
 def seal(product):
     with product.engine.unit_of_work() as uow:
         edition, file = queries.content_file(uow, LAMPANG)
-        lifecycle.seal(uow.session, edition, EditionState.DECIDED, now=uow.now)
+        lifecycle.seal_edition(uow.session, edition, EditionState.DECIDED, now=uow.now)
         return sealing.sealed_bytes(uow.session, file.sha256)
 
 
@@ -42,14 +42,14 @@ def test_reading_and_writing_schema_1_gives_the_same_bytes():
 
 def test_an_old_edition_is_unchanged_until_edited_and_still_compares_and_prints(drafting: Product, tmp_path: Path):
     items, planner = read_file(OLD).items, drafting.browser(drafting.holder(WRITERS).actor.id)
-    with drafting.engine.unit_of_work() as uow, writing(uow, LAMPANG) as copy:
+    with drafting.engine.unit_of_work() as uow, edit_working_copy(uow, LAMPANG) as copy:
         for item in items.values():
             copy.add(item)
     assert seal(drafting) == OLD
     assert save_object_form(planner, "chapter", {}).status_code == 303
 
     rich = replace(items["chapter"].body, blocks=rich_blocks(None))
-    with drafting.engine.unit_of_work() as uow, writing(uow, LAMPANG) as copy:
+    with drafting.engine.unit_of_work() as uow, edit_working_copy(uow, LAMPANG) as copy:
         edition, file = queries.content_file(uow, LAMPANG)
         assert (edition.number, file.sha256) == (1, SHA256), "saving an untouched chapter starts no edition"
         address = f"/plans/{LAMPANG}/files/{file.id}/content"

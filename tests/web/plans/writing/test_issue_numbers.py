@@ -10,8 +10,8 @@ from tests.unit.plans.content.plans import FRAME
 from tests.unit.plans.documents.test_forms import SEALED, as_file
 from tests.web.plans.checks.test_findings import FINDINGS, at
 from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
-from workflows.plans.content.linking.issues import find_issue, with_issues
-from workflows.plans.content.objects.issue_numbers import label_of, numbered_issues
+from workflows.plans.content.linking.issues import find_issue, with_derived_issues
+from workflows.plans.content.objects.issue_numbers import item_label, numbered_issues
 from workflows.plans.content.objects.kinds import Issue, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, Link
@@ -41,7 +41,7 @@ def test_names_with_the_same_number_are_added_only_after_a_question(drafting, op
     planner.post(url, form_in(refused, url) | {radio.name: radio.get("value")})
 
     content = content_of(drafting)
-    assert [label_of(content, issues_of(content, project)[0]) for project in content.every(Project)] == expected
+    assert [item_label(content, issues_of(content, project)[0]) for project in content.every(Project)] == expected
 
 
 def test_a_number_in_a_stored_name_gives_way_to_the_position(drafting) -> None:
@@ -61,7 +61,7 @@ def test_a_number_in_a_stored_name_gives_way_to_the_position(drafting) -> None:
 
 
 def test_a_plan_that_consists_of_lists_keeps_their_numbers() -> None:
-    content = with_issues(Content(FRAME, [Item(uid=str(row), body=body) for row, body in enumerate(PROJECTS)]))
+    content = with_derived_issues(Content(FRAME, [Item(uid=str(row), body=body) for row, body in enumerate(PROJECTS)]))
 
     assert [issue.number for issue in numbered_issues(content).values()] == [1, 2, 2, 3]
 
@@ -87,4 +87,4 @@ def test_merged_names_lose_the_suffixes_in_which_they_differ(drafting) -> None:
     planner.post(url, form_in(question, url) | {radio.name: radio.get("value") for radio in radios})
 
     content = content_of(drafting)
-    assert {label_of(content, issues_of(content, project)[0]) for project in content.every(Project)} == {"1. เศรษฐกิจ"}
+    assert {item_label(content, issues_of(content, project)[0]) for project in content.every(Project)} == {"1. เศรษฐกิจ"}

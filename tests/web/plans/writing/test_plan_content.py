@@ -17,7 +17,7 @@ from tests.support.product import Product
 from tests.web.administration.test_audit_report import SAME, report
 from tests.web.plans.test_plan_files import fetch, files_of, send
 from tests.web.plans.test_plan_pages import LAMPANG, PLANNER, words
-from web.administration.backups.stores import named_files
+from web.administration.backups.stores import referenced_upload_hashes
 from web.core.composition import EXTENSION
 from workflows.organization.models import PositionAppointment
 from workflows.plans.content import commands, queries
@@ -28,7 +28,7 @@ from workflows.plans.content.objects.kinds import Project, Section
 from workflows.plans.content.objects.values import Block, Run
 from workflows.plans.editions.required_files import Demand, SendingStep
 from workflows.plans.models import FileRead
-from workflows.plans.signing.authorship import wrote
+from workflows.plans.signing.authorship import is_author_of_task_plan
 
 LIST = (("ชื่อโครงการ", "หน่วยงาน", "ปี 2571", "รวม"), ("สร้างฝาย", "ชมรมชาวนา", "2.5 ล้านบาท", 2_600_000))
 
@@ -130,8 +130,10 @@ def test_its_file_stands_among_the_others_and_nobody_uploads_it(drafting: Produc
     assert SAME in report(drafting)["proof"]
     signing = drafting.task(PLAN, "sign_invitation")
     with drafting.engine.unit_of_work() as uow:
-        assert named_files(uow.session.connection()) == {book.sha256}, "a backup has the content in its database"
-        assert [wrote(uow.session, signing, one, changed_by=queries.changed_by) for one in (colleague.id, "x")] == [True, False]  # fmt: skip
+        assert referenced_upload_hashes(uow.session.connection()) == {book.sha256}, (
+            "a backup has the content in its database"
+        )
+        assert [is_author_of_task_plan(uow.session, signing, one, changed_by=queries.changed_by) for one in (colleague.id, "x")] == [True, False]  # fmt: skip
         uow.session.execute(text("DROP TRIGGER content_file_no_update"))
         uow.session.execute(text("UPDATE content_file SET body = '{}'"))
     assert [fetch(planner, content, query=page).status_code for page in ("", "/content")] == [409, 409]

@@ -16,7 +16,7 @@ from tests.support.plans.writing import DESK, WRITERS, content_of, form_in
 from tests.web.plans.projects.test_project_lists import said
 from tests.web.plans.writing.test_chapter_images import PUBLIC, browser_of, newest_file
 from workflows.core.richtext.blocks import Block, BlockKind, Run
-from workflows.core.richtext.grid import cell_of, table_of
+from workflows.core.richtext.grid import build_cell, build_table
 from workflows.core.richtext.walk import map_blocks, run_text
 from workflows.plans.content import commands
 from workflows.plans.models import Opinion
@@ -59,7 +59,7 @@ def test_numbers_run_through_the_book_and_every_link_has_its_target(drafting):
 
 def test_typed_text_stays_text_and_a_merged_header_keeps_its_rows(drafting):
     text = '"><b>x</b>'
-    table = table_of([[cell_of(text, rowspan=2), "a"], ["b"]], header_rows=1)
+    table = build_table([[build_cell(text, rowspan=2), "a"], ["b"]], header_rows=1)
     blocks = [
         Block(runs=(Run(text=text, link="javascript:x"), Run(footnote=text))),
         Block(kind=BlockKind.IMAGE, image=replace(MAP, alt=text), caption=text, source=text),

@@ -11,13 +11,13 @@ from tests.support.plans.rich_chapter import paragraph, rich_blocks
 from tests.support.plans.writing import DESK, WRITERS, add_content_object, content_of, form_in, save_object_form
 from tests.support.product import Product
 from workflows.core.richtext.blocks import Block, BlockKind
-from workflows.core.richtext.grid import table_of
+from workflows.core.richtext.grid import build_table
 from workflows.plans.content.editing.chapter_text import as_json
 from workflows.plans.content.history.point_in_time import content_file_at
 from workflows.plans.content.models import ContentChange
 from workflows.plans.content.objects.codec import dumps
 from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.editions.lifecycle import get_document
 
 
@@ -89,7 +89,7 @@ def test_the_log_stores_changed_rows_and_still_restores_every_version(database_u
     request.addfinalizer(drafting.close)
     bring_to_draft(drafting)
     monkeypatch.setattr("workflows.plans.content.storage.chapter_log._PAGE_SIZE", 2)
-    table = table_of([[f"({row}:{column})" for column in range(10)] for row in range(200)])
+    table = build_table([[f"({row}:{column})" for column in range(10)] for row in range(200)])
     chapter = Chapter(drafting, (paragraph("above", "p"), Block(id="t", kind=BlockKind.TABLE, table=table)))
     versions = {}
     for old, new in (("(5:5)", "x"), ("above", "y"), ('"r7"', '"new"'), ("(199:0)", "z")):
@@ -102,12 +102,12 @@ def test_the_log_stores_changed_rows_and_still_restores_every_version(database_u
         size = func.length(ContentChange.old) + func.length(ContentChange.new)
         assert read.session.scalar(select(func.max(size)).where(ContentChange.field == "blocks")) < 6_000
         for moment, expected in versions.items():
-            content = from_file(content_file_at(read.session, get_document(read.session, LAMPANG), moment))
+            content = content_from_file(content_file_at(read.session, get_document(read.session, LAMPANG), moment))
             assert as_json(content.items[chapter.uid].body.blocks) == expected
 
 
 def test_a_table_over_the_limit_is_refused_with_the_limits(chapter):
-    answer = chapter.save(chapter.began, as_json([Block(id="t", kind=BlockKind.TABLE, table=table_of([[""] * 64]))]))
+    answer = chapter.save(chapter.began, as_json([Block(id="t", kind=BlockKind.TABLE, table=build_table([[""] * 64]))]))
 
     assert (answer.status_code, chapter.stored) == (422, chapter.began)
     assert "63 คอลัมน์" in answer.json["title"]

@@ -25,7 +25,7 @@ from workflows.plans.errors import ReasonRequired
 from workflows.plans.models import PlanFile
 from workflows.plans.queries.board import board
 from workflows.processes.definitions import bundle
-from workflows.simulation.replay.people import district_of
+from workflows.simulation.replay.people import district_office_position
 
 ADMIN, FILE = "system_admin@TH", "provincial-plan.bpmn"
 GOVERNOR = f"governor@{LAMPANG}"
@@ -159,7 +159,7 @@ def test_the_office_reads_the_edition_while_it_has_the_task_and_its_return_count
 
     assert task.candidate_groups == (position,)
     assert f"/tasks/{task.id}" in story.browser(position).get("/", follow_redirects=True).text
-    office, other = story.browser(position), story.browser(district_of(LAMPANG))
+    office, other = story.browser(position), story.browser(district_office_position(LAMPANG))
     sent = _link(story.page(task).text)
     before = story.page(task).text
     assert ("แผน.pdf" in before, _PAPERS.findall(before)) == (True, []), "a partner reads no papers of people"
@@ -221,7 +221,7 @@ def test_what_a_check_sends_back_in_its_own_words_needs_a_reason(product: Produc
         later, cycle = read.now + dt.timedelta(days=30), story.key(LAMPANG).partition("/")[0]
         (row,) = board(read.session, cycle, now=later, working_days=lambda *_between: 17).rows
     late = [(cell.stage, cell.task_name) for cell in row.cells if cell.state == "late"]
-    assert (row.overall_status, row.worst, late) == ("late", 17, [("consultation", "ตรวจข้อกฎหมาย")])
+    assert (row.overall_status, row.max_days_late, late) == ("late", 17, [("consultation", "ตรวจข้อกฎหมาย")])
     assert next(cell.state for cell in row.cells if cell.stage == "draft") == "done"
 
     send_back()

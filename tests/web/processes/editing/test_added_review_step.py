@@ -10,7 +10,7 @@ from lxml import html
 from tests.support.engine.bpmn import process
 from tests.support.product import Product
 from tests.support.web import GOVERNOR, PLANNERS
-from workflows.organization.positions.capacities import names_of
+from workflows.organization.positions.capacities import names_of_people
 from workflows.processes.definitions import form
 
 CHECK = {
@@ -51,7 +51,7 @@ def test_the_checker_sees_the_added_field_and_his_reason_stays_his(tmp_path: Pat
     hers = page("amend")
     (told,) = (one.text_content() for one in hers.xpath("//*[@data-earlier]"))
     with product.engine.reading() as read:
-        checker = names_of(read.session, [product.holder("governor@TH-52").actor.id]).popitem()[1]
+        checker = names_of_people(read.session, [product.holder("governor@TH-52").actor.id]).popitem()[1]
     product.close()
 
     assert ("วงเงินรวม" in shown, "600,000,000" in shown, "ถึงผู้พิจารณา" in shown) == (True, True, False)

@@ -198,5 +198,5 @@ def test_what_reads_the_result_of_a_step_that_is_gone_is_told(office: Office) ->
 def test_the_values_of_the_shipped_plans_have_thai_names(office: Office) -> None:
     for name in ("provincial-plan", "cluster-plan"):
         with office.engine.unit_of_work(SYSTEM) as uow, office.app.test_request_context():
-            values = known_values_of_draft(uow, uow.drafts.create(bundle(name)).id).everywhere()
+            values = known_values_of_draft(uow, uow.drafts.create(bundle(name)).id).of_all_steps()
         assert [value.label for value in values if value.label.startswith(value.name)] == []

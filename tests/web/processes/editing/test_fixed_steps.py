@@ -7,8 +7,8 @@ from lxml import html
 
 from engine import DiagramSteps
 from tests.support.plans.paper_records import LoneOffice
-from web.processes.editor.steps.forms import settings_from
-from web.processes.text.choices import choices_of
+from web.processes.editor.steps.forms import step_settings_from_form
+from web.processes.text.choices import load_picker_choices
 from web.processes.text.versions import VersionDescriber
 from workflows.organization.assignees import role_at_level
 from workflows.participation.committees.process import CONTRACT
@@ -45,8 +45,8 @@ def test_the_list_of_steps_gives_the_reasons_in_the_readers_language(office, dra
 def test_a_role_is_written_for_both_levels_and_needs_no_starting_office(office):
     step = next(step for step in DiagramSteps(FILES["committee-meeting.bpmn"]).steps() if step.id == "call_meeting")
     with office.app.test_request_context(), office.engine.reading() as read:
-        assert role_at_level(settings_from(step, {"role": "governor"}, (), shared=True)["role"]) == "governor"
-        roles = {choice["value"] for choice in choices_of(read, FILES, "committee-meeting")["roles"]}
+        assert role_at_level(step_settings_from_form(step, {"role": "governor"}, (), shared=True)["role"]) == "governor"
+        roles = {choice["value"] for choice in load_picker_choices(read, FILES, "committee-meeting")["roles"]}
     assert {"governor", "cluster_head", "agency"} & roles == {"governor", "cluster_head"}
 
 

@@ -15,7 +15,7 @@ from tests.support.processes.customising import approve
 from tests.support.processes.statutory_step import FIRST, SECOND
 from tests.web.plans.decisions.test_files_for_signing import LAMPANG, add, decided
 from workflows.organization.positions.appointments import appoint
-from workflows.organization.positions.substitute_rules import Substitutes, change_rule
+from workflows.organization.positions.substitute_rules import Substitutes, change_substitute_rule
 from workflows.organization.staff_import.applying import load_register_snapshot
 from workflows.organization.staffing.added_roles import add_role
 from workflows.organization.structure.installation_scope import set_served_unit
@@ -148,7 +148,7 @@ def test_an_added_role_in_imports_substitutes_and_a_downgrade(product):
     assert f'name="v:{role}"' in admin.get("/substitutes/province_strategy").text
     with product.engine.unit_of_work() as uow:
         able, database = Substitutes(("governor", role)), uow.session.connection().engine
-        change_rule(
+        change_substitute_rule(
             uow.session, "province_strategy", able, start=uow.now, seen=0, reason="x", actor=SYSTEM, now=uow.now
         )
         appoint(uow.session, person_id=FIRST, position=f"{role}@{LAMPANG}", start=uow.now, actor=SYSTEM, now=uow.now)

@@ -20,7 +20,7 @@ from web.processes.text.expressions.result_roles import (
     write_by_result,
 )
 from web.processes.text.findings import describe_problems
-from web.processes.text.lanes import lanes_of
+from web.processes.text.lanes import analyse_lanes
 from workflows.install import rules
 from workflows.organization.positions.titles import position_title
 from workflows.processes.definitions import bundle
@@ -106,7 +106,7 @@ def test_no_shipped_step_strays_and_one_with_another_role_does(admin: Browser, o
             [
                 stray["id"]
                 for one in read.drafts.bundles(key, instead=files)
-                for stray in lanes_of([one.process])["strays"]
+                for stray in analyse_lanes([one.process])["strays"]
             ]
             for files in ({}, {"provincial-plan.bpmn": steps.written()})
         ]

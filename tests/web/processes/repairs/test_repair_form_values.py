@@ -10,11 +10,11 @@ from engine import SYSTEM, Task
 from tests.support.processes.repairs import WHY, preview_and_repair, repair_form
 from tests.support.web import Browser, Office
 from web.core.task_forms import Field, FieldType
-from web.core.task_forms.values import show_value
+from web.core.task_forms.values import value_to_inputs
 
 
 def _day(day: dt.date) -> dict[str, list[str]]:
-    return show_value(Field(index=0, type=FieldType.DATETIME, key="new:meeting"), day)
+    return value_to_inputs(Field(index=0, type=FieldType.DATETIME, key="new:meeting"), day)
 
 
 def test_values_are_picked_by_their_labels_and_told_in_words(office: Office, admin: Browser, decided: Task) -> None:

@@ -12,7 +12,7 @@ from tests.web.processes.repairs.test_skipped_signature_pages import _to_invitat
 from tests.web.processes.repairs.test_skips_in_messages import skip
 from workflows.participation.documents.opinion_answers import EFFECT_STATUS_LABELS, adapt_edition_label
 from workflows.participation.opinions.answers.report import AnswerRow
-from workflows.plans.review.national_review import intake_now
+from workflows.plans.review.national_review import list_intake_statuses
 from workflows.plans.schedule.cycles import get_cycle
 
 NATIONAL = ("screen", "regional_review", "policy_resolution", "cabinet_resolution")
@@ -42,7 +42,9 @@ def to_circular(product, skipped):
     )
     step(CYCLE, "screen", {}, "approve")
     with product.engine.reading() as read:
-        intake = {row["plan_key"]: row["status"] for row in intake_now(read.session, get_cycle(read.session, CYCLE))}
+        intake = {
+            row["plan_key"]: row["status"] for row in list_intake_statuses(read.session, get_cycle(read.session, CYCLE))
+        }
     assert intake[LAMPANG] == (SKIPPED if "screen" in skipped else "ผ่านการกลั่นกรอง")
     product.act(CYCLE, "close_intake", {"comment": "ปิดรับ"})
     for element in NATIONAL[1:]:

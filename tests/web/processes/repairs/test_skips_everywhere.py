@@ -31,7 +31,7 @@ from web.core.task_forms.process_variables import ValueKind
 from workflows.organization.models import ActingOrder
 from workflows.plans.consultation import consultations
 from workflows.plans.queries import CellState, board
-from workflows.plans.queries.review.dossiers import dossiers_of
+from workflows.plans.queries.review.dossiers import build_dossiers
 
 NOT_NEEDED, PLANNER, DEPUTY = "ไม่ต้องดำเนินการแล้ว", "demo-th52-planner", "demo-th52-deputy"
 FORM = b'{"id": "f", "type": "default", "components": [{"type": "textfield", "key": "note", "label": "Note"}]}'
@@ -170,7 +170,7 @@ def test_a_skipped_signature_is_warned_of_and_never_reads_as_a_look_at_the_plan(
     drafting.engine.work()
     skip(drafting, CYCLE, "screen")
     with drafting.engine.reading() as read:
-        (before_the_next,) = dossiers_of(read.session, {LAMPANG: 2}, "governor", {})
+        (before_the_next,) = build_dossiers(read.session, {LAMPANG: 2}, "governor", {})
     assert before_the_next.changes is not None
     assert not before_the_next.changes.by_invitation
     with drafting.app.test_request_context():

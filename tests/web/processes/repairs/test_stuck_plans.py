@@ -45,7 +45,7 @@ def _find(browser, address, path):
 def _reports(product):
     with product.engine.reading() as read:
         return [one.code for one in read.incidents.find()] + [
-            one.by for one in find_pending_steps(read, filter_filled_positions) if one.is_unreported
+            one.wait_kind for one in find_pending_steps(read, filter_filled_positions) if one.is_unreported
         ]
 
 

@@ -23,7 +23,7 @@ from workflows.participation.partnerships.commands import resubmit
 from workflows.participation.partnerships.models import Offer
 from workflows.participation.partnerships.offers import OFFER
 from workflows.processes.bindings.missing_steps import STEP_MISSING, missing_step_message
-from workflows.processes.bindings.waiting import waiting_of
+from workflows.processes.bindings.waiting import load_waiting_states
 
 GOVERNOR = "ผู้ว่าราชการจังหวัดน่าน"
 
@@ -187,7 +187,7 @@ def test_many_cases_cost_no_more_queries_than_one(office):
         with office.engine.reading() as read:
             statements = []
             event.listen(read.session.connection(), "before_cursor_execute", lambda *_, to=statements: to.append(1))
-            assert all(case.steps for case in waiting_of(read, OFFER, records))
+            assert all(case.steps for case in load_waiting_states(read, OFFER, records))
             counts.append(len(statements))
     assert counts[1] == counts[2]
 

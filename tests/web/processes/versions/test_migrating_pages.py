@@ -13,7 +13,7 @@ from tests.support.processes.migration_pages import confirmation
 from tests.support.web import GOVERNOR, Browser, Office
 from web.core.display.instance_labels import element_names
 from web.processes.migrations import views
-from web.processes.migrations.labels import CHOICES, OBSTACLES
+from web.processes.migrations.labels import DEADLINE_CHOICE_LABELS, OBSTACLES
 from web.processes.text import repairs
 
 DUE = "2026-12-01"  # to the end of the day in UTC, when it is the next one in Thailand
@@ -33,7 +33,7 @@ def test_every_reason_and_choice_has_words() -> None:
     of_repairs = codes[codes.index(ObstacleCode.MOVED_ON) :]
     assert set(OBSTACLES) == set(codes) - set(of_repairs)
     assert set(of_repairs) <= set(repairs.OBSTACLES)
-    assert set(CHOICES) == set(TimeChoice)
+    assert set(DEADLINE_CHOICE_LABELS) == set(TimeChoice)
 
 
 def test_a_dry_run_asks_for_what_is_undecided_and_tells_what_would_happen(office: Office, admin: Browser) -> None:

@@ -11,10 +11,10 @@ from engine import Deployment
 from tests.support.engine.bpmn import process
 from tests.support.processes.customising import drafts_of, in_force, with_renamed_task, without_contracts
 from tests.web.cli.administration.test_init import Machine
-from web.processes.text.choices import choices_of
+from web.processes.text.choices import load_picker_choices
 from web.processes.versions import views
 from workflows import install
-from workflows.core.process_ids import ORDER, PROCESSES_BY_AREA, SHIPPED
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES, PROCESSES_BY_AREA, SHIPPED
 from workflows.processes import definitions
 from workflows.processes.definitions import bundle
 from workflows.processes.shipped.commands import upgrade_all
@@ -61,7 +61,9 @@ def test_a_new_installation_has_every_process(tmp_path):
 def test_an_upgrade_adds_the_missing_processes_and_keeps_those_of_the_office(sqlite_url, monkeypatch):
     with closing(install.open_engine(sqlite_url)) as engine:
         with monkeypatch.context() as earlier_release:
-            earlier_release.setattr("workflows.processes.shipped.commands.SHIPPED", (*ORDER, "plan-part"))
+            earlier_release.setattr(
+                "workflows.processes.shipped.commands.SHIPPED", (*PLANNING_CYCLE_PROCESSES, "plan-part")
+            )
             without_contracts(earlier_release)
             upgrade_all(engine)
             deploy_own(engine, "partnership")
@@ -118,6 +120,6 @@ def test_the_editor_offers_no_call_to_a_process_of_a_feature(product):
     deploy_own(product.engine, "own")
 
     with product.app.test_request_context(), product.engine.reading() as read:
-        offered = choices_of(read, bundle("consultation"))["processes"]
+        offered = load_picker_choices(read, bundle("consultation"))["processes"]
 
-    assert {choice["value"] for choice in offered} == {*ORDER, "own"}
+    assert {choice["value"] for choice in offered} == {*PLANNING_CYCLE_PROCESSES, "own"}

@@ -9,12 +9,12 @@ from engine import validate
 from engine.validation.stuck import findings as stuck_findings
 from tests.support.product import Product
 from web.processes.text import findings
-from workflows.core.process_ids import ORDER
+from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.deadlines.impact import impact
 from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules import required_steps, validation
 from workflows.processes.deploy_rules.exemptions import shipped_graph
-from workflows.processes.deploy_rules.recent_findings import checked_once
+from workflows.processes.deploy_rules.recent_findings import with_cached_findings
 
 CYCLE = "planning-cycle"
 
@@ -27,7 +27,7 @@ def test_an_accepted_upload_repeats_no_expensive_check(tmp_path, monkeypatch):
         (impact, "schedule_of"): 0,
         (findings, "names_in"): 0,
     }
-    for process_id in ORDER:
+    for process_id in PLANNING_CYCLE_PROCESSES:
         shipped_graph(process_id)  # a web process reads the shipped diagrams only once
     files = dict(bundle(CYCLE))
     files[f"{CYCLE}.bpmn"] += b"<!-- The calls of this upload are counted. -->"
@@ -45,7 +45,7 @@ def test_an_accepted_upload_repeats_no_expensive_check(tmp_path, monkeypatch):
 
 def test_a_rule_runs_again_for_another_diagram_or_another_form():
     cycle, consultation = (validate(bundle(key)).definitions[0] for key in (CYCLE, "consultation"))
-    rule = checked_once(Mock(side_effect=[["first"], ["other form"], ["other diagram"]]))
+    rule = with_cached_findings(Mock(side_effect=[["first"], ["other form"], ["other diagram"]]))
 
     assert rule(cycle, {"a.form": b"{}"}) == rule(cycle, {"a.form": b"{}"}) == ["first"]
     assert rule(cycle, {"a.form": b"[]"}) == ["other form"]

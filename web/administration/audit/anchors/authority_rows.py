@@ -14,15 +14,15 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM
-from web.administration.audit.position_terms import capacity_of, causes_of, operators_of
+from web.administration.audit.position_terms import causing_appointments, operators_of_records, term_capacity
 from workflows.organization.approvals.authors import (
-    authors_of,
     authors_of_changes,
     authors_of_endings,
+    authors_of_terms,
     capacities_of_changers,
 )
 from workflows.organization.models import Absence, ActingOrder, PositionAppointment, RegisterCorrection
-from workflows.organization.positions.acting_orders import signing_kind
+from workflows.organization.positions.acting_orders import displayed_acting_kind
 from workflows.organization.positions.term_history import TermDates, TermHistory, dates_of_term, is_term_change
 from workflows.plans.signing.authority_evidence import classify_grant, distinct_approver
 
@@ -83,28 +83,28 @@ def authority_rows(session: Session, actor_ids: set[str]) -> Iterator[dict[str, 
 
 def _term_rows(session: Session, terms: Sequence[PositionAppointment | ActingOrder]) -> Iterator[dict[str, str]]:
     history = TermHistory(session, {term.person_id for term in terms})
-    operators = operators_of(session, terms)
+    operators = operators_of_records(session, terms)
     for term, author, ending_authors in zip(
-        terms, authors_of(session, terms), authors_of_endings(session, terms), strict=True
+        terms, authors_of_terms(session, terms), authors_of_endings(session, terms), strict=True
     ):
-        days = _date_columns(history.entered(term)) | _date_columns(dates_of_term(term), "_now")
+        days = _date_columns(history.original_dates(term)) | _date_columns(dates_of_term(term), "_now")
         end = {"ended_by": ending_authors[0], "end_approved_by": distinct_approver(*ending_authors)}
         yield _term_columns(term) | days | _author_columns(term, author, operators) | end
 
 
 def _change_rows(session: Session, records: Sequence[RegisterCorrection]) -> Iterator[dict[str, str]]:
     history = TermHistory(session, {record.person_id or "" for record in records})
-    operators = operators_of(session, records)
+    operators = operators_of_records(session, records)
     changes = [history.change(record) for record in records]
     writers = authors_of_changes(session, records)
     capacities = capacities_of_changers(session, changes)
-    causes = causes_of(session, changes)
+    causes = causing_appointments(session, changes)
     for record, change, writer, capacity in zip(records, changes, writers, capacities, strict=True):
         if isinstance(change.term, Absence):
             continue  # The acting orders of an absence have their own rows.
         # The position whose term caused this change automatically, if any.
-        follows = capacity_of(causes[change.cause]) if change.cause is not None else ""
-        row = {"change": str(change.how), "changed_as": capacity, "follows": follows}
+        follows = term_capacity(causes[change.cause]) if change.cause is not None else ""
+        row = {"change": str(change.kind), "changed_as": capacity, "follows": follows}
         row |= _author_columns(record, writer, operators)
         if change.term is not None and change.before is not None and change.after is not None:
             yield (
@@ -121,12 +121,12 @@ def _change_rows(session: Session, records: Sequence[RegisterCorrection]) -> Ite
 
 def _term_columns(term: PositionAppointment | ActingOrder) -> dict[str, str]:
     if isinstance(term, PositionAppointment):
-        return {"capacity": capacity_of(term), "kind": "appointment"}
+        return {"capacity": term_capacity(term), "kind": "appointment"}
     order_columns = {"number": term.number, "dated": str(term.dated or "")}
     return {
-        "capacity": capacity_of(term),
+        "capacity": term_capacity(term),
         "kind": term.kind,
-        "signs_as": signing_kind(term.kind, term.position),
+        "signs_as": displayed_acting_kind(term.kind, term.position),
         **order_columns,
     }
 

@@ -20,7 +20,7 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from engine import ProcessEngine, SignedAnchor, file_name
-from web.administration.audit.anchors.latest import latest_number
+from web.administration.audit.anchors.latest import latest_anchor_number
 from web.administration.audit.anchors.models import AnchorDelivery
 from web.core.config.settings import Settings
 from web.core.outbound.smtp import Attachment, MailUnavailable, send
@@ -86,13 +86,13 @@ class Deliveries(Runner):
         """Claim a channel and return its next anchors, or None if there are none or another worker has the claim."""
         with self._engine.reading() as read:
             delivery = read.session.get(AnchorDelivery, channel)
-            if delivery is not None and delivery.delivered >= latest_number(read.session):
+            if delivery is not None and delivery.delivered >= latest_anchor_number(read.session):
                 return None
         with self._engine.unit_of_work() as uow:
             delivery = uow.session.get(AnchorDelivery, channel)
             if delivery is None:
                 # A new folder gets all anchors. A new mailbox starts at the latest, so that it is not flooded.
-                start_after = 0 if channel == _FOLDER else max(0, latest_number(uow.session) - 1)
+                start_after = 0 if channel == _FOLDER else max(0, latest_anchor_number(uow.session) - 1)
                 if (
                     channel != _FOLDER
                     and (legacy_delivery := uow.session.get(AnchorDelivery, _ALL_MAILBOXES)) is not None
@@ -131,7 +131,7 @@ class Deliveries(Runner):
             )
 
 
-def channels_of(settings: Settings) -> list[str]:
+def anchor_delivery_channels(settings: Settings) -> list[str]:
     """Return the configured delivery channels: one for the folder and one for each mailbox."""
     folder = [] if settings.audit_export_dir is None else [_FOLDER]
     return folder + [_channel_of(mailbox) for mailbox in settings.audit_mail_to]

@@ -127,7 +127,7 @@ def write_history(engine: ProcessEngine, path: Path, report_progress: Callable[[
         person_ids = {person.encode() for person in read.session.scalars(select(Person.id))}
     with _PersonTrackingWriter(io.FileIO(_create_private_file(path), "w"), person_ids) as file:
         entry_count = engine.export_history(file, report_progress)
-    mentioned_ids = {person.decode() for person in file.named}
+    mentioned_ids = {person.decode() for person in file.mentioned_ids}
     mentioned_ids |= _write_authority(engine, _create_private_file(path.with_name(AUTHORITY)), mentioned_ids)
     _write_people(engine, _create_private_file(path.with_name(PEOPLE)), sorted(mentioned_ids))
     return entry_count
@@ -150,11 +150,11 @@ class _PersonTrackingWriter(io.BufferedWriter):
     def __init__(self, raw: io.FileIO, person_ids: set[bytes]) -> None:
         super().__init__(raw)
         self._person_ids = person_ids
-        self.named: set[bytes] = set()
+        self.mentioned_ids: set[bytes] = set()
 
     @override
     def write(self, line: Buffer, /) -> int:
-        self.named |= self._person_ids.intersection(bytes(line).replace(b"\\", b"").split(b'"'))
+        self.mentioned_ids |= self._person_ids.intersection(bytes(line).replace(b"\\", b"").split(b'"'))
         return super().write(line)
 
 

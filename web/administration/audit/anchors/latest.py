@@ -25,17 +25,17 @@ def latest_anchor_at(session: Session) -> dt.datetime | None:
     return anchored_at
 
 
-def latest_number(session: Session) -> int:
+def latest_anchor_number(session: Session) -> int:
     """Return the sequence number of the latest anchor, or 0 if there is none."""
     return int(session.execute(_LATEST_SEQUENCE).scalar() or 0)
 
 
-def is_anything_new(session: Session) -> bool:
+def has_unanchored_entries(session: Session) -> bool:
     """Return whether any hash chain has changed since it was last anchored."""
     return session.execute(_UNANCHORED_INSTANCE).first() is not None
 
 
-def undelivered(session: Session, channels: Collection[str]) -> int:
+def count_undelivered_anchors(session: Session, channels: Collection[str]) -> int:
     """Return how many anchors the slowest of these channels still has to send."""
     delivered = session.scalars(select(AnchorDelivery.delivered).where(AnchorDelivery.channel.in_(channels))).all()
-    return latest_number(session) - min(delivered) if delivered else 0
+    return latest_anchor_number(session) - min(delivered) if delivered else 0

@@ -11,7 +11,7 @@ import logging
 from sqlalchemy.orm import Session
 
 from engine import SigningKey, UnitOfWork
-from web.administration.audit.anchors.latest import is_anything_new, latest_anchor_at
+from web.administration.audit.anchors.latest import has_unanchored_entries, latest_anchor_at
 
 log = logging.getLogger("web.audit.anchors.worker")
 
@@ -25,7 +25,7 @@ class Anchoring:
 
     def earliest(self, session: Session) -> dt.datetime | None:
         """Return when the next anchor is due, or None if there is nothing to anchor."""
-        if not is_anything_new(session):
+        if not has_unanchored_entries(session):
             return None
         latest = latest_anchor_at(session)
         return dt.datetime.min.replace(tzinfo=dt.UTC) if latest is None else latest + self._every

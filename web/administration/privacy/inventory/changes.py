@@ -13,8 +13,8 @@ from web.administration.privacy.inventory.terms import (
     ARCHIVED,
     LEGAL_DUTY,
     NO_PERSONAL_DATA,
+    OFFICIAL_RECORD_TERMS,
     PUBLIC_TASK,
-    RECORD,
     table,
 )
 from web.administration.privacy.table_descriptions import Treatment
@@ -51,7 +51,7 @@ TABLES: Final = (
         "plan_paper_record",
         Treatment.BY_LAW,
         "plain:kind,stage,sender,capacity text:reference person:recorded_by,confirmed_by",
-        RECORD,
+        OFFICIAL_RECORD_TERMS,
     ),
     table(
         "plan_issued_file",

@@ -11,29 +11,36 @@ from typing import Final
 from web.administration.privacy.inventory.terms import NO_PERSONAL_DATA, PUBLIC_TASK, table
 from web.administration.privacy.table_descriptions import Treatment
 
-_WHY: Final = ("who sat on a committee and what it resolved", PUBLIC_TASK, "the unit's staff")
-_PROOF: Final = (*_WHY, "for good, as proof")
+_PURPOSE_BASIS_READERS: Final = ("who sat on a committee and what it resolved", PUBLIC_TASK, "the unit's staff")
+_PERMANENT_RECORD_TERMS: Final = (*_PURPOSE_BASIS_READERS, "for good, as proof")
 TABLES: Final = (
     table("committee", Treatment.NONE, "plain:unit,settings", NO_PERSONAL_DATA),
     table(
         "committee_seat",
         Treatment.BY_LAW,
         "plain:unit,reference text:title,holder",
-        (*_WHY, "until the seats are changed"),
+        (*_PURPOSE_BASIS_READERS, "until the seats are changed"),
     ),
     table(
         "committee_meeting",
         Treatment.BY_LAW,
         "plain:unit,number,stage,settings,instance_id,sha256,minutes_format text:place,reason,guests,correction "
         "person:recorded_by,signed_by",
-        _PROOF,
+        _PERMANENT_RECORD_TERMS,
     ),
-    table("committee_member", Treatment.BY_LAW, "plain:presence text:title,holder,representative", _PROOF),
+    table(
+        "committee_member", Treatment.BY_LAW, "plain:presence text:title,holder,representative", _PERMANENT_RECORD_TERMS
+    ),
     table(
         "committee_item",
         Treatment.BY_LAW,
         "plain:source,shown,recusals,outcome text:title,summary,discussion,dissent,result",
-        _PROOF,
+        _PERMANENT_RECORD_TERMS,
     ),
-    table("committee_pack", Treatment.BY_LAW, "plain:agenda_mark text:omitted data:body", (*_WHY, "365 days")),
+    table(
+        "committee_pack",
+        Treatment.BY_LAW,
+        "plain:agenda_mark text:omitted data:body",
+        (*_PURPOSE_BASIS_READERS, "365 days"),
+    ),
 )

@@ -11,7 +11,12 @@ from typing import Final
 from web.administration.privacy.inventory.terms import NO_PERSONAL_DATA, PUBLIC_TASK, table
 from web.administration.privacy.table_descriptions import Treatment
 
-_PROOF: Final = ("who kept the budget ledger", PUBLIC_TASK, "the unit's staff and those above it", "for good, as proof")
+_LEDGER_TERMS: Final = (
+    "who kept the budget ledger",
+    PUBLIC_TASK,
+    "the unit's staff and those above it",
+    "for good, as proof",
+)
 TABLES: Final = (
     table("budget_year", Treatment.NONE, "plain:unit", NO_PERSONAL_DATA),
     table(
@@ -57,13 +62,13 @@ TABLES: Final = (
         "signal_decision",
         Treatment.BY_LAW,
         "plain:state,item_keys,position text:comment,instruction person:recorded_by,replied_by",
-        _PROOF,
+        _LEDGER_TERMS,
     ),
     table("signal_check", Treatment.NONE, "plain:coverage", NO_PERSONAL_DATA),
     table("signal_item", Treatment.NONE, "plain:key,name,evidence,first_evidence", NO_PERSONAL_DATA),
     table("budget_line", Treatment.NONE, "plain:key,text,umbrella,category,code,expense", NO_PERSONAL_DATA),
     *(
-        table(name, Treatment.BY_LAW, f"{columns} person:recorded_by", _PROOF)
+        table(name, Treatment.BY_LAW, f"{columns} person:recorded_by", _LEDGER_TERMS)
         for name, columns in (
             ("budget_statement", "plain:capacity,kind,file_sha256,sha256 text:reference,file_name"),
             ("spending_report", "plain:scope,sha256,targets text:file_name"),

@@ -31,4 +31,4 @@ def table(name: str, treatment: Treatment, columns: str, facts: tuple[str, str, 
 
 ENGINE_STATE: Final = ("running the process", PUBLIC_TASK, ADMINISTRATORS, ARCHIVED)
 NO_PERSONAL_DATA: Final = ("no data of persons", "–", "–", "–")
-RECORD: Final = ("official record of what was decided", LEGAL_DUTY, PLAN_READERS, ARCHIVED)
+OFFICIAL_RECORD_TERMS: Final = ("official record of what was decided", LEGAL_DUTY, PLAN_READERS, ARCHIVED)

@@ -11,7 +11,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.budget.action_plans.screening.access import READING, restricted_lines
-from web.core.permissions.access_terms import PLANNERS, ExpectedResponse, Route, under
+from web.core.permissions.access_terms import PLANNERS, ExpectedResponse, Route, under_heading
 
 _FORMS: Final = (
     ("ministry_answers.record", _l("Record the ministry's answer"), PLANNERS),
@@ -19,7 +19,7 @@ _FORMS: Final = (
     ("objections.raise_objection", _l("Governor's objection"), PLANNERS | {"governor"}),
     ("objections.record_reply", _l("Record the reply or withdrawal"), PLANNERS),
 )
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "plans",
     Route("GET", "ministry_answers.page", _l("Requests to ministries"), READING),
     Route("GET", "objections.page", _l("Agencies' plans and objections"), READING),

@@ -31,10 +31,10 @@ from workflows.budget.action_plans.screening.submission import find_submission
 from workflows.core.charts import Bar, BarChart
 from workflows.core.money import format_baht, to_baht
 from workflows.organization.approvals.queries import may_read
-from workflows.plans.access.edition_access import Reader, reader_of
+from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.content.annual.ranked_list import ranked_list
-from workflows.plans.content.storage.cache import content_of
-from workflows.plans.editions.lifecycle import drafters_of, drafts_for
+from workflows.plans.content.storage.cache import get_working_content
+from workflows.plans.editions.lifecycle import includes_planner_group, planner_group_of
 
 blueprint = Blueprint("ministry_answers", __name__, url_prefix="/action-plans/<int:document_id>/answers")
 
@@ -47,12 +47,12 @@ def page(document_id: int) -> str:
         document = visible_action_plan(read, document_id)
         actor = current_user.actor
         submission = find_submission(read.session, document)
-        is_own = reader_of(actor.capacity, document) is Reader.OWN
+        is_own = classify_reader(actor.capacity, document) is Reader.OWN
         content = None
         if submission:
             content = submission.content
         elif is_own:
-            content = content_of(read.session, document)
+            content = get_working_content(read.session, document)
         rows = ranked_list(content, ministries=True).rows if content else ()
         answers = latest_answers(read.session, document)
         granted = sum(answers[row.uid].satang or 0 for row in rows if row.uid in answers)
@@ -69,7 +69,7 @@ def page(document_id: int) -> str:
             part=offset_page("page", len(rows)),
             is_submitted=bool(submission),
             edition=submission.edition.number if submission else None,
-            is_planner=drafts_for(actor.groups, document.level, document.unit),
+            is_planner=includes_planner_group(actor.groups, document.level, document.unit),
             reads_letters=may_read(actor.groups, document.unit),
             totals=BarChart(_("Requests to ministries"), bars, unit=_("Baht"), heading=_("Budget")),
         )
@@ -82,7 +82,7 @@ def record(document_id: int, uid: str) -> FormResponse:
     """Record an answer, which replaces the earlier ones."""
     with reading() as read:
         document = visible_action_plan(read, document_id)
-        require_position(drafters_of(document))
+        require_position(planner_group_of(document))
         row = submitted_request(read.session, document, uid)
         form = AnswerForm(read, document, row)
     about = [row.item.body.name, row.request.ministry, _("%(amount)s baht", amount=format_baht(row.satang))]

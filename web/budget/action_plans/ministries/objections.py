@@ -41,14 +41,14 @@ from workflows.budget.action_plans.ministries.objections import (
     RecordObjection,
     RecordObjectionReply,
     governor_of,
-    offices_for,
     plan_with_document,
+    selectable_agencies,
 )
 from workflows.organization.approvals.models import ApprovalFile
 from workflows.organization.approvals.queries import may_read
 from workflows.organization.models import Unit
 from workflows.organization.units import get_unit
-from workflows.plans.editions.lifecycle import drafters_of, drafts_for
+from workflows.plans.editions.lifecycle import includes_planner_group, planner_group_of
 from workflows.plans.models import Document
 
 blueprint = Blueprint("objections", __name__, url_prefix="/action-plans/<int:document_id>/agency-plans")
@@ -62,7 +62,7 @@ def page(document_id: int) -> str:
         session = read.session
         document = visible_action_plan(read, document_id)
         groups = current_user.actor.groups
-        offices = offices_for(read, document, groups)
+        offices = selectable_agencies(read, document, groups)
         reads_all = may_read(groups, document.unit)
         query = select(AgencyPlan).filter_by(document_id=document.id)
         if not reads_all:
@@ -92,7 +92,7 @@ def page(document_id: int) -> str:
             words=REPLIES,
             may_add=bool(offices),
             reads_all=reads_all,
-            is_planner=drafts_for(groups, document.level, document.unit),
+            is_planner=includes_planner_group(groups, document.level, document.unit),
             part=pagination,
             is_governor=governor_of(document) in groups,
         )
@@ -104,7 +104,9 @@ def page(document_id: int) -> str:
 def add(document_id: int) -> FormResponse:
     """Add an agency's annual plan."""
     with reading() as read:
-        offices = offices_for(read, visible_action_plan(read, document_id), current_user.actor.groups) or abort(403)
+        offices = selectable_agencies(read, visible_action_plan(read, document_id), current_user.actor.groups) or abort(
+            403
+        )
         form = AgencyPlanForm(offices)
 
     def command() -> AddAgencyPlan:
@@ -120,7 +122,7 @@ def raise_objection(document_id: int, agency_plan_id: int) -> FormResponse:
     """Object as the governor, or record the governor's letter as a planner."""
     with reading() as read:
         document = visible_action_plan(read, document_id)
-        require_position(governor_of(document), drafters_of(document))
+        require_position(governor_of(document), planner_group_of(document))
         about = _agency_plan_labels(read, document, agency_plan_id)
         on_paper = governor_of(document) not in current_user.actor.groups
         form = ObjectionForm(read, on_paper=on_paper)
@@ -146,7 +148,7 @@ def record_reply(document_id: int, agency_plan_id: int) -> FormResponse:
     """Record the letter that settles an objection."""
     with reading() as read:
         document = visible_action_plan(read, document_id)
-        require_position(drafters_of(document))
+        require_position(planner_group_of(document))
         about = _agency_plan_labels(read, document, agency_plan_id)
     form = ReplyForm()
 
@@ -170,10 +172,12 @@ def install_panels(panels: Panels) -> None:
 
 def _objection_panel(read: Reading, task: Task) -> Contribution | None:
     """Show the objection on the agency's task."""
-    if not (objection := OBJECTION.of_task(read.session, task)):
+    if not (objection := OBJECTION.record_of_task(read.session, task)):
         return None
     plan, document = plan_with_document(read.session, objection.agency_plan_id)
-    may_record = drafts_for(current_user.actor.groups, document.level, document.unit) and not objection.outcome
+    may_record = (
+        includes_planner_group(current_user.actor.groups, document.level, document.unit) and not objection.outcome
+    )
     may_record = may_record and OBJECTION.action_of(read, task) is not None
     context = {
         "about": _agency_plan_labels(read, document, plan.id),

@@ -20,7 +20,7 @@ from web.core.permissions.access_terms import (
     ExpectedResponse,
     Route,
     page_lines,
-    under,
+    under_heading,
 )
 
 _EDITING: Final = (
@@ -34,7 +34,7 @@ _EDITING: Final = (
     ),
     AccessLine(AccessTarget.UNKNOWN, {}, ExpectedResponse.UNKNOWN),
 )
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "plans",
     Route("GET", "action_plans.new", _l("Start an annual action plan"), page_lines(DEADLINE_MANAGERS)),
     Route(

@@ -16,8 +16,8 @@ from web.core.task_forms import Field
 from web.core.task_forms.values import Wrong
 from web.plans.projects.choices import read_amount
 from workflows.plans.content.annual.requests import basis_of
-from workflows.plans.content.storage.cache import content_of
-from workflows.plans.content.storage.working_copy import writable
+from workflows.plans.content.storage.cache import get_working_content
+from workflows.plans.content.storage.working_copy import get_writable_plan
 from workflows.plans.models import Document
 
 
@@ -51,11 +51,11 @@ class EnvelopeForm(EditForm[Document]):
     def values_of(self, document: Document, /) -> Mapping[str, object]:
         session = object_session(document)
         assert session is not None
-        basis = basis_of(content_of(session, document))
+        basis = basis_of(get_working_content(session, document))
         if basis is None:
             return {"envelope": None, "final": False}
         return {"envelope": basis.envelope, "final": not basis.envelope_provisional}
 
     @override
     def lock(self, uow: UnitOfWork) -> Document:
-        return writable(uow, self.record.plan_key, lock=True)
+        return get_writable_plan(uow, self.record.plan_key, lock=True)

@@ -15,7 +15,7 @@ from workflows.budget.ledger.models import BudgetYear
 from workflows.core.money import format_baht
 from workflows.plans.content.annual.ranked_list import ranked_list
 from workflows.plans.content.annual.requests import basis_of
-from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document
 
@@ -47,7 +47,7 @@ def action_plan_request(document: Document) -> dict[str, object]:
     """Return the totals of the working copy. The caller has checked that the user may read it."""
     session = object_session(document)
     assert session is not None
-    content = content_of(session, document)
+    content = get_working_content(session, document)
     ranked = ranked_list(content)
     basis = basis_of(content)
     return {

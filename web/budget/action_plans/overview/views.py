@@ -16,9 +16,9 @@ from werkzeug.wrappers import Response
 from web.budget.action_plans.overview.envelope_form import EnvelopeForm, read_envelope
 from web.budget.action_plans.overview.page import action_plan_request, action_plan_tabs, visible_action_plan
 from web.core.composition import Reading, reading, transact
-from web.core.forms.confirm_questions import amount_question, require_answers
+from web.core.forms.confirm_questions import amount_question, require_confirmation
 from web.core.forms.page_forms import (
-    A_DUE_DATE,
+    DUE_DATE_LIMITS,
     ISSUED_DATE_LIMITS,
     add_error,
     date_field,
@@ -35,7 +35,7 @@ from web.core.task_forms.values import Wrong
 from web.core.text.areas import area_name
 from web.core.text.formatting import fiscal_year
 from web.plans.cycles.forms import calendar_field, year_field
-from web.plans.cycles.unit_picker import UNITS_ID, none_chosen, read_country
+from web.plans.cycles.unit_picker import UNITS_ID, no_units_error, read_country
 from web.plans.working_copy import plan_url_arguments
 from workflows.budget.action_plans.process.opening import action_cycle, open_action_plans, set_envelope
 from workflows.core.calendar import day_of, read_calendar
@@ -43,7 +43,7 @@ from workflows.core.money import is_implausible
 from workflows.install import units_for_cycle
 from workflows.organization.geography import NATION
 from workflows.organization.structure.calendar_areas import areas_of
-from workflows.plans.content.storage.working_copy import writable
+from workflows.plans.content.storage.working_copy import get_writable_plan
 from workflows.plans.models import Document
 from workflows.plans.schedule.cycle_permissions import may_open_cycle
 from workflows.plans.schedule.cycles import find_cycle
@@ -108,20 +108,20 @@ def create() -> tuple[str, int] | Response:
             form_data.get("unit", ()), [NATION] if own_unit() else form_data.get("area", ())
         )
         form = opening.form.submit(opening.defaults, form_data)
-        envelopes = {unit: satang_in(form, envelope_key(unit)) for unit in selected_units}
+        envelopes = {unit: read_envelope_field(form, envelope_key(unit)) for unit in selected_units}
         year = int(str(form.values.get("fiscal_year") or 0))
         if find_cycle(read.session, action_cycle(year).code):
             add_error(form, "fiscal_year", _("This fiscal year already has an action plan. Find it under Plans."))
         if form.values.get("number") and not form.values.get("date"):
             add_error(form, "date", _("Enter the date of the circular too."))
         if not selected_units:
-            form.errors = (*form.errors, none_chosen())
+            form.errors = (*form.errors, no_units_error())
         if form.errors:
             return opening.page(form, selected_units), 422
         implausible_envelopes = {
             unit: satang for unit, satang in envelopes.items() if satang and is_implausible(satang)
         }
-        require_answers(
+        require_confirmation(
             form, [amount_question(area_name(unit), satang) for unit, satang in implausible_envelopes.items()]
         )
         units = units_for_cycle(read.session, selected_units, read.now)
@@ -160,7 +160,7 @@ def save_envelope(document_id: int) -> tuple[str, int] | Response:
 
 
 def _editable_plan(read: Reading, document_id: int) -> Document:
-    return writable(read, visible_action_plan(read, document_id).plan_key, actor=current_user.actor)
+    return get_writable_plan(read, visible_action_plan(read, document_id).plan_key, actor=current_user.actor)
 
 
 def envelope_key(unit: str) -> str:
@@ -183,7 +183,7 @@ def opening_form(read: Reading, units: Mapping[str, str]) -> TaskForm:
     fields = (
         year_field("fiscal_year", _("Fiscal year (B.E.)")),
         *main_fields,
-        calendar_field(_("Due dates"), A_DUE_DATE),
+        calendar_field(_("Due dates"), DUE_DATE_LIMITS),
         folded(text_field("number", _("Number of the circular"), longest=80, required=False)),
         folded(date_field("date", _("Date of the circular"), required=False, within=ISSUED_DATE_LIMITS)),
         *collapsed_fields,
@@ -191,7 +191,7 @@ def opening_form(read: Reading, units: Mapping[str, str]) -> TaskForm:
     return page_form(read, translated_form(schema("action-opening", *fields)))
 
 
-def satang_in(form: BoundForm, key: str) -> int | None:
+def read_envelope_field(form: BoundForm, key: str) -> int | None:
     """Return the amount in a field. An unreadable amount becomes an error of that field."""
     text = str(form.values.get(key) or "").strip()
     try:

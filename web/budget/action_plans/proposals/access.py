@@ -19,7 +19,7 @@ from web.core.permissions.access_terms import (
     AccessTarget,
     ExpectedResponse,
     Route,
-    under,
+    under_heading,
 )
 
 _UNKNOWN: Final = AccessLine(AccessTarget.UNKNOWN, {}, ExpectedResponse.UNKNOWN)
@@ -52,7 +52,7 @@ def _access_lines(answer: ExpectedResponse, *, writes: bool = True) -> tuple[Acc
     )
 
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "plans",
     Route("GET", "proposals.index", _l("Proposals"), _LIST),
     Route("POST", "proposals.change_many", _l("Apply to the ticked projects"), _access_lines(ExpectedResponse.CHECKED)),

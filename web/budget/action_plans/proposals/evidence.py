@@ -10,7 +10,7 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import NotAuthorized
-from web.budget.action_plans.proposals.loading import accessible_plan, blueprint, proposals_of
+from web.budget.action_plans.proposals.loading import accessible_plan, blueprint, load_proposal_workspace
 from web.core.composition import Reading, composition, current_or_new_reading, reading
 from web.core.http.downloads import download
 from web.core.permissions.route_guards import signed_in
@@ -19,7 +19,7 @@ from web.plans.attachments.read_permissions import readable_contents
 from web.plans.plan_page.page import require_visible_plan
 from workflows.core.files.integrity import is_intact
 from workflows.plans.content.annual.requests import evidence_files
-from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.editions.lifecycle import get_document
@@ -51,9 +51,9 @@ def evidence_url(plan_key: str, sha256: str) -> str:
 def _readable_versions(read: Reading, document_id: int) -> Iterator[Content]:
     """Yield the content that the user may read: the working copy first, and then the sealed editions."""
     with suppress(NotAuthorized):
-        yield proposals_of(read, document_id)[0].content
+        yield load_proposal_workspace(read, document_id)[0].content
     for edition, file in reversed(
         readable_contents(read, require_visible_plan(read, current_user, accessible_plan(read, document_id)))
     ):
         if edition.state != EditionState.DRAFT:
-            yield from_file(sealed_bytes(read.session, file.sha256))
+            yield content_from_file(sealed_bytes(read.session, file.sha256))

@@ -22,7 +22,7 @@ from workflows.budget.action_plans.proposals.editing import MAX_MINISTRY_LENGTH,
 from workflows.plans.content.annual.requests import request_of
 from workflows.plans.content.errors import ContentRefused
 from workflows.plans.content.objects.annual_values import Request
-from workflows.plans.content.objects.codec import read
+from workflows.plans.content.objects.codec import from_plain
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rule_facts import Works
 from workflows.plans.content.objects.tree import Content
@@ -61,15 +61,15 @@ class ProposalForm:
             self.refuse(field, _("Enter the ministry's name or the note."))
         return text
 
-    def seen(self) -> Request:
+    def original_request(self) -> Request:
         """Return the request as the page showed it."""
         try:
-            return read(Request, orjson.loads(request.form.get("seen", "")))
+            return from_plain(Request, orjson.loads(request.form.get("seen", "")))
         except (orjson.JSONDecodeError, ContentRefused):
             self.refuse("request", _("Check the entries and save again."))
             return Request()
 
-    def typed(self) -> Request:
+    def submitted_request(self) -> Request:
         """Return the request as it was filled in."""
         return Request(
             part=1 if request.form.get("part") == "1" else 2,

@@ -10,13 +10,13 @@ from flask_login import current_user
 
 from web.core.composition import Reading
 from web.core.text.annual_requests import request_type
-from web.plans.projects.working_copy import AssignedOffice, project_space
+from web.plans.projects.working_copy import AssignedOffice, load_project_workspace
 from web.plans.working_copy import Workspace, plan_url_arguments, resolve_plan_access
 from workflows.budget.action_plans.proposals.copy_projects import CandidateProject, list_candidate_projects
-from workflows.budget.action_plans.proposals.initial_content import source_of
+from workflows.budget.action_plans.proposals.initial_content import find_source_edition
 from workflows.plans.content.checks.cluster_findings import accepted_by_cluster
 from workflows.plans.content.objects.project_names import administration_name
-from workflows.plans.content.storage.working_copy import writable_share
+from workflows.plans.content.storage.working_copy import get_writable_plan_and_share
 from workflows.plans.models import Document
 
 blueprint = Blueprint("proposals", __name__, url_prefix="/action-plans/<int:document_id>")
@@ -34,17 +34,19 @@ def accessible_plan(read: Reading, document_id: int) -> Document:
 
 def writable_plan_key(read: Reading, document_id: int) -> str:
     """Return the key of an action plan in which the person may propose now."""
-    return writable_share(read, accessible_plan(read, document_id).plan_key, actor=current_user.actor)[0].plan_key
+    return get_writable_plan_and_share(read, accessible_plan(read, document_id).plan_key, actor=current_user.actor)[
+        0
+    ].plan_key
 
 
-def proposals_of(read: Reading, document_id: int) -> tuple[Workspace, AssignedOffice | None]:
+def load_proposal_workspace(read: Reading, document_id: int) -> tuple[Workspace, AssignedOffice | None]:
     """Return the working copy. An office gets only its own proposals."""
-    return project_space(read, **plan_url_arguments(accessible_plan(read, document_id).plan_key))
+    return load_project_workspace(read, **plan_url_arguments(accessible_plan(read, document_id).plan_key))
 
 
-def open_candidates(read: Reading, workspace: Workspace, office: AssignedOffice | None) -> list[CandidateProject]:
+def pickable_projects(read: Reading, workspace: Workspace, office: AssignedOffice | None) -> list[CandidateProject]:
     """Return the development plan's projects that the user can still pick, their own office's first."""
-    source = source_of(read.session, workspace.document)
+    source = find_source_edition(read.session, workspace.document)
     share = office.writes if office else None
     if source is None or not workspace.may_write:
         return []

@@ -9,7 +9,12 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from engine import fold
-from web.budget.action_plans.proposals.loading import blueprint, open_candidates, proposals_of, writable_plan_key
+from web.budget.action_plans.proposals.loading import (
+    blueprint,
+    load_proposal_workspace,
+    pickable_projects,
+    writable_plan_key,
+)
 from web.core.composition import reading, transact
 from web.core.http.uploads import UploadProblem
 from web.core.pagination import offset_page
@@ -41,8 +46,8 @@ def _render_picker(document_id: int, errors: Sequence[UploadProblem] = ()) -> st
     with reading() as read:
         # Called only to check the permission.
         writable_plan_key(read, document_id)
-        workspace, office = proposals_of(read, document_id)
-        candidates = list(filter(_matches_filters, open_candidates(read, workspace, office)))
+        workspace, office = load_proposal_workspace(read, document_id)
+        candidates = list(filter(_matches_filters, pickable_projects(read, workspace, office)))
         page = offset_page("page", len(candidates), size=_PAGE_SIZE)
         return render_template(
             "action_plans/proposals/pick.html",
@@ -63,5 +68,7 @@ def _matches_filters(candidate: CandidateProject) -> bool:
     body = candidate.item.body
     scope = request.args.get("scope")
     text = fold(" ".join((body.name, *(lead.name for lead in candidate.leads), *(place.text for place in body.places))))
-    is_listed = candidate.namesake is not None if scope == "namesakes" else scope == "all" or candidate.is_due
+    is_listed = (
+        candidate.namesake is not None if scope == "namesakes" else scope == "all" or candidate.needs_money_this_year
+    )
     return is_listed and all(word in text for word in fold(request.args.get("q", "")).split())

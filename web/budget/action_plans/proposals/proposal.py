@@ -15,7 +15,7 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.budget.action_plans.proposals.forms import ProposalForm, changed_fields, ministries_in
-from web.budget.action_plans.proposals.loading import blueprint, proposals_of, writable_plan_key
+from web.budget.action_plans.proposals.loading import blueprint, load_proposal_workspace, writable_plan_key
 from web.core.composition import composition, reading, transact
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.forms.confirm_questions import amount_question
@@ -35,7 +35,7 @@ from workflows.plans.content.annual.requests import basis_of, request_of, reques
 from workflows.plans.content.objects.annual_values import Evidence, Request
 from workflows.plans.content.objects.codec import to_json
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.project_names import works_named
+from workflows.plans.content.objects.project_names import infer_kind_of_work
 from workflows.plans.content.objects.tree import Content, Item
 
 
@@ -53,14 +53,16 @@ def save(document_id: int, uid: str) -> Response | tuple[str, int]:
     """Save the request and its evidence in one transaction."""
     with reading() as read:
         key = writable_plan_key(read, document_id)
-        project = project_of(proposals_of(read, document_id)[0], uid).uid
+        project = project_of(load_proposal_workspace(read, document_id)[0], uid).uid
     form = ProposalForm()
-    original = form.seen()
-    submitted = form.typed()
+    original = form.original_request()
+    submitted = form.submitted_request()
     fields = {name: value for name, value in changed_fields(original, submitted).items() if name in editing.FIELDS}
     facts = changed_fields(original.facts, submitted.facts)
     status = 422
-    edit = editing.RequestEdit(fields, facts, removed=request.form.getlist("remove"), shown={project: original})
+    edit = editing.RequestEdit(
+        fields, facts, removed_evidence_keys=request.form.getlist("remove"), shown_requests={project: original}
+    )
     try:
         _save_with_evidence(form, key, project, edit)
     except editing.RequestChanged as conflict:
@@ -93,12 +95,12 @@ def _save_with_evidence(form: ProposalForm, key: str, uid: str, edit: editing.Re
         def save_request(uow: UnitOfWork) -> None:
             if stored := [file.stored for _name, file in incoming.files]:
                 editing.record_uploads(uow, key, stored, quota=composition().settings.plan_quota)
-            editing.edit_requests(uow, key, [uid], replace(edit, added=list(added.values())))
+            editing.edit_requests(uow, key, [uid], replace(edit, added_evidence=list(added.values())))
             incoming.keep()
 
         transact(save_request)
         # The transaction has been committed, so the uploaded files must not be cleaned up.
-        incoming.stay()
+        incoming.mark_committed()
 
 
 def _with_file(evidence: Evidence, name: str, file: StoredFile) -> Evidence:
@@ -120,19 +122,21 @@ def _render_proposal(
 ) -> str:
     """Render a proposal. After a failed save, `refused` holds the original and the submitted request."""
     with reading() as read:
-        workspace, office = proposals_of(read, document_id)
+        workspace, office = load_proposal_workspace(read, document_id)
         project = project_of(workspace, uid)
         full_content = workspace.whole
         saved = request_of(project.body)
         check = edition_checks(read.session, workspace.document, full_content).get(project.uid)
-        suggested = saved.facts.works or (works_named(project.body.name) if workspace.may_write else None)
+        suggested = saved.facts.works or (infer_kind_of_work(project.body.name) if workspace.may_write else None)
         original, submitted = refused or (saved, replace(saved, facts=replace(saved.facts, works=suggested)))
         # Findings with an `other` project report possible duplicates. An office does not see them.
         duplicate_findings = (
             []
             if office
             else [
-                pending for pending in unresolved_findings(full_content, among=[project.uid]) if pending.finding.other
+                pending
+                for pending in unresolved_findings(full_content, project_uids=[project.uid])
+                if pending.finding.other
             ]
         )
         context: dict[str, Any] = {
@@ -150,7 +154,7 @@ def _render_proposal(
             ],
         }
         if office is None:
-            project_content = full_content.around_project(uid)
+            project_content = full_content.narrowed_to_project(uid)
             workspace = replace(workspace, content=project_content, whole=project_content)
         return render_project_page(
             read, workspace, office, project, focus=uid, template="action_plans/proposals/show.html", **context

@@ -5,11 +5,11 @@ from __future__ import annotations
 from flask_login import current_user
 
 from engine import Task
-from web.budget.action_plans.proposals.loading import open_candidates
+from web.budget.action_plans.proposals.loading import pickable_projects
 from web.core.composition import Reading
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
-from web.plans.projects.working_copy import project_space
+from web.plans.projects.working_copy import load_project_workspace
 from web.plans.working_copy import plan_url_arguments
 from workflows.budget.action_plans.rules.checks import edition_checks
 from workflows.plans.content.annual.requests import requested_amount
@@ -29,11 +29,11 @@ def _proposals_panel(read: Reading, task: Task) -> Contribution | None:
         return None
     if set(task.candidate_groups).isdisjoint(current_user.actor.groups):
         return None
-    workspace, office = project_space(read, **plan_url_arguments(key))
+    workspace, office = load_project_workspace(read, **plan_url_arguments(key))
     projects = workspace.content.every(Project)
     checks = edition_checks(read.session, workspace.document, workspace.whole)
     share = office.writes if office else None
-    due = [candidate for candidate in open_candidates(read, workspace, office) if candidate.is_due]
+    due = [candidate for candidate in pickable_projects(read, workspace, office) if candidate.needs_money_this_year]
     context = {
         "document_id": workspace.document.id,
         "count": len(projects),

@@ -19,8 +19,8 @@ from web.budget.action_plans.proposals.forms import ProposalForm, ministries_in
 from web.budget.action_plans.proposals.loading import (
     accessible_plan,
     blueprint,
-    open_candidates,
-    proposals_of,
+    load_proposal_workspace,
+    pickable_projects,
     writable_plan_key,
 )
 from web.core.composition import reading, transact
@@ -38,7 +38,11 @@ from workflows.budget.action_plans.proposals.editing import (
     edit_requests,
     withdraw_proposals,
 )
-from workflows.budget.action_plans.proposals.initial_content import adopt_newest_source, newest_source, source_of
+from workflows.budget.action_plans.proposals.initial_content import (
+    adopt_newest_source,
+    find_source_edition,
+    newest_source_edition,
+)
 from workflows.budget.action_plans.rules.checks import edition_checks
 from workflows.plans.content.annual.requests import request_of, requested_amount
 from workflows.plans.content.history.changes_by_others import find_changes_by_others
@@ -85,7 +89,7 @@ def change_many(document_id: int) -> Response | tuple[str, int]:
         # A "was:" input holds the ministry that the page showed, so that a colleague's change is detected.
         originals = {uid: Request(ministry=request.form[f"was:{uid}"]) for uid in uids if f"was:{uid}" in request.form}
         try:
-            transact(lambda uow: edit_requests(uow, key, uids, replace(edit, shown=originals)))
+            transact(lambda uow: edit_requests(uow, key, uids, replace(edit, shown_requests=originals)))
         except RequestChanged as conflict:
             form.refuse("proposals", str(ERROR_MESSAGES[conflict.code]))
             return _list_page(document_id, form.errors), 409
@@ -112,7 +116,7 @@ def _bulk_edit(form: ProposalForm, change: str) -> RequestEdit | None:
         return RequestEdit({"ministry": " ".join(form.text("text", MAX_MINISTRY_LENGTH, required=True).split())})
     if change.startswith(_EVIDENCE_PREFIX):
         note = form.text("text", MAX_NOTE_LENGTH, required=True)
-        return RequestEdit(added=[Evidence(topic=change.removeprefix(_EVIDENCE_PREFIX), note=note)])
+        return RequestEdit(added_evidence=[Evidence(topic=change.removeprefix(_EVIDENCE_PREFIX), note=note)])
     if change != "withdraw":
         form.refuse("change", _("Choose what to do with the ticked projects."))
     return None
@@ -123,22 +127,22 @@ def _list_page(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
         document = accessible_plan(read, document_id)
         session = read.session
         try:
-            workspace, office = proposals_of(read, document_id)
+            workspace, office = load_proposal_workspace(read, document_id)
         except NotAuthorized:
             return render_template("action_plans/proposals/not_shared.html", document=document)
-        summaries = workspace.whole.of_projects(summary_of)
-        amounts = workspace.whole.of_projects(requested_amount)
+        summaries = workspace.whole.map_projects(summary_of)
+        amounts = workspace.whole.map_projects(requested_amount)
         requests = {project.uid: request_of(project.body) for project in workspace.content.every(Project)}
         search_terms = fold(request.args.get("q", "")).split()
-        matching_uids = [uid for uid in requests if all(word in summaries[uid].words for word in search_terms)]
+        matching_uids = [uid for uid in requests if all(word in summaries[uid].search_text for word in search_terms)]
         page = offset_page("page", len(matching_uids), size=PROPOSALS_PER_PAGE)
-        source = source_of(session, document)
+        source = find_source_edition(session, document)
         page_uids = page.slice(matching_uids)
         checks = edition_checks(session, document, workspace.whole)
         # Findings with an `other` project report possible duplicates.
         pair_findings = [
             pending.finding
-            for pending in unresolved_findings(workspace.whole, among=page_uids)
+            for pending in unresolved_findings(workspace.whole, project_uids=page_uids)
             if pending.finding.other
         ]
         others_changes = find_changes_by_others(session, document, workspace.whole, office.reads) if office else []
@@ -163,8 +167,8 @@ def _list_page(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
             },
             source=source,
             source_title=source and get_document(session, source.plan).title,
-            has_newer=newest_source(session, document) not in (None, source),
-            candidates=open_candidates(read, workspace, office),
+            has_newer=newest_source_edition(session, document) not in (None, source),
+            candidates=pickable_projects(read, workspace, office),
             done=[
                 (change, description)
                 for change in others_changes

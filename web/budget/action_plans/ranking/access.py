@@ -18,8 +18,8 @@ from web.core.permissions.access_terms import (
     AccessTarget,
     ExpectedResponse,
     Route,
-    seen_lines,
-    under,
+    under_heading,
+    viewer_lines,
 )
 
 
@@ -46,13 +46,13 @@ _UNSEALED: Final = tuple(
     AccessLine(resource, {}, ExpectedResponse.UNKNOWN)
     for resource in (AccessTarget.OWN_PLAN, AccessTarget.FAR_PLAN, AccessTarget.UNKNOWN)
 )
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "plans",
-    Route("GET", "ranking.show", _l("Ranked list"), seen_lines(AccessTarget.OWN_PLAN, AccessTarget.FAR_PLAN)),
+    Route("GET", "ranking.show", _l("Ranked list"), viewer_lines(AccessTarget.OWN_PLAN, AccessTarget.FAR_PLAN)),
     Route("GET", "ranking.sealed", _l("Ranked list"), _UNSEALED, trace=_l("File access is logged.")),
     Route("GET", "ranking.version", _l("Projector view"), _access_lines(PROVINCE, ExpectedResponse.YES)),
     Route("POST", "ranking.move", _l("Move a project in the ranked list"), _OUTDATED),
     Route("POST", "ranking.change", _l("Change the amount or drop the project"), _OUTDATED),
     Route("POST", "ranking.undo", _l("Undo"), _OUTDATED),
-    Route("GET", "ranking.cycle_projects", _l("Submitted projects"), seen_lines(AccessTarget.CYCLE)),
+    Route("GET", "ranking.cycle_projects", _l("Submitted projects"), viewer_lines(AccessTarget.CYCLE)),
 )

@@ -20,7 +20,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.core.text.areas import area_choices, area_name
 from workflows.budget.action_plans.ranking.cycle_projects import UNSCREENED, CycleProjectFilter, CycleProjects
-from workflows.budget.ledger.permissions import access_of
+from workflows.budget.ledger.permissions import budget_access_of
 from workflows.budget.ledger.states import ScreeningOutcome
 from workflows.core.money import to_fixed_baht
 from workflows.core.spreadsheets import ExportSheet
@@ -46,7 +46,7 @@ def cycle_projects(cycle_id: int) -> str | Response:
         cycle = read.session.scalar(select(Cycle).where(Cycle.id.in_(visible), Cycle.kind == CycleKind.ACTION_PLAN))
         if cycle is None:
             abort(HTTPStatus.NOT_FOUND)
-        projects = CycleProjects(read.session, cycle_id, access_of(read, current_user.actor), filters)
+        projects = CycleProjects(read.session, cycle_id, budget_access_of(read, current_user.actor), filters)
         totals = projects.totals()
         if request.args.get("format") in {"csv", "xlsx"}:
             return download_sheet(_export_sheet(cycle, projects, totals.projects), request.args["format"])

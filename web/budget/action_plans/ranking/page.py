@@ -23,7 +23,7 @@ from workflows.plans.content.annual.ranked_list import RankedList, RankedProject
 from workflows.plans.content.annual.requests import basis_of, requested_by_activity
 from workflows.plans.content.objects.kinds import Activity
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.projects.lead_offices import leads_of, office_name
+from workflows.plans.content.projects.lead_offices import office_name, project_lead_offices
 from workflows.plans.models import Document
 
 
@@ -37,14 +37,14 @@ class ThresholdLine(NamedTuple):
 
 
 def threshold_lines(
-    read: Reading, document: Document, content: Content, ranking: RankedList, sealed: int | None = None
+    read: Reading, document: Document, content: Content, ranking: RankedList, sealed_edition: int | None = None
 ) -> dict[str, ThresholdLine]:
     """Return the known thresholds (`envelope`, `least` and `most`) in ascending order of amount."""
     basis = basis_of(content)
     if basis is None or not basis.envelope:
         return {}
     amounts = [("envelope", _("Provisional envelope") if basis.envelope_provisional else _("Envelope"), basis.envelope)]
-    if advised := envelope_range(read.session, document, basis.envelope, edition=sealed):
+    if advised := envelope_range(read.session, document, basis.envelope, edition=sealed_edition):
         amounts += [("least", _("Advised minimum"), advised.minimum), ("most", _("Advised maximum"), advised.maximum)]
     return {
         code: ThresholdLine(label, satang, ranking.count_within(satang))
@@ -79,7 +79,7 @@ class RankedListView:
 
     def office(self, row: RankedProject) -> str:
         """Return the names of the offices in charge."""
-        return ", ".join(map(office_name, leads_of(row.item.body, self._content.parts(row.uid, Activity))))
+        return ", ".join(map(office_name, project_lead_offices(row.item.body, self._content.parts(row.uid, Activity))))
 
     def activities(self, row: RankedProject) -> list[tuple[str, str, int]]:
         """Return the ID, name and requested satang of each activity."""

@@ -10,8 +10,8 @@ from web.core.task_panels.slots import Contribution
 from web.plans.attachments.read_permissions import readable_contents
 from workflows.budget.action_plans.ranking.commands import RANKING_STEPS
 from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects.rows import from_file
-from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.objects.rows import content_from_file
+from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.editions.task_edition import editions_for_task
@@ -44,7 +44,9 @@ def _ranked_list_panel(read: Reading, task: Task) -> Contribution | None:
     sealed_edition = None if edition.state == EditionState.DRAFT else number
     try:
         content = (
-            from_file(sealed_bytes(read.session, file.sha256)) if sealed_edition else content_of(read.session, document)
+            content_from_file(sealed_bytes(read.session, file.sha256))
+            if sealed_edition
+            else get_working_content(read.session, document)
         )
     except SealBroken:  # The task page reports damaged files itself.
         return None

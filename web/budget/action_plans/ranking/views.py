@@ -20,8 +20,8 @@ from web.budget.action_plans.overview.page import visible_action_plan
 from web.budget.action_plans.ranking.forms import AmountsForm
 from web.budget.action_plans.ranking.page import RankedListView, threshold_lines
 from web.core.composition import Reading, reading, transact
-from web.core.error_pages.error_handlers import status_of
-from web.core.error_pages.field_errors import refusal_of
+from web.core.error_pages.error_handlers import http_status_for_error
+from web.core.error_pages.field_errors import describe_form_refusal
 from web.core.forms.confirm_questions import GO_BACK
 from web.core.pagination import int_cursor
 from web.core.permissions.route_guards import background, signed_in
@@ -31,18 +31,18 @@ from web.plans.working_copy import reads_working_copy
 from workflows.budget.action_plans.ranking import commands
 from workflows.core.errors import DomainError
 from workflows.core.money import format_baht
-from workflows.core.thai import arabic, shortened, tidy
-from workflows.imports.readers.values.amounts import typed_money
+from workflows.core.thai import shortened, tidy, to_arabic_digits
+from workflows.imports.readers.values.amounts import parse_typed_money
 from workflows.plans.access.read_log import FileAccessMethod
 from workflows.plans.content.annual.ranked_list import ranked_list
 from workflows.plans.content.annual.requests import request_of
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.projects.batches import SavedStep
-from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.sealing import sealed_bytes
-from workflows.plans.editions.lifecycle import last_number
+from workflows.plans.editions.lifecycle import latest_edition_status
 from workflows.plans.models import Document, PlanFile
 from workflows.plans.states import EditionState
 
@@ -61,9 +61,9 @@ def show(document_id: int) -> str | Response:
                 return redirect(_url(".sealed", document_id, edition=max(editions)), HTTPStatus.SEE_OTHER)
             return render_template("action_plans/ranking/unavailable.html", document=document)
         may_rank = _may_rank(read, document)
-        number, is_draft = last_number(read.session, document)
+        number, is_draft = latest_edition_status(read.session, document)
         sealed_edition = None if may_rank or is_draft else number or None
-        content = content_of(read.session, document)
+        content = get_working_content(read.session, document)
         view = RankedListView(read, document, content, sealed_edition, ministries=_is_ministries())
         undo_step = SavedStep(int_cursor("first") or 0, int_cursor("last") or 0)
         return _render(
@@ -81,7 +81,7 @@ def sealed(document_id: int) -> str:
         file = editions.get(number := int_cursor("edition") or max(editions, default=0))
         if file is None:
             abort(HTTPStatus.NOT_FOUND)
-        content = from_file(sealed_bytes(read.session, file.sha256))
+        content = content_from_file(sealed_bytes(read.session, file.sha256))
         view = RankedListView(read, document, content, number, ministries=_is_ministries())
         page = _render(view, editions=editions, may_rank=False, state="", step=None)
     log_file_access(file, FileAccessMethod.SHOWN, is_continuation=True)
@@ -97,7 +97,7 @@ def version(document_id: int) -> dict[str, str]:
         document = visible_action_plan(read, document_id)
         if not reads_working_copy(read, document):
             abort(HTTPStatus.FORBIDDEN)
-        content = content_of(read.session, document)
+        content = get_working_content(read.session, document)
         ranking = ranked_list(content, ministries=_is_ministries())
         return {"version": ranking.version, "state": _state_token(read, document, content)}
 
@@ -107,28 +107,28 @@ def version(document_id: int) -> dict[str, str]:
 def move(document_id: int) -> Response:
     """Move a project. The page's script gets the new totals as JSON."""
     key, uid, list_version = _read_form_target(document_id)
-    rank = int_cursor("rank", {"rank": arabic(tidy(request.form.get("rank", "")))}) or 0
+    rank = int_cursor("rank", {"rank": to_arabic_digits(tidy(request.form.get("rank", "")))}) or 0
     wants_json = request.accept_mimetypes.best == "application/json"
     try:
         ranking, before = transact(lambda uow: commands.move_project(uow, key, uid, rank, version=list_version))
     except DomainError as error:
         if not wants_json:
             raise
-        status = status_of(error)
-        return make_response({"code": error.code, "title": refusal_of(error, status).words}, status)
+        status = http_status_for_error(error)
+        return make_response({"code": error.code, "title": describe_form_refusal(error, status).message}, status)
     message = _(
         "“%(name)s” moved from rank %(old)s to %(new)s. Its running total is %(total)s baht.",
         name=shortened(before.item.body.name, 60),
         old=before.rank,
         new=rank,
-        total=format_baht(ranking.rows[rank - 1].running),
+        total=format_baht(ranking.rows[rank - 1].running_total),
     )
     if not wants_json:
         flash(message, "done")
         return _redirect_to_list(document_id, uid)
     with reading() as read:
         document = read.session.get_one(Document, document_id)
-        content = content_of(read.session, document)
+        content = get_working_content(read.session, document)
         lines = threshold_lines(read, document, content, ranking)
         state = _state_token(read, document, content)
     return jsonify(
@@ -136,7 +136,7 @@ def move(document_id: int) -> Response:
         state=state,
         message=message,
         former_rank=before.rank,
-        rows=[(row.uid, format_baht(row.running)) for row in ranking.rows],
+        rows=[(row.uid, format_baht(row.running_total)) for row in ranking.rows],
         lines={code: line.after for code, line in lines.items()},
     )
 
@@ -155,7 +155,7 @@ def change(document_id: int) -> str | Response:
             return show(document_id)
         raise commands.RankingAmountInvalid(field=next(cell.field.key for cell in form.bound.walk() if cell.error))
     amounts = {
-        name.removeprefix("amount-"): typed_money(text)
+        name.removeprefix("amount-"): parse_typed_money(text)
         for name, text in request.form.items()
         if name.startswith("amount-")
     }
@@ -189,7 +189,7 @@ def _amounts_form(document_id: int, uid: str, version: str) -> AmountsForm | Non
     with reading() as read:
         document = visible_action_plan(read, document_id)
         commands.ensure_may_rank(read, document.plan_key, actor=current_user.actor)
-        content = content_of(read.session, document)
+        content = get_working_content(read.session, document)
     project = next((project for project in content.every(Project) if project.uid == uid), None)
     if project is None or ranked_list(content, ministries=bool(request_of(project.body).ministry)).version != version:
         return None
@@ -198,7 +198,7 @@ def _amounts_form(document_id: int, uid: str, version: str) -> AmountsForm | Non
 
 def _state_token(read: Reading, document: Document, content: Content) -> str:
     """Return a token that changes when the plan is sealed or edited, as by an override or a new envelope."""
-    number, is_draft = last_number(read.session, document)
+    number, is_draft = latest_edition_status(read.session, document)
     return f"{number}:{is_draft}:{sum(item.revision for item in content.items.values())}"
 
 

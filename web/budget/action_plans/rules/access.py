@@ -20,7 +20,7 @@ from web.core.permissions.access_terms import (
     AccessTarget,
     ExpectedResponse,
     Route,
-    under,
+    under_heading,
 )
 
 _PLANS: Final = (AccessTarget.OWN_PLAN, AccessTarget.FAR_PLAN)
@@ -29,7 +29,7 @@ _VISIBLE: Final = (
     *(AccessLine(plan, {ExpectedResponse.YES: VISIBLE_TO[plan]}, ExpectedResponse.UNKNOWN) for plan in _PLANS),
     _UNKNOWN,
 )
-_DRAFT: Final = (*(line for line in WORKING_COPY_LINES if line.thing in _PLANS), _UNKNOWN)
+_DRAFT: Final = (*(line for line in WORKING_COPY_LINES if line.target in _PLANS), _UNKNOWN)
 _OTHERS: Final = VISIBLE_TO[AccessTarget.OWN_PLAN] - PLANNERS
 _WRITING: Final = (
     AccessLine(
@@ -56,7 +56,7 @@ _MANAGING: Final = (
     ),
     _UNKNOWN,
 )
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "plans",
     Route("GET", "action_rules.checks", _l("Criteria check"), _DRAFT),
     Route("POST", "action_rules.answer", _l("Save and check"), _WRITING),

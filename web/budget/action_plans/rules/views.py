@@ -20,7 +20,7 @@ from engine import GridColumn, Task
 from web.budget.action_plans.overview.page import visible_action_plan
 from web.budget.action_plans.rules.forms import facts_from
 from web.core.composition import Reading, current_or_new_reading, directory, reading, transact
-from web.core.http.submitted_forms import sent_from
+from web.core.http.submitted_forms import form_source_url
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
@@ -34,7 +34,7 @@ from workflows.budget.action_plans.rules import overrides, table_upgrade
 from workflows.budget.action_plans.rules.checks import edition_checks
 from workflows.budget.action_plans.rules.envelope import range_from_table
 from workflows.budget.action_plans.rules.overrides import MAX_REASON_LENGTH
-from workflows.budget.action_plans.rules.versions import current_pin, pinned_version, tables_at, tables_version
+from workflows.budget.action_plans.rules.versions import current_pin, load_rule_tables, pinned_version, tables_version
 from workflows.plans.content.annual.requests import basis_of
 from workflows.plans.content.objects.rule_facts import FLAGS
 from workflows.plans.content.objects.values import Answer
@@ -151,7 +151,7 @@ def answer(document_id: int) -> Response:
     plan = _plan_key(document_id)
     uids = request.form.getlist("projects")
     facts = facts_from(request.form)
-    saved = transact(lambda uow: overrides.answer_facts(uow, plan, uids, facts))
+    saved = transact(lambda uow: overrides.declare_project_facts(uow, plan, uids, facts))
     flash(_("Projects answered and checked: %(count)s.", count=saved), "done")
     if saved < len(set(uids)):
         # "due" is the style of a warning.
@@ -175,7 +175,7 @@ def override(document_id: int) -> Response:
         amount = form.get("amount", 0, type=int)
         transact(lambda uow: overrides.override_rule(uow, plan, uid, key, amount=amount, reason=reason))
         flash(_("The override is recorded under your name."), "done")
-    return redirect(sent_from() or url_for(".checks", document_id=document_id), code=303)
+    return redirect(form_source_url() or url_for(".checks", document_id=document_id), code=303)
 
 
 @blueprint.get("/criteria")
@@ -185,9 +185,9 @@ def tables(document_id: int) -> str:
     with reading() as read:
         session = read.session
         document = visible_action_plan(read, document_id)
-        current = tables_at(session, pinned_version(session, document.cycle_id))
+        current = load_rule_tables(session, pinned_version(session, document.cycle_id))
         newer = table_upgrade.newer_tables(session, document.cycle_id)
-        may_adopt = table_upgrade.may_adopt(read, document.cycle_id, current_user.actor)
+        may_adopt = table_upgrade.may_adopt_tables(read, document.cycle_id, current_user.actor)
         displayed_tables = newer if newer and may_adopt and request.args.get("version") == "newer" else current
         changes = (
             table_upgrade.preview_table_upgrade(session, document.cycle_id, displayed_tables)

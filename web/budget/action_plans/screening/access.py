@@ -19,8 +19,8 @@ from web.core.permissions.access_terms import (
     AccessTarget,
     ExpectedResponse,
     Route,
-    seen_lines,
-    under,
+    under_heading,
+    viewer_lines,
 )
 
 
@@ -43,11 +43,11 @@ def restricted_lines(roles: frozenset[str], answer: ExpectedResponse = ExpectedR
     return (*lines, AccessLine(AccessTarget.UNKNOWN, {}, ExpectedResponse.UNKNOWN))
 
 
-READING: Final = seen_lines(AccessTarget.OWN_PLAN, AccessTarget.FAR_PLAN)
+READING: Final = viewer_lines(AccessTarget.OWN_PLAN, AccessTarget.FAR_PLAN)
 _SCREENERS: Final = frozenset({"central_team"})
 _ENTERING: Final = restricted_lines(_SCREENERS)
 _IMPORT: Final = _l("Import screening results")
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "plans",
     Route("GET", "screening.page", _l("Screening results"), READING),
     Route("GET", "screening.changes", _l("Screening results"), READING),

@@ -21,7 +21,7 @@ from web.imports import pages
 from web.imports.importer import ImportPage, TableImporter
 from workflows.budget.action_plans.screening.commands import lock_for_screening, recording_position
 from workflows.budget.action_plans.screening.imports import ScreeningReader, apply_results, load_results
-from workflows.budget.action_plans.screening.reader import results_from
+from workflows.budget.action_plans.screening.reader import results_by_activity
 from workflows.budget.action_plans.screening.results import edition_results, screening_revision
 from workflows.budget.action_plans.screening.submission import get_submission
 from workflows.imports.models import ImportKind, StoredImport
@@ -45,8 +45,8 @@ class ScreeningImporter(TableImporter):
 
     kind = ImportKind.SCREENING
     title = _l("Import screening results")
-    outdated = _l("The screening results have changed since this preview. Check it and import again.")
-    most_rows = 20_000
+    outdated_message = _l("The screening results have changed since this preview. Check it and import again.")
+    max_rows = 20_000
 
     def __init__(self, read: Reading, document_id: int) -> None:
         self.document_id = document_id
@@ -77,7 +77,7 @@ class ScreeningImporter(TableImporter):
         submission = get_submission(read.session, visible_action_plan(read, self.document_id))
         revision = screening_revision(read.session, submission.edition)
         stored_results = edition_results(read.session, submission.edition, revision)
-        results = results_from(imported.lines)
+        results = results_by_activity(imported.lines)
         replaced = {uid for uid, result in results.items() if stored_results.get(uid, result) != result}
         lines = sorted(imported.lines, key=lambda line: (not line.problem, replaced.isdisjoint(line.results)))
         context = {

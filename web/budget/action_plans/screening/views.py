@@ -40,9 +40,9 @@ from workflows.budget.action_plans.screening.results import (
     UNSUPPORTED,
     Y1,
     ScreeningResult,
-    as_requested,
     edition_results,
     find_result_problem,
+    result_for_full_request,
     reusable_results,
     screening_history,
     screening_revision,
@@ -60,9 +60,9 @@ from workflows.core.form_values import mapping, text
 from workflows.core.money import format_baht, to_baht
 from workflows.core.personal_data.masking import PLAN_TEXT
 from workflows.core.spreadsheets import as_workbook
-from workflows.imports.readers.values.amounts import read_number, typed_money
+from workflows.imports.readers.values.amounts import parse_typed_money, read_number
 from workflows.imports.undo import UNDO_REASON
-from workflows.plans.access.edition_access import Reader, reader_of
+from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.content.annual.requests import basis_of
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.models import Document
@@ -114,7 +114,7 @@ class GridForm:
                 outcome = self._text(f"outcome-{project.uid}") or (self._text("range") if in_range else "")
                 self._read_activity(activity, outcome, self._text(f"reason-{project.uid}"))
 
-    def mark(self, problems: Mapping[str, ScreeningProblem]) -> None:
+    def add_problem_errors(self, problems: Mapping[str, ScreeningProblem]) -> None:
         """Record each activity's problem as an error of the input that it concerns."""
         self.errors |= {
             f"{_CELL_BY_PROBLEM.get(problem, 'outcome')}-{uid}": str(PROBLEMS[problem])
@@ -149,14 +149,14 @@ class GridForm:
             reason = entered.reason
         else:
             reason = shared_reason or (entered.reason if outcome else "")
-        result = as_requested(activity, outcome, reason)
+        result = result_for_full_request(activity, outcome, reason)
         if entered.amount and (entered.amount != before.amount or outcome not in ("", UNSUPPORTED)):
-            satang = typed_money(entered.amount)
+            satang = parse_typed_money(entered.amount)
             # An unreadable amount becomes -1, which the validation below rejects.
             result = ScreeningResult(outcome, -1 if satang is None else satang, reason)
         self.results[activity.uid] = result
         if problem := find_result_problem(activity, result):
-            self.mark({activity.uid: problem})
+            self.add_problem_errors({activity.uid: problem})
 
 
 @blueprint.get("")
@@ -188,7 +188,7 @@ def save(document_id: int) -> Response | tuple[str, int]:
             lambda uow: record_results(uow, document_id, results, source=source, edition=edition, revision=revision)
         )
     except InvalidResults as error:
-        form.mark(error.problems)
+        form.add_problem_errors(error.problems)
         return _render_screening(document_id, form), 409
     except SourceMissing as error:
         form.errors["source"] = str(ERROR_MESSAGES[error.code])
@@ -289,7 +289,7 @@ def _screening_panel(read: Reading, task: Task) -> Contribution | None:
 
 
 def _is_partner(document: Document) -> bool:
-    return reader_of(current_user.actor.capacity, document) is Reader.PARTNER
+    return classify_reader(current_user.actor.capacity, document) is Reader.PARTNER
 
 
 def _importer(document_id: int) -> ScreeningImporter:

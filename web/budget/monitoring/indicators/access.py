@@ -7,9 +7,9 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.budget.ledger.access import READ_LINES, write_lines
-from web.core.permissions.access_terms import ExpectedResponse, Route, under
+from web.core.permissions.access_terms import ExpectedResponse, Route, under_heading
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "budget",
     Route("GET", "plan_indicators.index", _l("Indicators"), READ_LINES),
     Route("GET", "plan_indicators.show", _l("Indicator"), READ_LINES),

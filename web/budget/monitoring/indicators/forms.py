@@ -14,7 +14,7 @@ from web.core.record_forms import Checkbox, Choice, EditForm, Number, Parameter,
 from web.core.text.imports.spreadsheets import year_words
 from workflows.budget.ledger.errors import BudgetChanged
 from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.monitoring.actuals import find_indicator, open_years
+from workflows.budget.monitoring.actuals import find_indicator, recordable_years
 from workflows.budget.monitoring.indicators import IndicatorPoint, IndicatorStatus
 from workflows.core.errors import DomainError
 from workflows.data.errors import UnconfirmedJump
@@ -44,7 +44,7 @@ class ActualForm(EditForm[IndicatorStatus]):
         self._year = year
         # The number that the user is now asked to confirm. It comes back as `checked`.
         self.questioned = ""
-        self.change("year", choices={number: year_words(number) for number in open_years(read, indicator)})
+        self.change("year", choices={number: year_words(number) for number in recordable_years(read, indicator)})
         self.change("number", hint=indicator.body.unit)
 
     @override

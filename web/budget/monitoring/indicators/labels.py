@@ -56,4 +56,4 @@ def chart(row: IndicatorStatus) -> LineChart:
     )
     targets = tuple(Point(dt.date(year, 1, 1), year_words(year), value) for year, value in sorted(row.targets.items()))
     lines = (Line(_("Actual value"), actuals), Line(_("Target"), targets, target=True))
-    return LineChart(row.body.called, tuple(line for line in lines if line.points), row.body.unit)
+    return LineChart(row.body.display_name, tuple(line for line in lines if line.points), row.body.unit)

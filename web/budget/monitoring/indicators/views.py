@@ -8,14 +8,14 @@ from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
-from web.budget.layout import YearFrame, writable_frame, year_frame
+from web.budget.layout import YearFrame, load_readable_year, load_writable_year
 from web.budget.monitoring.indicators import labels
 from web.budget.monitoring.indicators.forms import ActualForm
 from web.core.composition import Reading, reading
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from workflows.budget.ledger.errors import BudgetChanged
-from workflows.budget.monitoring.actuals import find_indicator, open_years, record_actual, year_summaries
+from workflows.budget.monitoring.actuals import find_indicator, record_actual, recordable_years, year_summaries
 from workflows.budget.monitoring.indicators import IndicatorStatus, indicators_for
 
 blueprint: Final = Blueprint("plan_indicators", __name__, url_prefix="/budget/<int:year_id>/indicators")
@@ -26,7 +26,7 @@ blueprint: Final = Blueprint("plan_indicators", __name__, url_prefix="/budget/<i
 def index(year_id: int) -> str:
     """List the indicators of the plan in force by development issue."""
     with reading() as read:
-        frame = year_frame(read, year_id)
+        frame = load_readable_year(read, year_id)
         plan = indicators_for(read.session, [frame.year.unit], frame.year.fiscal_year).get(frame.year.unit)
         all_rows = plan.rows if plan else []
         show = request.args.get("show", "")
@@ -52,10 +52,10 @@ def index(year_id: int) -> str:
 def show(year_id: int) -> Response | str:
     """Show the indicator named by `uid`. If a revision has removed it, show the list."""
     with reading() as read:
-        frame = year_frame(read, year_id)
+        frame = load_readable_year(read, year_id)
         if (row := _indicator(read, frame)) is None:
             return redirect(url_for(".index", year_id=year_id), 303)
-        is_open = frame.may_write and open_years(read, row)
+        is_open = frame.may_write and recordable_years(read, row)
         return _render_indicator(read, frame, row, ActualForm(read, frame.year, row) if is_open else None)
 
 
@@ -64,7 +64,7 @@ def show(year_id: int) -> Response | str:
 def record(year_id: int) -> Response | tuple[str, int]:
     """Record a value. A value that differs more than tenfold from the others must be submitted twice."""
     with reading() as read:
-        frame = writable_frame(read, year_id)
+        frame = load_writable_year(read, year_id)
         if (row := _indicator(read, frame)) is None:
             raise BudgetChanged
         key = (frame.year.unit, frame.year.fiscal_year, row.uid)
@@ -73,7 +73,7 @@ def record(year_id: int) -> Response | tuple[str, int]:
         flash(_("The value was saved in the data catalogue."), "done")
         return redirect(url_for(".show", year_id=year_id, uid=row.uid), 303)
     with reading() as read:
-        frame = year_frame(read, year_id)
+        frame = load_readable_year(read, year_id)
         return _render_indicator(read, frame, _indicator(read, frame) or row, form), form.status
 
 

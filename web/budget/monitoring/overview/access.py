@@ -7,9 +7,9 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.budget.ledger.access import READ_LINES, READER_ROLES, READERS
-from web.core.permissions.access_terms import Route, page_lines, under
+from web.core.permissions.access_terms import Route, page_lines, under_heading
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "monitoring",
     Route("GET", "monitoring.index", _l("Fiscal year"), page_lines(READER_ROLES)),
     Route("GET", "monitoring.export", _l("Fiscal year"), page_lines(READERS)),

@@ -18,7 +18,7 @@ from web.budget.monitoring.overview.labels import AMOUNTS, dated_source, differe
 from web.budget.monitoring.overview.sections import SummaryLine, next_step_line, register_step
 from web.core.composition import Reading
 from web.core.text.formatting import short_date
-from workflows.budget.monitoring.national.targets import SpendingTarget, targets_of
+from workflows.budget.monitoring.national.targets import SpendingTarget, load_spending_targets
 from workflows.budget.monitoring.overview import MonitoringOverview, UnitMoney
 from workflows.core.calendar import day_of
 from workflows.organization.geography import clusters
@@ -51,7 +51,7 @@ def money_section(read: Reading, overview: MonitoringOverview) -> MoneySection:
     notes = [*_disagreements(overview), *_differences(overview), *_missing_sources(overview)]
     if money is None:
         return MoneySection(SummaryLine(_("Budget")), notes)
-    targets = targets_of(read.session, overview.unit, overview.fiscal_year)
+    targets = load_spending_targets(read.session, overview.unit, overview.fiscal_year)
     measures = [name for name in ("used", "paid") if money.percent(name) is not None]
     stated_targets = [(name, stated_target) for name in measures if (stated_target := targets.at(money.as_of, name))]
     # Prefer a measure that has a target. No target is shown once the year end is recorded.

@@ -32,7 +32,7 @@ _HALF_LINE_LENGTH: Final = 44
 _MEDIA_TYPES: Final = {"pdf": "application/pdf", "png": "image/png"}
 
 
-def briefing_of(
+def build_briefing(
     overview: MonitoringOverview,
     spending: MoneySection,
     sections: Mapping[str, MonitoringSection],
@@ -56,7 +56,7 @@ def briefing_of(
         parts=_parts(money) if money else [],
         facts=[_entry(line) for line in _without_next_steps(spending.notes)],
         decisions=_entry_list(sections["decisions"], _LINE_LENGTH),
-        counts=BriefingEntry(sections["late"].heading.text, note=counts or sections["late"].gap),
+        counts=BriefingEntry(sections["late"].heading.text, note=counts or sections["late"].empty_message),
         columns=[_("Project"), _("Status"), _("Budget (million baht)"), str(PARTS["paid"])],
         projects=[_project_line(row, names[row.project.name]) for row in funded[:_MAX_PROJECTS]],
         project_count=len(funded),
@@ -76,7 +76,7 @@ def download_briefing(briefing: Briefing) -> Response:
 
 
 def _bar(money: BudgetBreakdown) -> dict[str, float]:
-    return {name: float(share) for name, share in money.shares.items()}
+    return {name: float(share) for name, share in money.bar_percentages.items()}
 
 
 def _parts(money: BudgetBreakdown) -> list[BriefingEntry]:
@@ -112,7 +112,7 @@ def _entry(line: SummaryLine) -> BriefingEntry:
 def _entry_list(section: MonitoringSection, length: int) -> EntryList:
     texts = _short_texts((row.text for row in section.rows), length)
     entries = [_entry(row._replace(text=texts[row.text], note=_shortened(row.note, length))) for row in section.rows]
-    footer = [section.gap, *(line.text for line in _without_next_steps(section.notes))]
+    footer = [section.empty_message, *(line.text for line in _without_next_steps(section.notes))]
     return EntryList(section.heading.text, entries, " · ".join(filter(None, footer)))
 
 

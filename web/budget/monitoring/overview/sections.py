@@ -60,12 +60,12 @@ class SummaryLine(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class MonitoringSection:
-    """A heading with its first rows. Without data, `gap` says what is missing and `notes` how to add it."""
+    """A heading with its first rows. Without data, `empty_message` says what is missing and `notes` how to add it."""
 
     heading: SummaryLine
     rows: Sequence[SummaryLine] = ()
     notes: list[SummaryLine] = field(default_factory=list)
-    gap: str = ""
+    empty_message: str = ""
 
 
 def next_step_line(overview: MonitoringOverview, text: str, url: str) -> SummaryLine:
@@ -89,7 +89,7 @@ def register_step(overview: MonitoringOverview) -> SummaryLine:
     )
 
 
-def decisions(read: Reading, overview: MonitoringOverview, *, printed: bool = False) -> MonitoringSection:
+def decisions_section(read: Reading, overview: MonitoringOverview, *, printed: bool = False) -> MonitoringSection:
     """List the user's tasks, warnings and pending changes alternately, so that no kind hides another."""
     access = current_access(BudgetAccess)
     year = overview.year
@@ -163,7 +163,7 @@ def _warning_note(signal: Signal) -> str:
     return f"“{reply.comment}” · {dated}" if reply and reply.comment else dated
 
 
-def late_projects(overview: MonitoringOverview) -> MonitoringSection:
+def late_projects_section(overview: MonitoringOverview) -> MonitoringSection:
     """List the longest delays, followed by the other projects that need attention."""
     funded = overview.funded
     if overview.year is None or not funded:
@@ -213,7 +213,7 @@ def _project_line(row: ProjectSummary, name: str) -> SummaryLine:
     return SummaryLine(name, url, note, delay(row), "late", row.status)
 
 
-def indicators(overview: MonitoringOverview) -> MonitoringSection:
+def indicators_section(overview: MonitoringOverview) -> MonitoringSection:
     """List the indicators of the plan in force, those that are behind first."""
     plan = overview.indicators
     year = overview.year
@@ -224,7 +224,7 @@ def indicators(overview: MonitoringOverview) -> MonitoringSection:
     url = url_for("plan_indicators.index", year_id=year.id) if year else url_for("plans.plan", cycle=cycle, unit=unit)
     if not plan.rows:
         return MonitoringSection(
-            SummaryLine(_("Indicators"), url), gap=_("The plan in force has no indicators in the system.")
+            SummaryLine(_("Indicators"), url), empty_message=_("The plan in force has no indicators in the system.")
         )
     first_indicators = sorted(
         plan.rows,
@@ -252,10 +252,10 @@ def _indicator_line(row: IndicatorStatus, url: str) -> SummaryLine:
         note = f"{to_buddhist_year(actual.year)}: {number(actual.value)} · {goal}"
         note += f" {row.body.unit}" if target.year == actual.year else f" ({to_buddhist_year(target.year)})"
     tone = {IndicatorState.BEHIND: "late", IndicatorState.ON_TRACK: "done"}.get(row.state, "")
-    return SummaryLine(row.body.called, url, note, str(STATES[row.state]), tone)
+    return SummaryLine(row.body.display_name, url, note, str(STATES[row.state]), tone)
 
 
-def judged_promises(read: Reading, overview: MonitoringOverview) -> list[tuple[Promise, ProjectStatus]]:
+def promises_with_status(read: Reading, overview: MonitoringOverview) -> list[tuple[Promise, ProjectStatus]]:
     """Return the year's promises with their projects' statuses. Those that will not be kept come first."""
     year_promises = promises_of_year(read.session, overview.year.id) if overview.year else []
     rows = [
@@ -266,12 +266,12 @@ def judged_promises(read: Reading, overview: MonitoringOverview) -> list[tuple[P
     return sorted(rows, key=lambda row: order.index(row[1]))
 
 
-def promises(read: Reading, overview: MonitoringOverview) -> MonitoringSection:
+def promises_section(read: Reading, overview: MonitoringOverview) -> MonitoringSection:
     """List the accepted opinions that name a project."""
     heading = SummaryLine(_("Promises to citizens"))
     if overview.year is None or not overview.funded:
         return MonitoringSection(heading, (), [register_step(overview)], _("No funded project is listed yet."))
-    if not (promise_statuses := judged_promises(read, overview)):
+    if not (promise_statuses := promises_with_status(read, overview)):
         todo = next_step_line(overview, _("Name the project when you accept an opinion"), url_for("opinions.index"))
         return MonitoringSection(heading, (), [todo], _("No published answer names a project of this year."))
     year_id = overview.year.id

@@ -15,11 +15,11 @@ from flask_babel import gettext as _
 from sqlalchemy import func, select
 from werkzeug.wrappers import Response
 
-from web.budget.layout import YearFrame, year_frame
+from web.budget.layout import YearFrame, load_readable_year
 from web.budget.ledger.access import READER_ROLES, READERS
 from web.budget.monitoring.overview import comparison, labels, sections
 from web.budget.monitoring.overview.money import money_section, rows_url
-from web.budget.monitoring.overview.printed_sheet import briefing_of, download_briefing
+from web.budget.monitoring.overview.printed_sheet import build_briefing, download_briefing
 from web.budget.monitoring.overview.sections import SummaryLine
 from web.core.composition import Reading, current_access, reading
 from web.core.http.downloads import download_sheet
@@ -28,8 +28,13 @@ from web.core.permissions.route_guards import requires_role, signed_in
 from workflows.budget.ledger.breakdown import MAIN_PARTS
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.permissions import BudgetAccess
-from workflows.budget.monitoring.national.targets import targets_of
-from workflows.budget.monitoring.overview import MonitoringOverview, overviews_of, readable_units, years_with_data
+from workflows.budget.monitoring.national.targets import load_spending_targets
+from workflows.budget.monitoring.overview import (
+    MonitoringOverview,
+    load_monitoring_overviews,
+    readable_units,
+    years_with_data,
+)
 from workflows.core import calendar, fiscal_years
 from workflows.core.calendar import day_of
 from workflows.core.money import format_baht
@@ -63,7 +68,7 @@ def index() -> Response | str:
             year=year,
             years=_year_choices(read, units, year),
             order=_order(),
-            target=targets_of(read.session, _scope(), year).at(day) if day else None,
+            target=load_spending_targets(read.session, _scope(), year).at(day) if day else None,
             rows_url=rows_url,
             main_parts={name: labels.AMOUNTS[name] for name in MAIN_PARTS},
         )
@@ -84,7 +89,7 @@ def export(kind: str) -> Response:
 def summary(year_id: int) -> str:
     """Show the summary of a budget year."""
     with reading() as read:
-        year = year_frame(read, year_id).year
+        year = load_readable_year(read, year_id).year
         return _render_summary(read, year.unit, year.fiscal_year)
 
 
@@ -104,7 +109,7 @@ def sheet(scope: str, fiscal_year: int) -> Response:
         overview = _load_overview(read, scope, fiscal_year)
         parts = _sections(read, overview, printed=True)
         partners = partner_lines(read, overview)
-        briefing = briefing_of(overview, money_section(read, overview), parts, partners, calendar.day_of(read.now))
+        briefing = build_briefing(overview, money_section(read, overview), parts, partners, calendar.day_of(read.now))
     return download_briefing(briefing)
 
 
@@ -113,9 +118,9 @@ def sheet(scope: str, fiscal_year: int) -> Response:
 def promises(year_id: int) -> str:
     """List a year's promises with their delivery."""
     with reading() as read:
-        frame = year_frame(read, year_id)
+        frame = load_readable_year(read, year_id)
         overview = _load_overview(read, frame.year.unit, frame.year.fiscal_year)
-        rows = sections.judged_promises(read, overview)
+        rows = sections.promises_with_status(read, overview)
         page = offset_page("page", len(rows))
         values = {"rows": page.slice(rows), "page": page, "projects": overview.projects}
         return render_template("monitoring/overview/promises.html", frame=frame, tab="monitoring.summary", **values)
@@ -124,17 +129,19 @@ def promises(year_id: int) -> str:
 def _load_overview(read: Reading, code: str, year: int) -> MonitoringOverview:
     if year not in _YEARS:
         abort(404)
-    return overviews_of(read.session, current_access(BudgetAccess), [code], year, calendar.day_of(read.now))[0]
+    return load_monitoring_overviews(
+        read.session, current_access(BudgetAccess), [code], year, calendar.day_of(read.now)
+    )[0]
 
 
 def _sections(
     read: Reading, overview: MonitoringOverview, *, printed: bool = False
 ) -> dict[str, sections.MonitoringSection]:
     return {
-        "decisions": sections.decisions(read, overview, printed=printed),
-        "late": sections.late_projects(overview),
-        "indicators": sections.indicators(overview),
-        "promises": sections.promises(read, overview),
+        "decisions": sections.decisions_section(read, overview, printed=printed),
+        "late": sections.late_projects_section(overview),
+        "indicators": sections.indicators_section(overview),
+        "promises": sections.promises_section(read, overview),
     }
 
 
@@ -182,7 +189,7 @@ def _order() -> str:
 
 
 def _compared_units(read: Reading, units: Sequence[str], year: int) -> list[MonitoringOverview]:
-    rows = overviews_of(
+    rows = load_monitoring_overviews(
         read.session, current_access(BudgetAccess), units, year, calendar.day_of(read.now), scope=_scope()
     )
     return comparison.sorted_units(rows, _order())

@@ -19,7 +19,7 @@ from web.core.permissions.access_terms import (
     ExpectedResponse,
     Route,
     page_lines,
-    under,
+    under_heading,
 )
 
 ROLES: Final = PLANNERS | CLUSTER_PLANNERS
@@ -27,7 +27,7 @@ _APPLY: Final = (
     AccessLine(AccessTarget.KNOWN, {ExpectedResponse.CHECKED: PLANNERS}, ExpectedResponse.UNKNOWN),
     AccessLine(AccessTarget.UNKNOWN, {}, ExpectedResponse.UNKNOWN),
 )
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "budget",
     Route("GET", "progress_sheet.register", _l("Register a running year"), page_lines(ROLES)),
     Route("POST", "progress_sheet.read_file", _l("Preview file"), page_lines(ROLES, answer=ExpectedResponse.CHECKED)),

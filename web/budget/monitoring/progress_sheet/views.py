@@ -18,7 +18,7 @@ from typing_extensions import override
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.budget.layout import writable_frame, year_frame
+from web.budget.layout import load_readable_year, load_writable_year
 from web.budget.monitoring.progress_sheet.access import ROLES
 from web.core.composition import Reading, current_access, reading
 from web.core.forms.page_forms import UNTIL_TODAY, add_error, date_field, page_form, schema
@@ -36,7 +36,12 @@ from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.ledger.years import FISCAL_YEARS, find_year
 from workflows.budget.monitoring.progress_sheet import imports
 from workflows.budget.monitoring.progress_sheet.prefilled import prefilled_sheet
-from workflows.budget.monitoring.progress_sheet.preview import PreviewAnswers, SheetPreview, budget_of, stated_date
+from workflows.budget.monitoring.progress_sheet.preview import (
+    PreviewAnswers,
+    SheetPreview,
+    received_budget,
+    stated_date,
+)
 from workflows.budget.monitoring.progress_sheet.projects import SHEET_UID_PREFIX
 from workflows.budget.readers.progress.records import sum_known_amounts
 from workflows.core.calendar import day_of
@@ -58,7 +63,7 @@ class SheetImporter(TableImporter):
 
     kind = ImportKind.PROGRESS
     title = _l("Import a progress sheet")
-    outdated = _l("Nothing was imported. Check the rows below and try again.")
+    outdated_message = _l("Nothing was imported. Check the rows below and try again.")
     table_kinds: ClassVar[Mapping[str, LazyString]] = {
         "progress": _l("Read it as a progress sheet"),
         "projects": _l("Read it as a project list without spending"),
@@ -124,7 +129,7 @@ class SheetImporter(TableImporter):
     def _review(self, read: Reading, stored: StoredImport) -> tuple[BoundForm, SheetPreview, bool]:
         """Return the date field, the review, and whether a confirmation is missing."""
         bound, answers = self._read_answers(read, stored)
-        review = imports.review_of(read.session, stored, answers)
+        review = imports.build_sheet_preview(read.session, stored, answers)
         if self._is_submitted and review.has_figures and fiscal_year(answers.as_of) < self.fiscal_year:
             add_error(bound, "as_of", _("This date is before fiscal year %(year)s begins.", year=self.fiscal_year))
         return bound, review, self._is_submitted and bool(review.doubts) and answers.confirmed != review.fingerprint
@@ -138,7 +143,7 @@ class SheetImporter(TableImporter):
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         bound, review, is_unconfirmed = self._review(read, stored)
-        lines = [(budget_of(line), line.unpaid, line.paid) for line in review.lines.values()]
+        lines = [(received_budget(line), line.unpaid, line.paid) for line in review.lines.values()]
         context = {
             "date_form": bound,
             "review": review,
@@ -213,7 +218,7 @@ def read_file() -> Response | tuple[str, int]:
 def upload(year_id: int) -> str:
     """Ask for the next sheet of a year."""
     with reading(hand_on=True) as read:
-        year = writable_frame(read, year_id).year
+        year = load_writable_year(read, year_id).year
         importer = SheetImporter(read, year.unit, year.fiscal_year)
     return pages.upload_page(importer)
 
@@ -235,7 +240,9 @@ def apply(import_id: int) -> Response | tuple[str, int]:
 def download(year_id: int) -> Response:
     """Send the year's projects as a sheet to fill in."""
     with reading() as read:
-        return download_sheet(prefilled_sheet(read.session, year_frame(read, year_id).year, day_of(read.now)), "xlsx")
+        return download_sheet(
+            prefilled_sheet(read.session, load_readable_year(read, year_id).year, day_of(read.now)), "xlsx"
+        )
 
 
 def _own_importer() -> SheetImporter:

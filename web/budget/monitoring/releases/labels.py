@@ -9,7 +9,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.budget.monitoring.reports.labels import MILESTONES
 from workflows.budget.monitoring.releases.snapshot import OUTSIDE, SHARED, ReleasedProject
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 
 _GROUPS: Final = {
     SHARED: _l("Several districts, or district not stated"),
@@ -19,7 +19,7 @@ _GROUPS: Final = {
 
 def district_name(code: str) -> str:
     """Return the name of a district, or of the money that belongs to none."""
-    return str(_GROUPS.get(code) or full_name(code))
+    return str(_GROUPS.get(code) or thai_area_name(code))
 
 
 def progress(project: ReleasedProject) -> str:

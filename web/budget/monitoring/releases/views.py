@@ -11,15 +11,15 @@ from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
-from web.budget.layout import writable_frame, year_frame
+from web.budget.layout import load_readable_year, load_writable_year
 from web.budget.monitoring.releases import labels
 from web.core.composition import reading, transact
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from workflows.budget.ledger.errors import BudgetChanged
-from workflows.budget.monitoring.releases.commands import release_year, withdraw_year
+from workflows.budget.monitoring.releases.commands import publish_year_progress, unpublish_year_progress
 from workflows.budget.monitoring.releases.preview import build_snapshot
-from workflows.budget.monitoring.releases.queries import current_release, snapshot_of
+from workflows.budget.monitoring.releases.queries import current_release, load_release_snapshot
 from workflows.budget.monitoring.visits.queries import approved_photos
 from workflows.core.calendar import day_of
 
@@ -39,9 +39,9 @@ def show(year_id: int) -> str:
 def release(year_id: int) -> Response | tuple[str, int]:
     """Release the previewed figures. If they have changed since, show the new preview instead."""
     with reading() as read:
-        writable_frame(read, year_id)
+        load_writable_year(read, year_id)
     try:
-        transact(lambda uow: release_year(uow, year_id, request.form.get("previewed", "")))
+        transact(lambda uow: publish_year_progress(uow, year_id, request.form.get("previewed", "")))
     except BudgetChanged:
         return _render_preview(year_id, outdated=True), 409
     flash(_("The figures were released."), "done")
@@ -53,15 +53,15 @@ def release(year_id: int) -> Response | tuple[str, int]:
 def withdraw(year_id: int) -> Response:
     """Remove the year from the public site."""
     with reading() as read:
-        writable_frame(read, year_id)
-    transact(lambda uow: withdraw_year(uow, year_id))
+        load_writable_year(read, year_id)
+    transact(lambda uow: unpublish_year_progress(uow, year_id))
     flash(_("The figures were removed from the public site."), "done")
     return redirect(url_for(".show", year_id=year_id), 303)
 
 
 def _render_preview(year_id: int, *, outdated: bool = False) -> str:
     with reading() as read:
-        frame = year_frame(read, year_id)
+        frame = load_readable_year(read, year_id)
         snapshot = build_snapshot(read.session, frame.year, day_of(read.now))
         disputed_ids = frame.ledger(read).disputed_projects
         current = current_release(read.session, year_id)
@@ -73,7 +73,7 @@ def _render_preview(year_id: int, *, outdated: bool = False) -> str:
             photos=approved_photos(read.session, [project.id for project in snapshot.projects]),
             disputed=[project for project in snapshot.projects if project.id in disputed_ids],
             current=current,
-            is_public=current is not None and snapshot_of(read.session, current) == snapshot,
+            is_public=current is not None and load_release_snapshot(read.session, current) == snapshot,
             page=offset_page("page", len(snapshot.projects)),
             outdated=outdated,
         )

@@ -8,7 +8,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.budget.labels import MILESTONES as MILESTONES  # noqa: PLC0414
-from workflows.budget.monitoring.project_status import ProjectStatus, status_of
+from workflows.budget.monitoring.project_status import ProjectStatus, determine_project_status
 from workflows.budget.monitoring.reports.money_input import known_spending, spending_limit
 from workflows.budget.monitoring.reports.queries import FundedActivity, ProjectProgress
 from workflows.core.money import format_baht
@@ -46,7 +46,7 @@ PROBLEMS: Final = {
 
 def project_status(row: ProjectProgress) -> ProjectStatus:
     """Return the status that every page shows for a project."""
-    return status_of(row.project, row.ledger, row.status)
+    return determine_project_status(row.project, row.ledger, row.status)
 
 
 def amount_message(code: str, activity: FundedActivity, amount_name: str) -> str:

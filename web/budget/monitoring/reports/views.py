@@ -17,11 +17,11 @@ from werkzeug.wrappers import Response
 
 from engine import Task
 from web.budget.labels import STATUSES
-from web.budget.layout import YearFrame, add_project_section, writable_frame, year_frame
+from web.budget.layout import YearFrame, add_project_section, load_readable_year, load_writable_year
 from web.budget.ledger.labels import AMOUNTS
 from web.budget.monitoring.reports import labels
 from web.budget.monitoring.reports.project_cards import load_cards
-from web.budget.monitoring.reports.widget import ReportWidget, open_widget, widget_of
+from web.budget.monitoring.reports.widget import ReportWidget, build_report_widget, report_widget_for_task
 from web.core.composition import Reading, current_access, reading, unit_of_work
 from web.core.http.downloads import download_sheet
 from web.core.http.request_limits import takes_long_form
@@ -41,7 +41,7 @@ from workflows.budget.monitoring.reports.periods import is_monthly, set_monthly
 from workflows.budget.monitoring.reports.queries import (
     ProjectProgress,
     all_progress,
-    open_period,
+    current_report_period_end,
     projects_for_request,
 )
 from workflows.budget.monitoring.reports.recording import (
@@ -50,7 +50,7 @@ from workflows.budget.monitoring.reports.recording import (
     require_same_money,
     withdraw_reports,
 )
-from workflows.budget.monitoring.reports.status import accepts_reports, is_followed
+from workflows.budget.monitoring.reports.status import accepts_reports, is_progress_monitored
 from workflows.budget.monitoring.reports.tasks import RECORD, REPORT
 from workflows.core.calendar import day_of
 from workflows.core.money import to_baht
@@ -75,14 +75,14 @@ _FILTERS: Final[dict[str, Callable[[ProjectProgress], object]]] = {
 
 def install_panels(panels: Panels) -> None:
     """Supply the form of the report task, and the reports for the steps that an office added."""
-    panels.add_widget("progress_report", widget_of)
+    panels.add_widget("progress_report", report_widget_for_task)
     panels.add_fallback(PROGRESS_REPORT, _record_url)
     panels.contribute(_added_step_slots, order=10, details=["documents"])
 
 
 def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
     """Show the reported projects on a task that was added to the process diagram, such as an approval."""
-    report_request = REPORT.of_task(read.session, task)
+    report_request = REPORT.record_of_task(read.session, task)
     if report_request is None or REPORT.action_of(read, task):
         return None
     access = current_access(BudgetAccess)
@@ -99,7 +99,7 @@ def _record_url(read: Reading, task: Task) -> str | None:
 
     A new period or an imported sheet can close the task while the user is still typing the report.
     """
-    report_request = REPORT.of_task(read.session, task)
+    report_request = REPORT.record_of_task(read.session, task)
     if report_request is None or REPORT.action_of(read, task) != RECORD:
         return None
     return url_for("progress.record", year_id=report_request.year_id)
@@ -110,13 +110,13 @@ def _record_url(read: Reading, task: Task) -> str | None:
 def index(year_id: int) -> str | Response:
     """Show who still owes a report, and the obstacles. The project table has the filters by status."""
     with reading() as read:
-        frame = year_frame(read, year_id, whole=False)
+        frame = load_readable_year(read, year_id, require_full_access=False)
         if (status := request.args.get("show")) in _STATUS_FILTERS:
             return redirect(url_for("budget.projects", year_id=year_id, status=status))
         rows = _readable_projects(read, frame)
         offices = defaultdict(list)
         for row in rows:
-            if is_followed(row.project, row.money):
+            if is_progress_monitored(row.project, row.money):
                 offices[row.project.owner, row.project.owner_name].append(row)
         obstacle_rows = [row for row in rows if not row.closed and _FILTERS["obstacles"](row)]
         page = offset_page("page", len(obstacle_rows))
@@ -128,7 +128,7 @@ def index(year_id: int) -> str | Response:
             names=short_names(row.project.name for row in obstacle_rows),
             offices=offices,
             blocks=_blocks_by_office(read, year_id),
-            period_end=open_period(read.session, year_id),
+            period_end=current_report_period_end(read.session, year_id),
             monthly=is_monthly(read.session, frame.year.unit),
             may_report=any(may_report(frame.access, frame.year, row.project) and not row.closed for row in rows),
             now=read.now,
@@ -143,7 +143,7 @@ def export(year_id: int, kind: str) -> Response:
     headings += [_("Spending as of"), _("Milestone reached"), _("Last report"), _("Percent done")]
     headings += [_("First expected end"), _("Expected or actual end"), _("Days late"), *map(str, labels.TEXTS.values())]
     with reading() as read:
-        frame = year_frame(read, year_id, whole=False)
+        frame = load_readable_year(read, year_id, require_full_access=False)
         rows = []
         for row in _filtered(_readable_projects(read, frame)):
             cells = _export_cells(row)
@@ -201,7 +201,7 @@ def record(year_id: int) -> Response | tuple[str, int]:
 def frequency(year_id: int) -> Response:
     """Choose between quarterly and monthly reports."""
     with reading() as read:
-        writable_frame(read, year_id)
+        load_writable_year(read, year_id)
     with unit_of_work() as uow:
         set_monthly(uow, year_id, monthly=request.form.get("every") == "month")
     flash(_("The new frequency applies from next month."), "done")
@@ -213,7 +213,7 @@ def frequency(year_id: int) -> Response:
 def withdraw(year_id: int) -> Response:
     """Withdraw a report that was recorded in error."""
     with reading() as read:
-        writable_frame(read, year_id)
+        load_writable_year(read, year_id)
         report_id = int_cursor("report") or 0
         project_id = read.session.scalar(select(ProgressReport.project_id).filter_by(id=report_id, year_id=year_id))
     if project_id is None:
@@ -258,15 +258,15 @@ def _export_cells(row: ProjectProgress) -> list[Value]:
 
 
 def _load_report_form(read: Reading, year_id: int) -> tuple[YearFrame, ReportWidget]:
-    frame = year_frame(read, year_id, whole=False)
-    rows = all_progress(read.session, year_id, day_of(read.now), briefs=True)
+    frame = load_readable_year(read, year_id, require_full_access=False)
+    rows = all_progress(read.session, year_id, day_of(read.now), load_briefs=True)
     rows = [row for row in rows if accepts_reports(row.project, row.money)]
     rows = [row for row in rows if may_report(frame.access, frame.year, row.project)]
     if not rows:
         frame.access.require_write(frame.year.unit)
     if (project_id := int_cursor("project")) and not (rows := [row for row in rows if row.project.id == project_id]):
         raise BudgetNotFound(project_id=project_id)
-    return frame, open_widget(read, rows, complete=False)
+    return frame, build_report_widget(read, rows, require_all=False)
 
 
 add_project_section("monitoring/reports/_section.html", load_cards)

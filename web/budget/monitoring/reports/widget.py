@@ -50,9 +50,9 @@ class ReportWidget:
     makes_optional: Collection[str] = ()
     photos: Mapping[int, Sequence[Photo]] = field(default_factory=dict)  # Today's uploads, by project id.
 
-    def name(self, project_id: int | str, part: str) -> str:
+    def name(self, project_id: int | str, field_name: str) -> str:
         """Return the name of an input. All inputs of task forms begin with "v:"."""
-        return f"v:{self.key}:{project_id}:{part}"
+        return f"v:{self.key}:{project_id}:{field_name}"
 
     def can_repeat(self, row: ProjectProgress) -> bool:
         """Return whether "Same as before" is offered."""
@@ -100,7 +100,7 @@ class ReportWidget:
         for row in self.rows:
             prefilled = self._prefilled_inputs(row)
             values_by_project[str(row.project.id)] = prefilled | {
-                "seen": " ".join(_version(field_name, value) for field_name, value in prefilled.items())
+                "seen": " ".join(_input_fingerprint(field_name, value) for field_name, value in prefilled.items())
             }
         return {name: texts for name, texts in self.inputs_of(values_by_project).items() if texts[0]}
 
@@ -124,7 +124,7 @@ class ReportWidget:
         state.value = {
             str(row.project.id): answers for row in self.rows if (answers := self._submitted_answers(state, row))
         }
-        reply = form_input.read_reply(self.rows, state.value, self.today, complete=self.complete)
+        reply = form_input.read_report_form(self.rows, state.value, self.today, require_all=self.complete)
         reply.questions |= conflicts
         rows = {row.project.id: row for row in self.rows}
         names = self.short_names()
@@ -180,8 +180,8 @@ class ReportWidget:
         }
         conflicts = []
         for field_name, stored_text in self._prefilled_inputs(row).items():
-            current = _version(field_name, stored_text)
-            submitted = _version(field_name, state.text(self.name(project_id, field_name)))
+            current = _input_fingerprint(field_name, stored_text)
+            submitted = _input_fingerprint(field_name, state.text(self.name(project_id, field_name)))
             if submitted == seen_versions.get(field_name):
                 state.inputs[self.name(project_id, field_name)] = [stored_text]
                 seen_versions[field_name] = current
@@ -215,7 +215,7 @@ class ReportWidget:
         return answers
 
 
-def _version(field_name: str, value: str) -> str:
+def _input_fingerprint(field_name: str, value: str) -> str:
     """Return a fingerprint of an input's value that ignores spaces and thousands separators."""
     return f"{field_name}={digest(''.join(value.replace(',', '').split()))}"
 
@@ -231,34 +231,34 @@ def _answer_texts(row: ProjectProgress, answers: Mapping[str, str]) -> Iterator[
     yield from (f"{label}: {answers[name]}" for name, label in labels.TEXTS.items() if answers.get(name))
 
 
-def open_widget(read: Reading, rows: Sequence[ProjectProgress], *, complete: bool) -> ReportWidget:
+def build_report_widget(read: Reading, rows: Sequence[ProjectProgress], *, require_all: bool) -> ReportWidget:
     """Return the form for some projects, with the photographs that were sent for them today."""
     today = day_of(read.now)
     owners = {row.project.owner for row in rows}
     office = owners.pop() if len(owners) == 1 else None
     photos = report_photos(read.session, [row.project.id for row in rows], today)
-    return ReportWidget(rows, today, complete, office or None, photos=photos)
+    return ReportWidget(rows, today, require_all, office or None, photos=photos)
 
 
-def widget_of(read: Reading, task: Task) -> ReportWidget | None:
+def report_widget_for_task(read: Reading, task: Task) -> ReportWidget | None:
     """Return the form of a task. An ended task also shows projects that have since been cancelled."""
     if WARNING.action_of(read, task) == ACT_ON_WARNING:
         return _warning_widget(read, task)
-    request = REPORT.of_task(read.session, task)
+    request = REPORT.record_of_task(read.session, task)
     today = day_of(read.now)
     if request is None or REPORT.action_of(read, task) != RECORD:
         return None
     if task.ended_at is None:
-        return open_widget(read, projects_for_request(read.session, request, today), complete=True)
+        return build_report_widget(read, projects_for_request(read.session, request, today), require_all=True)
     rows = all_progress(read.session, request.year_id, today)
     return ReportWidget([row for row in rows if request.office in ("", row.project.owner)], today, complete=False)
 
 
 def _warning_widget(read: Reading, task: Task) -> ReportWidget | None:
-    decision = WARNING.of_task(read.session, task)
+    decision = WARNING.record_of_task(read.session, task)
     rows = projects_to_report(read.session, decision, day_of(read.now)) if decision else []
     if not rows:
         return None
-    widget = open_widget(read, rows, complete=task.ended_at is None)
+    widget = build_report_widget(read, rows, require_all=task.ended_at is None)
     widget.makes_optional = ("comment",)
     return widget

@@ -11,7 +11,7 @@ from flask_babel import lazy_gettext as _l
 
 from engine import UnitOfWork
 from web.core.composition import Reading
-from web.core.forms.page_forms import years_away
+from web.core.forms.page_forms import limit_years_from_today
 from web.core.record_forms import Choice, Day, Form, LongText, Parameter, Text
 from web.core.task_forms.date_limits import TODAY
 from workflows.budget.ledger.models import BudgetYear
@@ -20,7 +20,7 @@ from workflows.budget.monitoring.signals.models import Signal
 from workflows.core.calendar import day_of
 from workflows.organization.structure.installation_scope import planner_of
 
-_WITHIN_A_YEAR: Final = {"earliest": {"day": TODAY, "days": 1}, "latest": years_away(1)}
+_WITHIN_A_YEAR: Final = {"earliest": {"day": TODAY, "days": 1}, "latest": limit_years_from_today(1)}
 # "meet" records the project that meets a need which citizens have raised.
 _FIELDS_BY_ACTION: Final = {
     "assign": {"to", "instruction", "due_on"},
@@ -67,9 +67,9 @@ class DecisionForm(Form):
             recipient = commands.OWNERS if self.to == commands.OWNERS else ""
             commands.assign_signal_items(uow, year_id, signal_id, recipient, self.due_on, instruction=self.instruction)
         elif self.action == "reopen":
-            commands.reopen_signal(uow, year_id, signal_id, seen=self.seen)
+            commands.reopen_signal(uow, year_id, signal_id, seen_decision_count=self.seen)
         elif self.action == "meet":
-            commands.meet_need(uow, year_id, signal_id, self.topic, self.project)
+            commands.record_project_for_need(uow, year_id, signal_id, self.topic, self.project)
         else:
             commands.postpone_or_dismiss(uow, year_id, signal_id, self.reason, self.until)
 
@@ -77,5 +77,7 @@ class DecisionForm(Form):
 def _has_owners(read: Reading, signal: Signal) -> bool:
     """Return whether a warning's task could go to a project's own office instead of the planners."""
     unit = read.session.get_one(BudgetYear, signal.year_id).unit
-    positions = commands.recipients(read.session, unit, [item for item in signal.items if item.active], read.now)
+    positions = commands.item_keys_by_assignee(
+        read.session, unit, [item for item in signal.items if item.active], read.now
+    )
     return not signal.is_opportunity and bool(positions.keys() - {planner_of(unit)})

@@ -16,7 +16,7 @@ from web.budget.ledger.labels import amount
 from web.core.text.formatting import number, short_date
 from workflows.budget.monitoring.signals.models import Signal, SignalItem
 from workflows.budget.monitoring.signals.states import ACTIVE, UNIT, SignalState, WarningRule
-from workflows.budget.monitoring.signals.summary import totals_of
+from workflows.budget.monitoring.signals.summary import signal_item_totals
 from workflows.core.fiscal_years import to_buddhist_year
 
 
@@ -25,7 +25,7 @@ class RuleLabels(NamedTuple):
 
     title: LazyString
     action: LazyString
-    needs: LazyString
+    required_data: LazyString
     outcome: LazyString
 
 
@@ -108,7 +108,7 @@ def _extent(rule: str, count: int, satang: int | None) -> str:
 def task_headline(signal: Signal, items: Sequence[SignalItem]) -> str:
     """Return a one-line summary of the task's items that are still flagged."""
     flagged = [item for item in items if item.active]
-    remaining = _extent(signal.rule, *totals_of(flagged)) if flagged else STATES[SignalState.CLEARED]
+    remaining = _extent(signal.rule, *signal_item_totals(flagged)) if flagged else STATES[SignalState.CLEARED]
     return f"{RULES[signal.rule].title}: {remaining}"
 
 

@@ -15,7 +15,7 @@ from sqlalchemy import select
 from werkzeug.wrappers import Response
 
 from engine import Task, TaskFilter
-from web.budget.layout import year_frame
+from web.budget.layout import load_readable_year
 from web.budget.monitoring.signals import labels
 from web.budget.monitoring.signals.forms import DecisionForm
 from web.core.composition import Reading, current_access, directory, reading, trying
@@ -25,7 +25,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.task_forms import FormSchemaError
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
-from web.processes.tasks.page_sections.older_forms import schema_of
+from web.processes.tasks.page_sections.older_forms import upgraded_form_schema
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.monitoring.signals import commands, queries
@@ -53,7 +53,7 @@ def index(year_id: int) -> str:
     """List the signals, the data that each rule had, and each rule's outcomes."""
     with reading() as read:
         session = read.session
-        frame = year_frame(read, year_id)
+        frame = load_readable_year(read, year_id)
         all_signals = queries.open_signals(session, [year_id], list(SignalState), with_decisions=True)[year_id]
         signals = [signal for signal in all_signals if request.args.get("show") != "active" or signal.state in ACTIVE]
         return render_template(
@@ -62,7 +62,7 @@ def index(year_id: int) -> str:
             found=signals,
             is_filtered=signals != all_signals,
             check=queries.last_signal_checks(session, [year_id]).get(year_id),
-            scores=queries.scores_of(session, frame.year.unit),
+            scores=queries.warning_rule_scores(session, frame.year.unit),
         )
 
 
@@ -76,8 +76,8 @@ def show(year_id: int, signal_id: int) -> str:
 def _render_signal(year_id: int, signal_id: int, form: DecisionForm | None = None) -> str:
     with reading() as read:
         session = read.session
-        frame = year_frame(read, year_id)
-        signal = queries.signal_of(session, year_id, signal_id)
+        frame = load_readable_year(read, year_id)
+        signal = queries.get_year_signal(session, year_id, signal_id)
         states = item_states(signal, day_of(read.now))
         page = offset_page("page", len(signal.items), size=20)
         items = sorted(_largest_first(signal), key=lambda item: (not item.active, states.get(item) != signal.state))
@@ -101,7 +101,7 @@ def _render_signal(year_id: int, signal_id: int, form: DecisionForm | None = Non
             page=page,
             states=states,
             uids=_fundable_uids(read, signal, frame.year),
-            may_decide=commands.may_decide(frame.access, frame.year.unit),
+            may_decide=commands.is_planner_or_leader(frame.access, frame.year.unit),
             actions={key: _ACTIONS[key] for key in offered},
             form=form or DecisionForm(read, signal),
             tasks={
@@ -155,7 +155,7 @@ def install_panels(panels: Panels) -> None:
 
 
 def _task_slots(read: Reading, task: Task) -> Contribution | None:
-    decision = WARNING.of_task(read.session, task)
+    decision = WARNING.record_of_task(read.session, task)
     if decision is None:
         return None
     signal = read.session.get_one(Signal, decision.signal_id)
@@ -179,7 +179,7 @@ def _has_report_form(read: Reading, task: Task, signal: Signal) -> bool:
     if not task.form_id or signal.rule not in ANSWERED_BY_REPORT:
         return False
     try:
-        schema = schema_of(task.form_id, read.deployments.form(task.definition_id, task.form_id))
+        schema = upgraded_form_schema(task.form_id, read.deployments.form(task.definition_id, task.form_id))
     except FormSchemaError:
         return False
     return any(field.widget for field in schema.walk())

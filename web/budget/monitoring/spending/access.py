@@ -19,7 +19,7 @@ from web.core.permissions.access_terms import (
     ExpectedResponse,
     Route,
     page_lines,
-    under,
+    under_heading,
 )
 from workflows.budget.monitoring.national.commands import NATIONAL_ROLES
 
@@ -29,7 +29,7 @@ _APPLY_LINES: Final = (
     AccessLine(AccessTarget.UNKNOWN, {}, ExpectedResponse.UNKNOWN),
 )
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "budget",
     Route("GET", "spending.year", _l("Spending"), READ_LINES),
     Route("GET", "spending.units", _l("Spending of all provinces and clusters"), page_lines(READERS)),

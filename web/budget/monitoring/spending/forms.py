@@ -26,7 +26,7 @@ from web.core.task_forms.values import Wrong
 from web.core.text.formatting import long_date
 from workflows.budget.ledger.command_support import MAX_TEXT
 from workflows.budget.monitoring.national.commands import InvalidTarget, lock_scope
-from workflows.budget.monitoring.national.targets import MONTHS, SpendingTargets, TargetSlot, targets_of
+from workflows.budget.monitoring.national.targets import MONTHS, SpendingTargets, TargetSlot, load_spending_targets
 from workflows.core.fiscal_years import fiscal_month_end
 from workflows.imports.readers.values.amounts import read_number
 
@@ -68,7 +68,7 @@ class TargetsForm(EditForm[SpendingTargets]):
     @override
     def lock(self, uow: UnitOfWork) -> SpendingTargets:
         lock_scope(uow, self._scope)
-        return targets_of(uow.session, self._scope, self._fiscal_year)
+        return load_spending_targets(uow.session, self._scope, self._fiscal_year)
 
     def changed(self, uow: UnitOfWork) -> dict[TargetSlot, Decimal | None]:
         """Return the targets that differ from the stored ones."""

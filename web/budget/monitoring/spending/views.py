@@ -16,7 +16,7 @@ from typing_extensions import override
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.budget.layout import year_frame
+from web.budget.layout import load_readable_year
 from web.budget.ledger.access import READERS
 from web.budget.monitoring.spending import page
 from web.budget.monitoring.spending.access import RECORDERS
@@ -29,13 +29,18 @@ from web.core.permissions.route_guards import requires_role, signed_in
 from web.core.text.imports.spending import spending_message
 from web.imports import flow, pages
 from web.imports.importer import Importer, ImportPage
-from workflows.budget.ledger.breakdown import breakdown_of
+from workflows.budget.ledger.breakdown import budget_breakdown
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.budget.ledger.years import find_year
 from workflows.budget.monitoring.national import imports
 from workflows.budget.monitoring.national.commands import lock_scope, may_record, set_targets
-from workflows.budget.monitoring.national.figures import NationalReport, compare_with_control, history_of, latest_report
-from workflows.budget.monitoring.national.targets import MONTHS, targets_of
+from workflows.budget.monitoring.national.figures import (
+    NationalReport,
+    compare_with_control,
+    latest_report,
+    national_spending_history,
+)
+from workflows.budget.monitoring.national.targets import MONTHS, load_spending_targets
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import fiscal_month_end, fiscal_year
 from workflows.imports.models import ImportKind, StoredImport
@@ -53,7 +58,7 @@ class SpendingImporter(Importer):
 
     kind = ImportKind.SPENDING
     title = _l("Import the Comptroller General's report")
-    endings = (".xlsx", ".xlsm", ".xls", ".ods", ".csv", ".tsv", ".txt")
+    file_extensions = (".xlsx", ".xlsm", ".xls", ".ods", ".csv", ".tsv", ".txt")
 
     def __init__(self, scope: str = "") -> None:
         access = current_access(BudgetAccess)
@@ -109,11 +114,11 @@ class SpendingImporter(Importer):
 def year(year_id: int) -> str:
     """Show the unit's own figures beside the Comptroller General's, the targets and the other units."""
     with reading() as read:
-        frame = year_frame(read, year_id)
+        frame = load_readable_year(read, year_id)
         key = (read.session, frame.year.unit, frame.year.fiscal_year)
         report = latest_report(*key)
         control = report.units.get(frame.year.unit) if report else None
-        money = breakdown_of(frame.ledger(read))
+        money = budget_breakdown(frame.ledger(read))
         return render_template(
             "monitoring/spending/year.html",
             frame=frame,
@@ -123,8 +128,8 @@ def year(year_id: int) -> str:
             report=report,
             control=control,
             compared=compare_with_control(money, control),
-            history=history_of(*key),
-            targets=targets_of(*key),
+            history=national_spending_history(*key),
+            targets=load_spending_targets(*key),
         )
 
 
@@ -169,7 +174,7 @@ def save_targets() -> Response | tuple[str, int]:
         scope, year_number = _scope_and_year(read)
         if not may_record(current_access(BudgetAccess), scope):
             abort(403)
-        form = TargetsForm(scope, year_number, targets_of(read.session, scope, year_number))
+        form = TargetsForm(scope, year_number, load_spending_targets(read.session, scope, year_number))
 
     def save_changes(uow: UnitOfWork) -> bool:
         changed = form.changed(uow)
@@ -223,7 +228,7 @@ def _context(read: Reading, scope: str, year_number: int) -> dict[str, Any]:
         "spending": page,
         "may_record": may_record(access, scope),
         "year": find_year(read.session, scope, year_number),
-        "targets": targets_of(read.session, scope, year_number),
+        "targets": load_spending_targets(read.session, scope, year_number),
     }
 
 

@@ -11,9 +11,9 @@ from flask_babel import lazy_gettext as _l
 
 from web.budget.ledger.access import READ_LINES, write_lines
 from web.budget.monitoring.signals.access import DECIDERS
-from web.core.permissions.access_terms import ExpectedResponse, Route, under
+from web.core.permissions.access_terms import ExpectedResponse, Route, under_heading
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "monitoring",
     Route("GET", "visits.new", _l("Record a site visit"), write_lines(ExpectedResponse.YES, DECIDERS)),
     Route("POST", "visits.record", _l("Record a site visit"), write_lines(ExpectedResponse.CHECKED, DECIDERS)),

@@ -17,7 +17,7 @@ from engine import UnitOfWork
 from web.budget.monitoring.visits.labels import VERDICTS
 from web.core.composition import Reading, directory, present_user
 from web.core.error_pages.error_messages import ERROR_MESSAGES
-from web.core.forms.page_forms import ISSUED_DATE_LIMITS, years_away
+from web.core.forms.page_forms import ISSUED_DATE_LIMITS, limit_years_from_today
 from web.core.record_forms import Choice, Day, EditForm, Form, LongText, Text
 from web.core.task_forms.date_limits import TODAY
 from workflows.budget.ledger.command_support import MAX_TEXT
@@ -46,7 +46,7 @@ class VisitFields(Form):
         hint=_l("Choose a result to count this visit as the check after completion."),
     )
 
-    def adapt(self, read: Reading, project: YearProject, *, has_verdict: bool = False) -> None:
+    def omit_verdict_unless_due(self, read: Reading, project: YearProject, *, has_verdict: bool = False) -> None:
         """Offer a verdict once a check is open. A submitted form has the field only if its page had it."""
         if request.method == "POST":
             is_offered = "v:verdict" in request.form
@@ -76,7 +76,7 @@ class NewVisitForm(VisitFields):
         person = present_user().actor.id
         name = directory().names_of(read.session, {person}).get(person)
         super().__init__({"visited_on": day_of(read.now), "visitors": name})
-        self.adapt(read, project)
+        self.omit_verdict_unless_due(read, project)
 
 
 class CorrectVisitForm(VisitFields, EditForm[Visit]):
@@ -84,7 +84,7 @@ class CorrectVisitForm(VisitFields, EditForm[Visit]):
 
     def __init__(self, read: Reading, project: YearProject, visit: Visit) -> None:
         super().__init__(visit)
-        self.adapt(read, project, has_verdict=bool(visit.verdict))
+        self.omit_verdict_unless_due(read, project, has_verdict=bool(visit.verdict))
 
     @override
     def lock(self, uow: UnitOfWork) -> Visit:
@@ -101,7 +101,7 @@ class FollowUpForm(Form):
     name_prefix = "v:"
 
     reason = LongText(_l("What the owner must do"), limit=2000)
-    due_on = Day(_l("Due date"), within={"earliest": {"day": TODAY, "days": 1}, "latest": years_away(1)})
+    due_on = Day(_l("Due date"), within={"earliest": {"day": TODAY, "days": 1}, "latest": limit_years_from_today(1)})
 
     def __init__(self, read: Reading) -> None:
         super().__init__({"due_on": day_of(read.now) + dt.timedelta(weeks=2)})

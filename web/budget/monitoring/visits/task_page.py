@@ -78,16 +78,16 @@ class CheckWidget:
                 yield check.project.name, answer
 
 
-def widget_of(read: Reading, task: Task) -> CheckWidget | None:
+def check_widget_for_task(read: Reading, task: Task) -> CheckWidget | None:
     """Return the form of a check task."""
     is_check = tasks.CHECK_REQUEST.action_of(read, task) == tasks.CHECK
-    request = tasks.CHECK_REQUEST.of_task(read.session, task) if is_check else None
+    request = tasks.CHECK_REQUEST.record_of_task(read.session, task) if is_check else None
     return CheckWidget(tasks.requested_checks(read.session, request, day_of(read.now))) if request else None
 
 
 def added_step_slots(read: Reading, task: Task) -> Contribution | None:
     """List the projects being checked on a task that an office added to the diagram."""
-    request = tasks.CHECK_REQUEST.of_task(read.session, task)
+    request = tasks.CHECK_REQUEST.record_of_task(read.session, task)
     if request is None or tasks.CHECK_REQUEST.action_of(read, task):
         return None
     year = read.session.get_one(BudgetYear, request.year_id)
@@ -101,7 +101,7 @@ def added_step_slots(read: Reading, task: Task) -> Contribution | None:
 
 def follow_up_slots(read: Reading, task: Task) -> Contribution | None:
     """Show what the visitors found and asked for."""
-    visit = tasks.VISIT.of_task(read.session, task)
+    visit = tasks.VISIT.record_of_task(read.session, task)
     if visit is None or visit.withdrawn:
         return None
     context = {name: getattr(visit, name) for name in ("id", "year_id", "visited_on", "finding", "follow_up")}

@@ -24,7 +24,7 @@ from web.core.http.request_limits import takes_files
 from web.core.http.uploads import describe_file_refusal
 from web.core.pagination import cursor_page, int_cursor
 from web.core.permissions.route_guards import signed_in
-from web.core.runtime.cpu_slots import computing
+from web.core.runtime.cpu_slots import heavy_computation
 from web.core.task_panels.registry import Panels
 from web.plans.attachments.images import send_image
 from workflows.budget.ledger.models import YearProject
@@ -45,7 +45,7 @@ _MAX_EXIF: Final = 2**16
 
 def install_panels(panels: Panels) -> None:
     """Supply the form of the check task and the facts of the follow-up task."""
-    panels.add_widget("completion_checks", task_page.widget_of)
+    panels.add_widget("completion_checks", task_page.check_widget_for_task)
     panels.contribute(task_page.follow_up_slots, order=10, details=[])
     panels.contribute(task_page.added_step_slots, order=10, details=[])
 
@@ -55,7 +55,7 @@ def install_panels(panels: Panels) -> None:
 def new(year_id: int, project_id: int) -> str:
     """Show the form for a visit."""
     with reading() as read:
-        site = commands.site_of(read.session, year_id, project_id, current_access(BudgetAccess))
+        site = commands.load_project_site(read.session, year_id, project_id, current_access(BudgetAccess))
         site.require_edit()
         return _render("form", site, form=NewVisitForm(read, site.project))
 
@@ -65,13 +65,15 @@ def new(year_id: int, project_id: int) -> str:
 def record(year_id: int, project_id: int) -> Response | tuple[str, int]:
     """Save a visit's text. Photographs are uploaded later, so the text arrives even on a weak connection."""
     with reading() as read:
-        site = commands.site_of(read.session, year_id, project_id, current_access(BudgetAccess))
+        site = commands.load_project_site(read.session, year_id, project_id, current_access(BudgetAccess))
         site.require_edit()
         form = NewVisitForm(read, site.project)
     if saved := form.submit(lambda uow: commands.record_visit(uow, year_id, project_id, form.visit())):
         return _redirect_to_visit(year_id, saved.result, _("The visit is saved."))
     with reading() as read:
-        return _render("form", commands.site_of(read.session, year_id, project_id, site.access), form=form), form.status
+        return _render(
+            "form", commands.load_project_site(read.session, year_id, project_id, site.access), form=form
+        ), form.status
 
 
 @blueprint.get("/visits/<int:visit_id>")
@@ -139,7 +141,7 @@ def upload(year_id: int, visit_id: int) -> Response | tuple[Response | str, int]
 def report_photo(year_id: int, project_id: int) -> tuple[Response, int]:
     """Store a photograph from the report form, and respond with its links or the reason for rejecting it."""
     with reading() as read:
-        commands.site_of(read.session, year_id, project_id, current_access(BudgetAccess)).require_edit()
+        commands.load_project_site(read.session, year_id, project_id, current_access(BudgetAccess)).require_edit()
     links = {}
 
     def store(uow: UnitOfWork, picture: Photograph) -> None:
@@ -159,7 +161,7 @@ def photo(year_id: int, visit_id: int, site_photo_id: int) -> Response:
     """Serve a photograph, or its thumbnail, to the project's readers."""
     with reading() as read:
         _site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access(BudgetAccess))
-        site_photo = photos.photo_of(visit, site_photo_id)
+        site_photo = photos.get_visit_photo(visit, site_photo_id)
         return send_image(site_photo.small_sha256 if "small" in request.args else site_photo.sha256, "no-store")
 
 
@@ -171,7 +173,7 @@ def review(year_id: int, visit_id: int, site_photo_id: int) -> Response:
     with unit_of_work() as uow:
         if action == "approve":
             caption = request.form.get("caption", "")
-            photos.approve_photo(uow, year_id, visit_id, site_photo_id, caption, seen=request.form.get("seen"))
+            photos.approve_photo(uow, year_id, visit_id, site_photo_id, caption, seen_caption=request.form.get("seen"))
         else:
             command = photos.delete_photo if action == "delete" else photos.withdraw_approval
             command(uow, year_id, visit_id, site_photo_id)
@@ -188,7 +190,7 @@ def _store_uploads(store: Callable[[UnitOfWork, Photograph], object]) -> Iterato
         return
     for file in files:
         try:
-            with computing():
+            with heavy_computation():
                 picture = read_photograph(file.stream.read(MAX_BYTES + 1), exif)
             with unit_of_work() as uow:
                 store(uow, picture)

@@ -10,9 +10,9 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.budget.ledger.access import READ_LINES, write_lines
-from web.core.permissions.access_terms import ExpectedResponse, Route, under
+from web.core.permissions.access_terms import ExpectedResponse, Route, under_heading
 
-ROUTES: Final = under(
+ROUTES: Final = under_heading(
     "budget",
     Route("GET", "year_end.show", _l("Year end"), READ_LINES),
     Route("POST", "year_end.settle", _l("Record this list"), write_lines(ExpectedResponse.CHECKED)),

@@ -66,7 +66,7 @@ class LeftoverForm(EditForm[YearPosition]):
         self._activity_ids = {f"released_{activity.id}": activity.id for activity in activities}
         super().__init__(position)
         for number, (key, activity) in enumerate(zip(self._activity_ids, activities, strict=True), 1):
-            money = position.of(activity.id)
+            money = position.activity_or_pool(activity.id)
             maximum = format_baht(money.released + max(0, money.available or 0))
             hint = _("The total to release, at most %(amount)s baht.", amount=maximum)
             self.add(key, Money(f"{number}. {activity.name}", required=False, hint=hint, unit=_("baht")))
@@ -76,7 +76,10 @@ class LeftoverForm(EditForm[YearPosition]):
 
     @override
     def values_of(self, position: YearPosition, /) -> Mapping[str, object]:
-        return {key: position.of(activity_id).released or None for key, activity_id in self._activity_ids.items()}
+        return {
+            key: position.activity_or_pool(activity_id).released or None
+            for key, activity_id in self._activity_ids.items()
+        }
 
     @override
     def lock(self, uow: UnitOfWork) -> YearPosition:

@@ -14,7 +14,7 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 
 from engine import Task, UnitOfWork
-from web.budget.layout import YearFrame, add_project_section, writable_frame, year_frame
+from web.budget.layout import YearFrame, add_project_section, load_readable_year, load_writable_year
 from web.budget.monitoring.year_end.forms import ExtensionForm, LeftoverForm, ReversalForm
 from web.core.composition import Reading, current_access, reading, transact
 from web.core.error_pages.error_messages import ERROR_MESSAGES
@@ -25,7 +25,7 @@ from web.core.task_forms import FormError
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_year_position
-from workflows.budget.ledger.breakdown import breakdown_of
+from workflows.budget.ledger.breakdown import budget_breakdown
 from workflows.budget.ledger.command_support import checked_text
 from workflows.budget.ledger.follow_up import RECORD_YEAR_END, YEAR
 from workflows.budget.ledger.models import YearActivity, YearProject
@@ -38,7 +38,7 @@ from workflows.budget.project_changes.compensation import compensation_options
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
 from workflows.core.money import MAX_SATANG, format_baht
-from workflows.imports.readers.values.amounts import is_blank_cell, typed_money
+from workflows.imports.readers.values.amounts import is_blank_cell, parse_typed_money
 
 blueprint = Blueprint("year_end", __name__, url_prefix="/budget/<int:year_id>")
 
@@ -99,7 +99,7 @@ class YearEndForm:
 
     def _amount(self, name: str) -> int | None:
         amount_text = self.values[name].strip()
-        amount = 0 if is_blank_cell(amount_text) else typed_money(amount_text)
+        amount = 0 if is_blank_cell(amount_text) else parse_typed_money(amount_text)
         if amount is None or not 0 <= amount <= MAX_SATANG:
             self.problems[name] = _("Enter an amount in baht, such as 1,250,000.50.")
             return None
@@ -111,7 +111,7 @@ class YearEndForm:
 def show(year_id: int) -> str:
     """Show what is carried over, returned and lapsed, with the list that records it."""
     with reading() as read:
-        frame = year_frame(read, year_id)
+        frame = load_readable_year(read, year_id)
         return _render_year_end(read, frame, YearEndForm(Settlement(read.session, frame.year, day_of(read.now))))
 
 
@@ -121,13 +121,17 @@ def show(year_id: int) -> str:
 def settle(year_id: int) -> ResponseReturnValue:
     """Record the carry-overs, returns and lapses of the year-end list."""
     with reading() as read:
-        frame = writable_frame(read, year_id)
+        frame = load_writable_year(read, year_id)
         form = YearEndForm(Settlement(read.session, frame.year, day_of(read.now)))
     if not form.problems:
         seen = form.settlement.digest
         is_zero = "unknown_is_zero" in request.form
         try:
-            transact(lambda uow: commands.settle_year(uow, year_id, form.decisions, seen=seen, unknown_is_zero=is_zero))
+            transact(
+                lambda uow: commands.settle_year(
+                    uow, year_id, form.decisions, seen_digest=seen, unknown_is_zero=is_zero
+                )
+            )
             flash(_("The record is saved."), "done")
             return redirect(url_for(".show", year_id=year_id), 303)
         except DomainError as error:
@@ -141,7 +145,7 @@ def settle(year_id: int) -> ResponseReturnValue:
 def extend(year_id: int) -> ResponseReturnValue:
     """Record the Finance Ministry's agreement to a longer carry-over."""
     with reading() as read:
-        form = ExtensionForm(read, writable_frame(read, year_id).year)
+        form = ExtensionForm(read, load_writable_year(read, year_id).year)
     return _submit_or_render(
         form,
         lambda uow: commands.extend_carry_over(uow, year_id, form.until, form.reason),
@@ -156,7 +160,7 @@ def extend(year_id: int) -> ResponseReturnValue:
 def reopen(year_id: int) -> ResponseReturnValue:
     """Reverse all carry-overs and lapses."""
     with reading() as read:
-        writable_frame(read, year_id)
+        load_writable_year(read, year_id)
     form = ReversalForm()
     return _submit_or_render(
         form,
@@ -172,9 +176,9 @@ def reopen(year_id: int) -> ResponseReturnValue:
 def release(year_id: int, project_id: int) -> ResponseReturnValue:
     """Release what a project does not need, or correct an earlier release."""
     with reading() as read:
-        frame = year_frame(read, year_id, whole=False)
+        frame = load_readable_year(read, year_id, require_full_access=False)
         project = readable_project(read.session, frame.year, project_id, frame.access)
-        if not commands.may_release(frame.access, frame.year, project):
+        if not commands.may_release_leftover(frame.access, frame.year, project):
             abort(403)
         position = load_year_position(read.session, year_id)
         form = LeftoverForm(year_id, position, _releasable(_activities(read, project), position))
@@ -214,7 +218,7 @@ def _render_year_end(read: Reading, frame: YearFrame, form: YearEndForm) -> str:
         names={row.id: row for row in read.session.execute(names)},
         statuses={row.project.id: row.status for row in projects},
         open_reports=len(open_requests(read.session, year.id)),
-        money=breakdown_of(form.settlement.position),
+        money=budget_breakdown(form.settlement.position),
         compensation=compensation_options(read.session, year, frame.access, day_of(read.now)),
     )
 
@@ -227,7 +231,8 @@ def _releasable(activities: Sequence[YearActivity], position: YearPosition) -> l
     return [
         activity
         for activity in activities
-        if (money := position.of(activity.id)).released or (commands.has_started(money) and (money.available or 0) > 0)
+        if (money := position.activity_or_pool(activity.id)).released
+        or (commands.has_started(money) and (money.available or 0) > 0)
     ]
 
 
@@ -235,9 +240,13 @@ def _load_project_section(read: Reading, frame: YearFrame, project: YearProject)
     position = frame.ledger(read)
     money = position.projects.get(project.id, BudgetPosition())
     activities = _activities(read, project)
-    may_release = commands.may_release(frame.access, frame.year, project) and not position.settled
+    may_release = commands.may_release_leftover(frame.access, frame.year, project) and not position.settled
     is_offered = may_release and bool(_releasable(activities, position))
-    lapsed = {activity.id: satang for activity in activities if (satang := position.of(activity.id).lapsed_contract)}
+    lapsed = {
+        activity.id: satang
+        for activity in activities
+        if (satang := position.activity_or_pool(activity.id).lapsed_contract)
+    }
     if not (is_offered or money.released or money.carried or lapsed):
         return None
     options = compensation_options(read.session, frame.year, frame.access, day_of(read.now)) if lapsed else None
@@ -247,7 +256,7 @@ def _load_project_section(read: Reading, frame: YearFrame, project: YearProject)
 def _year_end_panel(read: Reading, task: Task) -> Contribution | None:
     if task.ended_at or YEAR.action_of(read, task) not in RECORD_YEAR_END:
         return None
-    year = YEAR.of_task(read.session, task)
+    year = YEAR.record_of_task(read.session, task)
     if year is None or not current_access(BudgetAccess).may_write(year.unit):
         return None
     return Contribution("monitoring/year_end/slots/list.html", {"year_id": year.id})

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Final
 
 from typing_extensions import override
 
-from web.core.outbound.host_resolution import addresses_of
+from web.core.outbound.host_resolution import resolve_host
 from web.core.outbound.smtp.demo_mailbox import DemoMailbox
 from web.core.outbound.smtp.mime_messages import Attachment, compose_email
 from web.core.outbound.smtp.oauth import cached_token, new_token
@@ -223,7 +223,7 @@ def _xoauth2(smtp: smtplib.SMTP, user: str, token: str) -> None:
 
 def _dial(server: SmtpServer, timeout: float) -> smtplib.SMTP:
     """Try every address of the host in order, until one greets (RFC 5321, 5.1)."""
-    *first, last = addresses_of(server.host, server.port)
+    *first, last = resolve_host(server.host, server.port)
     for address in first:
         with suppress(OSError, smtplib.SMTPException):
             return _SmtpClient(server, address, timeout)

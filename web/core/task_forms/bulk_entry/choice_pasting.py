@@ -14,7 +14,7 @@ from functools import cache
 from flask_babel import gettext as _
 
 from web.core.task_forms.bulk_entry.choice_sheets import (
-    NUMBER,
+    LEADING_NUMBER,
     ColumnRole,
     PastedSheet,
     RowQuestion,
@@ -59,11 +59,11 @@ def paste_choices(
         answer = reader.read_answer(entry, " ".join(question.rows.names[row] for row in rows))
         if len(rows) == 1:
             answers_by_row.setdefault(rows[0], []).append(answer)
-            if question.default_code and answer.code not in {"", question.denial}:
+            if question.default_code and answer.code not in {"", question.negative_code}:
                 names_by_row.setdefault(rows[0], {})[shorten_quote(" ".join(entry.texts(ColumnRole.NAME)))] = None
             continue
         is_unsure |= bool(rows) or not answer.code or answer.code != question.default_code
-        _report_unmatched_line(entry, rows, answer, question, report, is_list=any(rows_per_entry))
+        _report_unmatched_line(entry, rows, answer, question, report, any_line_matched=any(rows_per_entry))
     for row, answers in sorted(answers_by_row.items()):
         _apply_answers(node, row, answers, question, inputs, report=report)
     report.remarks += [
@@ -93,12 +93,15 @@ def paste_choices(
         )
     elif report.unmatched and not any(question.choice(cell) for entry in entries for cell in entry.line.cells):
         report.remarks += filter(None, [describe_accepted_values(question.choice_field)])
-    for heading in dict.fromkeys(column.guessed for entry in entries for column in entry.columns if column.guessed):
+    for heading in dict.fromkeys(
+        column.guessed_heading for entry in entries for column in entry.columns if column.guessed_heading
+    ):
         report.report_guessed_column(heading, question.choice_field)
-    report.report_joined_lines(sheet.joined)
+    report.report_joined_lines(sheet.continuation_lines)
     report.report_skipped_titles(sheet.titles)
     report.remarks += [
-        _("Everything from “%(text)s” onwards was ignored.", text=shorten_quote(line.text)) for line in sheet.rest[:1]
+        _("Everything from “%(text)s” onwards was ignored.", text=shorten_quote(line.text))
+        for line in sheet.ignored_lines[:1]
     ]
     return report
 
@@ -151,7 +154,7 @@ def _match_by_position(
     numbers = [
         int(match[1])
         for line in nonempty_lines
-        if is_running_number(line.cells[0]) and (match := NUMBER.match(line.cells[0]))
+        if is_running_number(line.cells[0]) and (match := LEADING_NUMBER.match(line.cells[0]))
     ]
     is_numbered = len(numbers) == len(nonempty_lines)
     count = len(nonempty_lines if is_numbered else lines)
@@ -225,7 +228,7 @@ def _hints(entry: SheetEntry, question: RowQuestion) -> list[str]:
 
     If the rows are long texts such as opinions, details such as the speaker are used only if the line lacks the text.
     """
-    if question.default_code or not entry.is_headed:
+    if question.default_code or not entry.has_column_headings:
         return entry.texts(ColumnRole.NAME)
     return [] if entry.texts(ColumnRole.NAME) else entry.texts(ColumnRole.FACT)
 
@@ -237,7 +240,7 @@ def _report_unmatched_line(
     question: RowQuestion,
     report: PasteReport,
     *,
-    is_list: bool,
+    any_line_matched: bool,
 ) -> None:
     """Record a line that matches several rows or none."""
     line = entry.line
@@ -247,12 +250,12 @@ def _report_unmatched_line(
         report.remarks.append(
             _("Line %(number)s: “%(text)s” matches several rows, such as “%(names)s”.", **placeholders)
         )
-        report.unread += 1
+        report.unreadable_count += 1
         return
     report.unmatched.append(line)
-    if answer.code and answer.code == question.default_code and (is_list or not answer.by_name_only):
+    if answer.code and answer.code == question.default_code and (any_line_matched or not answer.by_name_only):
         cells = entry.texts(ColumnRole.NAME, ColumnRole.FACT)
-        cells = [cell[match.end() :] if (match := NUMBER.match(cell)) else cell for cell in cells]
+        cells = [cell[match.end() :] if (match := LEADING_NUMBER.match(cell)) else cell for cell in cells]
         report.unlisted_attendees.append(PastedLine(line.number, [cell for cell in cells if not question.choice(cell)]))
 
 
@@ -276,7 +279,7 @@ def _apply_answers(
     name = question.choice_field.in_row(node.field, row).name
     inputs[name] = ["" if doubt else answers[0].code]
     if doubt:
-        report.unread += len(answers)
+        report.unreadable_count += len(answers)
         placeholders = {"number": row_index + 1, "name": shorten_quote(question.rows.names[row_index]), "why": doubt}
         report.request_input(
             _("Row %(number)s, “%(name)s”, is left for you to choose. %(why)s", **placeholders), [name]

@@ -22,9 +22,9 @@ from workflows.imports.readers.pasted import PastedLine, is_running_number
 from workflows.imports.readers.pasted_paragraphs import rejoin_paragraphs
 
 # Matches a personal title, such as Mr, Mrs or Dr, and the name after it.
-PERSON: Final = re.compile(r"(?:นาย(?!ก(?:\s|อง|เทศ|สมาคม|อบ)|อำเภอ|แพทย์)|นาง|น\.ส\.|ดร\.|ว่าที่)\s*\S+")
-NUMBER: Final = re.compile(r"\(?(\d{1,4})(?:[.)]\s*|\s+|$)")
-BECAUSE: Final = re.compile(r"(.{1,30}?)[\s:(]{0,3}((?:เนื่องจาก|เพราะ).+)", re.DOTALL)
+PERSON_NAME: Final = re.compile(r"(?:นาย(?!ก(?:\s|อง|เทศ|สมาคม|อบ)|อำเภอ|แพทย์)|นาง|น\.ส\.|ดร\.|ว่าที่)\s*\S+")
+LEADING_NUMBER: Final = re.compile(r"\(?(\d{1,4})(?:[.)]\s*|\s+|$)")
+ANSWER_WITH_REASON: Final = re.compile(r"(.{1,30}?)[\s:(]{0,3}((?:เนื่องจาก|เพราะ).+)", re.DOTALL)
 """Matches a cell that holds both an answer and its reason."""
 POSSIBLE_ABSENCE: Final = re.compile(
     r"ไม่|มิได้|(?<!ผู้)ป่วย|^ขาด|ติด(?:ราช|ภาร|ธุระ|ประชุม|งาน)|(?:^|ขอ|แจ้ง)ลา(?:$|ป่วย|กิจ|พัก|ประชุม|การ|ออก|คลอด)"
@@ -35,15 +35,15 @@ POSSIBLE_ABSENCE: Final = re.compile(
 UNKNOWN: Final = "?"
 """The answer code of a section whose heading was not understood."""
 # Matches "those who" or a similar phrase, and captures the verb after it, such as "attended" or "did not".
-_GROUP: Final = re.compile(r"(?:ผู้|กรรมการ|หน่วยงาน|รายชื่อ)(?:ที่)?(?=(ไม่|มิได้|มา|เข้าร่วม|ร่วม|ลา|ขาด|ติด)(\S*))")
+_ATTENDANCE_GROUP: Final = re.compile(r"(?:ผู้|กรรมการ|หน่วยงาน|รายชื่อ)(?:ที่)?(?=(ไม่|มิได้|มา|เข้าร่วม|ร่วม|ลา|ขาด|ติด)(\S*))")
 # Headings for observers, speakers and the secretariat, who count as present.
 _GUESTS: Final = re.compile(r"ผู้สังเกตการณ์|วิทยากร|ฝ่ายเลขานุการ|ผู้ชี้แจง")
 # Lines of a title block, such as the place, date or number of the meeting, and lines that say "none".
 _TITLE: Final = re.compile(r"ณ |วัน(?:ที่|\S+ที่)|เมื่อวัน|ครั้งที่|เวลา|รายงานการประชุม|ใบลง|แบบลง|บัญชี|[-–_.* ]*(?:ไม่มี)?[-–_.* ]*$")
 # "The meeting opened" or "agenda item", which ends the attendance list in minutes.
-_END: Final = re.compile(r"(?:เริ่ม|เปิด)(?:การ)?ประชุม|(?:ระเบียบ)?วาระที่")
-_SIGNED: Final = re.compile(r"ลายมือ|ลายเซ็น|ลงชื่อ|ลงนาม|เซ็นชื่อ|signature", re.IGNORECASE)
-_CONTACT: Final = re.compile(r"โทร|เบอร์|อีเมล|e-?mail|ที่อยู่", re.IGNORECASE)
+_END_OF_ATTENDANCE: Final = re.compile(r"(?:เริ่ม|เปิด)(?:การ)?ประชุม|(?:ระเบียบ)?วาระที่")
+_SIGNATURE_HEADING: Final = re.compile(r"ลายมือ|ลายเซ็น|ลงชื่อ|ลงนาม|เซ็นชื่อ|signature", re.IGNORECASE)
+_CONTACT_HEADING: Final = re.compile(r"โทร|เบอร์|อีเมล|e-?mail|ที่อยู่", re.IGNORECASE)
 _PART_OF_DAY: Final = re.compile(r"(?:ช่วง|ภาค)?(?:เช้า|บ่าย)")
 
 
@@ -68,7 +68,7 @@ class PastedColumn:
 
     role: ColumnRole = ColumnRole.NAME
     code: str = ""
-    guessed: str = ""  # The heading, if the column was identified as the answer only from its cells.
+    guessed_heading: str = ""  # The heading, if the column was identified as the answer only from its cells.
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,13 +77,13 @@ class SheetEntry:
 
     line: PastedLine
     columns: Sequence[PastedColumn] = ()
-    is_headed: bool = False
+    has_column_headings: bool = False
     section: str = ""  # The answer implied by the section heading.
 
     def cells(self, *roles: ColumnRole) -> list[tuple[str, PastedColumn]]:
         """Return the non-empty cells as written, without the line number, optionally filtered by column role."""
         first = int(is_running_number(self.line.cells[0]))
-        pairs = zip_longest(self.line.written[first:], self.columns[first : len(self.line.cells)])
+        pairs = zip_longest(self.line.original_cells[first:], self.columns[first : len(self.line.cells)])
         cells = ((cell, column or PastedColumn()) for cell, column in pairs if cell)
         return [(cell, column) for cell, column in cells if not roles or column.role in roles]
 
@@ -108,7 +108,7 @@ class RowQuestion:
     default_code: str  # the answer that a name alone implies, such as "attended"
 
     @property
-    def denial(self) -> str:
+    def negative_code(self) -> str:
         """The code of the last option, which is the opposite of the default answer."""
         return "".join(option.code for option in self.choice_field.options[-1:])
 
@@ -119,8 +119,8 @@ class PastedSheet:
 
     entries: list[SheetEntry] = field(default_factory=list)
     titles: list[PastedLine] = field(default_factory=list)
-    joined: list[PastedLine] = field(default_factory=list)
-    rest: Sequence[PastedLine] = ()  # The lines of pasted minutes from the opening of the meeting onwards.
+    continuation_lines: list[PastedLine] = field(default_factory=list)
+    ignored_lines: Sequence[PastedLine] = ()  # The lines of pasted minutes from the opening of the meeting onwards.
 
 
 def read_sheet(lines: Sequence[PastedLine], question: RowQuestion) -> PastedSheet:
@@ -131,7 +131,7 @@ def read_sheet(lines: Sequence[PastedLine], question: RowQuestion) -> PastedShee
     section = next(filter(None, (_section_answer(line, question) for line in reversed(sheet.titles))), "")
     section = section or _section_from_titles(lines[: first or 1], question)
     is_headed = any(_is_header_line(line, question) for line in lines[first : first + 1])
-    lines, sheet.joined = rejoin_paragraphs(
+    lines, sheet.continuation_lines = rejoin_paragraphs(
         lines[first:], lambda line: _starts_new_row(line, question), has_header=is_headed
     )
     is_attendance_list = bool(question.default_code) and any(
@@ -143,8 +143,8 @@ def read_sheet(lines: Sequence[PastedLine], question: RowQuestion) -> PastedShee
     columns: Sequence[PastedColumn] = ()
     previous_entry: SheetEntry | None = None
     for index, line in enumerate(lines):
-        if question.default_code and sheet.entries and _END.match(line.text):
-            sheet.rest = lines[index:]
+        if question.default_code and sheet.entries and _END_OF_ATTENDANCE.match(line.text):
+            sheet.ignored_lines = lines[index:]
             break
         # A line is a section heading, a header, a title, a continuation of the last entry, or a new entry.
         if inline_section := _split_inline_section(line, question):
@@ -152,7 +152,9 @@ def read_sheet(lines: Sequence[PastedLine], question: RowQuestion) -> PastedShee
             previous_entry = SheetEntry(first_entry_line, columns, bool(columns), section)
             sheet.entries.append(previous_entry)
         elif new_section := _section_answer(line, question) or (
-            _section_from_bare_answer(line, lines[index + 1 : index + 2], question, bare=has_answer_headings)
+            _section_from_bare_answer(
+                line, lines[index + 1 : index + 2], question, has_answer_headings=has_answer_headings
+            )
             if is_attendance_list
             else ""
         ):
@@ -180,7 +182,7 @@ def read_sheet(lines: Sequence[PastedLine], question: RowQuestion) -> PastedShee
             extended_line = PastedLine(
                 previous_entry.line.number,
                 [*previous_entry.line.cells, line.text],
-                [*previous_entry.line.written, line.text],
+                [*previous_entry.line.original_cells, line.text],
             )
             previous_entry = sheet.entries[-1] = replace(previous_entry, line=extended_line)
         else:
@@ -223,7 +225,7 @@ def _starts_new_row(line: PastedLine, question: RowQuestion) -> bool:
             or _leading_number(line) is not None
             or not line.cells[0]
         )
-    reason_match = BECAUSE.fullmatch(line.cells[0])
+    reason_match = ANSWER_WITH_REASON.fullmatch(line.cells[0])
     code = question.choice(reason_match[1] if reason_match else line.cells[0])
     return _is_header_line(line, question) or bool(code or question.rows.match_full_name(line.cells[:1]))
 
@@ -277,7 +279,9 @@ def _classify_columns(
             # Skip ticks.
             words = (cell for line in below for cell in line.cells[index : index + 1] if len(cell) > 1)
             columns[index] = (
-                PastedColumn(ColumnRole.ANSWER, guessed=headings[index]) if any(map(question.choice, words)) else column
+                PastedColumn(ColumnRole.ANSWER, guessed_heading=headings[index])
+                if any(map(question.choice, words))
+                else column
             )
     return columns
 
@@ -287,7 +291,7 @@ def _classify_column(heading: str, question: RowQuestion) -> PastedColumn:
         return PastedColumn(ColumnRole.TICK, code)
     if code := _attendance_group_answer(heading, question):
         return PastedColumn(ColumnRole.NAME, code)
-    for pattern, role in ((_SIGNED, ColumnRole.SIGNATURE), (_CONTACT, ColumnRole.NOTHING)):
+    for pattern, role in ((_SIGNATURE_HEADING, ColumnRole.SIGNATURE), (_CONTACT_HEADING, ColumnRole.NOTHING)):
         if pattern.search(heading) and question.default_code:
             return PastedColumn(role)
     form_field = field_for_heading(heading, question.parent.children)
@@ -312,7 +316,11 @@ def _role_without_field(heading: str) -> ColumnRole:
 
 def _section_answer(line: PastedLine, question: RowQuestion) -> str:
     """Return the answer that a section heading, such as ผู้ไม่มาประชุม (absentees), implies for the lines below."""
-    if not question.default_code or not _has_single_text(line) or PERSON.match(NUMBER.sub("", line.text, count=1)):
+    if (
+        not question.default_code
+        or not _has_single_text(line)
+        or PERSON_NAME.match(LEADING_NUMBER.sub("", line.text, count=1))
+    ):
         return ""
     code = question.default_code if _GUESTS.fullmatch(line.text) else _attendance_group_answer(line.text, question)
     return code if code and (_leading_number(line) is None or not question.rows.match_full_name(line.cells)) else ""
@@ -323,22 +331,28 @@ def _split_inline_section(line: PastedLine, question: RowQuestion) -> tuple[str,
     first, *others = line.cells
     heading, _space, rest = first.partition(" ")
     # "ณ" (at) introduces a venue, so such a line is a title.
-    if not _GROUP.match(heading) or "ณ" in rest.split() or not (code := _attendance_group_answer(heading, question)):
+    if (
+        not _ATTENDANCE_GROUP.match(heading)
+        or "ณ" in rest.split()
+        or not (code := _attendance_group_answer(heading, question))
+    ):
         return None
-    entry = PastedLine(line.number, [rest, *others], [rest, *line.written[1:]])
-    has_name = question.rows.match_full_name(entry.cells) or PERSON.match(NUMBER.sub("", entry.text, count=1))
+    entry = PastedLine(line.number, [rest, *others], [rest, *line.original_cells[1:]])
+    has_name = question.rows.match_full_name(entry.cells) or PERSON_NAME.match(
+        LEADING_NUMBER.sub("", entry.text, count=1)
+    )
     return (code, entry) if has_name else None
 
 
 def _section_from_bare_answer(
-    line: PastedLine, below: Sequence[PastedLine], question: RowQuestion, *, bare: bool
+    line: PastedLine, below: Sequence[PastedLine], question: RowQuestion, *, has_answer_headings: bool
 ) -> str:
     """Return the section started by a line with only an answer, or UNKNOWN if it could belong to the entry above."""
     code = question.choice(line.text)
-    if bare or 1 in map(_leading_number, below):
+    if has_answer_headings or 1 in map(_leading_number, below):
         return code
     has_more_entries = any(next_line.text and not _section_answer(next_line, question) for next_line in below)
-    return UNKNOWN if code == question.denial and code and has_more_entries else ""
+    return UNKNOWN if code == question.negative_code and code and has_more_entries else ""
 
 
 def _section_from_titles(titles: Sequence[PastedLine], question: RowQuestion) -> str:
@@ -346,7 +360,9 @@ def _section_from_titles(titles: Sequence[PastedLine], question: RowQuestion) ->
     single_cell_lines = (
         line for line in titles if _has_single_text(line) and not question.rows.match_full_name(line.cells)
     )
-    texts = (line.text for line in single_cell_lines if not _is_entry(line, question) and not PERSON.match(line.text))
+    texts = (
+        line.text for line in single_cell_lines if not _is_entry(line, question) and not PERSON_NAME.match(line.text)
+    )
     return UNKNOWN if question.default_code and any(map(POSSIBLE_ABSENCE.search, texts)) else ""
 
 
@@ -356,7 +372,7 @@ def _attendance_group_answer(text: str, question: RowQuestion) -> str:
     Return UNKNOWN if the phrase is ambiguous, and "" if the text has no such phrase.
     """
     codes: set[str] = set()
-    for verb, rest in _GROUP.findall(text if question.default_code else ""):
+    for verb, rest in _ATTENDANCE_GROUP.findall(text if question.default_code else ""):
         code = question.choice(verb + re.sub(r"(?<=ประชุม).*|[(:].*", "", rest))
         if not code:
             # These verbs mean "came" or "took part".
@@ -370,7 +386,7 @@ def _continues_entry(line: PastedLine, above: SheetEntry, below: Sequence[Pasted
 
     Examples are a long job title, แทน… (on behalf of) and ติดราชการ (away on official business).
     """
-    if not _has_single_text(line) or _leading_number(line) is not None or PERSON.match(line.text):
+    if not _has_single_text(line) or _leading_number(line) is not None or PERSON_NAME.match(line.text):
         return False
     if question.choice(line.text.strip("()")):
         return True
@@ -383,7 +399,7 @@ def _leaves_section(line: PastedLine, above: SheetEntry | None, question: RowQue
     if _leading_number(line) is not None:
         return above is not None and _leading_number(line) == 1
     has_name = (
-        PERSON.match(line.text)
+        PERSON_NAME.match(line.text)
         or question.rows.match_full_name(line.cells)
         or question.rows.match_partial_name(line.cells)
     )
@@ -392,7 +408,7 @@ def _leaves_section(line: PastedLine, above: SheetEntry | None, question: RowQue
 
 def _infer_columns(entries: Sequence[SheetEntry], question: RowQuestion) -> list[SheetEntry]:
     """Infer the columns of entries without headings from the content of their cells."""
-    lines = [entry.line for entry in entries if not entry.is_headed]
+    lines = [entry.line for entry in entries if not entry.has_column_headings]
     answer_cells = [
         (index, code) for line in lines for index, cell in enumerate(line.cells) if (code := question.choice(cell))
     ]
@@ -411,12 +427,12 @@ def _infer_columns(entries: Sequence[SheetEntry], question: RowQuestion) -> list
             columns[index] = PastedColumn(ColumnRole.REASON)
         elif question.default_code and any(_looks_like_signature(cell, line.cells[:index]) for line, cell in cells):
             columns[index] = PastedColumn(ColumnRole.SIGNATURE)
-    return [entry if entry.is_headed else replace(entry, columns=columns) for entry in entries]
+    return [entry if entry.has_column_headings else replace(entry, columns=columns) for entry in entries]
 
 
 def _looks_like_signature(cell: str, before: Sequence[str]) -> bool:
     """Return whether a cell repeats part of a person's name from an earlier, non-adjacent cell."""
-    return len(cell) > 1 and any(PERSON.match(name) and cell in name for name in before[:-1])
+    return len(cell) > 1 and any(PERSON_NAME.match(name) and cell in name for name in before[:-1])
 
 
 def _has_single_text(line: PastedLine) -> bool:
@@ -424,4 +440,4 @@ def _has_single_text(line: PastedLine) -> bool:
 
 
 def _leading_number(line: PastedLine) -> int | None:
-    return int(match[1]) if (match := NUMBER.match(line.text)) else None
+    return int(match[1]) if (match := LEADING_NUMBER.match(line.text)) else None

@@ -14,15 +14,15 @@ from web.core.task_forms.field_tree import FieldNode, Tree
 from web.core.task_forms.schema import Field, FieldType
 from web.core.task_forms.values import RawInputs
 
-TOGETHER: Final = "together"
+COMMON_ROW_ID: Final = "together"
 """The row ID used in the names of the inputs that hold the common answer."""
 TICKED: Final = "ticked"
 """The input name suffix for the IDs of the selected rows."""
-PUT: Final = "put-together"
+APPLY_BUTTON: Final = "put-together"
 """The input name suffix of the button that applies the common answer."""
 
 
-def answer_several(tree: Tree, typed: RawInputs) -> tuple[RawInputs, dict[str, Filled]]:
+def apply_common_answers(tree: Tree, typed: RawInputs) -> tuple[RawInputs, dict[str, Filled]]:
     """Return the inputs with the common answer applied, and the result for each list by node ID.
 
     The answer goes to the ticked rows, or else to the unanswered rows. Whichever button was pressed, the user sees the
@@ -33,7 +33,7 @@ def answer_several(tree: Tree, typed: RawInputs) -> tuple[RawInputs, dict[str, F
     for node in tree.walk():
         if node.row or not node.field.several:
             continue
-        button_pressed = bool(inputs.pop(f"{node.field.name}:{PUT}", ()))
+        button_pressed = bool(inputs.pop(f"{node.field.name}:{APPLY_BUTTON}", ()))
         if button_pressed or any(_has_answer(form_field, inputs) for form_field in common_fields(node.field)):
             results[node.id] = _apply_common_answer(node, inputs)
     return inputs, results
@@ -41,7 +41,7 @@ def answer_several(tree: Tree, typed: RawInputs) -> tuple[RawInputs, dict[str, F
 
 def common_fields(parent: Field) -> list[Field]:
     """Return the fields of the common answer. Radio buttons become select boxes so that they can be cleared."""
-    input_fields = (child.in_row(parent, TOGETHER) for child in parent.children if child.has_value)
+    input_fields = (child.in_row(parent, COMMON_ROW_ID) for child in parent.children if child.has_value)
     return [
         replace(form_field, type=FieldType.SELECT) if form_field.type is FieldType.RADIO else form_field
         for form_field in input_fields

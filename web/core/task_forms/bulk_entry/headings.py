@@ -53,7 +53,7 @@ def is_recognised(cell: str, fields: Sequence[Field]) -> bool:
     return is_heading(cell, fields) or "".join(_split_heading(cell)[:1]) in _KNOWN_HEADINGS
 
 
-def columns_of(cells: Sequence[str], input_fields: Sequence[Field]) -> list[Field | None]:
+def fields_for_headings(cells: Sequence[str], input_fields: Sequence[Field]) -> list[Field | None]:
     """Return the field for each heading. Unknown headings go only to required fields that have no column."""
     columns = [None if _is_numbering_heading(cell) else field_for_heading(cell, input_fields) for cell in cells]
     unknown = [

@@ -15,8 +15,8 @@ from typing import Final
 from flask_babel import gettext as _
 
 from web.core.task_forms.bulk_entry.choice_sheets import (
-    BECAUSE,
-    PERSON,
+    ANSWER_WITH_REASON,
+    PERSON_NAME,
     POSSIBLE_ABSENCE,
     UNKNOWN,
     ColumnRole,
@@ -52,8 +52,8 @@ class _Evidence:
     """The indications of an answer that were collected from the cells of one line."""
 
     codes: set[str] = field(default_factory=set)
-    unread: list[str] = field(default_factory=list)  # Unrecognised cells where an answer is expected.
-    against: list[str] = field(default_factory=list)  # Cells that may contradict the default answer.
+    unrecognised_cells: list[str] = field(default_factory=list)  # Unrecognised cells where an answer is expected.
+    contradicting_cells: list[str] = field(default_factory=list)  # Cells that may contradict the default answer.
     is_signed: bool = False
 
 
@@ -66,7 +66,7 @@ class AnswerReader:
             index for entry in entries for index, cell in enumerate(entry.line.cells) if cell in _TICKS - {"1"}
         }
         self._has_ticks = bool(tick_columns)
-        self._ticks_differ = len(tick_columns) > 1
+        self._has_several_tick_columns = len(tick_columns) > 1
 
     def read_answer(self, entry: SheetEntry, name: str) -> LineAnswer:
         """Return the answer of an entry. Words that belong to the row's `name` are not treated as answers."""
@@ -75,7 +75,9 @@ class AnswerReader:
         reasons = entry.texts(ColumnRole.REASON)
         for raw_cell, column in entry.cells():
             cell = canonical(raw_cell)
-            reason_match = BECAUSE.fullmatch(raw_cell) if question.reason and column.role is ColumnRole.ANSWER else None
+            reason_match = (
+                ANSWER_WITH_REASON.fullmatch(raw_cell) if question.reason and column.role is ColumnRole.ANSWER else None
+            )
             if reason_match and question.choice(reason_match[1]):
                 cell = reason_match[1]
                 reasons = [reason_match[2], *reasons]
@@ -99,7 +101,7 @@ class AnswerReader:
         ):
             return
         elif cell in _CROSSES | _BLANKS or _BOX.search(cell) or (is_mark and not self._is_plain_tick(entry, column)):
-            evidence.unread.append(cell)
+            evidence.unrecognised_cells.append(cell)
         elif role is ColumnRole.SIGNATURE and is_mark:
             evidence.is_signed = True
         elif role is not ColumnRole.OTHER or not entry.has(ColumnRole.ANSWER, ColumnRole.TICK, ColumnRole.SIGNATURE):
@@ -108,9 +110,9 @@ class AnswerReader:
             if column.code and question.default_code not in codes:
                 evidence.codes.discard(question.default_code)
             if UNKNOWN in (*codes, column.code):
-                evidence.against.append(cell)
+                evidence.contradicting_cells.append(cell)
             if role is ColumnRole.ANSWER and not codes:
-                evidence.unread.append(cell)
+                evidence.unrecognised_cells.append(cell)
             evidence.is_signed |= role is ColumnRole.SIGNATURE and not codes
 
     def _read_tick(self, cell: str, column: PastedColumn, entry: SheetEntry, evidence: _Evidence) -> None:
@@ -120,18 +122,18 @@ class AnswerReader:
         """
         has_several_columns = sum(other_column.role is ColumnRole.TICK for other_column in entry.columns) > 1
         is_cross = cell in _CROSSES and has_several_columns and not self._has_ticks
-        is_named = PERSON.match(cell) and not POSSIBLE_ABSENCE.search(cell)
+        is_named = PERSON_NAME.match(cell) and not POSSIBLE_ABSENCE.search(cell)
         if cell in _TICKS or is_cross or is_named or self._question.choice(cell) == column.code:
             evidence.codes.add(column.code)
         else:
-            evidence.unread.append(cell)
+            evidence.unrecognised_cells.append(cell)
 
     def _is_plain_tick(self, entry: SheetEntry, column: PastedColumn) -> bool:
         """Return whether a tick is unambiguous, by its heading or because all ticks directly follow the name."""
-        if entry.is_headed:
+        if entry.has_column_headings:
             return column.role in {ColumnRole.ANSWER, ColumnRole.SIGNATURE}
         pairs = pairwise(entry.line.cells)
-        return not self._ticks_differ and all(before for before, cell in pairs if cell in _TICKS)
+        return not self._has_several_tick_columns and all(before for before, cell in pairs if cell in _TICKS)
 
     def _answer_codes(self, cell: str, name: str) -> Iterator[str]:
         """Yield the answer codes in a cell, and UNKNOWN for words that only resemble an answer."""
@@ -143,7 +145,7 @@ class AnswerReader:
         previous_word = ""
         # A title and given name become the placeholder "นายก." (Mr A). The next word is then taken as a surname, unless
         # it contains "จังหวัด" (province). This keeps names from being read as answers such as "แทน" (on behalf of).
-        for word in _WORD_SEPARATORS.split(PERSON.sub("นายก.", _ACTING.sub("", cell))):
+        for word in _WORD_SEPARATORS.split(PERSON_NAME.sub("นายก.", _ACTING.sub("", cell))):
             is_surname = previous_word == "นายก." and "จังหวัด" not in word
             previous_word = word
             if not word or word in name_words:
@@ -159,7 +161,7 @@ class AnswerReader:
         """Return the only answer that the evidence supports, or else the reason for doubt."""
         question = self._question
         default_code = question.default_code
-        denial = question.denial
+        denial = question.negative_code
         codes = (
             evidence.codes
             | ({entry.section} - {"", default_code, UNKNOWN})
@@ -167,7 +169,7 @@ class AnswerReader:
         )
         if default_code and len(codes) > 1 and denial not in codes:
             codes -= {default_code}  # A representative signs too, so the signature is no contradiction.
-        unread = evidence.unread + (evidence.against if codes != {denial} else [])
+        unread = evidence.unrecognised_cells + (evidence.contradicting_cells if codes != {denial} else [])
         if not unread and not codes and default_code and not entry.section and not entry.has(ColumnRole.SIGNATURE):
             unread = self._possible_answer_cells(entry)
         if unread:
@@ -196,10 +198,12 @@ class AnswerReader:
         name_columns = [
             index for index, cell in enumerate(cells) if rows.match_full_name([cell]) or rows.match_partial_name([cell])
         ]
-        trailing_cells = cells[name_columns[-1] + 1 :] if name_columns and not entry.is_headed else []
+        trailing_cells = cells[name_columns[-1] + 1 :] if name_columns and not entry.has_column_headings else []
         trailing_cells += entry.texts(ColumnRole.REMARK, ColumnRole.OTHER)
         return [
-            shorten_quote(cell) for cell in trailing_cells if any(map(str.isalpha, cell)) and not PERSON.match(cell)
+            shorten_quote(cell)
+            for cell in trailing_cells
+            if any(map(str.isalpha, cell)) and not PERSON_NAME.match(cell)
         ]
 
 

@@ -14,7 +14,7 @@ from web.core.task_forms.bulk_entry.pasting import Filled, OptionsOf
 from web.core.task_forms.decisions import DECISION, OBSERVATIONS, is_outcomes_list
 from web.core.task_forms.field_tree import FieldNode, Tree
 from web.core.task_forms.values import RawInputs
-from workflows.plans.states import ASKS_FOR
+from workflows.plans.states import REQUIRED_FIELD_BY_OUTCOME
 
 OUTCOME: Final = "all"
 """The input name suffix for the outcome that applies to all rows."""
@@ -25,7 +25,7 @@ REPLACE: Final = "replace"
 """The value of the button that also overwrites existing outcomes."""
 
 
-def set_for_all(tree: Tree, typed: RawInputs, options: OptionsOf) -> tuple[RawInputs, dict[str, Filled]]:
+def apply_outcome_to_all(tree: Tree, typed: RawInputs, options: OptionsOf) -> tuple[RawInputs, dict[str, Filled]]:
     """Return the inputs with the common outcome applied, and the result for each list by node ID.
 
     Whichever button was pressed, the user sees the result before it is recorded. Rows keep an existing outcome unless
@@ -49,7 +49,9 @@ def _apply_outcome(node: FieldNode, inputs: dict[str, Sequence[str]], options: O
     remarks = _input_text(inputs, f"{name}:{REMARKS}")
     offered = options(next(child for child in node.field.children if child.key == DECISION))
     chosen = next((option for option in offered if option.code == code), None)
-    if chosen is None or ASKS_FOR.get(code) == "comment":  # Outcomes that need a reason are set per plan.
+    if (
+        chosen is None or REQUIRED_FIELD_BY_OUTCOME.get(code) == "comment"
+    ):  # Outcomes that need a reason are set per plan.
         return Filled(_("Choose the outcome for all first, then apply it to the rows."), (), is_done=False)
     rows = [{child.field.key: child.field.name for child in row.children} for row in node.children]
     target_rows = [row for row in rows if replaces or not _input_text(inputs, row[DECISION])]

@@ -36,19 +36,19 @@ class PasteReport:
     """Collects how many pasted lines were applied, which were not, and what the user should review."""
 
     count: int = 0
-    repeated: int = 0  # Lines that were already in a row.
-    unread: int = 0  # Lines that could not be read. A remark gives the reason.
+    repeated_count: int = 0  # Lines that were already in a row.
+    unreadable_count: int = 0  # Lines that could not be read. A remark gives the reason.
     overflow: list[PastedLine] = field(default_factory=list)  # Lines beyond the row limit.
     unmatched: list[PastedLine] = field(default_factory=list)  # Lines that match none of the fixed rows.
     unlisted_attendees: list[PastedLine] = field(default_factory=list)  # Unmatched names with the default answer.
     refusal: str = ""  # The reason why the whole paste was rejected.
     remarks: list[str] = field(default_factory=list)
-    about: dict[str, Sequence[str]] = field(default_factory=dict)  # The input names for each remark.
+    inputs_by_remark: dict[str, Sequence[str]] = field(default_factory=dict)  # The input names for each remark.
 
     def request_input(self, remark: str, names: Iterable[str]) -> None:
         """Add a remark that disappears once the named inputs are filled in."""
         self.remarks.append(remark)
-        self.about[remark] = [*self.about.get(remark, ()), *names]
+        self.inputs_by_remark[remark] = [*self.inputs_by_remark.get(remark, ()), *names]
 
     def report_skipped_titles(self, lines: Iterable[PastedLine]) -> None:
         """Add a remark for each line that was skipped because it is above the headings."""

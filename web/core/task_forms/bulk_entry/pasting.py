@@ -22,10 +22,10 @@ from flask_babel import ngettext
 from web.core.task_forms.bulk_entry.known_rows import CHOICES, NAME_SEPARATOR
 from web.core.task_forms.bulk_entry.paste_report import CellConverter, FormInputs, PasteReport, Remark
 from web.core.task_forms.bulk_entry.repeated_lines import describe_repeated_lines, find_repeated_lines
-from web.core.task_forms.bulk_entry.table_pasting import add_rows, paste_cells, takes_cells
+from web.core.task_forms.bulk_entry.table_pasting import add_rows, paste_cells, supports_cell_paste
 from web.core.task_forms.field_tree import MAX_ROWS, FieldNode, Tree
 from web.core.task_forms.schema import Field, FieldType, Option
-from web.core.task_forms.values import RawInputs, plain_digits, show_value
+from web.core.task_forms.values import RawInputs, plain_digits, value_to_inputs
 from workflows.core.numbers import without_exponent
 from workflows.core.thai import canonical, tidy
 from workflows.imports.readers.pasted import PastedLine, match_lines_to_rows, read_lines, without_name
@@ -146,7 +146,7 @@ def _paste_into_list(
     """Write pasted lines into the inputs of one list and describe the result."""
     month_first = writes_month_first(cell for line in lines for cell in line.cells)
     before = dict(inputs)
-    if takes_cells(node.field):
+    if supports_cell_paste(node.field):
         fixed_lists = [other_node for other_node in tree.walk() if other_node.field.fixed_rows and not other_node.row]
         convert_cell = partial(_cell_to_inputs, options=options, month_first=month_first)
         report = paste_cells(node, lines, inputs, convert_cell, fixed_lists)
@@ -159,14 +159,17 @@ def _paste_into_list(
         )
         if report.refusal:
             return Filled(report.refusal, (), is_done=False)
-        if (report.unmatched or has_others) and not report.count and not report.unread:
+        if (report.unmatched or has_others) and not report.count and not report.unreadable_count:
             return Filled(_("No pasted line names a row of this list."), remarks)
         return Filled(
             _summary_message(
-                report.count, len(report.overflow) + report.unread, report.repeated, is_emptied=bool(report.about)
+                report.count,
+                len(report.overflow) + report.unreadable_count,
+                report.repeated_count,
+                is_emptied=bool(report.inputs_by_remark),
             ),
             remarks,
-            about=report.about,
+            about=report.inputs_by_remark,
         )
     # In any other list, each line is assigned to a row, and its cells fill the row's fields in order.
     assignments: list[tuple[Sequence[FieldNode], PastedLine, Sequence[str]]]
@@ -298,7 +301,7 @@ def _cell_to_inputs(field: Field, cell: str, options: OptionsOf, *, month_first:
     if field.type is FieldType.DATETIME and field.subtype == "date":
         date_range = read_date_cell(cell, month_first=month_first)
         return (
-            show_value(field, date_range.first)
+            value_to_inputs(field, date_range.first)
             if date_range is not None and date_range.first == date_range.last
             else {}
         )

@@ -11,7 +11,7 @@ from web.core.task_forms.schema import Field, FieldType
 from web.core.task_forms.values import RawInputs
 from workflows.core.thai import canonical
 
-TEXTS = frozenset({FieldType.TEXTFIELD, FieldType.TEXTAREA})
+TEXT_FIELD_TYPES = frozenset({FieldType.TEXTFIELD, FieldType.TEXTAREA})
 
 
 def find_repeated_lines(parent: Field, lines: Sequence[RawInputs], typed: RawInputs) -> set[int]:
@@ -20,7 +20,7 @@ def find_repeated_lines(parent: Field, lines: Sequence[RawInputs], typed: RawInp
     Each row matches at most one line, and identical lines within one paste are kept because two people may say the same
     thing. A line without the required texts, such as one from a column of speakers, is never a repeat.
     """
-    text_fields = [child for child in parent.children if child.has_value and child.type in TEXTS]
+    text_fields = [child for child in parent.children if child.has_value and child.type in TEXT_FIELD_TYPES]
     key_names = [child.name for child in text_fields if child.required] or [child.name for child in text_fields]
     rows_by_key: dict[tuple[str, ...], list[RawInputs]] = defaultdict(list)
     for row in typed.get(f"{parent.name}:row", ()):

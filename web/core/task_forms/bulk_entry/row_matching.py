@@ -42,14 +42,14 @@ class RowMatcher:
         self.names = [
             "".join(str(row.base.get(name_field.key) or "") for name_field in name_fields) for row in node.children
         ]
-        self._is_long = any(name_field.type is FieldType.TEXTAREA for name_field in name_fields)
+        self._names_are_long_texts = any(name_field.type is FieldType.TEXTAREA for name_field in name_fields)
         self._expanded_names = [unabbreviated_name(name) for name in self.names]
         self._normalized_names = [comparable_name(name) for name in self._expanded_names]
         self._rows_by_alias: dict[str, set[int]] = defaultdict(set)
         self._rows_by_detail: dict[str, set[int]] = defaultdict(set)
         for index, row in enumerate(node.children):
             for alias in filter(
-                None, [self._normalized_names[index]] if self._is_long else _aliases(self.names[index])
+                None, [self._normalized_names[index]] if self._names_are_long_texts else _aliases(self.names[index])
             ):
                 self._rows_by_alias[alias].add(index)
             for detail_field in detail_fields:
@@ -65,7 +65,7 @@ class RowMatcher:
     def match_partial_name(self, cells: Sequence[str]) -> list[int]:
         """Return the only row whose name begins or ends a cell. Long texts match if they start with a cell."""
         expanded_cells = [unabbreviated_name(cell) for cell in cells]
-        if not self._is_long:
+        if not self._names_are_long_texts:
             row = find_row_by_name(expanded_cells, self._expanded_names)
             return [] if row is None else [row]
         prefixes = [
@@ -78,7 +78,7 @@ class RowMatcher:
     def guess_rows(self, cells: Sequence[str]) -> list[int]:
         """Return the only row whose name contains a cell. For long texts, return the rows of that speaker or topic."""
         expanded_cells = [unabbreviated_name(cell) for cell in cells]
-        if self._is_long:
+        if self._names_are_long_texts:
             return _combine_candidates(
                 [
                     self._rows_by_detail[word]
@@ -96,7 +96,7 @@ class RowMatcher:
             return
         words = (
             []
-            if self._is_long
+            if self._names_are_long_texts
             else _WORD_SEPARATORS.split(unabbreviated_name(_ON_BEHALF.sub(r"\1 ", cell)))[:_MAX_CELL_WORDS]
         )
         start = 0

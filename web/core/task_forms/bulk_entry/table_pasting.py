@@ -14,7 +14,7 @@ from typing import Final
 from flask_babel import gettext as _
 
 from web.core.task_forms.bulk_entry.choice_pasting import paste_choices
-from web.core.task_forms.bulk_entry.headings import columns_of, field_for_heading, is_heading, is_recognised
+from web.core.task_forms.bulk_entry.headings import field_for_heading, fields_for_headings, is_heading, is_recognised
 from web.core.task_forms.bulk_entry.known_rows import (
     CHOICES,
     NAME_SEPARATOR,
@@ -30,8 +30,8 @@ from web.core.task_forms.bulk_entry.paste_report import (
     describe_accepted_values,
     shorten_quote,
 )
-from web.core.task_forms.bulk_entry.repeated_lines import TEXTS, find_repeated_lines
-from web.core.task_forms.field_tree import MAX_ROWS, FieldNode, typed_rows
+from web.core.task_forms.bulk_entry.repeated_lines import TEXT_FIELD_TYPES, find_repeated_lines
+from web.core.task_forms.field_tree import MAX_ROWS, FieldNode, submitted_row_ids
 from web.core.task_forms.schema import Field, FieldType
 from workflows.imports.readers.pasted import PastedLine, is_running_number
 from workflows.imports.readers.pasted_paragraphs import rejoin_paragraphs
@@ -47,7 +47,7 @@ PASTED_AT: Final = "pasted-at"
 _MAX_TITLE_LINES: Final = 5  # The lines allowed above the headings.
 
 
-def takes_cells(list_field: Field) -> bool:
+def supports_cell_paste(list_field: Field) -> bool:
     """Return whether a list is a table that is extensible, or has one choice and at most its reason per fixed row."""
     input_fields = _editable_fields(list_field)
     if input_fields and input_fields[-1].key == input_fields[0].reason_key:
@@ -150,17 +150,17 @@ def add_rows(
     rejected_cells: dict[int, list[tuple[int, str]]] = {}  # Row numbers and texts, by column index.
     headings, lines, columns = _read_columns(parent, lines, convert_cell, report, first_column=start[1])
     # Includes rows from another paste.
-    rows = list(dict.fromkeys([*(row.row for row in node.children), *typed_rows(parent, inputs)]))
+    rows = list(dict.fromkeys([*(row.row for row in node.children), *submitted_row_ids(parent, inputs)]))
     empty_rows = [row for row in rows[start[0] :] if _cells_are_empty(parent, row, columns, inputs)]
     last_new_row_number = max((int(row[1:]) for row in rows if row.startswith("n")), default=-1)
     names = NameIndex(parent, rows, inputs)
     filled_rows = list[str]()
     repeated_indexes = _lines_to_skip(parent, lines, columns, inputs, convert_cell, empty_rows=empty_rows)
     for line_index, line in enumerate(lines):
-        merged_cells = _merge_cells(line.written, columns)
+        merged_cells = _merge_cells(line.original_cells, columns)
         duplicate_message = names.describe_duplicate(merged_cells, columns)
         if duplicate_message is not None or line_index in repeated_indexes:
-            report.repeated += 1
+            report.repeated_count += 1
             report.remarks += filter(None, [duplicate_message])
             continue
         if not any(cell for cell, column in zip(merged_cells, columns, strict=False) if column):
@@ -218,7 +218,7 @@ def _columns_by_heading(
     headings: Sequence[str], input_fields: Sequence[Field], report: PasteReport
 ) -> list[Field | None]:
     """Return the field of each column, and report the columns that were only guessed."""
-    columns = columns_of(headings, input_fields)
+    columns = fields_for_headings(headings, input_fields)
     for heading, column in zip(headings, columns, strict=True):
         if column is not None and heading and not is_recognised(heading, input_fields):
             report.report_guessed_column(heading, column)
@@ -243,9 +243,9 @@ def _lines_to_skip(
     inputs_per_line = []
     for line in lines:
         line_inputs: FormInputs = {
-            column.name: () for column in columns[: len(line.cells)] if column and column.type in TEXTS
+            column.name: () for column in columns[: len(line.cells)] if column and column.type in TEXT_FIELD_TYPES
         }
-        for column, cell in zip(columns, _merge_cells(line.written, columns), strict=False):
+        for column, cell in zip(columns, _merge_cells(line.original_cells, columns), strict=False):
             line_inputs.update(convert_cell(column, cell) if column and cell else {})
         inputs_per_line.append(line_inputs)
     repeated_indexes = find_repeated_lines(parent, inputs_per_line, inputs)

@@ -14,7 +14,7 @@ from flask_babel import gettext as _
 
 from web.core.text.imports.spreadsheets import describe_import_finding, describe_row_location
 from workflows.core.thai import shortened
-from workflows.imports.readers.causes import by_cause
+from workflows.imports.readers.causes import group_by_cause
 from workflows.imports.readers.findings import Code, ReaderFinding
 
 _MAX_RANGES: Final = 50
@@ -43,7 +43,7 @@ def notices(findings: Iterable[ReaderFinding]) -> list[str]:
     """Return one notice for each cause. Questions are shown elsewhere."""
     distinct = dict.fromkeys(finding for finding in findings if finding.code is not Code.QUESTION)
     by_message: dict[str, list[ReaderFinding]] = {}  # Findings with the same message always share a notice.
-    for cause in by_cause(distinct):
+    for cause in group_by_cause(distinct):
         by_message.setdefault(describe_cause(cause), []).extend(cause)
     return [format_notice(cause) for cause in by_message.values()]
 

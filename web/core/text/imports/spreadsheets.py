@@ -22,9 +22,9 @@ from workflows.core.personal_data.numbers import PersonalNumberKind
 from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.sheets import MAX_COLUMNS, MAX_FILE_BYTES, MAX_ROWS
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 
-_SAVE: Final = _l("Open it in Excel or LibreOffice, save it as “Excel Workbook (.xlsx)”, and send that file.")
+_SAVE_AS_XLSX: Final = _l("Open it in Excel or LibreOffice, save it as “Excel Workbook (.xlsx)”, and send that file.")
 _REASONS: Final[Mapping[UnreadableReason, tuple[LazyString, LazyString]]] = {
     UnreadableReason.EMPTY: (
         _l("“%(file)s” is empty."),
@@ -42,7 +42,7 @@ _REASONS: Final[Mapping[UnreadableReason, tuple[LazyString, LazyString]]] = {
         _l("“%(file)s” is not a spreadsheet, but a document, a picture or a program's own file."),
         _l("Copy the list into an Excel workbook, save it as .xlsx, and send that file."),
     ),
-    UnreadableReason.BROKEN: (_l("“%(file)s” is damaged and cannot be read completely."), _SAVE),
+    UnreadableReason.BROKEN: (_l("“%(file)s” is damaged and cannot be read completely."), _SAVE_AS_XLSX),
     UnreadableReason.GARBLED: (
         _l("The Thai letters in “%(file)s” were garbled when it was saved."),
         _l("Export the list again from its source, as Excel (.xlsx) if there is a choice, and send that file."),
@@ -72,7 +72,7 @@ _REASONS: Final[Mapping[UnreadableReason, tuple[LazyString, LazyString]]] = {
         _l("Check that people appear below headings such as name, position, office and email, and send it again."),
     ),
 }
-_LISTS: Final[Mapping[str, LazyString]] = {
+_LIST_KIND_LABELS: Final[Mapping[str, LazyString]] = {
     "projects": _l("a list of projects"),
     "indicators": _l("a list of indicators"),
     "projects or indicators": _l("a list of projects or indicators"),
@@ -271,7 +271,7 @@ def describe_unreadable_spreadsheet(error: FileUnreadable, file: str) -> list[st
 
 def describe_wrong_list_kind(file: str, expected_kind: str, detected_kind: str) -> str:
     """Return the message for a file that holds a different kind of list than expected."""
-    placeholders = {"file": file, "asked": _LISTS[expected_kind], "found": _LISTS[detected_kind]}
+    placeholders = {"file": file, "asked": _LIST_KIND_LABELS[expected_kind], "found": _LIST_KIND_LABELS[detected_kind]}
     return str(_("“%(file)s” does not look like %(asked)s, but like %(found)s.", **placeholders))
 
 
@@ -333,7 +333,7 @@ def describe_import_finding(finding: ReaderFinding) -> str:
 
 def any_area_name(code: str) -> str:
     """Return the name of any area, from the nation to a sub-district."""
-    return full_name(code) if code.isdecimal() else area_name(code)
+    return thai_area_name(code) if code.isdecimal() else area_name(code)
 
 
 def year_words(year: int) -> str:

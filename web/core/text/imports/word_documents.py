@@ -28,20 +28,23 @@ from workflows.imports.readers.formats.docx.passages import (
 from workflows.imports.readers.sheets import MAX_FILE_BYTES, join_truncated
 
 _MAX_LOCATION_LENGTH: Final = 60
-_SAVE: Final = _l("Open it in Word or LibreOffice, save it as “Word Document (.docx)”, and send that file.")
+_SAVE_AS_DOCX: Final = _l("Open it in Word or LibreOffice, save it as “Word Document (.docx)”, and send that file.")
 _ORIGINAL: Final = _l("Upload the original Word document (.docx).")
 _REFUSALS: Final[Mapping[object, tuple[LazyString, LazyString]]] = {
     UnreadableReason.EMPTY: (
         _l("“%(file)s” is empty."),
         _l("Check that it was saved completely, and upload it again."),
     ),
-    UnreadableReason.OLD_FORMAT: (_l("“%(file)s” is in an old format (.doc or .rtf), which cannot be read."), _SAVE),
+    UnreadableReason.OLD_FORMAT: (
+        _l("“%(file)s” is in an old format (.doc or .rtf), which cannot be read."),
+        _SAVE_AS_DOCX,
+    ),
     UnreadableReason.ENCRYPTED: (
         _l("“%(file)s” is locked with a password."),
         _l("Open it in Word, save a copy without a password, and send that file."),
     ),
     UnreadableReason.NOT_A_DOCUMENT: (_l("“%(file)s” is not a Word document."), _ORIGINAL),
-    UnreadableReason.BROKEN: (_l("“%(file)s” is damaged and cannot be read completely."), _SAVE),
+    UnreadableReason.BROKEN: (_l("“%(file)s” is damaged and cannot be read completely."), _SAVE_AS_DOCX),
     UnreadableReason.TOO_LARGE: (
         _l(
             "“%(file)s” exceeds the document limits: %(paragraphs)s paragraphs and rows of tables, %(cells)s cells, "
@@ -55,8 +58,8 @@ _REFUSALS: Final[Mapping[object, tuple[LazyString, LazyString]]] = {
         _l("“%(file)s” is a workbook, not a document."),
         _l("Import it as a list of projects or indicators."),
     ),
-    "open_document": (_l("“%(file)s” is a LibreOffice file, not a Word document."), _SAVE),
-    "text": (_l("“%(file)s” is plain text or a web page, not a Word document."), _SAVE),
+    "open_document": (_l("“%(file)s” is a LibreOffice file, not a Word document."), _SAVE_AS_DOCX),
+    "text": (_l("“%(file)s” is plain text or a web page, not a Word document."), _SAVE_AS_DOCX),
 }
 """The message and remedy, keyed by the kind of file or else by the reason."""
 _IN_COLUMN: Final = _l(
@@ -125,7 +128,7 @@ def describe_note(note: PassageNote) -> str:
     return str(_IN_COLUMN if note.column else _NOTES[note.code]) % (asdict(note) | _IMAGE_LIMITS)
 
 
-def notices_of(text: Text) -> list[str]:
+def document_notices(text: Text) -> list[str]:
     """Return all notes as messages, each prefixed with a quotation that locates it in the document."""
     printed = " · ".join(note.text for note in text.notes if note.code is NoteCode.PRINTED)
     notices = [describe_note(PassageNote(code=NoteCode.PRINTED, block=0, text=printed))] if printed else []

@@ -54,7 +54,7 @@ def ask() -> str | Response:
     )
 
     def record_request(uow: UnitOfWork) -> dt.timedelta | None:
-        wait = lockout.charge(uow.session, buckets, uow.now)
+        wait = lockout.count_attempt(uow.session, buckets, uow.now)
         if wait is None:
             rows = [{"account_id": account, "asked_at": uow.now} for account in accounts]
             uow.session.execute(insert(PasswordRequest).values(rows))  # the same statement with and without an account
@@ -63,7 +63,7 @@ def ask() -> str | Response:
     wait = transact(record_request, actor=SYSTEM)
     if wait is not None:
         log_security_warning("password_asked_throttled", account=accounts[0])
-        response = make_response(_page(minutes=lockout.minutes_of(wait)), 429)
+        response = make_response(_page(minutes=lockout.wait_in_minutes(wait)), 429)
         response.headers["Retry-After"] = math.ceil(wait.total_seconds())
         return response
     for account in accounts:

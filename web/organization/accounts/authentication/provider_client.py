@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Final
 from flask import request, session
 
 from web.core.composition import composition
-from web.core.config.providers import BY_PROVIDER, HERE, Provider
+from web.core.config.providers import SECOND_FACTOR_BY_PROVIDER, SECOND_FACTOR_LOCAL, Provider
 from web.organization.accounts.authentication.provider_status import provider_failure
 from web.organization.accounts.credentials.subject_hashes import display_name
 from web.organization.accounts.identities import Visitor
@@ -173,10 +173,10 @@ def _visitor(provider: Provider, claims: Mapping[str, Any]) -> Visitor:
     return Visitor(
         issuer=provider.issuer,
         subject=subject,
-        shown=display_name(provider.issuer, subject, *names),
+        display_name=display_name(provider.issuer, subject, *names),
         email=email if is_verified else "",
-        has_second_step=_has_trusted_second_factor(provider, claims),
-        proven_ago=dt.timedelta(seconds=int(issued_at) - int(authenticated_at))
+        has_second_factor=_has_trusted_second_factor(provider, claims),
+        authenticated_ago=dt.timedelta(seconds=int(issued_at) - int(authenticated_at))
         if authenticated_at is not None
         else None,
     )
@@ -185,7 +185,7 @@ def _visitor(provider: Provider, claims: Mapping[str, Any]) -> Visitor:
 def _has_trusted_second_factor(provider: Provider, claims: Mapping[str, Any]) -> bool:
     """Return whether the provider checked a second factor in a way that the installation trusts."""
     if isinstance(provider.second_factor, str):
-        return {BY_PROVIDER: True, HERE: False}[provider.second_factor]
+        return {SECOND_FACTOR_BY_PROVIDER: True, SECOND_FACTOR_LOCAL: False}[provider.second_factor]
     reported_methods = [*(claims.get("amr") or ()), claims.get("acr")]
     if not any(reported_methods):  # Entra ID v2.0 sends `amr` only as an optional claim
         log_security_warning("provider_methods_missing", provider=provider.key)

@@ -43,8 +43,8 @@ from web.organization.accounts.security_log import log_security_event, log_secur
 
 blueprint = Blueprint("with_provider", __name__)
 SIGN_IN = "sign_in"
-BEGIN = "begin"
-TIE = "tie"
+ACCEPT_LINK = "begin"
+LINK_IDENTITY = "tie"
 CONFIRM = "confirm"
 """The purposes for which a user is sent to a provider.
 
@@ -68,7 +68,7 @@ def start(key: str) -> Response:
         if link is None or link_status is not LinkStatus.OPEN:
             flash(_("This link is no longer valid"), "due")
             return redirect(url_for("beginning.show"), code=303)
-        return redirect_to_provider(provider, {"for": BEGIN, "link": link.id})
+        return redirect_to_provider(provider, {"for": ACCEPT_LINK, "link": link.id})
 
 
 @blueprint.get(f"{CALLBACK_PATH}<key>")
@@ -97,7 +97,7 @@ def back(key: str) -> Response:
             )
         return _show_error(intent, problem, HTTPStatus.UNPROCESSABLE_ENTITY)
     session[browser_session.LAST_PROVIDER_KEY] = provider.key
-    if intent["for"] in {TIE, CONFIRM}:
+    if intent["for"] in {LINK_IDENTITY, CONFIRM}:
         return _link_or_confirm(provider, intent, visitor)
     return _sign_in_visitor(provider, intent, visitor)
 
@@ -143,7 +143,7 @@ def redirect_to_provider(provider: Provider, intent: Mapping[str, Any], *, force
 def _provider_unavailable(provider: Provider, intent: Mapping[str, Any], error: ProviderSilent) -> Response:
     log_security_warning("provider_silent", provider=provider.key, reason=str(error))
     message = _("%(name)s is not responding at the moment. Try again in a few minutes.", name=provider.name)
-    if intent["for"] in {SIGN_IN, BEGIN}:
+    if intent["for"] in {SIGN_IN, ACCEPT_LINK}:
         message += f" {_fallback_advice()}"
     return _show_error(intent, message, HTTPStatus.SERVICE_UNAVAILABLE)
 
@@ -173,7 +173,7 @@ def _fallback_advice() -> str:
 
 def _show_error(intent: Mapping[str, Any], message: str, status: HTTPStatus) -> Response:
     """Show an error on the page from which the user started."""
-    if intent["for"] not in {TIE, CONFIRM}:
+    if intent["for"] not in {LINK_IDENTITY, CONFIRM}:
         return sign_in_error_response(message, status, next_url=intent.get("next", ""))
     flash(message, "due")
     return redirect(url_for("own_identities.show"), code=303)
@@ -186,7 +186,7 @@ def _sign_in_visitor(provider: Provider, intent: Mapping[str, Any], visitor: Vis
         account = _find_or_link_account(uow, provider, intent, visitor)
         if account is None or not account.is_open(uow.now):
             return account, None
-        return account, browser_session.open_browser_session(uow, account, skip_two_factor=visitor.has_second_step)
+        return account, browser_session.open_browser_session(uow, account, skip_two_factor=visitor.has_second_factor)
 
     try:
         account, new_session = transact(open_session, actor=SYSTEM)
@@ -201,7 +201,7 @@ def _sign_in_visitor(provider: Provider, intent: Mapping[str, Any], visitor: Vis
                 contact=sign_in_help_contact(read),
                 provider=provider,
                 may_use_password=not composition().settings.emergency_account,
-                visitor_name=visitor.shown,
+                visitor_name=visitor.display_name,
             )
         return make_response(page, HTTPStatus.FORBIDDEN)
     if new_session is None:
@@ -219,7 +219,7 @@ def _find_or_link_account(
 ) -> Account | None:
     """Return a visitor's account, found by a one-time link, a linked identity or a verified email address."""
     settings = composition().settings
-    if intent["for"] == BEGIN:
+    if intent["for"] == ACCEPT_LINK:
         link = uow.session.get(OneTimeLink, intent["link"])
         if link is None or not one_time_links.use_link(uow.session, link.id, now=uow.now):
             return None
@@ -244,7 +244,7 @@ def _link_or_confirm(provider: Provider, intent: Mapping[str, Any], visitor: Vis
     account_id = current_user.account_id
     session_id = current_user.session_id
     next_url = intent.get("next", "")
-    is_linking = intent["for"] == TIE
+    is_linking = intent["for"] == LINK_IDENTITY
     settings = composition().settings
 
     def verify_and_renew(uow: UnitOfWork) -> str | None:
@@ -256,9 +256,9 @@ def _link_or_confirm(provider: Provider, intent: Mapping[str, Any], visitor: Vis
         else:
             linked_account = identities.account_of(uow.session, visitor, settings, now=uow.now)
             asked_ago = uow.now - dt.datetime.fromtimestamp(intent.get("asked_at", 0), dt.UTC)
-            is_fresh = auth_time.is_fresh(uow.session, provider, visitor.proven_ago, asked_ago=asked_ago)
+            is_fresh = auth_time.is_fresh(uow.session, provider, visitor.authenticated_ago, asked_ago=asked_ago)
             if not is_fresh:
-                reason = "auth_time_missing" if visitor.proven_ago is None else "auth_time_stale"
+                reason = "auth_time_missing" if visitor.authenticated_ago is None else "auth_time_stale"
                 log_security_warning("provider_refused", provider=provider.key, reason=reason)
             if linked_account is None or linked_account.id != account_id or not is_fresh:
                 return None

@@ -11,7 +11,7 @@ from werkzeug.wrappers import Response
 from engine import SYSTEM, UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.permissions.route_guards import public
-from web.core.runtime.cpu_slots import computing
+from web.core.runtime.cpu_slots import heavy_computation
 from web.core.task_forms import FormError
 from web.organization.accounts import browser_session, service
 from web.organization.accounts.account_log import log_link_use
@@ -24,7 +24,12 @@ from web.organization.accounts.authentication.sign_in import finish_sign_in
 from web.organization.accounts.browser_session import NewSession
 from web.organization.accounts.credentials import lockout, one_time_links
 from web.organization.accounts.credentials.one_time_links import LinkStatus
-from web.organization.accounts.credentials.password_hashing import MAX_LENGTH, MIN_LENGTH, hash_password, is_password
+from web.organization.accounts.credentials.password_hashing import (
+    MAX_LENGTH,
+    MIN_LENGTH,
+    hash_password,
+    matches_password_hash,
+)
 from web.organization.accounts.identities import may_use_password
 from web.organization.accounts.models import Account, OneTimeLink
 from web.organization.accounts.reauthentication import lockout_message
@@ -69,7 +74,7 @@ def go_on() -> tuple[str, int] | Response:
     if stored_hash and (problem := _password_reuse_error(account_id, stored_hash, password)):
         with reading() as read:
             return _page(read, *_link(read), [FormError("new_password", problem)])
-    with computing():
+    with heavy_computation():
         hashed = hash_password(password)
     new_session = transact(lambda uow: _set_password(uow, link_id, account_id, hashed), actor=SYSTEM)
     if new_session is None:  # Another request used the link first.
@@ -96,12 +101,12 @@ def _password_reuse_error(account_id: int, stored_hash: str, password: str) -> s
     The check counts like a sign-in attempt, so that somebody who finds a link cannot use it to guess the password.
     """
     buckets = lockout.confirm_buckets(account_id, settings=composition().settings)
-    wait = transact(lambda uow: lockout.charge(uow.session, buckets, uow.now), actor=SYSTEM)
+    wait = transact(lambda uow: lockout.count_attempt(uow.session, buckets, uow.now), actor=SYSTEM)
     if wait is not None:
         log_security_warning("password_repetition_throttled", account=account_id)
         return lockout_message(wait)
-    with computing():
-        return unchanged_password_message() if is_password(stored_hash, password) else ""
+    with heavy_computation():
+        return unchanged_password_message() if matches_password_hash(stored_hash, password) else ""
 
 
 def _set_password(uow: UnitOfWork, link_id: int, account_id: int, hashed: str) -> NewSession | None:

@@ -23,15 +23,15 @@ from engine import SYSTEM, DatabaseUnavailable, UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.encryption import SealBroken, current_cipher
 from web.core.error_pages.error_handlers import SIGNED_OUT_TEXT_HOOK, ErrorText
-from web.core.http.preferences import safe_page_url, settle_language
+from web.core.http.preferences import resolve_sign_in_language, safe_page_url
 from web.core.permissions.route_guards import public, signed_in
-from web.core.runtime.cpu_slots import computing
+from web.core.runtime.cpu_slots import heavy_computation
 from web.core.users.directory_port import DemoUnit
 from web.organization.accounts import browser_session, service
 from web.organization.accounts.browser_session import NewSession
 from web.organization.accounts.credentials import lockout, sessions, two_factor
-from web.organization.accounts.credentials.lockout import Bucket, minutes_of
-from web.organization.accounts.credentials.password_hashing import hash_password, is_outdated, is_password
+from web.organization.accounts.credentials.lockout import Bucket, wait_in_minutes
+from web.organization.accounts.credentials.password_hashing import hash_password, is_outdated, matches_password_hash
 from web.organization.accounts.credentials.sessions import EndReason, OpenSession, SignInStage
 from web.organization.accounts.identities import may_use_password
 from web.organization.accounts.security_log import log_security_event, log_security_warning
@@ -49,7 +49,7 @@ SESSION_END_MESSAGES: dict[EndReason, LazyString] = {
     EndReason.DISABLED: _l("This account is closed. If that is not right, ask your administrator."),
 }
 _NOT_CARRIED_OUT = _l("Your last action was not carried out. Your saved drafts are kept.")
-_POSITION_OVER: dict[EndReason | None, ErrorText] = {
+_POSITION_ENDED_ERRORS: dict[EndReason | None, ErrorText] = {
     EndReason.AUTHORITY_CHANGED: ErrorText(
         _l("A position of yours has ended or changed."),
         _NOT_CARRIED_OUT,
@@ -69,7 +69,7 @@ blueprint.record_once(lambda state: state.app.extensions.update({SIGNED_OUT_TEXT
 def position_ended_error() -> ErrorText | None:
     """Return the error text for a form that was sent after a position ended. The form is shown but not resent."""
     try:
-        return _POSITION_OVER.get(browser_session_end_reason())
+        return _POSITION_ENDED_ERRORS.get(browser_session_end_reason())
     except (DatabaseUnavailable, DBAPIError):
         return None
 
@@ -115,14 +115,14 @@ def sign_in_submit() -> tuple[str, int] | Response:
         wait = lockout.remaining_wait(read.session, buckets, read.now)
     verified_hash: str | None = None
     if wait is None:
-        with computing():  # This waits for a CPU slot. Attempts that are still queued are not counted.
-            wait = transact(lambda uow: lockout.charge(uow.session, buckets, uow.now), actor=SYSTEM)
-            if wait is None and is_password(stored_hash, password):
+        with heavy_computation():  # This waits for a CPU slot. Attempts that are still queued are not counted.
+            wait = transact(lambda uow: lockout.count_attempt(uow.session, buckets, uow.now), actor=SYSTEM)
+            if wait is None and matches_password_hash(stored_hash, password):
                 verified_hash = hash_password(password) if is_outdated(stored_hash or "") else stored_hash
     if wait is not None:
         log_security_warning("sign_in_throttled", account=account_id, seconds=math.ceil(wait.total_seconds()))
         return sign_in_error_response(
-            _lockout_message(minutes_of(wait)), 429, retry_after=math.ceil(wait.total_seconds())
+            _lockout_message(wait_in_minutes(wait)), 429, retry_after=math.ceil(wait.total_seconds())
         )
     if verified_hash is None:
         log_security_warning("sign_in_failed", account=account_id)
@@ -157,10 +157,10 @@ def second_step_submit() -> tuple[str, int] | str | Response:
             web_session.account_id, request.remote_addr or "", is_known_address=is_known_address, settings=settings
         )
         wait = lockout.remaining_wait(read.session, buckets, read.now)
-    wait = wait or transact(lambda uow: lockout.charge(uow.session, buckets, uow.now), actor=SYSTEM)
+    wait = wait or transact(lambda uow: lockout.count_attempt(uow.session, buckets, uow.now), actor=SYSTEM)
     if wait is not None:
         log_security_warning("second_step_throttled", account=web_session.account_id, session=web_session.id)
-        return _code_page(_lockout_message(minutes_of(wait))), 429
+        return _code_page(_lockout_message(wait_in_minutes(wait))), 429
     try:
         with reading() as read:
             typed_code = request.form.get("code", "")
@@ -181,7 +181,7 @@ def second_step_submit() -> tuple[str, int] | str | Response:
         log_security_event("recovery_code_used", account=web_session.account_id, left=codes_left)
         message = ngettext("You have %(num)d recovery code left.", "You have %(num)d recovery codes left.", codes_left)
         response = finish_sign_in(new_session, web_session.account_id)
-        flash(message, "due" if codes_left <= two_factor.FEW_LEFT else "done")
+        flash(message, "due" if codes_left <= two_factor.FEW_RECOVERY_CODES else "done")
         return response
     return finish_sign_in(new_session, web_session.account_id)
 
@@ -252,7 +252,7 @@ def _open_session(
     account = service.find_account(uow.session, login, now=uow.now)
     if account is None or account.password_hash != stored_hash:
         return None
-    lockout.refund(uow.session, buckets)
+    lockout.refund_attempt(uow.session, buckets)
     account.password_hash = verified_hash
     return browser_session.open_browser_session(uow, account)
 
@@ -267,9 +267,9 @@ def _complete_two_factor(
         return None
     if not two_factor.use_up(uow.session, web_session.account_id, proof, now=uow.now):
         return None
-    lockout.refund(uow.session, buckets)
+    lockout.refund_attempt(uow.session, buckets)
     new_token = sessions.promote(uow.session, web_session.id, SignInStage.FULL, now=uow.now, settings=settings)
-    return NewSession(web_session.id, new_token, SignInStage.FULL, settle_language(uow, web_session.person_id))
+    return NewSession(web_session.id, new_token, SignInStage.FULL, resolve_sign_in_language(uow, web_session.person_id))
 
 
 def finish_sign_in(

@@ -43,13 +43,13 @@ class AttemptLimit:
     """How many attempts a bucket allows, and how long further attempts must wait."""
 
     max_attempts: int  # the attempts allowed without a wait; 0 means no limit
-    forgiven: dt.timedelta  # after this time one attempt is forgotten
+    forget_interval: dt.timedelta  # after this time one attempt is forgotten
     first: dt.timedelta  # the first wait; each further attempt doubles it
-    longest: dt.timedelta
+    max_wait: dt.timedelta
 
-    def left_of(self, attempts: float, since: dt.timedelta) -> float:
+    def remaining_attempts_after(self, attempts: float, since: dt.timedelta) -> float:
         """Return how many of the attempts still count after some time."""
-        return max(0.0, attempts - since / self.forgiven)
+        return max(0.0, attempts - since / self.forget_interval)
 
     def wait(self, attempts: float) -> dt.timedelta:
         """Return how long the next attempt must wait after this many attempts."""
@@ -57,7 +57,7 @@ class AttemptLimit:
         if not self.max_attempts or excess < 0:
             return dt.timedelta(0)
         doubled: int = 2 ** min(excess, 20)
-        return min(self.longest, self.first * doubled)
+        return min(self.max_wait, self.first * doubled)
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,7 +68,7 @@ class Bucket:
     limit: AttemptLimit
     account_id: int | None = None
     address: str = ""
-    cleared: bool = False  # whether a success empties the bucket, instead of refunding only that attempt
+    clears_on_success: bool = False  # whether a success empties the bucket, instead of refunding only that attempt
 
 
 def sign_in_buckets(
@@ -76,9 +76,11 @@ def sign_in_buckets(
 ) -> tuple[Bucket, ...]:
     """Return the buckets for a sign-in attempt. An unknown name is counted like any other."""
     longest = settings.sign_in_window
-    by_name = AttemptLimit(settings.sign_in_failures, forgiven=_HOUR, first=_MINUTE, longest=longest)
+    by_name = AttemptLimit(settings.sign_in_failures, forget_interval=_HOUR, first=_MINUTE, max_wait=longest)
     interval = longest / max(1, settings.sign_in_failures_address)
-    by_address = AttemptLimit(settings.sign_in_failures_address, forgiven=interval, first=interval, longest=longest)
+    by_address = AttemptLimit(
+        settings.sign_in_failures_address, forget_interval=interval, first=interval, max_wait=longest
+    )
     network = network_of(address)
     name = hashlib.sha256(login.encode()).hexdigest()[:40]
     buckets = (
@@ -90,7 +92,7 @@ def sign_in_buckets(
 
 def code_buckets(account_id: int, address: str, *, is_known_address: bool, settings: Settings) -> tuple[Bucket, ...]:
     """Return the buckets for an attempt at a two-factor code."""
-    limit = AttemptLimit(_MAX_CODE_ATTEMPTS, forgiven=_HOUR, first=_MINUTE, longest=settings.sign_in_window)
+    limit = AttemptLimit(_MAX_CODE_ATTEMPTS, forget_interval=_HOUR, first=_MINUTE, max_wait=settings.sign_in_window)
     return (
         _account_bucket("code", str(account_id), limit, account_id, network_of(address) if is_known_address else ""),
     )
@@ -98,7 +100,7 @@ def code_buckets(account_id: int, address: str, *, is_known_address: bool, setti
 
 def confirm_buckets(account_id: int, *, settings: Settings) -> tuple[Bucket, ...]:
     """Return the buckets for a signed-in user's attempt to confirm their identity."""
-    limit = AttemptLimit(_MAX_CODE_ATTEMPTS, forgiven=_HOUR, first=_MINUTE, longest=settings.sign_in_window)
+    limit = AttemptLimit(_MAX_CODE_ATTEMPTS, forget_interval=_HOUR, first=_MINUTE, max_wait=settings.sign_in_window)
     return (_account_bucket("confirm", str(account_id), limit, account_id, ""),)
 
 
@@ -106,8 +108,10 @@ def password_reset_buckets(
     name: str, address: str, *, account_id: int | None, settings: Settings
 ) -> tuple[Bucket, ...]:
     """Return the buckets for a password reset request. Successful requests are not refunded."""
-    limit = AttemptLimit(_MAX_RESET_EMAILS, forgiven=_HOUR, first=_MINUTE, longest=settings.sign_in_window)
-    from_address = AttemptLimit(settings.sign_in_failures_address, forgiven=_MINUTE, first=_MINUTE, longest=_HOUR)
+    limit = AttemptLimit(_MAX_RESET_EMAILS, forget_interval=_HOUR, first=_MINUTE, max_wait=settings.sign_in_window)
+    from_address = AttemptLimit(
+        settings.sign_in_failures_address, forget_interval=_MINUTE, first=_MINUTE, max_wait=_HOUR
+    )
     network = network_of(address)
     buckets = (
         Bucket(f"asking:{network}", from_address, address=network),
@@ -140,7 +144,7 @@ def remaining_wait(session: Session, buckets: Sequence[Bucket], now: dt.datetime
     return _longest_wait([row for row in rows if row is not None], now)
 
 
-def charge(session: Session, buckets: Sequence[Bucket], now: dt.datetime) -> dt.timedelta | None:
+def count_attempt(session: Session, buckets: Sequence[Bucket], now: dt.datetime) -> dt.timedelta | None:
     """Count an attempt before it is made and return None, or return how long it must wait instead.
 
     Concurrent attempts are counted one after the other, whichever process receives them.
@@ -152,17 +156,19 @@ def charge(session: Session, buckets: Sequence[Bucket], now: dt.datetime) -> dt.
         return wait
     for bucket, row in rows.items():
         moment = max(now, row["at"])
-        _write(connection, bucket, bucket.limit.left_of(row["attempts"], moment - row["at"]) + 1, moment)
+        _write(
+            connection, bucket, bucket.limit.remaining_attempts_after(row["attempts"], moment - row["at"]) + 1, moment
+        )
     if not all(row["attempts"] for row in rows.values()):  # Purge old buckets whenever a new one is added.
         _PURGE.run(connection, {"before": now - BUCKET_RETENTION})
     return None
 
 
-def refund(session: Session, buckets: Sequence[Bucket]) -> None:
+def refund_attempt(session: Session, buckets: Sequence[Bucket]) -> None:
     """Stop counting an attempt that succeeded, because it was not a guess."""
     connection = session.connection()
     for bucket in _in_lock_order(buckets):
-        if bucket.cleared:
+        if bucket.clears_on_success:
             _EMPTY.run(connection, {"bucket": bucket.key})
         elif (row := _LOCK.row(connection, {"bucket": bucket.key})) is not None:
             _write(connection, bucket, max(0.0, row["attempts"] - 1), row["at"])
@@ -190,7 +196,7 @@ def clear(session: Session, *, account_id: int | None = None, key: str | None = 
     return len(session.execute(delete(Throttle).where(condition).returning(Throttle.key)).all())
 
 
-def minutes_of(wait: dt.timedelta) -> int:
+def wait_in_minutes(wait: dt.timedelta) -> int:
     """Return a wait for display, rounded up to whole minutes and at least one."""
     return max(1, math.ceil(wait / _MINUTE))
 
@@ -198,7 +204,7 @@ def minutes_of(wait: dt.timedelta) -> int:
 def _account_bucket(kind: str, subject: str, limit: AttemptLimit, account_id: int | None, network: str) -> Bucket:
     """Return the bucket of one account or name. A network that is known for the account has a separate bucket."""
     key = f"{kind}:{subject}@{network}" if network else f"{kind}:{subject}"
-    return Bucket(key, limit, account_id, network, cleared=True)
+    return Bucket(key, limit, account_id, network, clears_on_success=True)
 
 
 def _in_lock_order(buckets: Sequence[Bucket]) -> list[Bucket]:

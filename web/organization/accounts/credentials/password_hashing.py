@@ -66,7 +66,7 @@ def hash_code(code: str) -> str:
     return _HASHER.hash(code)
 
 
-def is_password(stored: str | None, password: str) -> bool:
+def matches_password_hash(stored: str | None, password: str) -> bool:
     """Return whether a password or code matches a stored hash. It takes equally long if there is no hash."""
     return _HASHER.verify(stored or _DECOY_HASH, password) and bool(stored)
 

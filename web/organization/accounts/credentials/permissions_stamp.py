@@ -16,7 +16,7 @@ from workflows.organization.authority import administers
 EVERYBODY: Final = "*"
 
 
-def stamp_of(capacities: Sequence[Capacity], settings: Settings) -> str:
+def compute_permissions_stamp(capacities: Sequence[Capacity], settings: Settings) -> str:
     """Return a hash of all capacities and of whether they require a second factor.
 
     A session stores this stamp when it begins. The stamp changes when an appointment or acting order begins, ends or is

@@ -21,7 +21,7 @@ from engine import Prepared, UtcDateTime
 from web.core.config.settings import Settings
 from web.organization.accounts.models import Account, WebSession, are_open
 
-USE_WRITTEN_EVERY: Final = dt.timedelta(minutes=1)
+LAST_USE_WRITE_INTERVAL: Final = dt.timedelta(minutes=1)
 TWO_FACTOR_TIMEOUT: Final = dt.timedelta(minutes=10)
 # How long after proving their identity a user may make security changes without proving it again.
 CONFIRMED_FOR: Final = dt.timedelta(minutes=10)
@@ -126,10 +126,10 @@ def why_ended(session: Session, token: str, *, now: dt.datetime, settings: Setti
     if web_session is None:
         return None
     is_open = session.get_one(Account, web_session.account_id).is_open(now)
-    return reason_of(web_session, now, settings) if is_open else EndReason.DISABLED
+    return end_reason_of(web_session, now, settings) if is_open else EndReason.DISABLED
 
 
-def reason_of(row: WebSession, now: dt.datetime, settings: Settings) -> EndReason | None:
+def end_reason_of(row: WebSession, now: dt.datetime, settings: Settings) -> EndReason | None:
     """Return why a session ended, or None if it is active."""
     if row.ended_at is not None:
         return EndReason(row.end_reason or EndReason.BY_OWNER)
@@ -145,7 +145,7 @@ def record_use(session: Session, session_id: int, *, now: dt.datetime) -> None:
         .where(
             WebSession.id == session_id,
             WebSession.ended_at.is_(None),
-            WebSession.last_seen_at <= now - USE_WRITTEN_EVERY,
+            WebSession.last_seen_at <= now - LAST_USE_WRITE_INTERVAL,
         )
         .values(last_seen_at=now)
     )
@@ -189,7 +189,7 @@ def last_capacity(session: Session, account_id: int) -> str:
 
 def is_known_address(session: Session, login: str, address: str) -> bool:
     """Return whether a sign-in to this account has been completed from this IP address before."""
-    return _SEEN_FROM.scalar(session.connection(), {"name": login, "place": address}) is not None
+    return _KNOWN_ADDRESS_QUERY.scalar(session.connection(), {"name": login, "place": address}) is not None
 
 
 def sessions_of(session: Session, account_id: int, *, now: dt.datetime, settings: Settings) -> Sequence[WebSession]:
@@ -238,7 +238,7 @@ def hash_token(token: str) -> str:
 def _find(session: Session, token: str, *, now: dt.datetime, settings: Settings) -> OpenSession | None:
     session.flush()
     parameters = {"token": hash_token(token), "now": now, "alive": now - settings.session_idle}
-    row = _OPEN.row(session.connection(), parameters)
+    row = _OPEN_SESSION_QUERY.row(session.connection(), parameters)
     return None if row is None else OpenSession(**{**row, "stage": SignInStage(row["stage"])})
 
 
@@ -262,7 +262,7 @@ def _end(session: Session, condition: ColumnElement[bool], reason: EndReason, no
 
 _NOW: Final = bindparam("now", type_=UtcDateTime())
 # Every request runs this statement, so it is prepared once. The columns are the fields of `OpenSession`.
-_OPEN: Final = Prepared(
+_OPEN_SESSION_QUERY: Final = Prepared(
     select(
         WebSession.id,
         WebSession.account_id,
@@ -283,7 +283,7 @@ _OPEN: Final = Prepared(
         are_open(_NOW),
     )
 )
-_SEEN_FROM: Final = Prepared(
+_KNOWN_ADDRESS_QUERY: Final = Prepared(
     select(WebSession.id)
     .join(Account, Account.id == WebSession.account_id)
     .where(

@@ -43,7 +43,7 @@ def display_name(issuer: str, subject: str, *names: str) -> str:
     return next(safe, "")[:200]
 
 
-def stored_forms(session: Session, settings: Settings, issuer: str, subject: str) -> list[str]:
+def stored_subject_forms(session: Session, settings: Settings, issuer: str, subject: str) -> list[str]:
     """Return every form in which a link may hold a subject. The first is the one to write."""
     if not is_sensitive(issuer, subject):
         return [subject]
@@ -59,7 +59,7 @@ def protect_links(session: Session, settings: Settings) -> None:
         return
     for link in unprotected_links(session):
         link.shown = display_name(link.issuer, link.subject, link.shown)
-        link.subject = stored_forms(session, settings, link.issuer, link.subject)[0]
+        link.subject = stored_subject_forms(session, settings, link.issuer, link.subject)[0]
     for row, key in _readable_keys(session, settings):
         row.sealed = cipher_for_settings(settings).seal(key, purpose=_PURPOSE)
     session.flush()

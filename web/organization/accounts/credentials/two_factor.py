@@ -13,7 +13,7 @@ from sqlalchemy import delete, func, select, update
 from sqlalchemy.orm import Session
 
 from web.core.encryption import SecretCipher
-from web.organization.accounts.credentials.password_hashing import hash_code, is_password
+from web.organization.accounts.credentials.password_hashing import hash_code, matches_password_hash
 from web.organization.accounts.credentials.readable_codes import (
     GROUP_COUNT,
     GROUP_LENGTH,
@@ -24,11 +24,11 @@ from web.organization.accounts.credentials.readable_codes import (
 from web.organization.accounts.models import RecoveryCode, SecondFactor
 
 ISSUER: Final = "Saanphaen"
-STEP: Final = 30
+STEP_SECONDS: Final = 30
 DIGITS: Final = 6
-RECOVERY_CODES: Final = 10
+RECOVERY_CODE_COUNT: Final = 10
 # The user is warned when at most this many recovery codes are left.
-FEW_LEFT: Final = 3
+FEW_RECOVERY_CODES: Final = 3
 _TOLERATED_STEPS: Final = (0, -1, 1)  # Clocks differ, and typing takes time.
 
 
@@ -39,15 +39,15 @@ def new_secret() -> str:
 
 def provisioning_uri(secret: str, login: str) -> str:
     """Return the URI that an authenticator reads from the QR code."""
-    return pyotp.TOTP(secret, digits=DIGITS, interval=STEP).provisioning_uri(name=login, issuer_name=ISSUER)
+    return pyotp.TOTP(secret, digits=DIGITS, interval=STEP_SECONDS).provisioning_uri(name=login, issuer_name=ISSUER)
 
 
 def matching_step(secret: str, code: str, now: dt.datetime) -> int | None:
     """Return the time step that a code belongs to, at most one step from now, or None."""
     if len(code) != DIGITS or not (code.isascii() and code.isdecimal()):
         return None
-    current_step = int(now.timestamp()) // STEP
-    totp = pyotp.TOTP(secret, digits=DIGITS, interval=STEP)
+    current_step = int(now.timestamp()) // STEP_SECONDS
+    totp = pyotp.TOTP(secret, digits=DIGITS, interval=STEP_SECONDS)
     matching = [step for step in _TOLERATED_STEPS if hmac.compare_digest(totp.generate_otp(current_step + step), code)]
     return current_step + matching[0] if matching else None
 
@@ -71,7 +71,7 @@ def find(session: Session, account_id: int) -> SecondFactor | None:
     return session.get(SecondFactor, account_id)
 
 
-def purpose_of(account_id: int) -> str:
+def secret_encryption_purpose(account_id: int) -> str:
     """Return the encryption context of an account's secret, so that another account's secret cannot replace it."""
     return f"second factor of account {account_id}"
 
@@ -82,7 +82,7 @@ def secret_of(factor: SecondFactor, cipher: SecretCipher) -> str:
     Raises:
         SealBroken: The secret was encrypted with another key.
     """
-    return cipher.unseal(factor.sealed, purpose=purpose_of(factor.account_id))
+    return cipher.unseal(factor.sealed, purpose=secret_encryption_purpose(factor.account_id))
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,7 +105,7 @@ def find_proof(session: Session, account_id: int, text: str, cipher: SecretCiphe
         return None
     if is_recovery_code(code):
         stored = find_recovery_code(session, account_id, code)
-        is_correct = is_password(stored.code_hash if stored else None, code[GROUP_LENGTH:])
+        is_correct = matches_password_hash(stored.code_hash if stored else None, code[GROUP_LENGTH:])
         return Proof(recovery_code=stored.id) if stored is not None and is_correct else None
     step = matching_step(secret_of(factor, cipher), code, now)
     return None if step is None or step <= factor.last_step else Proof(step=step)
@@ -135,7 +135,7 @@ def new_recovery_codes() -> tuple[list[str], list[tuple[str, str]]]:
     The first group of a code is the handle by which it is looked up. The other three groups are hashed.
     """
     codes: dict[str, str] = {}
-    while len(codes) < RECOVERY_CODES:
+    while len(codes) < RECOVERY_CODE_COUNT:
         code = new_code()
         codes[code[:GROUP_LENGTH]] = code
     formatted = [grouped(code, "-") for code in codes.values()]

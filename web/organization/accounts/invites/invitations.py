@@ -15,11 +15,11 @@ from web.organization.accounts.credentials.one_time_links import Purpose, new_li
 from web.organization.accounts.identities import may_use_password
 from web.organization.accounts.invites.invitees import Invitee
 from web.organization.accounts.models import Account
-from web.organization.accounts.sign_in_names import format_login, new_names, sign_in_names_of
+from web.organization.accounts.sign_in_names import format_login, new_account_numbers, sign_in_names_of
 from workflows.core.calendar import day_of, moment_of, read_calendar
 from workflows.notifications.delivery.confidential_emails import cancel_confidential_emails
 from workflows.notifications.kinds import MessageKind
-from workflows.organization.directory.staff import first_days
+from workflows.organization.directory.staff import start_dates_of_newcomers
 from workflows.organization.geography import NATION
 from workflows.organization.models import Person
 
@@ -27,7 +27,7 @@ _LAST_MINUTE: Final = dt.time(23, 59)
 
 
 @dataclass(frozen=True, slots=True)
-class Admission:
+class IssuedLink:
     """A newly issued one-time link, with the details needed to email or print it."""
 
     account_id: int
@@ -45,12 +45,12 @@ class Admission:
 
 def invite(
     session: Session, invitees: Sequence[Invitee], *, now: dt.datetime, settings: Settings, made_by: int | None = None
-) -> list[Admission]:
+) -> list[IssuedLink]:
     """Create an invitation, and an account if needed, for each of these people. The result has the same order."""
     without_account = [invitee.person_id for invitee in invitees if invitee.account_id is None]
     session.add_all(
         Account(person_id=person, login=name, password_hash=None, created_at=now)
-        for person, name in zip(without_account, new_names(session, len(without_account)), strict=True)
+        for person, name in zip(without_account, new_account_numbers(session, len(without_account)), strict=True)
     )
     session.flush()
     order = {invitee.person_id: index for index, invitee in enumerate(invitees)}
@@ -67,24 +67,24 @@ def issue_links(
     now: dt.datetime,
     settings: Settings,
     made_by: int | None = None,
-) -> list[Admission]:
+) -> list[IssuedLink]:
     """Create a link for each of these accounts. Earlier links are revoked, and their unsent emails withdrawn.
 
     For a person who holds no position yet, an invitation's validity is counted from their first day.
     """
     persons = [account.person_id for account in accounts]
     cancel_confidential_emails(session, persons, MessageKind(purpose))
-    starts = first_days(session, persons, now) if purpose is Purpose.INVITATION else {}
+    starts = start_dates_of_newcomers(session, persons, now) if purpose is Purpose.INVITATION else {}
     counted_from = {account.id: starts.get(account.person_id, now) for account in accounts}
     expiry_by_start = {
-        start: end_of_link(session, purpose, now=start, settings=settings) for start in set(counted_from.values())
+        start: link_expiry(session, purpose, now=start, settings=settings) for start in set(counted_from.values())
     }
     ends = {account: expiry_by_start[start] for account, start in counted_from.items()}
     tokens = new_links(session, list(ends), purpose=purpose, now=now, ends=ends, made_by=made_by)
     logins = sign_in_names_of(session, accounts, now=now)
     people_by_id = {person.id: person for person in session.scalars(select(Person).where(Person.id.in_(persons)))}
     return [
-        Admission(
+        IssuedLink(
             account_id=account.id,
             person_id=account.person_id,
             name=people_by_id[account.person_id].name,
@@ -100,7 +100,7 @@ def issue_links(
     ]
 
 
-def end_of_link(session: Session, purpose: Purpose, *, now: dt.datetime, settings: Settings) -> dt.datetime:
+def link_expiry(session: Session, purpose: Purpose, *, now: dt.datetime, settings: Settings) -> dt.datetime:
     """Return when a link that is created now expires. That is always at the end of a working day."""
     lifetime = settings.invitation_lasts if purpose is Purpose.INVITATION else settings.password_link_lasts
     days_off = read_calendar(session, (NATION,)).non_working_days

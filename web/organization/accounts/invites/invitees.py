@@ -41,9 +41,9 @@ class Invitee:
     begins: dt.datetime | None = None
     """When the first position begins, where none is held yet."""
 
-    def can_be_emailed(self, *, shared: bool) -> bool:
-        """Return whether this person can be emailed. A shared address counts only if `shared` is true."""
-        return self.hindrance is None or (shared and self.hindrance is Hindrance.SHARED_ADDRESS)
+    def can_be_emailed(self, *, allow_shared_address: bool) -> bool:
+        """Return whether this person can be emailed. A shared address counts only if `allow_shared_address` is true."""
+        return self.hindrance is None or (allow_shared_address and self.hindrance is Hindrance.SHARED_ADDRESS)
 
 
 def find_invitees(

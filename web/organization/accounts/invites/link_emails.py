@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 from web.core.config.settings import Settings
 from web.core.encryption import cipher_for_settings
 from web.organization.accounts.credentials.one_time_links import Purpose, one_time_link_url
-from web.organization.accounts.invites.invitations import Admission
+from web.organization.accounts.invites.invitations import IssuedLink
 from workflows.notifications.delivery.confidential_emails import (
     ConfidentialEmail,
     encryption_purpose,
@@ -26,7 +26,7 @@ def has_mail(settings: Settings) -> bool:
 
 def queue_link_emails(
     session: Session,
-    issued_links: Sequence[Admission],
+    issued_links: Sequence[IssuedLink],
     purpose: Purpose,
     *,
     now: dt.datetime,

@@ -30,7 +30,7 @@ class SignInMethods:
         """The label of the button that leads to the first sign-in."""
         return str(_("Get started") if self.providers else _("Set your password"))
 
-    def to_begin(self) -> str:
+    def invitation_instruction(self) -> str:
         """Return the instruction for an invitation."""
         if not self.providers:
             return str(_("Set your password."))
@@ -38,7 +38,7 @@ class SignInMethods:
             return str(_("Open the link, and sign in there with %(office)s.", office=self.office))
         return str(_("Open the link, and sign in there with %(office)s, or set a password.", office=self.office))
 
-    def to_get_a_password(self) -> str:
+    def password_link_instruction(self) -> str:
         """Return the instruction for a password link, including which sign-in methods keep working."""
         if self.has_password:
             return str(_("Use this link to set a new password. Your current password works until then."))
@@ -46,7 +46,7 @@ class SignInMethods:
             return str(_("Use this link to set your password."))
         return str(_("Use this link to set a password. You can still sign in with %(office)s.", office=self.office))
 
-    def later(self, login: str) -> list[tuple[str, str]]:
+    def later_sign_in_rows(self, login: str) -> list[tuple[str, str]]:
         """Return pairs of a label and a sign-in method, which explain how to sign in afterwards."""
         if not self.providers:
             return [(_("Afterwards you sign in as"), login)]

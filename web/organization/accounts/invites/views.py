@@ -26,14 +26,14 @@ from engine import UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.display.qr_codes import qr_code_svg
 from web.core.http.submitted_forms import TRANSIENT_FIELDS
-from web.core.outbound.host_resolution import opens_here_only
+from web.core.outbound.host_resolution import is_local_only_url
 from web.core.pagination import UncountedPage, page_number
-from web.core.permissions.installation_scope import served_choices
+from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import background, requires_role
 from web.core.text.template_texts import language
 from web.organization.accounts.account_log import AccountActionKind, log_account_action
 from web.organization.accounts.credentials.one_time_links import Purpose, code_entry_url, one_time_link_url
-from web.organization.accounts.invites.invitations import Admission, invite
+from web.organization.accounts.invites.invitations import IssuedLink, invite
 from web.organization.accounts.invites.invitees import (
     MAX_INVITEES,
     Hindrance,
@@ -76,24 +76,24 @@ class Slip:
     language: str
     name: str
     positions: Sequence[str]
-    later: Sequence[tuple[str, str]]  # how to sign in afterwards
+    later_sign_in_rows: Sequence[tuple[str, str]]  # how to sign in afterwards
     by_address: bool  # whether the email address also works as the sign-in name
     code: str
-    picture: Markup
+    qr_code: Markup
     ends_at: dt.datetime
 
 
-def slip_of(link: Admission, positions: Sequence[str], site_url: str) -> Slip:
+def slip_of(link: IssuedLink, positions: Sequence[str], site_url: str) -> Slip:
     """Return a person's slip in the current language."""
     methods = SignInMethods(composition().settings.sign_in_providers, link.may_use_password, link.has_password)
     return Slip(
         language=language(),
         name=link.name,
         positions=positions,
-        later=methods.later(link.lasting_login),
+        later_sign_in_rows=methods.later_sign_in_rows(link.lasting_login),
         by_address=link.login != link.lasting_login and (link.may_use_password or not methods.providers),
         code=link.token,
-        picture=qr_code_svg(one_time_link_url(link.token, site_url)),
+        qr_code=qr_code_svg(one_time_link_url(link.token, site_url)),
         ends_at=link.ends_at,
     )
 
@@ -103,7 +103,7 @@ class InvitationStatus:
     """The latest invitation of one person."""
 
     ends_at: dt.datetime | None  # None if there was no invitation, or it has been purged
-    letter: DeliveryState | None  # the state of the email; None for a printed slip
+    email_state: DeliveryState | None  # the state of the email; None for a printed slip
     error_description: str
 
 
@@ -121,7 +121,7 @@ def invitations_of(session: Session, persons: Mapping[str, int]) -> dict[str, In
         is_for_link = link is not None and email is not None and email.created_at >= link.created_at
         statuses[person] = InvitationStatus(
             ends_at=link.ends_at if link is not None else None,
-            letter=DeliveryState(email.state) if email is not None and is_for_link else None,
+            email_state=DeliveryState(email.state) if email is not None and is_for_link else None,
             error_description=email.trouble if email is not None and is_for_link else "",
         )
     return statuses
@@ -178,10 +178,12 @@ def send() -> str | Response:
     ticked = None if everybody else set(form.getlist("person")[:MAX_INVITEES])
     settings = composition().settings
 
-    def create_invitations(uow: UnitOfWork) -> tuple[list[Admission], int]:
+    def create_invitations(uow: UnitOfWork) -> tuple[list[IssuedLink], int]:
         invitees = find_invitees(uow.session, now=uow.now, area=criteria.area, persons=ticked, invited=criteria.invited)
         reachable = [
-            invitee for invitee in invitees if not by_mail or invitee.can_be_emailed(shared=bool(form.get("shared")))
+            invitee
+            for invitee in invitees
+            if not by_mail or invitee.can_be_emailed(allow_shared_address=bool(form.get("shared")))
         ]
         issued_links = invite(uow.session, reachable, now=uow.now, settings=settings, made_by=current_user.account_id)
         action_kind = AccountActionKind.INVITED if by_mail else AccountActionKind.INVITED_BY_SLIP
@@ -219,7 +221,7 @@ def confirm_local_links() -> str | None:
     Slips are shown only once, and would be useless with such links. Return None if other machines can open the links,
     or if the user has already confirmed.
     """
-    if ALLOW_LOCAL_FIELD in request.form or not opens_here_only(_site_url()):
+    if ALLOW_LOCAL_FIELD in request.form or not is_local_only_url(_site_url()):
         return None
     form_fields = [(name, value) for name, value in request.form.items(multi=True) if name not in TRANSIENT_FIELDS]
     form_action = request.full_path.rstrip("?")
@@ -232,7 +234,7 @@ def confirm_local_links() -> str | None:
     )
 
 
-def slips_page(issued_links: Sequence[Admission], *, template: str = "accounts/slips.html") -> str:
+def slips_page(issued_links: Sequence[IssuedLink], *, template: str = "accounts/slips.html") -> str:
     """Return a printable page of slips, each in its person's language. The links are not stored anywhere else."""
     site = _site_url()
     with reading() as read:
@@ -296,7 +298,7 @@ def _page(read: Reading, criteria: InviteeFilter) -> str:
     return render_template(
         "accounts/invite.html",
         asked=criteria,
-        areas=served_choices(clusters_too=True),
+        areas=served_area_choices(clusters_too=True),
         home=province,
         offices=offices,
         count=0
@@ -308,7 +310,7 @@ def _page(read: Reading, criteria: InviteeFilter) -> str:
         now=read.now,
         hindrances=HINDRANCES,
         mail=has_mail(composition().settings),
-        here_only=_site_url() if opens_here_only(_site_url()) else "",
+        here_only=_site_url() if is_local_only_url(_site_url()) else "",
         pagination=UncountedPage("page", criteria.page, len(invitees) > PAGE_SIZE),
     )
 

@@ -13,11 +13,11 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import composition, reading, transact
 from web.core.http.preferences import safe_page_url
-from web.core.permissions.route_guards import signed_in, while_enrolling
+from web.core.permissions.route_guards import open_during_two_factor_setup, signed_in
 from web.organization.accounts import browser_session, identities, service
 from web.organization.accounts.authentication.provider_sign_in import (
     CONFIRM,
-    TIE,
+    LINK_IDENTITY,
     provider_or_404,
     redirect_to_provider,
 )
@@ -51,7 +51,7 @@ def show() -> str:
 @requires_reauthentication
 def tie(key: str) -> Response:
     """Send the user to a provider to link a work account."""
-    return redirect_to_provider(provider_or_404(key), {"for": TIE, "account": current_user.account_id})
+    return redirect_to_provider(provider_or_404(key), {"for": LINK_IDENTITY, "account": current_user.account_id})
 
 
 @blueprint.post("/office-accounts/take-off")
@@ -90,7 +90,7 @@ def take_off() -> Response:
 
 @blueprint.post("/confirm/<key>")
 @signed_in
-@while_enrolling
+@open_during_two_factor_setup
 def confirm(key: str) -> Response:
     """Send the user to a provider to be authenticated again."""
     intent = {"for": CONFIRM, "account": current_user.account_id, "next": safe_page_url(request.form.get("next"), "")}

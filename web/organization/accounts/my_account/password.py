@@ -10,8 +10,8 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import composition, reading, transact
 from web.core.http.preferences import safe_page_url
-from web.core.permissions.route_guards import signed_in, while_choosing, while_enrolling
-from web.core.runtime.cpu_slots import computing
+from web.core.permissions.route_guards import open_during_password_setup, open_during_two_factor_setup, signed_in
+from web.core.runtime.cpu_slots import heavy_computation
 from web.core.task_forms import FormError
 from web.organization.accounts import browser_session, reauthentication, service
 from web.organization.accounts.authentication.password_form import (
@@ -29,7 +29,7 @@ blueprint = Blueprint("own_password", __name__, url_prefix="/account")
 
 @blueprint.get("/password")
 @signed_in
-@while_choosing
+@open_during_password_setup
 def show() -> str:
     """Ask for the current and the new password."""
     return _password_page([])
@@ -37,7 +37,7 @@ def show() -> str:
 
 @blueprint.post("/password")
 @signed_in
-@while_choosing
+@open_during_password_setup
 def change() -> tuple[str, int] | Response:
     """Change the password. All other sessions end, and this one gets a new token.
 
@@ -53,7 +53,7 @@ def change() -> tuple[str, int] | Response:
         errors.append(FormError("new_password", unchanged_password_message()))
     if errors:
         return _password_page(errors), 422
-    with computing():
+    with heavy_computation():
         hashed = hash_password(new)
     account_id = current_user.account_id
     session_id = current_user.session_id
@@ -72,7 +72,7 @@ def change() -> tuple[str, int] | Response:
 
 @blueprint.get("/confirm")
 @signed_in
-@while_enrolling
+@open_during_two_factor_setup
 def confirm() -> str:
     """Ask the user to confirm their identity."""
     return reauthentication.confirm_page("", safe_page_url(request.args.get("next"), ""))
@@ -80,11 +80,11 @@ def confirm() -> str:
 
 @blueprint.post("/confirm")
 @signed_in
-@while_enrolling
+@open_during_two_factor_setup
 def confirm_submit() -> tuple[str, int] | Response:
     """Check the password or code, and return the user to the page that they came from."""
     typed = request.form.get("code") or request.form.get("password", "")
-    if problem := reauthentication.prove(typed):
+    if problem := reauthentication.confirm_identity(typed):
         return reauthentication.confirm_page(problem, safe_page_url(request.form.get("next"), "")), 422
     return redirect(safe_page_url(request.form.get("next"), url_for("own_sessions.show")), code=303)
 

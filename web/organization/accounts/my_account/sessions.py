@@ -20,7 +20,7 @@ from web.organization.accounts.security_log import log_security_event
 blueprint = Blueprint("own_sessions", __name__)
 MAX_LISTED_ENDED_SESSIONS = 10
 MAX_ID = 2**63 - 1
-REASONS: dict[EndReason, LazyString] = {
+END_REASON_LABELS: dict[EndReason, LazyString] = {
     EndReason.SIGNED_OUT: _l("signed out"),
     EndReason.REPLACED: _l("signed in again in the same browser"),
     EndReason.BY_OWNER: _l("ended from another device"),
@@ -48,7 +48,10 @@ def show() -> str:
         return render_template(
             "accounts/sessions.html",
             sessions=sessions.sessions_of(read.session, account_id, now=read.now, settings=settings),
-            ended=[(row, REASONS.get(sessions.reason_of(row, read.now, settings) or EndReason.IDLE)) for row in ended],
+            ended=[
+                (row, END_REASON_LABELS.get(sessions.end_reason_of(row, read.now, settings) or EndReason.IDLE))
+                for row in ended
+            ],
             idle=int(settings.session_idle.total_seconds() // 60),
         )
 

@@ -16,7 +16,7 @@ from web.core.composition import composition, reading, transact
 from web.core.display.qr_codes import qr_code_svg
 from web.core.encryption import SealBroken, current_cipher
 from web.core.http.preferences import safe_page_url
-from web.core.permissions.route_guards import signed_in, while_enrolling
+from web.core.permissions.route_guards import open_during_two_factor_setup, signed_in
 from web.organization.accounts import browser_session
 from web.organization.accounts.credentials import sessions, two_factor
 from web.organization.accounts.credentials.permissions_stamp import needs_second_factor
@@ -30,7 +30,7 @@ blueprint = Blueprint("own_factor", __name__, url_prefix="/account/second-factor
 
 @blueprint.get("")
 @signed_in
-@while_enrolling
+@open_during_two_factor_setup
 def show() -> str:
     """Show whether two-factor authentication is enabled, and the actions that are available."""
     with reading() as read:
@@ -41,7 +41,7 @@ def show() -> str:
         "accounts/second_factor.html",
         enabled_at=enabled_at,
         left=codes_left,
-        few=two_factor.FEW_LEFT,
+        few=two_factor.FEW_RECOVERY_CODES,
         needed=_is_needed(),
         wanted=_next_url(),
     )
@@ -49,7 +49,7 @@ def show() -> str:
 
 @blueprint.get("/set-up")
 @signed_in
-@while_enrolling
+@open_during_two_factor_setup
 @requires_reauthentication
 def set_up() -> str:
     """Show a new secret as a QR code and as text. Nothing is stored until the user enters a matching code."""
@@ -58,7 +58,7 @@ def set_up() -> str:
 
 @blueprint.post("/set-up")
 @signed_in
-@while_enrolling
+@open_during_two_factor_setup
 @requires_reauthentication
 def set_up_submit() -> str | tuple[str, int] | Response:
     """Check the first code, enable two-factor authentication, and show the recovery codes once."""
@@ -75,7 +75,7 @@ def set_up_submit() -> str | tuple[str, int] | Response:
     if step is None:
         problem = _("This code is incorrect or has expired. Enter the one shown now.")
         return _set_up_page(secret, problem), 422
-    encrypted_secret = current_cipher().seal(secret, purpose=two_factor.purpose_of(account_id))
+    encrypted_secret = current_cipher().seal(secret, purpose=two_factor.secret_encryption_purpose(account_id))
     codes, code_hashes = two_factor.new_recovery_codes()
     settings = composition().settings
 

@@ -79,7 +79,7 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
     @override
     def check(self, uow: UnitOfWork, /) -> None:
         rules = StaffingRules(uow)
-        rules.require(rules.heads(self.province))
+        rules.require(rules.heads_unit(self.province))
         self._lock_import(uow)
 
     @override
@@ -87,7 +87,7 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
         rules = StaffingRules(uow)
         content = load_staff(self._lock_import(uow).content)
         proposal = preview_staff_import(
-            uow.session, content, self.province, self.selection.choice, may=rules.may_staff, now=uow.now
+            uow.session, content, self.province, self.selection.choice, may_staff=rules.may_staff, now=uow.now
         )
         return rules.import_actions(proposal)
 
@@ -105,14 +105,14 @@ class ImportStaffList(StaffingCommand[AccountUpdates]):
                 self.province,
                 self.selection.choice,
                 seen=seen_preview,
-                may=StaffingRules(uow).may_staff,
+                may_staff=StaffingRules(uow).may_staff,
                 reason=self.reason or stored.name,
                 actor=uow.actor,
                 now=uow.now,
             )
         announce_offices(uow, self.province)
         finish_import(stored, self.selection.choice, result, now=uow.now)
-        return update_accounts(uow, renamed=result.renamed, readdressed=result.readdressed)
+        return update_accounts(uow, renamed=result.renamed, readdressed=result.people_with_new_email)
 
     def _lock_import(self, uow: UnitOfWork) -> StoredImport:
         stored = find_import(uow.session, ImportKind.STAFF, self.province, self.list_id, lock=True)

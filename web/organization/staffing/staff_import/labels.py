@@ -18,19 +18,19 @@ from web.core.text.escalation import current_role_names
 from web.core.text.formatting import long_date
 from web.core.text.imports.spreadsheets import FIELDS
 from workflows.organization.roles import UnitKind, split_group
-from workflows.organization.staff_import.missing_staff import PART, WHOLE
-from workflows.organization.staff_import.office_matching import OWN
-from workflows.organization.staff_import.people_matching import OTHER, written_name
+from workflows.organization.staff_import.missing_staff import COMPLETE_LIST, PARTIAL_LIST
+from workflows.organization.staff_import.office_matching import SEPARATE_OFFICE
+from workflows.organization.staff_import.people_matching import DIFFERENT_PERSON, written_name
 from workflows.organization.staff_import.preview import LineState, StaffImportProposal
 from workflows.organization.staff_import.proposed_term import AppointmentChangeKind
-from workflows.organization.staff_import.questions import LEAVE, LEAVE_VACANT, QuestionKind, StaffImportQuestion
+from workflows.organization.staff_import.questions import LEAVE_VACANT, SKIP_LINES, QuestionKind, StaffImportQuestion
 from workflows.organization.staff_import.reasons import LineIssue, StaffImportReason
 from workflows.organization.staff_import.report import Rejection, StaffImportReport, other_row, rejection_of
-from workflows.organization.staff_import.returning_staff import AGAIN
-from workflows.organization.staff_import.spellings import KEEP, PLACE, TAKE
+from workflows.organization.staff_import.returning_staff import HAS_RETURNED
+from workflows.organization.staff_import.spellings import KEEP, POSITION_PREFIX, TAKE
 from workflows.organization.staff_import.term_dates import IN_TURN, NO_END, UNTIL
 
-REASONS: Final[Mapping[StaffImportReason, LazyString]] = {
+REASON_MESSAGES: Final[Mapping[StaffImportReason, LazyString]] = {
     StaffImportReason.ACTING: _l(
         "Somebody acts in this position. Enter the order with its number and date at the position."
     ),
@@ -51,7 +51,7 @@ REASONS: Final[Mapping[StaffImportReason, LazyString]] = {
     StaffImportReason.SHARED_EMAIL: _l("Row %(line)s has the same address: what is sent there reaches both."),
     StaffImportReason.UNREADABLE: _l("“%(text)s” cannot be read."),
 }
-STATES: Final[Mapping[LineState, LazyString]] = {
+LINE_STATE_LABELS: Final[Mapping[LineState, LazyString]] = {
     LineState.NEW: _l("new"),
     LineState.CHANGED: _l("existing, with changes"),
     LineState.KNOWN: _l("already registered"),
@@ -66,7 +66,7 @@ KINDS: Final[Mapping[UnitKind, LazyString]] = {
     UnitKind.BUSINESS: _l("a private-sector organisation"),
 }
 """The kinds of offices that an import can create."""
-CHANGES: Final[Mapping[AppointmentChangeKind, LazyString]] = {
+CHANGE_LABELS: Final[Mapping[AppointmentChangeKind, LazyString]] = {
     AppointmentChangeKind.ENDS: _l("Up to and including %(until)s"),
     AppointmentChangeKind.GOES_ON: _l("Continues"),
     AppointmentChangeKind.TITLE: _l("Position in the list: %(title)s"),
@@ -88,14 +88,14 @@ QUESTIONS: Final[Mapping[QuestionKind, LazyString]] = {
     QuestionKind.SPELLING: _l("%(field)s of %(words)s: which is right?"),
 }
 _ANSWERS: Final[Mapping[str, LazyString]] = {
-    LEAVE: _l("Leave it out for now"),
+    SKIP_LINES: _l("Leave it out for now"),
     LEAVE_VACANT: _l("Nobody for now"),
-    OWN: _l("None: works in the provincial office"),
-    OTHER: _l("No, somebody else"),
-    WHOLE: _l("Yes, everybody: show who is not in it"),
-    PART: _l("No, only some of them"),
+    SEPARATE_OFFICE: _l("None: works in the provincial office"),
+    DIFFERENT_PERSON: _l("No, somebody else"),
+    COMPLETE_LIST: _l("Yes, everybody: show who is not in it"),
+    PARTIAL_LIST: _l("No, only some of them"),
     IN_TURN: _l("Each until the next one starts"),
-    AGAIN: _l("Yes, from today"),
+    HAS_RETURNED: _l("Yes, from today"),
     NO_END: _l("No: leave the end open"),
 }
 
@@ -115,7 +115,7 @@ def describe_reason(reason: LineIssue, proposal: StaffImportProposal) -> str:
 
 
 def _format_reason(reason: LineIssue, row: int | None) -> str:
-    message = str(REASONS[reason.reason]) % {"line": row or "", "text": reason.text}
+    message = str(REASON_MESSAGES[reason.reason]) % {"line": row or "", "text": reason.text}
     if reason.reason is StaffImportReason.UNREADABLE and reason.field in {"from", "to"}:
         message = " ".join((message, _("Write a day as 1/10/2570.")))
     is_about_cell = reason.field in FIELDS and reason.reason is not StaffImportReason.LEFT_OUT
@@ -167,12 +167,14 @@ def describe_option(option: str, proposal: StaffImportProposal, question_kind: Q
     """Return the label of a possible answer to a question."""
     option_kind, _colon, argument = option.partition(":")
     if option in _ANSWERS:
-        return str(_NOT_RETURNED if (question_kind, option) == (QuestionKind.RETURN, LEAVE) else _ANSWERS[option])
+        return str(_NOT_RETURNED if (question_kind, option) == (QuestionKind.RETURN, SKIP_LINES) else _ANSWERS[option])
     if option_kind == "new":
         return str(_("A new office: %(kind)s", kind=KINDS[UnitKind(argument)]))
     if option_kind in _ANSWER_TEMPLATES:
         position_title = (
-            proposed_position_title(argument.removeprefix(PLACE), proposal) if argument.startswith(PLACE) else ""
+            proposed_position_title(argument.removeprefix(POSITION_PREFIX), proposal)
+            if argument.startswith(POSITION_PREFIX)
+            else ""
         )
         return str(_ANSWER_TEMPLATES[option_kind]) % {"text": position_title or _as_day(argument) or argument or "–"}
     if option_kind == "role":

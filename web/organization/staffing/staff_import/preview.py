@@ -14,7 +14,7 @@ from werkzeug.datastructures import MultiDict
 from web.core.pagination import Page, offset_page
 from web.core.text.formatting import period, short_date
 from web.organization.staffing.staff_import.labels import (
-    CHANGES,
+    CHANGE_LABELS,
     describe_option,
     describe_question,
     describe_reason,
@@ -29,7 +29,7 @@ from workflows.organization.staff_import.questions import QuestionKind, StaffImp
 from workflows.organization.staff_import.reader import StaffLine
 from workflows.organization.staff_import.register_snapshot import KnownTerm
 
-PAGE: Final = 100
+LINES_PER_PAGE: Final = 100
 _MAX_OPEN_QUESTIONS: Final = 100
 _MAX_ROWS_NAMED: Final = 6
 
@@ -41,7 +41,7 @@ class QuestionView:
     key: str
     words: str
     # Names the rows or people that the question concerns.
-    where: str
+    scope_text: str
     held_by: str
     options: Sequence[tuple[str, str]]
     answer: str
@@ -54,10 +54,10 @@ class StaffRow:
     """A line of the list, with its content and the result of importing it."""
 
     number: int
-    where: int  # the row in the file
+    file_row: int  # the row in the file
     name: str
     content_text: str
-    becomes: str
+    result_text: str
     notes: Sequence[str]
     state: LineState
     may_choose: bool
@@ -75,7 +75,7 @@ class MissingHolder:
     position: str
     moved_to: str
     """The position in which the list now shows the person."""
-    follows: str
+    effect_text: str
     """A description of what ends, and when, if the user ticks this person."""
     chosen: bool
 
@@ -85,14 +85,14 @@ class StaffImportReview:
     """The data that the preview page displays."""
 
     proposal: StaffImportProposal
-    asked: Sequence[QuestionView]
+    open_questions: Sequence[QuestionView]
     """The unanswered questions."""
-    spelt: Sequence[QuestionView]
+    spelling_questions: Sequence[QuestionView]
     """The spelling differences between the register and the list, each with the spelling that will be used."""
     answered: Sequence[QuestionView]
     """The questions that were answered or have a default answer, such as creating an office."""
-    gone: Sequence[MissingHolder]
-    followed: Sequence[str]
+    missing_holders: Sequence[MissingHolder]
+    successions: Sequence[str]
     """Descriptions of the appointments that end because the list names a successor."""
     rows: Sequence[StaffRow]
     show: LineState | None
@@ -109,17 +109,17 @@ def build_review(proposal: StaffImportProposal, choice: StaffImportChoices, *, s
     """
     state = LineState(show) if show in [*LineState] else None
     numbers = [number for number, line_state in proposal.states.items() if state in {None, line_state}]
-    page = offset_page("page", len(numbers), size=PAGE)
+    page = offset_page("page", len(numbers), size=LINES_PER_PAGE)
     terms = {number: term for term in proposal.terms for number in term.lines}
     new_positions = {term.who.person.id: term.position for term in proposal.terms if term.who.person and term.lines}
     secretary = [proposal.secretary] if proposal.secretary and len(proposal.secretary.options) > 1 else []
     questions = [*secretary, *proposal.questions]
     return StaffImportReview(
         proposal=proposal,
-        asked=[_question_view(question, proposal) for question in questions if not question.answer][
+        open_questions=[_question_view(question, proposal) for question in questions if not question.answer][
             :_MAX_OPEN_QUESTIONS
         ],
-        spelt=[
+        spelling_questions=[
             _question_view(question, proposal)
             for question in proposal.questions
             if question.asked is QuestionKind.SPELLING
@@ -129,7 +129,7 @@ def build_review(proposal: StaffImportProposal, choice: StaffImportChoices, *, s
             for question in questions
             if question.answer and question.asked is not QuestionKind.SPELLING
         ],
-        gone=[
+        missing_holders=[
             MissingHolder(
                 id=term.id,
                 name=proposal.known[term.person],
@@ -137,12 +137,12 @@ def build_review(proposal: StaffImportProposal, choice: StaffImportChoices, *, s
                 moved_to=proposed_position_title(new_positions[term.person], proposal)
                 if term.person in new_positions
                 else "",
-                follows=_describe_departure(term, proposal),
+                effect_text=_describe_departure(term, proposal),
                 chosen=term.id in proposal.ending,
             )
             for term in proposal.gone
         ],
-        followed=[_describe_succession(term, proposal) for term in proposal.followed],
+        successions=[_describe_succession(term, proposal) for term in proposal.followed],
         rows=[_row(number, proposal, terms.get(number), choice) for number in page.slice(numbers)],
         show=state,
         page=page,
@@ -189,7 +189,7 @@ def _question_view(question: StaffImportQuestion, proposal: StaffImportProposal)
     return QuestionView(
         key=question.key,
         words=describe_question(question, proposal),
-        where=_describe_question_scope(question, proposal),
+        scope_text=_describe_question_scope(question, proposal),
         held_by=", ".join(
             proposal.known[person] for person in question.held_by if question.asked is QuestionKind.HOLDER
         ),
@@ -272,10 +272,10 @@ def _row(number: int, proposal: StaffImportProposal, term: ProposedTerm | None, 
     messages = [describe_reason(note, proposal) if note else "", describe_departure_remark(line)]
     return StaffRow(
         number=number,
-        where=line.at.row,
+        file_row=line.at.row,
         name=written_name(line),
         content_text=" · ".join(filter(None, (line.position, line.unit, line.email))),
-        becomes=_describe_line_result(number, proposal, term),
+        result_text=_describe_line_result(number, proposal, term),
         notes=[*(_changes(term) if term else ()), *filter(None, messages)],
         state=proposal.states[number],
         may_choose=term is not None or number in choice.left_out,
@@ -306,4 +306,4 @@ def _changes(term: ProposedTerm) -> Iterator[str]:
         yield period(term.start, term.end)
     for change in set(term.changes) - {AppointmentChangeKind.NEW}:
         until = short_date(term.end - dt.timedelta(days=1)) if term.end else ""
-        yield str(CHANGES[change]) % {"until": until, "title": term.title}
+        yield str(CHANGE_LABELS[change]) % {"until": until, "title": term.title}

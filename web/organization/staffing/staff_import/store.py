@@ -131,8 +131,8 @@ def finish_import(
         "skipped": proposal.counts[LineState.SKIPPED],
         "offices": [office.name for office in proposal.offices],
         "report": asdict(report_of(proposal)),
-        "sum": asdict(result.sum)
-        | {"again": [(proposal.lines[line].at.row, person_id) for line, person_id in result.sum.again]},
+        "sum": asdict(result.totals)
+        | {"again": [(proposal.lines[line].at.row, person_id) for line, person_id in result.totals.again]},
     }
     rejected_lines = StaffList([proposal.lines[number] for number in sorted(proposal.whys)], [])
     keys = [str(term.known.id) for term in proposal.terms if term.known]

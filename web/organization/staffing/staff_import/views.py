@@ -22,7 +22,7 @@ from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
 from web.core.forms.people_picker import heads_country
 from web.core.http.request_limits import takes_files
-from web.core.permissions.installation_scope import served_choices
+from web.core.permissions.installation_scope import served_area_choices
 from web.core.permissions.route_guards import may_open, signed_in
 from web.core.text.areas import area_name
 from web.core.text.imports.causes import file_notices
@@ -32,10 +32,10 @@ from web.core.text.typed_text import validate_text_length
 from web.imports import flow, pages
 from web.imports.importer import ImportPage, TableImporter
 from web.organization.staffing.confirmations import submit_and_confirm
-from web.organization.staffing.permissions import own_rules, staffs_province
+from web.organization.staffing.permissions import rules_for_current_user, staffs_province
 from web.organization.staffing.staff_import.command import ImportStaffList, Selection, StaffImportPreview
 from web.organization.staffing.staff_import.labels import (
-    STATES,
+    LINE_STATE_LABELS,
     describe_rejected_line,
     describe_rejection,
     describe_staffing,
@@ -79,7 +79,7 @@ class StaffImporter(TableImporter):
 
     kind = ImportKind.STAFF
     title = _l("Import people")
-    outdated = _l("The register has changed in the meantime. Review the list again, then import it.")
+    outdated_message = _l("The register has changed in the meantime. Review the list again, then import it.")
 
     def __init__(self, read: Reading, province: str) -> None:
         if not staffs_province(read, province):
@@ -101,7 +101,7 @@ class StaffImporter(TableImporter):
     @override
     def form(self, read: Reading, /) -> ImportPage:
         province_choices = (
-            [option for option in served_choices() if option[0] in provinces()] if heads_country(read) else ()
+            [option for option in served_area_choices() if option[0] in provinces()] if heads_country(read) else ()
         )
         return self._page("staffing/list_form.html", provinces=province_choices)
 
@@ -135,9 +135,9 @@ class StaffImporter(TableImporter):
             "staffing/list_review.html",
             elsewhere=area_name(proposal.elsewhere) if proposal.elsewhere else "",
             shown=build_review(proposal, choice_of(stored), show=request.args.get("show", "")),
-            acts=" ".join(own_rules(read).import_actions(proposal)),
+            acts=" ".join(rules_for_current_user(read).import_actions(proposal)),
             reason=reason_of(stored),
-            states=STATES,
+            states=LINE_STATE_LABELS,
             staffing=describe_staffing(report_of(proposal)),
             notices=file_notices(staff_list.findings),
             remarks=[
@@ -215,12 +215,17 @@ class StaffImporter(TableImporter):
         """Return whether the answers make any difference to the preview."""
         answered, unanswered = (
             preview_staff_import(
-                read.session, staff_list, self.province, variant, may=own_rules(read).may_staff, now=read.now
+                read.session,
+                staff_list,
+                self.province,
+                variant,
+                may_staff=rules_for_current_user(read).may_staff,
+                now=read.now,
             )
             for variant in (choice, StaffImportChoices())
         )
-        return (answered.mark, answered.questions, answered.secretary) != (
-            unanswered.mark,
+        return (answered.fingerprint, answered.questions, answered.secretary) != (
+            unanswered.fingerprint,
             unanswered.questions,
             unanswered.secretary,
         )
@@ -303,5 +308,10 @@ def _outcome(stored: StoredImport) -> Mapping[str, Any]:
 
 def _compare(read: Reading, stored: StoredImport, staff_list: StaffList) -> StaffImportProposal:
     return preview_staff_import(
-        read.session, staff_list, stored.scope, choice_of(stored), may=own_rules(read).may_staff, now=read.now
+        read.session,
+        staff_list,
+        stored.scope,
+        choice_of(stored),
+        may_staff=rules_for_current_user(read).may_staff,
+        now=read.now,
     )

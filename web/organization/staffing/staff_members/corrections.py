@@ -14,7 +14,7 @@ from web.core.text.typed_text import validate_text_length
 from web.organization.approvals.stored_forms import fill_from_stored
 from web.organization.staffing.edit_conflicts import shown_values_of
 from web.organization.staffing.forms import MAX_REASON_LENGTH
-from web.organization.staffing.permissions import own_rules
+from web.organization.staffing.permissions import rules_for_current_user
 from web.organization.staffing.staff_members.forms import TermForm
 from web.organization.staffing.views import ID_DIGIT_LIMIT
 from workflows.organization.approvals.lifecycle import RequestOutdated
@@ -40,7 +40,7 @@ def selected_appointment(read: Reading, person: Person) -> PositionAppointment |
     appointment = read.session.get(PositionAppointment, int(raw_id))
     if appointment is None or appointment.person_id != person.id:
         return None
-    return appointment if own_rules(read).may_change(appointment) else None
+    return appointment if rules_for_current_user(read).may_change(appointment) else None
 
 
 def build_undo_command(appointment_id: int, form: Mapping[str, str]) -> UndoEnd | UndoAppointment:

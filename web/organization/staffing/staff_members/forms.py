@@ -31,7 +31,7 @@ from web.organization.staffing.staff_members.shared_emails import (
 from workflows.core.errors import DomainError
 from workflows.core.form_values import as_day
 from workflows.organization.approvals.authors import authors_of_endings
-from workflows.organization.directory.staff import terms_of
+from workflows.organization.directory.staff import terms_of_person
 from workflows.organization.errors import PeriodRefused
 from workflows.organization.models import Person, PositionAppointment
 from workflows.organization.positions.appointments import get_person
@@ -179,7 +179,7 @@ class TransferForm(StaffingForm):
 
     def __init__(self, read: Reading, person_id: str) -> None:
         appointments = unexpired_appointments(read, person_id)
-        may_staff = POLICY.staffing(read.session, current_user.actor, read.now)
+        may_staff = POLICY.staffing_predicate(read.session, current_user.actor, read.now)
         titles = directory().group_titles(read.session, {appointment.position for appointment in appointments})
         self.person_id = person_id
         self.holdings = {
@@ -188,7 +188,7 @@ class TransferForm(StaffingForm):
             if may_staff(appointment.position)
         }
         self.held = {
-            appointment.position for appointment in appointments or terms_of(read.session, person_id, limit=1)[0]
+            appointment.position for appointment in appointments or terms_of_person(read.session, person_id, limit=1)[0]
         }
         job_titles = {appointment.title for appointment in appointments}
         suggested = {
@@ -207,7 +207,7 @@ class TransferForm(StaffingForm):
         """Add an error naming who ended the selected appointment, if that is why it can no longer be selected."""
         selected_id = self.control("holding").value()
         appointment = next(
-            (term for term in terms_of(read.session, self.person_id)[0] if str(term.id) == selected_id), None
+            (term for term in terms_of_person(read.session, self.person_id)[0] if str(term.id) == selected_id), None
         )
         if (
             appointment is None

@@ -23,7 +23,7 @@ from web.core.text.template_texts import language
 from web.organization.staffing.forms import staffing_field_error
 from web.organization.staffing.offices import get_headed_unit
 from web.organization.staffing.periods import FirstDay, LastDay
-from web.organization.staffing.permissions import own_rules
+from web.organization.staffing.permissions import rules_for_current_user
 from web.organization.staffing.staff_members.person_field import CandidateForm
 from web.organization.staffing.staff_members.successor import lead_to_successor
 from web.organization.staffing.views import blueprint
@@ -83,7 +83,7 @@ def new_member(unit: str) -> str:
     """Show the form that adds a staff member to an office."""
     with reading() as read:
         office_record = get_headed_unit(read, unit)
-        positions = _positions(read, office_record, own_rules(read)) or abort(403)
+        positions = _positions(read, office_record, rules_for_current_user(read)) or abort(403)
         return _page(read, office_record, MemberForm(read, positions, {}, request.args.get("position", "")))
 
 
@@ -93,7 +93,7 @@ def add_member(unit: str) -> str | tuple[str, int] | Response:
     """Appoint a person from the register, or a new person, to a position in an office."""
     with reading() as read:
         office_record = get_headed_unit(read, unit)
-        positions = _positions(read, office_record, own_rules(read)) or abort(403)
+        positions = _positions(read, office_record, rules_for_current_user(read)) or abort(403)
         form = MemberForm(read, positions, request.form)
     office_url = url_for("staffing.office", unit=unit)
     if form.save(back=office_url):
@@ -127,5 +127,5 @@ def _page(read: Reading, office_record: Unit, form: MemberForm) -> str:
         home=office_record,
         name=name,
         form=form,
-        outside=bool(own_rules(read).actions(begins=form.offered)),
+        outside=bool(rules_for_current_user(read).actions(begins=form.offered)),
     )

@@ -35,7 +35,7 @@ from web.organization.staffing.staff_members.shared_emails import (
     sharing_field,
 )
 from workflows.organization.approvals.stored_forms import StoredForm
-from workflows.organization.directory.staff import people_named, terms_of
+from workflows.organization.directory.staff import people_named, terms_of_person
 from workflows.organization.people_search import Among, Others
 from workflows.organization.roles import split_group
 from workflows.organization.staffing.appointments import AppointmentCandidate
@@ -144,7 +144,7 @@ def _describe_person(read: Reading, person: str) -> str:
 
 
 def _last_position_title(read: Reading, person: str) -> str:
-    appointments, _orders = terms_of(read.session, person, limit=1)
+    appointments, _orders = terms_of_person(read.session, person, limit=1)
     return directory().group_title(read.session, appointments[0].position) if appointments else ""
 
 

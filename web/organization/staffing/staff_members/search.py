@@ -45,7 +45,7 @@ def _page(unit: str, text: str) -> str:
         # `left` includes people who have left or hold no position at present.
         scope = Among(areas=units_in_area(read.session, unit, read.now) or (), others=outsiders, left=True)
         limit = page_number(values=request.values) * PAGE_SIZE + 1
-        results = find_people(read.session, text, scope, read.now, limit=limit, candidates=MAX_MATCHES)
+        results = find_people(read.session, text, scope, read.now, limit=limit, candidate_limit=MAX_MATCHES)
         page = offset_page("page", len(results.people), values=request.values)
         page_people = page.slice(results.people)
         upcoming = next_appointments_of(
@@ -62,7 +62,7 @@ def _page(unit: str, text: str) -> str:
             text=text,
             people=page_people,
             page=UncountedPage("page", page.number, has_next=page.next is not None),
-            is_truncated=results.more and page.next is None,
+            is_truncated=results.has_more and page.next is None,
             coming=upcoming,
             now=read.now,
             titles=titles,

@@ -59,4 +59,4 @@ def _other_address_users(read: Reading, email: str, person: str) -> Sequence[str
     existing_person = read.session.get(Person, person) if person else None
     if not email.strip() or (existing_person is not None and existing_person.email == email.strip().lower()):
         return ()
-    return others_with_email(read.session, email, read.now, without=person)
+    return others_with_email(read.session, email, read.now, excluded_person=person)

@@ -28,7 +28,7 @@ from web.core.task_forms.values import RawInputs
 from web.core.text.formatting import bangkok_date, long_date
 from web.organization.staffing.forms import MAX_REASON_LENGTH, staffing_field_error
 from web.organization.staffing.periods import TransferDay
-from web.organization.staffing.permissions import check_position, own_rules
+from web.organization.staffing.permissions import check_position, rules_for_current_user
 from web.organization.staffing.staff_members.person_field import CandidateForm
 from web.organization.staffing.terms import Term, as_terms
 from web.organization.staffing.views import blueprint
@@ -79,7 +79,7 @@ class SuccessorForm(CandidateForm):
         else:
             self.omit("also")
 
-    def take_over(self, read: Reading, typed: RawInputs) -> None:
+    def prefill_from(self, read: Reading, typed: RawInputs) -> None:
         """Prefill this form with the input from the new member form, without validating it."""
         suggested = {"v:reason": [self.suggested_reason], "v:also": self.suggested_also}
         self.bound = self._task_form(read).open({}, {**typed, **suggested})
@@ -117,7 +117,7 @@ def successor(position: str) -> str:
     with reading() as read:
         check_position(read, position)
         leaving = _outgoing_appointment(read, position)
-        return _page(read, position, leaving, SuccessorForm(read, position, leaving, own_rules(read), {}))
+        return _page(read, position, leaving, SuccessorForm(read, position, leaving, rules_for_current_user(read), {}))
 
 
 @blueprint.post("/positions/<position>/successor")
@@ -127,7 +127,7 @@ def follow(position: str) -> str | tuple[str, int] | Response:
     with reading() as read:
         check_position(read, position)
         leaving = _outgoing_appointment(read, position)
-        form = SuccessorForm(read, position, leaving, own_rules(read), request.form)
+        form = SuccessorForm(read, position, leaving, rules_for_current_user(read), request.form)
     page = url_for("staffing.show", position=position)
     if form.save(back=page):
         return redirect(page, code=303)
@@ -152,8 +152,8 @@ def lead_to_successor(read: Reading, position: str, error: PositionTaken, last_d
     leaving = _outgoing_appointment(read, position)
     if leaving is None or leaving.person_id != error.facts.get("by"):
         return None
-    form = SuccessorForm(read, position, leaving, own_rules(read), request.form)
-    form.take_over(read, request.form.to_dict(flat=False))
+    form = SuccessorForm(read, position, leaving, rules_for_current_user(read), request.form)
+    form.prefill_from(read, request.form.to_dict(flat=False))
     holder_name = directory().names_of(read.session, [leaving.person_id])[leaving.person_id]
     sentences = [
         _(
@@ -188,7 +188,7 @@ def _find_current_appointment(read: Reading, position: str, appointment_id: int 
     )
     if appointment_id is not None:
         return read.session.scalars(query.where(PositionAppointment.id == appointment_id)).first()
-    return read.session.scalars(query).first() if role_of(split_group(position)[0]).sole else None
+    return read.session.scalars(query).first() if role_of(split_group(position)[0]).has_single_holder else None
 
 
 def _related_appointments(
@@ -233,7 +233,7 @@ def _page(
 ) -> str:
     terms: Sequence[Term] = as_terms(read, [leaving]) if leaving is not None else ()
     orders = orders_ending_with(read.session, leaving, read.now) if leaving is not None else ()
-    rules = own_rules(read)
+    rules = rules_for_current_user(read)
     return render_template(
         "staffing/successor.html",
         position=position,

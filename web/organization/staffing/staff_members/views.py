@@ -23,7 +23,7 @@ from web.organization.approvals.stored_forms import fill_from_stored
 from web.organization.staffing.confirmations import submit_and_confirm
 from web.organization.staffing.edit_conflicts import RegisterEditForm, shown_values_of
 from web.organization.staffing.forms import StaffingForm, staffing_field_error
-from web.organization.staffing.permissions import describe_appointers, own_rules
+from web.organization.staffing.permissions import describe_appointers, rules_for_current_user
 from web.organization.staffing.staff_members.corrections import (
     CORRECT,
     CORRECTION_ACTIONS,
@@ -41,7 +41,7 @@ from workflows.core.errors import DomainError
 from workflows.organization.approvals.authors import STAFFING_ACTIONS
 from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.authority import administers
-from workflows.organization.directory.staff import terms_of
+from workflows.organization.directory.staff import terms_of_person
 from workflows.organization.geography import province_of
 from workflows.organization.models import Person, PositionAppointment
 from workflows.organization.positions.appointments import get_person
@@ -139,8 +139,8 @@ def _leave_at_once(person_id: str) -> Response:
 
 def _get_permitted_person(read: Reading, person_id: str, *, only_reads: bool = False) -> Person:
     """Return a person who has or had a position under the signed-in user. Auditors may read anyone."""
-    audits = only_reads and POLICY.audits(read.session, current_user.actor, read.now)
-    if not audits and not own_rules(read).manages(person_id):
+    audits = only_reads and POLICY.works_as_auditor(read.session, current_user.actor, read.now)
+    if not audits and not rules_for_current_user(read).manages(person_id):
         abort(403)
     return read.session.get(Person, person_id) or abort(404)
 
@@ -168,9 +168,9 @@ def _approval_hints(
 def _page(read: Reading, member: Person, rejected_form: StaffingForm | None = None) -> str:
     session = read.session
     transfer_form = rejected_form if isinstance(rejected_form, TransferForm) else TransferForm(read, member.id)
-    appointments, orders = terms_of(session, member.id)
+    appointments, orders = terms_of_person(session, member.id)
     terms = as_terms(read, [*appointments, *orders])
-    rules = own_rules(read)
+    rules = rules_for_current_user(read)
     may_leave = rules.may_record_departure(member)
     editable_positions = set(filter(rules.may_staff, {term.position for term in terms}))
     corrections = corrections_of(session, member, limit=20)
@@ -183,8 +183,10 @@ def _page(read: Reading, member: Person, rejected_form: StaffingForm | None = No
         terms=terms,
         titles=directory().group_titles(session, {term.position for term in terms}),
         editable_positions=editable_positions,
-        appointers=describe_appointers(read, {term.position for term in terms if not term.over} - editable_positions),
-        is_auditor=POLICY.audits(session, current_user.actor, read.now),
+        appointers=describe_appointers(
+            read, {term.position for term in terms if not term.is_over} - editable_positions
+        ),
+        is_auditor=POLICY.works_as_auditor(session, current_user.actor, read.now),
         can_move=transfer_form is rejected_form or transfer_form.is_possible(read),
         can_leave=isinstance(rejected_form, DepartureForm) or may_leave,
         leaves_tonight=may_leave and leaves_tonight(member, read.now),

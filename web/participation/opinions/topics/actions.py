@@ -15,7 +15,7 @@ from web.core.composition import reading, transact
 from web.core.permissions.route_guards import signed_in
 from web.core.text.typed_text import validate_text_length
 from web.participation.opinions.blueprint import blueprint
-from web.participation.opinions.current_round import RoundPage, open_round_for_editing
+from web.participation.opinions.current_round import RoundPage, load_round_for_editing
 from web.participation.opinions.topics.answers import GROUP_PATH, group_page
 from web.participation.opinions.topics.forms import (
     AnswerForm,
@@ -35,11 +35,11 @@ from workflows.plans.models import Opinion
 def rename(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Rename a topic."""
     round_page = _load_editable_round(cycle, unit, number)
-    form = AnswerForm.sent()
+    form = AnswerForm.from_request()
     name = submitted_text("topic")
     try:
         transact(
-            lambda uow: group_commands.rename_group(uow, round_page.within(uow), group_id, name, seen=form.seen_name)
+            lambda uow: group_commands.rename_group(uow, round_page.round_in(uow), group_id, name, seen=form.seen_name)
         )
     except group_commands.TopicRenamed as conflict:
         form.show_other_name(conflict.name)
@@ -54,7 +54,7 @@ def rename(cycle: str, unit: str, number: int, group_id: int) -> Response:
 def strike(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Redact personal data in an answer, even if it is published."""
     round_page = _load_editable_round(cycle, unit, number, or_ended=True)
-    transact(lambda uow: redaction.redact_phrase(uow, round_page.within(uow), group_id, submitted_text("words")))
+    transact(lambda uow: redaction.redact_phrase(uow, round_page.round_in(uow), group_id, submitted_text("words")))
     flash(_("The words have been redacted. Public pages will update within a minute."), "done")
     return _redirect_to_group(round_page, group_id)
 
@@ -66,7 +66,9 @@ def take_out(cycle: str, unit: str, number: int, group_id: int) -> Response:
     round_page = _load_editable_round(cycle, unit, number)
     # The field "same" holds the hash of the text.
     conditions = (Opinion.group_id == group_id, Opinion.digest == submitted_text("same"))
-    flash_moved_opinions(transact(lambda uow: groups.sort_into(uow, round_page.within(uow), None, *conditions)), None)
+    flash_moved_opinions(
+        transact(lambda uow: groups.move_to_group(uow, round_page.round_in(uow), None, *conditions)), None
+    )
     return return_with_unsaved_answer(round_page, group_id)
 
 
@@ -77,7 +79,7 @@ def merge(cycle: str, unit: str, number: int, group_id: int) -> Response:
     round_page = _load_editable_round(cycle, unit, number)
 
     def merge_groups(uow: UnitOfWork) -> tuple[int, int, str, bool]:
-        round_ = round_page.within(uow)
+        round_ = round_page.round_in(uow)
         target = chosen_group(uow, round_)
         moved = group_commands.dissolve_group(
             uow, round_, group_id, into=target.id, revision=submitted_number("revision")
@@ -96,7 +98,7 @@ def remove(cycle: str, unit: str, number: int, group_id: int) -> Response:
     round_page = _load_editable_round(cycle, unit, number)
     revision = submitted_number("revision")
     moved = transact(
-        lambda uow: group_commands.dissolve_group(uow, round_page.within(uow), group_id, into=None, revision=revision)
+        lambda uow: group_commands.dissolve_group(uow, round_page.round_in(uow), group_id, into=None, revision=revision)
     )
     flash_moved_opinions(moved, None)
     return redirect(round_page.url("desk"), 303)
@@ -107,12 +109,12 @@ def remove(cycle: str, unit: str, number: int, group_id: int) -> Response:
 def give(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Assign a topic to an office to answer."""
     with reading() as read:
-        round_page = open_round_for_editing(read, cycle, unit, number)
+        round_page = load_round_for_editing(read, cycle, unit, number)
         form = AssignmentForm(read, round_page, groups.get_group(read.session, round_page.round, group_id))
 
     def assign(uow: UnitOfWork) -> None:
         agency_tasks.assign_group(
-            uow, round_page.within(uow), group_id, position=form.position, due=form.due, request=form.note
+            uow, round_page.round_in(uow), group_id, position=form.position, due=form.due, request=form.note
         )
 
     if not form.submit(assign):
@@ -129,7 +131,7 @@ def take_back(cycle: str, unit: str, number: int, group_id: int) -> Response:
     round_page = _load_editable_round(cycle, unit, number)
     transact(
         lambda uow: agency_tasks.unassign_group(
-            uow, round_page.within(uow), group_id, position=submitted_text("position")
+            uow, round_page.round_in(uow), group_id, position=submitted_text("position")
         )
     )
     flash(_("The topic is with the plan's writers again."), "done")
@@ -143,14 +145,14 @@ def reply(cycle: str, unit: str, number: int, group_id: int) -> Response:
     round_page = _load_editable_round(cycle, unit, number, or_ended=True)
     text = validate_text_length(submitted_text("reply"), MAX_OPINION_LENGTH)
     revision = submitted_number("revision")
-    transact(lambda uow: group_commands.record_reply(uow, round_page.within(uow), group_id, text, revision=revision))
+    transact(lambda uow: group_commands.record_reply(uow, round_page.round_in(uow), group_id, text, revision=revision))
     flash(_("The office's reply is saved."), "done")
     return _redirect_to_group(round_page, group_id)
 
 
 def _load_editable_round(cycle: str, unit: str, number: int, *, or_ended: bool = False) -> RoundPage:
     with reading() as read:
-        return open_round_for_editing(read, cycle, unit, number, or_ended=or_ended)
+        return load_round_for_editing(read, cycle, unit, number, allow_ended=or_ended)
 
 
 def return_with_unsaved_answer(
@@ -160,7 +162,7 @@ def return_with_unsaved_answer(
 
     `revision` is the topic's new revision if the user's own action has changed it.
     """
-    if not (form := AnswerForm.sent()).initial["reason"]:
+    if not (form := AnswerForm.from_request()).initial["reason"]:
         return _redirect_to_group(round_page, group_id)
     form.revision = revision
     form.seen_name = None if is_renamed else form.seen_name

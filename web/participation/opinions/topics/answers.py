@@ -19,8 +19,8 @@ from web.core.error_pages.field_errors import specific_error_message
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import RoundPage, open_round, open_round_for_editing
-from web.participation.opinions.queue import redirect_to_next_step, task_of, topics_left, with_due_date
+from web.participation.opinions.current_round import RoundPage, load_round_for_editing, load_round_page
+from web.participation.opinions.queue import open_task_of_round, redirect_to_next_step, topics_left, with_due_date
 from web.participation.opinions.topics.forms import AnswerForm, AssignmentForm, submitted_number, topic_choices
 from web.plans.writing.offices import office_names
 from workflows.participation.opinions import listing
@@ -56,7 +56,7 @@ _MAX_HISTORY_ENTRIES: Final = 20
 def group(cycle: str, unit: str, number: int, group_id: int) -> str:
     """Show the opinions of a topic above its answer."""
     with reading() as read:
-        return group_page(read, open_round(read, cycle, unit, number, or_owner=True), group_id)
+        return group_page(read, load_round_page(read, cycle, unit, number, allow_assigned_office=True), group_id)
 
 
 @blueprint.post(GROUP_PATH)
@@ -64,17 +64,17 @@ def group(cycle: str, unit: str, number: int, group_id: int) -> str:
 def answer(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Answer all opinions of a topic, and redirect to the next unanswered topic."""
     with reading() as read:
-        round_page = open_round(read, cycle, unit, number, or_owner=True)
-        form = AnswerForm.sent()
+        round_page = load_round_page(read, cycle, unit, number, allow_assigned_office=True)
+        form = AnswerForm.from_request()
         _readable_group(read, round_page, group_id)
         if not round_page.may_answer:
             raise AnswersFinal if round_page.is_drafter or round_page.owner else NotAuthorized
 
-    def save_answer(uow: UnitOfWork, said: groups.GroupAnswer) -> int:
-        round_ = round_page.within(uow)
+    def save_answer(uow: UnitOfWork, group_answer: groups.GroupAnswer) -> int:
+        round_ = round_page.round_in(uow)
         if form.renames:
             rename_group(uow, round_, group_id, form.topic, seen=form.seen_name)
-        return groups.answer_group(uow, round_, group_id, said, revision=submitted_number("revision"))
+        return groups.answer_group(uow, round_, group_id, group_answer, revision=submitted_number("revision"))
 
     status = _save(round_page, form, save_answer)
     with reading() as read:
@@ -97,7 +97,7 @@ def answer(cycle: str, unit: str, number: int, group_id: int) -> Response:
 def single(cycle: str, unit: str, number: int, opinion_id: int) -> Response:
     """Show one opinion with the answer form, or redirect to its topic if it has one."""
     with reading() as read:
-        round_page = open_round_for_editing(read, cycle, unit, number)
+        round_page = load_round_for_editing(read, cycle, unit, number)
         opinion = _admitted_opinion(read, round_page, opinion_id)
         if opinion.group_id:
             return redirect(round_page.url("group", group_id=opinion.group_id), 303)
@@ -110,13 +110,15 @@ def single(cycle: str, unit: str, number: int, opinion_id: int) -> Response:
 def answer_single(cycle: str, unit: str, number: int, opinion_id: int) -> Response:
     """Answer one opinion as a topic of its own, and redirect to the next opinion without a topic."""
     with reading() as read:
-        round_page = open_round_for_editing(read, cycle, unit, number)
-        form = AnswerForm.sent(is_new_topic=True)
+        round_page = load_round_for_editing(read, cycle, unit, number)
+        form = AnswerForm.from_request(is_new_topic=True)
         _admitted_opinion(read, round_page, opinion_id)
 
-    def save_answer(uow: UnitOfWork, said: groups.GroupAnswer) -> int:
-        round_ = round_page.within(uow)
-        return groups.answer_group(uow, round_, create_group_for_opinion(uow, round_, opinion_id, form.topic).id, said)
+    def save_answer(uow: UnitOfWork, group_answer: groups.GroupAnswer) -> int:
+        round_ = round_page.round_in(uow)
+        return groups.answer_group(
+            uow, round_, create_group_for_opinion(uow, round_, opinion_id, form.topic).id, group_answer
+        )
 
     status = _save(round_page, form, save_answer)
     with reading() as read:
@@ -157,9 +159,11 @@ def group_page(
         and (submitted_form.revision or submitted_number("revision")) != opinion_group.revision
     )
     newest_seen_id = submitted_number("newest") if is_outdated else 0
-    page = offset_page("page", counts.wordings, size=_TEXTS_PER_PAGE)
+    page = offset_page("page", counts.distinct_text_count, size=_TEXTS_PER_PAGE)
     unanswered_count = (
-        listing.count_topics(session, round_, AWAITS_ANSWER, *round_page.own_groups) if round_page.may_answer else 0
+        listing.count_topics(session, round_, AWAITS_ANSWER, *round_page.readable_group_conditions)
+        if round_page.may_answer
+        else 0
     )
     actions = (
         ()
@@ -173,12 +177,12 @@ def group_page(
         "reason": mask_names(opinion_group.reason),
         "passed_to": mask_names(opinion_group.passed_to),
     }
-    may_assign = round_page.may_work and round_.takes_opinions
+    may_assign = round_page.may_edit_round and round_.takes_opinions
     published = answer_rows(session, round_, OpinionGroup.id == group_id) if round_.consultation.published_at else []
     return round_page.render(
         "group.html",
         lost=next((row for row in published if row.losses), None),
-        heading=with_due_date(topics_left(unanswered_count), round_page, task_of(read, round_page))
+        heading=with_due_date(topics_left(unanswered_count), round_page, open_task_of_round(read, round_page))
         if unanswered_count
         else "",
         done=round_page.progress(read),
@@ -188,8 +192,10 @@ def group_page(
             session, round_, group_id, after=newest_seen_id, skip=page.offset, limit=_TEXTS_PER_PAGE
         ),
         part=page,
-        near=cluster_near_group(session, round_, group_id, lines=_MAX_NEAR_DUPLICATES) if round_page.may_work else None,
-        beside=listing.list_topics(session, round_, *round_page.own_groups, limit=_MAX_SIDEBAR_TOPICS),
+        near=cluster_near_group(session, round_, group_id, lines=_MAX_NEAR_DUPLICATES)
+        if round_page.may_edit_round
+        else None,
+        beside=listing.list_topics(session, round_, *round_page.readable_group_conditions, limit=_MAX_SIDEBAR_TOPICS),
         form=submitted_form or AnswerForm(stored),
         seen_name=(submitted_form.seen_name if submitted_form and submitted_form.renames else None)
         or name_version(opinion_group),
@@ -199,7 +205,7 @@ def group_page(
         acts=actions,
         names=directory().names_of(session, {action.actor for action in actions} | {opinion_group.answered_by or ""}),
         owner=directory().group_title(session, opinion_group.owner) if opinion_group.owner else "",
-        choices=topic_choices(read, round_page) if round_page.may_work else [],
+        choices=topic_choices(read, round_page) if round_page.may_edit_round else [],
         giving=assignment_form or (AssignmentForm(read, round_page, opinion_group) if may_assign else None),
         **_form_suggestions(read, round_page),
     )
@@ -215,7 +221,9 @@ def _single_page(read: Reading, round_page: RoundPage, opinion: Opinion, form: A
 
 def _form_suggestions(read: Reading, round_page: RoundPage) -> dict[str, object]:
     """Return the templates and offices that the answer form suggests. Only drafters get the unit's templates."""
-    custom_templates = reason_templates.unit_templates(read.session, round_page.round) if round_page.may_work else []
+    custom_templates = (
+        reason_templates.unit_templates(read.session, round_page.round) if round_page.may_edit_round else []
+    )
     offices = office_names(read, round_page.round.document.unit) if round_page.may_answer else []
     return {
         "templates": {**dict.fromkeys(custom_templates, ""), **reason_templates.BUILT_IN_TEMPLATES},

@@ -18,8 +18,8 @@ from web.core.composition import Reading, reading, transact
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import RoundPage, open_round_for_editing
-from web.participation.opinions.queue import redirect_to_next_step, task_of
+from web.participation.opinions.current_round import RoundPage, load_round_for_editing
+from web.participation.opinions.queue import open_task_of_round, redirect_to_next_step
 from web.participation.opinions.topics.answers import GROUP_PATH
 from web.participation.opinions.topics.forms import submitted_number, submitted_text
 from workflows.participation.opinions.answers.effect_status import current_edition
@@ -31,14 +31,14 @@ from workflows.participation.opinions.answers.effects import (
     groups_without_effect,
 )
 from workflows.participation.opinions.answers.groups import get_group
-from workflows.participation.opinions.answers.lost_effects import explain_losses, losses_in, revision_of
+from workflows.participation.opinions.answers.lost_effects import explain_losses, list_lost_effects, losses_revision
 from workflows.participation.opinions.answers.report import answer_row_index, answer_rows
 from workflows.participation.opinions.listing import as_id
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.consultation.consultations import ACCEPTING_DISPOSITIONS
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.editions.lifecycle import last_edition
-from workflows.plans.editions.required_files import PUBLISHING
+from workflows.plans.editions.required_files import PUBLISH_ANSWERS_STEP
 from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.models import Effect, OpinionGroup
 from workflows.plans.states import FINAL_STATES, EffectKind
@@ -51,7 +51,7 @@ _MAX_CHOICES: Final = 20
 def effects(cycle: str, unit: str, number: int) -> str:
     """List the accepted topics, first those without an effect or without a reason for a lost one."""
     with reading() as read:
-        round_page = open_round_for_editing(read, cycle, unit, number, or_ended=True)
+        round_page = load_round_for_editing(read, cycle, unit, number, allow_ended=True)
         session = read.session
         round_ = round_page.round
         edition = _edition_to_explain(read, round_)
@@ -69,7 +69,7 @@ def effects(cycle: str, unit: str, number: int) -> str:
         # The topics whose effect is not in the last submitted edition.
         unsubmitted_ids = (
             set(groups_without_effect(session, round_, last_submitted_number(session, round_.document)))
-            if round_page.may_work
+            if round_page.may_edit_round
             else ()
         )
         rows.sort(key=lambda row: row.id not in incomplete_ids)
@@ -86,14 +86,14 @@ def effect(cycle: str, unit: str, number: int, group_id: int) -> str:
     After publication, ask for the reasons for any lost effects instead.
     """
     with reading() as read:
-        round_page = open_round_for_editing(read, cycle, unit, number, or_ended=True)
+        round_page = load_round_for_editing(read, cycle, unit, number, allow_ended=True)
         group = get_group(read.session, round_page.round, group_id)
         diff = ConsultationDiff(read.session, round_page.round)
         if edition := _edition_to_explain(read, round_page.round):
             is_this_group = OpinionGroup.id == group.id
             losses = [
                 loss
-                for loss in losses_in(read.session, round_page.round, is_this_group, edition=edition)
+                for loss in list_lost_effects(read.session, round_page.round, is_this_group, edition=edition)
                 if loss.is_editable
             ]
             task_filter = TaskFilter(business_key=round_page.round.document.plan_key, actor=current_user.actor)
@@ -104,7 +104,7 @@ def effect(cycle: str, unit: str, number: int, group_id: int) -> str:
                 rows=answer_rows(read.session, round_page.round, is_this_group, edition=edition),
                 edition=edition,
                 losses=losses,
-                revision=revision_of(losses),
+                revision=losses_revision(losses),
             )
         recorded_effects = effects_of(read.session, round_page.round, OpinionGroup.id == group.id)
         search_terms = sought_words(request.args.get("q", ""))
@@ -136,19 +136,19 @@ def effect(cycle: str, unit: str, number: int, group_id: int) -> str:
 def change_effects(cycle: str, unit: str, number: int, group_id: int) -> Response:
     """Add an effect to a topic, remove one, or explain why one was lost."""
     with reading() as read:
-        round_page = open_round_for_editing(read, cycle, unit, number, or_ended=True)
+        round_page = load_round_for_editing(read, cycle, unit, number, allow_ended=True)
     if "reason" in request.form:
         return _save_loss_reason(round_page, group_id)
     if dropped := submitted_number("drop"):
-        transact(lambda uow: drop_effect(uow, round_page.within(uow), group_id, dropped))
+        transact(lambda uow: drop_effect(uow, round_page.round_in(uow), group_id, dropped))
         return redirect(round_page.url("effect", group_id=group_id), 303)
-    transact(lambda uow: add_effect(uow, round_page.within(uow), _submitted_effect(group_id)))
+    transact(lambda uow: add_effect(uow, round_page.round_in(uow), _submitted_effect(group_id)))
     flash(_("The effect is saved."), "done")
     with reading() as read:
         session = read.session
         round_ = round_page.round
-        task = task_of(read, round_page)
-        is_publishing = task is not None and (task.process_id, task.element_id) == PUBLISHING
+        task = open_task_of_round(read, round_page)
+        is_publishing = task is not None and (task.process_id, task.element_id) == PUBLISH_ANSWERS_STEP
         is_unsent = is_publishing and group_id in groups_without_effect(
             session, round_, last_submitted_number(session, round_.document)
         )
@@ -165,7 +165,7 @@ def _save_loss_reason(round_page: RoundPage, group_id: int) -> Response:
     reason = submitted_text("reason")
     revision = submitted_text("revision")
     transact(
-        lambda uow: explain_losses(uow, round_page.within(uow), group_id, reason, edition=edition, revision=revision)
+        lambda uow: explain_losses(uow, round_page.round_in(uow), group_id, reason, edition=edition, revision=revision)
     )
     flash(_("The reason is saved."), "done")
     with reading() as read:
@@ -196,7 +196,9 @@ def _edition_to_explain(read: Reading, round_: Round) -> int | None:
 
 def _unexplained_group_ids(read: Reading, round_: Round, edition: int | None) -> list[int]:
     return [
-        loss.effect.group_id for loss in losses_in(read.session, round_, edition=edition) if loss.status.needs_reason
+        loss.effect.group_id
+        for loss in list_lost_effects(read.session, round_, edition=edition)
+        if loss.status.needs_reason
     ]
 
 

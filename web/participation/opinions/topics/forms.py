@@ -15,7 +15,7 @@ from typing_extensions import override
 
 from engine import UnitOfWork
 from web.core.composition import Reading
-from web.core.forms.page_forms import years_away
+from web.core.forms.page_forms import limit_years_from_today
 from web.core.record_forms import Button, Choice, Day, EditForm, Form, LongText, Parameter, Text, conflict_message
 from web.core.record_forms.field_set import declared_fields
 from web.core.task_forms.date_limits import TODAY
@@ -80,7 +80,7 @@ class AnswerForm(Form):
                 self.initial["reason"] = f"{self.template} {reason}"
 
     @classmethod
-    def sent(cls, *, is_new_topic: bool = False) -> AnswerForm:
+    def from_request(cls, *, is_new_topic: bool = False) -> AnswerForm:
         """Return a form filled with the submitted entries.
 
         The page's other buttons also submit the unfinished answer, so that it is not lost.
@@ -145,7 +145,7 @@ class AssignmentForm(EditForm[OpinionGroup]):
     due = Day(
         _l("To be answered by"),
         hint=_l("This date applies to all topics assigned to this office."),
-        within={"earliest": TODAY, "latest": years_away(1)},
+        within={"earliest": TODAY, "latest": limit_years_from_today(1)},
         stored=False,
     )
     note = LongText(_l("Instructions for the office"), limit=2000, required=False, stored=False)
@@ -162,6 +162,6 @@ class AssignmentForm(EditForm[OpinionGroup]):
 
     @override
     def lock(self, uow: UnitOfWork) -> OpinionGroup:
-        round_ = self.opened.within(uow)
+        round_ = self.opened.round_in(uow)
         lock_round_for_editing(uow, round_)
         return get_group(uow.session, round_, self.record.id)

@@ -22,7 +22,7 @@ from web.core.composition import Reading, composition, reading, transact
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.participation.opinions.blueprint import ROUND, blueprint
-from web.participation.opinions.current_round import RoundPage, open_round_for_editing
+from web.participation.opinions.current_round import RoundPage, load_round_for_editing
 from web.participation.opinions.queue import redirect_to_next_step
 from web.participation.opinions.topics.actions import return_with_unsaved_answer
 from web.participation.opinions.topics.answers import GROUP_PATH
@@ -60,7 +60,7 @@ _SortAction = Callable[[UnitOfWork, Round], tuple[str, list[int]]]  # returns a 
 def sort(cycle: str, unit: str, number: int) -> str:
     """Show a page of unsorted texts, each with its likeliest topics."""
     with reading() as read:
-        return _sort_page(read, open_round_for_editing(read, cycle, unit, number))
+        return _sort_page(read, load_round_for_editing(read, cycle, unit, number))
 
 
 @blueprint.post(f"{ROUND}/sort")
@@ -79,7 +79,7 @@ def undo_sorting(cycle: str, unit: str, number: int) -> Response:
     flash_moved_opinions(
         transact(
             lambda uow: topic_assignment.undo_topic_assignment(
-                uow, round_page.within(uow), action_ids[:_TEXTS_PER_PAGE]
+                uow, round_page.round_in(uow), action_ids[:_TEXTS_PER_PAGE]
             )
         ),
         None,
@@ -92,7 +92,7 @@ def undo_sorting(cycle: str, unit: str, number: int) -> Response:
 def near_copies(cycle: str, unit: str, number: int) -> str:
     """Show the clusters of near-duplicates, with their differences highlighted."""
     with reading() as read:
-        return _copies_page(read, open_round_for_editing(read, cycle, unit, number))
+        return _copies_page(read, load_round_for_editing(read, cycle, unit, number))
 
 
 @blueprint.post(f"{ROUND}/copies")
@@ -109,7 +109,7 @@ def join_group(cycle: str, unit: str, number: int, group_id: int) -> Response:
     round_page = _load_editable_round(cycle, unit, number)
 
     def join_duplicates(uow: UnitOfWork) -> tuple[str, int | None]:
-        round_ = round_page.within(uow)
+        round_ = round_page.round_in(uow)
         lock_round_for_editing(uow, round_)
         group = get_group(uow.session, round_, group_id)
         was_current = group.revision == submitted_number("revision")
@@ -129,7 +129,7 @@ def join_group(cycle: str, unit: str, number: int, group_id: int) -> Response:
 def comparing(cycle: str, unit: str, number: int) -> str:
     """Show the progress of the worker's comparison."""
     with reading() as read:
-        round_page = open_round_for_editing(read, cycle, unit, number)
+        round_page = load_round_for_editing(read, cycle, unit, number)
         return round_page.render("_comparing.html", **_progress(read, round_page))
 
 
@@ -145,7 +145,7 @@ def compare_now(cycle: str, unit: str, number: int) -> Response:
 
 def _load_editable_round(cycle: str, unit: str, number: int) -> RoundPage:
     with reading() as read:
-        return open_round_for_editing(read, cycle, unit, number)
+        return load_round_for_editing(read, cycle, unit, number)
 
 
 def _progress(read: Reading, round_page: RoundPage) -> dict[str, int]:
@@ -157,7 +157,9 @@ def _topic_suggestions(
 ) -> dict[str, object]:
     """Return the template values that suggest topics for texts. The topic of a near-duplicate comes first."""
     topic_model = build_topic_model(read.session, round_page.round)
-    ranked = [list(dict.fromkeys([known_group_id, *topic_model.likeliest(text)])) for text, known_group_id in texts]
+    ranked = [
+        list(dict.fromkeys([known_group_id, *topic_model.closest_topics(text)])) for text, known_group_id in texts
+    ]
     query = select(OpinionGroup).where(
         OpinionGroup.id.in_({group_id for ranking in ranked for group_id in ranking if group_id})
     )
@@ -229,7 +231,7 @@ def _save(
 ) -> Response:
     """Run a sorting action and redirect, or show the page again with the error."""
     try:
-        message, action_ids = transact(lambda uow: action(uow, round_page.within(uow)))
+        message, action_ids = transact(lambda uow: action(uow, round_page.round_in(uow)))
     except (NothingChosen, GroupRefused, GroupChanged, PlanNotFound) as error:
         with reading() as read:
             status = 422 if isinstance(error, NothingChosen | GroupRefused) else 409

@@ -30,7 +30,7 @@ from web.plans.editions.page import object_url_in_edition
 from web.plans.plan_page.page import may_draft
 from web.plans.working_copy import content_address, plan_url_arguments
 from workflows.core.database.read_cache import shared_row
-from workflows.plans.access.edition_access import Reader, reader_of
+from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.content.diff.comparison import (
     ObjectChange,
     find_action_on,
@@ -39,19 +39,19 @@ from workflows.plans.content.diff.comparison import (
 )
 from workflows.plans.content.diff.file_comparison import ContentComparison, compare_content_files
 from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.projects.budget_totals import unread_amounts
-from workflows.plans.content.storage.sealing import bytes_of, file_of
+from workflows.plans.content.storage.sealing import find_content_file, read_content_bytes
 from workflows.plans.content.storage.working_copy import ChangeAction
 from workflows.plans.editions.edition_status import unanswered_returns
 from workflows.plans.editions.lifecycle import find_edition, get_document, last_edition
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Decision, Document, Edition
 from workflows.plans.queries.remarks import ObservationView, observations
-from workflows.plans.rules.plan_types import kind_of
+from workflows.plans.rules.plan_types import cycle_kind_of
 from workflows.plans.states import FINAL_STATES
-from workflows.plans.tracking.carried_remarks import PROMISED_IN
+from workflows.plans.tracking.carried_remarks import CONSULTATION_PROMISE_BODY
 
 MAX_SUMMARY_ROWS: Final = 6
 """The number of rows in a list that has to fit on one printed page."""
@@ -75,15 +75,15 @@ class OpenedEdition:
 
     content: Content
     file_id: int
-    is_theirs: bool = False
+    may_edit: bool = False
 
-    def address(self, uid: str) -> str:
+    def object_url(self, uid: str) -> str:
         """Return the URL at which the person edits or reads an object, or "" if it does not exist."""
         if uid not in self.content.items:
             return ""
         return (
             content_address(self.content, uid)
-            if self.is_theirs
+            if self.may_edit
             else object_url_in_edition(self.content, self.file_id, uid)
         )
 
@@ -95,16 +95,16 @@ class ChangeOfObject:
     uid: str
     kind: str
     name: str
-    address: str
+    url: str
     act: ChangeAction | None = None  # None if the object is unchanged
     old_name: str = ""  # set if the object was renamed
     before: int | None = None  # The requested budget before and after.
     after: int | None = None
     fields: Sequence[str] = ()  # the labels of the fields that changed
     is_compared: bool = True  # false if there is no earlier version that this reader may see
-    unread: tuple[int, int] = (0, 0)  # unreadable amounts, which `before` and `after` omit
+    unreadable_counts: tuple[int, int] = (0, 0)  # unreadable amounts, which `before` and `after` omit
     moved: tuple[str, str] | None = None  # the old and new parent; both empty if only the order changed
-    other_years: bool = False  # the budget is distributed differently over the years
+    has_shifted_years: bool = False  # the budget is distributed differently over the years
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,8 +116,8 @@ class Differences:
     count: int  # the total number of changes
     before: int  # satang of the whole plan
     after: int
-    remarked: Collection[str]  # uids of the objects with a remark pinned to them or to one of their parts
-    unread: tuple[int, int]  # unreadable amounts, which `before` and `after` omit
+    remarked_uids: Collection[str]  # uids of the objects with a remark pinned to them or to one of their parts
+    unreadable_counts: tuple[int, int]  # unreadable amounts, which `before` and `after` omit
 
 
 def describe_object_change(
@@ -131,19 +131,22 @@ def describe_object_change(
         uid=uid,
         kind=str(KINDS[content_object.body.kind]),
         name=name_of(content_object),
-        address=new.address(uid),
+        url=new.object_url(uid),
         act=action,
         old_name=name_of(old_object) if old_object and name_of(old_object) != name_of(content_object) else "",
         before=requested_satang(old, uid),
         after=requested_satang(new.content, uid),
         fields=_changed_field_labels(old, new.content, uid) if action is ChangeAction.CHANGED else (),
-        unread=(unread_amounts(old, uid) if old_object else 0, unread_amounts(new.content, uid) if new_object else 0),
+        unreadable_counts=(
+            unread_amounts(old, uid) if old_object else 0,
+            unread_amounts(new.content, uid) if new_object else 0,
+        ),
         moved=_old_and_new_parent(old, new.content, uid) if is_moved or action is ChangeAction.MOVED else None,
-        other_years=action is ChangeAction.CHANGED and has_changed_yearly_amounts(old, new.content, uid),
+        has_shifted_years=action is ChangeAction.CHANGED and has_changed_yearly_amounts(old, new.content, uid),
     )
 
 
-def differences(
+def describe_differences(
     read: Reading,
     document: Document,
     compared: ContentComparison,
@@ -161,12 +164,14 @@ def differences(
         describe_object_change(old, new, change.item.uid, change.act, is_moved=change.is_moved) for change in listed
     ]
     reads_remarks = details and _reads_remarks(document)
-    remarks = observations(read.session, document.unit, kind=kind_of(read.session, document)) if reads_remarks else ()
+    remarks = (
+        observations(read.session, document.unit, kind=cycle_kind_of(read.session, document)) if reads_remarks else ()
+    )
     pinned = {remark.about for remark in remarks}
     remarked = {
         change.uid
         for change in details
-        if change.uid in old.items and pinned & {part.uid for part in old.within(change.uid)}
+        if change.uid in old.items and pinned & {part.uid for part in old.subtree(change.uid)}
     }
     unread = unread_amounts(old), unread_amounts(new.content)
     summary = summarize_changes(compared)
@@ -174,27 +179,27 @@ def differences(
         sentences=summary,
         first=details,
         count=len(compared.changes),
-        before=compared.before,
-        after=compared.after,
-        remarked=remarked,
-        unread=unread,
+        before=compared.old_total,
+        after=compared.new_total,
+        remarked_uids=remarked,
+        unreadable_counts=unread,
     )
 
 
-def compared_once(old: bytes, new: bytes) -> ContentComparison:
+def compare_cached(old: bytes, new: bytes) -> ContentComparison:
     """Compare two content files. The result depends only on their bytes, so recent results are cached."""
     hashes = hashlib.sha256(old).digest(), hashlib.sha256(new).digest()
     return _comparisons.get_or_load(hashes, lambda: compare_content_files(old, new))
 
 
-def readable_bytes(read: Reading, edition: Edition | None) -> VerifiedContentFile | None:
+def load_readable_content(read: Reading, edition: Edition | None) -> VerifiedContentFile | None:
     """Return an edition's content file, or None if it is missing, forbidden to the user or damaged."""
-    if edition is None or (file := file_of(read.session, edition)) is None:
+    if edition is None or (file := find_content_file(read.session, edition)) is None:
         return None
     try:
         document = shared_row(read.session, Document, edition.document_id)
         ensure_readable(read, document, file)
-        return VerifiedContentFile(document, file.id, bytes_of(read.session, file))
+        return VerifiedContentFile(document, file.id, read_content_bytes(read.session, file))
     except (PlanNotFound, SealBroken):
         return None
 
@@ -205,16 +210,20 @@ def differences_between(plan_key: str, before: int, number: int) -> Differences 
     with current_or_new_reading() as read:
         document = get_document(read.session, plan_key)
         old, new = (
-            readable_bytes(read, find_edition(read.session, document, edition_number))
+            load_readable_content(read, find_edition(read.session, document, edition_number))
             for edition_number in (before, number)
         )
-        return differences(read, document, compared_once(old.file, new.file), new.file_id) if old and new else None
+        return (
+            describe_differences(read, document, compare_cached(old.file, new.file), new.file_id)
+            if old and new
+            else None
+        )
 
 
 @blueprint.app_template_global()
 def became_of(remark: ObservationView, plan_key: str, number: int | None = None) -> ChangeOfObject | None:
     """Describe how the object of a pinned remark changed in an edition, by default the newest."""
-    old, new = _sides_of(remark, plan_key, number)
+    old, new = _editions_to_compare(remark, plan_key, number)
     uid = remark.about or ""
     if new is None:
         return None
@@ -223,7 +232,7 @@ def became_of(remark: ObservationView, plan_key: str, number: int | None = None)
     if (content_object := new.content.items.get(uid)) is None:
         return None
     return ChangeOfObject(
-        uid, str(KINDS[content_object.body.kind]), name_of(content_object), new.address(uid), is_compared=False
+        uid, str(KINDS[content_object.body.kind]), name_of(content_object), new.object_url(uid), is_compared=False
     )
 
 
@@ -234,13 +243,13 @@ def proof_of(remark: ObservationView) -> list[Redline]:
         return []
     old = _open_edition_cached(remark.document_id, remark.raised_on)
     new = _open_edition_cached(remark.closed_document_id, remark.closed_in)
-    return redlines(old.content, new.content, remark.about, below=True) if old and new else []
+    return redlines(old.content, new.content, remark.about, with_parts=True) if old and new else []
 
 
 @blueprint.app_template_global()
 def is_untouched(remark: ObservationView, plan_key: str, number: int | None = None) -> bool:
     """Return whether the object of a pinned remark is unchanged."""
-    old, new = _sides_of(remark, plan_key, number)
+    old, new = _editions_to_compare(remark, plan_key, number)
     uid = remark.about or ""
     return (
         old is not None
@@ -257,7 +266,7 @@ def remarks_until(document: Document, number: int) -> dict[str, list[Observation
     if not _reads_remarks(document):
         return remarks_by_object
     with current_or_new_reading() as read:
-        for remark in observations(read.session, document.unit, kind=kind_of(read.session, document)):
+        for remark in observations(read.session, document.unit, kind=cycle_kind_of(read.session, document)):
             is_inherited = remark.document_id < document.id and remark.closed_document_id in {None, document.id}
             if remark.about and (
                 is_inherited or (remark.document_id == document.id and (remark.raised_on or 0) <= number)
@@ -266,12 +275,14 @@ def remarks_until(document: Document, number: int) -> dict[str, list[Observation
     return remarks_by_object
 
 
-def left_untouched(document: Document, number: int) -> list[ObservationView]:
+def remarks_on_unchanged_objects(document: Document, number: int) -> list[ObservationView]:
     """Return the remarks pinned before an edition whose objects that edition did not change."""
     pinned = (remark for remarks in remarks_until(document, number).values() for remark in remarks)
     earlier = (remark for remark in pinned if (remark.document_id, remark.raised_on) != (document.id, number))
     # Promises made in this plan's consultation are not due until next year.
-    due = (remark for remark in earlier if (remark.document_id, remark.body) != (document.id, PROMISED_IN))
+    due = (
+        remark for remark in earlier if (remark.document_id, remark.body) != (document.id, CONSULTATION_PROMISE_BODY)
+    )
     return [remark for remark in due if is_untouched(remark, document.plan_key, number)]
 
 
@@ -286,10 +297,10 @@ def summary_url(plan_key: str, file_id: int) -> str:
 
 
 def _reads_remarks(document: Document) -> bool:
-    return reader_of(current_user.actor.capacity, document) is not Reader.PARTNER
+    return classify_reader(current_user.actor.capacity, document) is not Reader.PARTNER
 
 
-def _sides_of(
+def _editions_to_compare(
     remark: ObservationView, plan_key: str, number: int | None
 ) -> tuple[OpenedEdition | None, OpenedEdition | None]:
     """Return the edition to which a remark was pinned, and the one with which it is compared."""
@@ -312,15 +323,15 @@ def _open_edition(document_id: int, number: int | None) -> OpenedEdition | None:
         session = read.session
         document = session.get_one(Document, document_id)
         edition = last_edition(session, document) if number is None else find_edition(session, document, number)
-        if (content_file := readable_bytes(read, edition)) is None:
+        if (content_file := load_readable_content(read, edition)) is None:
             return None
         may_edit = number is None and may_draft(current_user, document) and document.state not in FINAL_STATES
-        return OpenedEdition(from_file(content_file.file), content_file.file_id, is_theirs=may_edit)
+        return OpenedEdition(content_from_file(content_file.file), content_file.file_id, may_edit=may_edit)
 
 
 def _old_and_new_parent(old: Content, new: Content, uid: str) -> tuple[str, str]:
     """Return the names of an object's old and new parent, or two empty strings if it is the same."""
-    old_parent, new_parent = (content.above(content.items[uid]) for content in (old, new))
+    old_parent, new_parent = (content.parent_of(content.items[uid]) for content in (old, new))
     if (old_parent and old_parent.uid) == (new_parent and new_parent.uid):
         return "", ""
     before, after = (
@@ -342,7 +353,7 @@ def _values_by_label(content: Content, other: Content, uid: str) -> dict[str, li
     """
     values: dict[str, list[object]] = defaultdict(list)
     values[_("Location in the plan")].append(content.items[uid].parent)
-    for content_object in content.within(uid):
+    for content_object in content.subtree(uid):
         if content_object.uid != uid:
             values[str(KINDS[content_object.body.kind])].append(name_of(content_object))
         counterpart = other.items.get(content_object.uid)

@@ -24,11 +24,11 @@ class BudgetChangeRow(NamedTuple):
     name: str
     before: int | None
     after: int | None
-    address: str = ""
+    url: str = ""
     note: str = ""  # a change that the difference does not show
 
     @property
-    def more(self) -> int:
+    def difference(self) -> int:
         """The increase in satang, which is negative for a cut."""
         return (self.after or 0) - (self.before or 0)
 
@@ -39,8 +39,8 @@ def by_project(compared: ContentComparison, new: OpenedEdition) -> list[BudgetCh
     rows = [_row(compared, change, new) for change in budget_changes[:_MAX_PROJECTS]]
     others = len({project.uid for side in (compared.old, compared.new) for project in side.every(Project)}) - len(rows)
     if rows and others:
-        before = compared.before - sum(row.before or 0 for row in rows)
-        after = compared.after - sum(row.after or 0 for row in rows)
+        before = compared.old_total - sum(row.before or 0 for row in rows)
+        after = compared.new_total - sum(row.after or 0 for row in rows)
         unnamed = len(budget_changes) - len(rows)
         note = _("budget has changed in %(count)s of them", count=number(unnamed)) if unnamed else ""
         rows.append(BudgetChangeRow(_("The other projects: %(count)s", count=number(others)), before, after, note=note))
@@ -59,7 +59,7 @@ def _row(compared: ContentComparison, change: ObjectChange, new: OpenedEdition) 
         name_of(change.item),
         requested_satang(compared.old, uid),
         requested_satang(compared.new, uid),
-        new.address(uid),
+        new.object_url(uid),
         note,
     )
 
@@ -68,4 +68,4 @@ def by_year(compared: ContentComparison) -> list[BudgetChangeRow]:
     """Return one row for each year, or no rows if no year's budget changed."""
     old, new = compared.years
     rows = [BudgetChangeRow(year_words(year), old.get(year), new.get(year)) for year in sorted({*old, *new})]
-    return rows if any(row.more for row in rows) else []
+    return rows if any(row.difference for row in rows) else []

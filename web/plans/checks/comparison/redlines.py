@@ -17,10 +17,10 @@ from web.core.text.formatting import number
 from web.core.text.imports.spreadsheets import year_words
 from web.core.text.plan_content import KINDS
 from web.plans.editions.block_labels import titled_differences
-from web.plans.editions.object_descriptions import describe_object, figures_of, name_of
+from web.plans.editions.object_descriptions import describe_object, name_of, yearly_figures
 from workflows.core.numbers import without_exponent
 from workflows.core.richtext.blocks import Image
-from workflows.plans.content.diff.comparison import years_later
+from workflows.plans.content.diff.comparison import period_shift_years
 from workflows.plans.content.diff.word_diff import Edit, inline_diff
 from workflows.plans.content.new_plan.copying import shift_years
 from workflows.plans.content.objects.kinds import Activity, Body, Project, Section
@@ -57,15 +57,15 @@ class Redline:
     figures: Sequence[tuple[str, Sequence[FigureDifference]]]
 
 
-def redlines(old: Content, new: Content, uid: str, *, below: bool = False) -> list[Redline]:
+def redlines(old: Content, new: Content, uid: str, *, with_parts: bool = False) -> list[Redline]:
     """Return the redlines of an object and, for a project or if `with_parts` is set, of its parts that differ."""
     sides = [side for side in (new, old) if uid in side.items]
-    includes_parts = below or any(isinstance(side.items[uid].body, Project) for side in sides)
+    includes_parts = with_parts or any(isinstance(side.items[uid].body, Project) for side in sides)
 
     def objects_in(content: Content) -> dict[str, Item[Body]]:
         if content not in sides:
             return {}
-        parts = content.within(uid) if includes_parts else [content.items[uid]]
+        parts = content.subtree(uid) if includes_parts else [content.items[uid]]
         return {part.uid: part for part in parts}
 
     old_objects = objects_in(old)
@@ -90,7 +90,7 @@ def _redline(old: Content, old_object: Item[Body] | None, new: Content, new_obje
         if (old_object.parent, old_object.body) == (new_object.parent, new_object.body):
             return redline
         # Plans for different periods are compared by the year's position in the period.
-        if year_shift := years_later(old, new):
+        if year_shift := period_shift_years(old, new):
             old_object = replace(old_object, body=shift_years(old_object.body, year_shift))
     before = _texts_by_label(old, old_object)
     after = _texts_by_label(new, new_object)
@@ -103,14 +103,14 @@ def _redline(old: Content, old_object: Item[Body] | None, new: Content, new_obje
         for title, old_text, new_text in pairs
         if old_text != new_text
     ]
-    if old_object and new_object and _order(old_object.body) != _order(new_object.body):
+    if old_object and new_object and _project_rank(old_object.body) != _project_rank(new_object.body):
         lines.append(TextDifference(_("Ranking"), inline_diff("", _("moved elsewhere"))))
     lines += _chapter_lines(old, old_object, new, new_object)
     differing = [line for line in lines if any(edit is not Edit.KEPT for _text, edit in line.segments)]
     return replace(redline, lines=differing, figures=list(_figure_differences(old_object, new_object)))
 
 
-def _order(body: Body) -> int | None:
+def _project_rank(body: Body) -> int | None:
     return body.request.order if isinstance(body, Project) and body.request else None
 
 
@@ -121,7 +121,7 @@ def _texts_by_label(content: Content, content_object: Item[Body] | None) -> dict
     body = content_object.body
     texts: defaultdict[str, list[str]] = defaultdict(list)
     texts[_("Name")].append(body.name)
-    texts[_("Location in the plan")].append(description.above or _("at the top level of the plan"))
+    texts[_("Location in the plan")].append(description.parent_name or _("at the top level of the plan"))
     for title, text in description.facts:
         texts[str(title)].append(text)
     for place in body.places if isinstance(body, Project | Activity) else ():
@@ -155,7 +155,7 @@ def _chapter_lines(
 def _figure_differences(
     old_object: Item[Body] | None, new_object: Item[Body] | None
 ) -> Iterator[tuple[str, list[FigureDifference]]]:
-    before, after = (dict(figures_of(version.body)) if version else {} for version in (old_object, new_object))
+    before, after = (dict(yearly_figures(version.body)) if version else {} for version in (old_object, new_object))
     for title in {**after, **before}:
         old = before.get(title, {})
         new = after.get(title, {})

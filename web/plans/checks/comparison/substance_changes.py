@@ -16,17 +16,17 @@ from engine import Task
 from web.core.composition import Reading, composition, current_or_new_reading
 from web.core.config.settings import Settings
 from web.plans.checks.blueprint import blueprint
-from web.plans.checks.comparison.changes import compared_once, readable_bytes
+from web.plans.checks.comparison.changes import compare_cached, load_readable_content
 from web.plans.checks.comparison.earlier_editions import BaselineFinder
 from web.plans.checks.comparison.summaries import explain_assessment
 from web.plans.working_copy import plan_url_arguments
 from workflows.plans.content.diff.file_comparison import ContentComparison
-from workflows.plans.content.diff.substance import Thresholds, baselines_of, has_changed_tables, substance_of
+from workflows.plans.content.diff.substance import Thresholds, find_baseline_editions, has_changed_tables, substance_of
 from workflows.plans.editions.lifecycle import find_edition, get_document, has_content
-from workflows.plans.editions.required_files import COMMITTEE, SIGNING
+from workflows.plans.editions.required_files import COMMITTEE_STEP, SIGN_SUBMISSION_STEP
 from workflows.plans.models import Document, Edition, PlanFile
 
-_RETURNING: Final = (COMMITTEE, SIGNING, "screen", "regional_review")
+_STEPS_THAT_CAN_RETURN: Final = (COMMITTEE_STEP, SIGN_SUBMISSION_STEP, "screen", "regional_review")
 
 
 class SubstanceAssessment(NamedTuple):
@@ -67,18 +67,18 @@ def assess_substance(compared: ContentComparison, settings: Settings) -> Substan
 
 def assess_edition(read: Reading, document: Document, edition: Edition | None) -> SubstanceAssessment | None:
     """Compare an edition with each baseline that the person may read. A change against any of them counts."""
-    baselines = baselines_of(read.session, document, edition) if edition else []
-    if edition is None or not baselines or not (new := readable_bytes(read, edition)):
+    baselines = find_baseline_editions(read.session, document, edition) if edition else []
+    if edition is None or not baselines or not (new := load_readable_content(read, edition)):
         return None
     finder = BaselineFinder(read, document, edition, read.session.get_one(PlanFile, new.file_id))
     assessments = []
     for baseline in baselines:
-        if old := finder.of(baseline.edition):
+        if old := finder.baseline_for_edition(baseline.edition):
             url = url_for(
                 "findings.compare", **plan_url_arguments(document.plan_key), file_id=new.file_id, since=old.key
             )
-            label = f"{old.called} ({_('approved by the committee')})" if baseline.is_approved else old.called
-            assessment = assess_substance(compared_once(old.written, new.file), composition().settings)
+            label = f"{old.label} ({_('approved by the committee')})" if baseline.is_approved else old.label
+            assessment = assess_substance(compare_cached(old.content_bytes, new.file), composition().settings)
             assessments.append(assessment._replace(called=label, address=url))
     # Below the thresholds only the first comparison shows its figures, and the committee's edition is the newer one.
     deciding = [result for result in assessments if result.has_changed] or assessments[::-1]
@@ -88,7 +88,7 @@ def assess_edition(read: Reading, document: Document, edition: Edition | None) -
 @blueprint.app_template_global()
 def way_to_consult(task: Task) -> str:
     """Explain how a reviewer can request a new consultation. Return "" if the task cannot return the plan."""
-    if task.element_id not in _RETURNING:
+    if task.element_id not in _STEPS_THAT_CAN_RETURN:
         return ""
     advice = _(
         "To have this edition consulted on, send the plan back and say so. "

@@ -13,13 +13,13 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.core.text.formatting import number, with_and
+from web.core.text.formatting import join_with_and, number
 from web.core.text.plan_content import KINDS
 from web.plans.editions.object_descriptions import name_of
 from workflows.core.money import MILLION_BAHT, format_baht, to_million_baht
 from workflows.core.numbers import format_trimmed
 from workflows.core.thai import shortened
-from workflows.plans.content.diff.comparison import ObjectChange, requested_satang, years_later
+from workflows.plans.content.diff.comparison import ObjectChange, period_shift_years, requested_satang
 from workflows.plans.content.diff.file_comparison import ContentComparison
 from workflows.plans.content.diff.substance import ChangedShare, Substance, has_changed_tables, is_plan_level
 from workflows.plans.content.objects.values import Kind
@@ -33,7 +33,7 @@ _KINDS_BY_IMPORTANCE: Final = tuple(dict.fromkeys((*_KEY_KINDS, Kind.PROJECT, Ki
 _MAX_KINDS: Final = 5
 _MAX_NAME_LENGTH: Final = 70
 # 0.01 million baht, in satang
-_SECOND_PLACE: Final = 10**6
+_HUNDREDTH_OF_MILLION_BAHT: Final = 10**6
 
 
 def summarize_changes(compared: ContentComparison) -> list[str]:
@@ -46,7 +46,7 @@ def summarize_changes(compared: ContentComparison) -> list[str]:
         lines.append(_("Further changes: %(count)s.", count=number(others)))
     if unchanged_kinds := _list_unchanged_kinds(compared, compared.changes, _KEY_KINDS):
         lines.append(_("No change in: %(kinds)s.", kinds=unchanged_kinds))
-    if year_shift := years_later(compared.old, compared.new):
+    if year_shift := period_shift_years(compared.old, compared.new):
         lines.append(
             _("The periods are %(count)s years apart. Shifted years do not count as a change.", count=abs(year_shift))
         )
@@ -66,18 +66,18 @@ def explain_assessment(compared: ContentComparison, substance: Substance, kinds:
         return [*map(_describe_kind, _by_kind(substance.changes)), *over]
     unchanged_kinds = _list_unchanged_kinds(compared, (), kinds)
     lines = [_("No change of substance in: %(kinds)s.", kinds=unchanged_kinds)] if unchanged_kinds else []
-    return lines + [_describe_share(description, share) for description, share in shares.items() if share.of]
+    return lines + [_describe_share(description, share) for description, share in shares.items() if share.total]
 
 
 def describe_amount(satang: int, compared_with: int = 0) -> str:
     """Format an amount, in million baht if two decimals are exact for both it and `compared_with`."""
-    if satang < MILLION_BAHT or satang % _SECOND_PLACE or compared_with % _SECOND_PLACE:
+    if satang < MILLION_BAHT or satang % _HUNDREDTH_OF_MILLION_BAHT or compared_with % _HUNDREDTH_OF_MILLION_BAHT:
         return str(_("%(baht)s baht", baht=format_baht(satang)))
     return str(_("%(millions)s million baht", millions=format_trimmed(to_million_baht(satang))))
 
 
 def _describe_budget_shift(substance: Substance) -> str:
-    gained, lost, total = map(describe_amount, (substance.gained, substance.lost, substance.money.of))
+    gained, lost, total = map(describe_amount, (substance.gained, substance.lost, substance.money.total))
     if substance.gained and substance.lost:
         both = _(
             "Project budgets rise by %(gained)s and fall by %(lost)s in total; the larger amount is compared with the"
@@ -104,17 +104,17 @@ def _describe_budget_shift(substance: Substance) -> str:
 
 def _headline(compared: ContentComparison) -> Iterator[str]:
     has_tables = has_changed_tables(compared)
-    if not has_tables or compared.before != compared.after:
+    if not has_tables or compared.old_total != compared.new_total:
         yield _describe_total(compared)
-    elif compared.after:
-        yield _("The total of the project list stays at %(total)s.", total=describe_amount(compared.after))
+    elif compared.new_total:
+        yield _("The total of the project list stays at %(total)s.", total=describe_amount(compared.new_total))
     if has_tables:
         yield _("Tables in chapters have changed. Their amounts are not counted in the plan's budget.")
 
 
 def _describe_total(compared: ContentComparison) -> str:
-    increase = compared.after - compared.before
-    total = describe_amount(compared.after)
+    increase = compared.new_total - compared.old_total
+    total = describe_amount(compared.new_total)
     if increase > 0:
         return str(
             _("The plan's budget rises by %(amount)s to %(total)s.", amount=describe_amount(increase), total=total)
@@ -181,11 +181,11 @@ def _list_unchanged_kinds(compared: ContentComparison, changes: Iterable[ObjectC
         if content_object.body.kind in kinds and is_plan_level(new, content_object)
     }
     unchanged -= {change.item.body.kind for change in changes}
-    return with_and([str(KINDS[kind]) for kind in _KINDS_BY_IMPORTANCE if kind in unchanged])
+    return join_with_and([str(KINDS[kind]) for kind in _KINDS_BY_IMPORTANCE if kind in unchanged])
 
 
 def _describe_share(description: str, share: ChangedShare) -> str:
-    if not share.of:
+    if not share.total:
         return description
     facts = {"what": description, "share": format_trimmed(_per_cent(share)), "threshold": share.threshold}
     if share.is_over:
@@ -195,7 +195,7 @@ def _describe_share(description: str, share: ChangedShare) -> str:
 
 def _per_cent(share: ChangedShare) -> Decimal:
     """Round to two decimals, or to more if a share above the threshold would otherwise look equal to it."""
-    exact = Decimal(100 * share.changed) / share.of
+    exact = Decimal(100 * share.changed) / share.total
     precision = Decimal("0.01")
     while (rounded := exact.quantize(precision, ROUND_HALF_UP)) == share.threshold and share.is_over:
         precision /= 10

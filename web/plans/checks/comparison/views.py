@@ -21,8 +21,8 @@ from web.plans.attachments.files import log_file_access, respond_to_damaged_file
 from web.plans.attachments.read_permissions import readable_content, readable_contents
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.comparison import money_differences
-from web.plans.checks.comparison.changes import OpenedEdition, differences
-from web.plans.checks.comparison.earlier_editions import BaselineFinder, ComparisonBaseline, key_of
+from web.plans.checks.comparison.changes import OpenedEdition, describe_differences
+from web.plans.checks.comparison.earlier_editions import BaselineFinder, ComparisonBaseline, baseline_key_for_file
 from web.plans.checks.comparison.redlines import redlines
 from web.plans.checks.comparison.substance_changes import assess_edition, assess_substance
 from web.plans.checks.comparison.summaries import ACTION_ORDER
@@ -31,7 +31,7 @@ from web.plans.working_copy import load_workspace, plan_url_arguments
 from workflows.plans.access.read_log import FileAccessMethod
 from workflows.plans.content.diff.file_comparison import compare_content_files, read_object_versions
 from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.storage.sealing import bytes_of, contents_of
+from workflows.plans.content.storage.sealing import editions_with_content, read_content_bytes
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.queries.remarks import ObservationView
 
@@ -64,10 +64,10 @@ def compare(cycle: str, unit: str, file_id: int) -> Response:
         if url := _url_of_chosen_pair(document, edition, finder):
             return redirect(url, code=303)
         try:
-            content_bytes = bytes_of(read.session, file)
+            content_bytes = read_content_bytes(read.session, file)
         except SealBroken:
             return respond_to_damaged_file(file)
-        baseline = finder.earlier(parameters.get("since", ""))
+        baseline = finder.find_baseline(parameters.get("since", ""))
         page_url = partial(url_for, "findings.compare", cycle=cycle, unit=unit, file_id=file_id)
         context: dict[str, Any] = {
             "document": document,
@@ -105,18 +105,25 @@ def proof_address(remark: ObservationView) -> str:
             for document_id in (remark.document_id, remark.closed_document_id)
         )
         old, new = (
-            next((file for edition, file in contents_of(read.session, plan) if edition.number == number), None)
+            next(
+                (file for edition, file in editions_with_content(read.session, plan) if edition.number == number), None
+            )
             for plan, number in ((raised, remark.raised_on), (closed, remark.closed_in))
         )
     if old is None or new is None:
         return ""
-    parameters = {**plan_url_arguments(closed.plan_key), "since": key_of(old.id), "about": remark.about, "below": 1}
+    parameters = {
+        **plan_url_arguments(closed.plan_key),
+        "since": baseline_key_for_file(old.id),
+        "about": remark.about,
+        "below": 1,
+    }
     return url_for("findings.compare", file_id=new.id, **parameters)
 
 
 def _url_of_chosen_pair(document: Document, edition: Edition, finder: BaselineFinder) -> str:
     """Return the URL of the later of the two chosen editions, or "" if the current page already shows them."""
-    numbers = {str(number): number for number in finder.own}
+    numbers = {str(number): number for number in finder.readable_editions}
     since = request.args.get("since", "")
     until = numbers.get(request.args.get("edition", ""), edition.number)
     if numbers.get(since, 0) > until:
@@ -124,15 +131,18 @@ def _url_of_chosen_pair(document: Document, edition: Edition, finder: BaselineFi
     if until == edition.number and since == request.args.get("since", ""):
         return ""
     return url_for(
-        "findings.compare", **plan_url_arguments(document.plan_key), file_id=finder.own[until][1].id, since=since
+        "findings.compare",
+        **plan_url_arguments(document.plan_key),
+        file_id=finder.readable_editions[until][1].id,
+        since=since,
     )
 
 
 def _object_context(baseline: ComparisonBaseline, content_bytes: bytes) -> dict[str, Any]:
     uid = request.args["about"]
-    old, new = read_object_versions(baseline.written, content_bytes, uid)
+    old, new = read_object_versions(baseline.content_bytes, content_bytes, uid)
     content_object = new.items.get(uid) or old.items.get(uid)
-    object_redlines = redlines(old, new, uid, below="below" in request.args)
+    object_redlines = redlines(old, new, uid, with_parts="below" in request.args)
     return {"about": uid, "name": name_of(content_object) if content_object else "", "found": object_redlines}
 
 
@@ -140,14 +150,14 @@ def _edition_context(
     read: Reading, document: Document, file: PlanFile, baseline: ComparisonBaseline, content_bytes: bytes
 ) -> dict[str, Any]:
     """Return the context for a whole edition. "proposed" assesses whether the changes are substantive."""
-    compared = compare_content_files(baseline.written, content_bytes)
+    compared = compare_content_files(baseline.content_bytes, content_bytes)
     if request.headers.get("HX-Request"):
         assessment = assess_edition(read, document, read.session.get_one(Edition, file.edition_id))
-        return {"changes": differences(read, document, compared, file.id, ()), "proposed": assessment}
+        return {"changes": describe_differences(read, document, compared, file.id, ()), "proposed": assessment}
     pagination = offset_page("page", len(compared.changes))
     listed = pagination.slice(sorted(compared.changes, key=lambda change: ACTION_ORDER.index(change.act)))
     return {
-        "changes": differences(read, document, compared, file.id, listed),
+        "changes": describe_differences(read, document, compared, file.id, listed),
         "part": pagination,
         "counts": Counter(change.act for change in compared.changes),
         "proposed": assess_substance(compared, composition().settings),

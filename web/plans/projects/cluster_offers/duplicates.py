@@ -1,7 +1,7 @@
 """Selects the projects to search for duplicates, reads the results and compares pairs of projects.
 
 Provinces offer projects for the joint plan of their cluster, and a background job looks for similar ones. A sealed
-project belongs to a submitted, read-only edition. An offer is `VOID` if it was withdrawn or replaced, and `TAKEN` if
+project belongs to a submitted, read-only edition. An offer is `VOID_OFFER_STATES` if it was withdrawn or replaced, and `TAKEN` if
 the cluster has copied it into its plan.
 """
 
@@ -23,14 +23,14 @@ from web.plans.editions.object_descriptions import describe_object, name_of, pro
 from web.plans.projects.search import sealed_project_url
 from web.plans.working_copy import Workspace
 from workflows.core.money import format_baht
-from workflows.organization.geography import provinces_around
+from workflows.organization.geography import provinces_overlapping
 from workflows.plans.content.models import Offer, SealedProject
 from workflows.plans.content.objects.kinds import Activity
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.offers.queries import (
-    VOID,
-    Offered,
+    VOID_OFFER_STATES,
     OfferState,
+    OfferWithState,
     filter_current_offers,
     indexed_projects,
     offered_content,
@@ -44,7 +44,7 @@ from workflows.plans.content.similarity.duplicate_search import (
     DuplicateQuery,
     SearchProgress,
     get_duplicates,
-    progress_of,
+    get_search_progress,
 )
 from workflows.plans.data_requests.inputs import find_cluster
 from workflows.plans.models import Document
@@ -55,14 +55,14 @@ from workflows.plans.states import PlanLevel
 class DuplicateCandidate:
     """A project to compare with, from this plan's working copy, an offer or a sealed edition."""
 
-    line: ProjectSummary | SealedProject
-    offered: Offered | None = None
+    project: ProjectSummary | SealedProject
+    offered: OfferWithState | None = None
     source: SearchSource | None = None
 
     @property
     def uid(self) -> str:
         """The project's UID in its own plan."""
-        return self.line.uid
+        return self.project.uid
 
     @property
     def origin_label(self) -> str:
@@ -70,14 +70,14 @@ class DuplicateCandidate:
         origin = self.source.document.title if self.source is not None else _("Project of this plan")
         if self.offered is not None:
             origin = _("Offer of the province %(name)s", name=area_name(self.offered.row.province))
-        return str(_("%(where)s, funded by a ministry", where=origin) if self.line.ministries else origin)
+        return str(_("%(where)s, funded by a ministry", where=origin) if self.project.ministries else origin)
 
-    def address(self, workspace: Workspace) -> str:
+    def project_url(self, workspace: Workspace) -> str:
         """Return the URL of the project's page."""
         if self.offered is not None:
             return url_for("projects.show_offer", offer_id=self.offered.row.id, **workspace.place)
-        if self.source is not None and isinstance(self.line, SealedProject):
-            return sealed_project_url(self.line, self.source)
+        if self.source is not None and isinstance(self.project, SealedProject):
+            return sealed_project_url(self.project, self.source)
         return url_for("projects.show", uid=self.uid, **workspace.place)
 
 
@@ -89,8 +89,8 @@ class Duplicates:
     """
 
     progress: SearchProgress
-    question: DuplicateQuery
-    others: Mapping[str, DuplicateCandidate]
+    search_query: DuplicateQuery
+    candidates_by_uid: Mapping[str, DuplicateCandidate]
     matches_by_project: Mapping[str, Sequence[tuple[str, Proximity]]]
 
     @classmethod
@@ -98,7 +98,7 @@ class Duplicates:
         cls,
         read: Reading,
         workspace: Workspace,
-        offers: Sequence[Offered],
+        offers: Sequence[OfferWithState],
         offered_projects: Mapping[str, SealedProject],
     ) -> Duplicates:
         """Return the duplicates of a cluster's offers.
@@ -108,9 +108,9 @@ class Duplicates:
         offered = [
             DuplicateCandidate(offered_projects[offer.row.sha256], offer)
             for offer in offers
-            if offer.state not in VOID and offer.row.sha256 in offered_projects
+            if offer.state not in VOID_OFFER_STATES and offer.row.sha256 in offered_projects
         ]
-        cluster_projects = map(DuplicateCandidate, workspace.content.of_projects(summary_of).values())
+        cluster_projects = map(DuplicateCandidate, workspace.content.map_projects(summary_of).values())
         uncopied = (
             candidate for candidate in offered if candidate.offered and candidate.offered.state is not OfferState.TAKEN
         )
@@ -126,7 +126,7 @@ class Duplicates:
             read,
             workspace,
             workspace.document.unit,
-            [candidate.line for candidate in offered],
+            [candidate.project for candidate in offered],
             [*cluster_projects, *uncopied, *sealed],
         )
 
@@ -136,9 +136,9 @@ class Duplicates:
 
         The candidates are the cluster's projects and the ministry-funded projects of the cluster's provinces.
         """
-        projects = list(workspace.content.of_projects(summary_of).values())
+        projects = list(workspace.content.map_projects(summary_of).values())
         sources = _searchable_sources(read, "")
-        neighbours = set(provinces_around(cluster.unit)) - {workspace.document.unit}
+        neighbours = set(provinces_overlapping(cluster.unit)) - {workspace.document.unit}
         candidates = [
             *_sealed_candidates(
                 read, {key: source for key, source in sources.items() if source.document.unit == cluster.unit}
@@ -163,14 +163,14 @@ class Duplicates:
     ) -> Duplicates:
         """Read the progress and results of the search that compares `projects` with `candidates`."""
         sited_projects = [LocatedProject.of(unit, project) for project in projects]
-        sited_candidates = [LocatedProject.of(unit, candidate.line) for candidate in candidates]
+        sited_candidates = [LocatedProject.of(unit, candidate.project) for candidate in candidates]
         search_query = DuplicateQuery.of(workspace.document.id, sited_projects, sited_candidates)
         candidate_uids = {candidate.uid for candidate in candidates}
         if len(projects) == 1:
             candidate_uids.discard(projects[0].uid)
         if not projects or not candidate_uids:
             return cls(SearchProgress.READY, search_query, {}, {})  # There is no pair to compare.
-        progress = progress_of(read.session, search_query.document_id, search_query.sha256)
+        progress = get_search_progress(read.session, search_query.document_id, search_query.sha256)
         return cls(
             progress,
             search_query,
@@ -178,13 +178,13 @@ class Duplicates:
             get_duplicates(read.session, search_query),
         )
 
-    def of(self, uid: str, *, but: str = "") -> list[tuple[DuplicateCandidate, Proximity]]:
+    def matches_of(self, uid: str, *, except_uid: str = "") -> list[tuple[DuplicateCandidate, Proximity]]:
         """Return the likely duplicates of one project, the most similar first."""
         matches = self.matches_by_project.get(uid, ())
         return [
-            (self.others[candidate_uid], similarity)
+            (self.candidates_by_uid[candidate_uid], similarity)
             for candidate_uid, similarity in matches
-            if candidate_uid in self.others and candidate_uid != but
+            if candidate_uid in self.candidates_by_uid and candidate_uid != except_uid
         ]
 
 
@@ -202,7 +202,7 @@ def duplicates_of(read: Reading, workspace: Workspace) -> Duplicates | None:
 
 def compare_project_summaries(project: ProjectSummary, candidate: DuplicateCandidate) -> list[tuple[str, str, str]]:
     """Return rows of a heading and two projects' values, for the facts that the search shows."""
-    return _pair_facts(_summary_facts(project), _summary_facts(candidate.line))
+    return _pair_facts(_summary_facts(project), _summary_facts(candidate.project))
 
 
 def compare_offer_with_candidate(
@@ -221,7 +221,7 @@ def compare_offer_with_candidate(
     elif candidate.source is None:
         candidate_facts = _detailed_facts(workspace.content, candidate.uid)
     else:
-        candidate_facts = _summary_facts(candidate.line)
+        candidate_facts = _summary_facts(candidate.project)
         offer_facts = {title: offer_facts.get(title, "") for title in candidate_facts}
     return _pair_facts(offer_facts, candidate_facts)
 
@@ -245,7 +245,7 @@ def _summary_facts(summary: ProjectSummary | SealedProject) -> dict[str, str]:
 def _detailed_facts(content: Content, uid: str, offer: Offer | None = None) -> dict[str, str]:
     project = content.items[uid]
     money = content.money(uid)
-    summary = content.of_projects(summary_of)[uid]
+    summary = content.map_projects(summary_of)[uid]
     facts: dict[str, str] = {
         **_summary_facts(summary),
         _("Provinces that it serves"): province_words((*summary.areas, *(offer.provinces.split() if offer else ()))),
@@ -268,7 +268,7 @@ def read_projects_of_other_plan(
         if source.document.id == plan.id
     }
     projects = {
-        candidate.uid: candidate.line for candidate in _sealed_candidates(read, sources, SealedProject.uid.in_(uids))
+        candidate.uid: candidate.project for candidate in _sealed_candidates(read, sources, SealedProject.uid.in_(uids))
     }
     return projects, next((source.edition for source in sources.values()), None)
 

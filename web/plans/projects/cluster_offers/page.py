@@ -19,7 +19,7 @@ from engine import Task, TaskFilter, sought_words
 from web.core.composition import Reading
 from web.core.pagination import offset_page
 from web.plans.editions.object_descriptions import describe_object, name_of, province_words
-from web.plans.panels.late_inputs import sender_of
+from web.plans.panels.late_inputs import addendum_sender
 from web.plans.projects.cluster_offers.duplicates import (
     Duplicates,
     compare_offer_with_candidate,
@@ -29,14 +29,19 @@ from web.plans.projects.cluster_offers.duplicates import (
 from web.plans.working_copy import Workspace
 from workflows.core.money import format_baht
 from workflows.plans.content.models import Offer, SealedProject
-from workflows.plans.content.new_plan.copying import copies_in
+from workflows.plans.content.new_plan.copying import copies_by_origin
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.offers.merged import parts_from, remnants_of_offer, source_province, strays_of
+from workflows.plans.content.offers.merged import (
+    parts_from_offers,
+    remnants_of_offer,
+    source_province,
+    stray_parts_by_project,
+)
 from workflows.plans.content.offers.queries import (
-    IN_THE_PLAN,
-    VOID,
-    Offered,
+    ACCEPTED_OFFER_STATES,
+    VOID_OFFER_STATES,
     OfferState,
+    OfferWithState,
     cluster_project_uids,
     filter_current_offers,
     find_offer_holder,
@@ -46,14 +51,14 @@ from workflows.plans.content.offers.queries import (
     last_sealed_edition,
     offered_content,
     offers_in_projects,
-    offers_of,
+    offers_of_project,
     offers_to,
 )
-from workflows.plans.content.offers.sending import hash_of, member_provinces
-from workflows.plans.content.projects.budget_totals import project_budget, unread_in_budget
+from workflows.plans.content.offers.sending import member_provinces, offer_hash
+from workflows.plans.content.projects.budget_totals import count_omitted_from_budget, project_budget
 from workflows.plans.content.projects.summaries import ProjectSummary, summary_of
 from workflows.plans.content.similarity.across_plans import Proximity
-from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.data_requests.inputs import is_signed, takes_only_addenda
 from workflows.plans.models import Document
 from workflows.plans.queries.registers import inputs_to
@@ -73,7 +78,7 @@ OFFER_STATE_LABELS: Final[Mapping[OfferState, LazyString]] = {
 # The CSS class of each state's badge, and its icon.
 OFFER_STATE_STYLES: Final = {
     **dict.fromkeys(OfferState, ("", "x-lg")),
-    **dict.fromkeys(IN_THE_PLAN, ("chip-done", "check-circle")),
+    **dict.fromkeys(ACCEPTED_OFFER_STATES, ("chip-done", "check-circle")),
     OfferState.OPEN: ("chip-brand", "hourglass-split"),
     OfferState.LATE: ("chip-due", "clock"),
     OfferState.KEPT: ("", "clock"),
@@ -109,16 +114,16 @@ def sent_offers_context(read: Reading, workspace: Workspace) -> dict[str, Any]:
     current_offers = {offer.row.uid: offer for offer in filter_current_offers(all_offers).values()}
     changed = {uid for uid, offer in current_offers.items() if has_changed(content, offer)}
     already_offered = {
-        uid for uid, offer in current_offers.items() if offer.waits or offer.state in IN_THE_PLAN
+        uid for uid, offer in current_offers.items() if offer.awaits_answer or offer.state in ACCEPTED_OFFER_STATES
     } - changed
     words = sought_words(request.args.get("q", ""))
     selected_uid = request.args.get("project", "")
     offerable = [
         project
-        for project in (content.of_projects(summary_of).values() if workspace.may_write else ())
+        for project in (content.map_projects(summary_of).values() if workspace.may_write else ())
         if project.uid not in already_offered
         and selected_uid in ("", project.uid)
-        and all(word in project.words for word in words)
+        and all(word in project.search_text for word in words)
     ]
     project_page = offset_page("page", len(offerable))
     offer_page = offset_page("offers", len(current_offers))
@@ -129,7 +134,7 @@ def sent_offers_context(read: Reading, workspace: Workspace) -> dict[str, Any]:
     likely_duplicates = {
         project.uid: [
             (candidate, similarity, compare_project_summaries(project, candidate))
-            for candidate, similarity in duplicates.of(project.uid)
+            for candidate, similarity in duplicates.matches_of(project.uid)
         ]
         for project in projects
         if duplicates is not None
@@ -163,7 +168,7 @@ def received_offers_context(read: Reading, workspace: Workspace) -> dict[str, An
     """Return a page of a cluster's offers, unanswered ones first, each with its likeliest duplicate."""
     all_offers = offers_to(read.session, workspace.document)
     current_offers = list(filter_current_offers(all_offers).values())
-    offers = sorted(current_offers, key=lambda offer: (not offer.waits, offer.row.province))
+    offers = sorted(current_offers, key=lambda offer: (not offer.awaits_answer, offer.row.province))
     page = offset_page("page", len(offers))
     offered_projects = indexed_projects(read.session, offers)
     page_offers = page.slice(offers)
@@ -171,9 +176,9 @@ def received_offers_context(read: Reading, workspace: Workspace) -> dict[str, An
         "offers": page_offers,
         "part": page,
         "lines": offered_projects,
-        "waiting": sum(offer.waits for offer in offers),
+        "waiting": sum(offer.awaits_answer for offer in offers),
         "duplicates": Duplicates.of_offers(read, workspace, current_offers, offered_projects)
-        if any(offer.waits for offer in page_offers)
+        if any(offer.awaits_answer for offer in page_offers)
         else None,
         "budgets": {
             offer.row.id: _budget(offered_content(read.session, offer.row), offer.row.uid) for offer in page_offers
@@ -222,26 +227,30 @@ def project_offers_context(read: Reading, workspace: Workspace, uid: str) -> dic
     if (cluster := find_offer_holder(read.session, workspace.document, read.now)) is None:
         return None
     key = workspace.document.unit, uid
-    offer = filter_current_offers(offers_of(read.session, cluster, key)).get(key)
+    offer = filter_current_offers(offers_of_project(read.session, cluster, key)).get(key)
     return {"own": offer, "has_changed": offer is not None and has_changed(workspace.content, offer)}
 
 
-def offers_in_cluster_plan(read: Reading, province: Document) -> dict[str, Offered]:
+def offers_in_cluster_plan(read: Reading, province: Document) -> dict[str, OfferWithState]:
     """Return a province's offers that are in its cluster's plan, by project UID."""
     cluster = find_offer_holder(read.session, province, read.now) if province.level == PlanLevel.PROVINCE else None
     offers = offers_to(read.session, cluster, Offer.province == province.unit, Offer.into != "") if cluster else []
     latest_by_uid = {offer.row.uid: offer for offer in offers}
-    return {uid: offer for uid, offer in latest_by_uid.items() if offer.state in IN_THE_PLAN}
+    return {uid: offer for uid, offer in latest_by_uid.items() if offer.state in ACCEPTED_OFFER_STATES}
 
 
-def has_changed(content: Content, offered: Offered) -> bool:
+def has_changed(content: Content, offered: OfferWithState) -> bool:
     """Return whether a province's project has changed since it was offered."""
     row = offered.row
-    return offered.state not in VOID and row.uid in content.items and hash_of(content, row.uid) != row.sha256
+    return (
+        offered.state not in VOID_OFFER_STATES
+        and row.uid in content.items
+        and offer_hash(content, row.uid) != row.sha256
+    )
 
 
 def _answer_form_context(
-    read: Reading, workspace: Workspace, offered: Offered, offer_content: Content
+    read: Reading, workspace: Workspace, offered: OfferWithState, offer_content: Content
 ) -> dict[str, Any]:
     """Return the template variables that a cluster needs to answer an offer."""
     all_offers = offers_to(read.session, workspace.document)
@@ -250,26 +259,26 @@ def _answer_form_context(
     offers = list(filter_current_offers(all_offers).values())
     # The cluster's project that contains an offer of this project, if any.
     host_uid = cluster_project_uids(content, all_offers).get(offered.key)
-    is_searched = offered.state not in VOID and any(offer.row is row for offer in offers)
+    is_searched = offered.state not in VOID_OFFER_STATES and any(offer.row is row for offer in offers)
     duplicates = (
         Duplicates.of_offers(read, workspace, offers, indexed_projects(read.session, offers)) if is_searched else None
     )
-    likely_duplicates = duplicates.of(row.uid, but=row.into) if duplicates is not None else []
+    likely_duplicates = duplicates.matches_of(row.uid, except_uid=row.into) if duplicates is not None else []
     suggested_uids = [
         *filter(None, [host_uid]),
         *(candidate.uid for candidate, _near in likely_duplicates if candidate.uid in content.items),
     ]
     tasks = _open_tasks(read, workspace, "settle_addendum") if offered.state is OfferState.LATE else ()
-    copied_project = copies_in(content).get(offered.key)
-    summaries = content.of_projects(summary_of)
+    copied_project = copies_by_origin(content).get(offered.key)
+    summaries = content.map_projects(summary_of)
     # Whether accepting this offer would replace what an earlier one put into the plan.
     replaces = (
         host_uid
-        and offered.state not in IN_THE_PLAN
-        and (copied_project or parts_from(content, host_uid, row, all_offers))
+        and offered.state not in ACCEPTED_OFFER_STATES
+        and (copied_project or parts_from_offers(content, host_uid, row, all_offers))
     )
     uids_with_leftovers = [
-        *strays_of(read.session, content, [offer for offer in all_offers if offer.key == offered.key])
+        *stray_parts_by_project(read.session, content, [offer for offer in all_offers if offer.key == offered.key])
     ]
     leftovers = (
         _offer_leftovers(content, uid, row, all_offers)
@@ -293,13 +302,13 @@ def _answer_form_context(
         },
         "may_take": offered.is_admitted and not is_signed(workspace.document),
         "sealed_edition": last_sealed_edition(read.session, workspace.document),
-        "task": next((task for task in tasks if sender_of(task) == row.province), None),
+        "task": next((task for task in tasks if addendum_sender(task) == row.province), None),
     }
 
 
 def _budget(content: Content, uid: str) -> dict[str, int]:
     """Return a project's budget, and the number of its amounts that could not be parsed."""
-    return {"satang": project_budget(content, uid), "unread": unread_in_budget(content, uid)}
+    return {"satang": project_budget(content, uid), "unread": count_omitted_from_budget(content, uid)}
 
 
 def _project_option(project: ProjectSummary) -> tuple[str, str]:
@@ -308,9 +317,9 @@ def _project_option(project: ProjectSummary) -> tuple[str, str]:
     return project.name or _("Project"), " · ".join(filter(None, facts))
 
 
-def _offer_leftovers(content: Content, uid: str, row: Offer, offers: Sequence[Offered]) -> dict[str, Any] | None:
+def _offer_leftovers(content: Content, uid: str, row: Offer, offers: Sequence[OfferWithState]) -> dict[str, Any] | None:
     """Return the parts and provinces of an offer that remain in a project that should no longer have them."""
-    if uid not in content.of_projects(summary_of):
+    if uid not in content.map_projects(summary_of):
         return None
     parts, provinces = remnants_of_offer(content, uid, row, offers)
     part_budgets = [(name_of(part), sum(content.money(part.uid).values())) for part in parts]
@@ -320,7 +329,7 @@ def _offer_leftovers(content: Content, uid: str, row: Offer, offers: Sequence[Of
 
 
 def _changed_budgets(
-    read: Reading, workspace: Workspace, cluster: Document, offers: Sequence[Offered]
+    read: Reading, workspace: Workspace, cluster: Document, offers: Sequence[OfferWithState]
 ) -> dict[int, tuple[int, int, int | None]]:
     """Return the accepted offers whose copy has a different budget, by offer ID.
 
@@ -334,7 +343,7 @@ def _changed_budgets(
         return {}
     copies: Mapping[str, ProjectSummary | SealedProject]
     if workspace.document.level == PlanLevel.CLUSTER:
-        copies = workspace.content.of_projects(summary_of)
+        copies = workspace.content.map_projects(summary_of)
         edition = None
     else:
         copies, edition = read_projects_of_other_plan(read, workspace, cluster, [offer.row.into for offer in accepted])
@@ -348,7 +357,7 @@ def _changed_budgets(
     return changes
 
 
-def _merged_offers_context(read: Reading, cluster: Document, offers: Sequence[Offered]) -> dict[str, Any]:
+def _merged_offers_context(read: Reading, cluster: Document, offers: Sequence[OfferWithState]) -> dict[str, Any]:
     """Return the template variables about merged offers.
 
     `bare` holds the IDs of the offers that have no part in the cluster's project. `into_from` maps each offer's ID to
@@ -356,10 +365,10 @@ def _merged_offers_context(read: Reading, cluster: Document, offers: Sequence[Of
     """
     if not (merged := [offer.row for offer in offers if offer.state is OfferState.MERGED]):
         return {"bare": set(), "into_from": {}}
-    content = content_of(read.session, cluster)
+    content = get_working_content(read.session, cluster)
     merged = [row for row in merged if row.into in content.items]
     return {
-        "bare": {row.id for row in merged if not parts_from(content, row.into, row, offers)},
+        "bare": {row.id for row in merged if not parts_from_offers(content, row.into, row, offers)},
         "into_from": {row.id: source_province(content.items[row.into], cluster) for row in merged},
     }
 

@@ -19,32 +19,32 @@ from web.core.composition import Reading, current_or_new_reading
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.plans.checks.display import is_own_plan
-from web.plans.panels.late_inputs import sender_of
+from web.plans.panels.late_inputs import addendum_sender
 from web.plans.plan_page.page import may_draft
 from web.plans.projects.blueprint import blueprint
 from web.plans.working_copy import plan_url_arguments, reads_working_copy
 from workflows.plans.content.checks.blocking_rules import SUBMISSION_STEPS
 from workflows.plans.content.models import Offer
 from workflows.plans.content.offers.queries import (
-    VOID,
-    Offered,
+    VOID_OFFER_STATES,
     OfferState,
+    OfferWithState,
     filter_current_offers,
     find_offer_holder,
     input_texts,
     last_sealed_edition,
+    offers_sent_by,
     offers_to,
-    sent_by,
 )
 from workflows.plans.data_requests.inputs import find_cluster, takes_only_addenda
 from workflows.plans.editions.lifecycle import find_document, get_document
-from workflows.plans.editions.required_files import INVITING, SIGNING, SendingStep
+from workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGN_SUBMISSION_STEP, SendingStep
 from workflows.plans.models import Document, Edition
 from workflows.plans.queries.registers import InputView
 from workflows.plans.states import InputState, PlanLevel
 
 # The text of a line, its offer, and the number of an edition sealed before the offer was answered (or 0).
-InputProjectLine = tuple[str, Offered | None, int]
+InputProjectLine = tuple[str, OfferWithState | None, int]
 _CLUSTER_INPUT_STEP: Final = ("provincial-plan", "cluster_input")
 _SETTLE_ADDENDUM_STEP: Final = "settle_addendum"
 
@@ -61,7 +61,7 @@ def offering_slots(read: Reading, task: Task) -> Contribution | None:
     province = _editable_plan(read, task) if (task.process_id, task.element_id) == _CLUSTER_INPUT_STEP else None
     if province is None or (cluster := find_cluster(read.session, province)) is None:
         return None
-    count = len(sent_by(read.session, cluster, province.unit))
+    count = len(offers_sent_by(read.session, cluster, province.unit))
     context = {"count": count, "is_late": takes_only_addenda(cluster), "address": _offers_url(province)}
     return Contribution("projects/slots/offering.html", context)
 
@@ -71,7 +71,7 @@ def waiting_slots(read: Reading, task: Task) -> Contribution | None:
 
     The task that settles an addendum counts only that province's late offers.
     """
-    is_signing = task.element_id in {INVITING, SIGNING}
+    is_signing = task.element_id in {SIGN_INVITATION_STEP, SIGN_SUBMISSION_STEP}
     is_sending = is_signing or SendingStep(task.process_id, task.element_id) in SUBMISSION_STEPS
     cluster = _plan_of_open_task(read, task) if task.process_id == "cluster-plan" or is_sending else None
     if cluster is None or cluster.level != PlanLevel.CLUSTER:
@@ -79,9 +79,11 @@ def waiting_slots(read: Reading, task: Task) -> Contribution | None:
     if not (may_draft(current_user, cluster) or (is_signing and is_own_plan(cluster))):
         return None
     is_addendum = task.element_id == _SETTLE_ADDENDUM_STEP
-    conditions = (Offer.province == sender_of(task), Offer.input_id.is_not(None)) if is_addendum else ()
+    conditions = (Offer.province == addendum_sender(task), Offer.input_id.is_not(None)) if is_addendum else ()
     waiting = [
-        offer for offer in filter_current_offers(offers_to(read.session, cluster, *conditions)).values() if offer.waits
+        offer
+        for offer in filter_current_offers(offers_to(read.session, cluster, *conditions)).values()
+        if offer.awaits_answer
     ]
     if not waiting:
         return None
@@ -115,7 +117,7 @@ def lines_of_inputs(rows: Sequence[InputView]) -> list[list[InputProjectLine]]:
     return [list(_match_lines_to_offers(row, *offers_by_plan[row.to])) if row.projects else [] for row in rows]
 
 
-def _offers_and_sealed_edition(read: Reading, plan_key: str) -> tuple[list[Offered], Edition | None]:
+def _offers_and_sealed_edition(read: Reading, plan_key: str) -> tuple[list[OfferWithState], Edition | None]:
     """Return a cluster plan's offers and last sealed edition, if the user belongs to that cluster."""
     cluster = get_document(read.session, plan_key)
     offers = offers_to(read.session, cluster) if is_own_plan(cluster) else []
@@ -123,7 +125,7 @@ def _offers_and_sealed_edition(read: Reading, plan_key: str) -> tuple[list[Offer
 
 
 def _match_lines_to_offers(
-    province_input: InputView, offers: Sequence[Offered], sealed: Edition | None
+    province_input: InputView, offers: Sequence[OfferWithState], sealed: Edition | None
 ) -> Iterator[InputProjectLine]:
     """Yield each line of an input with the offer of the same name.
 
@@ -135,16 +137,16 @@ def _match_lines_to_offers(
         offer for offer in province_offers if offer.row.input_id is None
     ]
     current_offers = filter_current_offers(province_offers)
-    offers_by_name: dict[str, list[Offered]] = {}
+    offers_by_name: dict[str, list[OfferWithState]] = {}
     for key, offer in filter_current_offers(input_offers).items():
-        if offer.state is not OfferState.WITHDRAWN and current_offers[key].state not in VOID:
+        if offer.state is not OfferState.WITHDRAWN and current_offers[key].state not in VOID_OFFER_STATES:
             is_superseded = province_input.state == InputState.CARRIED_OVER and current_offers[key] is not offer
             displayed_offer = replace(offer, state=OfferState.REPLACED) if is_superseded else current_offers[key]
             offers_by_name.setdefault(offer.row.name, []).append(displayed_offer)
     for line in filter(str.strip, province_input.projects.splitlines()):
         matches = offers_by_name.get(line.strip())
         offered = matches.pop(0) if matches else None
-        answered_at = offered.row.answered_at if offered and offered.state not in VOID else None
+        answered_at = offered.row.answered_at if offered and offered.state not in VOID_OFFER_STATES else None
         if sealed and sealed.sealed_at and answered_at and answered_at > sealed.sealed_at:
             yield line, offered, sealed.number
         else:
@@ -155,7 +157,9 @@ def _prefill_from_offers(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the input form's project list from the offers, so that nobody has to type it again."""
     province = _editable_plan(read, task)
     cluster = find_cluster(read.session, province) if province is not None else None
-    offers = sent_by(read.session, cluster, province.unit) if province is not None and cluster is not None else ()
+    offers = (
+        offers_sent_by(read.session, cluster, province.unit) if province is not None and cluster is not None else ()
+    )
     return input_texts(offers) if offers else {}
 
 

@@ -14,7 +14,7 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from web.core.composition import composition, reading, transact
-from web.core.http.submitted_forms import sent_from
+from web.core.http.submitted_forms import form_source_url
 from web.core.permissions.route_guards import background, signed_in
 from web.plans.projects.blueprint import blueprint
 from web.plans.projects.cluster_offers.duplicates import duplicates_of
@@ -34,11 +34,11 @@ from workflows.plans.content.offers.sending import MAX_TEXT_LENGTH, offer_projec
 from workflows.plans.content.similarity.duplicate_search import (
     DuplicateSearchRunner,
     SearchProgress,
-    progress_of,
+    get_search_progress,
     request_search,
 )
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.paper_records.exchange.queries import partners_of
+from workflows.plans.paper_records.exchange.queries import exchange_partners
 from workflows.plans.states import PlanLevel
 
 _SEARCH_LOCK: Final = threading.Lock()
@@ -68,7 +68,7 @@ def duplicates_progress(cycle: str, unit: str) -> Response:
     with reading() as read:
         document = load_workspace(read, cycle, unit).document
         # The parameter "of" is the hash of the search that the page waits for.
-        progress = progress_of(read.session, document.id, request.args.get("of", ""))
+        progress = get_search_progress(read.session, document.id, request.args.get("of", ""))
     return Response(
         status=204, headers={} if progress is SearchProgress.WAITING else {"HX-Trigger": "duplicates-sought"}
     )
@@ -85,13 +85,13 @@ def seek_duplicates(cycle: str, unit: str) -> Response:
         duplicates = duplicates_of(read, load_workspace(read, cycle, unit))
     is_script = bool(request.headers.get("HX-Request"))
     if duplicates is not None and duplicates.progress is not SearchProgress.READY:
-        transact(lambda uow: request_search(uow, duplicates.question))
+        transact(lambda uow: request_search(uow, duplicates.search_query))
         if not is_script:
             with _SEARCH_LOCK:
-                DuplicateSearchRunner(composition().engine).seek_due(duplicates.question.document_id)
+                DuplicateSearchRunner(composition().engine).run_due_searches(duplicates.search_query.document_id)
     if is_script:
         return Response(status=204)
-    return redirect(sent_from() or url_for("projects.offers", cycle=cycle, unit=unit), code=303)
+    return redirect(form_source_url() or url_for("projects.offers", cycle=cycle, unit=unit), code=303)
 
 
 @blueprint.post("/offers")
@@ -183,7 +183,7 @@ def withdraw_offer(cycle: str, unit: str, offer_id: int) -> Response:
 def _external_partners(plan_key: str) -> list[str]:
     """Return the units in other installations with which this plan exchanges offers."""
     with reading() as read:
-        return partners_of(read.session, get_document(read.session, plan_key), read.now)
+        return exchange_partners(read.session, get_document(read.session, plan_key), read.now)
 
 
 def _writable_plan_key(cycle: str, unit: str) -> str:

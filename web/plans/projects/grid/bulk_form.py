@@ -20,10 +20,10 @@ from web.plans.projects.grid.cells import FieldError
 from web.plans.projects.grid.listing import NONE
 from workflows.core.thai import canonical
 from workflows.plans.content.editing.name_resolution import match_candidates
-from workflows.plans.content.objects.issue_numbers import label_of
+from workflows.plans.content.objects.issue_numbers import item_label
 from workflows.plans.content.objects.kinds import Issue, ProjectSet
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.unmatched_names import OFFICE
+from workflows.plans.content.objects.unmatched_names import OFFICE_FIELD
 from workflows.plans.content.objects.values import Party
 from workflows.plans.content.projects.bulk_changes import Change, MoveToIssue, MoveToSet, Reassign, ScaleAmounts, Shift
 
@@ -35,7 +35,7 @@ class BulkForm:
     """The options of each field, and the change that the submitted values describe."""
 
     def __init__(self, session: Session, content: Content, *, is_office: bool) -> None:
-        issues = {issue.uid: label_of(content, issue) or _("Development issue") for issue in content.every(Issue)}
+        issues = {issue.uid: item_label(content, issue) or _("Development issue") for issue in content.every(Issue)}
         sets = (
             {}
             if is_office
@@ -49,7 +49,7 @@ class BulkForm:
             "step": {"1": _("the nearest satang"), "100": _("the nearest baht"), "10000": _("the nearest 100 baht")},
             "to_issue": issues,
             "to_set": {**sets, NONE: _("Not in a set")} if sets else {},
-            "to_office": {} if is_office else match_candidates(session, content, OFFICE),
+            "to_office": {} if is_office else match_candidates(session, content, OFFICE_FIELD),
         }
         self.options["change"] = {name: str(title) for name, title in CHANGES.items() if self.options.get(name, True)}
         self.values = {name: request.form.get(name, "") for name in (*self.options, "percent")}

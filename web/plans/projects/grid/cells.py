@@ -17,7 +17,7 @@ from workflows.core.money import format_baht
 from workflows.plans.content.objects.kinds import Activity, Body
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import YEARS
-from workflows.plans.content.projects.cell_edits import OFFICE, CellEdit, CellProblem, cells_of
+from workflows.plans.content.projects.cell_edits import OFFICE, CellEdit, CellProblem, grid_cells
 
 _MESSAGES: Final = {
     CellProblem.NOT_AN_AMOUNT: _l("Enter an amount in baht, such as 1,250,000."),
@@ -107,12 +107,12 @@ class ProjectGrid:
             if problem is CellProblem.UNAVAILABLE or (item := self._content.items.get(edit.uid)) is None:
                 errors.append(FieldError("project-grid", f"“{edit.text}”: {_MESSAGES[CellProblem.UNAVAILABLE]}"))
             else:
-                cell = self._cell(edit.uid, edit.column, cells_of(self._content, item))
+                cell = self._cell(edit.uid, edit.column, grid_cells(self._content, item))
                 errors.append(FieldError(f"cell:{cell.key}", f"{item.body.name}, “{edit.text or '-'}”: {cell.error}"))
         return errors
 
     def _row(self, item: Item[Body]) -> GridRow:
-        stored = cells_of(self._content, item)
+        stored = grid_cells(self._content, item)
         amounts = [cell_value for cell_value in stored.values() if isinstance(cell_value, int)]
         office, *years = (self._cell(item.uid, str(column), stored) for column in (OFFICE, *self.years))
         return GridRow(item.uid, item.body.name, office, years, format_baht(sum(amounts)) if amounts else "")

@@ -14,19 +14,19 @@ from engine import sought_words
 from web.plans.projects.working_copy import AssignedOffice
 from web.plans.working_copy import Workspace
 from workflows.organization.name_order import name_order
-from workflows.plans.content.objects.issue_numbers import label_of
+from workflows.plans.content.objects.issue_numbers import item_label
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.unmatched_names import issue_number
 from workflows.plans.content.objects.values import YEARS
-from workflows.plans.content.projects.lead_offices import leads_in, office_key, office_name
+from workflows.plans.content.projects.lead_offices import lead_offices_in, office_key, office_name
 from workflows.plans.content.projects.project_issues import issues_of
 from workflows.plans.content.projects.summaries import ProjectSummary, summary_of
 
 # The filter value for projects without a set, an issue or an office.
 NONE: Final = "none"
 FILTERS: Final = ("q", "set", "issue", "office")
-_VIEW: Final = (*FILTERS, "sort", "activities", "page")
+_VIEW_PARAMETERS: Final = (*FILTERS, "sort", "activities", "page")
 _YEARS: Final = {str(year): year for year in YEARS}
 
 
@@ -39,20 +39,20 @@ class Facets(NamedTuple):
 
 def grid_url(endpoint: str = "projects.index", **changed: object) -> str:
     """Return a URL in the current plan that keeps the grid's filters, order and page."""
-    query: dict[str, Any] = {name: request.args.get(name) or None for name in _VIEW}
+    query: dict[str, Any] = {name: request.args.get(name) or None for name in _VIEW_PARAMETERS}
     return url_for(endpoint, **(request.view_args or {}), **(query | changed))
 
 
 def facets_of(content: Content, project: Item[Project]) -> Facets:
     """Return a project's issues, and the offices that lead it or one of its activities."""
-    leads = leads_in(project.body, *(activity.body for activity in content.parts(project.uid, Activity)))
+    leads = lead_offices_in(project.body, *(activity.body for activity in content.parts(project.uid, Activity)))
     issues = tuple(issue if isinstance(issue, str) else issue.uid for issue in issues_of(content, project))
     return Facets(issues, {office_key(office): office_name(office) for office in leads})
 
 
 def issue_name(content: Content, key: str) -> str:
     """Return the name of one of `Facets.issues`."""
-    return label_of(content, content.items[key]) if key in content.items else key
+    return item_label(content, content.items[key]) if key in content.items else key
 
 
 class ProjectListing:
@@ -60,21 +60,21 @@ class ProjectListing:
 
     def __init__(self, space: Workspace, office: AssignedOffice | None) -> None:
         self._content = space.whole
-        self.summaries = space.whole.of_projects(summary_of)
-        self._facets = space.whole.of_projects(facets_of)
+        self.summaries = space.whole.map_projects(summary_of)
+        self._facets = space.whole.map_projects(facets_of)
         if office is not None:
             self.summaries = {uid: project for uid, project in self.summaries.items() if uid in office.reads.projects}
             self._facets = {uid: self._facets[uid] for uid in self.summaries}
         self.is_filtered = any(request.args.get(name) for name in FILTERS)
-        self.found = self._matching() if self.is_filtered else list(self.summaries.values())
+        self.matching_projects = self._matching() if self.is_filtered else list(self.summaries.values())
         order = request.args.get("sort", "")
         if key := _sort_key(order.removeprefix("-")):
-            self.found.sort(key=key, reverse=order.startswith("-"))
+            self.matching_projects.sort(key=key, reverse=order.startswith("-"))
 
     def issues(self) -> dict[str, str]:
         """Return the issues that have projects, in the plan's order."""
         used = {key for facets in self._facets.values() for key in facets.issues}
-        positions = self._content.places
+        positions = self._content.index_by_uid
         ordered = sorted(used, key=lambda key: (positions.get(key, len(positions)), issue_number(key), key))
         return {key: issue_name(self._content, key) for key in ordered}
 
@@ -96,7 +96,7 @@ class ProjectListing:
             if parent in ("", project.parent or NONE)
             and (not issue or issue in (self._facets[project.uid].issues or (NONE,)))
             and (not office or office in (self._facets[project.uid].offices or (NONE,)))
-            and all(word in project.words for word in words)
+            and all(word in project.search_text for word in words)
         ]
 
 

@@ -10,4 +10,4 @@ from workflows.plans.content.imports.workbook import WorkbookSheet
 
 def as_sheets(tables: Iterable[WorkbookSheet]) -> list[ExportSheet]:
     """Convert tables to sheets, keeping their locked cells and drop-down choices."""
-    return [ExportSheet(table.name, table.headings, table.rows, table.locked, table.offered) for table in tables]
+    return [ExportSheet(table.name, table.headings, table.rows, table.locked, table.dropdowns) for table in tables]

@@ -18,8 +18,8 @@ from workflows.imports.readers.columns import NOT_READ
 from workflows.imports.readers.interpretation.choices import Aspect, choice_key
 from workflows.imports.readers.interpretation.model import Interpretation
 from workflows.imports.readers.sheets import OpenedFile, column_to_letters
-from workflows.imports.remembered_choices import remember
-from workflows.imports.store import source_of
+from workflows.imports.remembered_choices import remember_choices
+from workflows.imports.store import stored_cells_of
 
 
 @blueprint.get("/import/<int:sent_id>/columns")
@@ -44,7 +44,7 @@ def list_map(cycle: str, unit: str, sent_id: int) -> tuple[str, int] | Response:
 def _map_columns(importer: ListImporter, import_id: int) -> None:
     with reading() as read:
         stored = importer.find(read, import_id)
-        if (source := source_of(stored)) is None:
+        if (source := stored_cells_of(stored)) is None:
             return
         kind = request.args.get("kind", stored.table_kind)
         revision = stored.revision
@@ -57,7 +57,7 @@ def _map_columns(importer: ListImporter, import_id: int) -> None:
 
     def save(uow: UnitOfWork) -> None:
         flow.save_reading(uow, importer, import_id, parsed, revision)
-        remember(
+        remember_choices(
             uow.session,
             current_user_office(),
             parsed.table_kind,

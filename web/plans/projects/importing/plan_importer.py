@@ -12,7 +12,7 @@ from web.core.composition import Reading, reading
 from web.imports.importer import Importer
 from web.plans.projects.working_copy import require_writable_plan_share
 from web.plans.working_copy import plan_url_arguments
-from workflows.plans.content.objects.rows import frame_of
+from workflows.plans.content.objects.rows import load_plan_frame
 from workflows.plans.models import Document
 
 
@@ -23,14 +23,14 @@ class PlanImporter(Importer):
         document, self.share = require_writable_plan_share(read, cycle, unit)
         self.scope = str(document.id)
         # an office sees only its own imports
-        self.only_own = self.share is not None
+        self.only_own_uploads = self.share is not None
         self.province = document.unit
         self.plan_key = document.plan_key
         # the plan's URL parameters
         self.place = plan_url_arguments(document.plan_key)
         # the plan's basic facts, such as its unit and years
-        self.frame = frame_of(read.session, document)
-        self.context = {"plan_title": document.title, "place": self.place, "is_office": self.only_own}
+        self.frame = load_plan_frame(read.session, document)
+        self.context = {"plan_title": document.title, "place": self.place, "is_office": self.only_own_uploads}
 
     @classmethod
     def at(cls, cycle: str, unit: str) -> Self:

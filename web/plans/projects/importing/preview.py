@@ -29,7 +29,7 @@ from web.core.text.plan_content import (
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.money import format_baht
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 from workflows.plans.content.imports.lines import (
     DOUBTS_NEEDING_NO_FIX,
     MANUAL_EDIT_DOUBTS,
@@ -41,11 +41,11 @@ from workflows.plans.content.imports.lines import (
     ListKind,
     Value,
 )
-from workflows.plans.content.imports.preview import ListImportProposal, ProposedCell, ProposedLine, field_of
+from workflows.plans.content.imports.preview import ListImportProposal, ProposedCell, ProposedRow, cell_of_finding
 from workflows.plans.content.imports.projects import project_cells
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.projects.budget_totals import unread_by_project
+from workflows.plans.content.projects.budget_totals import omitted_amounts_by_project
 from workflows.plans.states import is_action_key
 
 NEEDS_CHECKING: Final = "odd"
@@ -90,7 +90,7 @@ class ProjectsWithTotal:
 def _sum_projects(content: Content, *, excluding: Collection[str] = ()) -> ProjectsWithTotal:
     """Return the projects and total of a plan or of an office's share, without the UIDs in `excluding`."""
     excluded_uids = set(excluding)
-    unread = unread_by_project(content)
+    unread = omitted_amounts_by_project(content)
     projects = [project for project in content.every(Project) if project.uid not in excluded_uids]
     satang = sum(sum(content.money(project.uid).values()) for project in projects)
     return ProjectsWithTotal(projects, satang, sum(unread[project.uid] for project in projects))
@@ -127,7 +127,7 @@ class ListReview:
                 belongs_to_row = finding.at in places and finding.code is not Code.JOINED
                 self._findings_by_row[finding.at if belongs_to_row else None].append(finding)
 
-    def lines(self, state: str = "") -> list[ProposedLine]:
+    def lines(self, state: str = "") -> list[ProposedRow]:
         """Return the rows that match a state or filter, or all rows if `state` is empty.
 
         `DOUBTFUL` and `LEFT` match the rows that have a cell in that state.
@@ -146,11 +146,11 @@ class ListReview:
             return [line for line in self.proposal.lines if line.state == state and not self.is_edited(line)]
         return [line for line in self.proposal.lines if state in ("", line.state)]
 
-    def is_edited(self, line: ProposedLine) -> bool:
+    def is_edited(self, line: ProposedRow) -> bool:
         """Return whether a row differs from an edit that somebody made in the plan."""
         return any(cell.doubt in MANUAL_EDIT_DOUBTS for cell in line.cells)
 
-    def number(self, line: ProposedLine) -> str:
+    def number(self, line: ProposedRow) -> str:
         """Return the value that identifies a row in the form."""
         return self._numbers[line.at]
 
@@ -162,7 +162,7 @@ class ListReview:
         """Return the number of rows for each filter."""
         return {state: len(self.lines(state)) for state in ROW_FILTERS}
 
-    def elsewhere(self) -> str:
+    def other_province_warning(self) -> str:
         """Return a warning if the list seems to belong to another province, or else ""."""
         return next(
             (
@@ -214,7 +214,7 @@ class ListReview:
             return str(message)
         return " ".join((message, _("It includes any amounts without a year.")))
 
-    def on_total(self) -> list[tuple[str, list[RowLocation]]]:
+    def warnings_affecting_total(self) -> list[tuple[str, list[RowLocation]]]:
         """Return each kind of warning that can affect the total, with the locations of its rows."""
         lines = [line for line in self.proposal.lines if line.kind is not ListKind.INDICATORS]
         warnings: list[tuple[str | None, RowLocation]] = [
@@ -234,13 +234,13 @@ class ListReview:
         }
         return [(str(FINDINGS_AFFECTING_TOTAL[kind]), places) for kind, places in rows.items() if places]
 
-    def causes(self) -> list[str]:
+    def unknown_name_messages(self) -> list[str]:
         """Return a message for each column with unknown names, the one that affects most rows first."""
         cells = ((line.kind, cell) for line in self.proposal.lines for cell in _fixable_cells(line))
         counts = Counter((cell.field, kind) for kind, cell in cells if cell.doubt is Doubt.KEPT_AS_TYPED)
         return [describe_unknown_names(field, kind, row_count) for (field, kind), row_count in counts.most_common()]
 
-    def questions(self) -> list[tuple[int, ProposedLine]]:
+    def questions(self) -> list[tuple[int, ProposedRow]]:
         """Return the rows that may be an existing object of the same name, unanswered ones first.
 
         Each row comes with its index in the list.
@@ -270,11 +270,11 @@ class ListReview:
         totals = (cell.new for row in undated for cell in row if cell.field == TOTAL)
         return [total for total in totals if isinstance(total, int) and total > 0]
 
-    def unread(self) -> int:
+    def count_unparsed_amounts(self) -> int:
         """Count the yearly amount cells that do not contain a number."""
         return sum(isinstance(cell.new, str) for cell in self._yearly_amount_cells())
 
-    def meant(self, *, or_asked_about: bool = False) -> list[str] | None:
+    def referenced_uids(self, *, include_possible_matches: bool = False) -> list[str] | None:
         """Return the UIDs of the objects that the list refers to, or None if it has only indicators.
 
         `include_possible_matches` adds the candidates of the unanswered `questions`.
@@ -283,7 +283,7 @@ class ListReview:
         possible_uids = (
             namesake.uid
             for line in self.proposal.lines
-            if or_asked_about and line.same_as is None
+            if include_possible_matches and line.same_as is None
             for namesake in line.namesakes
         )
         return sorted({*self.proposal.meant, *possible_uids}) if has_projects else None
@@ -303,16 +303,16 @@ class ListReview:
             if finding.code not in (Code.OTHER_PROVINCE, Code.OTHER_YEARS)
         ]
 
-    def cells(self, line: ProposedLine) -> list[PreviewCell]:
+    def cells(self, line: ProposedRow) -> list[PreviewCell]:
         """Return the cells of a row, plus one for each finding on a field that has no cell."""
         cells = [self._format_cell(line, cell) for cell in line.cells]
         fields = {cell.field for cell in line.cells}
         other_findings = (
-            finding for finding in self._findings_by_row[line.at] if field_of(finding, line.kind) not in fields
+            finding for finding in self._findings_by_row[line.at] if cell_of_finding(finding, line.kind) not in fields
         )
         return cells + [
             PreviewCell(
-                cell_title(field_of(finding, line.kind), line.kind),
+                cell_title(cell_of_finding(finding, line.kind), line.kind),
                 ImportOutcomeState.DOUBTFUL,
                 "",
                 "",
@@ -321,13 +321,13 @@ class ListReview:
             for finding in other_findings
         ]
 
-    def reasons(self, line: ProposedLine) -> str:
+    def reasons(self, line: ProposedRow) -> str:
         """Return a row's location in the file, followed by all its warnings."""
         return "\n".join(
             [describe_row_location(line.at), *(warning for cell in self.cells(line) for warning in cell.doubts)]
         )
 
-    def stamp(self) -> str:
+    def fingerprint(self) -> str:
         """Return a hash that detects whether the import would still do what the preview showed.
 
         If the list adds projects, the hash also covers the names of all projects in the plan.
@@ -340,11 +340,11 @@ class ListReview:
         )
         return hashlib.sha256(ascii((row_states, self.guesses(), project_names)).encode()).hexdigest()
 
-    def new(self) -> set[RowLocation]:
+    def new_row_locations(self) -> set[RowLocation]:
         """Return the locations of the rows that add an object."""
         return {line.at for line in self.lines(ImportOutcomeState.NEW)}
 
-    def done(self) -> Mapping[str, int]:
+    def counts_by_state(self) -> Mapping[str, int]:
         """Return the number of rows in each state, such as new, changed and unchanged."""
         return Counter(str(line.state) for line in self.proposal.lines)
 
@@ -352,11 +352,11 @@ class ListReview:
         """Return whether any row adds a project."""
         return any(line.kind is ListKind.PROJECTS for line in self.lines(ImportOutcomeState.NEW))
 
-    def without_set(self) -> int:
+    def count_without_set(self) -> int:
         """Count the projects that are not put into the set that they name."""
         return sum(cell.doubt is Doubt.OTHER_SET for line in self.proposal.lines for cell in line.cells)
 
-    def in_part(self) -> int:
+    def count_partly_imported(self) -> int:
         """Count the rows that are imported in part, because one of their cells is rejected."""
         return sum(
             line.state in (ImportOutcomeState.NEW, ImportOutcomeState.CHANGED)
@@ -367,12 +367,12 @@ class ListReview:
         lines = (line for line in self.proposal.lines if not line.is_struck)
         return [cell for line in lines for cell in line.cells if cell.field.startswith(f"{MONEY}.")]
 
-    def _format_cell(self, line: ProposedLine, cell: ProposedCell) -> PreviewCell:
+    def _format_cell(self, line: ProposedRow, cell: ProposedCell) -> PreviewCell:
         doubts = [describe_import_cell(cell, line.kind)] if cell.doubt else []
         finding_messages = [
             describe_import_finding(finding)
             for finding in self._findings_by_row[line.at]
-            if field_of(finding, line.kind) == cell.field
+            if cell_of_finding(finding, line.kind) == cell.field
         ]
         if _is_money(cell) and any(money_cell.doubt is Doubt.EDITED for money_cell in filter(_is_money, line.cells)):
             finding_messages = [
@@ -408,10 +408,10 @@ class ListReview:
 def cell_text(field: str, value: Value) -> str:
     """Return the value of a cell, with an area's name in place of its code."""
     text = format_cell_value(value)
-    return full_name(text) if field == "place" and _AREA_CODE_PATTERN.fullmatch(text) else text
+    return thai_area_name(text) if field == "place" and _AREA_CODE_PATTERN.fullmatch(text) else text
 
 
-def _fixable_cells(line: ProposedLine) -> list[ProposedCell]:
+def _fixable_cells(line: ProposedRow) -> list[ProposedCell]:
     """Return the cells of a row that the uploader could fix. A removed project has none."""
     is_removed = any(cell.doubt is Doubt.REMOVED for cell in line.cells)
     return [] if is_removed else [cell for cell in line.cells if cell.doubt not in DOUBTS_NEEDING_NO_FIX]

@@ -43,15 +43,15 @@ from workflows.plans.content.imports.lines import FILE_KINDS, ImportOutcomeState
 from workflows.plans.content.imports.preview import ListImportProposal
 from workflows.plans.content.imports.reading import read_as, read_list, unreadable_list_error
 from workflows.plans.content.imports.workbook import is_exported_workbook
-from workflows.plans.content.objects.codec import plain, read
-from workflows.plans.content.objects.tree import Frame
+from workflows.plans.content.objects.codec import from_plain, to_plain
+from workflows.plans.content.objects.tree import PlanFrame
 from workflows.plans.content.storage.images import add_image
 
 
 class ListReader(TableReader):
     """Reads projects or indicators for a plan. Without a valid `kind`, it tries both."""
 
-    def __init__(self, frame: Frame, kind: str | None) -> None:
+    def __init__(self, frame: PlanFrame, kind: str | None) -> None:
         self.frame = frame
         self.kind = next((file_kind for file_kind in FILE_KINDS if file_kind == kind), None)
         self.kinds = [file_kind.value for file_kind in FILE_KINDS if self.kind in (None, file_kind)]
@@ -91,13 +91,15 @@ def apply_list(
     review: ListReview | None = None,
     skipped: Collection[RowLocation] = (),
     overriding: Collection[RowLocation] = (),
-    only_sure: bool = False,
+    skip_doubtful: bool = False,
 ) -> ListImportProposal:
     """Import a list and record the outcome. To leave rows out, pass the `review` of the whole list.
 
     The rows in `overriding` may overwrite edits that were made in the plan.
     """
-    doubtful_rows = {line.at for line in review.lines(ImportOutcomeState.DOUBTFUL)} if review and only_sure else set()
+    doubtful_rows = (
+        {line.at for line in review.lines(ImportOutcomeState.DOUBTFUL)} if review and skip_doubtful else set()
+    )
     with recording_content(uow, stored, plan_key):
         applied = ListReview(
             apply_list_import(uow, plan_key, listed, without={*doubtful_rows, *skipped}, overriding=overriding)
@@ -107,16 +109,16 @@ def apply_list(
         listed, review, also=ImportOutcomeState.DOUBTFUL if doubtful_rows else ImportOutcomeState.LEFT
     )
     outcome = {
-        "done": applied.done(),
+        "done": applied.counts_by_state(),
         "reasons": [reason for _line, reason in rejected_rows],
         "notices": review.notices(),
         "row_notices": review.row_notices(),
-        "without_set": applied.without_set(),
-        "in_part": applied.in_part(),
+        "without_set": applied.count_without_set(),
+        "in_part": applied.count_partly_imported(),
         # Names whose suggested match the user did not confirm.
         "as_typed": sum(guess.key not in listed.confirmed for guess, _lines in applied.proposal.guesses()),
         # the UIDs of the objects that the list refers to
-        "meant": applied.meant() or review.meant(),
+        "meant": applied.referenced_uids() or review.referenced_uids(),
     }
     rejected = dump_list(replace(listed, lines=[line for line, _reason in rejected_rows]))
     keys = [line.uid for line in applied.lines() if line.uid]
@@ -134,9 +136,11 @@ def rejected_lines(listed: ParsedList, review: ListReview, *, also: ImportOutcom
 def dump_text(text: Text) -> str:
     """Serialise a document as the content of an import. `store_images` stores its images separately."""
     passages = [
-        {field.name: plain(getattr(passage, field.name)) for field in fields(passage)} for passage in text.passages
+        {field.name: to_plain(getattr(passage, field.name)) for field in fields(passage)} for passage in text.passages
     ]
-    return orjson.dumps({"text": {"passages": passages, "notes": text.notes, "leading": plain(text.leading)}}).decode()
+    return orjson.dumps(
+        {"text": {"passages": passages, "notes": text.notes, "leading": to_plain(text.leading)}}
+    ).decode()
 
 
 def load_text(content: str) -> Text:
@@ -144,7 +148,9 @@ def load_text(content: str) -> Text:
     stored = orjson.loads(content)["text"]
     notes = [PassageNote(**note | {"code": NoteCode(note["code"])}) for note in stored["notes"]]
     return Text(
-        list(map(_load_passage, stored["passages"])), notes, [read(Block, block) for block in stored.get("leading", ())]
+        list(map(_load_passage, stored["passages"])),
+        notes,
+        [from_plain(Block, block) for block in stored.get("leading", ())],
     )
 
 
@@ -152,8 +158,8 @@ def _load_passage(stored: dict[str, Any]) -> Passage:
     built: dict[str, Any] = {
         "shape": PassageKind(stored["shape"]),
         "pieces": [TextFragment(*piece) for piece in stored["pieces"]],
-        "form": read(Block, stored.get("form", {})),
-        "attached": [read(Block, block) for block in stored.get("attached", ())],
+        "form": from_plain(Block, stored.get("form", {})),
+        "attached": [from_plain(Block, block) for block in stored.get("attached", ())],
     }
     return Passage(**stored | built)
 

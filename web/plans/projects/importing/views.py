@@ -42,7 +42,7 @@ from web.plans.projects.importing.exports import as_sheets
 from web.plans.projects.importing.plan_importer import PlanImporter
 from web.plans.projects.importing.preview import EDITED, ROW_FILTERS, ListReview, totals_after_import
 from web.plans.projects.importing.store import ListReader, apply_list, dump_list, load_list, rejected_lines
-from web.plans.projects.working_copy import project_space, require_writable_plan_share
+from web.plans.projects.working_copy import load_project_workspace, require_writable_plan_share
 from web.plans.working_copy import plan_url_arguments
 from web.plans.writing.offices import office_names
 from workflows.core.files.kinds import XLSX
@@ -56,8 +56,8 @@ from workflows.imports.store import ParsedFile, outcome_of
 from workflows.plans.access.read_log import FileAccessMethod
 from workflows.plans.content.imports.applying import preview_list_import
 from workflows.plans.content.imports.lines import MANUAL_EDIT_DOUBTS, Doubt, ImportOutcomeState, ListKind, ParsedList
-from workflows.plans.content.imports.workbook import WorkbookSheet, returned_tables, tables_of
-from workflows.plans.content.objects.unmatched_names import count_without_issue, typed_names
+from workflows.plans.content.imports.workbook import WorkbookSheet, build_export_sheets, build_rejected_row_sheets
+from workflows.plans.content.objects.unmatched_names import count_without_issue, list_unmatched_names
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.data_requests.agency_files import readable_file
 from workflows.plans.errors import PlanClosed, PlanNotFound
@@ -71,7 +71,7 @@ class ListImporter(PlanImporter, TableImporter):
 
     kind = ImportKind.CONTENT
     title = _l("Import a list")
-    outdated = _l("The plan has changed in the meantime. Review the list again, then import it.")
+    outdated_message = _l("The plan has changed in the meantime. Review the list again, then import it.")
     table_kinds: ClassVar[Mapping[str, LazyString]] = {
         ListKind.PROJECTS: _l("Read this file as projects"),
         ListKind.INDICATORS: _l("Read this file as indicators"),
@@ -124,14 +124,16 @@ class ListImporter(PlanImporter, TableImporter):
             "lines": page.slice(lines),
             "states": STATES,
             # where the office's new projects go
-            "home": proposal.after.linked(share.home) if share and share.home else None,
+            "home": proposal.after.linked(share.default_parent) if share and share.default_parent else None,
             "describe_row_location": describe_row_location,
             "ticks": saved_ticks(stored, review),
             "on_page": set(map(review.number, page.slice(lines))),
             "not_in_plan": describe_missing_kinds(proposal.missing_kinds) if proposal.missing_kinds else "",
             "headline": review.headline(),
             **totals_after_import(
-                proposal.after, review.meant(or_asked_about=True), len(review.lines(ImportOutcomeState.NEW))
+                proposal.after,
+                review.referenced_uids(include_possible_matches=True),
+                len(review.lines(ImportOutcomeState.NEW)),
             ),
         }
         return ImportPage("projects/list_review.html", self.context | context)
@@ -143,7 +145,7 @@ class ListImporter(PlanImporter, TableImporter):
         # imports only the rows without warnings.
         action = request.form.get("act")
         review = self._review(uow, listed)
-        if review.stamp() != request.form.get("seen"):
+        if review.fingerprint() != request.form.get("seen"):
             raise PreviewOutdated(target=True)
         answered = _with_namesake_answers(listed, review)
         has_open_questions = (
@@ -153,7 +155,9 @@ class ListImporter(PlanImporter, TableImporter):
         listed = replace(answered, confirmed=_confirmed_guesses(review))
         if listed.confirmed != answered.confirmed and not has_open_questions:
             review = self._review(uow, listed)
-        if has_open_questions or review.new() != previewed.new():  # Show the effect of the answers first.
+        if (
+            has_open_questions or review.new_row_locations() != previewed.new_row_locations()
+        ):  # Show the effect of the answers first.
             _save_preview_answers(uow, stored, listed, previewed)
             return
         if overriding := _rows_to_overwrite(review):
@@ -166,16 +170,16 @@ class ListImporter(PlanImporter, TableImporter):
             review=review,
             skipped=review.ticked(request.form.getlist("skip")),
             overriding=overriding,
-            only_sure=action == "sure",
+            skip_doubtful=action == "sure",
         )
 
     @override
     def result(self, read: Reading, stored: StoredImport, /) -> ImportPage:
         outcome = outcome_of(stored)
-        space, office = project_space(read, **self.place)
+        space, office = load_project_workspace(read, **self.place)
         share = self.share
-        content = share.to_choose_from(space.whole) if share and not office else space.content
-        unmatched_names = [] if share else typed_names(content)
+        content = share.visible_content(space.whole) if share and not office else space.content
+        unmatched_names = [] if share else list_unmatched_names(content)
         context = {
             "outcome": outcome,
             "states": STATES,
@@ -199,7 +203,7 @@ class ListImporter(PlanImporter, TableImporter):
         else:
             rejected_rows = list(zip(listed.lines, outcome["reasons"], strict=True))
             notices = outcome.get("row_notices", outcome["notices"])  # Earlier releases stored only the latter.
-        tables = returned_tables(rejected_rows, heading=_("What to check"))
+        tables = build_rejected_row_sheets(rejected_rows, heading=_("What to check"))
         if notices or not tables:
             tables.append(WorkbookSheet(_("About the file"), [_("What to check")], [[notice] for notice in notices]))
         return as_workbook(as_sheets(tables))
@@ -255,17 +259,17 @@ def list_returned(cycle: str, unit: str, sent_id: int) -> Response:
 def list_export(cycle: str, unit: str) -> Response:
     """Download the working copy's projects and indicators as a workbook that can be imported again."""
     with reading() as read:
-        space, office = project_space(read, cycle, unit)
+        space, office = load_project_workspace(read, cycle, unit)
         readable_uids = {uid for uid in space.content.items if office.reads.has(space.content, uid)} if office else None
         offices = [office.reads.office.name] if office else office_names(read, space.document.unit)
-        sheets = as_sheets(tables_of(space.content, only=readable_uids, offices=offices))
+        sheets = as_sheets(build_export_sheets(space.content, only=readable_uids, offices=offices))
         return download(as_workbook(sheets), f"{space.document.title}.xlsx", XLSX)
 
 
 def _save_preview_answers(uow: UnitOfWork, stored: StoredImport, listed: ParsedList, review: ListReview) -> None:
     stored.content = dump_list(replace(_with_namesake_answers(listed, review), confirmed=_confirmed_guesses(review)))
     stored.changed_at = uow.now
-    overriding = _rows_to_overwrite(review) if review.stamp() == request.form.get("seen") else set()
+    overriding = _rows_to_overwrite(review) if review.fingerprint() == request.form.get("seen") else set()
     save_ticks(stored, review, skip=review.ticked(request.form.getlist("skip")), override=overriding)
 
 

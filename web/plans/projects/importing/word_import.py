@@ -43,8 +43,8 @@ class TextImporter(PlanImporter):
 
     kind = ImportKind.TEXT
     title = _l("Import text from Word")
-    outdated = _l("The plan has changed in the meantime. Review the chapters again, then import them.")
-    endings = (".docx", ".docm")
+    outdated_message = _l("The plan has changed in the meantime. Review the chapters again, then import them.")
+    file_extensions = (".docx", ".docm")
     _skipped: Sequence[str] = ()
     _uploaded = Text((), ())
 

@@ -10,7 +10,7 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.imports.word_documents import notices_of
+from web.core.text.imports.word_documents import document_notices
 from web.core.text.plan_content import STATES
 from workflows.core.richtext.blocks import Block, BlockKind
 from workflows.core.richtext.numbering import list_labels
@@ -36,7 +36,7 @@ def summarise_text_import(proposal: TextProposal) -> dict[str, Any]:
     return {
         "chapters": list(map(_summarise_chapter, proposal.chapters)),
         "opening": [line for passage in proposal.opening for line in _passage_lines(passage)],
-        "notices": notices_of(proposal.text),
+        "notices": document_notices(proposal.text),
     }
 
 
@@ -136,7 +136,7 @@ def _summarise_chapter(chapter: ImportedChapter) -> dict[str, Any]:
         "added": list(map(_summarise_block, chapter.text.added)),
         "replaced": list(map(_summarise_block, chapter.text.replaced)),
         # Paragraphs that were typed in the plan, which the import keeps.
-        "spared": [_summarise_block(block) for block in chapter.text.typed if block.id not in replaced],
+        "spared": [_summarise_block(block) for block in chapter.text.manual_edits if block.id not in replaced],
         "tables": sum(bool(passage.cells) for passage in chapter.passages),
         "images": len(images(chapter.text.added)),
         "references": [

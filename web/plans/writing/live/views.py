@@ -38,12 +38,12 @@ from workflows.plans.content.live.building import View, build_live_query, id_par
 from workflows.plans.content.live.data_blocks import data_result
 from workflows.plans.content.live.datasets import CitedMeasure, cited_measures, current_dataset, list_measures
 from workflows.plans.content.live.plan_blocks import PLAN_QUERIES, plan_views
-from workflows.plans.content.live.resolving import fill_block, measure_of, resolve
+from workflows.plans.content.live.resolving import fill_block, queried_measure_id, resolve_live_blocks
 from workflows.plans.content.live.series import available_queries, series_by_relevance, series_to_compare
-from workflows.plans.content.live.task_answers import waiting_answers
+from workflows.plans.content.live.task_answers import unused_answer_blocks
 from workflows.plans.content.live.yearly_figures import calculated_dataset, yearly_formulas
-from workflows.plans.content.objects.codec import plain
-from workflows.plans.content.objects.issue_numbers import label_of
+from workflows.plans.content.objects.codec import to_plain
+from workflows.plans.content.objects.issue_numbers import item_label
 from workflows.plans.content.objects.kinds import Issue, Section
 
 _MAX_OPTIONS: Final = 300
@@ -78,13 +78,13 @@ def preview_of(session: Session, space: Workspace, live: Live) -> LiveBlockPrevi
         return LiveBlockPreview(None)
     unit = space.document.unit
     block = Block(kind=BlockKind.LIVE, live=live)
-    cited = cited_measures(session, unit, [measure_of(live)]).get(measure_of(live))
+    cited = cited_measures(session, unit, [queried_measure_id(live)]).get(queried_measure_id(live))
     gap = live_gap(session, space.whole, live, cited)
     if cited and cited.measure.catalogue not in usable_catalogues(unit):
         cited = None
     if cited and not cited.is_current and (dataset := current_dataset(session, cited)):
         return LiveBlockPreview(fill_block(block, data_result(dataset, unit, live)), gap, cited)
-    return LiveBlockPreview(resolve(session, space.whole, [block])[0], gap, cited)
+    return LiveBlockPreview(resolve_live_blocks(session, space.whole, [block])[0], gap, cited)
 
 
 class PickerField(NamedTuple):
@@ -101,7 +101,7 @@ class Picker:
     def __init__(self, session: Session, space: Workspace, arguments: Mapping[str, str]) -> None:
         self._session = session
         self._space = space
-        self._asked = arguments
+        self._arguments = arguments
         self._unit = space.document.unit
         self.choices: dict[str, PickerField] = {}
         self.search = arguments.get("q", "")
@@ -116,7 +116,7 @@ class Picker:
         readable = Measure.catalogue.in_(usable_catalogues(self._unit))
         word_conditions = [Measure.name.icontains(word, autoescape=True) for word in self.search.split()[:_MAX_WORDS]]
         is_selected = Measure.id == id_parameter(
-            build_live_query("", "", measure=self._asked.get("measure")), "measure"
+            build_live_query("", "", measure=self._arguments.get("measure")), "measure"
         )
         measures = [
             *list_measures(self._session, readable, *word_conditions, limit=_MAX_OPTIONS),
@@ -132,7 +132,7 @@ class Picker:
     def _build_plan_query(self) -> Live:
         query, view = self._query_and_view({query: plan_views(query, self._unit) for query in PLAN_QUERIES})
         issues = {"": _("All")} | {
-            issue.uid: label_of(self._space.whole, issue) for issue in self._space.content.every(Issue)
+            issue.uid: item_label(self._space.whole, issue) for issue in self._space.content.every(Issue)
         }
         return build_live_query(query, view, issue=self._choose("issue", _("Development issue"), issues))
 
@@ -142,7 +142,7 @@ class Picker:
         if dataset is None:
             return None
         series_by_id = {str(series.series_id): series for series in series_by_relevance(dataset, self._unit)}
-        listed_ids = [*list(series_by_id)[:_MAX_OPTIONS], *series_by_id.keys() & {self._asked.get("series", "")}]
+        listed_ids = [*list(series_by_id)[:_MAX_OPTIONS], *series_by_id.keys() & {self._arguments.get("series", "")}]
         main = series_by_id[
             self._choose("series", _("Area and category"), {key: series_by_id[key].label for key in listed_ids})
         ]
@@ -168,7 +168,7 @@ class Picker:
 
     def _choose(self, name: str, label: str, options: Mapping[str, str]) -> str:
         """Add a select box and return its value: the requested option if it is valid, or else the first."""
-        value = self._asked.get(name, "")
+        value = self._arguments.get(name, "")
         self.choices[name] = PickerField(label, options, value if value in options else next(iter(options)))
         return self.choices[name].value
 
@@ -214,7 +214,7 @@ def _render_preview(
         problem=GAPS[preview.gap] if preview.gap and not is_in_margin else None,
         plan_key=space.key,
     )
-    return {"html": html, "live": plain(live), "caption": block.caption, "source": block.source}
+    return {"html": html, "live": to_plain(live), "caption": block.caption, "source": block.source}
 
 
 @blueprint.post("/draft")
@@ -244,19 +244,19 @@ def resolved_blocks(plan_key: str, blocks: Sequence[Block]) -> Sequence[Block]:
         return blocks
     with current_or_new_reading() as read:
         space = load_workspace(read, **plan_url_arguments(plan_key), or_parts=True)
-        return resolve(read.session, space.whole, (block for block in blocks if may_see(space, block.live)))
+        return resolve_live_blocks(read.session, space.whole, (block for block in blocks if may_see(space, block.live)))
 
 
 @blueprint.app_template_global()
 def drafts_on_offer(space: Workspace, chapter: Section | None) -> list[str]:
     """Return which of `data` and `tasks` have something new for a chapter, or for the whole plan."""
-    purpose = drafting.purpose_of(space.whole.frame, chapter) if chapter else None
+    purpose = drafting.chapter_purpose(space.whole.frame, chapter) if chapter else None
     offers = []
     with current_or_new_reading() as read:
         takes_data = purpose in {None, "data", "profile", "comparison"}
         if takes_data and list_measures(read.session, drafting.unused_measure_condition(space.whole), limit=1):
             offers.append("data")
-        if purpose in {None, "analysis", "survey"} and waiting_answers(read, space.document, space.whole):
+        if purpose in {None, "analysis", "survey"} and unused_answer_blocks(read, space.document, space.whole):
             offers.append("tasks")
     return offers
 
@@ -265,7 +265,7 @@ def drafts_on_offer(space: Workspace, chapter: Section | None) -> list[str]:
 def measures_to_release(unit: str, chapter: Section) -> list[Measure]:
     """Return the measures of a chapter's live blocks whose current data is not released."""
     with current_or_new_reading() as read:
-        cited = cited_measures(read.session, unit, {measure_of(block.live) for block in chapter.blocks})
+        cited = cited_measures(read.session, unit, {queried_measure_id(block.live) for block in chapter.blocks})
     unreleased = (citation.measure for _id, citation in sorted(cited.items()) if not citation.is_current)
     return [measure for measure in unreleased if measure.catalogue in usable_catalogues(unit)]
 

@@ -20,7 +20,7 @@ from engine import Grid, GridColumn, GridRule
 from web.core.text.typed_text import validate_text_length
 from web.processes.editor.decisions.submitted_grid import MAX_CELL_LENGTH, TYPES, SubmittedForm, column_for
 from web.processes.text.expressions.known_values import KnownValuesByName
-from web.processes.text.tables.cells import NO_LABELS, TEXT, cell_to_feel, column_choice_labels, unit_of
+from web.processes.text.tables.cells import NO_LABELS, TEXT, cell_to_feel, column_choice_labels, column_unit
 
 MAX_RULES: Final = 1_000
 _TOO_MANY: Final = _l("because a table is limited to 1,000 rules.")
@@ -35,8 +35,8 @@ class ActionParams:
 
     # The ID of a rule or column or, for pasting, `cell:<rule ID>:<column ID>`.
     target: str
-    typed: SubmittedForm
-    known: KnownValuesByName
+    form_data: SubmittedForm
+    variables: KnownValuesByName
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,7 +44,7 @@ class TableAction:
     """A structural change to a table, and the message that confirms it."""
 
     do: Callable[[Grid, ActionParams], Grid]
-    done: LazyString | str = ""
+    success_message: LazyString | str = ""
 
 
 def _with_columns(grid: Grid, side: str, columns: Sequence[GridColumn]) -> Grid:
@@ -89,13 +89,13 @@ def _shift_column(offset: int) -> Callable[[Grid, ActionParams], Grid]:
 
 def _new_input(grid: Grid, params: ActionParams) -> Grid:
     """Add an input column for the selected known variable."""
-    variable = params.known.get(params.typed.get("new_inputs", ""))
+    variable = params.variables.get(params.form_data.get("new_inputs", ""))
     return grid if variable is None else _with_columns(grid, "inputs", [*grid.inputs, column_for(variable)])
 
 
 def _new_output(grid: Grid, params: ActionParams) -> Grid:
-    name = validate_text_length(params.typed.get("new_outputs", "").strip(), MAX_CELL_LENGTH)
-    kind = params.typed.get("new_type", TEXT)
+    name = validate_text_length(params.form_data.get("new_outputs", "").strip(), MAX_CELL_LENGTH)
+    kind = params.form_data.get("new_type", TEXT)
     column = GridColumn(label=name, text=name, type=kind if kind in TYPES else TEXT)
     return _with_columns(grid, "outputs", [*grid.outputs, column]) if name else grid
 
@@ -136,9 +136,9 @@ def _paste(grid: Grid, params: ActionParams) -> Grid:
             if index < len(columns):
                 column = columns[index]
                 is_test = index < len(grid.inputs)
-                choice_labels = column_choice_labels(column, params.known) if is_test else NO_LABELS
+                choice_labels = column_choice_labels(column, params.variables) if is_test else NO_LABELS
                 cells[index] = cell_to_feel(
-                    text, column.type, is_test=is_test, labels=choice_labels, unit=unit_of(column, params.known)
+                    text, column.type, is_test=is_test, labels=choice_labels, unit=column_unit(column, params.variables)
                 )
             elif index == len(columns):
                 cells[index] = text.strip()
@@ -171,7 +171,7 @@ def _parse_pasted_rows(grid: Grid, params: ActionParams) -> tuple[list[list[str]
 
     Cells are separated by tabs, and cells with line breaks are quoted.
     """
-    text = params.typed.get("pasted", "")
+    text = params.form_data.get("pasted", "")
     max_rows = MAX_RULES - _first_row(grid, params)
     lines = io.StringIO(text.replace("\0", "").replace("\r\n", "\n").replace("\r", "\n"))
     rows: list[list[str]] = []

@@ -17,37 +17,39 @@ from web.core.text.labels import HIT_POLICIES
 from web.processes.editor.concurrent_edits import BASELINE_INPUT, Inputs, MergedInputs, baseline_for, merge_inputs
 from web.processes.editor.decisions.submitted_grid import TYPES, SubmittedForm, cell_name, otherwise_name
 from web.processes.text.expressions.known_values import KnownValuesByName
-from web.processes.text.tables.cells import NO_LABELS, column_choice_labels, format_cell, heading_of
+from web.processes.text.tables.cells import NO_LABELS, column_choice_labels, column_heading, format_cell
 
 _COLUMN_ATTRIBUTES: Final = ("label", "text", "type", "values")
-_KINDS: Final = frozenset({"name", "policy", "cell", "otherwise", *_COLUMN_ATTRIBUTES})
+_MERGED_INPUT_PREFIXES: Final = frozenset({"name", "policy", "cell", "otherwise", *_COLUMN_ATTRIBUTES})
 
 
-def inputs_in(grid: Grid, known: KnownValuesByName) -> Inputs:
+def initial_table_inputs(grid: Grid, variables: KnownValuesByName) -> Inputs:
     """Return the initial values of a table's HTML inputs."""
-    return {name: [text] for name, _label, text in _table_inputs(grid, known)}
+    return {name: [text] for name, _label, text in _table_inputs(grid, variables)}
 
 
-def table_baseline(grid: Grid, known: KnownValuesByName) -> str:
+def table_baseline(grid: Grid, variables: KnownValuesByName) -> str:
     """Return the baseline that later shows which of a table's inputs the user changed."""
-    return baseline_for(inputs_in(grid, known), _part)
+    return baseline_for(initial_table_inputs(grid, variables), _merge_key)
 
 
-def merge_table_inputs(typed: SubmittedForm, grid: Grid, known: KnownValuesByName) -> MergedInputs:
+def merge_table_inputs(form_data: SubmittedForm, grid: Grid, variables: KnownValuesByName) -> MergedInputs:
     """Merge the submitted inputs with others' changes. An edit to a rule that was removed is a conflict."""
-    current = {name: texts for name, texts in inputs_in(grid, known).items() if name in typed}
-    merged = merge_inputs(typed[BASELINE_INPUT], typed.to_dict(flat=False), current, _part)
-    orphaned = {name for name, texts in merged.inputs.items() if _part(name) and name not in current and any(texts)}
-    return replace(merged, clashes=merged.clashes | orphaned)
+    current = {name: texts for name, texts in initial_table_inputs(grid, variables).items() if name in form_data}
+    merged = merge_inputs(form_data[BASELINE_INPUT], form_data.to_dict(flat=False), current, _merge_key)
+    orphaned = {
+        name for name, texts in merged.inputs.items() if _merge_key(name) and name not in current and any(texts)
+    }
+    return replace(merged, conflicts=merged.conflicts | orphaned)
 
 
-def both_cells(
-    typed: SubmittedForm, grid: Grid, known: KnownValuesByName, names: Collection[str]
+def compare_cell_values(
+    form_data: SubmittedForm, grid: Grid, variables: KnownValuesByName, names: Collection[str]
 ) -> list[DifferentLine]:
     """Return the submitted and the stored value of each of the specified inputs."""
-    stored = {name: (label, text) for name, label, text in _table_inputs(grid, known)}
+    stored = {name: (label, text) for name, label, text in _table_inputs(grid, variables)}
     differences = []
-    for name in (name for name in typed if name in names):
+    for name in (name for name in form_data if name in names):
         label, stored_text = stored.get(name, (str(_("In a rule or column that was removed")), ""))
         value_labels: Mapping[str, object] = {}
         if name == "policy":
@@ -55,14 +57,14 @@ def both_cells(
         elif name.startswith("type:"):
             value_labels = TYPES
         differences.append(
-            DifferentLine(label, *(str(value_labels.get(text, text)) for text in (typed[name], stored_text)))
+            DifferentLine(label, *(str(value_labels.get(text, text)) for text in (form_data[name], stored_text)))
         )
     return differences
 
 
-def _part(name: str) -> str:
+def _merge_key(name: str) -> str:
     """Return the name of an input that is merged, or an empty string for any other input."""
-    return name if name.partition(":")[0] in _KINDS else ""
+    return name if name.partition(":")[0] in _MERGED_INPUT_PREFIXES else ""
 
 
 def _table_inputs(grid: Grid, variables: KnownValuesByName) -> Iterator[tuple[str, str, str]]:
@@ -71,7 +73,7 @@ def _table_inputs(grid: Grid, variables: KnownValuesByName) -> Iterator[tuple[st
     yield "policy", _("When several rules match"), f"{grid.hit_policy} {grid.aggregation}".strip()
     for column in (*grid.inputs, *grid.outputs):
         for attribute in _COLUMN_ATTRIBUTES:
-            yield f"{attribute}:{column.id}", heading_of(column), getattr(column, attribute)
+            yield f"{attribute}:{column.id}", column_heading(column), getattr(column, attribute)
     for column in grid.outputs:
         yield (
             otherwise_name(column.id),
@@ -88,7 +90,7 @@ def _table_inputs(grid: Grid, variables: KnownValuesByName) -> Iterator[tuple[st
             )
             yield (
                 cell_name(rule.id, column.id),
-                label_template % {"number": number, "column": heading_of(column)},
+                label_template % {"number": number, "column": column_heading(column)},
                 display_text,
             )
         label = label_template % {"number": number, "column": _("Remark")}

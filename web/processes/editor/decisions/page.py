@@ -15,23 +15,23 @@ from flask_babel import gettext as _
 
 from engine import DecisionGrids, DeploymentRejected, Draft, DraftState, Grid, GridColumn, GridRule
 from web.core.composition import Reading
-from web.processes.drafts.file_pages import Files, origin
+from web.processes.drafts.file_pages import Files, read_origin_params
 from web.processes.editor.decisions.concurrent_edits import table_baseline
 from web.processes.editor.decisions.submitted_grid import TYPES, SubmittedForm, cell_name, otherwise_name, table_hash
 from web.processes.editor.decisions.try_out import TrialRunInput, TrialRunResult, trial_run_inputs, try_table
-from web.processes.editor.views import changed_by
-from web.processes.text.diagrams import used_at
+from web.processes.editor.views import last_editor_name
+from web.processes.text.diagrams import step_names_by_setting
 from web.processes.text.expressions.known_values import KnownValuesByName, known_values_of_draft
 from web.processes.text.findings import DescribedProblem, describe_problems
-from web.processes.text.tables.analysis import remarks_on
+from web.processes.text.tables.analysis import analyse_table
 from web.processes.text.tables.cells import (
     NO_LABELS,
     TEXT,
     YES_NO,
     allowed_texts,
     column_choice_labels,
+    column_heading,
     format_cell,
-    heading_of,
 )
 from web.processes.text.tables.legend import Legend, legend_of
 
@@ -73,14 +73,14 @@ class TablePage:
     file: str
     grid: Grid
     steps: Sequence[str]  # The steps that call the decision.
-    others: Sequence[str]  # Other decisions in the same file, which a grid cannot show.
+    other_decisions: Sequence[str]  # Other decisions in the same file, which a grid cannot show.
     # The process variables that the table can read.
-    known: KnownValuesByName
+    variables: KnownValuesByName
     problems: Mapping[tuple[str, str], Sequence[DescribedProblem]]  # Keyed by rule ID and column ID.
-    typed: SubmittedForm | None = None  # The submitted values that could not be saved.
-    tried: TrialRunResult | None = None
+    unsaved_input: SubmittedForm | None = None  # The submitted values that could not be saved.
+    trial_result: TrialRunResult | None = None
     questions: Sequence[TrialRunInput] = ()
-    clashes: frozenset[str] | None = None  # The inputs that someone else also changed, if known.
+    conflicting_inputs: frozenset[str] | None = None  # The inputs that someone else also changed, if known.
 
     @property
     def editable(self) -> bool:
@@ -88,23 +88,23 @@ class TablePage:
         return self.draft.state is DraftState.EDITING
 
     @property
-    def mark(self) -> str:
+    def content_hash(self) -> str:
         """A hash for detecting later whether the displayed table has changed."""
-        return table_hash(self.grid, self.known)
+        return table_hash(self.grid, self.variables)
 
     @property
-    def began(self) -> str:
+    def input_baseline(self) -> str:
         """The baseline for detecting later which inputs the user changed."""
-        return table_baseline(self.grid, self.known)
+        return table_baseline(self.grid, self.variables)
 
     def input_value(self, name: str, stored_text: str) -> str:
         """Return an input's value: the unsaved submission if there is one, or else the stored text."""
-        return stored_text if self.typed is None else self.typed.get(name, stored_text).strip()
+        return stored_text if self.unsaved_input is None else self.unsaved_input.get(name, stored_text).strip()
 
     @property
     def changed_by(self) -> str:
         """The name of the person who last changed the draft."""
-        return changed_by(self.read, self.draft)
+        return last_editor_name(self.read, self.draft)
 
     @property
     def can_undo(self) -> bool:
@@ -119,7 +119,7 @@ class TablePage:
     @property
     def rows(self) -> list[RuleRow]:
         """The rules as they are shown."""
-        matched = self.tried.matched if self.tried is not None else frozenset()
+        matched = self.trial_result.matched if self.trial_result is not None else frozenset()
         return [
             RuleRow(
                 id=rule.id,
@@ -147,7 +147,7 @@ class TablePage:
         return widths
 
     @property
-    def otherwise(self) -> list[DecisionGridCell]:
+    def default_output_cells(self) -> list[DecisionGridCell]:
         """The cells for the table's default outputs, which apply when no rule matches."""
         return [
             self._feel_cell(otherwise_name(column.id), column, column.otherwise, str(_("When no rule matches")), ())
@@ -155,10 +155,10 @@ class TablePage:
         ]
 
     @property
-    def offered(self) -> dict[str, list[str]]:
+    def cell_suggestions(self) -> dict[str, list[str]]:
         """The suggestions for each column's cells, by column ID: its allowed values, or else the values in use."""
         suggestions = {
-            column.id: list(column_choice_labels(column, self.known).values()) for column in self.grid.inputs
+            column.id: list(column_choice_labels(column, self.variables).values()) for column in self.grid.inputs
         }
         for index, column in enumerate(self.grid.outputs):
             used_values = [format_cell(rule.outputs[index], TEXT, is_test=False) for rule in self.grid.rules]
@@ -186,12 +186,12 @@ class TablePage:
     def render(self, **context: object) -> str:
         """Render the page."""
         # `came` identifies the step from which the user opened the editor.
-        return render_template("processes/decision.html", page=self, types=TYPES, came=origin(), **context)
+        return render_template("processes/decision.html", page=self, types=TYPES, came=read_origin_params(), **context)
 
     def _cells(self, rule: GridRule, number: int) -> Iterator[DecisionGridCell]:
         for side, columns in ((rule.inputs, self.grid.inputs), (rule.outputs, self.grid.outputs)):
             for index, column in enumerate(columns):
-                label = _("Rule %(number)s: %(column)s", number=number, column=heading_of(column))
+                label = _("Rule %(number)s: %(column)s", number=number, column=column_heading(column))
                 text = side[index] if index < len(side) else ""
                 problems = self.problems.get((rule.id, column.id), ())
                 yield self._feel_cell(cell_name(rule.id, column.id), column, text, label, problems)
@@ -202,12 +202,12 @@ class TablePage:
         self, name: str, column: GridColumn, text: str, label: str, problems: Sequence[DescribedProblem]
     ) -> DecisionGridCell:
         is_test = column in self.grid.inputs
-        choice_labels = column_choice_labels(column, self.known) if is_test else NO_LABELS
+        choice_labels = column_choice_labels(column, self.variables) if is_test else NO_LABELS
         return self._cell(name, label, format_cell(text, column.type, is_test=is_test, labels=choice_labels), problems)
 
     def _cell(self, name: str, label: str, stored_text: str, problems: Sequence[DescribedProblem]) -> DecisionGridCell:
         value = self.input_value(name, stored_text)
-        differs = value != stored_text and (self.clashes is None or name in self.clashes)
+        differs = value != stored_text and (self.conflicting_inputs is None or name in self.conflicting_inputs)
         return DecisionGridCell(name, label, value, stored_text if differs else None, problems)
 
 
@@ -216,8 +216,8 @@ def open_table_page(
     draft_id: int,
     decision: str,
     *,
-    typed: SubmittedForm | None = None,
-    tries: SubmittedForm | None = None,
+    unsaved_input: SubmittedForm | None = None,
+    trial_values: SubmittedForm | None = None,
 ) -> TablePage:
     """Load a decision table of a draft for its editor. Respond with 404 if there is no such table.
 
@@ -225,8 +225,8 @@ def open_table_page(
         read: The read-only unit of work.
         draft_id: The ID of the draft.
         decision: The ID of the decision, or an empty string for the first table.
-        typed: The submitted values that could not be saved.
-        tries: The values entered for a trial run.
+        unsaved_input: The submitted values that could not be saved.
+        trial_values: The values entered for a trial run.
     """
     draft = read.drafts.get(draft_id)
     files = read.drafts.files(draft_id)
@@ -238,7 +238,7 @@ def open_table_page(
         problems_by_cell.setdefault(grids.place_of(problem.element_id), []).append(problem)
     variables = {value.name: value for value in known_values_of_draft(read, draft_id).before_decision(grid.id)}
     # Add the findings of the table analysis as warnings, which do not block the draft.
-    for remark in remarks_on(grid, variables):
+    for remark in analyse_table(grid, variables):
         remark_problem = DescribedProblem(
             "table_remark",
             refuses=False,
@@ -250,18 +250,18 @@ def open_table_page(
             remedy=remark.remedy,
         )
         problems_by_cell.setdefault((remark.rule, remark.column), []).append(remark_problem)
-    trial_inputs = trial_run_inputs(grid, variables, tries)
+    trial_inputs = trial_run_inputs(grid, variables, trial_values)
     return TablePage(
         read=read,
         draft=draft,
         file=name,
         grid=grid,
-        steps=used_at(files, "decision").get(grid.id, ()),
-        others=grids.others(),
-        known=variables,
+        steps=step_names_by_setting(files, "decision").get(grid.id, ()),
+        other_decisions=grids.others(),
+        variables=variables,
         problems=problems_by_cell,
-        typed=typed,
-        tried=None if tries is None else try_table(read, draft_id, grid, trial_inputs, variables),
+        unsaved_input=unsaved_input,
+        trial_result=None if trial_values is None else try_table(read, draft_id, grid, trial_inputs, variables),
         questions=trial_inputs,
     )
 

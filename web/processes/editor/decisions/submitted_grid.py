@@ -26,8 +26,8 @@ from web.processes.text.tables.cells import (
     YES_NO,
     cell_to_feel,
     column_choice_labels,
+    column_unit,
     format_cell,
-    unit_of,
 )
 
 SubmittedForm = MultiDict[str, str]
@@ -37,16 +37,16 @@ TYPES: Final[dict[str, LazyString]] = {
     YES_NO: _l("yes or no"),
     DATE: _l("date"),
 }
-_TYPE_OF: Final = {"choice": TEXT, "text": TEXT, "yes-no": YES_NO, "number": NUMBER, "date": DATE}
+_COLUMN_TYPE_BY_KIND: Final = {"choice": TEXT, "text": TEXT, "yes-no": YES_NO, "number": NUMBER, "date": DATE}
 # The form submits this hit policy together with its aggregation, as in "COLLECT SUM".
 _COLLECT: Final = "COLLECT "
 MAX_CELL_LENGTH: Final = 2_000
 """The maximum number of characters in one cell."""
 
 
-def table_hash(grid: Grid, known: KnownValuesByName) -> str:
+def table_hash(grid: Grid, variables: KnownValuesByName) -> str:
     """Return a hash of a table and its choice labels, with which a page detects later changes."""
-    choice_labels = [sorted(column_choice_labels(column, known).items()) for column in grid.inputs]
+    choice_labels = [sorted(column_choice_labels(column, variables).items()) for column in grid.inputs]
     return hashlib.sha256(repr((grid, choice_labels)).encode()).hexdigest()[:16]
 
 
@@ -62,33 +62,33 @@ def otherwise_name(column: str) -> str:
 
 def column_for(value: KnownValue) -> GridColumn:
     """Return a new input column that reads a variable."""
-    return GridColumn(label=value.label, text=value.name, type=_TYPE_OF.get(value.kind, ""))
+    return GridColumn(label=value.label, text=value.name, type=_COLUMN_TYPE_BY_KIND.get(value.kind, ""))
 
 
-def typed_grid(typed: SubmittedForm, grid: Grid, known: KnownValuesByName) -> Grid:
+def apply_submitted_values(form_data: SubmittedForm, grid: Grid, variables: KnownValuesByName) -> Grid:
     """Apply the submitted values to a table. Cells that are absent or unchanged keep their exact FEEL text."""
-    inputs = tuple(_column(typed, column) for column in grid.inputs)
-    outputs = tuple(_output(typed, column) for column in grid.outputs)
-    policy = typed.get("policy", "")
+    inputs = tuple(_updated_column(form_data, column) for column in grid.inputs)
+    outputs = tuple(_updated_output_column(form_data, column) for column in grid.outputs)
+    policy = form_data.get("policy", "")
     policy = policy if policy in HIT_POLICIES else f"{grid.hit_policy} {grid.aggregation}".strip()
     collects = policy.startswith(_COLLECT)
 
     def updated_rule(rule: GridRule) -> GridRule:
         def entered(column: GridColumn) -> str | None:
-            return typed.get(cell_name(rule.id, column.id))
+            return form_data.get(cell_name(rule.id, column.id))
 
         input_cells = zip(_fit_to_columns(rule.inputs, inputs), grid.inputs, inputs, strict=True)
         output_cells = zip(_fit_to_columns(rule.outputs, outputs), grid.outputs, outputs, strict=True)
         return replace(
             rule,
-            inputs=tuple(_cell(entered(old), text, old, new, known) for text, old, new in input_cells),
-            outputs=tuple(_cell(entered(old), text, old, new, None) for text, old, new in output_cells),
-            remark=_submitted_text(typed, cell_name(rule.id, "remark"), rule.remark),
+            inputs=tuple(_updated_cell(entered(old), text, old, new, variables) for text, old, new in input_cells),
+            outputs=tuple(_updated_cell(entered(old), text, old, new, None) for text, old, new in output_cells),
+            remark=_submitted_text(form_data, cell_name(rule.id, "remark"), rule.remark),
         )
 
     return replace(
         grid,
-        name=validate_text_length(typed.get("name", "").strip(), MAX_CELL_LENGTH) or grid.name,
+        name=validate_text_length(form_data.get("name", "").strip(), MAX_CELL_LENGTH) or grid.name,
         hit_policy=_COLLECT.strip() if collects else policy,
         aggregation=policy.removeprefix(_COLLECT) if collects else "",
         inputs=inputs,
@@ -97,16 +97,17 @@ def typed_grid(typed: SubmittedForm, grid: Grid, known: KnownValuesByName) -> Gr
     )
 
 
-def _column(form_data: SubmittedForm, column: GridColumn) -> GridColumn:
+def _updated_column(form_data: SubmittedForm, column: GridColumn) -> GridColumn:
     names = ("label", "text", "type", "values")
     attributes = {name: _submitted_text(form_data, f"{name}:{column.id}", getattr(column, name)) for name in names}
     return replace(column, **attributes)
 
 
-def _output(form_data: SubmittedForm, before: GridColumn) -> GridColumn:
-    column = _column(form_data, before)
+def _updated_output_column(form_data: SubmittedForm, before: GridColumn) -> GridColumn:
+    column = _updated_column(form_data, before)
     return replace(
-        column, otherwise=_cell(form_data.get(otherwise_name(column.id)), before.otherwise, before, column, None)
+        column,
+        otherwise=_updated_cell(form_data.get(otherwise_name(column.id)), before.otherwise, before, column, None),
     )
 
 
@@ -115,7 +116,7 @@ def _fit_to_columns(cells: Sequence[str], columns: Sequence[GridColumn]) -> Sequ
     return [*cells, *[""] * len(columns)][: len(columns)]
 
 
-def _cell(
+def _updated_cell(
     entered: str | None, text: str, before: GridColumn, after: GridColumn, variables: KnownValuesByName | None
 ) -> str:
     """Return a cell's FEEL text. It is preserved if the cell was not submitted, or it and its column are unchanged."""
@@ -131,7 +132,7 @@ def _cell(
         after.type,
         is_test=is_test,
         labels=new_labels,
-        unit=unit_of(after, variables or {}),
+        unit=column_unit(after, variables or {}),
     )
 
 

@@ -18,11 +18,11 @@ from web.core.text.formatting import long_date
 from web.core.text.translated_names import translated
 from web.processes.editor.decisions.submitted_grid import SubmittedForm, column_for
 from web.processes.text.expressions.known_values import KnownValue, KnownValuesByName
-from web.processes.text.tables.cells import YES_NO, column_choice_labels, unit_of, value_of
+from web.processes.text.tables.cells import YES_NO, column_choice_labels, column_unit, parse_trial_value
 from workflows.core.numbers import without_exponent
 from workflows.processes.decision_tables.contracts import CONTRACTS
 
-_PATH: Final = re.compile(rf"{ONE_WORD}(?:\.{ONE_WORD})*")
+_VARIABLE_PATH: Final = re.compile(rf"{ONE_WORD}(?:\.{ONE_WORD})*")
 FAILURES: Final[dict[str, LazyString]] = {
     "table_input": _l("An input does not match its column's type or allowed values."),
     "table_output": _l("A result does not match its column's type or allowed values."),
@@ -37,7 +37,7 @@ class TrialRunInput:
 
     name: str
     column: GridColumn  # Supplies the variable's type and choices.
-    typed: str = ""
+    entered_text: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,11 +49,11 @@ class TrialRunResult:
     failures: Sequence[str] = ()
 
 
-def trial_run_inputs(grid: Grid, known: KnownValuesByName, typed: SubmittedForm | None) -> list[TrialRunInput]:
+def trial_run_inputs(grid: Grid, variables: KnownValuesByName, form_data: SubmittedForm | None) -> list[TrialRunInput]:
     """Return the variables that a table's input columns read, with the values that the user entered."""
     columns_by_variable: dict[str, GridColumn] = {}
     for column in grid.inputs:
-        if _PATH.fullmatch(column.text):
+        if _VARIABLE_PATH.fullmatch(column.text):
             columns_by_variable.setdefault(column.text, column)
             continue
         try:
@@ -61,26 +61,26 @@ def trial_run_inputs(grid: Grid, known: KnownValuesByName, typed: SubmittedForm 
         except FeelError:
             continue
         for name in sorted(names):
-            columns_by_variable.setdefault(name, column_for(known.get(name) or KnownValue(name, name)))
+            columns_by_variable.setdefault(name, column_for(variables.get(name) or KnownValue(name, name)))
     return [
-        TrialRunInput(name, column, typed.get(f"try:{name}", "") if typed else "")
+        TrialRunInput(name, column, form_data.get(f"try:{name}", "") if form_data else "")
         for name, column in columns_by_variable.items()
     ]
 
 
 def try_table(
-    read: Reading, draft_id: int, grid: Grid, trial_inputs: Sequence[TrialRunInput], known: KnownValuesByName
+    read: Reading, draft_id: int, grid: Grid, trial_inputs: Sequence[TrialRunInput], variables: KnownValuesByName
 ) -> TrialRunResult:
     """Evaluate a draft's table with the entered values, as a process would."""
     values: dict[str, object] = {}
     for trial_input in trial_inputs:
         column = trial_input.column
-        value = value_of(
-            trial_input.typed,
+        value = parse_trial_value(
+            trial_input.entered_text,
             column.type,
             lambda text: evaluate(text, {}),
-            column_choice_labels(column, known),
-            unit_of(column, known),
+            column_choice_labels(column, variables),
+            column_unit(column, variables),
         )
         # `CONTRACTS` lists the tables that the application itself evaluates.
         if value is None and column.type == YES_NO and grid.id in CONTRACTS:

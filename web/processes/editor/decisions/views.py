@@ -40,20 +40,24 @@ from web.processes.drafts.file_pages import (
     Files,
     StepReassigned,
     assign_to_origin_step,
-    assigned_to,
     autosave_response,
     is_background_request,
-    origin,
+    origin_step_setting,
+    read_origin_params,
     save_file_changes,
 )
 from web.processes.drafts.uploads import read_upload
 from web.processes.editor.concurrent_edits import BASELINE_INPUT, MergedInputs
 from web.processes.editor.decisions.actions import TABLE_ACTIONS, ActionParams, paste_warning
-from web.processes.editor.decisions.concurrent_edits import both_cells, inputs_in, merge_table_inputs
+from web.processes.editor.decisions.concurrent_edits import (
+    compare_cell_values,
+    initial_table_inputs,
+    merge_table_inputs,
+)
 from web.processes.editor.decisions.page import TablePage, find_table, open_table_page
-from web.processes.editor.decisions.submitted_grid import SubmittedForm, column_for, table_hash, typed_grid
+from web.processes.editor.decisions.submitted_grid import SubmittedForm, apply_submitted_values, column_for, table_hash
 from web.processes.editor.forms.field_keys import key_from_label
-from web.processes.text.diagrams import used_at
+from web.processes.text.diagrams import step_names_by_setting
 from web.processes.text.expressions.known_values import KnownValue, known_values_of_draft
 from web.processes.text.tables.cells import TEXT
 from web.processes.versions.exports import send_process_file
@@ -66,7 +70,7 @@ _ANCHORS: Final = {"rule": "rules-end", "inputs": "columns", "outputs": "columns
 
 
 @dataclass(frozen=True, slots=True)
-class DecisionFileLine:
+class DecisionFileRow:
     """A decision file in the list: its tables, its other decisions, and the steps that use any of them."""
 
     name: str
@@ -89,7 +93,7 @@ def draft_decision(draft_id: int) -> ViewResult:
     """Show a decision as a grid."""
     with reading() as read:
         if find_table(read.drafts.files(draft_id), request.args.get("decision", "")) is None:
-            return _to_list(draft_id)
+            return _redirect_to_list(draft_id)
         return open_table_page(read, draft_id, request.args.get("decision", "")).render()
 
 
@@ -118,11 +122,11 @@ def save_decision(draft_id: int) -> ViewResult:
             raise ChangedMeanwhile
         name, grids, grid = table
         merged = merge_table_inputs(form_data, grid, variables) if BASELINE_INPUT in form_data else None
-        edited = typed_grid(_merged(form_data, merged), grid, variables)
+        edited = apply_submitted_values(_merged_form_data(form_data, merged), grid, variables)
         if merged is None:
             is_conflict = edited != grid and table_hash(grid, variables) != seen_hash
         else:
-            is_conflict = bool(merged.clashes) and table_hash(grid, variables) != form_data.get("over")
+            is_conflict = bool(merged.conflicts) and table_hash(grid, variables) != form_data.get("over")
         if is_conflict:
             raise ChangedMeanwhile
         params = ActionParams(target, form_data, variables)
@@ -135,20 +139,22 @@ def save_decision(draft_id: int) -> ViewResult:
 
     try:
         # Successive saves from one page, without an action, are undone together.
-        save_file_changes(draft_id, change, goes_on=not action and seen_hash != form_data.get("since", ""))
+        save_file_changes(draft_id, change, joins_previous_undo=not action and seen_hash != form_data.get("since", ""))
     except (ChangedMeanwhile, DraftNotEditable):
         return _conflict_response(draft_id, decision_key, merged)
     if is_background_request() or action == "try":
         with reading() as read:
-            page = open_table_page(read, draft_id, decision_key, tries=form_data if action == "try" else None)
+            page = open_table_page(read, draft_id, decision_key, trial_values=form_data if action == "try" else None)
             return page.render() if action == "try" else _saved_response(page, merged)
     if warning:
         # The category "due" displays the message as a warning.
         flash(warning, "due")
-    elif TABLE_ACTIONS[action].done:
-        flash(str(TABLE_ACTIONS[action].done), "done")
+    elif TABLE_ACTIONS[action].success_message:
+        flash(str(TABLE_ACTIONS[action].success_message), "done")
     anchor = _ANCHORS.get(action, f"{action}-{target}" if target else None)
-    url = url_for("processes.draft_decision", draft_id=draft_id, decision=decision_key, **origin(), _anchor=anchor)
+    url = url_for(
+        "processes.draft_decision", draft_id=draft_id, decision=decision_key, **read_origin_params(), _anchor=anchor
+    )
     return redirect(url, code=303)
 
 
@@ -156,13 +162,13 @@ def save_decision(draft_id: int) -> ViewResult:
 @requires_role(ADMINISTRATOR)
 def begin_decision(draft_id: int) -> ViewResult:
     """Create a decision table, and assign it to the step from which the user came."""
-    origin_params = origin()
+    origin_params = read_origin_params()
     decision_key = ""
     with reading() as read:
-        variables = _known_at(read, draft_id, origin_params)
+        variables = _variables_at_origin(read, draft_id, origin_params)
         bound = _new_table_form(read, variables).submit({}, request.form.to_dict(flat=False))
     if bound.errors:
-        return _render_list(draft_id, new=bound), 422
+        return _render_list(draft_id, new_table_form=bound), 422
     answers = {name: str(value) for name, value in bound.values.items()}
     # The field `asks` is the first input variable, and `answers` is the name of the first result.
     input_column = next(column_for(value) for value in variables if value.name == answers["asks"])
@@ -171,7 +177,7 @@ def begin_decision(draft_id: int) -> ViewResult:
     def begin(files: Files) -> Changes:
         nonlocal decision_key
         taken = {PurePath(name).stem for name in files} | {
-            decision_id for name in files for decision_id in _ids_in(files, name)
+            decision_id for name in files for decision_id in _decision_ids_in(files, name)
         }
         decision_key = key_from_label(answers["name"], taken)
         grids = DecisionGrids(new_decision(decision_key, answers["name"]))
@@ -186,7 +192,7 @@ def begin_decision(draft_id: int) -> ViewResult:
     try:
         save_file_changes(draft_id, begin)
     except StepReassigned as conflict:
-        return _render_list(draft_id, new=bound, refused=str(conflict)), 409
+        return _render_list(draft_id, new_table_form=bound, error_message=str(conflict)), 409
     flash(_("Table created. Now add its rules."), "done")
     return redirect(
         url_for("processes.draft_decision", draft_id=draft_id, decision=decision_key, **origin_params), code=303
@@ -198,16 +204,16 @@ def begin_decision(draft_id: int) -> ViewResult:
 @takes_files
 def import_decisions(draft_id: int) -> ViewResult:
     """Import decision files into a draft. A file with the same name is replaced, which can be undone."""
-    upload = read_upload(request.files.getlist("files"), seen=0, config=composition().engine.config)
+    upload = read_upload(request.files.getlist("files"), newest_seen_id=0, config=composition().engine.config)
     readable = read_decisions(upload.files, Limits()).files
     invalid_names = [name for name in upload.files if not name.lower().endswith(SUFFIX) or name not in readable]
     if upload.errors or invalid_names:
         upload_error = upload.errors[0].message if upload.errors else ""
         message = upload_error or _("Not a decision (DMN) file: %(names)s", names=", ".join(invalid_names))
-        return _render_list(draft_id, refused=message), 422
+        return _render_list(draft_id, error_message=message), 422
     save_file_changes(draft_id, lambda _files: upload.files, revision=request.form.get("revision", type=int))
     flash(_("Imported. This can be undone."), "done")
-    return _to_list(draft_id)
+    return _redirect_to_list(draft_id)
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/decisions/file")
@@ -217,7 +223,7 @@ def decision_file(draft_id: int) -> Response:
     with reading() as read:
         files = {name: data for name, data in read.drafts.files(draft_id).items() if name.lower().endswith(SUFFIX)}
         name = request.args.get("name", "") or next(iter(files), "")
-        return send_process_file(files[name], name) if name in files else _to_list(draft_id)
+        return send_process_file(files[name], name) if name in files else _redirect_to_list(draft_id)
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/decisions/remove")
@@ -228,44 +234,45 @@ def remove_decision(draft_id: int) -> ViewResult:
     with reading() as read:
         files = read.drafts.files(draft_id)
     if name not in files or not name.lower().endswith(SUFFIX):
-        return _render_list(draft_id, refused=str(_("This file no longer exists. Nothing was changed."))), 422
-    used = used_at(files, "decision")
-    if steps := [step for decision_key in _ids_in(files, name) for step in used.get(decision_key, ())]:
+        return _render_list(draft_id, error_message=str(_("This file no longer exists. Nothing was changed."))), 422
+    used = step_names_by_setting(files, "decision")
+    if steps := [step for decision_key in _decision_ids_in(files, name) for step in used.get(decision_key, ())]:
         message = _("It is still used at: %(steps)s. Choose another decision there first.", steps=", ".join(steps))
-        return _render_list(draft_id, refused=message), 422
+        return _render_list(draft_id, error_message=message), 422
     save_file_changes(draft_id, lambda _files: {name: None}, revision=request.form.get("revision", type=int))
     flash(_("Removed. This can be undone."), "done")
-    return _to_list(draft_id)
+    return _redirect_to_list(draft_id)
 
 
-def _render_list(draft_id: int, *, new: BoundForm | None = None, refused: str = "") -> str:
+def _render_list(draft_id: int, *, new_table_form: BoundForm | None = None, error_message: str = "") -> str:
     with reading() as read:
         draft = read.drafts.get(draft_id)
         files = read.drafts.files(draft_id)
-        used = used_at(files, "decision")
+        used = step_names_by_setting(files, "decision")
         return render_template(
             "processes/decisions.html",
             draft=draft,
             editable=draft.state is DraftState.EDITING,
             can_undo=read.drafts.can_undo(draft_id),
             lines=[_describe_file(files, name, used) for name in sorted(files) if name.lower().endswith(SUFFIX)],
-            new_table_form=new or _new_table_form(read, _known_at(read, draft_id, origin())).open({}),
-            refused=refused,
-            assigned=assigned_to(files, origin(), "decision"),
-            came=origin(),
+            new_table_form=new_table_form
+            or _new_table_form(read, _variables_at_origin(read, draft_id, read_origin_params())).open({}),
+            refused=error_message,
+            assigned=origin_step_setting(files, read_origin_params(), "decision"),
+            came=read_origin_params(),
         )
 
 
-def _describe_file(files: Files, name: str, used: Mapping[str, Sequence[str]]) -> DecisionFileLine:
-    steps = [step for decision_key in _ids_in(files, name) for step in used.get(decision_key, ())]
+def _describe_file(files: Files, name: str, used: Mapping[str, Sequence[str]]) -> DecisionFileRow:
+    steps = [step for decision_key in _decision_ids_in(files, name) for step in used.get(decision_key, ())]
     try:
         grids = DecisionGrids(files[name], name)
     except DeploymentRejected:
-        return DecisionFileLine(name, (), (), steps, is_readable=False)
-    return DecisionFileLine(name, grids.grids(), grids.others(), steps, is_readable=True)
+        return DecisionFileRow(name, (), (), steps, is_readable=False)
+    return DecisionFileRow(name, grids.grids(), grids.others(), steps, is_readable=True)
 
 
-def _ids_in(files: Files, name: str) -> list[str]:
+def _decision_ids_in(files: Files, name: str) -> list[str]:
     """Return the IDs by which steps call the decisions in a file."""
     if not name.lower().endswith(SUFFIX):
         return []
@@ -273,7 +280,7 @@ def _ids_in(files: Files, name: str) -> list[str]:
     return [] if decision_file_model is None else [element.id for element in decision_file_model.own()]
 
 
-def _known_at(read: Reading, draft_id: int, origin_params: Mapping[str, str]) -> Sequence[KnownValue]:
+def _variables_at_origin(read: Reading, draft_id: int, origin_params: Mapping[str, str]) -> Sequence[KnownValue]:
     """Return the variables available to a new table: those known at the originating step, or else at any step."""
     return known_values_of_draft(read, draft_id).at(origin_params.get("step", ""))
 
@@ -290,7 +297,7 @@ def _new_table_form(read: Reading, variables: Sequence[KnownValue]) -> TaskForm:
     return page_form(read, schema("decision", *fields))
 
 
-def _merged(form_data: SubmittedForm, merged: MergedInputs | None) -> SubmittedForm:
+def _merged_form_data(form_data: SubmittedForm, merged: MergedInputs | None) -> SubmittedForm:
     if merged is None:
         return form_data
     return MultiDict([(name, text) for name, texts in merged.inputs.items() for text in texts])
@@ -301,12 +308,12 @@ def _conflict_response(draft_id: int, decision_key: str, merged: MergedInputs | 
     with reading() as read:
         if find_table(read.drafts.files(draft_id), decision_key) is None:
             return _missing_table_response(draft_id)
-        page = open_table_page(read, draft_id, decision_key, typed=_merged(request.form, merged))
+        page = open_table_page(read, draft_id, decision_key, unsaved_input=_merged_form_data(request.form, merged))
         context: dict[str, object] = {"stale": True}
         if merged is not None and page.editable:
-            page = replace(page, clashes=merged.clashes)
-            context["lines"] = both_cells(request.form, page.grid, page.known, merged.clashes)
-            context["began"] = merged.baseline_with_conflicts(inputs_in(page.grid, page.known))
+            page = replace(page, conflicting_inputs=merged.conflicts)
+            context["lines"] = compare_cell_values(request.form, page.grid, page.variables, merged.conflicts)
+            context["began"] = merged.baseline_with_conflicts(initial_table_inputs(page.grid, page.variables))
         return (
             autosave_response("grid-editor", _render_state(page, **context))
             if is_background_request()
@@ -318,13 +325,13 @@ def _saved_response(page: TablePage, merged: MergedInputs | None) -> Response:
     """Confirm an autosave, and list the other user's changes that the open page does not show yet."""
     context: dict[str, object] = {}
     if merged is not None:
-        context["began"] = merged.baseline_after_save(inputs_in(page.grid, page.known))
-        context["others"] = both_cells(request.form, page.grid, page.known, merged.taken)
-    return autosave_response("grid-editor", _render_state(page, **context), version=page.mark)
+        context["began"] = merged.baseline_after_save(initial_table_inputs(page.grid, page.variables))
+        context["others"] = compare_cell_values(request.form, page.grid, page.variables, merged.changed_by_other)
+    return autosave_response("grid-editor", _render_state(page, **context), version=page.content_hash)
 
 
 def _render_state(page: TablePage, **context: object) -> str:
-    return render_template("processes/_decision_state.html", page=page, came=origin(), **context)
+    return render_template("processes/_decision_state.html", page=page, came=read_origin_params(), **context)
 
 
 def _missing_table_response(draft_id: int) -> Response:
@@ -332,8 +339,8 @@ def _missing_table_response(draft_id: int) -> Response:
     if is_background_request():
         return autosave_response("grid-editor", message)
     flash(message, "due")
-    return _to_list(draft_id)
+    return _redirect_to_list(draft_id)
 
 
-def _to_list(draft_id: int) -> Response:
-    return redirect(url_for("processes.draft_decisions", draft_id=draft_id, **origin()), code=303)
+def _redirect_to_list(draft_id: int) -> Response:
+    return redirect(url_for("processes.draft_decisions", draft_id=draft_id, **read_origin_params()), code=303)

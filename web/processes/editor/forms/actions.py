@@ -19,11 +19,11 @@ from flask_babel import lazy_gettext as _l
 from engine import DiagramSteps, form_ids
 from web.core.task_forms import DifferentLine, FormSchemaError
 from web.core.text.typed_text import validate_text_length
-from web.processes.drafts.file_pages import ChangedMeanwhile, Changes, Files, is_background_request, with_steps
+from web.processes.drafts.file_pages import ChangedMeanwhile, Changes, Files, change_steps_using, is_background_request
 from web.processes.editor.forms.document import FormDocument, component_hash
-from web.processes.editor.forms.field_keys import feel_name, is_usable
+from web.processes.editor.forms.field_keys import feel_name, is_valid_key
 from web.processes.editor.forms.field_settings import Settings, apply_settings
-from web.processes.editor.forms.field_types import KINDS, add_component, lists_in, name_of
+from web.processes.editor.forms.field_types import KINDS, add_component, answer_key_of, repeating_list_ids
 
 MAX_LABEL_LENGTH: Final = 300
 
@@ -36,14 +36,14 @@ class EditorSubmission:
     form: str
     # The ID of the field whose settings are open.
     field: str
-    seen: str  # The hash of the open field as the user last saw it.
-    since: str  # The field's hash when the page was opened.
+    seen_hash: str  # The hash of the open field as the user last saw it.
+    initial_hash: str  # The field's hash when the page was opened.
     action: str
     # The ID of the field to which the action applies.
     target: str
     # For "add": the new field's `kind`, its `label`, and the group that it goes `inside`.
-    added: Mapping[str, str]
-    taken: Collection[str] = ()  # The field keys that other forms use.
+    new_field: Mapping[str, str]
+    reserved_keys: Collection[str] = ()  # The field keys that other forms use.
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,13 +72,13 @@ def _remove(document: FormDocument, submission: EditorSubmission) -> str:
 
 
 def _add(document: FormDocument, submission: EditorSubmission) -> str:
-    kind = submission.added["kind"] if submission.added["kind"] in KINDS else "textfield"
+    kind = submission.new_field["kind"] if submission.new_field["kind"] in KINDS else "textfield"
     return add_component(
         document,
         kind,
-        validate_text_length(submission.added["label"], MAX_LABEL_LENGTH),
-        submission.added["inside"],
-        submission.taken,
+        validate_text_length(submission.new_field["label"], MAX_LABEL_LENGTH),
+        submission.new_field["inside"],
+        submission.reserved_keys,
     )
 
 
@@ -100,12 +100,12 @@ def read_submission() -> EditorSubmission:
         form=form.get("form", ""),
         field=form.get("field", ""),
         # `over` is the hash of a conflicting state that the user chose to overwrite.
-        seen=form.get("over") or form.get("draft_version", ""),
-        since=form.get("since", ""),
+        seen_hash=form.get("over") or form.get("draft_version", ""),
+        initial_hash=form.get("since", ""),
         # On autosave, htmx also sends the last pressed button.
         action=action if action in FORM_ACTIONS and not is_background_request() else "",
         target=target,
-        added={name: form.get(f"new_{name}", "").strip() for name in ("kind", "label", "inside")},
+        new_field={name: form.get(f"new_{name}", "").strip() for name in ("kind", "label", "inside")},
     )
 
 
@@ -126,26 +126,26 @@ def apply_submission(files: Files, submission: EditorSubmission, values: Setting
     if name is None:
         raise ChangedMeanwhile
     document = FormDocument(files[name])
-    old_keys = {part.id: name_of(part.component) for part in document.parts()}
+    old_keys = {part.id: answer_key_of(part.component) for part in document.parts()}
     if values is not None:
         part = document.part(submission.field)
         if part is None:
             raise ChangedMeanwhile
         stored_hash = component_hash(part.component)
         apply_settings(document, part, values)
-        if stored_hash != submission.seen and component_hash(part.component) != stored_hash:
+        if stored_hash != submission.seen_hash and component_hash(part.component) != stored_hash:
             raise ChangedMeanwhile
     next_field = FORM_ACTIONS[submission.action].do(
-        document, replace(submission, taken=_keys_of_other_forms(files, name))
+        document, replace(submission, reserved_keys=_keys_of_other_forms(files, name))
     )
     changes = {name: document.written()} if document.changed else {}
-    lists = lists_in(document)
+    lists = repeating_list_ids(document)
     # Maps each new or renamed key to its previous name, so that the steps using this form can pass it on.
     changed_keys: dict[str, str] = {}
     for field_part in document.parts():
-        key = name_of(field_part.component)
+        key = answer_key_of(field_part.component)
         old_key = old_keys.get(field_part.id, "")
-        if field_part.inside not in lists and is_usable(key) and key != old_key:
+        if field_part.inside not in lists and is_valid_key(key) and key != old_key:
             changed_keys[feel_name(key)] = feel_name(old_key) if old_key else ""
 
     def update_outputs(steps: DiagramSteps, step: str) -> None:
@@ -153,7 +153,7 @@ def apply_submission(files: Files, submission: EditorSubmission, values: Setting
         for new_name, old_name in changed_keys.items():
             steps.bring(step, new_name, before=old_name)
 
-    diagrams = with_steps(files, "form", submission.form, update_outputs) if changed_keys else {}
+    diagrams = change_steps_using(files, "form", submission.form, update_outputs) if changed_keys else {}
     return changes | diagrams, next_field
 
 
@@ -162,5 +162,5 @@ def _keys_of_other_forms(files: Files, edited_file: str) -> set[str]:
     keys: set[str] = set()
     for name in form_ids(files).values():
         with suppress(FormSchemaError):
-            keys |= {name_of(part.component) for part in FormDocument(files[name]).parts() if name != edited_file}
+            keys |= {answer_key_of(part.component) for part in FormDocument(files[name]).parts() if name != edited_file}
     return keys

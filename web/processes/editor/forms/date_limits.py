@@ -11,12 +11,12 @@ from typing import Any, Final
 
 from flask_babel import gettext as _
 
-from web.core.forms.form_dates import day_names
+from web.core.forms.form_dates import reference_date_descriptions
 from web.core.forms.page_forms import choice_field, choices, folded, text_field
 from web.core.task_forms.date_limits import EARLIEST, LATEST, MAX_OFFSET_DAYS, TODAY, Limit, read_limits
-from web.processes.editor.forms.document import LIST, Component, FormDocument, PlacedComponent, extension_of
+from web.processes.editor.forms.document import LIST, Component, FormDocument, PlacedComponent, extension_settings
 from web.processes.editor.forms.field_keys import feel_name
-from web.processes.editor.forms.field_types import label_of, name_of
+from web.processes.editor.forms.field_types import answer_key_of, component_label
 
 LIMITS: Final = "limits"
 LimitRow = Mapping[str, Any]
@@ -77,7 +77,7 @@ def write_limits(component: Component, rows: Sequence[LimitRow]) -> None:
 
 
 def _limits_of(component: Component) -> tuple[Limit, ...]:
-    return read_limits(extension_of(component))
+    return read_limits(extension_settings(component))
 
 
 def _limit_to_json(limit: Limit) -> object:
@@ -89,11 +89,11 @@ def _reference_dates(document: FormDocument, part: PlacedComponent) -> dict[str,
     """Return the labels of the dates that a limit can refer to, including those that the field already uses."""
     others = (other_part.component for other_part in document.parts() if other_part.id != part.id)
     fields = {
-        f"={feel_name(name_of(component))}": f"“{label_of(component)}”"
+        f"={feel_name(answer_key_of(component))}": f"“{component_label(component)}”"
         for component in others
         if component.get("type") == "datetime" and component.get("subtype") != "time"
     }
-    labels = {TODAY: str(_("today"))} | fields | day_names()
+    labels = {TODAY: str(_("today"))} | fields | reference_date_descriptions()
     return labels | {
         limit.day: limit.day.removeprefix("=") for limit in _limits_of(part.component) if limit.day not in labels
     }

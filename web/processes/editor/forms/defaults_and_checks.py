@@ -14,7 +14,7 @@ from flask_babel import gettext as _
 from engine import FeelError, compile_expression
 from web.core.forms.page_forms import add_error, text_field
 from web.core.task_forms import BoundForm
-from web.processes.editor.forms.document import GROUP, LIST, Component, extension_of
+from web.processes.editor.forms.document import GROUP, LIST, Component, extension_settings
 from web.processes.editor.forms.field_types import OUTCOME, WITHOUT_ANSWER
 
 MAX_TEXT_LENGTH: Final = 1000
@@ -57,7 +57,7 @@ def _checks_field() -> dict[str, object]:
 
 def check_rows(component: Component) -> list[dict[str, Any]]:
     """Return the checks of a field as rows."""
-    checks = extension_of(component).get(CHECKS)
+    checks = extension_settings(component).get(CHECKS)
     rows = [row for row in checks if isinstance(row, dict)] if isinstance(checks, list) else []
     return [{"when": row.get("when"), "say": row.get("say"), "refuse": row.get("refuse") is True} for row in rows]
 
@@ -74,7 +74,7 @@ def add_feel_errors(bound: BoundForm) -> None:
 def write_checks(component: Component, rows: Sequence[CheckRow]) -> None:
     """Store the submitted rows as a field's checks, unless they are unchanged."""
     checks = [row for row in rows if row.get("when")]
-    if checks == check_rows(component) or [*map(_check_to_json, checks)] == extension_of(component).get(CHECKS):
+    if checks == check_rows(component) or [*map(_check_to_json, checks)] == extension_settings(component).get(CHECKS):
         return
     extension = component.setdefault("saanphaen", {})
     extension[CHECKS] = [_check_to_json(row) for row in checks]

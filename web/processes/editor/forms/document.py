@@ -66,7 +66,7 @@ class FormDocument:
         """Return a component by its id."""
         return next((part for part in self.parts() if part.id == part_id), None)
 
-    def holds(self, part: PlacedComponent) -> set[str]:
+    def subtree_ids(self, part: PlacedComponent) -> set[str]:
         """Return the IDs of a component and all its descendants."""
         children = part.component.get("components")
         descendants = self._walk(children, part.id, part.depth + 1) if isinstance(children, list) else ()
@@ -81,16 +81,16 @@ class FormDocument:
         self._children_of(inside).append(new_component)
         return str(new_component["id"])
 
-    def move(self, part: PlacedComponent, by: int) -> None:
+    def move(self, part: PlacedComponent, offset: int) -> None:
         """Swap a component with the previous (-1) or next (1) one, if there is one."""
         siblings = self._children_of(part.inside)
         indexes = [index for index, sibling in enumerate(siblings) if isinstance(sibling, dict)]
         current = next(index for index in indexes if siblings[index] is part.component)
-        target = indexes.index(current) + by
+        target = indexes.index(current) + offset
         if 0 <= target < len(indexes):
             siblings[current], siblings[indexes[target]] = siblings[indexes[target]], siblings[current]
 
-    def put_into(self, part: PlacedComponent, inside: str) -> None:
+    def move_into(self, part: PlacedComponent, inside: str) -> None:
         """Move a component to the end of another group or list, or of the form."""
         self.remove(part)
         self._children_of(inside).append(part.component)
@@ -136,7 +136,7 @@ class FormDocument:
             taken.add(component["id"])
 
 
-def extension_of(component: Mapping[str, Any]) -> Mapping[str, Any]:
+def extension_settings(component: Mapping[str, Any]) -> Mapping[str, Any]:
     """Return the `saanphaen` settings of a form or component, which other tools leave untouched."""
     extension = component.get("saanphaen")
     return extension if isinstance(extension, dict) else {}

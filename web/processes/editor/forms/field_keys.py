@@ -13,25 +13,25 @@ from web.processes.editor.forms.document import FormDocument
 
 MAX_KEY_LENGTH: Final = 100
 _MAX_DERIVED_KEY_LENGTH: Final = 40
-_NO_NAME: Final = re.compile(rf"[^\w{THAI_MARKS}]+")
-_PLAIN: Final = re.compile(ONE_WORD)
-_EXPRESSIONS: Final = frozenset({"hide", "source", "valuesExpression", "when", "text", "say"})
+_NON_NAME_CHARACTERS: Final = re.compile(rf"[^\w{THAI_MARKS}]+")
+_PLAIN_NAME: Final = re.compile(ONE_WORD)
+_EXPRESSION_PROPERTIES: Final = frozenset({"hide", "source", "valuesExpression", "when", "text", "say"})
 """The JSON properties that hold an expression, or text with expressions in braces."""
-_LIMITS: Final = frozenset({"earliest", "latest"})
-_TEXTS: Final = frozenset({"text", "say"})
+_DATE_LIMIT_PROPERTIES: Final = frozenset({"earliest", "latest"})
+_TEXT_PROPERTIES: Final = frozenset({"text", "say"})
 _IN_BRACES: Final = re.compile(r"\{\{.+?\}\}")
-_NAMES: Final = frozenset({"reason", "valuesKey"})
+_NAME_PROPERTIES: Final = frozenset({"reason", "valuesKey"})
 """The JSON properties that hold the name of an answer or variable."""
 
 
 def key_from_label(label: str, taken: Collection[str]) -> str:
     """Derive a key from a label that differs from all keys in `taken`."""
-    stem = _NO_NAME.sub("_", clean_text(label).partition("(")[0].lower()).strip("_")
+    stem = _NON_NAME_CHARACTERS.sub("_", clean_text(label).partition("(")[0].lower()).strip("_")
     if len(stem) > _MAX_DERIVED_KEY_LENGTH:
         cut = stem[: _MAX_DERIVED_KEY_LENGTH + 1]
         stem = cut.rpartition("_")[0] or cut[:_MAX_DERIVED_KEY_LENGTH]
-    if not is_usable(stem):
-        stem = f"_{stem}" if stem and is_usable(f"_{stem}") else "answer"
+    if not is_valid_key(stem):
+        stem = f"_{stem}" if stem and is_valid_key(f"_{stem}") else "answer"
     number = 1
     key = stem
     while key in taken:
@@ -40,17 +40,17 @@ def key_from_label(label: str, taken: Collection[str]) -> str:
     return key
 
 
-def is_usable(name: str) -> bool:
+def is_valid_key(name: str) -> bool:
     """Return whether expressions can refer to an answer by this name."""
     return bool(name) and "." not in name and is_variable_path(name)
 
 
 def feel_name(name: str) -> str:
     """Return a name in FEEL syntax, in backticks if it contains spaces or special characters."""
-    return name if _PLAIN.fullmatch(name) and is_usable(name) else f"`{name}`"
+    return name if _PLAIN_NAME.fullmatch(name) and is_valid_key(name) else f"`{name}`"
 
 
-def literal(value: object) -> str:
+def feel_literal(value: object) -> str:
     """Return a string, number or Boolean as a FEEL literal."""
     return json.dumps(value, ensure_ascii=False)
 
@@ -62,7 +62,7 @@ def refers_to(expression: str, name: str) -> bool:
 
 def _nested_objects(name: str, value: object) -> list[dict[str, Any]]:
     """Return the objects in a component's property that may refer to answers, excluding child components."""
-    candidates = value if name in {"checks", *_LIMITS} and isinstance(value, list) else [value]
+    candidates = value if name in {"checks", *_DATE_LIMIT_PROPERTIES} and isinstance(value, list) else [value]
     return [candidate for candidate in candidates if isinstance(candidate, dict)]
 
 
@@ -72,7 +72,7 @@ def _reference_pattern(name: str) -> re.Pattern[str]:
     return re.compile(rf'"(?:[^"\\]|\\.)*"|(?<!{bounds}){re.escape(feel_name(name))}(?![\w{THAI_MARKS}`])')
 
 
-def rename(document: FormDocument, old: str, new: str) -> None:
+def rename_key_references(document: FormDocument, old: str, new: str) -> None:
     """Update every reference to an answer in a form to use its new name."""
     pattern = _reference_pattern(old)
 
@@ -86,12 +86,12 @@ def rename(document: FormDocument, old: str, new: str) -> None:
         for name, value in list(node.items()):
             for child in _nested_objects(name, value):
                 visit(child)
-            if name in _NAMES and value == old:
+            if name in _NAME_PROPERTIES and value == old:
                 node[name] = new
-            elif name in {"day", *_LIMITS}:
+            elif name in {"day", *_DATE_LIMIT_PROPERTIES}:
                 node[name] = [*map(rename_in_day, value)] if isinstance(value, list) else rename_in_day(value)
-            elif name in _EXPRESSIONS and isinstance(value, str):
-                is_text = name in _TEXTS and not value.startswith("=")
+            elif name in _EXPRESSION_PROPERTIES and isinstance(value, str):
+                is_text = name in _TEXT_PROPERTIES and not value.startswith("=")
                 node[name] = _IN_BRACES.sub(lambda match: rename_in(match[0]), value) if is_text else rename_in(value)
 
     for part in document.parts():

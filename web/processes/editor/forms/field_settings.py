@@ -29,17 +29,24 @@ from web.processes.editor.forms.defaults_and_checks import (
     write_checks,
 )
 from web.processes.editor.forms.document import GROUP, LIST, Component, FormDocument, PlacedComponent
-from web.processes.editor.forms.field_keys import MAX_KEY_LENGTH, feel_name, is_usable, key_from_label, literal, rename
+from web.processes.editor.forms.field_keys import (
+    MAX_KEY_LENGTH,
+    feel_literal,
+    feel_name,
+    is_valid_key,
+    key_from_label,
+    rename_key_references,
+)
 from web.processes.editor.forms.field_types import (
     KINDS,
     OUTCOME,
     WITHOUT_ANSWER,
+    answer_key_of,
+    component_kind,
+    component_label,
     key_property,
     keys_in_scope,
-    kind_of,
-    label_of,
     label_property,
-    name_of,
 )
 from web.processes.editor.forms.options import option_rows, options_field, options_problem, write_options
 from web.processes.text.choices import PickerOption
@@ -83,20 +90,20 @@ def open_settings(read: Reading, document: FormDocument, part: PlacedComponent) 
 
 
 def submit_settings(
-    read: Reading, document: FormDocument, part: PlacedComponent, typed: Mapping[str, Sequence[str]]
+    read: Reading, document: FormDocument, part: PlacedComponent, form_data: Mapping[str, Sequence[str]]
 ) -> BoundForm:
     """Return a field's settings form with the submitted values and their errors."""
-    unit, label = (next(iter(typed.get(f"v:{name}", ())), "").strip() for name in ("unit", "label"))
-    typed = {**typed, **_without_unit(typed, unit or unit_from_label(label))}
+    unit, label = (next(iter(form_data.get(f"v:{name}", ())), "").strip() for name in ("unit", "label"))
+    form_data = {**form_data, **_without_unit(form_data, unit or unit_from_label(label))}
     bound = page_form(read, schema("field", *_settings_fields(document, part))).submit(
-        _current_settings(document, part), typed
+        _current_settings(document, part), form_data
     )
     name = str(bound.values.get("name") or "")
-    if name and not is_usable(name):
+    if name and not is_valid_key(name):
         add_error(bound, "name", _("This name cannot be used in expressions. Use letters, digits and _."))
-    elif name in keys_in_scope(document, str(bound.values.get("inside") or ""), without=part.id):
+    elif name in keys_in_scope(document, str(bound.values.get("inside") or ""), excluded_id=part.id):
         add_error(bound, "name", _("Another field has this name already."))
-    if "options" in bound.values and (options_error := options_problem(_rows(bound.values, "options"))):
+    if "options" in bound.values and (options_error := options_problem(_list_setting_rows(bound.values, "options"))):
         add_error(bound, "options", options_error)
     add_feel_errors(bound)
     minimum = bound.values.get("least")
@@ -127,23 +134,23 @@ def apply_settings(document: FormDocument, part: PlacedComponent, values: Settin
     for name in changed.keys() & _SETTING_PATHS.keys():
         _write_path(component, _SETTING_PATHS[name], changed[name])
     if CHECKS in values:
-        write_checks(component, _rows(values, CHECKS))
+        write_checks(component, _list_setting_rows(values, CHECKS))
     if LIMITS in values:
-        write_limits(component, _rows(values, LIMITS))
+        write_limits(component, _list_setting_rows(values, LIMITS))
     if "label" in changed or "subtype" in changed:
         _write_path(component, (label_property(component),), label)
     if "options" in values:
-        write_options(component, _rows(values, "options"))
+        write_options(component, _list_setting_rows(values, "options"))
     if "name" in changed:
-        taken = keys_in_scope(document, part.inside, without=part.id)
+        taken = keys_in_scope(document, part.inside, excluded_id=part.id)
         name = str(changed["name"] or key_from_label(label, taken))
-        rename(document, name_of(component), name)
+        rename_key_references(document, answer_key_of(component), name)
         component[key_property(component)] = name
     if "inside" in changed:
-        document.put_into(part, str(changed["inside"] or ""))
+        document.move_into(part, str(changed["inside"] or ""))
 
 
-def _rows(values: Settings, name: str) -> Sequence[Mapping[str, Any]]:
+def _list_setting_rows(values: Settings, name: str) -> Sequence[Mapping[str, Any]]:
     rows = values[name]
     return rows if isinstance(rows, list) else []
 
@@ -155,22 +162,22 @@ def _current_settings(document: FormDocument, part: PlacedComponent) -> dict[str
     for name, offered in _OFFERED_VALUES.items():  # An unsupported value is not offered, but stays in the JSON.
         settings[name] = settings[name] if settings[name] in offered else offered[0]
     return settings | {
-        "type": kind_of(component),
-        "label": label_of(component) if component.get("type") != "text" else "",
-        "name": name_of(component),
+        "type": component_kind(component),
+        "label": component_label(component) if component.get("type") != "text" else "",
+        "name": answer_key_of(component),
         "options": [*option_rows(component), {}],  # The empty row lets users add an option without JavaScript.
         CHECKS: [*check_rows(component), {}],
         LIMITS: [*limit_rows(component), {}],
         "inside": part.inside,
         "places": _parent_choices(document, part),
-        "conditions": conditions_for(document, part, str(settings["shown"] or "")),
+        "conditions": display_condition_choices(document, part, str(settings["shown"] or "")),
     }
 
 
 def _settings_fields(document: FormDocument, part: PlacedComponent) -> list[Mapping[str, object]]:
     """Return the fields of the settings form for a component's kind."""
     component = part.component
-    kind = kind_of(component)
+    kind = component_kind(component)
     fields = [*_wording_fields(kind), *_kind_specific_fields(kind, component)]
     if kind == "datetime" and component.get("subtype") != "time":
         fields += [_checkbox("day_off", _("Warn if it is a holiday")), limits_field(document, part)]
@@ -184,7 +191,7 @@ def _settings_fields(document: FormDocument, part: PlacedComponent) -> list[Mapp
         )
     if _parent_choices(document, part):
         placement_fields.append(choice_field("inside", _("Parent group"), required=False, valuesKey="places"))
-    if conditions_for(document, part, str(_read_path(component, _SETTING_PATHS["shown"]) or "")):
+    if display_condition_choices(document, part, str(_read_path(component, _SETTING_PATHS["shown"]) or "")):
         hint = _("Leave empty to always show the field.")
         placement_fields.append(
             choice_field("shown", _("Show only when"), hint=hint, required=False, valuesKey="conditions")
@@ -219,13 +226,13 @@ def _kind_specific_fields(kind: str, component: Component) -> list[Mapping[str, 
         kinds = choices([("email", _("an email address")), ("phone", _("a telephone number"))])
         fields.append(choice_field("text_kind", _("Required format"), required=False, values=kinds))
     if kind in {"textfield", "textarea"}:
-        fields.append(_number("longest", _("Maximum length"), digits=0, least=1))
+        fields.append(_number_field("longest", _("Maximum length"), digits=0, minimum=1))
     if kind == "number":
         fields += [
             text_field("unit", _("Unit after the number"), hint=_("For example baht"), longest=40, required=False),
-            _number("least", _("Minimum value")),
-            _number("most", _("Maximum value")),
-            _number("digits", _("Maximum decimal places"), digits=0, least=0),
+            _number_field("least", _("Minimum value")),
+            _number_field("most", _("Maximum value")),
+            _number_field("digits", _("Maximum decimal places"), digits=0, minimum=0),
         ]
     if kind == "datetime":
         kinds = choices([("date", _("a date")), ("time", _("a time")), ("datetime", _("a date with a time"))])
@@ -240,21 +247,26 @@ def _checkbox(key: str, label: str) -> Mapping[str, object]:
     return {"type": "checkbox", "key": key, "label": label}
 
 
-def _number(key: str, label: str, *, digits: int | None = None, least: int | None = None) -> Mapping[str, object]:
-    return {"type": "number", "key": key, "label": label, "decimalDigits": digits, "validate": {"min": least}}
+def _number_field(
+    key: str, label: str, *, digits: int | None = None, minimum: int | None = None
+) -> Mapping[str, object]:
+    return {"type": "number", "key": key, "label": label, "decimalDigits": digits, "validate": {"min": minimum}}
 
 
 def _parent_choices(document: FormDocument, part: PlacedComponent) -> list[PickerOption]:
     """Return the groups and lists into which a component can be put; lists hold plain fields only."""
-    is_plain_field = kind_of(part.component) not in {GROUP, LIST, OUTCOME}
-    subtree_ids = document.holds(part)
+    is_plain_field = component_kind(part.component) not in {GROUP, LIST, OUTCOME}
+    subtree_ids = document.subtree_ids(part)
     containers = [
         other
         for other in document.parts()
         if other.id not in subtree_ids and other.component.get("type") in {GROUP, LIST}
     ]
     return [
-        {"value": other.id, "label": label_of(other.component) or str(KINDS[kind_of(other.component)].label)}
+        {
+            "value": other.id,
+            "label": component_label(other.component) or str(KINDS[component_kind(other.component)].label),
+        }
         for other in containers
         if is_plain_field or other.component.get("type") == GROUP
     ]
@@ -298,7 +310,9 @@ def _is_empty(value: object) -> bool:
     return value is None or value is False or value == ""
 
 
-def conditions_for(document: FormDocument, part: PlacedComponent, present: str) -> list[PickerOption]:
+def display_condition_choices(
+    document: FormDocument, part: PlacedComponent, current_expression: str
+) -> list[PickerOption]:
     """Return the display conditions to offer for a component. Its present condition is always included as written."""
     choices: list[PickerOption] = []
     labels_by_expression: dict[str, str] = {}
@@ -307,24 +321,24 @@ def conditions_for(document: FormDocument, part: PlacedComponent, present: str) 
             if is_offered:
                 choices.append({"value": hide, "label": label})
             labels_by_expression[_without_whitespace(hide)] = label
-    if present and all(choice["value"] != present for choice in choices):
-        label = labels_by_expression.get(_without_whitespace(present)) or _(
-            "hidden when %(expression)s", expression=present.removeprefix("=")
+    if current_expression and all(choice["value"] != current_expression for choice in choices):
+        label = labels_by_expression.get(_without_whitespace(current_expression)) or _(
+            "hidden when %(expression)s", expression=current_expression.removeprefix("=")
         )
-        choices.append({"value": present, "label": label})
+        choices.append({"value": current_expression, "label": label})
     return choices
 
 
 def _referable_parts(document: FormDocument, part: PlacedComponent) -> Iterator[PlacedComponent]:
     """Yield the components that a condition can refer to: those in the same list, and all outside lists."""
-    subtree_ids = document.holds(part)
+    subtree_ids = document.subtree_ids(part)
     lists = {candidate.id for candidate in document.parts() if candidate.component.get("type") == LIST}
     for other in document.parts():
         is_in_scope = other.inside not in lists or other.inside == part.inside
         if (
             other.id not in subtree_ids
             and is_in_scope
-            and name_of(other.component)
+            and answer_key_of(other.component)
             and other.component.get("type") != LIST
         ):
             yield other
@@ -333,9 +347,9 @@ def _referable_parts(document: FormDocument, part: PlacedComponent) -> Iterator[
 def _display_conditions(part: PlacedComponent) -> Iterator[tuple[str, str, bool]]:
     """Yield each hide expression based on a field, a label saying when it shows, and whether it is offered."""
     component = part.component
-    name = feel_name(name_of(component))
-    field = label_of(component) or name_of(component)
-    kind = kind_of(component)
+    name = feel_name(answer_key_of(component))
+    field = component_label(component) or answer_key_of(component)
+    kind = component_kind(component)
     values = component.get("values")
     if kind == "checkbox":
         yield f"={name} != true", _("“%(field)s” is ticked", field=field), True
@@ -344,11 +358,15 @@ def _display_conditions(part: PlacedComponent) -> Iterator[tuple[str, str, bool]
         for option in map(read_option, values):
             placeholders = {"field": field, "option": option.label}
             if kind == "checklist":
-                hide = f"=list contains({name}, {literal(option.value)}) != true"
+                hide = f"=list contains({name}, {feel_literal(option.value)}) != true"
                 yield hide, _("“%(option)s” is among “%(field)s”", **placeholders), True
             else:
-                yield f"={name} != {literal(option.value)}", _("“%(field)s” is “%(option)s”", **placeholders), True
-                yield f"={name} = {literal(option.value)}", _("“%(field)s” is not “%(option)s”", **placeholders), False
+                yield f"={name} != {feel_literal(option.value)}", _("“%(field)s” is “%(option)s”", **placeholders), True
+                yield (
+                    f"={name} = {feel_literal(option.value)}",
+                    _("“%(field)s” is not “%(option)s”", **placeholders),
+                    False,
+                )
     else:
         yield f"={name} = null", _("“%(field)s” is filled in", field=field), True
 

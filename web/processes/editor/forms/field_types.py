@@ -16,12 +16,12 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.text.labels import OUTCOMES
-from web.processes.editor.forms.document import GROUP, LIST, Component, FormDocument, extension_of
+from web.processes.editor.forms.document import GROUP, LIST, Component, FormDocument, extension_settings
 from web.processes.editor.forms.field_keys import key_from_label
 
 OUTCOME: Final = "outcome"
 COMMENT: Final = "comment"
-_CHOICES: Final = frozenset({"radio", "select"})
+_SINGLE_CHOICE_TYPES: Final = frozenset({"radio", "select"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,23 +53,23 @@ KINDS: Final[dict[str, ComponentKind]] = {
 WITHOUT_ANSWER: Final = frozenset({"text", GROUP})
 
 
-def kind_of(component: Mapping[str, Any]) -> str:
+def component_kind(component: Mapping[str, Any]) -> str:
     """Return a component's key in `KINDS`, or an empty string if the editor does not know its kind."""
     kind = str(component.get("type"))
-    extension = extension_of(component)
+    extension = extension_settings(component)
     if extension.get("reference"):
         return str(extension["reference"]) if extension["reference"] in KINDS else ""
     if extension.get("role") == OUTCOME or (
-        kind in _CHOICES and component.get("key") == OUTCOME and not extension.get("role")
+        kind in _SINGLE_CHOICE_TYPES and component.get("key") == OUTCOME and not extension.get("role")
     ):
         return OUTCOME
     kind = {"taglist": "checklist"}.get(kind, kind)
     return kind if kind in KINDS else ""
 
 
-def label_of(component: Mapping[str, Any]) -> str:
+def component_label(component: Mapping[str, Any]) -> str:
     """Return a component's label. For static text, this is the beginning of the text."""
-    label = next((str(component[name]) for name in _LABELS if component.get(name)), "")
+    label = next((str(component[name]) for name in _LABEL_PROPERTIES if component.get(name)), "")
     if not label and component.get("type") == "text":
         label = " ".join(str(component.get("text") or "").split())[:_TEXT_LABEL_LENGTH]
     return label
@@ -87,24 +87,24 @@ def key_property(component: Mapping[str, Any]) -> str:
     return "path" if component.get("type") == LIST else "key"
 
 
-def name_of(component: Mapping[str, Any]) -> str:
+def answer_key_of(component: Mapping[str, Any]) -> str:
     """Return the name under which a component's answer is stored, or an empty string if it has no answer."""
     return "" if component.get("type") in WITHOUT_ANSWER else str(component.get(key_property(component)) or "")
 
 
-def lists_in(document: FormDocument) -> set[str]:
+def repeating_list_ids(document: FormDocument) -> set[str]:
     """Return the IDs of a form's repeating lists, each of which is a separate scope for field keys."""
     return {part.id for part in document.parts() if part.component.get("type") == LIST}
 
 
-def keys_in_scope(document: FormDocument, inside: str, without: str = "") -> set[str]:
+def keys_in_scope(document: FormDocument, inside: str, excluded_id: str = "") -> set[str]:
     """Return the field keys in use in the list `inside`, or in the form outside lists if it is not a list."""
-    lists = lists_in(document)
+    lists = repeating_list_ids(document)
     scope = inside if inside in lists else ""
     return {
-        name_of(part.component)
+        answer_key_of(part.component)
         for part in document.parts()
-        if part.id != without and (part.inside if part.inside in lists else "") == scope
+        if part.id != excluded_id and (part.inside if part.inside in lists else "") == scope
     } - {""}
 
 
@@ -138,5 +138,5 @@ def _default_outcomes() -> list[Component]:
     return [{"value": "approve", "label": str(OUTCOMES["approve"])}, return_option]
 
 
-_LABELS: Final = ("label", "dateLabel", "timeLabel")
+_LABEL_PROPERTIES: Final = ("label", "dateLabel", "timeLabel")
 _TEXT_LABEL_LENGTH: Final = 80

@@ -14,11 +14,11 @@ from typing_extensions import override
 from engine import UnitOfWork, form_ids
 from web.core.composition import Reading
 from web.core.record_forms import EditForm, Form, Text
-from web.processes.editor.forms.document import FormDocument, extension_of
+from web.processes.editor.forms.document import FormDocument, extension_settings
 
 MAX_NAME_LENGTH: Final = 100
 _JSON_PROPERTIES: Final = {"submit_label": "submitLabel", "confirm": "confirm"}
-_NO_FILE_NAME: Final = re.compile(r'[\\/:*?"<>|=%\x00-\x1f]|^\.')
+_INVALID_IN_FILE_NAME: Final = re.compile(r'[\\/:*?"<>|=%\x00-\x1f]|^\.')
 
 
 class FormName(Form):
@@ -32,7 +32,7 @@ class FormName(Form):
 
     @override
     def check(self, _read: Reading, /) -> None:
-        if _NO_FILE_NAME.search(self.name):
+        if _INVALID_IN_FILE_NAME.search(self.name):
             self.add_error("name", _("Do not use characters such as / : * ? and =."))
         elif self.name in self.taken:
             self.refuse_name()
@@ -57,7 +57,7 @@ class FormProperties(FormName, EditForm[FormDocument]):
 
     @override
     def values_of(self, document: FormDocument, /) -> Mapping[str, object]:
-        extension = extension_of(document.root)
+        extension = extension_settings(document.root)
         return {
             "name": self.present_name,
             **{key: extension.get(json_property) for key, json_property in _JSON_PROPERTIES.items()},
@@ -72,7 +72,7 @@ class FormProperties(FormName, EditForm[FormDocument]):
 
 def write_form_properties(document: FormDocument, values: Mapping[str, object]) -> None:
     """Write the submitted properties into a form."""
-    extension = dict(extension_of(document.root))
+    extension = dict(extension_settings(document.root))
     for key, json_property in _JSON_PROPERTIES.items():
         if values.get(key):
             extension[json_property] = str(values[key])

@@ -13,18 +13,18 @@ from flask_babel import gettext as _
 from web.core.forms.page_forms import text_field
 from web.core.task_forms.schema_reader import read_option
 from web.core.text.labels import OUTCOMES
-from web.processes.editor.forms.document import LIST, Component, extension_of
+from web.processes.editor.forms.document import LIST, Component, extension_settings
 from web.processes.editor.forms.field_keys import key_from_label
-from web.processes.editor.forms.field_types import OUTCOME, kind_of
+from web.processes.editor.forms.field_types import OUTCOME, component_kind
 
 OptionRow = Mapping[str, Any]
 _WITH_OPTIONS: Final = frozenset({"radio", "select", "checklist", OUTCOME})
-_FROM_DATA: Final = ("valuesKey", "valuesExpression")
+_DYNAMIC_OPTION_PROPERTIES: Final = ("valuesKey", "valuesExpression")
 
 
 def options_field(kind: str, component: Component) -> Mapping[str, object] | None:
     """Return the list field for editing options, or None if the field has none or gets them from process data."""
-    if kind not in _WITH_OPTIONS or any(component.get(name) for name in _FROM_DATA):
+    if kind not in _WITH_OPTIONS or any(component.get(name) for name in _DYNAMIC_OPTION_PROPERTIES):
         return None
     row = [text_field("label", _("Option label"), longest=300, required=False)]
     collapsed_fields = [text_field("code", _("Stored value"), longest=100, required=False)]
@@ -44,9 +44,9 @@ def options_field(kind: str, component: Component) -> Mapping[str, object] | Non
 
 def option_rows(component: Component) -> list[dict[str, Any]]:
     """Return the options as rows."""
-    needs_reason = extension_of(component).get("reasonRequiredFor")
+    needs_reason = extension_settings(component).get("reasonRequiredFor")
     rows = []
-    for value in _values(component):
+    for value in _stored_options(component):
         option = read_option(value, needs_reason if isinstance(needs_reason, list) else [])
         quiet = isinstance(value, Mapping) and value.get("quiet") is True
         row = {"label": option.label, "code": option.code, "explain": option.explain}
@@ -68,7 +68,7 @@ def write_options(component: Component, rows: Sequence[OptionRow]) -> None:
     current_rows = option_rows(component)
     if len(labelled_rows) == len(current_rows) and all(map(_is_unchanged, labelled_rows, current_rows)):
         return
-    old_options = dict(zip((row["code"] for row in current_rows), _values(component), strict=True))
+    old_options = dict(zip((row["code"] for row in current_rows), _stored_options(component), strict=True))
     codes_by_label = {row["label"]: row["code"] for row in current_rows}
     options: list[Component] = []
     codes: list[str] = []
@@ -76,7 +76,7 @@ def write_options(component: Component, rows: Sequence[OptionRow]) -> None:
         existing_code = codes_by_label.get(row["label"], "")
         code = row.get("code") or existing_code or _code_for_label(component, str(row["label"]), codes)
         codes.append(code)
-        options.append(_option(old_options.get(code, old_options.get(existing_code)), code, row))
+        options.append(_updated_option(old_options.get(code, old_options.get(existing_code)), code, row))
     component["values"] = options
     if isinstance(component.get("saanphaen"), dict):
         component["saanphaen"].pop("reasonRequiredFor", None)  # Each option now has its own `reasonRequired`.
@@ -87,7 +87,7 @@ def _is_unchanged(row: OptionRow, current: OptionRow) -> bool:
     return all((value or "") == (current[name] or "") or (name == "code" and not value) for name, value in row.items())
 
 
-def _option(before: object, code: str, row: OptionRow) -> Component:
+def _updated_option(before: object, code: str, row: OptionRow) -> Component:
     """Return an option's JSON with a submitted row applied. `before` is None for a new option."""
     properties = dict(before) if isinstance(before, Mapping) else {"value": code if before is None else before}
     # The first operand puts the label first in the JSON, and the last one overrides the old label.
@@ -107,9 +107,11 @@ def _code_for_label(component: Component, option_label: str, taken: Sequence[str
     standard_code = next(
         (code for code, label in OUTCOMES.items() if str(label) == option_label and code not in taken), ""
     )
-    return standard_code if standard_code and kind_of(component) == OUTCOME else key_from_label(option_label, taken)
+    return (
+        standard_code if standard_code and component_kind(component) == OUTCOME else key_from_label(option_label, taken)
+    )
 
 
-def _values(component: Component) -> list[Any]:
+def _stored_options(component: Component) -> list[Any]:
     options = component.get("values")
     return options if isinstance(options, list) else []

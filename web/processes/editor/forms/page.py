@@ -31,15 +31,21 @@ from web.core.task_forms import (
 from web.core.task_forms.schema import with_distinct_ids
 from web.core.task_forms.translation import translated_form
 from web.core.text.formatting import bangkok_date
-from web.processes.drafts.file_pages import Files, origin
-from web.processes.editor.concurrent_edits import MergedInputs, baseline_for, both_values, inputs_of, merge_inputs
+from web.processes.drafts.file_pages import Files, read_origin_params
+from web.processes.editor.concurrent_edits import (
+    MergedInputs,
+    baseline_for,
+    compare_field_values,
+    displayed_inputs,
+    merge_inputs,
+)
 from web.processes.editor.forms.document import GROUP, LIST, FormDocument, PlacedComponent, component_hash
 from web.processes.editor.forms.field_keys import feel_name, refers_to
 from web.processes.editor.forms.field_settings import open_settings, submit_settings
-from web.processes.editor.forms.field_types import KINDS, OUTCOME, kind_of, label_of, name_of
+from web.processes.editor.forms.field_types import KINDS, OUTCOME, answer_key_of, component_kind, component_label
 from web.processes.editor.forms.form_properties import FormProperties
-from web.processes.editor.views import changed_by
-from web.processes.text.diagrams import used_at
+from web.processes.editor.views import last_editor_name
+from web.processes.text.diagrams import step_names_by_setting
 from web.processes.text.findings import DescribedProblem, describe_problems
 from web.processes.text.forms import form_title
 
@@ -51,7 +57,7 @@ _PLACEHOLDER: Final = re.compile(r"\{\{\s*([^\W\d]\w*)\s*\}\}")
 
 
 @dataclass(frozen=True, slots=True)
-class FieldLine:
+class FieldListRow:
     """One component as the list shows it."""
 
     part: PlacedComponent
@@ -70,9 +76,9 @@ class FormPage:
     name: str
     document: FormDocument
     files: Files  # All files of the draft.
-    chosen: PlacedComponent | None
+    open_component: PlacedComponent | None
     steps: Sequence[str]  # The steps that use the form.
-    lines: Sequence[FieldLine]
+    lines: Sequence[FieldListRow]
     problems: Sequence[DescribedProblem]  # The problems that concern no particular field.
 
     @property
@@ -86,19 +92,19 @@ class FormPage:
         return form_title(self.name, self.steps)
 
     @property
-    def mark(self) -> str:
+    def content_hash(self) -> str:
         """A hash for detecting later whether the open component has changed."""
-        return component_hash(self.chosen.component) if self.chosen is not None else ""
+        return component_hash(self.open_component.component) if self.open_component is not None else ""
 
     @property
-    def holders(self) -> list[FieldLine]:
+    def containers(self) -> list[FieldListRow]:
         """The groups and lists into which a new field can be put."""
         return [row for row in self.lines if row.part.component.get("type") in {GROUP, LIST}]
 
     @property
     def kinds(self) -> dict[str, str]:
         """The kinds of components that can be added. A form can have only one outcome field."""
-        present = {kind_of(row.part.component) for row in self.lines}
+        present = {component_kind(row.part.component) for row in self.lines}
         return {code: str(kind.label) for code, kind in KINDS.items() if code != OUTCOME or code not in present}
 
     @property
@@ -106,77 +112,89 @@ class FormPage:
         """Whether the latest change to the draft can be undone."""
         return self.editable and self.read.drafts.can_undo(self.draft.id)
 
-    def submitted(self, typed: SubmittedInputs) -> BoundForm | None:
+    def bind_submitted_settings(self, form_data: SubmittedInputs) -> BoundForm | None:
         """Return the open component's settings form with the submitted values and their errors."""
-        if self.chosen is None:
+        if self.open_component is None:
             return None
-        bound = submit_settings(self.read, self.document, self.chosen, typed)
-        current_name = name_of(self.chosen.component)
+        bound = submit_settings(self.read, self.document, self.open_component, form_data)
+        current_name = answer_key_of(self.open_component.component)
         name = bound.values.get("name") or ""
         if current_name and name not in ("", current_name) and is_answer_referenced(self.files, current_name):
             message = _("Steps or tables refer to this answer as “%(name)s”, so the name is kept.", name=current_name)
             add_error(bound, "name", message)
         return bound
 
-    def still_asked_for(self, part_id: str) -> list[str]:
+    def referenced_keys(self, part_id: str) -> list[str]:
         """Return the keys of a component and its descendants that diagrams or decision tables refer to."""
         part = self.document.part(part_id)
-        subtree_ids = set() if part is None else self.document.holds(part)
-        names = (name_of(other.component) for other in self.document.parts() if other.id in subtree_ids)
+        subtree_ids = set() if part is None else self.document.subtree_ids(part)
+        names = (answer_key_of(other.component) for other in self.document.parts() if other.id in subtree_ids)
         return [name for name in names if name and is_answer_referenced(self.files, name)]
 
     @property
     def inputs(self) -> SubmittedInputs:
         """The initial input values of the open component's settings form."""
-        return {} if self.chosen is None else inputs_of(open_settings(self.read, self.document, self.chosen))
+        return (
+            {}
+            if self.open_component is None
+            else displayed_inputs(open_settings(self.read, self.document, self.open_component))
+        )
 
     @property
-    def began(self) -> str:
+    def input_baseline(self) -> str:
         """The baseline for detecting later which of these inputs the user changed."""
         return baseline_for(self.inputs)
 
-    def merge(self, baseline: str, typed: SubmittedInputs) -> MergedInputs | None:
+    def merge(self, baseline: str, form_data: SubmittedInputs) -> MergedInputs | None:
         """Merge the open component's submitted settings with the changes that others have made meanwhile."""
-        return merge_inputs(baseline, typed, self.inputs) if self.chosen is not None and self.editable else None
+        return (
+            merge_inputs(baseline, form_data, self.inputs)
+            if self.open_component is not None and self.editable
+            else None
+        )
 
-    def difference(self, bound: BoundForm | None, only: frozenset[str] | None = None) -> list[DifferentLine]:
+    def compare_settings(
+        self, bound: BoundForm | None, field_keys: frozenset[str] | None = None
+    ) -> list[DifferentLine]:
         """Compare the submitted settings with the stored ones. If the component was removed, all of them differ."""
         if bound is None:
             return []
-        if only is not None and self.chosen is not None:
-            return both_values(bound, open_settings(self.read, self.document, self.chosen), only)
-        stored = [] if self.chosen is None else told(open_settings(self.read, self.document, self.chosen))
+        if field_keys is not None and self.open_component is not None:
+            return compare_field_values(bound, open_settings(self.read, self.document, self.open_component), field_keys)
+        stored = (
+            [] if self.open_component is None else told(open_settings(self.read, self.document, self.open_component))
+        )
         return differing(told(bound), stored)
 
     @property
     def changed_by(self) -> str:
         """The name of the person who last changed the draft."""
-        return changed_by(self.read, self.draft)
+        return last_editor_name(self.read, self.draft)
 
-    def preview(self, typed: SubmittedInputs | None = None) -> BoundForm | None:
+    def preview(self, form_data: SubmittedInputs | None = None) -> BoundForm | None:
         """Return the form as users will see it, or None if it cannot be shown."""
         content = self.document.written()
         try:
             schema = with_distinct_ids(translated_form(parse_form(content)))
         except FormSchemaError:
             return None
-        form = TaskForm(schema, evaluate=evaluate, today=bangkok_date(self.read.now), references=_example)
-        field_keys = {name_of(row.part.component) for row in self.lines}
+        form = TaskForm(schema, evaluate=evaluate, today=bangkok_date(self.read.now), references=_example_options)
+        field_keys = {answer_key_of(row.part.component) for row in self.lines}
         # Text placeholders for process variables show the variable's name as sample data.
         data = {name: f"‹{name}›" for name in _PLACEHOLDER.findall(content.decode()) if name not in field_keys}
-        return form.open(data, None if typed is None else form.keep_declared(typed))
+        return form.open(data, None if form_data is None else form.keep_declared(form_data))
 
     def render(
         self, *, settings: BoundForm | None = None, about: FormProperties | None = None, **context: object
     ) -> str:
         """Render the page. After a failed save, `settings` or `about` has the input and `context` the reason."""
-        if settings is None and self.chosen is not None:
-            settings = open_settings(self.read, self.document, self.chosen)
-        if about is None and self.chosen is None:
+        if settings is None and self.open_component is not None:
+            settings = open_settings(self.read, self.document, self.open_component)
+        if about is None and self.open_component is None:
             about = FormProperties(self.draft.id, self.name, self.document)
         # `about` is the form for the name and submit texts. `came` identifies the step from which the user came.
         return render_template(
-            "processes/form.html", page=self, settings=settings, about=about, came=origin(), **context
+            "processes/form.html", page=self, settings=settings, about=about, came=read_origin_params(), **context
         )
 
 
@@ -191,7 +209,7 @@ def open_form_page(read: Reading, draft_id: int, form: str, field: str = "") -> 
     except (KeyError, FormSchemaError):
         abort(404)
     parts = document.parts()
-    field_keys = {name_of(part.component) for part in parts}
+    field_keys = {answer_key_of(part.component) for part in parts}
     problems_by_key: dict[str, list[Problem]] = {}
     for problem in read.deployments.check(files):
         if problem.facts.get("form") == name or problem.file == names[name]:
@@ -204,33 +222,33 @@ def open_form_page(read: Reading, draft_id: int, form: str, field: str = "") -> 
         name=name,
         document=document,
         files=files,
-        chosen=document.part(field) if field else None,
-        steps=used_at(files, "form").get(name, ()),
-        lines=[_field_line(part, problems_by_key) for part in parts],
+        open_component=document.part(field) if field else None,
+        steps=step_names_by_setting(files, "form").get(name, ()),
+        lines=[_build_field_row(part, problems_by_key) for part in parts],
         problems=form_problems,
     )
 
 
-def _field_line(part: PlacedComponent, problems_by_key: Mapping[str, Sequence[Problem]]) -> FieldLine:
+def _build_field_row(part: PlacedComponent, problems_by_key: Mapping[str, Sequence[Problem]]) -> FieldListRow:
     component = part.component
-    kind = kind_of(component)
-    name = name_of(component)
+    kind = component_kind(component)
+    name = answer_key_of(component)
     kind_label = str(KINDS[kind].label) if kind else _("kept as it is: %(kind)s", kind=component.get("type"))
-    return FieldLine(
+    return FieldListRow(
         part,
-        label_of(component) or kind_label,
+        component_label(component) or kind_label,
         kind_label,
         name,
         describe_problems(problems_by_key.get(name, ()) if name else ()),
     )
 
 
-def _example(_kind: str) -> Sequence[Option]:
+def _example_options(_kind: str) -> Sequence[Option]:
     """Return a sample option for the preview of a field that refers to a plan's file or edition."""
     return [Option(_("An example"), "example")]
 
 
-def forms_of(files: Files) -> dict[str, FormDocument | None]:
+def read_form_documents(files: Files) -> dict[str, FormDocument | None]:
     """Return the forms of a draft by name; None for one that cannot be read at all."""
     forms: dict[str, FormDocument | None] = {}
     for name, file in sorted(form_ids(files).items()):
@@ -247,12 +265,12 @@ def is_answer_referenced(files: Files, name: str) -> bool:
     pass_through = re.compile(rf'<[^<>]*output\s+source="={re.escape(answer)}"\s+target="{re.escape(answer)}"[^<>]*>')
     return any(
         refers_to(expression, name)
-        for text in _texts(files)
+        for text in _diagram_and_table_texts(files)
         for expression in _expressions_in(pass_through.sub("", text))
     )
 
 
-def _texts(files: Files) -> Iterator[str]:
+def _diagram_and_table_texts(files: Files) -> Iterator[str]:
     return (data.decode("utf-8", "replace") for name, data in files.items() if name.lower().endswith((".bpmn", ".dmn")))
 
 

@@ -27,23 +27,23 @@ from web.processes.drafts.file_pages import (
     Files,
     StepReassigned,
     assign_to_origin_step,
-    assigned_to,
     autosave_response,
+    change_steps_using,
     is_background_request,
-    origin,
+    origin_step_setting,
+    read_origin_params,
     save_file_changes,
-    with_steps,
 )
 from web.processes.editor.concurrent_edits import BASELINE_INPUT, Inputs, MergedInputs
 from web.processes.editor.forms.actions import FORM_ACTIONS, apply_submission, read_submission, unsaved_values
 from web.processes.editor.forms.document import FormDocument
 from web.processes.editor.forms.form_properties import FormName, FormProperties, write_form_properties
-from web.processes.editor.forms.page import FormPage, forms_of, open_form_page
-from web.processes.text.diagrams import used_at
+from web.processes.editor.forms.page import FormPage, open_form_page, read_form_documents
+from web.processes.text.diagrams import step_names_by_setting
 from workflows.organization.roles import ADMINISTRATOR
 
 ViewResult = Response | str | tuple[str, int]
-_EMPTY: Final = {"type": "default", "schemaVersion": 17, "components": []}
+_EMPTY_FORM: Final = {"type": "default", "schemaVersion": 17, "components": []}
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/forms")
@@ -77,7 +77,7 @@ def save_form(draft_id: int) -> ViewResult:
     submission = read_submission()
     with reading() as read:
         page = open_form_page(read, draft_id, submission.form, submission.field)
-        if submission.field and page.chosen is None:
+        if submission.field and page.open_component is None:
             return _conflict_response(page, unsaved_values())
         # The action "take" removes a field. If that is the open field, its submitted settings are ignored.
         is_removed = submission.action == "take" and submission.target == submission.field
@@ -87,10 +87,10 @@ def save_form(draft_id: int) -> ViewResult:
             if BASELINE_INPUT in request.form and not is_removed
             else None
         )
-        bound = None if is_removed else page.submitted(form_data if merged is None else merged.inputs)
+        bound = None if is_removed else page.bind_submitted_settings(form_data if merged is None else merged.inputs)
         # `over` is the hash of a conflicting state that the user has seen and chosen to overwrite.
-        if merged is not None and merged.clashes and request.form.get("over") != page.mark:
-            return _conflict_response(page, page.difference(bound, merged.clashes), bound)
+        if merged is not None and merged.conflicts and request.form.get("over") != page.content_hash:
+            return _conflict_response(page, page.compare_settings(bound, merged.conflicts), bound)
         if bound is not None and bound.errors:
             return (
                 _autosave_failure(page, wrong=bound.errors)
@@ -98,13 +98,13 @@ def save_form(draft_id: int) -> ViewResult:
                 else (page.render(settings=bound), 422)
             )
     next_field = ""
-    seen_hash = submission.seen if merged is None else page.mark
-    changed_by_others = frozenset[str]() if merged is None else merged.taken
+    seen_hash = submission.seen_hash if merged is None else page.content_hash
+    changed_by_others = frozenset[str]() if merged is None else merged.changed_by_other
 
     def change(files: Files) -> Changes:
         nonlocal next_field
         changes, next_field = apply_submission(
-            files, replace(submission, seen=seen_hash), None if bound is None else bound.values
+            files, replace(submission, seen_hash=seen_hash), None if bound is None else bound.values
         )
         return changes
 
@@ -113,23 +113,27 @@ def save_form(draft_id: int) -> ViewResult:
             draft_id,
             change,
             # Successive saves of one field by one user are undone together.
-            goes_on=not submission.action and not changed_by_others and submission.seen != submission.since,
+            joins_previous_undo=not submission.action
+            and not changed_by_others
+            and submission.seen_hash != submission.initial_hash,
         )
     except (ChangedMeanwhile, DraftNotEditable):
         with reading() as read:
             page = open_form_page(read, draft_id, submission.form, submission.field)
-            return _conflict_response(page, page.difference(bound), bound)
+            return _conflict_response(page, page.compare_settings(bound), bound)
     if is_background_request():
         with reading() as read:
             return _saved_response(open_form_page(read, draft_id, submission.form, submission.field), merged, form_data)
     if FORM_ACTIONS[submission.action].done:
         flash(str(FORM_ACTIONS[submission.action].done), "done")
     if submission.action == "take":
-        for name in page.still_asked_for(submission.target):
+        for name in page.referenced_keys(submission.target):
             # The category "due" displays the message as a warning.
             flash(_("Steps or tables still refer to “%(name)s”. Change them, or undo this.", name=name), "due")
     anchor = f"{submission.action}-{submission.target}" if submission.action in ("up", "down") else f"part-{next_field}"
-    return _to_form(draft_id, submission.form, field=next_field or None, _anchor=anchor if next_field else None)
+    return _redirect_to_form(
+        draft_id, submission.form, field=next_field or None, _anchor=anchor if next_field else None
+    )
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/forms")
@@ -142,23 +146,23 @@ def begin_form(draft_id: int) -> ViewResult:
     if not form.validate():
         return _render_list(draft_id, new=form), 422
     name = form.name
-    origin_params = origin()
+    origin_params = read_origin_params()
 
     def begin(files: Files) -> Changes:
         if name in form_ids(files):
             raise ChangedMeanwhile
-        content = f"{json.dumps({**_EMPTY, 'id': name}, ensure_ascii=False, indent=2)}\n".encode()
+        content = f"{json.dumps({**_EMPTY_FORM, 'id': name}, ensure_ascii=False, indent=2)}\n".encode()
         return {_unused_file_name(files, name): content, **assign_to_origin_step(files, origin_params, "form", name)}
 
     try:
         save_file_changes(draft_id, begin)
     except StepReassigned as conflict:
-        return _render_list(draft_id, new=form, refused=str(conflict)), 409
+        return _render_list(draft_id, new=form, error_message=str(conflict)), 409
     except ChangedMeanwhile:
         form.refuse_name()
         return _render_list(draft_id, new=form), 422
     flash(_("Form created. Now add its fields."), "done")
-    return _to_form(draft_id, name)
+    return _redirect_to_form(draft_id, name)
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/form/about")
@@ -179,14 +183,16 @@ def name_form(draft_id: int) -> ViewResult:
             return {file: document.written()} if document.changed else {}
         if name in names:
             abort(409)
-        changed_diagrams = with_steps(files, "form", page.name, lambda steps, step: steps.assign(step, "form", name))
+        changed_diagrams = change_steps_using(
+            files, "form", page.name, lambda steps, step: steps.assign(step, "form", name)
+        )
         return {file: None, _unused_file_name(set(files) - {file}, name): document.written(), **changed_diagrams}
 
     if not form.attempt(lambda: save_file_changes(draft_id, change, form=form)):
         with reading() as read:
             return open_form_page(read, draft_id, page.name).render(about=form), form.status
     flash(_("Saved."), "done")
-    return _to_form(draft_id, form.name)
+    return _redirect_to_form(draft_id, form.name)
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/form/remove")
@@ -197,14 +203,14 @@ def remove_form(draft_id: int) -> ViewResult:
     with reading() as read:
         files = read.drafts.files(draft_id)
         file = form_ids(files).get(name) or abort(404)
-    if steps := used_at(files, "form").get(name):
+    if steps := step_names_by_setting(files, "form").get(name):
         message = _(
             "“%(form)s” is used at: %(steps)s. Choose another form there first.", form=name, steps=", ".join(steps)
         )
-        return _render_list(draft_id, refused=message), 422
+        return _render_list(draft_id, error_message=message), 422
     save_file_changes(draft_id, lambda _files: {file: None}, revision=request.form.get("revision", type=int))
     flash(_("Removed. This can be undone."), "done")
-    return redirect(url_for("processes.draft_forms", draft_id=draft_id, **origin()), code=303)
+    return redirect(url_for("processes.draft_forms", draft_id=draft_id, **read_origin_params()), code=303)
 
 
 def _unused_file_name(taken: Collection[str], form: str) -> str:
@@ -213,12 +219,12 @@ def _unused_file_name(taken: Collection[str], form: str) -> str:
     return next(name for name in names if name not in taken)
 
 
-def _render_list(draft_id: int, *, new: FormName | None = None, refused: str = "") -> str:
+def _render_list(draft_id: int, *, new: FormName | None = None, error_message: str = "") -> str:
     with reading() as read:
         draft = read.drafts.get(draft_id)
         files = read.drafts.files(draft_id)
-        used = used_at(files, "form")
-        forms = forms_of(files)
+        used = step_names_by_setting(files, "form")
+        forms = read_form_documents(files)
         return render_template(
             "processes/forms.html",
             draft=draft,
@@ -228,9 +234,9 @@ def _render_list(draft_id: int, *, new: FormName | None = None, refused: str = "
             forms={name: forms[name] for name in dict.fromkeys((*used, *forms)) if name in forms},
             steps_by_form=used,
             name_form=new or FormName(),
-            refused=refused,
-            assigned=assigned_to(files, origin(), "form"),
-            came=origin(),
+            refused=error_message,
+            assigned=origin_step_setting(files, read_origin_params(), "form"),
+            came=read_origin_params(),
         )
 
 
@@ -240,25 +246,31 @@ def _conflict_response(
     """Report that someone else has changed the same field, and how that differs from the submitted values."""
     if is_background_request():
         return _autosave_failure(page, lines=differences)
-    return page.render(settings=bound if page.chosen is not None else None, lines=differences), 409
+    return page.render(settings=bound if page.open_component is not None else None, lines=differences), 409
 
 
 def _saved_response(page: FormPage, merged: MergedInputs | None, form_data: Inputs) -> Response:
     """Confirm an autosave, and list the other user's changes that the open page does not show yet."""
     context: dict[str, object] = {}
     if merged is not None:
-        others = page.difference(page.submitted(form_data), merged.taken) if merged.taken else []
+        others = (
+            page.compare_settings(page.bind_submitted_settings(form_data), merged.changed_by_other)
+            if merged.changed_by_other
+            else []
+        )
         context = {"began": merged.baseline_after_save(page.inputs), "others": others}
-    html = render_template("processes/_form_state.html", page=page, came=origin(), **context)
-    return autosave_response("form-editor", html, version=page.mark)
+    html = render_template("processes/_form_state.html", page=page, came=read_origin_params(), **context)
+    return autosave_response("form-editor", html, version=page.content_hash)
 
 
 def _autosave_failure(page: FormPage, **context: object) -> Response:
     """Respond to an autosave with the reason why it failed."""
     return autosave_response(
-        "form-editor", render_template("processes/_form_state.html", page=page, came=origin(), **context)
+        "form-editor", render_template("processes/_form_state.html", page=page, came=read_origin_params(), **context)
     )
 
 
-def _to_form(draft_id: int, form: str, **url_params: Any) -> Response:
-    return redirect(url_for("processes.draft_form", draft_id=draft_id, form=form, **origin(), **url_params), code=303)
+def _redirect_to_form(draft_id: int, form: str, **url_params: Any) -> Response:
+    return redirect(
+        url_for("processes.draft_form", draft_id=draft_id, form=form, **read_origin_params(), **url_params), code=303
+    )

@@ -30,8 +30,8 @@ from web.core.task_forms import BoundForm
 from web.core.task_forms.values import clean_text
 from web.core.text.typed_text import validate_text_length
 from web.processes.editor.building_blocks import BUILDING_BLOCKS, EVENTS
-from web.processes.editor.steps.page import open_page, step_hash
-from web.processes.editor.views import chosen_diagram
+from web.processes.editor.steps.page import open_steps_page, step_hash
+from web.processes.editor.views import requested_diagram_name
 from web.processes.text.lanes import lanes_by_role
 from web.processes.text.step_rows import BEFORE_PREFIX
 from workflows.processes.step_edits import remove_step
@@ -59,8 +59,8 @@ class StepAction:
     """A change to a diagram, and its confirmation message. `do` returns the step to open next, if any."""
 
     do: Callable[[DiagramSteps, FormData], str] | None  # None removes the step, which also changes other files
-    done: LazyString
-    onward: str = "processes.draft_step"  # The endpoint of the page on which to open that step.
+    success_message: LazyString
+    next_endpoint: str = "processes.draft_step"  # The endpoint of the page on which to open that step.
 
 
 def _add(steps: DiagramSteps, form_data: FormData) -> str:
@@ -151,7 +151,7 @@ def save_step_change(
     def change(uow: UnitOfWork) -> str:
         draft = uow.drafts.get(draft_id)
         files = uow.drafts.files(draft_id)
-        name = chosen_diagram(files, file)
+        name = requested_diagram_name(files, file)
         steps = DiagramSteps(files[name], name)
         # Another user's save does not matter if the step still has the hash that the page recorded in `seen`.
         if str(draft.revision) != revision and form_data.get("seen") not in {step_hash(step) for step in steps.steps()}:
@@ -178,15 +178,15 @@ def save_step_change(
         error_message = str(_("This cannot be saved: the file is too large or contains no diagram."))
         status = 422
     else:
-        flash(str(action.done), "done")
+        flash(str(action.success_message), "done")
         if next_step:
-            condition = form_data.get("condition") if action.onward == "processes.draft_condition" else None
-            url = url_for(action.onward, draft_id=draft_id, file=file, step=next_step, condition=condition)
+            condition = form_data.get("condition") if action.next_endpoint == "processes.draft_condition" else None
+            url = url_for(action.next_endpoint, draft_id=draft_id, file=file, step=next_step, condition=condition)
             return redirect(url, code=303)
         anchor = f"step-{form_data['step']}" if form_data.get("step") else None
         return redirect(url_for("processes.draft_steps", draft_id=draft_id, file=file, _anchor=anchor), code=303)
     with reading() as read:
-        page = open_page(read, draft_id, file)
+        page = open_steps_page(read, draft_id, file)
         return page.render_after_failure(
-            form_data, refused=error_message or page.concurrent_change_message(), form=form
+            form_data, error_message=error_message or page.concurrent_change_message(), form=form
         ), status

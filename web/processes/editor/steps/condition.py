@@ -13,7 +13,7 @@ from web.core.composition import reading
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.editor.steps.actions import REFUSALS, FormData, StepAction, save_step_change
-from web.processes.editor.steps.page import open_page
+from web.processes.editor.steps.page import open_steps_page
 from workflows.organization.roles import ADMINISTRATOR
 
 
@@ -23,13 +23,13 @@ def draft_condition(draft_id: int) -> Response | str:
     """Show the form for a condition. If the condition no longer exists, redirect to its step."""
     condition_id = request.args.get("condition", "")
     with reading() as read:
-        page = open_page(read, draft_id, request.args.get("file", ""))
-        row = page.line(request.args.get("step", ""))
-        form = page.condition(row, condition_id)
+        page = open_steps_page(read, draft_id, request.args.get("file", ""))
+        row = page.row_of_step(request.args.get("step", ""))
+        form = page.condition_form(row, condition_id)
         return (
             page.render_condition(row, condition_id, form.open())
             if form is not None
-            else _to_step(draft_id, page.file, row.step.id)
+            else _redirect_to_step(draft_id, page.file, row.step.id)
         )
 
 
@@ -40,17 +40,17 @@ def save_condition(draft_id: int) -> Response | tuple[str, int]:
     form_data = request.form.to_dict()
     condition_id = form_data.get("condition", "")
     with reading() as read:
-        page = open_page(read, draft_id, form_data.get("file", ""))
-        row = page.line(form_data.get("step", ""))
-        form = page.condition(row, condition_id)
+        page = open_steps_page(read, draft_id, form_data.get("file", ""))
+        row = page.row_of_step(form_data.get("step", ""))
+        form = page.condition_form(row, condition_id)
         if form is None:
             # The category "late" displays the message as an error.
             flash(str(REFUSALS["unknown"]), "late")
-            return _to_step(draft_id, page.file, row.step.id)
+            return _redirect_to_step(draft_id, page.file, row.step.id)
         bound = form.submit(request.form.to_dict(flat=False))
         if bound.errors:
             return page.render_condition(row, condition_id, bound), 422
-        text, is_default_flow = form.condition_in(bound.values)
+        text, is_default_flow = form.submitted_condition(bound.values)
 
     def change(steps: DiagramSteps, _form_data: FormData) -> str:
         # `asks` names the step's own condition settings. Any other condition ID is that of an outgoing flow.
@@ -67,5 +67,5 @@ def save_condition(draft_id: int) -> Response | tuple[str, int]:
     )
 
 
-def _to_step(draft_id: int, file: str, step: str) -> Response:
+def _redirect_to_step(draft_id: int, file: str, step: str) -> Response:
     return redirect(url_for("processes.draft_step", draft_id=draft_id, file=file, step=step), code=303)

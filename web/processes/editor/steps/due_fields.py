@@ -19,7 +19,7 @@ from web.processes.text.expressions.diagram_values import CYCLE, OTHER, Due, rea
 from workflows.organization.roles import UnitKind
 
 MAX_DAYS: Final = 3650
-_CALENDARS: Final = (UnitKind.NATION, UnitKind.REGION, UnitKind.PROVINCE)
+_HOLIDAY_AREA_KINDS: Final = (UnitKind.NATION, UnitKind.REGION, UnitKind.PROVINCE)
 _UNITS: Final = {"working-days": WORKING_DAYS, "calendar-days": CALENDAR_DAYS}
 _BEFORE: Final = "before"
 
@@ -46,26 +46,26 @@ def required_due_field(values: Mapping[str, object]) -> str:
     return {"": "", CYCLE: "due_step", OTHER: "due_text"}.get(kind, "due_days")
 
 
-def strip_due_unit(typed: Mapping[str, Sequence[str]]) -> tuple[Mapping[str, Sequence[str]], str]:
+def strip_due_unit(form_data: Mapping[str, Sequence[str]]) -> tuple[Mapping[str, Sequence[str]], str]:
     """Remove a typed unit from the number of days. Also return an error message if it is not the chosen unit."""
-    kind, side, days = (next(iter(typed.get(f"v:due_{name}", ())), "") for name in ("kind", "side", "days"))
+    kind, side, days = (next(iter(form_data.get(f"v:due_{name}", ())), "") for name in ("kind", "side", "days"))
     day_kind = side.partition(":")[2] if kind == CYCLE else kind
     if day_kind not in _UNITS:
-        return typed, ""
+        return form_data, ""
     unit = _UNITS[day_kind]
     if typed_unit := mismatched_unit(days, unit):
         chosen = _("working days") if unit == WORKING_DAYS else _("calendar days")
         message = _(
             "You chose to count %(unit)s, but wrote %(other)s. Change one of the two.", unit=chosen, other=typed_unit
         )
-        return typed, message
+        return form_data, message
     number = normalize_numbers(days, unit)
     if number.removeprefix("-").isdecimal():
-        return {**typed, "v:due_days": [number]}, ""
-    return typed, ""
+        return {**form_data, "v:due_days": [number]}, ""
+    return form_data, ""
 
 
-def due_from(values: Mapping[str, object]) -> str:
+def due_date_from_values(values: Mapping[str, object]) -> str:
     """Convert the submitted field values to a due date in the diagram's syntax."""
     kind = str(values.get("due_kind") or "")
     days = str(values.get("due_days") or "0")
@@ -79,11 +79,11 @@ def due_from(values: Mapping[str, object]) -> str:
     return write_due(Due(kind, days, calendar_unit=str(values.get("due_whose") or "")))
 
 
-def due_field_group(known: dict[str, object], choices: Choices) -> Mapping[str, object]:
+def due_field_group(form_values: dict[str, object], choices: Choices) -> Mapping[str, object]:
     """Return the due date fields as a group, and add the options of their drop-down lists to `form_values`."""
-    areas = [choice for kind in _CALENDARS for choice in choices[f"unit-{kind}"]]
-    known["due_step_choices"] = with_current_choice(choices["steps"], str(known.get("due_step") or ""))
-    known["due_whose_choices"] = with_current_choice(areas, str(known.get("due_whose") or ""))
+    areas = [choice for kind in _HOLIDAY_AREA_KINDS for choice in choices[f"unit-{kind}"]]
+    form_values["due_step_choices"] = with_current_choice(choices["steps"], str(form_values.get("due_step") or ""))
+    form_values["due_whose_choices"] = with_current_choice(areas, str(form_values.get("due_whose") or ""))
     kinds = {
         "working-days": _("Working days after the task opens"),
         "calendar-days": _("Calendar days after the task opens"),
@@ -106,7 +106,7 @@ def due_field_group(known: dict[str, object], choices: Choices) -> Mapping[str, 
             _("Step of the calendar"),
             required=False,
             valuesKey="due_step_choices",
-            conditional=only_if(is_cycle_step),
+            conditional=show_only_if(is_cycle_step),
         ),
         choice_field(
             "due_side",
@@ -114,11 +114,11 @@ def due_field_group(known: dict[str, object], choices: Choices) -> Mapping[str, 
             hint=_("Leave it empty for the day itself."),
             required=False,
             values=_options(sides),
-            conditional=only_if(is_cycle_step),
+            conditional=show_only_if(is_cycle_step),
         ),
         {
             **days_field("due_days", _("Number of days")),
-            "conditional": only_if(f"{is_day_count} or ({is_cycle_step} and {has_offset})"),
+            "conditional": show_only_if(f"{is_day_count} or ({is_cycle_step} and {has_offset})"),
         },
         choice_field(
             "due_whose",
@@ -126,17 +126,17 @@ def due_field_group(known: dict[str, object], choices: Choices) -> Mapping[str, 
             hint=_("Leave it empty for those of the unit whose plan or case it is."),
             required=False,
             valuesKey="due_whose_choices",
-            conditional=only_if(is_day_count),
+            conditional=show_only_if(is_day_count),
         ),
         {
             **text_field("due_text", _("Expression"), required=False, longest=1000),
-            "conditional": only_if(f'due_kind = "{OTHER}"'),
+            "conditional": show_only_if(f'due_kind = "{OTHER}"'),
         },
     ]
     return {"type": "group", "label": _("Deadline"), "components": fields}
 
 
-def only_if(condition: str) -> Mapping[str, str]:
+def show_only_if(condition: str) -> Mapping[str, str]:
     """Return the `conditional` setting that shows a field only while a condition is true."""
     return {"hide": f"=not({condition})"}
 
@@ -154,11 +154,11 @@ def days_field(key: str, label: str, *, required: bool = False) -> Mapping[str, 
     }
 
 
-def with_current_choice(choices: Sequence[PickerOption], present: str) -> list[PickerOption]:
+def with_current_choice(choices: Sequence[PickerOption], current_value: str) -> list[PickerOption]:
     """Return the options of a drop-down list, adding the diagram's present value if it is not among them."""
-    if not present or any(choice["value"] == present for choice in choices):
+    if not current_value or any(choice["value"] == current_value for choice in choices):
         return list(choices)
-    return [*choices, {"value": present, "label": present}]
+    return [*choices, {"value": current_value, "label": current_value}]
 
 
 def _options(labels: Mapping[str, str]) -> list[PickerOption]:

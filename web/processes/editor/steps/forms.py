@@ -19,20 +19,20 @@ from web.core.forms.page_forms import add_error, choice_field, office_field, pag
 from web.core.task_forms import BoundForm
 from web.processes.editor.steps.due_fields import (
     days_field,
+    due_date_from_values,
     due_field_group,
     due_field_values,
-    due_from,
-    only_if,
     required_due_field,
+    show_only_if,
     strip_due_unit,
     with_current_choice,
 )
-from web.processes.text.choices import Choices, PickerOption, level_of
+from web.processes.text.choices import Choices, PickerOption, unit_kind_of_role
 from web.processes.text.expressions.diagram_values import (
-    for_both_levels,
+    default_unit_of_role,
+    for_provinces_and_clusters,
     read_assignee,
     read_wait,
-    usual_unit,
     write_assignee,
     write_wait,
 )
@@ -40,14 +40,14 @@ from web.processes.text.expressions.known_values import KnownValue
 from web.processes.text.expressions.result_roles import (
     RESULT_PREFIX,
     AssignmentByResult,
-    answers_of,
+    answer_labels_of,
     assignee_for_role,
     read_by_result,
     suggest_assignment,
     write_by_result,
 )
 from web.processes.text.step_rows import ACTIVITY_KINDS
-from workflows.organization.assignees import OFFICE
+from workflows.organization.assignees import OFFICE_VARIABLE
 from workflows.organization.geography import NATION
 from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind
 from workflows.organization.units import get_unit
@@ -61,10 +61,12 @@ _PICKED_SETTINGS: Final[Mapping[ElementKind, tuple[str, ...]]] = {
     ElementKind.CALL_ACTIVITY: ("process",),
     ElementKind.BUSINESS_RULE_TASK: ("decision",),
 }
-_LISTS: Final = {"form": "forms", "work": "work", "process": "processes", "decision": "decisions"}
-_NEEDED: Final = frozenset({"role", *_LISTS, "result", "message", "key", "due_days", "due_step", "due_text"})
+_CHOICE_LIST_BY_SETTING: Final = {"form": "forms", "work": "work", "process": "processes", "decision": "decisions"}
+_REQUIRED_FOR_DEPLOYMENT: Final = frozenset(
+    {"role", *_CHOICE_LIST_BY_SETTING, "result", "message", "key", "due_days", "due_step", "due_text"}
+)
 _AREAS: Final = (UnitKind.REGION, UnitKind.CLUSTER, UnitKind.PROVINCE)
-_AT_OFFICES: Final = [code for code, role in ROLES.items() if role.level in IN_PROVINCES]
+_OFFICE_ROLES: Final = [code for code, role in ROLES.items() if role.level in IN_PROVINCES]
 AT_DUE: Final = "due"
 """The setting of a boundary timer that fires at its task's due date."""
 NO_LAW: Final = ":none"
@@ -74,19 +76,19 @@ MAX_NAME_LENGTH: Final = 255
 MAX_TEXT_LENGTH: Final = 5000
 
 
-def open_form(read: Reading, step: Step, choices: Choices, results: Sequence[KnownValue]) -> BoundForm:
+def open_step_form(read: Reading, step: Step, choices: Choices, results: Sequence[KnownValue]) -> BoundForm:
     """Return a step's form, filled with its settings from the diagram."""
     form_values, fields = _values_and_fields(step, choices, results)
     return _mark_needed_fields(page_form(read, schema("step", *fields)).open(form_values))
 
 
-def submit_form(
-    read: Reading, step: Step, choices: Choices, results: Sequence[KnownValue], typed: Mapping[str, Sequence[str]]
+def submit_step_form(
+    read: Reading, step: Step, choices: Choices, results: Sequence[KnownValue], form_data: Mapping[str, Sequence[str]]
 ) -> BoundForm:
     """Return a step's form with the submitted values and their errors."""
     form_values, fields = _values_and_fields(step, choices, results)
-    typed, wrong_unit = strip_due_unit(typed)
-    bound = _mark_needed_fields(page_form(read, schema("step", *fields)).submit(form_values, typed))
+    form_data, wrong_unit = strip_due_unit(form_data)
+    bound = _mark_needed_fields(page_form(read, schema("step", *fields)).submit(form_values, form_data))
     if step.kind is not ElementKind.USER_TASK:
         return bound
     needed = required_due_field(bound.values)
@@ -100,10 +102,10 @@ def submit_form(
         add_error(bound, needed, _("This is needed for the kind of due date that you chose."))
     role = str(bound.values.get("role") or "")
     unit = str(bound.values.get("unit") or "")
-    units = choices.get(f"unit-{level_of(role)}", ())
-    default_unit = usual_unit(role) if level_of(role) else ""
+    units = choices.get(f"unit-{unit_kind_of_role(role)}", ())
+    default_unit = default_unit_of_role(role) if unit_kind_of_role(role) else ""
     office = str(bound.values.get("office") or "")
-    if office and get_unit(read.session, office).kind != level_of(role):
+    if office and get_unit(read.session, office).kind != unit_kind_of_role(role):
         add_error(bound, "office", _("This office has no such role. Choose another office, or another role."))
     elif (
         unit
@@ -121,7 +123,7 @@ def submit_form(
     return bound
 
 
-def settings_from(
+def step_settings_from_form(
     step: Step, values: Mapping[str, object], results: Sequence[KnownValue], *, shared: bool
 ) -> dict[str, str]:
     """Return the settings that a filled form gives a step. `shared` is for a process of provinces and clusters."""
@@ -131,23 +133,25 @@ def settings_from(
     if step.kind is ElementKind.USER_TASK:
         role = settings["role"]
         unit = str(values.get("unit") or "")
-        if level_of(role):
-            settings["role"] = write_assignee(role, str(values.get("office") or "") or usual_unit(role) or unit)
+        if unit_kind_of_role(role):
+            settings["role"] = write_assignee(
+                role, str(values.get("office") or "") or default_unit_of_role(role) or unit
+            )
         current_role = step.settings.get("role", "")
         if shared:
             is_unchanged = read_assignee(current_role) is not None and read_assignee(current_role) == read_assignee(
                 settings["role"]
             )
-            settings["role"] = current_role if is_unchanged else for_both_levels(settings["role"])
-        settings["role"] = by_result_from(values, current_role, results) or settings["role"]
-        settings["due"] = due_from(values)
+            settings["role"] = current_role if is_unchanged else for_provinces_and_clusters(settings["role"])
+        settings["role"] = result_assignment_from_form(values, current_role, results) or settings["role"]
+        settings["due"] = due_date_from_values(values)
         # The setting `ladder` names the escalation policy.
         settings["ladder"] = str(values.get("ladder") or "")
     if step.event is EventKind.MESSAGE:
         settings |= {name: str(values.get(name) or "") for name in ("message", "key")}
     if values.get("time") is not None:
         # `whole` marks a statutory period, which does not end on a holiday.
-        settings["time"] = write_wait(int(str(values["time"])), whole=values.get("whole") is True)
+        settings["time"] = write_wait(int(str(values["time"])), statutory=values.get("whole") is True)
     if step.event is EventKind.TIMER and step.attached_to:
         settings["at"] = AT_DUE if values.get("at_due") is True else ""
     if step.kind in ACTIVITY_KINDS:
@@ -160,7 +164,7 @@ def settings_from(
 def _mark_needed_fields(form: BoundForm) -> BoundForm:
     """Mark the fields that validation requires, so they are not labelled optional. A step saves without them."""
     for control in form.walk():
-        control.needed = control.field.key in _NEEDED
+        control.needed = control.field.key in _REQUIRED_FOR_DEPLOYMENT
     return form
 
 
@@ -181,11 +185,11 @@ def _values_and_fields(
     }
     if step.kind is ElementKind.USER_TASK and (assignment := _role_and_unit(step)):
         role, unit = assignment
-        unit_key = "office" if role in _AT_OFFICES else "unit"
-        form_values |= {"role": role, unit_key: "" if unit == OFFICE else unit}
+        unit_key = "office" if role in _OFFICE_ROLES else "unit"
+        form_values |= {"role": role, unit_key: "" if unit == OFFICE_VARIABLE else unit}
     for name in _PICKED_SETTINGS.get(step.kind, ()):
         if name != "role":
-            fields.append(_picker(name, labels[name], choices[_LISTS[name]], form_values))
+            fields.append(_picker(name, labels[name], choices[_CHOICE_LIST_BY_SETTING[name]], form_values))
         else:
             by_answer = result_fields(step.settings.get("role", ""), results, choices["roles"], form_values)
             fields += [
@@ -226,9 +230,9 @@ def _unit_fields(choices: Choices, form_values: dict[str, object]) -> list[Mappi
         _("If empty, this is the office for which a case is started; a plan has none."),
     ]
     office = office_field("office", _("Find an office by its name"), hint=" ".join(hints), required=False)
-    at_office = f"list contains({json.dumps(_AT_OFFICES)}, role)"
+    at_office = f"list contains({json.dumps(_OFFICE_ROLES)}, role)"
     no_area = {"hide": f'=role != null and (starts with(role, "{RESULT_PREFIX}") or {at_office})'}
-    return [{**unit, "conditional": no_area}, {**office, "conditional": only_if(f"role != null and {at_office}")}]
+    return [{**unit, "conditional": no_area}, {**office, "conditional": show_only_if(f"role != null and {at_office}")}]
 
 
 def _law_fields(choices: Choices, form_values: dict[str, object]) -> list[Mapping[str, object]]:
@@ -242,7 +246,7 @@ def _law_fields(choices: Choices, form_values: dict[str, object]) -> list[Mappin
     form_values |= {"law": current_law or NO_LAW, "law_choices": [extra_options[0], *laws, extra_options[1]]}
     picked = choice_field("law", _("Legal basis"), required=False, valuesKey="law_choices")
     other = text_field("other_law", _("Another legal basis"), longest=1000)
-    conditional = only_if(f'law = "{OTHER_LAW}"')
+    conditional = show_only_if(f'law = "{OTHER_LAW}"')
     return [{**picked, "type": "radio"}, {**other, "type": "textarea", "conditional": conditional}]
 
 
@@ -267,7 +271,7 @@ def _wait_fields(step: Step, form_values: dict[str, object]) -> list[Mapping[str
 def _role_and_unit(step: Step) -> tuple[str, str] | None:
     """Return a step's role and unit, or None if its assignment cannot be chosen from the lists."""
     assignment = read_assignee(step.settings.get("role", ""))
-    return assignment if assignment is not None and level_of(assignment[0]) else None
+    return assignment if assignment is not None and unit_kind_of_role(assignment[0]) else None
 
 
 def _picker(
@@ -287,7 +291,10 @@ def result_choices(results: Sequence[KnownValue]) -> list[PickerOption]:
 
 
 def result_fields(
-    present: str, results: Sequence[KnownValue], roles: Sequence[PickerOption], known: dict[str, object]
+    current_assignment: str,
+    results: Sequence[KnownValue],
+    roles: Sequence[PickerOption],
+    form_values: dict[str, object],
 ) -> list[Mapping[str, object]]:
     """Return a role field for each answer of each result, and add the fields' values to `form_values`.
 
@@ -295,27 +302,29 @@ def result_fields(
     """
     fields: list[Mapping[str, object]] = []
     for number, variable in enumerate(results):
-        assignment = _assignment_by_result(variable, present)
-        conditional = only_if(f'role = "{RESULT_PREFIX}{variable.name}"')
-        if (parsed := read_by_result(present)) is not None and parsed.value == variable.name:
-            known["role"] = RESULT_PREFIX + variable.name
+        assignment = _assignment_by_result(variable, current_assignment)
+        conditional = show_only_if(f'role = "{RESULT_PREFIX}{variable.name}"')
+        if (parsed := read_by_result(current_assignment)) is not None and parsed.value == variable.name:
+            form_values["role"] = RESULT_PREFIX + variable.name
         answer_rows = {
             str(index): (
                 _("If it is “%(answer)s”", answer=answer_label),
                 assignment.cases.get(answer, assignment.otherwise),
             )
-            for index, (answer, answer_label) in enumerate(answers_of(variable).items())
+            for index, (answer, answer_label) in enumerate(answer_labels_of(variable).items())
         }
         for key, (label, group) in {
             **answer_rows,
             _ELSE: (_("For any other answer, or none"), assignment.otherwise),
         }.items():
-            known[f"by_{number}_{key}"] = _role(group) or None
+            form_values[f"by_{number}_{key}"] = _role_of_group(group) or None
             fields.append({**choice_field(f"by_{number}_{key}", label, values=list(roles)), "conditional": conditional})
     return fields
 
 
-def by_result_from(values: Mapping[str, object], present: str, results: Sequence[KnownValue]) -> str:
+def result_assignment_from_form(
+    values: Mapping[str, object], current_assignment: str, results: Sequence[KnownValue]
+) -> str:
     """Return the expression that assigns a step by the selected result, or "" if no result is selected."""
     number = next(
         (index for index, candidate in enumerate(results) if RESULT_PREFIX + candidate.name == values.get("role")), None
@@ -323,7 +332,7 @@ def by_result_from(values: Mapping[str, object], present: str, results: Sequence
     if number is None:
         return ""
     variable = results[number]
-    previous = _assignment_by_result(results[number], present)
+    previous = _assignment_by_result(results[number], current_assignment)
 
     def group_for(key: object, previous_group: str) -> str:
         role = str(values.get(f"by_{number}_{key}") or "")
@@ -333,7 +342,7 @@ def by_result_from(values: Mapping[str, object], present: str, results: Sequence
 
     cases = {
         answer: group_for(index, previous.cases.get(answer, previous.otherwise))
-        for index, answer in enumerate(answers_of(variable))
+        for index, answer in enumerate(answer_labels_of(variable))
     }
     return write_by_result(AssignmentByResult(variable.name, cases, group_for(_ELSE, previous.otherwise)))
 
@@ -348,5 +357,5 @@ def _assignment_by_result(variable: KnownValue, current_assignment: str) -> Assi
     )
 
 
-def _role(group: str) -> str:
+def _role_of_group(group: str) -> str:
     return (read_assignee(group) or ("", ""))[0]

@@ -19,29 +19,29 @@ from web.core.permissions.installation_scope import serves_one_province
 from web.core.task_forms import BoundForm, DifferentLine
 from web.core.text.formatting import date_time
 from web.processes.editor.building_blocks import EVENTS, READY_BLOCKS, STEPS
-from web.processes.editor.concurrent_edits import BASELINE_INPUT, baseline_for, inputs_of
-from web.processes.editor.steps.forms import open_form, submit_form
-from web.processes.editor.views import changed_by, chosen_diagram
-from web.processes.text.choices import Choices, choices_of
+from web.processes.editor.concurrent_edits import BASELINE_INPUT, baseline_for, displayed_inputs
+from web.processes.editor.steps.forms import open_step_form, submit_step_form
+from web.processes.editor.views import last_editor_name, requested_diagram_name
+from web.processes.text.choices import Choices, load_picker_choices
 from web.processes.text.diagrams import diagrams_in
 from web.processes.text.expressions.condition_form import ConditionForm, describe_condition
 from web.processes.text.expressions.known_values import KnownValue, KnownValues, known_values_of_draft
-from web.processes.text.expressions.result_roles import results_in
+from web.processes.text.expressions.result_roles import values_with_fixed_answers
 from web.processes.text.findings import DescribedProblem
 from web.processes.text.fixed_steps import FixedNote, fixed_notes
 from web.processes.text.grouped_findings import grouped_findings
-from web.processes.text.lanes import lane_choices, lanes_of
+from web.processes.text.lanes import analyse_lanes, lane_choices
 from web.processes.text.step_rows import (
     ACTIVITY_KINDS,
     CONDITIONAL_GATEWAYS,
     STEP_CONDITION_LABELS,
     StepRow,
     build_step_rows,
-    places_after,
-    places_before,
-    places_for,
+    insertion_points_after,
+    insertion_points_before,
+    move_destinations,
 )
-from workflows.organization.assignees import BOTH_LEVELS, PLANNING
+from workflows.organization.assignees import PLANNING_PROCESSES, PROCESSES_FOR_BOTH_LEVELS
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,7 +57,7 @@ class StepsPage:
     # The options of the drop-down lists, such as roles and forms.
     choices: Choices
     # The process variables that are available at each step.
-    known: KnownValues
+    variables: KnownValues
     readable: bool
     lanes: Sequence[str]  # The names of the lanes.
 
@@ -67,28 +67,28 @@ class StepsPage:
         return self.draft.state is DraftState.EDITING
 
     @property
-    def is_for_all(self) -> bool:
+    def affects_all_units(self) -> bool:
         """Whether the draft changes a planning process that all units use."""
-        return self.draft.process_id in PLANNING and not serves_one_province()
+        return self.draft.process_id in PLANNING_PROCESSES and not serves_one_province()
 
     @property
     def is_shared(self) -> bool:
         """Whether provinces and clusters share the process."""
-        return self.draft.process_id in BOTH_LEVELS
+        return self.draft.process_id in PROCESSES_FOR_BOTH_LEVELS
 
-    def fixed(self) -> dict[str, list[FixedNote]]:
+    def locked_setting_notes(self) -> dict[str, list[FixedNote]]:
         """Return, for each step, notes on which of its settings cannot be changed and why."""
         processes = (bundle.process for bundle in self.read.drafts.bundles(self.draft.id))
         process = next((process for process in processes if process.id == self.draft.process_id), None)
         return fixed_notes(self.read, process) if process else {}
 
-    def line(self, step: str) -> StepRow:
+    def row_of_step(self, step: str) -> StepRow:
         """Return the row of a step, or the first row for an empty ID. Respond with 404 if there is none."""
         return next((row for row in self.lines if step in ("", row.step.id)), None) or abort(404)
 
-    def seal(self, step: str) -> str:
+    def hash_of_step(self, step: str) -> str:
         """Return the hash with which a form records the state of the step that it displayed."""
-        return step_hash(self.line(step).step)
+        return step_hash(self.row_of_step(step).step)
 
     def concurrent_change_message(self) -> str:
         """Return the message for a submission that failed because someone changed the draft first."""
@@ -96,7 +96,7 @@ class StepsPage:
             return str(_("This draft is not being edited any more. Nothing was changed."))
         text = _(
             "%(name)s changed this draft, %(at)s. Nothing that you entered is lost: check it and submit again.",
-            name=changed_by(self.read, self.draft),
+            name=last_editor_name(self.read, self.draft),
             at=date_time(self.draft.changed_at),
         )
         return str(text)
@@ -106,32 +106,32 @@ class StepsPage:
         text = _(
             "%(name)s changed the same field, %(at)s. Nothing is saved yet. Both values are shown below. Enter the "
             "one to keep and save again.",
-            name=changed_by(self.read, self.draft),
+            name=last_editor_name(self.read, self.draft),
             at=date_time(self.draft.changed_at),
         )
         return str(text)
 
-    def results(self, line: StepRow) -> list[KnownValue]:
+    def results(self, row: StepRow) -> list[KnownValue]:
         """Return the results of earlier steps that can determine who does a step."""
-        return results_in(self.known.before(line.step.id))
+        return values_with_fixed_answers(self.variables.before(row.step.id))
 
-    def opened(self, line: StepRow) -> BoundForm:
+    def stored_step_form(self, row: StepRow) -> BoundForm:
         """Return a step's form, filled with its settings from the draft."""
-        return open_form(self.read, line.step, self.choices, self.results(line))
+        return open_step_form(self.read, row.step, self.choices, self.results(row))
 
-    def submitted(self, line: StepRow, typed: Mapping[str, Sequence[str]]) -> BoundForm:
+    def submitted_step_form(self, row: StepRow, form_data: Mapping[str, Sequence[str]]) -> BoundForm:
         """Return a step's form with the submitted values."""
-        return submit_form(self.read, line.step, self.choices, self.results(line), typed)
+        return submit_step_form(self.read, row.step, self.choices, self.results(row), form_data)
 
     def render_list(self, error_message: str = "") -> str:
         """Render the list of steps."""
         can_undo = self.editable and self.read.drafts.can_undo(self.draft.id)
         # The steps that are drawn in the lane of another role.
-        strays = lanes_of(bundle.process for bundle in self.read.drafts.bundles(self.draft.id))["strays"]
+        strays = analyse_lanes(bundle.process for bundle in self.read.drafts.bundles(self.draft.id))["strays"]
         return render_template(
             "processes/steps.html",
             page=self,
-            fixed=self.fixed(),
+            fixed=self.locked_setting_notes(),
             strays=strays,
             can_undo=can_undo,
             refused=error_message,
@@ -139,88 +139,98 @@ class StepsPage:
 
     def render_step(
         self,
-        line: StepRow,
+        row: StepRow,
         *,
         form: BoundForm | None = None,
-        refused: str = "",
-        sent: Mapping[str, str] | None = None,
-        lines: Sequence[DifferentLine] = (),
+        error_message: str = "",
+        form_data: Mapping[str, str] | None = None,
+        conflicts: Sequence[DifferentLine] = (),
     ) -> str:
         """Render a step's page. After a failed save, it shows the submitted data and any conflicting values."""
-        opened = self.opened(line)
+        opened = self.stored_step_form(row)
         return render_template(
             "processes/step.html",
             page=self,
-            line=line,
-            fixed=self.fixed().get(line.step.id, []),
+            line=row,
+            fixed=self.locked_setting_notes().get(row.step.id, []),
             form=form or opened,
             # Hashes of the inputs' initial values, for merging concurrent edits.
-            began=(sent or {}).get(BASELINE_INPUT) or baseline_for(inputs_of(opened)),
-            lines=lines,
-            refused=refused,
-            sent=sent or {},
+            began=(form_data or {}).get(BASELINE_INPUT) or baseline_for(displayed_inputs(opened)),
+            lines=conflicts,
+            refused=error_message,
+            sent=form_data or {},
             lanes=lane_choices(self.lanes, self.choices),
             kinds={_("Single steps"): STEPS, _("Ready-made blocks"): READY_BLOCKS},
-            insertion_places=[*places_after(line), *places_before(line, self.lines)],
-            places=places_for(line, self.lines),
-            targets=[other for other in self.lines if other.step.scope == line.step.scope and other is not line],
-            is_conditional_gateway=line.step.kind in CONDITIONAL_GATEWAYS,
-            condition_labels={name: label for name, label in STEP_CONDITION_LABELS.items() if name in line.step.asks},
-            is_activity=line.step.kind in ACTIVITY_KINDS,
+            insertion_places=[*insertion_points_after(row), *insertion_points_before(row, self.lines)],
+            places=move_destinations(row, self.lines),
+            targets=[other for other in self.lines if other.step.scope == row.step.scope and other is not row],
+            is_conditional_gateway=row.step.kind in CONDITIONAL_GATEWAYS,
+            condition_labels={name: label for name, label in STEP_CONDITION_LABELS.items() if name in row.step.asks},
+            is_activity=row.step.kind in ACTIVITY_KINDS,
             boundary_event_labels=EVENTS,
-            events=[other for other in self.lines if other.step.attached_to == line.step.id],
+            events=[other for other in self.lines if other.step.attached_to == row.step.id],
         )
 
-    def condition(self, line: StepRow, place: str) -> ConditionForm | None:
+    def condition_form(self, row: StepRow, condition_id: str) -> ConditionForm | None:
         """Return the form for the condition of an outgoing flow or of the step itself, or None if there is none."""
         flow = next(
             (
                 flow_row.path
-                for flow_row in line.outgoing_paths
-                if flow_row.path.id == place and line.step.kind in CONDITIONAL_GATEWAYS
+                for flow_row in row.outgoing_paths
+                if flow_row.path.id == condition_id and row.step.kind in CONDITIONAL_GATEWAYS
             ),
             None,
         )
-        if flow is None and place not in line.step.asks:
+        if flow is None and condition_id not in row.step.asks:
             return None
-        text = flow.condition if flow is not None else line.step.settings.get(place, "")
+        text = flow.condition if flow is not None else row.step.settings.get(condition_id, "")
         return ConditionForm(
-            self.read, text, self.known.at(line.step.id), flow, [step_row.step for step_row in self.lines]
+            self.read, text, self.variables.at(row.step.id), flow, [step_row.step for step_row in self.lines]
         )
 
     def render_condition(
-        self, line: StepRow, place: str, form: BoundForm, *, refused: str = "", lines: Sequence[DifferentLine] = ()
+        self,
+        row: StepRow,
+        condition_id: str,
+        form: BoundForm,
+        *,
+        error_message: str = "",
+        conflicts: Sequence[DifferentLine] = (),
     ) -> str:
         """Render the page of one condition."""
-        flow_row = next((candidate for candidate in line.outgoing_paths if candidate.path.id == place), None)
+        flow_row = next((candidate for candidate in row.outgoing_paths if candidate.path.id == condition_id), None)
         return render_template(
             "processes/condition.html",
             page=self,
-            line=line,
-            place=place,
+            line=row,
+            place=condition_id,
             title=_("The path to %(step)s", step=flow_row.target)
             if flow_row is not None
-            else _(STEP_CONDITION_LABELS[place]),
+            else _(STEP_CONDITION_LABELS[condition_id]),
             form=form,
-            refused=refused,
-            lines=lines,
+            refused=error_message,
+            lines=conflicts,
         )
 
-    def render_after_failure(self, sent: Mapping[str, str], *, refused: str, form: BoundForm | None) -> str:
+    def render_after_failure(self, form_data: Mapping[str, str], *, error_message: str, form: BoundForm | None) -> str:
         """Render the page from which a failed action was submitted, with the user's input."""
-        row = next((row for row in self.lines if row.step.id == sent.get("step")), None)
+        row = next((row for row in self.lines if row.step.id == form_data.get("step")), None)
         if row is None:
-            return self.render_list(refused)
-        if sent.get("condition") and form is not None:
+            return self.render_list(error_message)
+        if form_data.get("condition") and form is not None:
             return self.render_condition(
-                row, sent["condition"], form, refused=refused, lines=self._condition_differences(row, sent)
+                row,
+                form_data["condition"],
+                form,
+                error_message=error_message,
+                conflicts=self._condition_differences(row, form_data),
             )
-        return self.render_step(row, form=form, refused=refused, sent=sent)
+        return self.render_step(row, form=form, error_message=error_message, form_data=form_data)
 
     def _condition_differences(self, row: StepRow, form_data: Mapping[str, str]) -> list[DifferentLine]:
         """Return the differences between a submitted condition and the one now in the draft."""
         condition_id = form_data["condition"]
-        variables = self.known.at(row.step.id)
+        variables = self.variables.at(row.step.id)
         flow = next((flow_row.path for flow_row in row.outgoing_paths if flow_row.path.id == condition_id), None)
         texts = (
             form_data.get("written", ""),
@@ -238,11 +248,11 @@ def step_hash(step: Step) -> str:
     return hashlib.sha256(repr(step).encode()).hexdigest()
 
 
-def open_page(read: Reading, draft_id: int, file: str, *, checked: bool = True) -> StepsPage:
+def open_steps_page(read: Reading, draft_id: int, file: str, *, validate: bool = True) -> StepsPage:
     """Load a draft's diagram. An unreadable one has no steps, and with `validate` the problems explain why."""
     draft = read.drafts.get(draft_id)
     files = read.drafts.files(draft_id)
-    name = chosen_diagram(files, file)
+    name = requested_diagram_name(files, file)
     try:
         diagram = DiagramSteps(files[name], name)
         steps = diagram.steps()
@@ -252,8 +262,8 @@ def open_page(read: Reading, draft_id: int, file: str, *, checked: bool = True) 
         steps = ()
         lanes = []
         readable = False
-    choices = choices_of(read, files, draft.process_id)
-    problems = grouped_findings(read, read.deployments.check_proposed(files), files) if checked else []
+    choices = load_picker_choices(read, files, draft.process_id)
+    problems = grouped_findings(read, read.deployments.check_proposed(files), files) if validate else []
     variables = known_values_of_draft(read, draft_id)
     rows = build_step_rows(steps, [problem for problem in problems if problem.file == name], choices, variables)
     step_problem_ids = {id(problem) for row in rows for problem in row.problems}
@@ -266,7 +276,7 @@ def open_page(read: Reading, draft_id: int, file: str, *, checked: bool = True) 
         lines=rows,
         problems=other_problems,
         choices=choices,
-        known=variables,
+        variables=variables,
         readable=readable,
         lanes=lanes,
     )

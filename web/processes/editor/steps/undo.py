@@ -16,8 +16,8 @@ from engine import (
 from web.core.composition import reading, transact
 from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
-from web.processes.changes.drafts import changes_of, summarise_changes
-from web.processes.drafts.file_pages import origin
+from web.processes.changes.drafts import describe_draft_changes, summarise_changes
+from web.processes.drafts.file_pages import read_origin_params
 from workflows.organization.roles import ADMINISTRATOR
 
 _RETURN_ENDPOINTS: Final = {
@@ -36,7 +36,7 @@ def undo_step(draft_id: int) -> Response:
     def undo(uow: UnitOfWork) -> str:
         changed = uow.drafts.files(draft_id)
         uow.drafts.undo(draft_id, revision=revision)
-        return summarise_changes(changes_of(uow, draft_id, uow.drafts.files(draft_id), changed))
+        return summarise_changes(describe_draft_changes(uow, draft_id, uow.drafts.files(draft_id), changed))
 
     try:
         flash(_("Undone: %(what)s", what=transact(undo)), "done")
@@ -47,9 +47,13 @@ def undo_step(draft_id: int) -> Response:
     # The ID of the form or decision that the user had open.
     key = request.form.get("key", "")
     if key and source_page == "decisions":  # That page redirects to the list if the decision no longer exists.
-        return redirect(url_for("processes.draft_decision", draft_id=draft_id, decision=key, **origin()), code=303)
+        return redirect(
+            url_for("processes.draft_decision", draft_id=draft_id, decision=key, **read_origin_params()), code=303
+        )
     with reading() as read:
         if source_page == "forms" and key in form_ids(read.drafts.files(draft_id)):
-            return redirect(url_for("processes.draft_form", draft_id=draft_id, form=key, **origin()), code=303)
+            return redirect(
+                url_for("processes.draft_form", draft_id=draft_id, form=key, **read_origin_params()), code=303
+            )
     endpoint = _RETURN_ENDPOINTS.get(source_page, "processes.draft_steps")
     return redirect(url_for(endpoint, draft_id=draft_id, file=request.form.get("file")), code=303)

@@ -17,13 +17,13 @@ from web.processes.editor.concurrent_edits import (
     BASELINE_INPUT,
     Inputs,
     baseline_for,
-    both_values,
-    inputs_of,
+    compare_field_values,
+    displayed_inputs,
     merge_inputs,
 )
 from web.processes.editor.steps.actions import STEP_ACTIONS, FormData, StepAction, save_step_change
-from web.processes.editor.steps.forms import settings_from
-from web.processes.editor.steps.page import open_page
+from web.processes.editor.steps.forms import step_settings_from_form
+from web.processes.editor.steps.page import open_steps_page
 from workflows.organization.roles import ADMINISTRATOR
 
 
@@ -32,7 +32,7 @@ from workflows.organization.roles import ADMINISTRATOR
 def draft_steps(draft_id: int) -> str:
     """List the steps of a draft in the order in which they come."""
     with reading() as read:
-        return open_page(read, draft_id, request.args.get("file", "")).render_list()
+        return open_steps_page(read, draft_id, request.args.get("file", "")).render_list()
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/step")
@@ -40,8 +40,8 @@ def draft_steps(draft_id: int) -> str:
 def draft_step(draft_id: int) -> str:
     """Show one step with everything that can be changed about it."""
     with reading() as read:
-        page = open_page(read, draft_id, request.args.get("file", ""))
-        return page.render_step(page.line(request.args.get("step", "")))
+        page = open_steps_page(read, draft_id, request.args.get("file", ""))
+        return page.render_step(page.row_of_step(request.args.get("step", "")))
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/step")
@@ -53,31 +53,36 @@ def save_step(draft_id: int) -> Response | tuple[str, int]:
     """
     form_data = request.form.to_dict()
     with reading() as read:
-        page = open_page(read, draft_id, form_data.get("file", ""), checked=not is_background_request())
-        row = page.line(form_data.get("step", ""))
+        page = open_steps_page(read, draft_id, form_data.get("file", ""), validate=not is_background_request())
+        row = page.row_of_step(form_data.get("step", ""))
         inputs: Inputs = request.form.to_dict(flat=False)
         if is_background_request():
-            return autosave_response("step-form", hidden=page.submitted(row, inputs).hidden_boxes)
+            return autosave_response("step-form", hidden=page.submitted_step_form(row, inputs).hidden_boxes)
         conflicts = frozenset[str]()
         message = _l("Saved.")
-        stored_form = page.opened(row)
+        stored_form = page.stored_step_form(row)
         # The baseline records the values with which the page was opened, so others' changes can be merged in.
         if BASELINE_INPUT in form_data and page.editable:
-            merged = merge_inputs(form_data[BASELINE_INPUT], inputs, inputs_of(stored_form))
+            merged = merge_inputs(form_data[BASELINE_INPUT], inputs, displayed_inputs(stored_form))
             inputs = merged.inputs
-            conflicts = merged.clashes
-            form_data |= {"seen": page.seal(row.step.id), BASELINE_INPUT: baseline_for(inputs_of(stored_form))}
-            message = _l("Saved and merged with other people's changes") if merged.taken else message
-        bound = page.submitted(row, inputs)
+            conflicts = merged.conflicts
+            form_data |= {
+                "seen": page.hash_of_step(row.step.id),
+                BASELINE_INPUT: baseline_for(displayed_inputs(stored_form)),
+            }
+            message = _l("Saved and merged with other people's changes") if merged.changed_by_other else message
+        bound = page.submitted_step_form(row, inputs)
         if conflicts:
-            differences = both_values(bound, stored_form, conflicts)
-            return page.render_step(row, form=bound, refused=page.conflict_message(), lines=differences), 409
+            differences = compare_field_values(bound, stored_form, conflicts)
+            return page.render_step(row, form=bound, error_message=page.conflict_message(), conflicts=differences), 409
         if bound.errors:
             return page.render_step(row, form=bound), 422
 
     def change(steps: DiagramSteps, _form_data: FormData) -> str:
         steps.rename(row.step.id, str(bound.values.get("name") or ""))
-        for name, value in settings_from(row.step, bound.values, page.results(row), shared=page.is_shared).items():
+        for name, value in step_settings_from_form(
+            row.step, bound.values, page.results(row), shared=page.is_shared
+        ).items():
             steps.assign(row.step.id, name, value)
         return ""
 

@@ -19,8 +19,8 @@ from web.core.forms.confirm_effects import NotShown, confirmed_mark, sent_again,
 from web.core.forms.confirm_questions import Questions
 from web.core.task_forms.checks import SURE
 from web.processes.tasks.page import TaskPageView
-from web.processes.tasks.page_sections.answers import answers_of
-from workflows.plans.process.action_preview import Effects, effects_of
+from web.processes.tasks.page_sections.answers import describe_form_answers
+from workflows.plans.process.action_preview import Effects, collect_side_effects
 from workflows.plans.process.irreversible_steps import is_irreversible, opens_work_for_others
 from workflows.processes.claiming import claim_for_work
 
@@ -76,7 +76,7 @@ def complete_if_confirmed(
         # No audit entry was written, so this submission repeats an earlier one.
         if not uow.happened:
             return Completion(completed_task, is_new=False, effects=Effects())
-        effects = effects_of(uow, since=first_entry_index)
+        effects = collect_side_effects(uow, first_event_index=first_entry_index)
         if effects.found and not keeps:
             raise _NeedsSnapshot
         effects = replace(effects, can_be_taken_back=keeps and uow.reopenings.refusal(task.id) is None)
@@ -103,7 +103,7 @@ def confirmation_page(read: Reading, page: TaskPageView, effects: Effects, quest
         page=page,
         task=page.task,
         now=read.now,
-        answers=answers_of(form) if form else None,
+        answers=describe_form_answers(form) if form else None,
         questions=questions.texts,
         shown=told_effects(read, effects),
         is_final=bool(effects.found) or is_irreversible(page.task, outcome),

@@ -31,7 +31,7 @@ from engine import (
     UnitOfWork,
 )
 from web.core.composition import Reading, composition, present_user, reading, unit_of_work
-from web.core.error_pages.error_handlers import status_of
+from web.core.error_pages.error_handlers import http_status_for_error
 from web.core.error_pages.field_errors import INVALID_INPUT_ERRORS
 from web.core.forms.confirm_effects import NotShown
 from web.core.forms.confirm_questions import GO_BACK, Questions, read_answers
@@ -44,15 +44,19 @@ from web.core.task_forms import BoundForm, TaskForm
 from web.core.task_forms.descriptions import describe_with_row_numbers
 from web.core.text import labels
 from web.processes.tasks.completion.check_answers import FROM_PAGE, complete_if_confirmed, confirmation_page
-from web.processes.tasks.completion.confirmation import MAX_OPEN_TASKS_READ, completion_message, with_effects
-from web.processes.tasks.completion.error_display import mark_refusal
+from web.processes.tasks.completion.confirmation import MAX_OPEN_TASKS_READ, append_undoable_effects, completion_message
+from web.processes.tasks.completion.error_display import attach_error_to_form
 from web.processes.tasks.completion.next_task import OpenWork
 from web.processes.tasks.completion.preconditions import predict_completion_errors
 from web.processes.tasks.concurrent_edits import DraftMerge, merge_with_stored_draft
 from web.processes.tasks.form_drafts import store
 from web.processes.tasks.form_drafts.others_drafts import answers_to_adopt, is_others_decision_draft
 from web.processes.tasks.form_drafts.rows import identify_answered_rows
-from web.processes.tasks.form_drafts.unsent_answers import describe_task_end, keep_unsent, was_submitted_with_task
+from web.processes.tasks.form_drafts.unsent_answers import (
+    describe_task_end,
+    save_unsent_answers,
+    was_submitted_with_task,
+)
 from web.processes.tasks.page import (
     TaskPageView,
     build_page,
@@ -64,7 +68,7 @@ from web.processes.tasks.page_sections.newer_drafts import (
     ensure_newer_draft_was_shown,
 )
 from web.processes.tasks.page_sections.required_files import chosen_edition
-from web.processes.tasks.return_url import list_from_form, to_task
+from web.processes.tasks.return_url import list_from_form, redirect_to_task
 from web.processes.tasks.views import blueprint
 from workflows.core.errors import DomainError
 from workflows.plans.editions.integrity import ensure_screened_edition_intact
@@ -89,12 +93,12 @@ blueprint.add_app_template_global(is_irreversible)
 def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
     """Claim and complete a task, and open the next one. A submission that does not complete it still claims it."""
     try:
-        return _submit(task_id)
+        return _handle_submission(task_id)
     except TaskAlreadyClaimed:
         return _render_lost_race(task_id, request.form.to_dict(flat=False))
 
 
-def _submit(task_id: str) -> str | tuple[str, int] | AnyResponse:
+def _handle_submission(task_id: str) -> str | tuple[str, int] | AnyResponse:
     """Validate a submission, merge it with any newer draft, and complete the task if nothing prevents it."""
     submission = request.form
     answers = submission.to_dict(flat=False)
@@ -114,7 +118,7 @@ def _submit(task_id: str) -> str | tuple[str, int] | AnyResponse:
             bound, questions = read_answers(form, composition().panels.variables(read, task), answers)
         merge = _merge_with_newer_draft(read, task, form, answers) if form else None
     version = merge.version if merge else store.sent_version(submission)
-    needs_review = "draft_keep" in submission or bool(merge and (merge.lines or merge.brings_news))
+    needs_review = "draft_keep" in submission or bool(merge and (merge.lines or merge.has_unseen_answers))
     if task.ended_at and (needs_review or GO_BACK in submission or (bound and bound.errors)):
         return _render_lost_race(task_id, answers)
     if form and needs_review:
@@ -128,10 +132,10 @@ def _submit(task_id: str) -> str | tuple[str, int] | AnyResponse:
         return _save_and_redisplay(task_id, bound, version), 200
     if bound and bound.errors:
         return _render_errors(task_id, bound, version), 422
-    return _finish(task, bound, questions, shown_editions, version)
+    return _complete_valid_task(task, bound, questions, shown_editions, version)
 
 
-def _finish(
+def _complete_valid_task(
     task: Task, bound: BoundForm | None, questions: Questions, shown_editions: Sequence[ShownEdition], version: int
 ) -> str | tuple[str, int] | AnyResponse:
     """Complete a task whose form is valid. `version` is the draft version that the page last saw."""
@@ -149,7 +153,7 @@ def _finish(
                     uow.session,
                     uow.tasks.hold(task_id),
                     parse_shown_editions(shown_token),
-                    sends=edition_to_submit,
+                    chosen_edition=edition_to_submit,
                     capacity=uow.actor.capacity,
                 )
                 ensure_screened_edition_intact(uow.session, task, outcome)
@@ -185,16 +189,16 @@ def _finish(
         return response
     except (DomainError, *INVALID_INPUT_ERRORS) as refused:
         log.info("complete_refused", task_id=task_id, code=refused.code)
-        return _render_errors(task_id, bound, version, refused), status_of(refused)
+        return _render_errors(task_id, bound, version, refused), http_status_for_error(refused)
     composition().panels.follow_up(task, is_repeated=not result.is_new)
     with reading() as read:
         work = OpenWork(read, task)
         opened = work.in_instance(limit=MAX_OPEN_TASKS_READ)
         ended_at = result.task.ended_at or read.now
-        next_response = work.to_next_task(ended_at)
+        next_response = work.redirect_to_next_task(ended_at)
         outcome_label = labels.outcome_word({"outcome": outcome, "words": answer_labels}) if result.is_new else None
-        message = completion_message(read, task, ended_at, shown_editions, outcome_label, opened=opened)
-        flash(with_effects(read, message, task, result.effects), "done")
+        message = completion_message(read, task, ended_at, shown_editions, outcome_label, open_tasks=opened)
+        flash(append_undoable_effects(read, message, task, result.effects), "done")
         return next_response
 
 
@@ -222,7 +226,7 @@ def _adopt_draft(task: Task, form: TaskForm) -> AnyResponse:
         adopted_answers = answers_to_adopt(read, task, form, current_user.person_id) if may_work else None
     if adopted_answers is not None:
         _claim_and_save_draft(task.id, adopted_answers, 0, force=True)
-    return to_task(task.id, tab=TaskList.TO_DO)
+    return redirect_to_task(task.id, tab=TaskList.TO_DO)
 
 
 def _show_merge_for_review(task_id: str, answers: store.DraftAnswers, merge: DraftMerge | None) -> tuple[str, int]:
@@ -230,7 +234,7 @@ def _show_merge_for_review(task_id: str, answers: store.DraftAnswers, merge: Dra
     version = store.sent_version(request.form)
     conflict = merge if merge and merge.lines else None
     if conflict is None:
-        answers = merge.typed if merge else answers
+        answers = merge.merged_answers if merge else answers
         version = _claim_and_save_draft(task_id, answers, merge.version if merge else version)
     was_sent = "draft_keep" not in request.form
     with reading() as read:
@@ -239,12 +243,14 @@ def _show_merge_for_review(task_id: str, answers: store.DraftAnswers, merge: Dra
         bound = form.open(composition().panels.variables(read, task), answers) if form else None
         page = build_page(read, current_user, task, back=list_from_form(), bound=bound)
         page.draft_version = version
-        page.looked_at = request.form.get("shown", "")
+        page.submitted_editions_token = request.form.get("shown", "")
         if conflict is not None:
-            page.sent_base = request.form.get("draft_base", "")
-            page.in_the_way = [_("The same fields were changed elsewhere. Choose which answers to keep, then send.")]
+            page.submitted_merge_base = request.form.get("draft_base", "")
+            page.blocking_messages = [
+                _("The same fields were changed elsewhere. Choose which answers to keep, then send.")
+            ]
         elif was_sent:
-            page.in_the_way = [_("Changes made elsewhere have been merged with yours. Check them, then submit.")]
+            page.blocking_messages = [_("Changes made elsewhere have been merged with yours. Check them, then submit.")]
         return _render_task_page(read, page, conflict), 409 if was_sent else 200
 
 
@@ -258,7 +264,7 @@ def _render_errors(
         )
     errors: list[DomainError | EngineError] = [] if raised is None else [raised]
     errors += [error for error in predicted if type(error) is not type(raised)]
-    messages = [message for error in errors for message in mark_refusal(error, bound)]
+    messages = [message for error in errors for message in attach_error_to_form(error, bound)]
     reports_change = any(isinstance(error, ShownChanged | NewerDraftUntold) for error in errors)
     return _save_and_redisplay(task_id, bound, version, blockers=messages, reports_change=reports_change)
 
@@ -275,10 +281,10 @@ def _save_and_redisplay(
     version = _save_answers(task_id, bound, version)
     with reading() as read:
         page = _build_task_page(read, task_id, bound, version)
-        page.in_the_way = blockers
+        page.blocking_messages = blockers
         if reports_change:
             page.slots.opened.add("documents")
-        page.looked_at = "" if reports_change else request.form.get("shown", "")
+        page.submitted_editions_token = "" if reports_change else request.form.get("shown", "")
         return _render_task_page(read, page)
 
 
@@ -351,7 +357,9 @@ def _render_lost_race(task_id: str, answers: Mapping[str, list[str]]) -> tuple[s
         is_offered = task.is_offered_to(current_user.person_id, current_user.actor.groups)
         if not is_offered and stored_draft and stored_draft.person_id != current_user.person_id:
             raise NotAuthorized  # A user who can only view the task must not overwrite another person's draft.
-        is_saved = bool(declared_answers) and keep_unsent(uow, task, declared_answers, store.sent_version(request.form))
+        is_saved = bool(declared_answers) and save_unsent_answers(
+            uow, task, declared_answers, store.sent_version(request.form)
+        )
     with reading() as read:
         page = build_page(read, current_user, task, back={})
         if task.ended_at is not None:
@@ -359,7 +367,7 @@ def _render_lost_race(task_id: str, answers: Mapping[str, list[str]]) -> tuple[s
         elif task.assignee and task.assignee != current_user.person_id:
             page.conflict = _("%(name)s has this task now.", name=page.holder)
         else:
-            page.conflict = page.refused or _("This task has changed in the meantime.")
+            page.conflict = page.refusal_text or _("This task has changed in the meantime.")
         if form and (task.ended_at is None or (declared_answers and not is_saved)):
             page.unrecorded_answers = describe_with_row_numbers(
                 form.open(composition().panels.variables(read, task), declared_answers)

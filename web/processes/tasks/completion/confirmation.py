@@ -22,18 +22,18 @@ from web.core.composition import Reading, directory, present_user
 from web.core.forms.confirm_effects import told_effects
 from web.core.text import labels
 from web.core.text.translated_names import translated
-from web.processes.tasks.assignees import MAX_NAMED, holders_of, join_with_remaining_count
+from web.processes.tasks.assignees import MAX_NAMED, describe_task_holders, join_with_remaining_count
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.edition_status import last_rejection
 from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.editions.required_files import MEETING
+from workflows.plans.editions.required_files import PLAN_MEETING_STEP
 from workflows.plans.handover.shown_content import ShownEdition
 from workflows.plans.models import Document
 from workflows.plans.process.action_preview import Effects
 from workflows.plans.review.agendas import follow_up_tasks
-from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION
+from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP, ANSWER_REJECTION_STEP
 from workflows.plans.states import DocumentState
-from workflows.plans.tracking.plan_status import REVIEW, pending_of
+from workflows.plans.tracking.plan_status import REVIEW_STAGE, pending_steps_by_plan
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 
 _ENTERED: Final = "element_entered"
@@ -50,10 +50,10 @@ def completion_message(
     read: Reading,
     task: Task,
     ended_at: dt.datetime,
-    decided: Sequence[ShownEdition],
+    decided_editions: Sequence[ShownEdition],
     outcome: str | None,
     *,
-    opened: Sequence[Task],
+    open_tasks: Sequence[Task],
 ) -> str:
     """Return the message that confirms a completed task.
 
@@ -61,21 +61,21 @@ def completion_message(
         read: The read-only transaction.
         task: The completed task, as it was while open.
         ended_at: When the task was completed.
-        decided: The editions on which the task has decided.
+        decided_editions: The editions on which the task has decided.
         outcome: The label of the chosen outcome. None for a repeated submission, because the first may have had another
             outcome.
-        opened: The open tasks of its instance, oldest first and at most `MAX_OPEN_TASKS_READ`.
+        open_tasks: The open tasks of its instance, oldest first and at most `MAX_OPEN_TASKS_READ`.
     """
     name = translated(task.name)
-    if len(decided) == 1:
-        name = f"{name} {_('(edition %(number)s)', number=decided[0].edition)}"
-    has_left_unit = bool(decided) or task.element_id == ANSWERS_POSTPONEMENT
+    if len(decided_editions) == 1:
+        name = f"{name} {_('(edition %(number)s)', number=decided_editions[0].edition)}"
+    has_left_unit = bool(decided_editions) or task.element_id == ANSWER_POSTPONEMENT_STEP
     steps = (
         _describe_objection_hearing(read, task)
         or (_describe_next_body(read, task) if has_left_unit else "")
-        or _describe_next_tasks(read, task, ended_at, opened)
+        or _describe_next_tasks(read, task, ended_at, open_tasks)
     )
-    steps = ", ".join(filter(None, [*_describe_returned_plan_tasks(read, task, decided), steps]))
+    steps = ", ".join(filter(None, [*_describe_returned_plan_tasks(read, task, decided_editions), steps]))
     outcome = _recorded_outcome(read, task) if outcome is None else translated(outcome)
     if outcome:
         message = _(
@@ -90,7 +90,7 @@ def completion_message(
     return str(_("“%(name)s” is completed. Reference %(id)s. Next: %(steps)s.", name=name, id=task.id, steps=steps))
 
 
-def with_effects(read: Reading, message: str, task: Task, effects: Effects) -> str:
+def append_undoable_effects(read: Reading, message: str, task: Task, effects: Effects) -> str:
     """Add to a message what a reversible step has done to other people's work, and a link that undoes it."""
     if not effects.can_be_taken_back:
         return message
@@ -121,7 +121,10 @@ def _describe_objection_hearing(read: Reading, task: Task) -> str:
 
     The body is taken from the rejection, because the review may not have registered the plan yet.
     """
-    if task.element_id != ANSWERS_REJECTION or _completion_details(read, task).get("outcome") != DecisionOutcome.OBJECT:
+    if (
+        task.element_id != ANSWER_REJECTION_STEP
+        or _completion_details(read, task).get("outcome") != DecisionOutcome.OBJECT
+    ):
         return ""
     document = find_document(read.session, task.business_key or "")
     rejection = last_rejection(read.session, document) if document is not None else None
@@ -138,7 +141,7 @@ def _describe_next_tasks(read: Reading, task: Task, ended_at: dt.datetime, open_
         following = [open_task for open_task in open_tasks if open_task.created_at >= ended_at]
         if not following:
             return certain_next_step_name(read, task)
-    holders = holders_of(read, following[:MAX_NAMED], reader=present_user())
+    holders = describe_task_holders(read, following[:MAX_NAMED], reader=present_user())
     descriptions = [f"{translated(other.name)} ({holders[other.id]})" for other in following[:MAX_NAMED]]
     if len(following) == MAX_OPEN_TASKS_READ:
         return join_with_remaining_count(read, descriptions, TaskFilter(instance_id=task.instance_id))
@@ -157,12 +160,12 @@ def _describe_returned_plan_tasks(read: Reading, task: Task, decided_editions: S
     plans = read.session.scalars(returned_plans.order_by(Document.unit)).all()
     if not plans:
         return []
-    pending = pending_of(read.session, plans, read.now).values()
+    pending = pending_steps_by_plan(read.session, plans, read.now).values()
     corrections = [
         step
         for plan_steps in pending
         for step in plan_steps
-        if step.task_id and step.stage in {_CORRECTION_STAGE, REVIEW}
+        if step.task_id and step.stage in {_CORRECTION_STAGE, REVIEW_STAGE}
     ]
     titles = directory().group_titles(
         read.session, {group for step in corrections[:MAX_NAMED] for group in step.groups}
@@ -180,8 +183,10 @@ def _describe_returned_plan_tasks(read: Reading, task: Task, decided_editions: S
 def _describe_next_body(read: Reading, task: Task) -> str:
     """Describe who has a plan that has left its unit. That body's task is in another instance."""
     document = find_document(read.session, task.business_key or "")
-    pending_steps = pending_of(read.session, [document], read.now)[document.id] if document is not None else []
-    review = next((pending for pending in pending_steps if pending.stage == REVIEW and pending.step), None)
+    pending_steps = (
+        pending_steps_by_plan(read.session, [document], read.now)[document.id] if document is not None else []
+    )
+    review = next((pending for pending in pending_steps if pending.stage == REVIEW_STAGE and pending.step), None)
     if review is None:
         return ""
     positions = ", ".join(directory().group_titles(read.session, review.groups).values())
@@ -191,7 +196,7 @@ def _describe_next_body(read: Reading, task: Task) -> str:
 def certain_next_step_name(read: Reading, task: Task) -> str:
     """Return the name of the next step, or an empty string if a condition or an event chooses it."""
     kinds = {element.kind for element in read.deployments.process(task.definition_id).elements.values()}
-    if ElementKind.CALL_ACTIVITY not in kinds and task.process_id != MEETING.process_id:
+    if ElementKind.CALL_ACTIVITY not in kinds and task.process_id != PLAN_MEETING_STEP.process_id:
         return ""  # A standalone process does not need the queries below.
     entries = read.history.latest(task.instance_id, limit=1, kinds=(_ENTERED, "task_completed"))
     if not entries or entries[0].kind != _ENTERED:

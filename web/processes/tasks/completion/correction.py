@@ -18,18 +18,18 @@ from werkzeug.wrappers import Response
 
 from engine import RepairRefused, Task, TaskList
 from web.core.composition import Reading, reading, unit_of_work
-from web.core.forms.form_dates import days_of_task
+from web.core.forms.form_dates import task_reference_dates
 from web.core.forms.page_forms import (
     DateRange,
     add_error,
     choice_field,
     choices,
     date_field,
+    limit_years_from_today,
     page_form,
     reason_field,
     schema,
     text_field,
-    years_away,
 )
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import visible_task
@@ -49,8 +49,8 @@ from workflows.plans.models import Cycle, Decision
 from workflows.plans.queries.registers import DecisionView, decision_views
 from workflows.plans.review.corrections import correct, follows_same_path
 from workflows.plans.review.recalls import can_recall, recall
-from workflows.plans.review.recorded_decisions import recorded_in
-from workflows.plans.schedule.reference_dates import DAYS_BEFORE, MAX_DAYS_BEFORE_EDITION, PLAN_DAY, PlanDay
+from workflows.plans.review.recorded_decisions import decisions_recorded_in_task
+from workflows.plans.schedule.reference_dates import MAX_DAYS_BEFORE_EDITION, PLAN_DAY, PRECEDING_MILESTONES, PlanDay
 
 _MAX_ID_LENGTH: Final = 18
 _MAX_MEETING_NUMBER_LENGTH: Final = 40
@@ -68,9 +68,9 @@ class DecisionCorrectionView:
     current_decision: DecisionView
     # Whether the decision can still be corrected.
     is_open: bool
-    words: Mapping[str, str]  # The labels of the outcomes that keep the plan on the same path.
+    outcome_labels: Mapping[str, str]  # The labels of the outcomes that keep the plan on the same path.
     form: TaskForm
-    recall: TaskForm
+    withdrawal_form: TaskForm
     can_recall: bool
 
 
@@ -93,7 +93,9 @@ def make_correction(task_id: str) -> tuple[str, int] | Response:
         correction = _find_correction(read, task)
         if correction is None:
             return _render_correction(task, None), 409
-        bound = (correction.recall if is_withdrawal else correction.form).submit({}, request.form.to_dict(flat=False))
+        bound = (correction.withdrawal_form if is_withdrawal else correction.form).submit(
+            {}, request.form.to_dict(flat=False)
+        )
     try:
         if correction.is_open and not bound.errors:
             return (
@@ -110,7 +112,7 @@ def make_correction(task_id: str) -> tuple[str, int] | Response:
     if not correction.is_open:
         return _render_correction(task, None, unsaved_answers=told(bound)), 409
     return (
-        _render_correction(task, correction, recalling=bound)
+        _render_correction(task, correction, withdrawal_form=bound)
         if is_withdrawal
         else _render_correction(task, correction, form=bound)
     ), 422
@@ -118,7 +120,7 @@ def make_correction(task_id: str) -> tuple[str, int] | Response:
 
 def _save_correction(task: Task, correction: DecisionCorrectionView, bound: BoundForm) -> Response:
     outcome = text(bound.values, "decision")
-    answers = {**bound.values, "outcome": outcome, "word": correction.words[outcome]}
+    answers = {**bound.values, "outcome": outcome, "word": correction.outcome_labels[outcome]}
     with unit_of_work() as uow:
         is_changed = correct(uow, task, correction.current_decision.id, answers, why=text(bound.values, "reason"))
     flash(_("Corrected. The earlier version stays on record.") if is_changed else _("Nothing was changed."), "done")
@@ -137,7 +139,7 @@ def _find_correction(read: Reading, task: Task) -> DecisionCorrectionView | None
     decision_id = request.args.get("decision", "")[:_MAX_ID_LENGTH]
     if read.tasks.refusal(CORRECT_ACTION, task, current_user.actor) is not None:
         return None
-    recorded = recorded_in(read.session, task.id)
+    recorded = decisions_recorded_in_task(read.session, task.id)
     selected = next(
         (record for record in recorded if decision_id in {str(version.id) for version in record.versions}), None
     )
@@ -149,7 +151,7 @@ def _find_correction(read: Reading, task: Task) -> DecisionCorrectionView | None
     outcome_labels = {code: label for code, label in offered.items() if follows_same_path(decision.outcome, code)}
     with force_locale("th"):  # The label is stored, so it must be in Thai.
         outcome_labels[decision.outcome] = labels.decision_word(view)
-    is_open = selected.is_open and decision_id == str(decision.id)
+    is_open = selected.is_correctable and decision_id == str(decision.id)
     withdrawal_reason = reason_field(_("Reason for withdrawal"), hint=_("The unit and the other bodies read this."))
     fields = _correction_fields(outcome_labels, task_fields, has_many_plans=len(recorded) > 1, decision=decision)
     plans = [record.document.plan_key for record in recorded if record.document]
@@ -157,9 +159,9 @@ def _find_correction(read: Reading, task: Task) -> DecisionCorrectionView | None
         title=translated(selected.document.title if selected.document else task.name),
         current_decision=view,
         is_open=is_open,
-        words=outcome_labels,
-        form=page_form(read, schema("correction", *fields), days=days_of_task(read, task, plans=plans)),
-        recall=page_form(read, with_distinct_ids(schema("recall", withdrawal_reason))),
+        outcome_labels=outcome_labels,
+        form=page_form(read, schema("correction", *fields), days=task_reference_dates(read, task, plans=plans)),
+        withdrawal_form=page_form(read, with_distinct_ids(schema("recall", withdrawal_reason))),
         can_recall=is_open and can_recall(read, task, decision),
     )
 
@@ -193,7 +195,7 @@ def _correction_fields(
         | textarea,
     }
     if decision.outcome == DecisionOutcome.DEFER:
-        within = {"earliest": years_away(-5), "latest": years_away(1)}
+        within = {"earliest": limit_years_from_today(-5), "latest": limit_years_from_today(1)}
         meeting_fields["fix_by"] = date_field(
             "fix_by", _("Remarks are to be answered by"), required=False, within=within
         )
@@ -221,10 +223,13 @@ def _meeting_number(task_field: Field | None, *, hint: str) -> dict[str, object]
 def _resolution_date_limits(body: str) -> DateRange:
     """Return the earliest and latest dates on which a body can have passed its resolution."""
     # The limits refer to dates in the plan's history. A limit with `ask` only needs confirmation.
-    before = [f"{PLAN_DAY}{day}" for day in DAYS_BEFORE.get(body, ())]
+    before = [f"{PLAN_DAY}{day}" for day in PRECEDING_MILESTONES.get(body, ())]
     edition = f"{PLAN_DAY}{PlanDay.EDITION}"
     uploaded = [{"day": edition, "days": -MAX_DAYS_BEFORE_EDITION}, {"day": edition, "ask": True}]
-    return {"earliest": [*before, *uploaded, years_away(-5), years_away(-1, ask=True)], "latest": TODAY}
+    return {
+        "earliest": [*before, *uploaded, limit_years_from_today(-5), limit_years_from_today(-1, ask=True)],
+        "latest": TODAY,
+    }
 
 
 def _render_correction(
@@ -232,7 +237,7 @@ def _render_correction(
     correction: DecisionCorrectionView | None,
     *,
     form: BoundForm | None = None,
-    recalling: BoundForm | None = None,
+    withdrawal_form: BoundForm | None = None,
     unsaved_answers: list[tuple[str, str]] | None = None,
 ) -> str:
     if correction is None or not correction.is_open:
@@ -253,5 +258,5 @@ def _render_correction(
         task=task,
         found=correction,
         form=form or correction.form.open({**decision_values, **meeting_values}),
-        withdrawal_form=recalling or correction.recall.open({}),
+        withdrawal_form=withdrawal_form or correction.withdrawal_form.open({}),
     )

@@ -13,7 +13,7 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from engine import EngineError, LimitExceeded
-from web.core.error_pages.error_handlers import TEXTS, status_of
+from web.core.error_pages.error_handlers import ERROR_TEXTS_BY_STATUS, http_status_for_error
 from web.core.error_pages.field_errors import error_field_keys, specific_error_message
 from web.core.forms.page_forms import add_control_error
 from web.core.task_forms import BoundForm, Control
@@ -24,8 +24,8 @@ from web.processes.tasks.page_sections.newer_drafts import NewerDraftUntold
 from web.processes.tasks.page_sections.required_files import (
     describe_duplicate_files,
     describe_missing_files,
-    edition_choice,
     explain_reason_required,
+    find_edition_control,
 )
 from workflows.core.errors import DomainError
 from workflows.core.files.errors import FileRefused
@@ -36,7 +36,7 @@ from workflows.plans.errors import EditionCannotAnswer, PlanNotFound, ReasonRequ
 from workflows.plans.handover.shown_content import EditionDifference, ShownChanged
 
 
-def mark_refusal(error: DomainError | EngineError, form: BoundForm | None) -> list[str]:
+def attach_error_to_form(error: DomainError | EngineError, form: BoundForm | None) -> list[str]:
     """Show an error at the field where it can be fixed. Return its messages if no field can show it."""
     if not isinstance(error, DomainError):
         if isinstance(error, LimitExceeded):
@@ -46,7 +46,7 @@ def mark_refusal(error: DomainError | EngineError, form: BoundForm | None) -> li
         advice = _(
             "It was started after this page was opened. Decide again: on this edition as it is, or send it back."
         )
-        return [error.draft.words if error.draft.is_chosen else f"{error.draft.words} {advice}"]
+        return [error.draft.warning_text if error.draft.is_chosen else f"{error.draft.warning_text} {advice}"]
     messages = _describe_error(error, form)
     control = _control_for_error(error, form) if form is not None and not isinstance(error, ShownChanged) else None
     if form is None or control is None or control.error:
@@ -71,7 +71,7 @@ def _control_for_error(error: DomainError, form: BoundForm) -> Control | None:
     is_about_files = isinstance(
         error, EnclosuresMissing | NamedTwice | FileRefused | PlanNotFound | EditionCannotAnswer
     )
-    return named_control or (edition_choice(form) if is_about_files else None) or form.outcome_control
+    return named_control or (find_edition_control(form) if is_about_files else None) or form.outcome_control
 
 
 def _describe_error(error: DomainError, form: BoundForm | None) -> list[str]:
@@ -83,7 +83,10 @@ def _describe_error(error: DomainError, form: BoundForm | None) -> list[str]:
         resubmit_advice = _("Review the current files and submit again.")
         if all(change.only_content for change in error.changes):
             resubmit_advice = _("Review the current content and submit again.")
-        return [*messages, resubmit_advice if edition_choice(form) else _("Check the current status and decide again.")]
+        return [
+            *messages,
+            resubmit_advice if find_edition_control(form) else _("Check the current status and decide again."),
+        ]
     facts = error.facts
     if error.code == "file_refused" and "edition" in facts:
         return [_("Edition %(number)s has no files yet. Add them, then send again.", number=facts["edition"])]
@@ -97,25 +100,25 @@ def _describe_general_error(error: DomainError) -> list[str]:
         return [describe_duplicate_files(error.names)]
     if message := specific_error_message(error):
         return [message]
-    if status_of(error) != HTTPStatus.CONFLICT:
+    if http_status_for_error(error) != HTTPStatus.CONFLICT:
         return [_("The process cannot continue with these answers. Check them, or tell the administrator.")]
-    text = TEXTS[status_of(error)]
+    text = ERROR_TEXTS_BY_STATUS[http_status_for_error(error)]
     return [str(text.happened), str(text.todo)]
 
 
 def _describe_differences(change: EditionDifference) -> list[str]:
     messages = [] if change.same_edition else [_describe_edition_change(change)]
     # Files that the user may not read are named only by their kind.
-    by_kind = ((labels.label(labels.FILE_ROLES, kind), added_at) for kind, added_at in change.unread)
-    for name, added_at in (*change.added, *by_kind):
+    by_kind = ((labels.label(labels.FILE_ROLES, kind), added_at) for kind, added_at in change.unreadable_files)
+    for name, added_at in (*change.added_files, *by_kind):
         facts = {"plan": translated(change.title), "name": name, "since": date_time(added_at)}
         messages.append(_("%(plan)s: “%(name)s” was added to the plan as a whole on %(since)s.", **facts))
-    if change.removed:
+    if change.removed_count:
         messages.append(
             ngettext(
                 "%(plan)s: %(num)d file that was with the plan as a whole has been removed.",
                 "%(plan)s: %(num)d files that were with the plan as a whole have been removed.",
-                change.removed,
+                change.removed_count,
                 plan=translated(change.title),
             )
         )
@@ -125,17 +128,17 @@ def _describe_differences(change: EditionDifference) -> list[str]:
 def _describe_edition_change(change: EditionDifference) -> str:
     # `sealing.NAME` is the generated file that holds the plan's structured content.
     files = (str(labels.FILE_ROLES["content"]) if name == sealing.NAME else name for name in change.files)
-    facts = {"plan": translated(change.title), "was": change.was, "now": change.now, "files": ", ".join(files)}
-    facts["since"] = date_time(change.since) if change.since is not None else ""
+    facts = {"plan": translated(change.title), "was": change.shown_number, "now": change.now, "files": ", ".join(files)}
+    facts["since"] = date_time(change.changed_at) if change.changed_at is not None else ""
     if change.now is None:
         message = _("%(plan)s: edition %(was)s is no longer waiting for this decision.", **facts)
-    elif change.was is None:
+    elif change.shown_number is None:
         message = _("%(plan)s: this page did not say which edition it showed.", **facts)
     elif change.only_content:
         message = _(
             "%(plan)s: the content of edition %(now)s was changed on %(since)s, after this page was opened.", **facts
         )
-    elif change.was == change.now:
+    elif change.shown_number == change.now:
         message = _("%(plan)s: the files of edition %(now)s changed on %(since)s. Now there are: %(files)s", **facts)
     else:
         message = _("%(plan)s: since %(since)s, edition %(now)s has replaced edition %(was)s.", **facts)

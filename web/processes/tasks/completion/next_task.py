@@ -45,7 +45,7 @@ class OpenWork:
             return self._read.tasks.open_in(instance_id, limit=limit)
         return [task for task in reversed(self._plan_tasks) if task.instance_id == instance_id][:limit]
 
-    def to_next_task(self, ended_at: dt.datetime) -> Response:
+    def redirect_to_next_task(self, ended_at: dt.datetime) -> Response:
         """Open the person's next task on the same plan, else the most urgent one that they hold, else the inbox."""
         following = self._on_same_plan(ended_at) or self._most_urgent()
         if following is None:
@@ -61,10 +61,12 @@ class OpenWork:
             task for task in self._plan_tasks if task.assignee == actor.id or task.is_offered_to(actor.id, actor.groups)
         ]
         tasks.sort(key=lambda task: (task.created_at < ended_at, task.due_at is None, task.due_at or ended_at))
-        return next((task for task in self._on_main_line(tasks) if can_work_on(self._read, task, actor)), None)
+        return next((task for task in self._without_side_tasks(tasks) if can_work_on(self._read, task, actor)), None)
 
     def _most_urgent(self) -> Task | None:
-        return next(self._on_main_line(self._read.inbox.page(TaskList.MINE, self._user_filter, limit=1).items), None)
+        return next(
+            self._without_side_tasks(self._read.inbox.page(TaskList.MINE, self._user_filter, limit=1).items), None
+        )
 
-    def _on_main_line(self, tasks: Iterable[Task]) -> Iterator[Task]:
+    def _without_side_tasks(self, tasks: Iterable[Task]) -> Iterator[Task]:
         return (task for task in tasks if not is_side_task(self._read, task))

@@ -22,18 +22,18 @@ from web.processes.tasks.page_sections.required_files import chosen_edition, rea
 from workflows.core.errors import DomainError
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.editions.lifecycle import find_document, find_edition
-from workflows.plans.editions.required_files import SIGNING, SendingStep
+from workflows.plans.editions.required_files import SIGN_SUBMISSION_STEP, SendingStep
 from workflows.plans.handover.seal_on_send import stays_in_consultation, submission_errors
 from workflows.plans.handover.shown_content import (
     ShownEdition,
-    changed_since,
     editions_shown_by_task,
+    find_changes_since_shown,
     parse_shown_editions,
 )
 from workflows.processes.claiming import can_work_on
 
 
-def predict_completion_errors(read: Reading, task: Task, form: BoundForm | None, mark: str) -> list[DomainError]:
+def predict_completion_errors(read: Reading, task: Task, form: BoundForm | None, shown_token: str) -> list[DomainError]:
     """Return the errors that submitting a form would raise. `shown_token` identifies the editions its page showed."""
     if form is None or not can_work_on(read, task, current_user.actor):
         return []
@@ -43,7 +43,9 @@ def predict_completion_errors(read: Reading, task: Task, form: BoundForm | None,
     edition_to_submit = chosen_edition(form)
     if not shown_editions and edition_to_submit is None:
         return []
-    unseen_changes = list(_unseen_change_errors(read, task, shown_editions, edition_to_submit, mark)) if mark else []
+    unseen_changes = (
+        list(_unseen_change_errors(read, task, shown_editions, edition_to_submit, shown_token)) if shown_token else []
+    )
     if any(isinstance(error, NewerDraftUntold) and error.draft.is_chosen for error in unseen_changes):
         # The user must choose the edition again, so errors about the old one are irrelevant.
         return unseen_changes
@@ -54,11 +56,11 @@ def _unseen_change_errors(
     read: Reading, task: Task, shown_editions: Sequence[ShownEdition], edition_to_submit: int | None, shown_token: str
 ) -> Iterator[DomainError]:
     """Yield errors for changes and newer drafts that the user's page did not show."""
-    changed = changed_since(
+    changed = find_changes_since_shown(
         read.session,
         task,
         parse_shown_editions(shown_token),
-        sends=edition_to_submit,
+        chosen_edition=edition_to_submit,
         capacity=current_user.actor.capacity,
     )
     if changed is not None:
@@ -76,7 +78,9 @@ def _edition_errors(
 ) -> Iterator[DomainError]:
     """Yield the errors that prevent an edition from being signed or submitted."""
     is_signing = (
-        task.element_id == SIGNING and form.outcome is not None and form.outcome.value != DecisionOutcome.RETURN
+        task.element_id == SIGN_SUBMISSION_STEP
+        and form.outcome is not None
+        and form.outcome.value != DecisionOutcome.RETURN
     )
     number = shown_editions[0].edition if is_signing and shown_editions else edition_to_submit
     document = find_document(read.session, task.business_key or "")

@@ -23,7 +23,7 @@ from web.core.text.translated_names import translated
 from web.core.text.typed_text import validate_text_length
 from web.processes.tasks.form_drafts.store import task_ids_with_drafts
 from web.processes.tasks.views import blueprint
-from workflows.plans.editions.required_files import MINUTES
+from workflows.plans.editions.required_files import HOLD_MEETING_STEP
 from workflows.plans.process.action_preview import Effects, SideEffectKind, own_cancelled_tasks
 
 MAX_REASON_LENGTH = 1_000
@@ -34,7 +34,7 @@ class ReopenStatus:
     """Whether a completed task can be reopened."""
 
     blocking_reason: str = ""  # Why the task cannot be reopened. Empty if it can.
-    instead: str = ""  # What the user can do instead.
+    alternative_advice: str = ""  # What the user can do instead.
     # The reason for reopening that the user has entered.
     reason: str = ""
 
@@ -73,7 +73,7 @@ def take_back(task_id: str) -> str | tuple[str, int] | Response:
                 shown=told_effects(read, _mark_drafted_tasks(read, unconfirmed.effects)),
                 sent=sent_again(),
                 lines=[(_("Reason (others read it)"), reason)] if reason else [],
-                is_minutes=(task.process_id, task.element_id) == MINUTES,
+                is_minutes=(task.process_id, task.element_id) == HOLD_MEETING_STEP,
             )
     except TaskFollowed:
         with reading() as read:
@@ -95,7 +95,9 @@ def _mark_drafted_tasks(read: Reading, effects: Effects) -> Effects:
 def check_reopening(read: Reading, task: Task) -> ReopenStatus:
     """Return whether the current user can reopen a task and, if not, why and what to do instead."""
     if task.state is TaskState.CANCELLED:
-        return ReopenStatus(str(_("This task has ended without anybody finishing it.")), instead=_alternative_advice())
+        return ReopenStatus(
+            str(_("This task has ended without anybody finishing it.")), alternative_advice=_alternative_advice()
+        )
     if task.state is not TaskState.COMPLETED:
         return ReopenStatus(str(_("This task is still open. You can continue on its page.")))
     if task.completed_by != current_user.person_id:
@@ -105,9 +107,9 @@ def check_reopening(read: Reading, task: Task) -> ReopenStatus:
     if refused is None:
         return ReopenStatus()
     if isinstance(refused, TaskFollowed):
-        return ReopenStatus(_describe_follow_up(read, task, refused), instead=_alternative_advice())
+        return ReopenStatus(_describe_follow_up(read, task, refused), alternative_advice=_alternative_advice())
     message = _("In your current position you may not do this task. Switch to the one in which you finished it.")
-    return ReopenStatus(str(message), instead=_alternative_advice())
+    return ReopenStatus(str(message), alternative_advice=_alternative_advice())
 
 
 def _alternative_advice() -> str:

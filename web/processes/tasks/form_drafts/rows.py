@@ -27,8 +27,8 @@ class EarlierDraft:
 
     task_id: str
     draft: Draft
-    brought: int = 0
-    left: tuple[str, ...] = ()  # the names of answered rows that are no longer the same
+    restored_count: int = 0
+    unrestored_names: tuple[str, ...] = ()  # the names of answered rows that are no longer the same
 
 
 def identify_answered_rows(form: BoundForm) -> dict[str, list[str]]:
@@ -39,7 +39,7 @@ def identify_answered_rows(form: BoundForm) -> dict[str, list[str]]:
     return {_input_prefix(row): [describe_row(row), _row_fingerprint(row)] for row in answered}
 
 
-def name_rows(form: BoundForm, rows: DraftAnswers) -> None:
+def restore_row_names(form: BoundForm, rows: DraftAnswers) -> None:
     """Restore the row names from a draft in a form that no longer has them."""
     for row in _fixed_rows(form):
         name_cell = next((cell for cell in row.children if cell.field.shown), None)
@@ -78,7 +78,7 @@ def restore_row_answers(form: BoundForm, earlier: EarlierDraft) -> dict[str, lis
             if texts := earlier.draft.typed.get(name.replace(_input_prefix(row), old_prefix, 1)):
                 answers[name] = texts
         if answers:
-            earlier.brought += 1
+            earlier.restored_count += 1
         inputs |= answers
     return inputs
 

@@ -16,10 +16,10 @@ from engine import Prepared
 from web.processes.tasks.models import TaskDraft
 from workflows.core.database.read_cache import once_per_reading
 
-_DROP: Final = Prepared(delete(TaskDraft).where(TaskDraft.task_id == bindparam("task")))
+_DELETE_DRAFT: Final = Prepared(delete(TaskDraft).where(TaskDraft.task_id == bindparam("task")))
 
 DraftAnswers = Mapping[str, Sequence[str]]
-_ADD = {
+_INSERT_BY_DIALECT = {
     "sqlite": sqlite.insert(TaskDraft).on_conflict_do_nothing().returning(TaskDraft.task_id),
     "postgresql": postgresql.insert(TaskDraft).on_conflict_do_nothing().returning(TaskDraft.task_id),
 }
@@ -91,7 +91,7 @@ def save_draft(
         raise DraftTooLarge
     if row is None:
         values = {"person_id": person_id, "version": 1, "typed": content, "updated_at": now}
-        insert_statement = _ADD[session.connection().dialect.name]
+        insert_statement = _INSERT_BY_DIALECT[session.connection().dialect.name]
         added = session.connection().execute(insert_statement, {"task_id": task_id, **values}).first()
         # Another window may have inserted the first draft concurrently. This save is then an update.
         row = session.get_one(TaskDraft, task_id, with_for_update=True)
@@ -116,7 +116,7 @@ def save_draft(
 
 def drop_draft(session: Session, task_id: str) -> None:
     """Delete the draft of a completed task."""
-    _DROP.put(session.connection(), {"task": task_id})
+    _DELETE_DRAFT.put(session.connection(), {"task": task_id})
 
 
 def _draft_from_row(row: TaskDraft) -> Draft:

@@ -12,7 +12,7 @@ from engine import Task, TaskState, UnitOfWork
 from web.core.composition import Reading, directory
 from web.core.task_forms import BoundForm, TaskForm, told
 from web.core.task_forms.descriptions import describe_with_row_numbers
-from web.processes.tasks.form_drafts.rows import name_rows
+from web.processes.tasks.form_drafts.rows import restore_row_names
 from web.processes.tasks.form_drafts.store import Draft, DraftAnswers, find_draft, save_draft
 from workflows.core.thai import canonical
 from workflows.plans.access.masked_variables import masked_history
@@ -39,7 +39,7 @@ def is_unsent(task: Task, draft: Draft) -> bool:
     return task.state is TaskState.CANCELLED or (task.ended_at is not None and UNSENT.keys() <= draft.typed.keys())
 
 
-def keep_unsent(uow: UnitOfWork, task: Task, inputs: DraftAnswers, version: int) -> bool:
+def save_unsent_answers(uow: UnitOfWork, task: Task, inputs: DraftAnswers, version: int) -> bool:
     """Save input that the task did not accept, unless that would replace a colleague's draft.
 
     Return whether the input was saved.
@@ -62,7 +62,7 @@ def unrecorded_answers(read: Reading, task: Task, form: TaskForm, draft: Draft) 
     answers, unsent = _recorded_answers_and_form(read, task, form, draft.typed)
     recorded = {(label, _comparable(task, text)) for label, text in answers}
     is_new = [(label, _comparable(task, text)) not in recorded for label, text in told(unsent)]
-    name_rows(unsent, draft.rows)
+    restore_row_names(unsent, draft.rows)
     return list(compress(describe_with_row_numbers(unsent), is_new))
 
 

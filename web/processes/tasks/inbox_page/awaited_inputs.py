@@ -17,7 +17,7 @@ from web.core.text.translated_names import translated
 from web.core.users.current_user import SignedIn
 from web.processes.tasks.inbox_page.lists import Inbox
 from workflows.plans.data_requests.inputs import members_without_input
-from workflows.plans.editions.lifecycle import drafts_for
+from workflows.plans.editions.lifecycle import includes_planner_group
 from workflows.plans.models import Cycle, Document
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from workflows.plans.states import DocumentState, PlanLevel
@@ -41,7 +41,7 @@ class OwedInput:
 def owed_inputs(read: Reading, user: SignedIn) -> list[OwedInput]:
     """Return the inputs that are missing from the plans of the user's cluster that still accept input."""
     # Only a user whose current position writes the cluster's plan sees the list.
-    if user.capacity is None or not drafts_for(user.actor.groups, PlanLevel.CLUSTER, user.capacity.unit):
+    if user.capacity is None or not includes_planner_group(user.actor.groups, PlanLevel.CLUSTER, user.capacity.unit):
         return []
     accepts_input = (Document.state == DocumentState.DRAFTING, Document.inputs_closed_at.is_(None), DEVELOPMENT_CYCLE)
     plans = select(Document, Cycle).join(Cycle, Cycle.id == Document.cycle_id).order_by(Document.id).limit(_MAX_PLANS)

@@ -40,7 +40,7 @@ from web.core.text.translated_names import translated
 from web.core.users.current_user import SignedIn
 from web.core.users.directory_port import DayCounter
 from web.processes.tasks.assignees import AssigneeLabel
-from web.processes.tasks.page_sections.case_numbers import case_numbers_of, subject_cited
+from web.processes.tasks.page_sections.case_numbers import case_numbers_of, subject_of_cited_case
 from web.processes.tasks.page_sections.recorded_decisions import summarize_task_decisions
 from workflows.core.calendar import BANGKOK, late_from
 from workflows.deadlines.due_dates.queries import DEADLINE_STARTS, task_arrival_times
@@ -132,7 +132,7 @@ class InboxCriteria:
     due: Urgency | None
     # The pagination cursor.
     after: str | None
-    open_choice: bool = False  # The URL names no list, so a search opens the first list with a match.
+    may_switch_tab: bool = False  # The URL names no list, so a search opens the first list with a match.
 
     @classmethod
     def from_query(cls, query: Mapping[str, str]) -> InboxCriteria:
@@ -145,7 +145,7 @@ class InboxCriteria:
             process=query.get("process", "")[:255],
             due=Urgency(due) if due in set(Urgency) else None,
             after=query.get("after") or None,
-            open_choice=not query.get("tab"),
+            may_switch_tab=not query.get("tab"),
         )
 
     @property
@@ -175,7 +175,7 @@ class InboxRow(NamedTuple):
     arrived_at: dt.datetime
     holder: str = ""  # Who has the task.
     is_hidden: bool = False  # The assignee is hidden from the reader.
-    decided: str = ""  # The decision that a body has recorded in the task.
+    decision_summary: str = ""  # The decision that a body has recorded in the task.
     case_number: str = ""
 
 
@@ -198,7 +198,7 @@ class Inbox:
     pagination: CursorPage
     filtered: bool
     searched: bool
-    instead: str = ""  # The text that was searched for instead, because the user's text found nothing.
+    substituted_text: str = ""  # The text that was searched for instead, because the user's text found nothing.
     stages: tuple[str, ...] = ()  # The stages whose tasks are shown instead, for the same reason.
 
 
@@ -209,17 +209,17 @@ def read_inbox(
     *,
     panels: Panels,
     count_days: DayCounter,
-    holders: AssigneeLookup,
+    describe_assignees: AssigneeLookup,
 ) -> Inbox:
     """Return one page of the inbox, which has the tasks of all of a person's positions."""
     bounds = due_bounds(read.now)
     searched = criteria.text if len(criteria.text) >= MIN_SEARCH_LENGTH or criteria.text.isdecimal() else ""
-    search_text = (subject_cited(read, searched) or _NUMBER_LABEL.sub("", criteria.text)) if searched else ""
+    search_text = (subject_of_cited_case(read, searched) or _NUMBER_LABEL.sub("", criteria.text)) if searched else ""
     limits = dict.fromkeys(TABS, PART_LIMIT) if searched else TAB_COUNT_LIMITS
     user_filter = replace(task_filter(user), groups=user.all_groups)
     search, counts = _resolve_search(read, user_filter, search_text, limits)
     list_filter = replace(user_filter, text=search.text, named=search.named, process_id=criteria.process)
-    if criteria.open_choice and searched:
+    if criteria.may_switch_tab and searched:
         criteria = replace(criteria, tab=next((tab for tab in TABS if counts[tab]), criteria.tab))
     page_filter = _filter_by_urgency(list_filter, criteria.due, bounds)
     # Skip the query if the count has already shown that the list is empty.
@@ -231,7 +231,7 @@ def read_inbox(
         )
     keys = sorted({task.business_key for task in page.items if task.business_key})
     subjects = panels.subjects(read, keys, linked=False)
-    assignees = holders(page.items) if criteria.tab is TaskList.WAITING else {}
+    assignees = describe_assignees(page.items) if criteria.tab is TaskList.WAITING else {}
     decided = summarize_task_decisions(read, page.items) if criteria.tab is TaskList.DONE else {}
     arrival_times = task_arrival_times(read.session, page.items)
     case_numbers = case_numbers_of(read, page.items)
@@ -247,7 +247,7 @@ def read_inbox(
                 arrived_at=arrived_at,
                 holder=assignee.words,
                 is_hidden=assignee.is_hidden,
-                decided=decided.get(task.id, ""),
+                decision_summary=decided.get(task.id, ""),
                 case_number=case_numbers.get(task.id, ""),
             )
         )
@@ -265,7 +265,7 @@ def read_inbox(
         pagination=CursorPage("after", page.next),
         filtered=filtered,
         searched=bool(searched),
-        instead=mended(search.text) if search.text != search_text else "",
+        substituted_text=mended(search.text) if search.text != search_text else "",
         stages=search.stages,
     )
 

@@ -12,8 +12,8 @@ from sqlalchemy import select
 
 from web.core.composition import Reading
 from web.core.users.current_user import SignedIn
-from workflows.participation.opinions.listing import progress
-from workflows.plans.editions.lifecycle import drafts_for
+from workflows.participation.opinions.listing import answer_progress
+from workflows.plans.editions.lifecycle import includes_planner_group
 from workflows.plans.models import Consultation, Cycle, Document
 from workflows.plans.states import FINAL_STATES, PlanLevel
 
@@ -33,7 +33,7 @@ def open_consultations(read: Reading, user: SignedIn) -> list[OpenConsultation]:
     """Return the rounds of a planner's unit that have unanswered opinions, but no answering task yet."""
     unit = user.capacity.unit if user.capacity else ""
     # Only a user whose current position writes the unit's plan sees the list.
-    if not unit or not any(drafts_for(user.actor.groups, level, unit) for level in PlanLevel):
+    if not unit or not any(includes_planner_group(user.actor.groups, level, unit) for level in PlanLevel):
         return []
     query = (
         select(Consultation, Document, Cycle.code)
@@ -44,7 +44,7 @@ def open_consultations(read: Reading, user: SignedIn) -> list[OpenConsultation]:
     )
     rounds = []
     for consultation, document, cycle in read.session.execute(query.order_by(Consultation.id).limit(_MAX_ROUNDS)).all():
-        answered, total = progress(read.session, [consultation.id])[consultation.id]
+        answered, total = answer_progress(read.session, [consultation.id])[consultation.id]
         if answered < total:
             rounds.append(OpenConsultation(consultation, document, cycle, total - answered))
     return rounds

@@ -27,7 +27,7 @@ class OptionalWorkRow:
     """An ad-hoc sub-process in which the user can choose work."""
 
     instance_id: str
-    about: str
+    subject_text: str
     choice: AdHocChoice
     # The number of the latest audit entry, with which a repeated submission counts once.
     seen: str

@@ -25,15 +25,15 @@ class RowContent(NamedTuple):
     """Everything that a row displays. `due` is None for a completed task."""
 
     task_id: str
-    address: str
+    url: str
     name: str
-    about: str
+    subject_text: str
     # Whether the task is shown in the pane beside the list.
     is_open: bool
     when: str
     """When the task was completed, or how long it has waited."""
     due: DueChip | None = None
-    why: str = ""
+    due_explanation_url: str = ""
     """The URL of the due date's explanation, or empty if there is no due date."""
     holder: str = ""
     # The decision that a committee has recorded in the task.
@@ -56,23 +56,23 @@ def make_row_renderer(user: SignedIn, task_list: TaskList, open_id: str, now: dt
         if task_list is TaskList.DONE:
             content = RowContent(
                 task_id=task.id,
-                address=task_url,
+                url=task_url,
                 name=translated(task.name),
-                about=subject_text,
+                subject_text=subject_text,
                 is_open=task.id == open_id,
                 when=ago(task.ended_at, now),
-                decided=row.decided,
+                decided=row.decision_summary,
             )
             return _render_cached(language_code, content)
         content = RowContent(
             task_id=task.id,
-            address=task_url,
+            url=task_url,
             name=translated(task.name),
-            about=subject_text,
+            subject_text=subject_text,
             is_open=task.id == open_id,
             when=waited(row.arrived_at, now),
             due=due_chip(task.due_at, now, row.working_days, row.arrived_at),
-            why=due_url_template.replace(_ID_PLACEHOLDER, task.id, 1) if task.due_at else "",
+            due_explanation_url=due_url_template.replace(_ID_PLACEHOLDER, task.id, 1) if task.due_at else "",
             holder=row.holder,
             is_claimed=task_list is not TaskList.WAITING and bool(task.assignee),
         )
@@ -80,7 +80,9 @@ def make_row_renderer(user: SignedIn, task_list: TaskList, open_id: str, now: dt
         if position is None:
             return _render_cached(language_code, content)
         # This row has a form with the session's token, so it must not be cached.
-        markup: str = get_template_attribute("tasks/_row.html", "row")(content._replace(why=""), position)
+        markup: str = get_template_attribute("tasks/_row.html", "row")(
+            content._replace(due_explanation_url=""), position
+        )
         return markup
 
     return render_row

@@ -14,10 +14,10 @@ from web.core.permissions.visibility import visibility_of_user
 from web.core.text.dispatch import dispatch_instruction
 from web.core.users.current_user import SignedIn
 from workflows.organization.approvals.queries import latest_request_about
-from workflows.plans.editions.lifecycle import drafts_for, get_document
+from workflows.plans.editions.lifecycle import get_document, includes_planner_group
 from workflows.plans.models import Cycle, Document
 from workflows.plans.paper_records.dispatch import signature_to_dispatch
-from workflows.plans.paper_records.recording import subject_of
+from workflows.plans.paper_records.recording import task_request_subject
 from workflows.plans.queries import PlanPage
 from workflows.plans.rules.paper_source import RECORD_LETTER
 from workflows.plans.states import DocumentState
@@ -61,12 +61,12 @@ def plans_to_send(read: Reading, user: SignedIn, plans: Sequence[SubmittedPlan])
     """Return the signed plans that the user's office sends by letter, each with its instruction and deadline."""
     instructions = {}
     for plan in plans:
-        if not drafts_for(user.actor.groups, plan.level, plan.unit) or not own_unit():
+        if not includes_planner_group(user.actor.groups, plan.level, plan.unit) or not own_unit():
             continue
         document = get_document(read.session, plan.key)
         page = PlanPage(read.session, document, now=read.now, working_days=directory().working_days)
         reply = next((step for step in page.waiting if (step.process_id, step.element_id) == RECORD_LETTER), None)
         signature = signature_to_dispatch(page, read.now)
-        if reply and signature and latest_request_about(read.session, subject_of(reply.task_id)) is None:
+        if reply and signature and latest_request_about(read.session, task_request_subject(reply.task_id)) is None:
             instructions[plan] = dispatch_instruction(signature.due)
     return instructions

@@ -14,7 +14,7 @@ class AnsweredTable:
     """A list that was filled in as a table."""
 
     label: str
-    heads: Sequence[str]
+    headings: Sequence[str]
     rows: Sequence[Sequence[str]]
 
 
@@ -26,7 +26,7 @@ class Answers:
     tables: Sequence[AnsweredTable]
 
 
-def answers_of(form: BoundForm) -> Answers | None:
+def describe_form_answers(form: BoundForm) -> Answers | None:
     """Describe the answers in a completed form, or return None if it has none."""
     tables: list[AnsweredTable] = []
     for control in form.controls:

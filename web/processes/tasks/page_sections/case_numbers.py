@@ -11,7 +11,7 @@ from engine import InstanceNotFound, Task
 from web.core.composition import Reading
 from workflows.organization.custom_cases import is_custom_case, parse_case_key
 
-_CITED: Final = re.compile(r"(?:เรื่อง(?:เลข)?ที่|case|matter)\s*(\d{1,15})", re.IGNORECASE)
+_CASE_NUMBER_PATTERN: Final = re.compile(r"(?:เรื่อง(?:เลข)?ที่|case|matter)\s*(\d{1,15})", re.IGNORECASE)
 
 
 def case_numbers_of(read: Reading, tasks: Sequence[Task]) -> dict[str, str]:
@@ -24,9 +24,9 @@ def case_numbers_of(read: Reading, tasks: Sequence[Task]) -> dict[str, str]:
     return {task.id: roots[task.instance_id] for task in case_tasks}
 
 
-def subject_cited(read: Reading, search_text: str) -> str:
+def subject_of_cited_case(read: Reading, search_text: str) -> str:
     """Return the subject of the case that a search cites by number, or an empty string."""
-    if cited := _CITED.fullmatch(search_text):
+    if cited := _CASE_NUMBER_PATTERN.fullmatch(search_text):
         with suppress(InstanceNotFound):
             instance = read.instances.get(str(int(cited[1])))
             if subject_and_unit := parse_case_key(instance.business_key or ""):

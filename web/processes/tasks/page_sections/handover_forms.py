@@ -24,12 +24,12 @@ from workflows.organization.bodies import DecisionOutcome
 from workflows.organization.geography import NATION
 from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.editions.lifecycle import find_document, find_edition, last_edition
-from workflows.plans.editions.required_files import AMENDING, COMMITTEE, SIGNINGS
+from workflows.plans.editions.required_files import AMEND_DRAFT_STEP, COMMITTEE_STEP, SIGNING_STEP_IDS
 from workflows.plans.handover.omitted_files import BEFORE_SIGNATURE, OMISSION_REASON, files_to_explain
 from workflows.plans.handover.seal_on_send import last_submitted_number
 
 
-def for_handover(read: Reading, task: Task, schema: FormSchema, *, for_page: bool) -> FormSchema:
+def adapt_handover_form(read: Reading, task: Task, schema: FormSchema, *, for_page: bool) -> FormSchema:
     """Return an open task's form with the texts and fields that its plan needs."""
     step = (task.process_id, task.element_id)
     if task.ended_at is not None:
@@ -39,9 +39,9 @@ def for_handover(read: Reading, task: Task, schema: FormSchema, *, for_page: boo
         can_answer = for_page or f"v:{OMISSION_REASON}" in request.form
         return _with_omission_reason(read, task, schema) if can_answer else schema
     # An installation that serves only one unit has to dispatch the plan to the national level.
-    if task.element_id in SIGNINGS and served_unit_code(read.session) != NATION:
+    if task.element_id in SIGNING_STEP_IDS and served_unit_code(read.session) != NATION:
         return _with_dispatch(schema, dispatch_instruction(task.due_at))
-    if step == AMENDING:
+    if step == AMEND_DRAFT_STEP:
         hint = _("The committee can read the changes and your answers to the opinions. You need not repeat them here.")
         fields = (
             replace(field, hint=field.hint or hint) if field.key == "comment" else field for field in schema.fields
@@ -67,12 +67,12 @@ def _with_omission_reason(read: Reading, task: Task, schema: FormSchema) -> Form
     document = find_document(read.session, task.business_key or "")
     if document is None:
         return schema
-    if task.element_id == COMMITTEE and not document.is_action_plan:
+    if task.element_id == COMMITTEE_STEP and not document.is_action_plan:
         edition = find_edition(read.session, document, last_submitted_number(read.session, document) or 0)
     else:
         edition = last_edition(read.session, document)
     # The field is hidden for answers with which the plan does not go on to the signer.
-    if task.element_id == COMMITTEE:
+    if task.element_id == COMMITTEE_STEP:
         avoids_signer = f'outcome = "{DecisionOutcome.RETURN}" or outcome = "{DecisionOutcome.DEFER}"'
     else:
         avoids_signer = f"{SUBSTANCE} = true"

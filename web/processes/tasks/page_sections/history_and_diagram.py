@@ -1,6 +1,6 @@
 """The history and the diagram of a task's process instance, which are read only when somebody opens them.
 
-Steps that began or ended in parallel for many offices share one line of the history. The national review (`REVIEW`) is
+Steps that began or ended in parallel for many offices share one line of the history. The national review (`NATIONAL_REVIEW_PROCESS`) is
 a single instance for many plans, with one screening task for each. A partner is a consulted organisation, which must
 not learn who gave other opinions. A capacity is the position in which a person acted.
 """
@@ -22,8 +22,8 @@ from engine import SYSTEM, HistoryEntry, Task
 from web.core.composition import Reading, directory
 from web.core.display.diagrams import find_instance_position, steps_of
 from web.core.display.instance_history import iter_history_entries
-from web.core.display.provenance import staff_provenance
-from web.core.display.skipped_tasks import label_skipped_entries, skipped_outcome
+from web.core.display.provenance import describe_provenance_for_staff
+from web.core.display.skipped_tasks import label_skipped_entries, skipped_outcome_label
 from web.core.permissions.partner_masking import is_anothers_opinion
 from web.core.task_panels.slots import Contribution
 from web.core.text import labels
@@ -37,9 +37,9 @@ from workflows.plans.access.partner_masking import PartnerMask
 from workflows.plans.editions.task_edition import editions_for_task
 from workflows.plans.models import Decision, Document
 from workflows.plans.queries.provenance import paper_record_ids_by_task
-from workflows.plans.review.agendas import MERGE_REASON, UNITED
-from workflows.plans.states import NATIONAL
-from workflows.plans.tracking.waiting_for import REVIEW
+from workflows.plans.review.agendas import AGENDAS_MERGED_AUDIT_KIND, MERGE_REASON
+from workflows.plans.states import NATIONAL_BODIES
+from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 MAX_ENTRIES: Final = 300
 VISIBLE_LINES: Final = 15  # Earlier lines are collapsed.
@@ -69,7 +69,7 @@ class RecentHistory:
 
     lines: Sequence[HistoryLine]
     is_cut: bool
-    of_one_plan: bool  # The lines are limited to one of the instance's several plans.
+    is_limited_to_plan: bool  # The lines are limited to one of the instance's several plans.
 
     @property
     def recent(self) -> Sequence[HistoryLine]:
@@ -88,13 +88,13 @@ def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *,
     For a screening task, only the entries about its plan are included.
     """
     instance_id = current_task.instance_id
-    is_review = current_task.process_id == REVIEW
+    is_review = current_task.process_id == NATIONAL_REVIEW_PROCESS
     plan_entries = (
         _entries_about_plan(read, current_task) if is_review and current_task.element_id == _SCREENING else []
     )
     entries = plan_entries or read.history.latest(instance_id, limit=MAX_ENTRIES + 1, kinds=tuple(labels.HISTORY_KINDS))
     shown_entries = _without_agenda_repairs(entries[:MAX_ENTRIES])
-    senders = _senders(read, shown_entries) if is_review else {}
+    senders = _plan_titles_by_key(read, shown_entries) if is_review else {}
     people = directory().names_then(
         read.session, sorted({person for entry in shown_entries for person in _people_in_entry(entry)})
     )
@@ -105,7 +105,9 @@ def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *,
         task.id: task.candidate_groups for task in mentioned_tasks if task.id not in hidden_task_ids
     }
     # One review instance covers many plans, so the task's name is shown instead of the step's.
-    review_task_names = {task.id: translated(task.name) for task in mentioned_tasks if task.process_id == REVIEW}
+    review_task_names = {
+        task.id: translated(task.name) for task in mentioned_tasks if task.process_id == NATIONAL_REVIEW_PROCESS
+    }
     entry_groups = [
         list(group)
         for _same, group in groupby(shown_entries, key=lambda entry: _grouping_key(entry, review_task_names))
@@ -147,7 +149,7 @@ def read_history(read: Reading, current_task: Task, names: Mapping[str, str], *,
         actor_parts = [] if is_hidden else [people.at(entry.actor, entry.at), capacities[entry.capacity]]
         # For work that was done on paper and entered later, the record's origin replaces the actor.
         if actor_parts and entry.kind == _COMPLETED and group_task_ids[0] in paper_ids:
-            actor_parts = [staff_provenance(read, paper_ids[group_task_ids[0]])]
+            actor_parts = [describe_provenance_for_staff(read, paper_ids[group_task_ids[0]])]
         outcome = labels.outcome_word(entry.details, step)
         has_reason = entry.kind in {"task_cancelled", _ASSIGNED} or (
             entry.kind == "instance_repaired" and entry.actor != SYSTEM.id
@@ -218,7 +220,7 @@ def _plans_by_screening(read: Reading, entries: Sequence[HistoryEntry]) -> dict[
     return plans
 
 
-def _senders(read: Reading, entries: Sequence[HistoryEntry]) -> dict[str, str]:
+def _plan_titles_by_key(read: Reading, entries: Sequence[HistoryEntry]) -> dict[str, str]:
     """Return the titles of the plans that messages to the national review are about, by plan key."""
     keys = sorted({_message_key(entry) for entry in entries} - {""})
     plans = read.session.execute(select(Document.plan_key, Document.title).where(Document.plan_key.in_(keys)))
@@ -232,7 +234,7 @@ def _corrected_decision_lines(read: Reading, instance_id: str, since: dt.datetim
     """
     plan_decisions = select(Decision).join(Document, Document.id == Decision.document_id)
     national = plan_decisions.where(
-        Document.process_instance_id == int(instance_id), Decision.body.in_(sorted(NATIONAL))
+        Document.process_instance_id == int(instance_id), Decision.body.in_(sorted(NATIONAL_BODIES))
     )
     corrections = national.where(Decision.corrects.is_not(None), Decision.at >= since).order_by(Decision.id.desc())
     decisions = read.session.scalars(corrections.limit(MAX_ENTRIES)).all()
@@ -263,7 +265,7 @@ def _describe_message(read: Reading, entry: HistoryEntry) -> tuple[str, str]:
     review = mapping(values.get("review"))
     cluster_input = mapping(values.get("cluster_input"))
     if body := text(review, "body"):
-        skipped = skipped_outcome(read, entry)
+        skipped = skipped_outcome_label(read, entry)
         parts = [labels.label(labels.BODIES, body), skipped or labels.word_of(body, text(review, "outcome"), "")]
         if number := text(review, "circular"):
             parts.append(_("announced by circular %(number)s", number=number))
@@ -288,7 +290,7 @@ def _without_agenda_repairs(entries: Sequence[HistoryEntry]) -> list[HistoryEntr
 def _combined_plan_titles(read: Reading, entry: HistoryEntry) -> str:
     """Return the titles of the plans that an entry combined into one task."""
     keys = entry.details.get("plans")
-    if entry.kind != UNITED or not isinstance(keys, Sequence):
+    if entry.kind != AGENDAS_MERGED_AUDIT_KIND or not isinstance(keys, Sequence):
         return ""
     return ", ".join(
         read.session.scalars(select(Document.title).where(Document.plan_key.in_(keys)).order_by(Document.unit))
@@ -305,18 +307,21 @@ def _grouping_key(entry: HistoryEntry, review_task_names: Mapping[str, str]) -> 
 
 def history_and_diagram_slots(read: Reading, task: Task, mask: PartnerMask | None) -> Contribution:
     """Return the history and diagram of a task's page. `mask` hides personal data from a partner."""
-    context = {"history": partial(_history, read, task, mask), "diagram": partial(_diagram, read, task, mask)}
+    context = {
+        "history": partial(_history_context, read, task, mask),
+        "diagram": partial(_diagram_context, read, task, mask),
+    }
     return Contribution("tasks/slots/task.html", context)
 
 
-def _history(read: Reading, task: Task, mask: PartnerMask | None) -> dict[str, object]:
+def _history_context(read: Reading, task: Task, mask: PartnerMask | None) -> dict[str, object]:
     steps = steps_of(read.deployments.xml(task.definition_id), task.process_id)
     names = {step.element_id: translated(step.name) for step in steps}
     context: dict[str, object] = {"history": read_history(read, task, names, is_partner=mask is not None)}
     return mask.mask_view(context) if mask is not None else context
 
 
-def _diagram(read: Reading, task: Task, mask: PartnerMask | None) -> dict[str, object]:
+def _diagram_context(read: Reading, task: Task, mask: PartnerMask | None) -> dict[str, object]:
     is_late = task.ended_at is None and task.due_at is not None and task.due_at < read.now
     progress = find_instance_position(
         read, task.instance_id, late={task.element_id} if is_late else (), first=task.element_id

@@ -16,9 +16,9 @@ from engine import Task
 from web.core.composition import Reading
 from web.core.text import labels
 from workflows.core.errors import DomainError
-from workflows.plans.access.edition_access import READERS_BY_STAGE, EditionAccessStage, reader_of
+from workflows.plans.access.edition_access import READERS_BY_STAGE, EditionAccessStage, classify_reader
 from workflows.plans.editions.lifecycle import find_document, find_edition
-from workflows.plans.editions.required_files import missing_at, signing_of
+from workflows.plans.editions.required_files import missing_files_at_step, signing_step_for
 from workflows.plans.handover.seal_on_send import newer_draft_number
 from workflows.plans.handover.shown_content import (
     ShownEdition,
@@ -38,7 +38,9 @@ class NewerDraft:
     # The number of the older edition.
     edition: int
     is_chosen: bool = False  # The submitter chose the older edition.
-    holds: str = ""  # The names of the files required for signing that the draft has and the edition lacks.
+    supplied_file_names: str = (
+        ""  # The names of the files required for signing that the draft has and the edition lacks.
+    )
 
     @property
     def mark(self) -> str:
@@ -46,7 +48,7 @@ class NewerDraft:
         return f"newer={self.number}"
 
     @property
-    def words(self) -> str:
+    def warning_text(self) -> str:
         """The warning for the user."""
         if self.is_chosen:
             question = _(
@@ -62,8 +64,10 @@ class NewerDraft:
             newer=self.number,
             number=self.edition,
         )
-        files_note = _("That draft contains what is missing in this edition: %(names)s.", names=self.holds)
-        return f"{warning} {files_note}" if self.holds else str(warning)
+        files_note = _(
+            "That draft contains what is missing in this edition: %(names)s.", names=self.supplied_file_names
+        )
+        return f"{warning} {files_note}" if self.supplied_file_names else str(warning)
 
 
 class NewerDraftUntold(DomainError):
@@ -81,16 +85,18 @@ class NewerDraftUntold(DomainError):
 
 def find_newer_draft(read: Reading, document: Document, edition: Edition) -> NewerDraft | None:
     """Return the draft that is newer than an edition, but only to users who may see working copies."""
-    sees_working_copy = reader_of(current_user.actor.capacity, document) in READERS_BY_STAGE[EditionAccessStage.WORKING]
+    sees_working_copy = (
+        classify_reader(current_user.actor.capacity, document) in READERS_BY_STAGE[EditionAccessStage.WORKING]
+    )
     newer = newer_draft_number(read.session, edition) if sees_working_copy else None
     if newer is None:
         return None
     edition_lacks, draft_lacks = (
-        missing_at(read.session, signing_of(document), document, version)
+        missing_files_at_step(read.session, signing_step_for(document), document, version)
         for version in (edition, find_edition(read.session, document, newer))
     )
     file_names = labels.file_roles((role for role in edition_lacks if role not in draft_lacks), document.level)
-    return NewerDraft(newer, edition.number, holds=file_names)
+    return NewerDraft(newer, edition.number, supplied_file_names=file_names)
 
 
 def newer_draft_for_task(read: Reading, task: Task, shown: Sequence[ShownEdition]) -> NewerDraft | None:

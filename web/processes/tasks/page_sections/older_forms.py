@@ -16,20 +16,20 @@ from web.core.task_forms.date_limits import NOT_PAST
 from web.core.task_forms.schema import Field, FormSchema
 from workflows.processes import definitions
 
-_MINUTES: Final = "consultation-record"
-_PLANNED: Final = frozenset({("held_on", "=meeting.date"), ("began_at", "=meeting.time")})
+_MINUTES_FORM_ID: Final = "consultation-record"
+_PREFILLED_FIELDS: Final = frozenset({("held_on", "=meeting.date"), ("began_at", "=meeting.time")})
 """The fields that older minutes prefilled from the invitation, with their sources."""
 
 
 @lru_cache(maxsize=256)  # a form never changes within its version
-def schema_of(form_id: str, content: bytes) -> FormSchema:
+def upgraded_form_schema(form_id: str, content: bytes) -> FormSchema:
     """Return a stored form with the current date limits and without preset facts.
 
     Raises:
         FormSchemaError: The stored form cannot be shown.
     """
     stored = _with_date_limits(form_id, parse_form(content))
-    if form_id != _MINUTES or (shipped := definitions.form(form_id)) is None:
+    if form_id != _MINUTES_FORM_ID or (shipped := definitions.form(form_id)) is None:
         return stored
     current = {field.key: field for field in parse_form(shipped).walk()}
     return replace(stored, fields=tuple(_with_chairs(_without_presets(field, current)) for field in stored.fields))
@@ -45,7 +45,7 @@ def _without_presets(field: Field, current: Mapping[str, Field]) -> Field:
 
     That button's column ignores the attendance status that older instances stored.
     """
-    if (field.key, field.source) in _PLANNED:
+    if (field.key, field.source) in _PREFILLED_FIELDS:
         return replace(field, source="")
     shipped = current.get(field.key)
     if shipped and (button := shipped.mark_all) and any(option.value == button.value for option in field.options):

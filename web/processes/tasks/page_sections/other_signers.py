@@ -20,7 +20,7 @@ from workflows.organization.authority import OwnWork, appointing_positions
 from workflows.organization.delegation.absences import substitutes_of_absent
 from workflows.organization.positions.capacities import holders_of_any
 from workflows.organization.roles import split_group
-from workflows.organization.safeguards.barred_signers import barred_among, includes_signer
+from workflows.organization.safeguards.barred_signers import find_barred_signers, includes_signer
 
 _MAX_NAMED: Final = 5
 
@@ -43,7 +43,7 @@ def own_work_warning(read: Reading, task: Task, user: SignedIn) -> str:
     sentences = []
     for position in (code for code in position_titles if includes_signer([code])):
         others = dict.fromkeys(holder.person for holder in holders_of_any(read.session, [position], read.now))
-        barred = {user.person_id, *barred_among(read.session, position, others)}
+        barred = {user.person_id, *find_barred_signers(read.session, position, others)}
         warning = _(
             "Having written this plan, you cannot sign or record a resolution on it as %(position)s.",
             position=position_titles[position],

@@ -9,22 +9,22 @@ from typing import Final
 
 from engine import Task
 from web.core.composition import Reading
-from workflows.organization.assignees import PLANNING
+from workflows.organization.assignees import PLANNING_PROCESSES
 from workflows.processes.deploy_rules.lost_results import answers_in
 
 _MAX_ENTRIES_READ: Final = 200
 _COMMENT: Final = "comment"
-_OPENED = "task_created"
-_DONE = "task_completed"
+_TASK_CREATED = "task_created"
+_TASK_COMPLETED = "task_completed"
 
 
 def without_parallel_answers(read: Reading, task: Task, variables: Mapping[str, object]) -> Mapping[str, object]:
     """Remove the variables that the form asks for and that another task has set since this one began."""
-    if task.process_id in PLANNING or task.form_id is None:
+    if task.process_id in PLANNING_PROCESSES or task.form_id is None:
         return variables
-    entries = read.history.latest(task.instance_id, limit=_MAX_ENTRIES_READ, kinds=(_OPENED, _DONE))
+    entries = read.history.latest(task.instance_id, limit=_MAX_ENTRIES_READ, kinds=(_TASK_CREATED, _TASK_COMPLETED))
     newer_entries = takewhile(lambda entry: entry.details.get("task") != task.id, entries)
-    submissions = (entry.details.get("variables") for entry in newer_entries if entry.kind == _DONE)
+    submissions = (entry.details.get("variables") for entry in newer_entries if entry.kind == _TASK_COMPLETED)
     answered = {name for answers in submissions if isinstance(answers, Mapping) for name in answers}
     if not answered:
         return variables
@@ -41,7 +41,7 @@ def without_others_comments(
     if not text_names:
         return variables
     excluded: set[str] = set()
-    for entry in read.history.latest(task.instance_id, limit=_MAX_ENTRIES_READ, kinds=(_DONE,)):
+    for entry in read.history.latest(task.instance_id, limit=_MAX_ENTRIES_READ, kinds=(_TASK_COMPLETED,)):
         answers = entry.details.get("variables")
         if not isinstance(answers, Mapping):
             continue

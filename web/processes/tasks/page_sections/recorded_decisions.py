@@ -21,7 +21,7 @@ from web.core.users.former_names import HistoricalNames
 from workflows.organization.authority import CORRECT_ACTION
 from workflows.plans.queries.registers import DecisionView, decision_views
 from workflows.plans.queries.review.meetings import decided_in_tasks
-from workflows.plans.review.recorded_decisions import recorded_in
+from workflows.plans.review.recorded_decisions import decisions_recorded_in_task
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,7 +43,7 @@ class RecordedInTask:
 
 def decisions_recorded_by(read: Reading, user: SignedIn, task: Task) -> RecordedInTask | None:
     """Return the decisions of a task, or None if it is open or has recorded none."""
-    records = recorded_in(read.session, task.id) if task.state is TaskState.COMPLETED else []
+    records = decisions_recorded_in_task(read.session, task.id) if task.state is TaskState.COMPLETED else []
     if not records:
         return None
     may_correct = read.tasks.refusal(CORRECT_ACTION, task, user.actor) is None
@@ -51,7 +51,7 @@ def decisions_recorded_by(read: Reading, user: SignedIn, task: Task) -> Recorded
         RecordedDecisionRow(
             translated(record.document.title) if record.document else "",
             decision_views(record.versions),
-            may_correct and record.is_open,
+            may_correct and record.is_correctable,
         )
         for record in records
     ]

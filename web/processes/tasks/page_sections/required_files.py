@@ -25,20 +25,20 @@ from workflows.plans.consultation.unamended_drafts import find_unamended_edition
 from workflows.plans.editions.duplicate_files import duplicate_file_names, multiple_book_names
 from workflows.plans.editions.lifecycle import files_of, find_document, find_edition, last_edition
 from workflows.plans.editions.required_files import (
-    AMENDING,
-    COMMITTEE,
-    MEETING,
-    RESOLVING,
+    ACTION_PLAN_RESOLUTION_STEP,
+    AMEND_DRAFT_STEP,
+    COMMITTEE_STEP,
+    PLAN_MEETING_STEP,
     SENDING_STEPS,
-    SIGNING,
+    SIGN_SUBMISSION_STEP,
     Demand,
     SendingStep,
-    missing_ahead,
-    missing_at,
+    missing_files_at_step,
+    missing_files_for_signing,
 )
 from workflows.plans.editions.submission_package import PLAN_LEVEL_ROLES
 from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.handover.omitted_files import carried_reason
+from workflows.plans.handover.omitted_files import previous_omission_reason
 from workflows.plans.handover.seal_on_send import reason_required_error, stays_in_consultation
 from workflows.plans.models import Document, Edition
 from workflows.plans.states import EditionState, FileRole
@@ -52,23 +52,23 @@ class EditionCheck:
     field: str = ""  # name of the field that chooses the edition
     html_id: str = ""
     reason: Control | None = None  # The field for a reason. Its `needed` flag says whether one is required.
-    seals: bool = False  # Completing the task submits an edition.
+    submits_edition: bool = False  # Completing the task submits an edition.
     edition: int | None = None  # The number of the edition that is chosen or decided on.
     # The number of accepted opinions, if the edition still has the draft from the consultation.
-    unamended: int = 0
-    substance: Control | None = None  # The field that asks whether the substance has changed, if any.
-    amends: bool = False  # The task amends the plan after consultation, and does not ask about the substance.
+    unapplied_opinion_count: int = 0
+    substance_control: Control | None = None  # The field that asks whether the substance has changed, if any.
+    is_amendment: bool = False  # The task amends the plan after consultation, and does not ask about the substance.
 
 
 def check_task_edition(read: Reading, task: Task, form: BoundForm | None) -> EditionCheck | None:
     """Return what the chosen edition lacks, and mark the reason field as required if necessary."""
     if form is None:
         return None
-    choice = edition_choice(form)
+    choice = find_edition_control(form)
     reason = _reason_control(form)
     chosen = choice.value() if choice else str(task.variables.get("edition"))
     # For the committee's resolution on an action plan, the edition is the one on which the task decides.
-    if (task.process_id, task.element_id) == RESOLVING:
+    if (task.process_id, task.element_id) == ACTION_PLAN_RESOLUTION_STEP:
         chosen = str(editions_for_task(read.session, task).get(task.business_key or ""))
     concerns, needs_reason = _edition_concerns(read, task, chosen, form)
     number = int(chosen) if chosen.isdecimal() else None
@@ -78,30 +78,32 @@ def check_task_edition(read: Reading, task: Task, form: BoundForm | None) -> Edi
         return EditionCheck(concerns, edition=number)
     step = SendingStep(task.process_id, task.element_id)
     unamended = (
-        find_unamended_editions(read.session, task.instance_id).get(number, 0) if step == AMENDING and number else 0
+        find_unamended_editions(read.session, task.instance_id).get(number, 0)
+        if step == AMEND_DRAFT_STEP and number
+        else 0
     )
-    seals = step in (*SENDING_STEPS, MEETING)
+    seals = step in (*SENDING_STEPS, PLAN_MEETING_STEP)
     substance = next(
         (control for control in form.controls if control.field.key == SUBSTANCE and not control.hidden), None
     )
-    amends = step == AMENDING and substance is None
+    amends = step == AMEND_DRAFT_STEP and substance is None
     return EditionCheck(
         concerns=concerns,
         field=choice.field.name,
         html_id=choice.first_input_id,
         reason=reason,
-        seals=seals,
+        submits_edition=seals,
         edition=number,
-        unamended=unamended,
-        substance=substance,
-        amends=amends,
+        unapplied_opinion_count=unamended,
+        substance_control=substance,
+        is_amendment=amends,
     )
 
 
 def describe_missing_files(missing: Mapping[FileRole, Demand], form: BoundForm | None, level: str) -> str:
     """Describe the missing files and what to do. A signer cannot add files, only return the plan."""
     facts = {"names": labels.file_roles(missing, level), "field": reason_field_label(form)}
-    is_author = edition_choice(form) is not None
+    is_author = find_edition_control(form) is not None
     if Demand.REQUIRED in missing.values():
         message = _("Still missing: %(names)s. Add the files, then send.", **facts)
         return str(message if is_author else _("Still missing: %(names)s. Return the plan to its writers.", **facts))
@@ -158,14 +160,14 @@ def read_entered_reason(form: BoundForm) -> str:
     return control.value().strip() if control is not None and not control.hidden else ""
 
 
-def edition_choice(form: BoundForm | None) -> Control | None:
+def find_edition_control(form: BoundForm | None) -> Control | None:
     """Return the field in which the planners choose an edition."""
     return next((control for control in form.walk() if control.field.reference == "edition"), None) if form else None
 
 
 def chosen_edition(form: BoundForm | None) -> int | None:
     """Return the number of the edition that a form submits, or None if it submits none."""
-    choice = edition_choice(form)
+    choice = find_edition_control(form)
     return int(choice.value()) if choice is not None and choice.value().isdecimal() else None
 
 
@@ -181,13 +183,15 @@ def _edition_concerns(read: Reading, task: Task, chosen: str, form: BoundForm) -
     step = SendingStep(task.process_id, task.element_id)
     edition = find_edition(read.session, document, int(chosen)) if chosen.isdecimal() else None
     # A new edition starts as a copy of the last.
-    is_unchosen = edition is None and edition_choice(form) is not None
-    missing = missing_at(read.session, step, document, last_edition(read.session, document) if is_unchosen else edition)
+    is_unchosen = edition is None and find_edition_control(form) is not None
+    missing = missing_files_at_step(
+        read.session, step, document, last_edition(read.session, document) if is_unchosen else edition
+    )
     concerns = []
     reason_error = None
     # The signer need not give a reason for missing files if an earlier step has given one.
-    accepts_carried_reason = step.element_id == SIGNING and Demand.REQUIRED not in missing.values()
-    if accepts_carried_reason and edition and carried_reason(read.session, document, edition):
+    accepts_carried_reason = step.element_id == SIGN_SUBMISSION_STEP and Demand.REQUIRED not in missing.values()
+    if accepts_carried_reason and edition and previous_omission_reason(read.session, document, edition):
         missing = {}  # The edition's own concerns quote the reason.
     if missing:
         severity = Severity.BLOCKING if Demand.REQUIRED in missing.values() else Severity.WARNING
@@ -195,7 +199,7 @@ def _edition_concerns(read: Reading, task: Task, chosen: str, form: BoundForm) -
         message = f"{describe_missing_files(missing, form, document.level)} {advice}"
         concerns.append(Concern(severity, message, code="missing"))
     if edition is not None:
-        if edition_choice(form) is not None and not stays_in_consultation(read.session, step, document, edition):
+        if find_edition_control(form) is not None and not stays_in_consultation(read.session, step, document, edition):
             reason_error = reason_required_error(read.session, document, edition)
         message = (
             explain_reason_required(reason_error, form)
@@ -204,7 +208,7 @@ def _edition_concerns(read: Reading, task: Task, chosen: str, form: BoundForm) -
         )
         concerns += [Concern(Severity.WARNING, message, code="edition-choice"), _duplicate_files_concern(read, edition)]
         if needed_later := [
-            role for role in missing_ahead(read.session, step, document, edition) if role not in missing
+            role for role in missing_files_for_signing(read.session, step, document, edition) if role not in missing
         ]:
             files_note = _describe_files_needed_later(step, needed_later, document.level)
             message = f"{files_note} {minutes_advice(needed_later, document.plan_key, edition.number)}"
@@ -226,7 +230,7 @@ def _describe_files_needed_later(step: SendingStep, roles: Sequence[FileRole], l
             "Adding %(names)s after the committee has resolved opens a new edition, which needs a new resolution.",
             names=labels.file_roles(edition_roles, level),
         )
-        if step.element_id == COMMITTEE:
+        if step.element_id == COMMITTEE_STEP:
             sentences += [cost, _("To avoid that, return the plan for the files before an approval is recorded.")]
         else:
             sentences += [cost, _("To avoid that, add the files before you send.")]
@@ -235,7 +239,7 @@ def _describe_files_needed_later(step: SendingStep, roles: Sequence[FileRole], l
 
 def _newer_draft_warning(read: Reading, document: Document, edition: Edition) -> str:
     newer = find_newer_draft(read, document, edition)
-    return newer.words if newer is not None else ""
+    return newer.warning_text if newer is not None else ""
 
 
 def _duplicate_files_concern(read: Reading, edition: Edition) -> Concern:

@@ -14,7 +14,7 @@ from flask_babel import gettext as _
 from engine import SYSTEM, EventKind, HistoryEntry, HistoryFilter, Task, TaskState
 from web.core.composition import Reading, directory
 from web.core.display.instance_history import iter_history_entries
-from web.core.permissions.partner_masking import an_invited_office, is_hidden
+from web.core.permissions.partner_masking import hidden_office_label, hides_entry_author
 from web.core.text.translated_names import translated
 from web.processes.tasks.assignees import MAX_NAMED, describe_candidate_positions
 from workflows.plans.editions.task_edition import editions_for_task
@@ -24,7 +24,7 @@ _WITHDRAWN: Final = "task_cancelled"
 _INSTANCE_CANCELLED: Final = "instance_cancelled"
 _ENTERED: Final = "element_entered"
 _REOPENED: Final = "task_reopened"
-_KINDS: Final = (
+_RELEVANT_ENTRY_KINDS: Final = (
     _WITHDRAWN,
     _INSTANCE_CANCELLED,
     _REOPENED,
@@ -154,8 +154,8 @@ def _step_name(read: Reading, task: Task, entry: HistoryEntry) -> str:
 
 
 def _actor_name(read: Reading, entry: HistoryEntry) -> str:
-    if is_hidden(read, entry.element_id, entry.details.get("task")):
-        return an_invited_office()
+    if hides_entry_author(read, entry.element_id, entry.details.get("task")):
+        return hidden_office_label()
     return directory().names_then(read.session, [entry.actor]).at(entry.actor, entry.at) or entry.actor
 
 
@@ -175,7 +175,7 @@ def _entries_around_withdrawal(
 ) -> tuple[HistoryEntry | None, HistoryEntry | None, HistoryEntry | None]:
     """Return the entry that last withdrew a task, and the nearest other kinds of entry before and after."""
     withdrawal = before = after = last = None
-    for entry in iter_history_entries(read, task.instance_id, _KINDS):
+    for entry in iter_history_entries(read, task.instance_id, _RELEVANT_ENTRY_KINDS):
         if entry.kind != _WITHDRAWN:
             if entry.kind != _REOPENED:
                 last = entry

@@ -87,7 +87,7 @@ class ConditionForm:
                 add_error(bound, f"value{number}", _("Say what it is compared with."))
         return bound
 
-    def condition_in(self, values: Mapping[str, object]) -> tuple[str, bool]:
+    def submitted_condition(self, values: Mapping[str, object]) -> tuple[str, bool]:
         """Return a completed form's condition as a diagram expression, and whether the path is the default."""
         kind = self._kind(values)
         if kind == FREE_EXPRESSION:
@@ -175,7 +175,7 @@ class ConditionForm:
         """Return a default clause for a newly added value, which the user then edits."""
         defaults = {"number": "0", "date": bangkok_date(self._read.now).isoformat()}
         if value.kind == "yes-no" or (value.kind == "choice" and value.choices):
-            return Clause(value.name, "=", first_answer(value, self._path, self._steps), value.kind)
+            return Clause(value.name, "=", guess_path_answer(value, self._path, self._steps), value.kind)
         if value.kind in defaults:
             return Clause(value.name, "=", defaults[value.kind], value.kind)
         return Clause(value.name, FILLED)
@@ -240,7 +240,7 @@ def _options(labels: Mapping[str, str]) -> list[PickerOption]:
     return [{"value": value, "label": label} for value, label in labels.items()]
 
 
-def first_answer(value: KnownValue, path: Way | None, steps: Sequence[Step]) -> str:
+def guess_path_answer(value: KnownValue, path: Way | None, steps: Sequence[Step]) -> str:
     """Guess the answer that a path's condition should test for.
 
     An answer that matches the path's name comes first, then a negative answer if the path leads back. Answers that
@@ -252,7 +252,7 @@ def first_answer(value: KnownValue, path: Way | None, steps: Sequence[Step]) -> 
     if path is None or source is None:
         return likely[0]
     if _leads_back(source, path, {step.id: step for step in steps}):
-        likely = [*(["false"] if is_yes_no else value.against), *likely]
+        likely = [*(["false"] if is_yes_no else value.negative_choices), *likely]
     likely = [*(code for code, label in value.choices if label == translated(path.name.strip())), *likely]
     sibling_conditions = filter(None, (read_condition(other.condition) for other in source.ways if other != path))
     sibling_clauses = (clause for condition in sibling_conditions for clause in condition.clauses)

@@ -9,16 +9,18 @@ import re
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.organization.assignees import AT_LEVEL, OFFICE, role_at_level
+from workflows.organization.assignees import AT_LEVEL, OFFICE_VARIABLE, role_at_level
 from workflows.organization.geography import NATION
 from workflows.organization.roles import IN_PROVINCES, UnitKind, find_role, role_of
 
 _PERIOD_DUE: Final = re.compile(r'="(working-days|calendar-days):([0-9]+)(?:@([\w-]+))?"', re.ASCII)
 _CYCLE_DUE: Final = re.compile(r'="cycle:(\w+)(?::((?:working|calendar)-days:-?[0-9]+))?"', re.ASCII)
 _DAYS: Final = re.compile(r"P([0-9]+)D")
-_PERIOD: Final = '=add working days(today() + duration("P{}D"), 1, unit) + duration("P1D")'
-_WRITTEN_PERIOD: Final = re.compile(re.escape(_PERIOD).replace(re.escape("{}"), "([0-9]+)"))
-_OWN_UNIT: Final = re.compile(rf'="(\w+)@" \+ (?:unit|({OFFICE}))', re.ASCII)
+_STATUTORY_PERIOD_TEMPLATE: Final = '=add working days(today() + duration("P{}D"), 1, unit) + duration("P1D")'
+_STATUTORY_PERIOD_PATTERN: Final = re.compile(
+    re.escape(_STATUTORY_PERIOD_TEMPLATE).replace(re.escape("{}"), "([0-9]+)")
+)
+_OWN_UNIT: Final = re.compile(rf'="(\w+)@" \+ (?:unit|({OFFICE_VARIABLE}))', re.ASCII)
 _NAMED_UNIT: Final = re.compile(r'="(\w+)@([\w-]+)"|(\w+)@([\w-]+)', re.ASCII)
 CYCLE: Final = "cycle"
 """The kind of a due date that is taken from a cycle's calendar."""
@@ -60,20 +62,20 @@ def write_due(due: Due) -> str:
 
 def read_wait(text: str) -> tuple[int, bool] | None:
     """Return how many days a timer waits, and whether an end on a holiday moves to the next working day."""
-    period = _WRITTEN_PERIOD.fullmatch(text.strip())
+    period = _STATUTORY_PERIOD_PATTERN.fullmatch(text.strip())
     days = _DAYS.fullmatch(text.strip())
     if period is not None:
         return int(period[1]) + 1, True
     return None if days is None else (int(days[1]), False)
 
 
-def write_wait(days: int, *, whole: bool) -> str:
+def write_wait(days: int, *, statutory: bool) -> str:
     """Return a timer expression for a number of days or, with `statutory`, for a full statutory period.
 
     A statutory period excludes its first day and does not end on a holiday, under the Administrative Procedure Act
     (พ.ร.บ. วิธีปฏิบัติราชการทางปกครอง พ.ศ. 2539 มาตรา 64).
     """
-    return _PERIOD.format(days - 1) if whole and days else f"P{days}D"
+    return _STATUTORY_PERIOD_TEMPLATE.format(days - 1) if statutory and days else f"P{days}D"
 
 
 def read_assignee(text: str) -> tuple[str, str] | None:
@@ -94,10 +96,10 @@ def write_assignee(role: str, unit: str) -> str:
     """Return the diagram expression that assigns a task to a role in a unit."""
     if not role:
         return ""
-    return f'="{role}@" + {unit or "unit"}' if unit in {"", OFFICE} else f'="{role}@{unit}"'
+    return f'="{role}@" + {unit or "unit"}' if unit in {"", OFFICE_VARIABLE} else f'="{role}@{unit}"'
 
 
-def for_both_levels(text: str) -> str:
+def for_provinces_and_clusters(text: str) -> str:
     """Rewrite a role of the case's own unit for a process that provinces and clusters share."""
     assignee = read_assignee(text)
     role = find_role(assignee[0]) if assignee and not assignee[1] else None
@@ -106,9 +108,9 @@ def for_both_levels(text: str) -> str:
     return AT_LEVEL.format(role=role.code, level=role.level)
 
 
-def usual_unit(role: str) -> str:
+def default_unit_of_role(role: str) -> str:
     """Return a role's default unit: the nation, the case's office, or "" for the instance's own unit."""
     level = role_of(role).level
     if level is UnitKind.NATION:
         return NATION
-    return OFFICE if level in IN_PROVINCES else ""
+    return OFFICE_VARIABLE if level in IN_PROVINCES else ""

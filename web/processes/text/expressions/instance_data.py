@@ -36,14 +36,14 @@ class DescribedData:
     """The labelled values, and the variables that have no label."""
 
     lines: Sequence[LabelledValue]
-    rest: Sequence[Variable]
+    unlabelled: Sequence[Variable]
     complete_url: str = ""  # The URL of the complete data, if some was shortened.
 
 
 def known_values_of_bundle(bundle: Bundle) -> KnownValues:
     """Return the values that a version's forms, decisions and steps define, with their labels."""
     files = {name: file.content for name, file in bundle.files.items()}
-    return KnownValues([bundle.process], files, all_asked=True)
+    return KnownValues([bundle.process], files, include_all_fields=True)
 
 
 def describe_instance_data(

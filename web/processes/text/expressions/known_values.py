@@ -77,7 +77,7 @@ class KnownValue:
     source_choices: tuple[tuple[str, str], ...] = ()  # value and untranslated label
 
     @property
-    def against(self) -> list[str]:
+    def negative_choices(self) -> list[str]:
         """The choices that return a case, followed by those that reject it."""
         source = dict(self.source_choices)
         return [
@@ -95,14 +95,16 @@ KnownValuesByName = Mapping[str, KnownValue]
 class KnownValues:
     """The values of a draft's or a version's processes."""
 
-    def __init__(self, processes: Iterable[Process], files: Mapping[str, bytes], *, all_asked: bool = False) -> None:
+    def __init__(
+        self, processes: Iterable[Process], files: Mapping[str, bytes], *, include_all_fields: bool = False
+    ) -> None:
         """Index the processes. `include_all_fields` adds form fields that no condition can compare, such as lists."""
         self._process_of = {name: process for process in processes for name in process.elements}
         self._files = files
-        self._all_asked = all_asked
+        self._include_all_fields = include_all_fields
         self._forms = form_ids(files)
         self._decisions = {decision.id: decision for decision in decisions_in(files)}
-        self._parsed: dict[str, Sequence[Field]] = {}
+        self._fields_by_form: dict[str, Sequence[Field]] = {}
         self._outputs_by_step: dict[str, tuple[KnownValue, ...]] = {}
         self._sources: dict[str, _ValueSources] = {}
 
@@ -110,11 +112,11 @@ class KnownValues:
         """Return the values available after a step, including its own. For a new step, return all values."""
         process = self._process_of.get(element_id)
         if process is None:
-            return self.everywhere()
+            return self.of_all_steps()
         nearest_steps = list(islice(walk_back(process, element_id), _MAX_STEPS_WALKED))
         values = [value for name in nearest_steps for value in self._outputs_of(process.elements[name])]
         if len(nearest_steps) == _MAX_STEPS_WALKED:
-            values += self._sources_of(process).before(element_id, but=nearest_steps)
+            values += self._sources_of(process).before(element_id, excluding=nearest_steps)
         element = process.elements[element_id]
         return _merge_by_name([*values, *(self._results(element) if element.multi_instance else ()), *_start_values()])
 
@@ -126,11 +128,11 @@ class KnownValues:
             return _merge_by_name(value for values in step_outputs for value in values)
         return _merge_by_name(self._sources_of(process).before(element_id))
 
-    def asked_at(self, element_id: str | None) -> tuple[KnownValue, ...]:
+    def results_of_step(self, element_id: str | None) -> tuple[KnownValue, ...]:
         """Return a step's results under the names in its form, or all values if it has no results."""
         process = self._process_of.get(element_id or "")
         results = tuple(self._results(process.elements[element_id or ""])) if process is not None else ()
-        return results or self.everywhere()
+        return results or self.of_all_steps()
 
     def field_labels(self, form_id: str) -> list[str]:
         """Return the labels of a form's input fields, or nothing if the form cannot be read."""
@@ -146,7 +148,7 @@ class KnownValues:
             if (called := process.elements[name].decision) is not None and called.decision_id.text == decision_id
         ]
         if not steps:
-            return self.everywhere()
+            return self.of_all_steps()
         earlier = (
             process.elements[name] for process, step in steps for name in steps_before(process, step) if name != step
         )
@@ -154,7 +156,7 @@ class KnownValues:
             [*(value for element in earlier for value in self._outputs_of(element)), *_start_values()]
         )
 
-    def everywhere(self) -> tuple[KnownValue, ...]:
+    def of_all_steps(self) -> tuple[KnownValue, ...]:
         """Return the values of all steps, and the start data."""
         elements = (process.elements[name] for name, process in self._process_of.items())
         return _merge_by_name(
@@ -163,7 +165,7 @@ class KnownValues:
 
     def for_editor(self) -> EditorValues:
         """Return all values for the diagram editor, indexed by the elements that can have conditions."""
-        indexes = {value: index for index, value in enumerate(self.everywhere())}
+        indexes = {value: index for index, value in enumerate(self.of_all_steps())}
         places = {"": list(indexes.values())}  # The empty key is for new steps.
         for name, process in self._process_of.items():
             if len(places) < _MAX_ELEMENTS and _may_have_condition(process.elements[name]):
@@ -217,17 +219,17 @@ class KnownValues:
             yield KnownValue(element.script.result_variable, element.script.result_variable, step=step)
 
     def _fields(self, form_id: str) -> Sequence[Field]:
-        if form_id not in self._parsed:
+        if form_id not in self._fields_by_form:
             try:
-                self._parsed[form_id] = tuple(parse_form(self._files[self._forms[form_id]]).walk())
+                self._fields_by_form[form_id] = tuple(parse_form(self._files[self._forms[form_id]]).walk())
             except (KeyError, FormSchemaError):  # Validation reports this.
-                self._parsed[form_id] = ()
-        return self._parsed[form_id]
+                self._fields_by_form[form_id] = ()
+        return self._fields_by_form[form_id]
 
     def _field_values(self, fields: Iterable[Field], step: str) -> Iterator[KnownValue]:
         for field in fields:
-            kind = _kind_of(field) or (_LIST_KINDS.get(field.type, ANY) if self._all_asked else "")
-            if kind and (field.has_value or (self._all_asked and field.shown)):
+            kind = _kind_of(field) or (_LIST_KINDS.get(field.type, ANY) if self._include_all_fields else "")
+            if kind and (field.has_value or (self._include_all_fields and field.shown)):
                 choices = (
                     tuple((option.code, translated(option.label)) for option in field.options)
                     if kind in _CHOICE_KINDS
@@ -278,12 +280,12 @@ class _ValueSources:
                 self._steps[value_key] = self._steps.get(value_key, 0) | 1 << position
                 self._outputs[value_key, position] = (-position, number, value)
 
-    def before(self, step: str, *, but: Iterable[str] = ()) -> list[KnownValue]:
+    def before(self, step: str, *, excluding: Iterable[str] = ()) -> list[KnownValue]:
         """Return the values that earlier steps set, latest first.
 
         If several steps set an identical value, only the first and the last of them are needed.
         """
-        earlier = self._order.before(step, but=but)
+        earlier = self._order.before(step, excluding=excluding)
         outputs = list[tuple[int, int, KnownValue]]()
         for value_key, steps in self._steps.items():
             if source_steps := steps & earlier:
@@ -413,7 +415,7 @@ def _to_editor_value(value: KnownValue) -> EditorValue:
         kind=value.kind,
         choices=choices,
         unit=value.unit,
-        against=value.against,
+        against=value.negative_choices,
         is_given=is_given,
     )
 

@@ -14,7 +14,7 @@ from typing import Final
 from flask_babel import gettext as _
 
 from web.core.text.escalation import current_role_names
-from web.processes.text.expressions.diagram_values import read_assignee, usual_unit, write_assignee
+from web.processes.text.expressions.diagram_values import default_unit_of_role, read_assignee, write_assignee
 from web.processes.text.expressions.known_values import KnownValue
 from workflows.organization.roles import find_role
 
@@ -59,22 +59,24 @@ def write_by_result(assignment: AssignmentByResult) -> str:
     return f"={''.join(cases)}{assignment.otherwise[1:] or 'null'}"
 
 
-def answers_of(value: KnownValue) -> dict[str, str]:
+def answer_labels_of(value: KnownValue) -> dict[str, str]:
     """Return the labels of a value's answers by their FEEL literals, or nothing if they are unknown."""
     if value.kind == "yes-no":
         return {"true": str(_("yes")), "false": str(_("no"))}
     return {json.dumps(code, ensure_ascii=False): label for code, label in value.choices if value.kind == "choice"}
 
 
-def results_in(known_values: Iterable[KnownValue]) -> list[KnownValue]:
+def values_with_fixed_answers(known_values: Iterable[KnownValue]) -> list[KnownValue]:
     """Return the values that can choose a role, which are those with a fixed set of answers."""
-    return [value for value in known_values if answers_of(value)]
+    return [value for value in known_values if answer_labels_of(value)]
 
 
 def suggest_assignment(value: KnownValue, previous: str) -> AssignmentByResult:
     """Suggest an assignment. An answer that names a role gets it, and the previous assignee is the default."""
     roles = {name: role.code for role in current_role_names().roles.values() for name in (role.name_th, role.name_en)}
-    cases = {answer: assignee_for_role(roles.get(label.strip(), "")) for answer, label in answers_of(value).items()}
+    cases = {
+        answer: assignee_for_role(roles.get(label.strip(), "")) for answer, label in answer_labels_of(value).items()
+    }
     assignee = read_assignee(previous)
     default = write_assignee(*assignee) if assignee else next(filter(None, cases.values()), "")
     return AssignmentByResult(value.name, cases, default)
@@ -82,7 +84,7 @@ def suggest_assignment(value: KnownValue, previous: str) -> AssignmentByResult:
 
 def assignee_for_role(role: str) -> str:
     """Return the diagram expression for a role in its default unit."""
-    return write_assignee(role, usual_unit(role)) if find_role(role) is not None else ""
+    return write_assignee(role, default_unit_of_role(role)) if find_role(role) is not None else ""
 
 
 def _as_expression(assignee: str) -> str:

@@ -30,7 +30,7 @@ from web.core.text.formatting import long_date
 from web.core.text.translated_names import translated
 from web.processes.text.expressions.conditions import COMPARISONS
 from web.processes.text.expressions.known_values import KnownValue, KnownValuesByName
-from web.processes.text.tables.cells import DATE, NUMBER, TEXT, YES_NO, format_cell, heading_of
+from web.processes.text.tables.cells import DATE, NUMBER, TEXT, YES_NO, column_heading, format_cell
 
 _MAX_CHECKS: Final = 30_000
 _MAX_GAPS_LISTED: Final = 5
@@ -51,7 +51,7 @@ MatchSet = frozenset[int]
 class ColumnSamples:
     """A column with one sample value from each group that its cells distinguish, in ascending order.
 
-    `named` holds the constants that appear in the cells.
+    `constants` holds the constants that appear in the cells.
     """
 
     name: str
@@ -59,7 +59,7 @@ class ColumnSamples:
     values: Sequence[object]
     # The process variable that the column reads, if it is known.
     source: KnownValue | None
-    named: frozenset[object]
+    constants: frozenset[object]
 
     @cached_property
     def expected(self) -> frozenset[int]:
@@ -75,15 +75,15 @@ class ColumnSamples:
         # Any unit except baht and points ("คะแนน") counts whole things.
         is_count = (self.source is not None and self.source.is_whole) or (unit and BAHT not in unit and unit != "คะแนน")
 
-        def can_occur(at: int) -> bool:
-            if least == 0 and (numbers[at] < 0 and (at + 1 == len(numbers) or numbers[at + 1] <= 0)):
+        def can_occur(index: int) -> bool:
+            if least == 0 and (numbers[index] < 0 and (index + 1 == len(numbers) or numbers[index + 1] <= 0)):
                 return False
-            between = numbers[at] not in self._boundaries and 0 < at < len(numbers) - 1
-            return not (is_count and between) or floor(numbers[at - 1]) + 1 < numbers[at + 1]
+            between = numbers[index] not in self._boundaries and 0 < index < len(numbers) - 1
+            return not (is_count and between) or floor(numbers[index - 1]) + 1 < numbers[index + 1]
 
         return frozenset(filter(can_occur, range(len(numbers))))
 
-    def inner(self, part: frozenset[int]) -> frozenset[int]:
+    def interior_indexes(self, part: frozenset[int]) -> frozenset[int]:
         """Return the indexes in `part` that have other expected values on both sides."""
         spans = self._consecutive_spans(part) if self.kind in {NUMBER, DATE} and part else ()
         inside = (span for span in spans if min(self.expected) < span[0] and span[-1] < max(self.expected))
@@ -97,7 +97,7 @@ class ColumnSamples:
 
     @cached_property
     def _boundaries(self) -> frozenset[object]:
-        return self.named.union(self.source.limits if self.source else ()) - {None}
+        return self.constants.union(self.source.limits if self.source else ()) - {None}
 
     def _consecutive_spans(self, part: frozenset[int]) -> Iterator[list[int]]:
         for inside, span in groupby(sorted(self.expected), key=part.__contains__):
@@ -127,7 +127,7 @@ class ColumnSamples:
         if self.kind == YES_NO:
             return str(_("yes") if value else _("no"))
         choices = dict(self.source.choices if self.source else ())
-        return choices.get(str(value)) or (str(value) if value in self.named else str(_("any other text")))
+        return choices.get(str(value)) or (str(value) if value in self.constants else str(_("any other text")))
 
 
 def describe_gap(axes: Sequence[ColumnSamples], part: Sequence[frozenset[int]]) -> str:
@@ -157,7 +157,7 @@ class _TooLarge(Exception):
 def describe_default_result(grid: Grid) -> str:
     """Describe the result of a table when no rule matches."""
     defaults = [
-        (heading_of(column), format_cell(column.otherwise, column.type, is_test=False)) for column in grid.outputs
+        (column_heading(column), format_cell(column.otherwise, column.type, is_test=False)) for column in grid.outputs
     ]
     if any(value for _name, value in defaults):
         return " · ".join(f"{name}: {value or '–'}" if len(defaults) > 1 else value for name, value in defaults)
@@ -166,7 +166,7 @@ def describe_default_result(grid: Grid) -> str:
     return str(_("no result: the value stays empty"))
 
 
-def remarks_on(grid: Grid, known_values: KnownValuesByName) -> list[Remark]:
+def analyse_table(grid: Grid, known_values: KnownValuesByName) -> list[Remark]:
     """Return remarks on impossible values, rules that never decide, and cases that no rule matches."""
     remarks: list[Remark] = []
     try:
@@ -183,7 +183,7 @@ class _TableAnalysis:
         self._grid = grid
         self._rules = [rule for rule in grid.rules if len(rule.inputs) == len(grid.inputs)]
         self._sources = [known_values.get(column.text) for column in grid.inputs]
-        self._tries = 0
+        self._checks_done = 0
         self._axes: list[ColumnSamples] = []
 
     def remarks(self) -> Iterator[Remark]:
@@ -239,7 +239,7 @@ class _TableAnalysis:
                 [*part[:index], between, *part[index + 1 :]]
                 for part in gaps
                 for index, axis in enumerate(self._axes)
-                if (between := axis.inner(part[index]))
+                if (between := axis.interior_indexes(part[index]))
             ]
         descriptions = list(dict.fromkeys(describe_gap(self._axes, part) for part in gaps if all(part)))
         remedy = _("Add a rule for this, or widen one. Otherwise, the default result applies.")
@@ -260,7 +260,7 @@ class _TableAnalysis:
         kind = column.type or (_KINDS.get(source.kind, "") if source else "")
         constants = [text for text in (*texts, column.values) if _is_constant(text, kind)]
         values = _sample_values(constants, kind, source)
-        self._spend(len(values) * len(constants))
+        self._count_work(len(values) * len(constants))
         if column.values and column.values in constants and (allowed := _matching_indexes(column.values, values)):
             values = [value for number, value in enumerate(values) if number in allowed or value is None]
         all_values = frozenset(range(len(values)))
@@ -291,16 +291,16 @@ class _TableAnalysis:
         for rival in rivals:
             if any(cell.isdisjoint(other) for cell, other in zip(rule, rival, strict=True)):
                 continue
-            self._spend(len(remaining))
+            self._count_work(len(remaining))
             remaining = [rest for part in remaining for rest in _subtract(part, rival)]
             if not remaining:
                 break
         return remaining
 
-    def _spend(self, check_count: int) -> None:
+    def _count_work(self, check_count: int) -> None:
         """Count work towards the limit, and stop the analysis if it would keep the user waiting."""
-        self._tries += check_count
-        if self._tries > _MAX_CHECKS or len(self._rules) ** 2 > 10 * _MAX_CHECKS:
+        self._checks_done += check_count
+        if self._checks_done > _MAX_CHECKS or len(self._rules) ** 2 > 10 * _MAX_CHECKS:
             raise _TooLarge
 
 

@@ -22,7 +22,7 @@ from web.core.task_forms.numbers import BAHT, normalize_numbers, unit_from_label
 from web.core.task_forms.values import plain_digits
 from web.core.text.translated_names import translated
 from web.processes.text.expressions.known_values import KnownValuesByName
-from web.processes.text.tables.ranges import bounds_in
+from web.processes.text.tables.ranges import parse_bounds
 from workflows.core.fiscal_years import from_either_era, to_buddhist_year, to_common_year
 
 ChoiceLabels = Mapping[str, str]
@@ -38,22 +38,24 @@ _LITERALS: Final = re.compile(rf"{_LITERAL}(?:\s*,\s*{_LITERAL})*")
 _SINGLE_LITERAL: Final = re.compile(_LITERAL)
 _DAY: Final = re.compile(r"(?<!\d)(\d{1,2})/(\d{1,2})/(\d{4}|\d{2})(?!\d)")
 _FEEL_DATE: Final = re.compile(r'date\(\s*"(\d{4})-(\d{2})-(\d{2})"\s*\)')
-_VALUES: Final = {NUMBER: r"-?\d+(?:\.\d+)?", DATE: r'date\(\s*"\d{4}-\d{2}-\d{2}"\s*\)'}
-_SPANS: Final = {kind: re.compile(rf"({value})\s*[-–]\s*({value})") for kind, value in _VALUES.items()}
-_RANGES: Final = {
-    kind: re.compile(rf"([\[(\]])\s*({value})\s*\.\.\s*({value})\s*([\])\[])") for kind, value in _VALUES.items()
+_VALUE_PATTERNS: Final = {NUMBER: r"-?\d+(?:\.\d+)?", DATE: r'date\(\s*"\d{4}-\d{2}-\d{2}"\s*\)'}
+_DASH_RANGES: Final = {kind: re.compile(rf"({value})\s*[-–]\s*({value})") for kind, value in _VALUE_PATTERNS.items()}
+_FEEL_RANGES: Final = {
+    kind: re.compile(rf"([\[(\]])\s*({value})\s*\.\.\s*({value})\s*([\])\[])")
+    for kind, value in _VALUE_PATTERNS.items()
 }
-_RESULTS: Final = {kind: re.compile(value) for kind, value in _VALUES.items()}
-_TESTS: Final = {
+_SINGLE_VALUES: Final = {kind: re.compile(value) for kind, value in _VALUE_PATTERNS.items()}
+_UNARY_TESTS: Final = {
     kind: re.compile(rf"{test}(?:\s*,\s*{test})*")
     for kind, test in (
-        (kind, rf"(?:(?:[<>]=?\s*)?{value}|\[\s*{value}\s*\.\.\s*{value}\s*\])") for kind, value in _VALUES.items()
+        (kind, rf"(?:(?:[<>]=?\s*)?{value}|\[\s*{value}\s*\.\.\s*{value}\s*\])")
+        for kind, value in _VALUE_PATTERNS.items()
     )
 }
 # Splits alternatives at a comma or the Thai "or", except in "or equal to".
 _OR: Final = re.compile(r", |หรือ(?!เท่ากับ)")
 _OPERATOR_SYMBOLS: Final = (("≥", ">="), ("≤", "<="))
-_EARLIEST_BUDDHIST: Final = 2400
+_MIN_BUDDHIST_YEAR: Final = 2400
 
 
 def usable_choice_labels(choices: Iterable[tuple[str, str]]) -> ChoiceLabels:
@@ -72,7 +74,7 @@ def column_choice_labels(column: GridColumn, known_values: KnownValuesByName) ->
     return usable_choice_labels(known_values[column.text].choices) if column.text in known_values else NO_LABELS
 
 
-def heading_of(column: GridColumn) -> str:
+def column_heading(column: GridColumn) -> str:
     """Return a column's heading in the reader's language, or else its expression or name."""
     return translated(column.label) or column.text
 
@@ -83,7 +85,7 @@ def allowed_texts(column: GridColumn) -> list[str]:
     return [literal[1:-1] for literal in literals if "\\" not in literal]
 
 
-def unit_of(column: GridColumn, known_values: KnownValuesByName) -> str:
+def column_unit(column: GridColumn, known_values: KnownValuesByName) -> str:
     """Return the unit that may follow a column's numbers, from its variable or else from its heading."""
     return (known_values[column.text].unit if column.text in known_values else "") or unit_from_label(
         column.label or column.text
@@ -110,15 +112,15 @@ def format_cell(text: str, kind: str, *, is_test: bool, labels: ChoiceLabels = N
     text = " ".join(text.split())
     if text in _ANYTHING:
         return ""
-    span = _RANGES[kind].fullmatch(text) if is_test and kind in _VALUES else None
-    if span or (kind in _VALUES and (_TESTS if is_test else _RESULTS)[kind].fullmatch(text)):
+    span = _FEEL_RANGES[kind].fullmatch(text) if is_test and kind in _VALUE_PATTERNS else None
+    if span or (kind in _VALUE_PATTERNS and (_UNARY_TESTS if is_test else _SINGLE_VALUES)[kind].fullmatch(text)):
         text = _format_range(*span.groups()) if span else text
         for symbol, operator in _OPERATOR_SYMBOLS:
             text = text.replace(operator, symbol)
         return _FEEL_DATE.sub(lambda day: f"{int(day[3])}/{int(day[2])}/{to_buddhist_year(int(day[1]))}", text)
     if kind == YES_NO and text in {"true", "false"}:
         return str(_("yes") if text == "true" else _("no"))
-    return _format_string_literals(text, labels, is_test=is_test) if kind in {TEXT, YES_NO, *_VALUES} else text
+    return _format_string_literals(text, labels, is_test=is_test) if kind in {TEXT, YES_NO, *_VALUE_PATTERNS} else text
 
 
 def cell_to_feel(typed: str, kind: str, *, is_test: bool, labels: ChoiceLabels = NO_LABELS, unit: str = "") -> str:
@@ -126,7 +128,7 @@ def cell_to_feel(typed: str, kind: str, *, is_test: bool, labels: ChoiceLabels =
     typed = typed.strip()
     if typed in _ANYTHING or typed.startswith("="):
         return typed.removeprefix("=").strip() if typed != "-" else ""
-    if typed.startswith('"') or kind not in {TEXT, YES_NO, *_VALUES}:
+    if typed.startswith('"') or kind not in {TEXT, YES_NO, *_VALUE_PATTERNS}:
         # In a column without a type, try the text as a number first.
         amount = cell_to_feel(typed, NUMBER, is_test=is_test, unit=unit) if not kind else typed
         # FEEL would misread `เกิน 500,000` ("over 500,000").
@@ -138,13 +140,13 @@ def cell_to_feel(typed: str, kind: str, *, is_test: bool, labels: ChoiceLabels =
         items = [item.strip() for item in typed.split(",")] if is_test else [typed]
         return ", ".join(_quoted(values.get(item, values.get(translated(item), item))) for item in items if item)
     plain = _normalize_to_feel(typed, kind, unit)
-    if (_TESTS if is_test else _RESULTS)[kind].fullmatch(plain):
+    if (_UNARY_TESTS if is_test else _SINGLE_VALUES)[kind].fullmatch(plain):
         return plain
     tests = [_bounds_to_feel(alternative, kind, unit) for alternative in _OR.split(typed)]
     return ", ".join(tests) if is_test and all(tests) else _quoted(typed)
 
 
-def value_of(
+def parse_trial_value(
     typed: str, kind: str, evaluate: Callable[[str], object], labels: ChoiceLabels = NO_LABELS, unit: str = ""
 ) -> object:
     """Parse a value that the user typed to try out a table. `evaluate` evaluates a FEEL expression."""
@@ -160,7 +162,7 @@ def value_of(
         match = _FEEL_DATE.fullmatch(_DAY.sub(_date_to_feel, plain_digits(text)))
         return dt.date(int(match[1]), int(match[2]), int(match[3])) if match else text
     number = normalize_numbers(text, unit or BAHT)
-    return Decimal(number) if _RESULTS[NUMBER].fullmatch(number) else text
+    return Decimal(number) if _SINGLE_VALUES[NUMBER].fullmatch(number) else text
 
 
 def _format_string_literals(text: str, labels: ChoiceLabels, *, is_test: bool) -> str:
@@ -183,11 +185,11 @@ def _format_range(opens: str, low: str, high: str, closes: str) -> str:
 
 def _bounds_to_feel(typed: str, kind: str, unit: str) -> str:
     """Convert limits written as a phrase or with a dash to FEEL, or return "" if they cannot be parsed."""
-    bounds = bounds_in(" ".join(plain_digits(typed).split()))
+    bounds = parse_bounds(" ".join(plain_digits(typed).split()))
     values = _normalize_to_feel("–".join(value for _operator, value in bounds), kind, unit)
     if len(bounds) == 1:
-        return f"{bounds[0][0]} {values}".strip() if _RESULTS[kind].fullmatch(values) else ""
-    span = _SPANS[kind].fullmatch(values)
+        return f"{bounds[0][0]} {values}".strip() if _SINGLE_VALUES[kind].fullmatch(values) else ""
+    span = _DASH_RANGES[kind].fullmatch(values)
     if span is None:
         return ""
     opening = "[" if bounds[0][0] == ">=" else "("
@@ -220,7 +222,7 @@ def _date_to_feel(match: re.Match[str]) -> str:
     day, month, year = (int(part) for part in match.groups())
     year = from_either_era(year)
     try:
-        date = dt.date(to_common_year(year) if year >= _EARLIEST_BUDDHIST else year, month, day)
+        date = dt.date(to_common_year(year) if year >= _MIN_BUDDHIST_YEAR else year, month, day)
     except ValueError:
         return match[0]
     return f'date("{date.isoformat()}")'

@@ -10,7 +10,7 @@ from engine import DecisionGrids, DeploymentRejected, Grid, Process, WrittenDeci
 from web.core.text.translated_names import translated
 from web.processes.text.decisions import decisions_in
 from web.processes.text.expressions.known_values import KnownValues, KnownValuesByName
-from web.processes.text.tables.analysis import Remark, describe_default_result, remarks_on
+from web.processes.text.tables.analysis import Remark, analyse_table, describe_default_result
 from web.processes.text.tables.cells import describe_cells
 from web.processes.text.tables.legend import Legend, legend_of
 
@@ -65,7 +65,7 @@ def _describe_table(decision: WrittenDecision, grid: Grid, known_values: KnownVa
         for written, rule in zip(decision.table.rules, grid.rules, strict=True)
     )
     table = replace(decision.table, inputs=inputs, outputs=tuple(map(translated, decision.table.outputs)), rules=rules)
-    remarks = remarks_on(grid, known_values)
+    remarks = analyse_table(grid, known_values)
     return DescribedDecision(
         decision.id, decision.name, table, decision.text, describe_default_result(grid), remarks, legend_of(grid)
     )

@@ -31,7 +31,7 @@ Bound = tuple[str, str]
 """A FEEL comparison operator, which is empty for equality, and the value as it was typed."""
 
 
-def bounds_in(text: str) -> list[Bound]:
+def parse_bounds(text: str) -> list[Bound]:
     """Return a text's single limit, or its lower and upper limits. Return nothing for any other text."""
     match = _TWO_BOUNDS.fullmatch(text)
     if match is None or (first := _bound(match[1])) is None:

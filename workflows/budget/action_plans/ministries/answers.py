@@ -22,7 +22,7 @@ from workflows.core.money import MAX_SATANG
 from workflows.organization.approvals.commands import ApprovalTarget, Attachment, Command
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.plans.content.annual.ranked_list import RankedProject, ranked_list
-from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.editions.lifecycle import planner_group_of
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Cycle, Document
 from workflows.plans.paper_records.recording import ensure_date, ensure_position
@@ -67,7 +67,7 @@ class RecordAnswer(Command):
     @override
     def check(self, uow: UnitOfWork) -> ApprovalTarget:
         document = uow.session.get_one(Document, self.document_id)
-        ensure_position(uow, drafters_of(document))
+        ensure_position(uow, planner_group_of(document))
         request = submitted_request(uow.session, document, self.project)
         required_fields = {
             "answer": self.answer in ANSWERS,

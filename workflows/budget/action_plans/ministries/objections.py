@@ -27,13 +27,13 @@ from workflows.organization.assignees import AGENCY_OBJECTION
 from workflows.organization.models import Unit
 from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import UnitKind, group
-from workflows.organization.units import get_unit, members_at
-from workflows.plans.editions.lifecycle import drafters_of, signer_of
+from workflows.organization.units import cluster_members_at, get_unit
+from workflows.plans.editions.lifecycle import planner_group_of, signer_of
 from workflows.plans.models import Document
 from workflows.plans.paper_records.errors import DateOutOfOrder, PlanMovedOn
 from workflows.plans.paper_records.recording import ensure_date, ensure_position
 from workflows.processes.bindings.binding import ActionEffects, Binding
-from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task
+from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -60,11 +60,11 @@ def governor_of(document: Document) -> str:
     return group(signer_of(document), document.unit)
 
 
-def offices_for(read: UnitOfWork, document: Document, positions: Collection[str]) -> list[Unit]:
+def selectable_agencies(read: UnitOfWork, document: Document, positions: Collection[str]) -> list[Unit]:
     """Return the agencies whose plans these positions may add. An agency adds only its own."""
-    provinces = [document.unit, *members_at(read.session, document.unit, read.now)]
+    provinces = [document.unit, *cluster_members_at(read.session, document.unit, read.now)]
     query = select(Unit).where(Unit.kind == UnitKind.AGENCY, Unit.parent.in_(provinces), Unit.closed_at.is_(None))
-    may_add_any = drafters_of(document) in positions or governor_of(document) in positions
+    may_add_any = planner_group_of(document) in positions or governor_of(document) in positions
     offices = (
         office for office in read.session.scalars(query) if may_add_any or group("agency", office.code) in positions
     )
@@ -100,10 +100,10 @@ class AddAgencyPlan(_CommandWithFile):
         position = (
             actor_position
             if actor_position in (governor_of(document), group("agency", self.office))
-            else drafters_of(document)
+            else planner_group_of(document)
         )
         ensure_position(uow, position)
-        if self.office not in {office.code for office in offices_for(uow, document, [position])}:
+        if self.office not in {office.code for office in selectable_agencies(uow, document, [position])}:
             raise EntryMissing(field="office")
         if not (self.reference or self.file):
             raise EntryMissing(field="reference")
@@ -156,7 +156,7 @@ class RaiseObjection(_CommandWithFile):
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
         plan, document = plan_with_document(uow.session, self.agency_plan_id)
         agency = group("agency", plan.office)
-        position = agency if filter_filled_positions(uow.session, [agency], uow.now) else drafters_of(document)
+        position = agency if filter_filled_positions(uow.session, [agency], uow.now) else planner_group_of(document)
         objection = Objection(
             agency_plan_id=plan.id,
             request_id=request.id,
@@ -180,7 +180,7 @@ class RecordObjection(RaiseObjection):
 
     @override
     def authorize(self, uow: UnitOfWork, document: Document) -> None:
-        ensure_position(uow, drafters_of(document))
+        ensure_position(uow, planner_group_of(document))
         for name, value in (("letter", self.letter), ("dated", self.dated), ("file", self.file)):
             if not value:
                 raise EntryMissing(field=name)
@@ -201,7 +201,7 @@ class RecordObjectionReply(_CommandWithFile):
     @override
     def check(self, uow: UnitOfWork) -> ApprovalTarget:
         plan, document = plan_with_document(uow.session, self.agency_plan_id)
-        ensure_position(uow, drafters_of(document))
+        ensure_position(uow, planner_group_of(document))
         for name, value in (("result", self.outcome in OUTCOMES), ("reason", self.reply), ("letter", self.letter)):
             if not value:
                 raise EntryMissing(field=name)
@@ -270,7 +270,7 @@ def _withdraw_if_unanswered(acting: ActorContext, objection: Objection, _event: 
 
 # Connects the process to the `Objection` row, so that the events of the reply task update the row.
 OBJECTION: Final[Binding[Objection]] = Binding(
-    single_task(AGENCY_OBJECTION, REPLY, _REPLY_STEP_REASON, FixedRole(REPLY, _AGENCY_ROLE_REASON)),
+    single_task_contract(AGENCY_OBJECTION, REPLY, _REPLY_STEP_REASON, FixedRole(REPLY, _AGENCY_ROLE_REASON)),
     Objection.instance_id,
     {REPLY: ActionEffects(opened=_await_reply, completed=_record_reply, cancelled=_withdraw_if_unanswered)},
     ended=_withdraw_if_unanswered,

@@ -9,7 +9,7 @@ from typing import Final
 
 from workflows.organization import assignees
 from workflows.plans.rules.process_contracts import (
-    OPENS_FILE,
+    OPENS_PLAN_RECORD,
     RESOLVE,
     SIGN,
     SUBMISSION_ACTIONS,
@@ -25,6 +25,6 @@ CALL: Final = Action("action.call", "call")
 ACTION_PLAN: Final = Contract(
     assignees.ACTION_PLAN,
     (OPEN, CALL, *SUBMISSION_ACTIONS),
-    (Required(OPEN, OPENS_FILE, before=(CALL, RESOLVE, SIGN)), *SUBMISSION_REQUIREMENTS),
+    (Required(OPEN, OPENS_PLAN_RECORD, before=(CALL, RESOLVE, SIGN)), *SUBMISSION_REQUIREMENTS),
 )
 ACTION_CYCLE: Final = Contract(assignees.ACTION_CYCLE, CYCLE_ACTIONS, CYCLE_REQUIREMENTS)

@@ -12,8 +12,8 @@ from workflows.core.database.handler_context import ActorContext
 from workflows.core.form_values import number, text
 from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import UnitKind, group
-from workflows.organization.units import members_at, units_below
-from workflows.plans.editions.lifecycle import committee_of, drafters_of, get_document, open_document, signer_of
+from workflows.organization.units import cluster_members_at, units_below
+from workflows.plans.editions.lifecycle import committee_of, get_document, open_document, planner_group_of, signer_of
 from workflows.plans.models import Document
 from workflows.plans.states import PlanLevel
 
@@ -34,7 +34,7 @@ def position_variables(document: Document) -> Mapping[str, object]:
     """Return the process variables that differ between a province and a cluster."""
     return {
         "level": str(document.level),
-        "secretariat": drafters_of(document),
+        "secretariat": planner_group_of(document),
         "committee_secretary": group(committee_of(document), document.unit),
         "signer": group(signer_of(document), document.unit),
     }
@@ -46,7 +46,7 @@ def _ask_agencies(context: HandlerContext) -> Mapping[str, object]:
         return {"agencies": []}
     session = context.session
     plan = get_document(session, text(context.variables, "plan_key"))
-    provinces = members_at(session, plan.unit, context.now) if plan.level == PlanLevel.CLUSTER else [plan.unit]
+    provinces = cluster_members_at(session, plan.unit, context.now) if plan.level == PlanLevel.CLUSTER else [plan.unit]
     offices = {
         group(role, office.code): {"unit": office.code, "role": role, "name": office.name_th}
         for office in units_below(session, provinces)

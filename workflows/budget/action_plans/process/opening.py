@@ -14,11 +14,11 @@ from workflows.budget.action_plans.rules.versions import pin_tables
 from workflows.organization.assignees import ACTION_CYCLE, ACTION_PLAN
 from workflows.plans.commands import open_cycle
 from workflows.plans.content.annual.basis import update_basis
-from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.process.join_open_cycle import join_cycle
-from workflows.plans.review.national_review import documents_of
+from workflows.plans.review.national_review import plans_of_cycle
 from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle, get_cycle
 from workflows.plans.states import CycleKind, is_action_key
 from workflows.processes.definitions import bundle
@@ -55,7 +55,7 @@ def open_action_plans(
     code = open_cycle(uow, action_cycle(year, units), calendar=calendar, circular=circular)
     cycle = get_cycle(uow.session, code)
     pin_tables(uow.session, cycle.id, uow.actor.id, uow.now)
-    for document in documents_of(uow.session, cycle):
+    for document in plans_of_cycle(uow.session, cycle):
         start_content(uow, document, envelopes.get(document.unit))
     return code
 
@@ -76,7 +76,7 @@ def set_envelope(uow: UnitOfWork, plan_key: str, satang: int | None, *, provisio
         NotAuthorized: The actor may not edit it.
         PlanClosed: The plan has ended.
     """
-    with writing(uow, plan_key) as copy:
+    with edit_working_copy(uow, plan_key) as copy:
         if not copy.document.is_action_plan:
             raise PlanNotFound(f"Expected an action plan, but {plan_key} is a development plan.", plan=plan_key)
         update_basis(copy, envelope=satang, envelope_provisional=provisional)

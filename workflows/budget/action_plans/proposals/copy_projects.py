@@ -12,22 +12,26 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Final
 
 from engine import NotAuthorized
-from workflows.budget.action_plans.proposals.initial_content import add_missing_issues, open_proposals, source_of
+from workflows.budget.action_plans.proposals.initial_content import (
+    add_missing_issues,
+    find_source_edition,
+    lock_for_proposals,
+)
 from workflows.budget.ledger.owners import is_own_office
 from workflows.plans.content.annual.requests import Funder, funder_of, request_of
 from workflows.plans.content.objects.annual_values import Request
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
-from workflows.plans.content.objects.name_matching import key_of
-from workflows.plans.content.objects.project_names import names_administration
+from workflows.plans.content.objects.name_matching import matching_key
+from workflows.plans.content.objects.project_names import is_administration_name
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, Party, Typed
 from workflows.plans.content.ownership.office_shares import OfficeShare
-from workflows.plans.content.projects.amounts import requested
+from workflows.plans.content.projects.amounts import requested_amounts
 from workflows.plans.content.projects.batches import ProjectBatch
-from workflows.plans.content.projects.lead_offices import leads_of
+from workflows.plans.content.projects.lead_offices import project_lead_offices
 from workflows.plans.content.projects.served_provinces import provinces_served
 from workflows.plans.content.similarity.similar_pairs import project_name_key
-from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.errors import PlanNotFound
 
 if TYPE_CHECKING:
@@ -54,7 +58,7 @@ class CandidateProject:
     leads: list[Party]
     satang: int  # The amount that the project would request.
     ministry: str  # The budget source, if the project asks a ministry for money instead of the unit.
-    is_due: bool  # Whether the project needs money this year. Also true if the plan names no year.
+    needs_money_this_year: bool  # Whether the project needs money this year. Also true if the plan names no year.
     # An existing proposal of the same name. Picking fills it in and adds no duplicate.
     namesake: Item[Project] | None
     unit: str  # The province or cluster that owns the plan.
@@ -79,7 +83,7 @@ class CandidateProject:
         if self.is_led_by(share):
             return True
         has_owner = any(lead.unit or is_own_office(lead.name, self.unit) for lead in self.leads)
-        return not has_owner and not names_administration(self.item.body.name)
+        return not has_owner and not is_administration_name(self.item.body.name)
 
 
 def list_candidate_projects(
@@ -89,10 +93,12 @@ def list_candidate_projects(
 
     The projects `in_cluster_plan` are not due, because the cluster requests their money.
     """
-    keys = source.of_projects(project_name_key)
+    keys = source.map_projects(project_name_key)
     counts = Counter(keys.values())
     added_by_name = {
-        key_of(proposal.body.name): proposal for proposal in plan.every(Project) if proposal.uid not in source.items
+        matching_key(proposal.body.name): proposal
+        for proposal in plan.every(Project)
+        if proposal.uid not in source.items
     }
     unpicked = []
     for project in source.every(Project):
@@ -101,7 +107,7 @@ def list_candidate_projects(
         if project.uid not in plan.items and not (namesake and request_of(namesake.body).from_plan):
             candidate = _build_candidate(source, project, plan.frame.fiscal_year, namesake)
             if project.uid in in_cluster_plan:
-                candidate = replace(candidate, is_due=False, is_in_cluster_plan=True)
+                candidate = replace(candidate, needs_money_this_year=False, is_in_cluster_plan=True)
             unpicked.append(candidate)
     return unpicked
 
@@ -113,15 +119,15 @@ def propose_from_plan(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> 
         PlanNotFound: One of the projects is not in the development plan.
         NotAuthorized: A project belongs to another office, or the office is not being asked for proposals.
     """
-    document = open_proposals(uow, plan_key)
+    document = lock_for_proposals(uow, plan_key)
     selected_uids = set(uids)
-    edition = source_of(uow.session, document)
+    edition = find_source_edition(uow.session, document)
     source = edition.content(uow.session) if edition else None
     if source is None or not selected_uids <= {project.uid for project in source.every(Project)}:
         raise PlanNotFound("Expected projects of the development plan, but got others.", plan=plan_key)
     add_missing_issues(uow, document, source)
     batch = ProjectBatch(uow, plan_key)
-    plan = content_of(uow.session, document)
+    plan = get_working_content(uow.session, document)
     chosen = [candidate for candidate in list_candidate_projects(source, plan) if candidate.item.uid in selected_uids]
     if not all(candidate.is_open_to(batch.share) for candidate in chosen):
         raise NotAuthorized("Expected this office's projects, but got another's.", act="write_content")
@@ -135,7 +141,7 @@ def _build_candidate(
     source: Content, project: Item[Project], year: int, namesake: Item[Project] | None
 ) -> CandidateProject:
     activities = source.parts(project.uid, Activity)
-    amounts = [money for money in requested(activities, year) if money.satang]
+    amounts = [money for money in requested_amounts(activities, year) if money.satang]
     level = source.frame.level
     unit_amounts = [money for money in amounts if funder_of(money.source, level) is Funder.OWN]
     ministry_amounts = [money for money in amounts if funder_of(money.source, level) is Funder.MINISTRY]
@@ -143,15 +149,15 @@ def _build_candidate(
     ministry = ministry_amounts[0].source.strip() if ministry_amounts and not unit_amounts else ""
     needs_money_this_year = (
         bool(satang)
-        or not requested(activities)
+        or not requested_amounts(activities)
         or any(_has_unreadable_amount(part, year) for part in (project, *activities))
     )
     return CandidateProject(
         item=project,
-        leads=leads_of(project.body, activities),
+        leads=project_lead_offices(project.body, activities),
         satang=satang,
         ministry=ministry,
-        is_due=needs_money_this_year,
+        needs_money_this_year=needs_money_this_year,
         namesake=namesake,
         unit=source.frame.unit,
     )
@@ -162,9 +168,9 @@ def _build_proposal(
 ) -> Iterator[Item[Body]]:
     """Yield the project and its parts for one year, or the filled-in proposal of the same name."""
     project = candidate.item
-    project_set = source.above(candidate.item)
+    project_set = source.parent_of(candidate.item)
     links = (*project.body.links, *(project_set.body.links if project_set else ()))
-    is_administration = share is None and not candidate.ministry and names_administration(project.body.name)
+    is_administration = share is None and not candidate.ministry and is_administration_name(project.body.name)
     body = replace(
         project.body,
         links=tuple(dict.fromkeys(link for link in links if link.kind is not Kind.NEED)),
@@ -184,14 +190,14 @@ def _build_proposal(
     this_year_uids = {
         activity.uid
         for activity in activities
-        if any(money.satang for money in requested([activity], year)) or _has_unreadable_amount(activity, year)
+        if any(money.satang for money in requested_amounts([activity], year)) or _has_unreadable_amount(activity, year)
     }
     other_year_uids = {
         activity.uid
         for activity in activities
         if this_year_uids and activity.uid not in this_year_uids and activity.body.money
     }
-    for part in source.within(project.uid)[1:]:
+    for part in source.subtree(project.uid)[1:]:
         if other_year_uids.isdisjoint((part.uid, part.parent)):
             yield Item(uid=part.uid, parent=part.parent, body=_restrict_to_year(part.body, year))
 

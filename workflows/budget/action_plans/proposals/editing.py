@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, Final
 from sqlalchemy import func, select
 
 from engine import NotAuthorized
-from workflows.budget.action_plans.proposals.initial_content import open_proposals
+from workflows.budget.action_plans.proposals.initial_content import lock_for_proposals
 from workflows.core.errors import DomainError
 from workflows.core.files.store import StoredFile
 from workflows.plans.commands import ensure_within_quota
@@ -24,7 +24,7 @@ from workflows.plans.content.models import ContentImage
 from workflows.plans.content.objects.annual_values import Evidence, Request
 from workflows.plans.content.objects.codec import to_json
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.storage.working_copy import WorkingCopy, writing_parts
+from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy_or_share
 from workflows.plans.errors import PlanNotFound
 
 if TYPE_CHECKING:
@@ -62,9 +62,9 @@ class RequestEdit:
     fields: Mapping[str, Any] = field(default_factory=dict)  # The keys are a subset of `FIELDS`.
     # The changed answers to the eligibility questions, such as `works`, the main kind of work.
     facts: Mapping[str, Any] = field(default_factory=dict)
-    added: Sequence[Evidence] = ()
-    removed: Collection[str] = ()  # The `evidence_key` of each piece of evidence to remove.
-    shown: Mapping[str, Request] = field(default_factory=dict)  # by uid, the requests as the page showed them
+    added_evidence: Sequence[Evidence] = ()
+    removed_evidence_keys: Collection[str] = ()  # The `evidence_key` of each piece of evidence to remove.
+    shown_requests: Mapping[str, Request] = field(default_factory=dict)  # by uid, the requests as the page showed them
 
 
 def evidence_key(evidence: Evidence) -> str:
@@ -78,7 +78,7 @@ def record_uploads(uow: UnitOfWork, plan_key: str, files: Sequence[StoredFile], 
     Raises:
         FileRefused: The plan's files would exceed the quota, in bytes.
     """
-    document = open_proposals(uow, plan_key)
+    document = lock_for_proposals(uow, plan_key)
     uploaded_bytes = uow.session.scalar(select(func.sum(ContentImage.size)).filter_by(document_id=document.id)) or 0
     ensure_within_quota(uow, plan_key, incoming_bytes=uploaded_bytes + sum(file.size for file in files), quota=quota)
     for file in files:
@@ -96,25 +96,25 @@ def edit_requests(uow: UnitOfWork, plan_key: str, uids: Collection[str], edit: R
         ContentRefused: A field cannot be edited here, or cannot hold its value.
         RequestChanged: A colleague has given an edited field another value.
     """
-    open_proposals(uow, plan_key)
+    lock_for_proposals(uow, plan_key)
     if not edit.fields.keys() <= set(FIELDS):
         raise ContentRefused(f"Expected only the fields {FIELDS}, but got another.", field="request")
-    with writing_parts(uow, plan_key) as copy:
+    with edit_working_copy_or_share(uow, plan_key) as copy:
         # `share` is set for an office that may edit only its own proposals. Planners have none.
         if copy.share and "administration" in edit.fields:
             raise NotAuthorized("Expected a planner to mark the administration budget.", act="write_content")
         for uid in uids:
             project = _require_project(copy, uid)
-            if uid in edit.shown:
-                _ensure_no_conflict(request_of(project), edit.shown[uid], edit)
+            if uid in edit.shown_requests:
+                _ensure_no_conflict(request_of(project), edit.shown_requests[uid], edit)
             if (request := _apply_edit(request_of(project), edit)) != request_of(project):
                 copy.change(uid, replace(project, request=request))
 
 
 def withdraw_proposals(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> None:
     """Remove proposals with their activities. Undo restores them."""
-    open_proposals(uow, plan_key)
-    with writing_parts(uow, plan_key) as copy:
+    lock_for_proposals(uow, plan_key)
+    with edit_working_copy_or_share(uow, plan_key) as copy:
         for uid in dict.fromkeys(uids):
             _require_project(copy, uid)
             copy.remove(uid)
@@ -140,9 +140,9 @@ def _ensure_no_conflict(stored: Request, shown: Request, edit: RequestEdit) -> N
 
 def _apply_edit(old: Request, edit: RequestEdit) -> Request:
     """Return the edited request. A request that moves to another list loses its rank."""
-    remaining = (piece for piece in old.evidence if evidence_key(piece) not in edit.removed)
+    remaining = (piece for piece in old.evidence if evidence_key(piece) not in edit.removed_evidence_keys)
     evidence = tuple(
-        dict.fromkeys((*remaining, *(piece for piece in edit.added if piece.note.strip() or piece.sha256)))
+        dict.fromkeys((*remaining, *(piece for piece in edit.added_evidence if piece.note.strip() or piece.sha256)))
     )
     new = replace(old, **edit.fields, facts=replace(old.facts, **edit.facts), evidence=evidence)
     if new.administration and new.ministry:

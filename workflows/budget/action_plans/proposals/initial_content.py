@@ -17,8 +17,8 @@ from workflows.plans.content.linking.source_editions import SourceEdition, sourc
 from workflows.plans.content.objects.kinds import AnnualBasis, Issue, Need, Section
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.storage.cache import content_of
-from workflows.plans.content.storage.working_copy import WorkingCopy, writable, writable_share
+from workflows.plans.content.storage.cache import get_working_content
+from workflows.plans.content.storage.working_copy import WorkingCopy, get_writable_plan, get_writable_plan_and_share
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Cycle, Document
 
@@ -26,14 +26,16 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
-def newest_source(session: Session, document: Document) -> SourceEdition | None:
+def newest_source_edition(session: Session, document: Document) -> SourceEdition | None:
     """Return the newest sealed edition that covers the action plan's year. Revisions for later years come last."""
     return source_for_year(session, document.unit, session.get_one(Cycle, document.cycle_id).fiscal_year)
 
 
-def source_of(session: Session, document: Document) -> SourceEdition | None:
+def find_source_edition(session: Session, document: Document) -> SourceEdition | None:
     """Return the edition that an action plan was started from, or else the one that it would start from."""
-    return _recorded_source(basis_of(content_of(session, document))) or newest_source(session, document)
+    return _recorded_source(basis_of(get_working_content(session, document))) or newest_source_edition(
+        session, document
+    )
 
 
 def start_content(uow: UnitOfWork, document: Document, envelope: int | None = None) -> None:
@@ -41,15 +43,15 @@ def start_content(uow: UnitOfWork, document: Document, envelope: int | None = No
 
     The caller must have checked permissions.
     """
-    basis = basis_of(content_of(uow.session, document))
-    source = None if _recorded_source(basis) else newest_source(uow.session, document)
+    basis = basis_of(get_working_content(uow.session, document))
+    source = None if _recorded_source(basis) else newest_source_edition(uow.session, document)
     if source or basis is None:
         _write_basis_and_structure(uow, document, source, envelope)
 
 
-def open_proposals(uow: UnitOfWork, plan_key: str) -> Document:
+def lock_for_proposals(uow: UnitOfWork, plan_key: str) -> Document:
     """Lock an action plan for a planner or an office that is asked for proposals, and start its content."""
-    document, _share = writable_share(uow, plan_key, lock=True)
+    document, _share = get_writable_plan_and_share(uow, plan_key, lock=True)
     if not document.is_action_plan:
         raise PlanNotFound(f"Expected an action plan, but {plan_key} is a development plan.", plan=plan_key)
     start_content(uow, document)
@@ -58,15 +60,15 @@ def open_proposals(uow: UnitOfWork, plan_key: str) -> Document:
 
 def adopt_newest_source(uow: UnitOfWork, plan_key: str) -> None:
     """Let a planner move the action plan to the newest edition of the development plan. Proposals stay as they are."""
-    writable(uow, plan_key)
-    document = open_proposals(uow, plan_key)
-    _write_basis_and_structure(uow, document, newest_source(uow.session, document))
+    get_writable_plan(uow, plan_key)
+    document = lock_for_proposals(uow, plan_key)
+    _write_basis_and_structure(uow, document, newest_source_edition(uow.session, document))
 
 
 def add_missing_issues(uow: UnitOfWork, document: Document, source: Content) -> None:
     """Copy the source's issues into an action plan that was started while they were only typed names."""
-    if source.every(Issue) and not content_of(uow.session, document).every(Issue):
-        _write_basis_and_structure(uow, document, source_of(uow.session, document))
+    if source.every(Issue) and not get_working_content(uow.session, document).every(Issue):
+        _write_basis_and_structure(uow, document, find_source_edition(uow.session, document))
 
 
 def _recorded_source(basis: AnnualBasis | None) -> SourceEdition | None:

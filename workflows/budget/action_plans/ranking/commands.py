@@ -21,8 +21,8 @@ from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import AMOUNTS, Money
 from workflows.plans.content.projects.amounts import apportion, with_stated_total
 from workflows.plans.content.projects.batches import ProjectBatch, SavedStep
-from workflows.plans.content.storage.working_copy import writable
-from workflows.plans.editions.lifecycle import last_number
+from workflows.plans.content.storage.working_copy import get_writable_plan
+from workflows.plans.editions.lifecycle import latest_edition_status
 from workflows.plans.errors import PlanNotFound
 
 if TYPE_CHECKING:
@@ -68,13 +68,13 @@ class MoveResult(NamedTuple):
 def ensure_may_rank(uow: UnitOfWork, plan_key: str, *, actor: Actor | None = None, lock: bool = False) -> None:
     """Check that the actor may change the ranked list.
 
-    In addition to the errors of `writable`, this raises `RankingSealed` if the list is sealed and the plan has not been
+    In addition to the errors of `get_writable_plan`, this raises `RankingSealed` if the list is sealed and the plan has not been
     returned.
     """
-    document = writable(uow, plan_key, lock=lock, actor=actor)
+    document = get_writable_plan(uow, plan_key, lock=lock, actor=actor)
     if not document.is_action_plan:
         raise PlanNotFound(f"Expected an action plan, but {plan_key} is a development plan.", plan=plan_key)
-    last_edition, is_draft = last_number(uow.session, document)
+    last_edition, is_draft = latest_edition_status(uow.session, document)
     if last_edition and not is_draft:
         tasks = uow.tasks.find(TaskFilter(business_key=plan_key), limit=_MAX_TASKS)
         if not any(task.element_id in RANKING_STEPS for task in tasks):

@@ -15,23 +15,28 @@ from sqlalchemy.orm import Session
 
 from engine import Cache
 from workflows.budget.action_plans.rules.results import ProjectCheck, evaluate_project
-from workflows.budget.action_plans.rules.versions import RuleTables, pinned_version, sealed_record, tables_at
+from workflows.budget.action_plans.rules.versions import (
+    RuleTables,
+    load_rule_tables,
+    pinned_version,
+    sealed_rule_results,
+)
 from workflows.core.errors import DomainError
 from workflows.plans.content.checks import blocking_rules
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.models import ContentObject
-from workflows.plans.content.objects.codec import encoded, plain, read
+from workflows.plans.content.objects.codec import dump_bytes, from_plain, to_plain
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rows import from_file, item_of
-from workflows.plans.content.objects.tree import Content, Frame, by_parent
+from workflows.plans.content.objects.rows import content_from_file, item_from_row
+from workflows.plans.content.objects.tree import Content, PlanFrame, by_parent
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.storage.sealing import bytes_of
+from workflows.plans.content.storage.sealing import read_content_bytes
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.editions.required_files import SendingStep
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.processes.decision_tables.contracts import ACTION_PLAN
 
-_BEFORE_SEALING: Final = frozenset({"call", "propose", "close_collection", "rank", "correct"})
+_STEPS_BEFORE_SEALING: Final = frozenset({"call", "propose", "close_collection", "rank", "correct"})
 _encoded_check_cache: Final = Cache[bytes, bytes](8192)
 
 
@@ -48,11 +53,13 @@ def edition_checks(
 
     A sealed edition returns the results that were stored with it.
     """
-    if not (record := sealed_record(session, document, edition)):
-        return check_projects(tables_at(session, pinned_version(session, document.cycle_id)), content)
+    if not (record := sealed_rule_results(session, document, edition)):
+        return check_projects(load_rule_tables(session, pinned_version(session, document.cycle_id)), content)
     sealed = record["projects"]
     projects = (project for project in content.every(Project) if project.uid in sealed)
-    return {project.uid: read(ProjectCheck, sealed[project.uid]).with_overrides(project.body) for project in projects}
+    return {
+        project.uid: from_plain(ProjectCheck, sealed[project.uid]).with_overrides(project.body) for project in projects
+    }
 
 
 def check_projects(tables: RuleTables, content: Content) -> dict[str, ProjectCheck]:
@@ -61,9 +68,9 @@ def check_projects(tables: RuleTables, content: Content) -> dict[str, ProjectChe
     return {project.uid: check.with_overrides(project.body) for project, check in checks if check}
 
 
-def build_rules_record(session: Session, frame: Frame, rows: Sequence[ContentObject]) -> dict[str, object]:
+def build_rules_record(session: Session, frame: PlanFrame, rows: Sequence[ContentObject]) -> dict[str, object]:
     """Return the version and results for a content file. Only projects that changed are parsed again."""
-    tables = tables_at(session, pinned_version(session, get_document(session, frame.plan).cycle_id))
+    tables = load_rule_tables(session, pinned_version(session, get_document(session, frame.plan).cycle_id))
     hashes = {table.key: table.sha256 for table in (tables.eligibility, tables.readiness, tables.envelope)}
     context = f"{hashes}{frame}"
     parts = by_parent(rows)
@@ -72,24 +79,24 @@ def build_rules_record(session: Session, frame: Frame, rows: Sequence[ContentObj
         project_rows = (row, *parts[row.uid])
         key = hashlib.sha256("".join((context, *(part.body for part in project_rows))).encode()).digest()
         if (entry := _encoded_check_cache.get(key)) is None:
-            content = Content(frame, map(item_of, project_rows))
+            content = Content(frame, map(item_from_row, project_rows))
             check = evaluate_project(tables, content, content.every(Project)[0])
-            entry = encoded(plain(check)) if check else b""
+            entry = dump_bytes(to_plain(check)) if check else b""
             _encoded_check_cache.put(key, entry)
         if entry:
             projects[row.uid] = orjson.Fragment(entry)
     return {"version": tables.version, "tables": hashes, "projects": projects}
 
 
-def objections(session: Session, file: PlanFile, step: SendingStep) -> Iterator[DomainError]:
+def find_content_errors(session: Session, file: PlanFile, step: SendingStep) -> Iterator[DomainError]:
     """Yield the reasons why a plan's content cannot pass a step, including an action plan's blocking results."""
     general_errors = list(blocking_rules.find_submission_errors(session, file, step))
     yield from general_errors
     is_broken = any(isinstance(error, SealBroken) for error in general_errors)
-    if step.process_id != ACTION_PLAN or step.element_id in _BEFORE_SEALING or is_broken:
+    if step.process_id != ACTION_PLAN or step.element_id in _STEPS_BEFORE_SEALING or is_broken:
         return
     document = session.get_one(Document, file.document_id)
     edition = session.get_one(Edition, file.edition_id)
-    checks = edition_checks(session, document, from_file(bytes_of(session, file)), edition.number)
+    checks = edition_checks(session, document, content_from_file(read_content_bytes(session, file)), edition.number)
     if count := sum(check.status == "blocked" for check in checks.values()):
         yield RulesBlock(count=count)

@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 
 from workflows.budget.action_plans.rules.versions import tables_version
 from workflows.plans.models import Document
-from workflows.processes.decision_tables.evaluation import CompiledDecisionTable, table
+from workflows.processes.decision_tables.evaluation import CompiledDecisionTable, load_decision_table
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,7 +30,7 @@ def envelope_range(
 ) -> EnvelopeRange | None:
     """Return the range for an envelope, or None if the envelope is unknown or the table fails."""
     return range_from_table(
-        table(session, "saanphaen-envelope", tables_version(session, document, edition)),
+        load_decision_table(session, "saanphaen-envelope", tables_version(session, document, edition)),
         document.level,
         envelope_satang,
     )

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Final
 from engine import Actor, NotAuthorized
 from workflows.budget.action_plans.rules.checks import check_projects
 from workflows.budget.action_plans.rules.results import OVERRIDE
-from workflows.budget.action_plans.rules.versions import pinned_version, tables_at
+from workflows.budget.action_plans.rules.versions import load_rule_tables, pinned_version
 from workflows.core.calendar import BANGKOK
 from workflows.core.errors import DomainError
 from workflows.plans.content.annual.requests import request_of
@@ -23,7 +23,7 @@ from workflows.plans.content.errors import ContentRefused
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rule_facts import FLAGS, Facts
 from workflows.plans.content.objects.values import Answer
-from workflows.plans.content.storage.working_copy import WorkingCopy, writable, writing
+from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy, get_writable_plan
 from workflows.plans.errors import ReasonRequired
 from workflows.plans.models import Document
 
@@ -45,7 +45,7 @@ def may_override(uow: UnitOfWork, document: Document, actor: Actor | None = None
     An agency cannot override a rule for its own project.
     """
     try:
-        writable(uow, document.plan_key, actor=actor)
+        get_writable_plan(uow, document.plan_key, actor=actor)
     except (NotAuthorized, DomainError):
         return False
     return True
@@ -58,15 +58,15 @@ def override_rule(uow: UnitOfWork, plan_key: str, uid: str, result_key: str, *, 
         FindingGone: The result or the amount has changed, or someone else has overridden it.
         ReasonRequired: The reason is empty.
     """
-    with writing(uow, plan_key) as copy:
+    with edit_working_copy(uow, plan_key) as copy:
         reason = reason.replace("\u200b", "").strip()
         if not reason:
             raise ReasonRequired("Expected a reason for the override, but got none.", field="reason")
         if len(reason) > MAX_REASON_LENGTH:
             raise ContentRefused(f"Expected a reason of at most {MAX_REASON_LENGTH} characters.", field="reason")
         project = _require_project(copy, uid)
-        tables = tables_at(uow.session, pinned_version(uow.session, copy.document.cycle_id))
-        check = check_projects(tables, copy.part(uid)).get(uid)
+        tables = load_rule_tables(uow.session, pinned_version(uow.session, copy.document.cycle_id))
+        check = check_projects(tables, copy.subtree_content(uid)).get(uid)
         result = (
             next(
                 (rule_result for rule_result in check.results if rule_result.key == result_key and rule_result.blocks),
@@ -95,12 +95,12 @@ def override_rule(uow: UnitOfWork, plan_key: str, uid: str, result_key: str, *, 
 
 def withdraw_override(uow: UnitOfWork, plan_key: str, uid: str, result_key: str) -> None:
     """Remove an override, if the project still has it."""
-    with writing(uow, plan_key) as copy:
+    with edit_working_copy(uow, plan_key) as copy:
         project = _require_project(copy, uid)
         copy.change(uid, replace(project, answers=_answers_without_override(project, result_key)))
 
 
-def answer_facts(uow: UnitOfWork, plan_key: str, uids: Collection[str], facts: Facts) -> int:
+def declare_project_facts(uow: UnitOfWork, plan_key: str, uids: Collection[str], facts: Facts) -> int:
     """Add the same facts to projects without a kind of work, and return how many were changed.
 
     Flags that a project has already set are kept.
@@ -109,7 +109,7 @@ def answer_facts(uow: UnitOfWork, plan_key: str, uids: Collection[str], facts: F
         AnswersIncomplete: No project or no kind of work is selected.
     """
     saved_count = 0
-    with writing(uow, plan_key) as copy:
+    with edit_working_copy(uow, plan_key) as copy:
         if not uids or facts.works is None:
             raise AnswersIncomplete(field="works" if uids else "projects")
         for item in map(copy.find, uids):

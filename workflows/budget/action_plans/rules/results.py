@@ -15,7 +15,7 @@ from typing import Final
 
 from workflows.budget.action_plans.rules.versions import RuleTables
 from workflows.plans.content.annual.requests import request_of, requested_amount
-from workflows.plans.content.objects.codec import encoded
+from workflows.plans.content.objects.codec import dump_bytes
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rule_facts import FLAGS
 from workflows.plans.content.objects.tree import Content, Item
@@ -119,7 +119,7 @@ def evaluate_project(tables: RuleTables, content: Content, project: Item[Project
     facts = tuple(inputs.items())
     # A table that ignores the amount gets 0, so that projects with the same facts share a cache entry.
     eligibility, readiness = (
-        _evaluate_table(table, facts, amount if "amount" in table.mentioned else 0)
+        _evaluate_table(table, facts, amount if "amount" in table.mentioned_inputs else 0)
         for table in (tables.eligibility, tables.readiness)
     )
     labels = {topic: result.message for topic, result in readiness if topic}
@@ -150,9 +150,9 @@ def _evaluate_table(
 def _result_from_hit(
     table: CompiledDecisionTable, hit: DecisionTableHit, inputs: Mapping[str, object], remedy: str = ""
 ) -> RuleResult:
-    facts = {name: str(inputs.get(name)) for name in (table.names[hit.rule.id] if hit.rule else inputs)}
+    facts = {name: str(inputs.get(name)) for name in (table.names_by_rule[hit.rule.id] if hit.rule else inputs)}
     conditions = sorted(cell for cell in hit.rule.inputs if cell not in {"", "-"}) if hit.rule else []
     message = hit.row["message"]
     blocks = hit.row["blocks"]
-    key = hashlib.sha256(encoded([table.key, message, blocks, conditions, facts])).hexdigest()[:16]
+    key = hashlib.sha256(dump_bytes([table.key, message, blocks, conditions, facts])).hexdigest()[:16]
     return RuleResult(key=key, message=message, remedy=str(hit.row.get("remedy") or remedy), blocks=blocks)

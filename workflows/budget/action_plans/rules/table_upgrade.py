@@ -15,14 +15,14 @@ from sqlalchemy.orm import Session
 from engine import Actor, NotAuthorized
 from workflows.budget.action_plans.rules.checks import check_projects
 from workflows.budget.action_plans.rules.results import ProjectCheck
-from workflows.budget.action_plans.rules.versions import RuleTables, pinned_version, tables_at
+from workflows.budget.action_plans.rules.versions import RuleTables, load_rule_tables, pinned_version
 from workflows.core.errors import DomainError
 from workflows.organization.authority import may_perform
 from workflows.organization.positions.capacities import Directory
 from workflows.plans.content.live.draft_hash import refresh_draft
-from workflows.plans.content.objects.rows import frame_of, item_of, rows_of
+from workflows.plans.content.objects.rows import item_from_row, load_content_rows, load_plan_frame
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.storage.sealing import file_of
+from workflows.plans.content.storage.sealing import find_content_file
 from workflows.plans.editions.lifecycle import last_edition, lock_edition
 from workflows.plans.models import Cycle, CycleRules, Document, Edition
 from workflows.plans.schedule.cycle_permissions import is_own_cycle
@@ -51,17 +51,17 @@ class CheckChange:
 
 def newer_tables(session: Session, cycle_id: int) -> RuleTables | None:
     """Return the latest tables if they differ from those of a cycle."""
-    latest = tables_at(session, latest_version(session, ACTION_PLAN))
-    return None if latest.files == tables_at(session, pinned_version(session, cycle_id)).files else latest
+    latest = load_rule_tables(session, latest_version(session, ACTION_PLAN))
+    return None if latest.files == load_rule_tables(session, pinned_version(session, cycle_id)).files else latest
 
 
 def preview_table_upgrade(session: Session, cycle_id: int, newer: RuleTables) -> dict[int, list[CheckChange]]:
     """Return the projects whose results would change, by the document id of each draft in the cycle."""
-    current = tables_at(session, pinned_version(session, cycle_id))
+    current = load_rule_tables(session, pinned_version(session, cycle_id))
     changes_by_document = {}
     drafts = select(Edition.document_id).filter_by(state=EditionState.DRAFT)
     for document in session.scalars(select(Document).filter_by(cycle_id=cycle_id).where(Document.id.in_(drafts))).all():
-        content = Content(frame_of(session, document), map(item_of, rows_of(session, document)))
+        content = Content(load_plan_frame(session, document), map(item_from_row, load_content_rows(session, document)))
         before = check_projects(current, content)
         after = check_projects(newer, content)
         changes_by_document[document.id] = [
@@ -72,7 +72,7 @@ def preview_table_upgrade(session: Session, cycle_id: int, newer: RuleTables) ->
     return changes_by_document
 
 
-def may_adopt(uow: UnitOfWork, cycle_id: int, actor: Actor) -> bool:
+def may_adopt_tables(uow: UnitOfWork, cycle_id: int, actor: Actor) -> bool:
     """Return whether the actor manages the cycle, and so may adopt newer tables for it."""
     groups = Directory().groups_of(uow.session, actor, uow.now)
     return may_perform("start", groups) or is_own_cycle(uow.session, groups, uow.session.get_one(Cycle, cycle_id))
@@ -86,7 +86,7 @@ def adopt_tables(uow: UnitOfWork, cycle_id: int, version: int) -> None:
         TablesChanged: The version is not the latest.
     """
     session = uow.session
-    if not may_adopt(uow, cycle_id, uow.actor):
+    if not may_adopt_tables(uow, cycle_id, uow.actor):
         raise NotAuthorized("Expected someone who manages the cycle.", act="start")
     plans = select(Document).where(Document.cycle_id == cycle_id, Document.state.not_in(FINAL_STATES))
     documents = session.scalars(plans.order_by(Document.id).with_for_update(key_share=True)).all()
@@ -98,7 +98,7 @@ def adopt_tables(uow: UnitOfWork, cycle_id: int, version: int) -> None:
     session.flush()
     for edition in filter(None, (last_edition(session, document) for document in documents)):
         lock_edition(session, edition)
-        if edition.state == EditionState.DRAFT and (file := file_of(session, edition)):
+        if edition.state == EditionState.DRAFT and (file := find_content_file(session, edition)):
             refresh_draft(session, file, uow.now)
 
 

@@ -16,12 +16,12 @@ from sqlalchemy.orm import Session
 
 from engine import Cache
 from workflows.core.database.read_cache import once_per_reading
-from workflows.plans.content.storage.sealing import file_of, sealed_bytes
+from workflows.plans.content.storage.sealing import find_content_file, sealed_bytes
 from workflows.plans.editions.lifecycle import get_edition, last_edition
 from workflows.plans.models import CycleRules, Document
 from workflows.plans.states import EditionState
 from workflows.processes.decision_tables.contracts import ACTION_PLAN
-from workflows.processes.decision_tables.evaluation import CompiledDecisionTable, latest_version, table
+from workflows.processes.decision_tables.evaluation import CompiledDecisionTable, latest_version, load_decision_table
 from workflows.processes.definitions import TABLES
 
 _sealed_record_cache: Final = Cache[str, dict[str, Any]](16)
@@ -44,9 +44,9 @@ class RuleTables:
         }
 
 
-def tables_at(session: Session, version: int) -> RuleTables:
+def load_rule_tables(session: Session, version: int) -> RuleTables:
     """Return the tables of a version of the process."""
-    return RuleTables(version, *(table(session, key, version) for key in TABLES[ACTION_PLAN]))
+    return RuleTables(version, *(load_decision_table(session, key, version) for key in TABLES[ACTION_PLAN]))
 
 
 @once_per_reading
@@ -68,10 +68,10 @@ def pin_tables(session: Session, cycle_id: int, actor_id: str, now: dt.datetime)
         session.flush()
 
 
-def sealed_record(session: Session, document: Document, number: int | None) -> dict[str, Any]:
+def sealed_rule_results(session: Session, document: Document, number: int | None) -> dict[str, Any]:
     """Return the version and results that were sealed with an edition, by default the last. A draft has none."""
     edition = get_edition(session, document, number) if number else last_edition(session, document)
-    if edition is None or edition.state == EditionState.DRAFT or (file := file_of(session, edition)) is None:
+    if edition is None or edition.state == EditionState.DRAFT or (file := find_content_file(session, edition)) is None:
         return {}
     return _sealed_record_cache.get_or_load(
         file.sha256, lambda: orjson.loads(sealed_bytes(session, file.sha256)).get("checks", {})
@@ -80,4 +80,6 @@ def sealed_record(session: Session, document: Document, number: int | None) -> d
 
 def tables_version(session: Session, document: Document, edition: int | None = None) -> int:
     """Return the version that applies to an edition, by default the last."""
-    return int(sealed_record(session, document, edition).get("version") or pinned_version(session, document.cycle_id))
+    return int(
+        sealed_rule_results(session, document, edition).get("version") or pinned_version(session, document.cycle_id)
+    )

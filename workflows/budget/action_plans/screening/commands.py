@@ -27,7 +27,7 @@ from workflows.core.province_table import NATION
 from workflows.organization.authority import Authority
 from workflows.organization.positions.capacities import Directory, filter_filled_positions
 from workflows.organization.structure.installation_scope import served_unit_code
-from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.editions.lifecycle import planner_group_of
 from workflows.plans.models import Document
 
 if TYPE_CHECKING:
@@ -45,7 +45,7 @@ def recording_position(read: UnitOfWork, document: Document) -> str:
     has_screeners = served_unit_code(read.session) == NATION and filter_filled_positions(
         read.session, [SCREENERS], read.now
     )
-    return SCREENERS if has_screeners else drafters_of(document)
+    return SCREENERS if has_screeners else planner_group_of(document)
 
 
 def lock_for_screening(uow: UnitOfWork, document_id: int) -> Document:

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Final
 from typing_extensions import override
 
 from workflows.budget.action_plans.screening.commands import MAX_SOURCE_LENGTH, lock_for_screening, record_results
-from workflows.budget.action_plans.screening.reader import ScreeningLine, read_screening, results_from
+from workflows.budget.action_plans.screening.reader import ScreeningLine, read_screening, results_by_activity
 from workflows.budget.action_plans.screening.results import (
     NO_RESULT,
     UNSUPPORTED,
@@ -99,7 +99,7 @@ def apply_results(uow: UnitOfWork, stored: StoredImport, revision: int | None) -
     before = screening_revision(uow.session, get_submission(uow.session, document, file_results.edition).edition)
     if revision != before:
         raise PreviewOutdated(target=True)
-    results = results_from(file_results.lines)
+    results = results_by_activity(file_results.lines)
     count = record_results(uow, document.id, results, source=stored.name[:MAX_SOURCE_LENGTH])
     stored.undo = dump(ScreeningRecord(file_results.edition, before, before + count))
     rejected = replace(file_results, lines=[row for row in file_results.lines if row.problem])
@@ -124,4 +124,4 @@ def results_sheet(submission: SubmittedActionPlan, results: Mapping[str, Screeni
         for result in [results.get(activity.uid, NO_RESULT)]
     )
     # The outcome column gets a drop-down list.
-    return ExportSheet("ผลการกลั่นกรอง", _HEADINGS, rows, offered={4: f'"{",".join(THAI_OUTCOMES.values())}"'})
+    return ExportSheet("ผลการกลั่นกรอง", _HEADINGS, rows, dropdowns={4: f'"{",".join(THAI_OUTCOMES.values())}"'})

@@ -22,8 +22,8 @@ from workflows.budget.action_plans.screening.results import (
     Y1,
     Y2,
     ScreeningResult,
-    as_requested,
     find_result_problem,
+    result_for_full_request,
 )
 from workflows.budget.action_plans.screening.submission import RequestedActivity, RequestedProject
 from workflows.core.money import SATANG_PER_BAHT, format_fixed_baht, to_baht
@@ -91,7 +91,7 @@ _OUTCOME_PATTERNS: Final = {
 _GENERIC_FIELDS: Final = ("money", "supported", "result")
 
 
-def outcome_in(text: str) -> str:
+def parse_outcome(text: str) -> str:
     """Return the one outcome that a text names, or an empty string."""
     plain = plain_heading(text)
     outcomes = [outcome for outcome, pattern in _OUTCOME_PATTERNS.items() if re.search(pattern, plain)]
@@ -138,7 +138,7 @@ KIND: Final = TableKind(
     is_enough=_has_required_columns,
     detect=_detect_tables,
     fields=(*_HEADING_PATTERNS,),
-    required="name",
+    required_field="name",
 )
 
 
@@ -234,7 +234,7 @@ class ScreeningLine:
 class _MatchedRow:
     row: SheetRow
     match: RowMatch
-    section: str  # The outcome that a heading or the project's row above this row names.
+    inherited_outcome: str  # The outcome that a heading or the project's row above this row names.
 
 
 def read_screening(
@@ -250,12 +250,12 @@ def read_screening(
         )
         if not lines:
             raise no_table("screening", [])
-        return Reading(lines, [], to_baht(sum(result.satang for result in results_from(lines).values())))
+        return Reading(lines, [], to_baht(sum(result.satang for result in results_by_activity(lines).values())))
 
     return interpret(file, choices, read_once)
 
 
-def results_from(lines: Sequence[ScreeningLine]) -> dict[str, ScreeningResult]:
+def results_by_activity(lines: Sequence[ScreeningLine]) -> dict[str, ScreeningResult]:
     """Return the results of all rows by activity."""
     return {uid: result for line in lines for uid, result in line.results.items()}
 
@@ -314,14 +314,14 @@ class _ScreeningTableReader:
             return [project]
         for name in self._scales:
             self._add_sum_check(name, project.row, activities, is_partial=True)
-        outcome = outcome_in(self._text(project.row, "result"))
-        return [replace(record, section=outcome or record.section) for record in activities]
+        outcome = parse_outcome(self._text(project.row, "result"))
+        return [replace(record, inherited_outcome=outcome or record.inherited_outcome) for record in activities]
 
     def _match_rows(self, matcher: RowMatcher, unit: str) -> Iterator[_MatchedRow]:
         """Yield the data rows with their matches. Also record each row's role and collect the total rows."""
         has_outcomes = not {"result", *OUTCOME_COLUMNS}.isdisjoint(self._columns)
-        titles = (*reversed(self._table.above), self._table.sheet.name or "")
-        section = next(filter(None, map(outcome_in, titles)), "")
+        titles = (*reversed(self._table.title_texts), self._table.sheet.name or "")
+        section = next(filter(None, map(parse_outcome, titles)), "")
         province = unit
         for row in self._table.rows:
             texts = [text for value in row.values if (text := tidy(format_cell_value(value)))] or [""]
@@ -337,29 +337,29 @@ class _ScreeningTableReader:
             match = (
                 matcher.match(uid, name, activity, rank) if should_match else RowMatch(problem=ScreeningProblem.UNKNOWN)
             )
-            role = self._interpreter.chosen_role(self._place(row))
+            role = self._interpreter.chosen_role(self._row_location(row))
             if not role:
                 role = _classify_row(texts) if match.problem else RowRole.DATA
-            self._interpreter.roles[self._place(row)] = role
+            self._interpreter.roles[self._row_location(row)] = role
             if role is RowRole.DATA:
                 yield _MatchedRow(row, match, "" if has_outcomes else section)
             elif role is RowRole.TOTAL:
                 self._total_rows.append(row)
             elif role is RowRole.HEADING:
-                section = outcome_in(texts[0]) or (section if _GROUP_HEADING.match(texts[0]) else "")
+                section = parse_outcome(texts[0]) or (section if _GROUP_HEADING.match(texts[0]) else "")
 
     def _read_line(self, record: _MatchedRow) -> ScreeningLine:
         """Return the results for the activities that a row covers, or the row's problem."""
         row = record.row
         activities = record.match.activities
         names = dict.fromkeys(filter(None, (self._text(row, "name"), self._text(row, "activity"))))
-        line = ScreeningLine(self._place(row), " · ".join(names))
+        line = ScreeningLine(self._row_location(row), " · ".join(names))
         stated = record.match.problem or self._read_outcome(record)
         if isinstance(stated, ScreeningProblem):
             return replace(line, problem=stated)
         outcome, column = stated
         reason = self._text(row, "remark")
-        results = {activity.uid: as_requested(activity, outcome, reason) for activity in activities}
+        results = {activity.uid: result_for_full_request(activity, outcome, reason) for activity in activities}
         if outcome != UNSUPPORTED and self._text(row, column):
             satang = self._money(row, column)
             requested = sum(activity.satang for activity in activities)
@@ -381,9 +381,9 @@ class _ScreeningTableReader:
         row = record.row
         result_text = self._text(record.row, "result")
         filled_fields = [name for name in ("funded", "reserve") if self._is_filled(row, name)]
-        outcome = outcome_in(result_text) if result_text else record.section
+        outcome = parse_outcome(result_text) if result_text else record.inherited_outcome
         if filled_fields:
-            if len(filled_fields) > 1 or outcome_in(result_text) not in ("", OUTCOME_COLUMNS[filled_fields[0]]):
+            if len(filled_fields) > 1 or parse_outcome(result_text) not in ("", OUTCOME_COLUMNS[filled_fields[0]]):
                 return ScreeningProblem.BOTH
             outcome_field = filled_fields[0]
             is_ticked = self._text(row, outcome_field) in _TICKS
@@ -403,7 +403,7 @@ class _ScreeningTableReader:
         column = self._columns[field_name]
         notes = [
             *(self._text(row, field_name) for row in table.rows[:1]),
-            *table.above,
+            *table.title_texts,
         ]  # A row of units may come first.
         stated_scale = named_scale(column.heading) or next(filter(None, map(declared_scale, notes)), None)
         scale = stated_scale or 1
@@ -471,7 +471,7 @@ class _ScreeningTableReader:
             else 0
         )
 
-    def _place(self, row: SheetRow) -> RowLocation:
+    def _row_location(self, row: SheetRow) -> RowLocation:
         return RowLocation(self._table.sheet.name, row.number)
 
     def _value(self, row: SheetRow, field_name: str) -> Value:
@@ -504,7 +504,7 @@ def _classify_row(texts: Sequence[str]) -> RowRole:
     """Classify a row that names no submitted project."""
     if _TOTAL.match(texts[0]):
         return RowRole.TOTAL
-    if is_note(texts) or all(map(declared_scale, texts)) or is_signature(texts, is_signed=False):
+    if is_note(texts) or all(map(declared_scale, texts)) or is_signature(texts, in_signature_block=False):
         return RowRole.NOTE
-    is_section = outcome_in(texts[0]) and not any(map(outcome_in, texts[1:]))
+    is_section = parse_outcome(texts[0]) and not any(map(parse_outcome, texts[1:]))
     return RowRole.HEADING if is_section or len(texts) == 1 or _GROUP_HEADING.match(texts[0]) else RowRole.DATA

@@ -19,8 +19,8 @@ from workflows.budget.action_plans.screening.submission import RequestedActivity
 from workflows.budget.ledger.states import ScreeningOutcome
 from workflows.plans.content.annual.requests import requested_by_activity
 from workflows.plans.content.objects.kinds import Project
-from workflows.plans.content.objects.rows import from_file
-from workflows.plans.content.storage.sealing import bytes_of, contents_of
+from workflows.plans.content.objects.rows import content_from_file
+from workflows.plans.content.storage.sealing import editions_with_content, read_content_bytes
 from workflows.plans.models import Document, Edition
 
 Y1: Final = ScreeningOutcome.Y1.value
@@ -42,7 +42,7 @@ class ScreeningResult:
 NO_RESULT: Final = ScreeningResult()
 
 
-def as_requested(activity: RequestedActivity, outcome: str, reason: str = "") -> ScreeningResult:
+def result_for_full_request(activity: RequestedActivity, outcome: str, reason: str = "") -> ScreeningResult:
     """Return a result that applies to the whole requested amount."""
     return ScreeningResult(outcome, activity.satang if outcome in (Y1, Y2) else 0, reason)
 
@@ -93,9 +93,9 @@ def reusable_results(
     session: Session, document: Document, submission: SubmittedActionPlan
 ) -> dict[str, ScreeningResult]:
     """Return the previous screened edition's results for the activities that still request the same amount."""
-    for edition, file in reversed(contents_of(session, document)):
+    for edition, file in reversed(editions_with_content(session, document)):
         if edition.number < submission.edition.number and (results := edition_results(session, edition)):
-            content = from_file(bytes_of(session, file))
+            content = content_from_file(read_content_bytes(session, file))
             earlier_requests = {
                 pair for project in content.every(Project) for pair in requested_by_activity(content, project).items()
             }

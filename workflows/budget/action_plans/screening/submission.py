@@ -13,9 +13,9 @@ from workflows.budget.action_plans.screening.errors import NotSubmitted
 from workflows.plans.access.edition_access import EditionAccessStage, PlanMilestones
 from workflows.plans.content.annual.ranked_list import ranked_list
 from workflows.plans.content.annual.requests import requested_by_activity
-from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.storage.sealing import bytes_of, contents_of
+from workflows.plans.content.storage.sealing import editions_with_content, read_content_bytes
 from workflows.plans.models import Document, Edition
 
 
@@ -76,9 +76,9 @@ class SubmittedActionPlan:
 def find_submission(session: Session, document: Document) -> SubmittedActionPlan | None:
     """Return the last submission of an action plan, if there is one."""
     milestones = PlanMilestones(None, document.submitted_at)
-    for edition, file in reversed(contents_of(session, document) if document.is_action_plan else []):
+    for edition, file in reversed(editions_with_content(session, document) if document.is_action_plan else []):
         if milestones.stage_of(edition) is EditionAccessStage.SUBMITTED:
-            return SubmittedActionPlan(edition, from_file(bytes_of(session, file)))
+            return SubmittedActionPlan(edition, content_from_file(read_content_bytes(session, file)))
     return None
 
 

@@ -22,7 +22,7 @@ from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
 from workflows.organization.approvals.differences import ApprovalDifference, CodedValue, text
 from workflows.organization.approvals.undo import UndoImport, load_undo_record
-from workflows.plans.content.objects.rows import frame_of
+from workflows.plans.content.objects.rows import load_plan_frame
 from workflows.plans.models import Document
 
 if TYPE_CHECKING:
@@ -48,7 +48,7 @@ class UndoScreeningImport(UndoImport):
 
     @override
     def target_key(self, session: Session, stored: StoredImport, /) -> str:
-        return frame_of(session, session.get_one(Document, int(stored.scope))).plan
+        return load_plan_frame(session, session.get_one(Document, int(stored.scope))).plan
 
     @override
     def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
@@ -68,7 +68,7 @@ class UndoScreeningImport(UndoImport):
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
-        changes = _imported_changes(uow, self.stored(uow))
+        changes = _imported_changes(uow, self.load_import(uow))
         return [
             ApprovalDifference((text(change.name),), _preview_cell(change.imported), _preview_cell(change.before))
             for change in changes

@@ -16,14 +16,14 @@ from workflows.budget.documents.annual.facts import AnnualFacts, load_annual_fac
 from workflows.budget.documents.annual.project_lists import ADMINISTRATION, AnnualSections
 from workflows.core.money import to_fixed_baht
 from workflows.plans.content.annual.ranked_list import RankedProject
-from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.documents.annual_editions import AnnualDocument
 from workflows.plans.documents.form_pages import build_brief_sheet
 from workflows.plans.documents.forms import footer_of
 from workflows.plans.documents.plan_book.book_digits import book_in_digits
 from workflows.plans.documents.plan_book.word import as_word_book
 from workflows.plans.documents.rendering.fields import FieldSubject
-from workflows.plans.documents.rendering.filled_forms import NOTHING, Cell, Forms, Imprint, Sheet
+from workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, Cell, Forms, Imprint, Sheet
 from workflows.plans.documents.rendering.layout import parse_layout
 from workflows.plans.documents.rendering.passages import Appendix, Book, Passage, heading
 from workflows.plans.documents.rendering.pdf import as_pdf, as_pdf_book
@@ -42,22 +42,22 @@ class AnnualPrinter:
     def __init__(self, file: bytes, imprint: Imprint, facts: AnnualFacts, style: DocumentStyle) -> None:
         self._file = file
         self._style = replace(style, money=MoneyUnit.BAHT)
-        content = from_file(file)
-        self._lists = AnnualSections(ContentFormatter(content, self._style, style.number(imprint.unit)), facts)
+        content = content_from_file(file)
+        self._sections = AnnualSections(ContentFormatter(content, self._style, style.number(imprint.unit)), facts)
         self._forms = Forms(imprint=imprint, foot=[*footer_of(imprint, style), PROVISIONAL], summary=[], briefs=[])
         self._level = content.frame.level
         self._year = f"ปีงบประมาณ พ.ศ. {style.year(content.frame.fiscal_year)}"
 
     def print(self, document_kind: AnnualDocument, suffix: str, project: str = "") -> bytes:
         """Return a document, or raise `NotPrinted`. A `project` uid limits the briefs to that project."""
-        sections = self._lists
+        sections = self._sections
         style = self._style
         blocks: list[Block]
         if document_kind is AnnualDocument.BOOK:
             if suffix != "xlsx":
                 return self._print_book(suffix)
             blocks = [
-                *sections.direction(),
+                *sections.goals_and_indicators(),
                 *sections.ranking(),
                 *(Heading(self._title(AnnualDocument.MINISTRIES)), *sections.ministries()),
                 *(Heading(self._title(AnnualDocument.BRIEFS)), briefs_as_grid(build_briefs(sections))),
@@ -75,18 +75,21 @@ class AnnualPrinter:
         return self._style.number(document_kind.label(self._level))
 
     def _report(self, document_kind: AnnualDocument, blocks: Sequence[Block]) -> PrintableReport:
-        subtitle = f"{self._lists.wording.unit} {self._year}"
+        subtitle = f"{self._sections.wording.unit} {self._year}"
         day = self._forms.imprint.day
         return PrintableReport(title=self._title(document_kind), subtitle=subtitle, day=day, blocks=blocks, wide=True)
 
     def _print_book(self, suffix: str) -> bytes:
-        sections = self._lists
+        sections = self._sections
         style = self._style
         imprint = self._forms.imprint
-        briefs = build_briefs(self._lists)
+        briefs = build_briefs(self._sections)
         # The chapters are "Goals and development issues" and "Projects and budget".
-        chapters = {"เป้าหมายและประเด็นการพัฒนา": sections.direction(), "โครงการและงบประมาณ": sections.ranking()}
-        if sections.to_ministries.rows:
+        chapters = {
+            "เป้าหมายและประเด็นการพัฒนา": sections.goals_and_indicators(),
+            "โครงการและงบประมาณ": sections.ranking(),
+        }
+        if sections.ministry_requests.rows:
             chapters[self._title(AnnualDocument.MINISTRIES)] = sections.ministries()
         passages: list[Passage] = []
         for number, (title, blocks) in enumerate(chapters.items(), 1):
@@ -131,7 +134,7 @@ class PrintableEdition:
 
 def read_edition(session: Session, document: Document, edition: Edition, file: bytes) -> PrintableEdition:
     """Read everything that the documents of an edition need, so that printing needs no transaction."""
-    return PrintableEdition(file, load_annual_facts(session, document, edition, from_file(file)))
+    return PrintableEdition(file, load_annual_facts(session, document, edition, content_from_file(file)))
 
 
 def build_briefs(sections: AnnualSections, project_uid: str = "") -> list[Sheet]:
@@ -142,11 +145,13 @@ def build_briefs(sections: AnnualSections, project_uid: str = "") -> list[Sheet]
     wording = sections.wording
     layout = parse_layout(sections.wording.style.layout)
     sheets = []
-    for row in (*sections.ranked.rows, *sections.ranked.administration, *sections.to_ministries.rows):
+    for row in (*sections.ranked.rows, *sections.ranked.administration, *sections.ministry_requests.rows):
         if project_uid and row.uid != project_uid:
             continue
         # A request to a ministry is numbered after its form, such as จ.3-1.
-        number = wording.style.number(f"{wording.letter}.3-{row.rank}" if row.request.ministry else row.rank or NOTHING)
+        number = wording.style.number(
+            f"{wording.form_prefix}.3-{row.rank}" if row.request.ministry else row.rank or EMPTY_DASH
+        )
         sheet = build_brief_sheet(layout, FieldSubject(wording, row.item.body.name, number, [row.item], row.item))
         if row.request.ministry:
             kind = row.request.ministry
@@ -160,12 +165,12 @@ def build_briefs(sections: AnnualSections, project_uid: str = "") -> list[Sheet]
         extra_cells = {
             "ประเภทคำขอ": Cell(kind),
             "วงเงินที่ขอในปีนี้ (บาท)": Cell(wording.style.number(to_fixed_baht(row.satang)), to_fixed_baht(row.satang)),
-            "ความพร้อม": Cell(join_distinct(_describe_readiness(sections, row)) or NOTHING),
-            "ผลการตรวจหลักเกณฑ์": Cell(join_distinct(_describe_rule_results(sections, row)) or NOTHING),
+            "ความพร้อม": Cell(join_distinct(_describe_readiness(sections, row)) or EMPTY_DASH),
+            "ผลการตรวจหลักเกณฑ์": Cell(join_distinct(_describe_rule_results(sections, row)) or EMPTY_DASH),
         }
         (table,) = sheet.tables
         rows = [*table.rows, *([Cell(topic, bold=True), cell] for topic, cell in extra_cells.items())]
-        lines = [line for line in sheet.lines if line[1] != NOTHING]
+        lines = [line for line in sheet.lines if line[1] != EMPTY_DASH]
         sheets.append(replace(sheet, lines=lines, tables=[replace(table, rows=rows)]))
     return sheets
 

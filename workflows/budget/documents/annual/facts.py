@@ -15,7 +15,7 @@ from workflows.budget.action_plans.rules.envelope import EnvelopeRange, envelope
 from workflows.budget.action_plans.rules.results import ProjectCheck
 from workflows.budget.action_plans.screening.results import ScreeningResult, edition_results
 from workflows.budget.action_plans.screening.submission import find_submission
-from workflows.organization.positions.capacities import names_of
+from workflows.organization.positions.capacities import names_of_people
 from workflows.plans.content.annual.requests import basis_of
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.models import Document, Edition
@@ -42,7 +42,7 @@ def load_annual_facts(session: Session, document: Document, edition: Edition, co
     basis = basis_of(content)
     people = {result.override.by for check in checks.values() for result in check.results if result.override}
     allowed = envelope_range(session, document, basis.envelope if basis else None, edition.number)
-    return AnnualFacts(checks, names_of(session, people), allowed)
+    return AnnualFacts(checks, names_of_people(session, people), allowed)
 
 
 def with_replies(session: Session, facts: AnnualFacts, edition: Edition, today: dt.date) -> AnnualFacts:

@@ -17,14 +17,14 @@ from workflows.core.money import format_fixed_baht, to_fixed_baht
 from workflows.core.personal_data.masking import PLAN_TEXT
 from workflows.plans.content.annual.ranked_list import RankedProject, ranked_list
 from workflows.plans.content.annual.requests import basis_of, requested_by_activity
-from workflows.plans.content.linking.issues import with_issues
-from workflows.plans.content.objects.issue_numbers import label_of
+from workflows.plans.content.linking.issues import with_derived_issues
+from workflows.plans.content.objects.issue_numbers import item_label
 from workflows.plans.content.objects.kinds import Indicator, Issue
 from workflows.plans.content.objects.values import Part
 from workflows.plans.content.projects.project_issues import issues_of
 from workflows.plans.documents.form_pages import unreadable_amount_notes
 from workflows.plans.documents.rendering.fields import FieldSubject
-from workflows.plans.documents.rendering.wording import ContentFormatter, join_distinct, name_of, target_of
+from workflows.plans.documents.rendering.wording import ContentFormatter, join_distinct, name_of, target_for_year
 from workflows.plans.documents.reports.model import Block, Heading, ReportColumn, ReportTable, Value
 
 # "Administration budget". It is listed with the projects, but has no rank.
@@ -46,7 +46,7 @@ class AnnualSections:
         self.facts = facts
         self.ranked = ranked_list(wording.content)
         self.unit_rows = [*self.ranked.administration, *self.ranked.rows]
-        self.to_ministries = ranked_list(wording.content, ministries=True)
+        self.ministry_requests = ranked_list(wording.content, ministries=True)
         self._basis = basis_of(wording.content)
         self._envelope = self._basis.envelope if self._basis else None
 
@@ -61,7 +61,7 @@ class AnnualSections:
                 self._lead_offices(row),
                 row.request.part if row.rank else None,
                 to_fixed_baht(row.satang),
-                to_fixed_baht(row.running),
+                to_fixed_baht(row.running_total),
                 self._remarks(row),
             ]
             for row in self.unit_rows
@@ -79,11 +79,11 @@ class AnnualSections:
 
     def ministries(self) -> Iterator[Block]:
         """Yield the requests to ministries, with their answers once there are any."""
-        requests = self.to_ministries.rows
+        requests = self.ministry_requests.rows
         answers = self.facts.answers
         style = self.wording.style
         columns = [_RANK, _PROJECT, ReportColumn("กระทรวง/กรม", 20), _OFFICE, _REQUESTED]
-        total: list[Value] = ["", _TOTAL, "", "", to_fixed_baht(self.to_ministries.total)]
+        total: list[Value] = ["", _TOTAL, "", "", to_fixed_baht(self.ministry_requests.total)]
         rows: list[list[Value]] = []
         for row in requests:
             rows.append(
@@ -103,15 +103,15 @@ class AnnualSections:
         yield ReportTable(columns, rows, total)
         yield from self._unreadable_amount_notes(requests)
 
-    def direction(self) -> Iterator[Block]:
+    def goals_and_indicators(self) -> Iterator[Block]:
         """Yield the development targets, the request by issue, and the year's indicator targets."""
         wording = self.wording
-        content = with_issues(self.wording.content)
+        content = with_derived_issues(self.wording.content)
         if wording.targets:
             yield Heading(f"เป้าหมายการพัฒนา{wording.area}")
             yield join_distinct(map(name_of, wording.targets))
         amounts = defaultdict[str, list[int]](
-            list, {label_of(content, plan_issue): [] for plan_issue in content.every(Issue)}
+            list, {item_label(content, plan_issue): [] for plan_issue in content.every(Issue)}
         )
         for row in (*self.ranked.rows, *self.ranked.administration):
             issue = (
@@ -119,7 +119,7 @@ class AnnualSections:
                 if row.rank
                 else ADMINISTRATION
             )
-            amounts[label_of(content, issue)].append(row.satang)
+            amounts[item_label(content, issue)].append(row.satang)
         yield Heading("คำขอตามประเด็นการพัฒนา")
         yield ReportTable(
             [ReportColumn("ประเด็นการพัฒนา", 60), ReportColumn("จำนวนโครงการ"), _REQUESTED],
@@ -131,13 +131,13 @@ class AnnualSections:
         )
         indicators: list[list[Value]] = [
             [
-                label_of(content, owner),
-                part.body.called,
+                item_label(content, owner),
+                part.body.display_name,
                 part.body.unit,
-                target_of(part.body, content.frame.fiscal_year),
+                target_for_year(part.body, content.frame.fiscal_year),
             ]
             for owner in (*wording.targets, *content.every(Issue))
-            for part in content.within(owner.uid)
+            for part in content.subtree(owner.uid)
             if isinstance(part.body, Indicator)
         ]
         for indicator in content.parts(None, Indicator):
@@ -145,7 +145,12 @@ class AnnualSections:
             if any(value.target is not None for value in body.values):
                 issue = next(iter(issues_of(content, indicator)), "")
                 indicators.append(
-                    [label_of(content, issue), body.called, body.unit, target_of(body, content.frame.fiscal_year)]
+                    [
+                        item_label(content, issue),
+                        body.display_name,
+                        body.unit,
+                        target_for_year(body, content.frame.fiscal_year),
+                    ]
                 )
         if indicators:
             yield Heading("ตัวชี้วัดและค่าเป้าหมาย")
@@ -163,7 +168,7 @@ class AnnualSections:
             for part, satang in ranked.by_part.items()
         ]
         if ranked.administration:
-            rows.append([ADMINISTRATION, None, to_fixed_baht(ranked.administration[-1].running)])
+            rows.append([ADMINISTRATION, None, to_fixed_baht(ranked.administration[-1].running_total)])
         yield Heading("สรุปวงเงิน")
         columns = [ReportColumn("คำขอ", 60), ReportColumn("จำนวนโครงการ"), _REQUESTED]
         yield ReportTable(columns, rows, [_TOTAL, len(ranked.rows), to_fixed_baht(ranked.total)])
@@ -196,7 +201,7 @@ class AnnualSections:
         remarks = {
             ADMINISTRATION: row.rank is None,
             "โครงการสำคัญ": row.request.flagship,
-            "เกินกรอบวงเงิน": self._envelope is not None and row.running > self._envelope,
+            "เกินกรอบวงเงิน": self._envelope is not None and row.running_total > self._envelope,
             "ยกเว้นหลักเกณฑ์": check and any(result.override for result in check.results),
             "ไม่ผ่านหลักเกณฑ์": check and check.status == "blocked",
         }

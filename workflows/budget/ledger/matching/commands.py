@@ -9,16 +9,16 @@ from sqlalchemy.orm import Session
 from engine import UnitOfWork
 from workflows.budget.ledger.command_support import checked_text, writable_year
 from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound
-from workflows.budget.ledger.lines import AssignedLine, lines_of
+from workflows.budget.ledger.lines import AssignedLine, load_statement_lines
 from workflows.budget.ledger.matching.division import divide_lines
 from workflows.budget.ledger.matching.suggestions import load_match_targets
 from workflows.budget.ledger.models import LedgerStatement, StatementLine, YearProject
 from workflows.budget.ledger.shares import confirm_shares
-from workflows.budget.ledger.statements import statement_of
+from workflows.budget.ledger.statements import get_ledger_statement
 from workflows.budget.ledger.years import ProjectRow, activities_of, amend_project
 from workflows.core.database.ids import is_valid_id
-from workflows.imports.readers.values.areas import DISTRICT, Areas
-from workflows.organization.geography import provinces_around
+from workflows.imports.readers.values.areas import DISTRICT, AreaLookup
+from workflows.organization.geography import provinces_overlapping
 
 
 def statement_containing_line(
@@ -28,8 +28,8 @@ def statement_containing_line(
     line = session.get(StatementLine, line_id) if is_valid_id(line_id) else None
     if line is None:
         raise BudgetNotFound(line_id=line_id)
-    statement = statement_of(session, year_id, line.statement_id)
-    return statement, {assigned.line.id: assigned for assigned in lines_of(session, statement)}
+    statement = get_ledger_statement(session, year_id, line.statement_id)
+    return statement, {assigned.line.id: assigned for assigned in load_statement_lines(session, statement)}
 
 
 def confirm_matches(
@@ -59,21 +59,24 @@ def confirm_matches(
             [lines[line_id].line for line_id in group], [targets[activity_id] for activity_id in activity_ids]
         )
         for activity_id in activity_ids:
-            targets[activity_id].assigned += sum(shares[line_id][activity_id] for line_id in group)
+            targets[activity_id].assigned_satang += sum(shares[line_id][activity_id] for line_id in group)
     for line_id, new_shares in shares.items():
         if lines[line_id].shares not in ({}, new_shares) and versions.get(line_id) != lines[line_id].version:
             raise BudgetChanged
     return confirm_shares(uow, year_id, shares)
 
 
-def add_project_for(uow: UnitOfWork, year_id: int, line_id: int, name: str) -> YearProject:
+def add_project_for_line(uow: UnitOfWork, year_id: int, line_id: int, name: str) -> YearProject:
     """Add an unranked project that receives a line's remainder. It has no requested amount."""
     year = writable_year(uow, year_id)
     assigned = statement_containing_line(uow.session, year_id, line_id)[1][line_id]
     if assigned.remainder <= 0:
         raise BudgetChanged
     uid = f"line-{line_id}-{assigned.version}"
-    area = Areas(year.unit, provinces_around(year.unit)).in_text(assigned.line.text, may_be_bare=False).area or ""
+    area = (
+        AreaLookup(year.unit, provinces_overlapping(year.unit)).in_text(assigned.line.text, may_be_bare=False).area
+        or ""
+    )
     # The first `DISTRICT` digits of an area code identify the district.
     district = area[:DISTRICT] if area.isdecimal() else ""
     row = ProjectRow(uid, checked_text(name, "name", required=True), (), district=district)

@@ -41,7 +41,7 @@ class LineGroup:
 
     kind: LineKind
     # Whether the lines still have to be matched with activities.
-    is_open: bool
+    needs_matching: bool
     members: list[AssignedLine] = field(default_factory=list)
     proposed: Sequence[MatchTarget] = ()
     is_preselected: bool = False
@@ -86,7 +86,7 @@ def group_lines(
     If `reopened_line_id` names a pooled line, its group is matched again.
     """
     matcher = ActivityMatcher(targets if any(member.remainder for member in lines) else [])
-    clear_matches = matcher.clear_matches(lines)
+    clear_matches = matcher.unambiguous_matches(lines)
     groups: dict[object, LineGroup] = {}
     for member in lines:
         line = member.line
@@ -96,11 +96,11 @@ def group_lines(
         key = (ComparableName(line.umbrella).key, is_open) if is_pooled else line.id
         group = groups.setdefault(key, LineGroup(kind, is_open))
         group.members.append(member)
-        group.is_open |= is_pooled and line.id == reopened_line_id
+        group.needs_matching |= is_pooled and line.id == reopened_line_id
         if line.id in clear_matches:
             group.propose([clear_matches[line.id]], matcher.suggest(line)[0].reasons)
-    _Proposer(targets, matcher).propose([group for group in groups.values() if group.is_open])
-    return sorted(groups.values(), key=lambda group: (not group.is_open, not group.remainder))
+    _Proposer(targets, matcher).propose([group for group in groups.values() if group.needs_matching])
+    return sorted(groups.values(), key=lambda group: (not group.needs_matching, not group.remainder))
 
 
 def proposed_shares(
@@ -113,7 +113,7 @@ def proposed_shares(
     return divide_lines(group.lines, group.proposed)[member.line.id]
 
 
-def alternatives(group: LineGroup, targets: Sequence[MatchTarget]) -> list[MatchTarget]:
+def alternative_targets(group: LineGroup, targets: Sequence[MatchTarget]) -> list[MatchTarget]:
     """Return further activities to offer. Those that lack money and suit the kind of line come first."""
     others = [target for target in targets if target not in group.proposed]
     others.sort(key=lambda target: (not target.open, not target.is_planned, not _suits_line_kind(target, group)))
@@ -157,14 +157,16 @@ class _Proposer:
         """Propose the activities of a project with the line's name, or else the best free suggestion."""
         name = ComparableName(group.lines[0].text).key
         if project_targets := [
-            target for target in self._available_targets() if self._projects[target].key == name and not target.is_alone
+            target
+            for target in self._available_targets()
+            if self._projects[target].key == name and not target.is_only_activity
         ]:
             group.propose(
                 project_targets, ["text"], preselect=sum(target.open for target in project_targets) == group.amount
             )
         elif group.kind is LineKind.NAMED:
             for suggestion in self._matcher.suggest(group.lines[0]):
-                if suggestion.target not in self._taken and not suggestion.target.assigned:
+                if suggestion.target not in self._taken and not suggestion.target.assigned_satang:
                     group.propose([suggestion.target], suggestion.reasons, preselect=False)
                     return
 

@@ -149,9 +149,9 @@ def _pair_similar(old: dict[int, _PairingLine], new: dict[int, _PairingLine]) ->
 def _is_same(old: _PairingLine, new: _PairingLine) -> bool:
     from rapidfuzz import fuzz
 
-    if old.name.marks != new.name.marks or fuzz.ratio(old.name.key, new.name.key) < _MIN_TEXT_SIMILARITY:
+    if old.name.landmarks != new.name.landmarks or fuzz.ratio(old.name.key, new.name.key) < _MIN_TEXT_SIMILARITY:
         return False
-    if old.name.marks:  # A place or number identifies the item, even if its umbrella project or length changes.
+    if old.name.landmarks:  # A place or number identifies the item, even if its umbrella project or length changes.
         return True
     umbrellas_agree = (
         not old.umbrella or not new.umbrella or fuzz.ratio(old.umbrella, new.umbrella) >= _MIN_UMBRELLA_SIMILARITY

@@ -49,7 +49,7 @@ class ComparableName:
         """A key that ignores the number of items, and characters that text extraction has damaged."""
 
     @cached_property
-    def marks(self) -> dict[str, frozenset[str]]:
+    def landmarks(self) -> dict[str, frozenset[str]]:
         """The places and the numbers of roads and villages, by kind."""
         matches = {kind: pattern.findall(self._text) for kind, pattern in (_NUMBERS | _PLACES).items()}
         return {kind: frozenset(map(folded, values)) for kind, values in matches.items() if values}
@@ -64,7 +64,11 @@ class ComparableName:
     @property
     def terms(self) -> set[str]:
         """The terms under which the name is indexed."""
-        return {self.key, *self.trigrams, *(f"{kind}:{mark}" for kind, values in self.marks.items() for mark in values)}
+        return {
+            self.key,
+            *self.trigrams,
+            *(f"{kind}:{mark}" for kind, values in self.landmarks.items() for mark in values),
+        }
 
     def likeness(self, other: ComparableName) -> float:
         """Return the similarity from 0 to 1. A short name that is part of a long one scores above 0.5."""
@@ -73,11 +77,13 @@ class ComparableName:
 
     def contradicts(self, other: ComparableName) -> bool:
         """Return whether both names mention a road, village or place, but not the same one."""
-        return any(values.isdisjoint(other.marks.get(kind, values)) for kind, values in self.marks.items())
+        return any(values.isdisjoint(other.landmarks.get(kind, values)) for kind, values in self.landmarks.items())
 
-    def shared_marks(self, other: ComparableName) -> set[str]:
+    def shared_landmark_kinds(self, other: ComparableName) -> set[str]:
         """Return what both names mention: the same `number`, the same `place`, both or neither."""
-        kinds = (kind for kind, values in self.marks.items() if not values.isdisjoint(other.marks.get(kind, ())))
+        kinds = (
+            kind for kind, values in self.landmarks.items() if not values.isdisjoint(other.landmarks.get(kind, ()))
+        )
         return {"number" if kind in _NUMBERS else "place" for kind in kinds}
 
 

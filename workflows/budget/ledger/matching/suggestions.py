@@ -22,7 +22,7 @@ from workflows.budget.ledger.matching.similarity import ComparableName, TermInde
 from workflows.budget.ledger.models import StatementLine, YearActivity, YearProject
 from workflows.budget.ledger.states import Expense, ProjectState, ScreeningOutcome
 from workflows.core.money import MILLION_BAHT
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 from workflows.imports.readers.vocabulary.budget_names import folded
 
 # These patterns match "unit price below N million", types of operating cost, and the administration budget. Their words
@@ -66,8 +66,8 @@ class MatchTarget:
 
     activity: YearActivity
     project: YearProject
-    assigned: int = 0
-    is_alone: bool = False  # Whether this is the project's only activity.
+    assigned_satang: int = 0
+    is_only_activity: bool = False  # Whether this is the project's only activity.
 
     @property
     def expected(self) -> int | None:
@@ -77,7 +77,7 @@ class MatchTarget:
     @property
     def open(self) -> int:
         """The part of the expected amount that no line covers yet."""
-        return max(0, (self.expected or 0) - self.assigned)
+        return max(0, (self.expected or 0) - self.assigned_satang)
 
     @property
     def is_planned(self) -> bool:
@@ -87,8 +87,8 @@ class MatchTarget:
     @cached_property
     def names(self) -> list[ComparableName]:
         """The names under which a budget may list the activity."""
-        place = full_name(self.project.district)
-        texts = dict.fromkeys([self.activity.name, *([self.project.name] if self.is_alone else [])])
+        place = thai_area_name(self.project.district)
+        texts = dict.fromkeys([self.activity.name, *([self.project.name] if self.is_only_activity else [])])
         return [ComparableName(text, place) for text in texts]
 
 
@@ -149,7 +149,7 @@ class ActivityMatcher:
             ][:_MAX_SUGGESTIONS]
         return self._suggestion_cache[line.id]
 
-    def clear_matches(self, lines: Sequence[AssignedLine]) -> dict[int, MatchTarget]:
+    def unambiguous_matches(self, lines: Sequence[AssignedLine]) -> dict[int, MatchTarget]:
         """Return the unambiguous matches by line id.
 
         A match is unambiguous if it scores well above the line's next activity and above the activity's next line.
@@ -163,7 +163,7 @@ class ActivityMatcher:
             second_score = suggestions[1].score if suggestions[1:] else 0
             claims[best.target].append((best.score, assigned.line.id))
             is_named = classify_line(assigned.line) is LineKind.NAMED or "code" in best.reasons
-            is_untouched = not assigned.version and not assigned.previous and not best.target.assigned
+            is_untouched = not assigned.version and not assigned.previous and not best.target.assigned_satang
             if is_named and is_untouched and best.score >= max(_MIN_CLEAR_SCORE, second_score + _MIN_SCORE_LEAD):
                 confident_line_ids.add(assigned.line.id)
         matches = {}
@@ -191,7 +191,7 @@ def _score(name: ComparableName, keys: set[tuple[str, object]], target: MatchTar
     is_other_work = name.key != other.key and any(map(name.contradicts, target.names))
     if evidence <= {"amount"} and (likeness < _MIN_LIKENESS or is_other_work):
         return Suggestion(target, 0, ())
-    evidence |= name.shared_marks(other)
+    evidence |= name.shared_landmark_kinds(other)
     reasons = [reason for reason in _WEIGHTS if reason in evidence]
     score = likeness + sum(_WEIGHTS[reason] for reason in reasons) + (_MIN_SCORE_LEAD if name.key == other.key else 0)
     return Suggestion(target, score, [*reasons, *(["text"] if likeness >= _MIN_LIKENESS else [])])

@@ -19,10 +19,16 @@ from sqlalchemy import select
 from engine import NotAuthorized
 from workflows.budget.ledger.command_support import checked_text
 from workflows.budget.ledger.errors import InvalidEntry
-from workflows.budget.ledger.permissions import BudgetAccess, access_of
-from workflows.budget.monitoring.national.figures import EXPENSES, MEASURES, NEWEST_FIRST, SpendingFigures, visible_to
+from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
+from workflows.budget.monitoring.national.figures import (
+    EXPENSES,
+    MEASURES,
+    NEWEST_FIRST,
+    SpendingFigures,
+    reports_visible_to,
+)
 from workflows.budget.monitoring.national.models import SpendingReport, TargetEntry, UnitSpending
-from workflows.budget.monitoring.national.targets import MONTHS, TargetSlot, targets_of
+from workflows.budget.monitoring.national.targets import MONTHS, TargetSlot, load_spending_targets
 from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
 from workflows.core.errors import DomainError
@@ -50,7 +56,7 @@ def may_record(access: BudgetAccess, scope: str) -> bool:
 
 def lock_scope(uow: Context, scope: str) -> None:
     """Lock a scope against other writers, or raise `NotAuthorized` if the actor may not record for it."""
-    if not may_record(access_of(uow), scope):
+    if not may_record(budget_access_of(uow), scope):
         message = f"Only the planning office of {scope} may record its national figures."
         raise NotAuthorized(message, act="keep_budget", unit=scope)
     uow.session.execute(select(Unit.code).filter_by(code=scope).with_for_update(key_share=True))
@@ -77,7 +83,9 @@ def record_report(
         raise InvalidEntry(field="as_of")
     session = uow.session
     sha256 = hashlib.sha256(json.dumps([(code, astuple(units[code])) for code in sorted(units)]).encode()).hexdigest()
-    same_day = select(SpendingReport).filter_by(scope=scope, as_of=as_of).where(visible_to([scope], fiscal_year))
+    same_day = (
+        select(SpendingReport).filter_by(scope=scope, as_of=as_of).where(reports_visible_to([scope], fiscal_year))
+    )
     existing = session.scalar(same_day.order_by(*NEWEST_FIRST).limit(1))
     if existing and existing.sha256 == sha256 and set(targets) <= set(map(tuple, existing.targets)):
         return None
@@ -111,7 +119,9 @@ def set_targets(
 ) -> None:
     """Enter or revise targets. None removes one, and slots that are not given stay as they are."""
     lock_scope(uow, scope)
-    before = {slot: target.percent for slot, target in targets_of(uow.session, scope, fiscal_year).slots.items()}
+    before = {
+        slot: target.percent for slot, target in load_spending_targets(uow.session, scope, fiscal_year).slots.items()
+    }
     changed = {slot: percent for slot, percent in values.items() if percent != before.get(slot)}
     for slot, percent in changed.items():
         if percent is not None and not 0 <= percent <= _MAX_PERCENT:

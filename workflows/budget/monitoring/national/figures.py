@@ -130,7 +130,7 @@ class NationalReport:
 _UNIT_FIGURES_CACHE: Final = Cache[str, Mapping[str, SpendingFigures]](20_000, weigh=len)
 
 
-def visible_to(scopes: Collection[str], fiscal_year: int) -> ColumnElement[bool]:
+def reports_visible_to(scopes: Collection[str], fiscal_year: int) -> ColumnElement[bool]:
     """Return the condition for a year's reports that count for any of these units."""
     in_scope = SpendingReport.scope.in_({*scopes, NATION})
     return (SpendingReport.fiscal_year == fiscal_year) & in_scope & SpendingReport.withdrawn_at.is_(None)
@@ -142,7 +142,7 @@ def latest_reports(
     """Return the newest report that each unit sees. On the same date, a national office's import counts."""
     newest_first_rank = func.row_number().over(partition_by=SpendingReport.scope, order_by=NEWEST_FIRST).label("place")
     ranked = select(SpendingReport.id, newest_first_rank).where(
-        visible_to(scopes, fiscal_year), SpendingReport.as_of <= until
+        reports_visible_to(scopes, fiscal_year), SpendingReport.as_of <= until
     )
     newest = ranked.subquery()
     query = select(SpendingReport).join(newest, newest.c.id == SpendingReport.id).where(newest.c.place == 1)
@@ -162,10 +162,10 @@ def latest_report(
     return latest_reports(session, [scope], fiscal_year, until).get(scope)
 
 
-def history_of(session: Session, unit: str, fiscal_year: int) -> dict[dt.date, SpendingFigures]:
+def national_spending_history(session: Session, unit: str, fiscal_year: int) -> dict[dt.date, SpendingFigures]:
     """Return a unit's figures on the date of each report, the oldest first."""
     query = select(SpendingReport.as_of, UnitSpending).join(UnitSpending)
-    query = query.where(visible_to([unit], fiscal_year), UnitSpending.unit == unit).order_by(*NEWEST_FIRST)
+    query = query.where(reports_visible_to([unit], fiscal_year), UnitSpending.unit == unit).order_by(*NEWEST_FIRST)
     return {day: _figures_from_row(row) for day, row in reversed(session.execute(query).all())}
 
 

@@ -14,7 +14,7 @@ from typing import Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.monitoring.national.figures import MEASURES, visible_to
+from workflows.budget.monitoring.national.figures import MEASURES, reports_visible_to
 from workflows.budget.monitoring.national.models import SpendingReport, TargetEntry
 from workflows.core.fiscal_years import fiscal_month_end
 from workflows.organization.geography import NATION
@@ -67,7 +67,9 @@ class SpendingTargets:
         return next((target for target in reversed(self.series(measure, expense)) if target.due_on <= day), None)
 
 
-def targets_for(session: Session, scopes: Collection[str], fiscal_year: int) -> dict[str, SpendingTargets]:
+def spending_targets_by_scope(
+    session: Session, scopes: Collection[str], fiscal_year: int
+) -> dict[str, SpendingTargets]:
     """Return each unit's targets. Entered ones replace those in imported reports, which replace the shipped ones."""
     targets_by_scope = {scope: SpendingTargets({}) for scope in scopes}
 
@@ -89,7 +91,7 @@ def targets_for(session: Session, scopes: Collection[str], fiscal_year: int) -> 
                 NATION, TargetSlot(int(row["month"]), row["expense"], measure), row[measure] or None, row["source"]
             )
     reports = select(SpendingReport.scope, SpendingReport.targets, SpendingReport.file_name)
-    reports = reports.where(visible_to(scopes, fiscal_year))
+    reports = reports.where(reports_visible_to(scopes, fiscal_year))
     oldest_first = (SpendingReport.as_of, SpendingReport.scope == NATION, SpendingReport.id)
     for scope, report_targets, file_name in session.execute(reports.order_by(*oldest_first)):
         for month, expense, measure, percent in report_targets:
@@ -100,9 +102,9 @@ def targets_for(session: Session, scopes: Collection[str], fiscal_year: int) -> 
     return targets_by_scope
 
 
-def targets_of(session: Session, scope: str, fiscal_year: int) -> SpendingTargets:
+def load_spending_targets(session: Session, scope: str, fiscal_year: int) -> SpendingTargets:
     """Return the targets that a unit, or the nation, sees."""
-    return targets_for(session, [scope], fiscal_year)[scope]
+    return spending_targets_by_scope(session, [scope], fiscal_year)[scope]
 
 
 @cache

@@ -26,12 +26,12 @@ from workflows.budget.ledger.follow_up import lock_year_process
 from workflows.budget.ledger.imports import mask_except_codes
 from workflows.budget.ledger.lines import AssignedLine, Portion
 from workflows.budget.ledger.models import BudgetYear
-from workflows.budget.ledger.permissions import access_of
+from workflows.budget.ledger.permissions import budget_access_of
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.ledger.states import Expense, ScreeningOutcome, StatementKind
 from workflows.budget.ledger.years import find_year, load_project_row, open_year, set_screening
 from workflows.budget.monitoring.progress_sheet.matching import RowTarget, RowTargets
-from workflows.budget.monitoring.progress_sheet.preview import PreviewAnswers, SheetPreview, budget_of
+from workflows.budget.monitoring.progress_sheet.preview import PreviewAnswers, SheetPreview, received_budget
 from workflows.budget.monitoring.reports.models import ProgressReport
 from workflows.budget.monitoring.reports.recording import NewReport, record_reports
 from workflows.budget.monitoring.reports.status import COMPLETE, REPORT_ORDER, reports_in_force
@@ -48,9 +48,9 @@ from workflows.imports.readers.interpretation.choices import Choices
 from workflows.imports.readers.sheets import OpenedFile
 from workflows.imports.reading import TableReader
 from workflows.imports.store import ParsedFile, mark_applied, require_ready
-from workflows.organization.geography import provinces_around
+from workflows.organization.geography import provinces_overlapping
 from workflows.organization.models import Unit
-from workflows.plans.content.objects.name_matching import key_of
+from workflows.plans.content.objects.name_matching import matching_key
 
 _Progress: TypeAlias = dict[str, Any]
 """Progress values with the optional keys `percent`, `end` (an ISO date), `note` and `obstacles`."""
@@ -90,7 +90,7 @@ class ProgressSheetReader(TableReader):
             reading = read_progress(opened, province=unit, fiscal_year=year, choices=choices)
         else:
             reading = read_year_list(
-                opened, province=unit, members=provinces_around(unit), fiscal_year=year, choices=choices
+                opened, province=unit, members=provinces_overlapping(unit), fiscal_year=year, choices=choices
             )
         content = dump(SheetFile(reading.lines, reading.findings))
         return ParsedFile(content, reading.interpretation, self.mask(opened, choices), rows=len(reading.lines))
@@ -111,7 +111,7 @@ def split_scope(scope: str) -> tuple[str, int]:
     return unit, int(year)
 
 
-def review_of(session: Session, stored: StoredImport, answers: PreviewAnswers) -> SheetPreview:
+def build_sheet_preview(session: Session, stored: StoredImport, answers: PreviewAnswers) -> SheetPreview:
     """Return the preview of an import under the user's answers."""
     return SheetPreview(session, *split_scope(stored.scope), load_sheet_file(stored).lines, answers)
 
@@ -119,7 +119,7 @@ def review_of(session: Session, stored: StoredImport, answers: PreviewAnswers) -
 def lock_scope(uow: UnitOfWork, scope: str) -> None:
     """Check that the actor may write to the unit's ledger, and lock the unit and its year, if that is open."""
     unit, fiscal_year = split_scope(scope)
-    access_of(uow).require_write(unit)
+    budget_access_of(uow).require_write(unit)
     uow.session.get(Unit, unit, with_for_update={"key_share": True})
     if year := find_year(uow.session, unit, fiscal_year):
         lock_year_process(uow, year.id)
@@ -130,7 +130,7 @@ def apply_sheet(uow: UnitOfWork, stored: StoredImport, answers: PreviewAnswers) 
     """Import a previewed sheet. Doubtful figures must have been confirmed."""
     lock_scope(uow, stored.scope)
     require_ready(stored)
-    preview = review_of(uow.session, stored, answers)
+    preview = build_sheet_preview(uow.session, stored, answers)
     if answers.as_of > day_of(uow.now):
         raise InvalidEntry(field="as_of")
     if not preview.lines or (preview.doubts and answers.confirmed != preview.fingerprint):
@@ -287,15 +287,15 @@ def budget_lines(preview: SheetPreview, targets: RowTargets, matched: Mapping[st
 
     The list is empty if the sheet neither adds nor corrects anything.
     """
-    updated = preview.other_budgets if preview.answers.updates_budget and preview.may_update_budget else {}
+    updated = preview.differing_budgets if preview.answers.updates_budget and preview.may_update_budget else {}
     lines = [
         _build_ledger_line(key, line, Portion(amount), matched[key], targets)
         for key, line in preview.lines.items()
-        if (amount := budget_of(line)) is not None and (key in preview.new or matched.get(key) in updated)
+        if (amount := received_budget(line)) is not None and (key in preview.new or matched.get(key) in updated)
     ]
     replaced = {activity_id for line in lines for activity_id in line.shares or ()}
     basis = targets.position.basis
-    earlier = targets.position.lines[basis.kind] if basis and lines and not preview.registers else ()
+    earlier = targets.position.lines[basis.kind] if basis and lines and not preview.registers_year else ()
     return [
         *(remaining for earlier_line in earlier if (remaining := _line_without_activities(earlier_line, replaced))),
         *lines,
@@ -317,13 +317,13 @@ def spending_lines(preview: SheetPreview, targets: RowTargets, matched: Mapping[
     keys = {line.key for line in lines}
     fresh = [line for line in lines if line.key not in earlier]  # Such a row may be an earlier one under another name.
     replaced = {activity_id for line in fresh for activity_id in line.shares or ()}
-    names = {name for line in fresh for name in (line.code, key_of(line.text)) if name}
+    names = {name for line in fresh for name in (line.code, matching_key(line.text)) if name}
     assigned = {key for earlier_line in earlier.values() for key in earlier_line.portions}
     covers_all_assigned = bool(assigned) and assigned <= {
         activity_id for line in lines for activity_id in line.shares or ()
     }
     for key, earlier_line in earlier.items() if lines else ():
-        is_renamed = not names.isdisjoint((earlier_line.line.code, key_of(earlier_line.line.text)))
+        is_renamed = not names.isdisjoint((earlier_line.line.code, matching_key(earlier_line.line.text)))
         is_gone = not earlier_line.portions and key not in preview.lines and (covers_all_assigned or is_renamed)
         if key not in keys and not is_gone and (remaining := _line_without_activities(earlier_line, replaced)):
             lines.append(

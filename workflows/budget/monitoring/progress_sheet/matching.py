@@ -20,7 +20,7 @@ from workflows.budget.ledger.states import ProjectState
 from workflows.budget.ledger.years import activities_of
 from workflows.budget.readers.progress.records import ProgressLine
 from workflows.imports.readers.tables import plain_heading
-from workflows.plans.content.objects.name_matching import key_of
+from workflows.plans.content.objects.name_matching import matching_key
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -79,12 +79,12 @@ class RowTargets:
         }
         for code in filter(None, map(plain_heading, (project.code, *project.codes.values()))):
             self._codes[code].add(project_target)
-        self._names[key_of(project.name)].add(project_target)
+        self._names[matching_key(project.name)].add(project_target)
         self._earlier_matches |= {
             target.activities[0].uid: target if activity_targets[1:] else project_target for target in activity_targets
         }
         for part in activity_targets:
-            if (name := key_of(part.activities[0].name)) != key_of(project.name):
+            if (name := matching_key(part.activities[0].name)) != matching_key(project.name):
                 self._names[name].add(part if activity_targets[1:] else project_target)
 
     def _add_ledger_lines(self) -> None:
@@ -97,17 +97,17 @@ class RowTargets:
                 self._earlier_matches[assigned.line.key] = target
                 if (code := plain_heading(assigned.line.code)) and code not in codes:
                     self._codes[code].add(target)
-                if (name := key_of(assigned.line.text)) not in names:
+                if (name := matching_key(assigned.line.text)) not in names:
                     self._names[name].add(target)
 
     def budget(self, target: RowTarget) -> Mapping[int, int]:
         """Return the current budget of a target's activities by id."""
-        return {activity.id: self.position.of(activity.id).budget or 0 for activity in target.activities}
+        return {activity.id: self.position.activity_or_pool(activity.id).budget or 0 for activity in target.activities}
 
     def find(self, key: str, line: ProgressLine) -> RowTarget | None:
         """Match a row by its code and then by its name. Return None if there is no unambiguous match."""
         code_matches = self._codes.get(plain_heading(line.code), set())
-        name_matches = self._names.get(key_of(line.name), set())
+        name_matches = self._names.get(matching_key(line.name), set())
         projects = {candidate.project for candidate in code_matches}
         code_and_name_matches = {candidate for candidate in name_matches if candidate.project in projects}
         candidates = {
@@ -118,7 +118,7 @@ class RowTargets:
             return marked
         # The office and then the budget narrow the candidates, unless that would leave none.
         for fits in (
-            lambda candidate: key_of(candidate.project.owner_name) == key_of(line.unit),
+            lambda candidate: matching_key(candidate.project.owner_name) == matching_key(line.unit),
             lambda candidate: sum(self.budget(candidate).values()) == line.allotted,
         ):
             candidates = set(filter(fits, candidates)) or candidates
@@ -138,6 +138,6 @@ class RowTargets:
         parts = [
             activity
             for activity in target.activities
-            if line.activity and key_of(activity.name) == key_of(line.activity)
+            if line.activity and matching_key(activity.name) == matching_key(line.activity)
         ]
         return self.by_key.get(f"A{parts[0].id}", target) if len(parts) == 1 else target

@@ -38,7 +38,7 @@ def prefilled_sheet(session: Session, year: BudgetYear, today: dt.date) -> Expor
     for target in (candidate for candidate in targets.by_key.values() if len(candidate.activities) == 1):
         project = target.project
         activity = target.activities[0]
-        money = targets.position.of(activity.id)
+        money = targets.position.activity_or_pool(activity.id)
         status = statuses.get(project.id)
         if project.state == ProjectState.ACTIVE and (money.budget != 0 or money.paid):
             names = project.code, project.name, "" if activity.name == project.name else activity.name

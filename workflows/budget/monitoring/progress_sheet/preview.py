@@ -52,7 +52,7 @@ class DoubtfulFigure(NamedTuple):
     other: int
 
 
-def budget_of(line: ProgressLine) -> int | None:
+def received_budget(line: ProgressLine) -> int | None:
     """Return the money that a row has received. A Y2 project has none until it spends."""
     is_waiting = line.result in (ScreeningOutcome.Y2, ScreeningOutcome.UNSUPPORTED) and not (
         line.paid or line.committed
@@ -73,15 +73,16 @@ class SheetPreview:
         self.year = find_year(session, unit, fiscal_year)
         self.targets = RowTargets(session, self.year.id if self.year else None)
         # A year that comes from an action plan takes no new projects from a sheet.
-        self.may_add = self.year is None or self.year.document_id is None
+        self.may_add_projects = self.year is None or self.year.document_id is None
         # Whether the sheet supplies the year's first projects.
-        self.registers = self.may_add and not self.targets.projects
+        self.registers_year = self.may_add_projects and not self.targets.projects
         year_lines = [line for line in lines if line.year in (None, to_common_year(fiscal_year))]
         rows = index_rows_by_key(
-            line if line.result and budget_of(line) is None else line.with_zeros() for line in latest_lines(year_lines)
+            line if line.result and received_budget(line) is None else line.with_zeros()
+            for line in latest_lines(year_lines)
         )
-        self.other_years = len(lines) - len(year_lines)
-        self.earlier_rows = len(year_lines) - len(rows)
+        self.other_year_row_count = len(lines) - len(year_lines)
+        self.superseded_row_count = len(year_lines) - len(rows)
         self.has_figures = any(line.has_figures for line in year_lines)
         self.lines: dict[str, ProgressLine] = {}
         self.matched: dict[str, RowTarget] = {}
@@ -99,13 +100,13 @@ class SheetPreview:
         """Match a row with a target, or else apply the planner's choice or the default action to it."""
         target = self.targets.find(key, line)
         if target is None:
-            default = NEW if self.registers or (self.may_add and not self.has_figures) else UNASSIGNED
+            default = NEW if self.registers_year or (self.may_add_projects and not self.has_figures) else UNASSIGNED
             # The newest sheet may spell the name differently.
             default = SKIP if is_old and not line.code else default
             choice = self.answers.rows.get(key, "")
             target = self.targets.by_key.get(choice)
             choice = choice if target or choice in self.actions else default
-            if not self.registers or default == SKIP:
+            if not self.registers_year or default == SKIP:
                 self.unmatched[key] = line, choice
             if choice == SKIP:
                 return
@@ -118,7 +119,7 @@ class SheetPreview:
     @property
     def actions(self) -> tuple[str, ...]:
         """The actions that are available for an unmatched row, apart from choosing its target."""
-        return (UNASSIGNED, NEW, SKIP) if self.may_add else (UNASSIGNED, SKIP)
+        return (UNASSIGNED, NEW, SKIP) if self.may_add_projects else (UNASSIGNED, SKIP)
 
     def _find_outdated_rows(self) -> set[str]:
         """Return the rows for which the ledger, or another row, has newer spending."""
@@ -165,20 +166,22 @@ class SheetPreview:
         return [replace(row, rank=rank) for rank, row in enumerate(rows, last_rank + 1)]
 
     @property
-    def unowned(self) -> int:
+    def unowned_project_count(self) -> int:
         """The number of new projects whose owner is neither a registered office nor the unit's own office."""
         return sum(not (project.owner or is_own_office(project.owner_name, self.unit)) for project in self.projects)
 
-    def unfunded(self, result: str) -> int:
+    def unfunded_total(self, result: str) -> int:
         """Return the total of the rows that have this screening result and get no budget."""
         return sum(
-            line.allotted or 0 for line in self.lines.values() if line.result == result and budget_of(line) is None
+            line.allotted or 0
+            for line in self.lines.values()
+            if line.result == result and received_budget(line) is None
         )
 
     @cached_property
-    def other_budgets(self) -> dict[RowTarget, int]:
+    def differing_budgets(self) -> dict[RowTarget, int]:
         """The budgets that the sheet states differently from the ledger."""
-        stated = {target: sum_known_amounts(*map(budget_of, lines)) for target, lines in self.by_target().items()}
+        stated = {target: sum_known_amounts(*map(received_budget, lines)) for target, lines in self.by_target().items()}
         return {
             target: budget
             for target, budget in stated.items()
@@ -194,7 +197,9 @@ class SheetPreview:
         moved = select(Movement.id).where(Movement.year_id == (self.year.id if self.year else 0)).limit(1)
         basis = self.targets.position.basis
         return (
-            self.may_add and (not basis or basis.kind == StatementKind.REGISTERED) and not self._session.scalar(moved)
+            self.may_add_projects
+            and (not basis or basis.kind == StatementKind.REGISTERED)
+            and not self._session.scalar(moved)
         )
 
     @cached_property
@@ -219,7 +224,7 @@ class SheetPreview:
     def _ledger_position(self, target: RowTarget | None, day: dt.date) -> BudgetPosition:
         """Return the money with which a row is compared. A report that is newer than the row does not count."""
         recorded = sum_positions(
-            self.targets.position.of(activity.id) for activity in (target.activities if target else ())
+            self.targets.position.activity_or_pool(activity.id) for activity in (target.activities if target else ())
         )
         if target and self._has_newer_report(target, day):
             imported = self.targets.position.imported
@@ -231,7 +236,7 @@ class SheetPreview:
     def _find_doubts(self, target: RowTarget | None, lines: Sequence[ProgressLine]) -> Iterator[DoubtfulFigure]:
         recorded = self._ledger_position(target, lines[0].as_of or self.answers.as_of)
         paid = sum_known_amounts(*(line.paid for line in lines))
-        sheet_budget = sum_known_amounts(*map(budget_of, lines))
+        sheet_budget = sum_known_amounts(*map(received_budget, lines))
         spent = (paid or 0) + sum(line.unpaid or 0 for line in lines)
         budget = min((amount for amount in (sheet_budget, recorded.budget) if amount is not None), default=None)
         if (

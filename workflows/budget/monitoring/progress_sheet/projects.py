@@ -1,6 +1,6 @@
 """Creates projects from the rows of a progress sheet that are new to the budget year.
 
-Where the names agree, a project is linked to the development plan. `Surroundings` resolves the names of the unit's
+Where the names agree, a project is linked to the development plan. `OfficeAndAreaMatcher` resolves the names of the unit's
 offices and places.
 """
 
@@ -18,9 +18,9 @@ from workflows.budget.ledger.years import ActivityRow, ProjectRow
 from workflows.budget.readers.progress.records import ProgressLine
 from workflows.imports.readers.values.areas import DISTRICT
 from workflows.plans.content.linking.source_editions import source_for_year
-from workflows.plans.content.objects.issue_numbers import label_of
+from workflows.plans.content.objects.issue_numbers import item_label
 from workflows.plans.content.objects.kinds import Issue, Project
-from workflows.plans.content.objects.name_matching import Surroundings, key_of
+from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher, matching_key
 
 SHEET_UID_PREFIX = "sheet-"
 """The uid prefix of a project that is not known to be in the development plan."""
@@ -32,8 +32,8 @@ def new_projects(
     """Group rows into projects. Each row becomes an activity whose uid is the row's key."""
     groups: dict[object, dict[str, ProgressLine]] = {}
     for key, line in lines.items():  # Each office reports on its own part of a shared project.
-        groups.setdefault((key_of(line.name), line.unit) if line.activity else key, {})[key] = line
-    surroundings = Surroundings.of(session, unit)
+        groups.setdefault((matching_key(line.name), line.unit) if line.activity else key, {})[key] = line
+    surroundings = OfficeAndAreaMatcher.of(session, unit)
     source = source_for_year(session, unit, fiscal_year)
     find_office = cache(surroundings.office)
     rows = [_build_project_row(group, surroundings) for group in groups.values()]
@@ -41,17 +41,19 @@ def new_projects(
     if source is None:
         return rows
     content = source.content(session)
-    issues = {key_of(issue.body.name): issue for issue in content.every(Issue)}
-    planned = {key_of(project.body.name): project for project in content.every(Project) if project.uid not in used_uids}
+    issues = {matching_key(issue.body.name): issue for issue in content.every(Issue)}
+    planned = {
+        matching_key(project.body.name): project for project in content.every(Project) if project.uid not in used_uids
+    }
     counts = Counter(
-        key_of(name)
+        matching_key(name)
         for name in (*(row.name for row in rows), *(project.body.name for project in content.every(Project)))
     )
 
     def link_to_plan(row: ProjectRow) -> ProjectRow:
-        if row.issue_name and (issue := issues.get(key_of(row.issue_name))):
-            row = replace(row, issue_uid=issue.uid, issue_name=label_of(content, issue))
-        name = key_of(row.name)
+        if row.issue_name and (issue := issues.get(matching_key(row.issue_name))):
+            row = replace(row, issue_uid=issue.uid, issue_name=item_label(content, issue))
+        name = matching_key(row.name)
         if name not in planned or counts[name] != 1 + 1:  # once in the sheet and once in the plan
             return row
         plan_row = project_row(content, planned[name])
@@ -79,7 +81,7 @@ def new_projects(
     return [link_to_plan(row) for row in rows]
 
 
-def _build_project_row(lines: Mapping[str, ProgressLine], surroundings: Surroundings) -> ProjectRow:
+def _build_project_row(lines: Mapping[str, ProgressLine], surroundings: OfficeAndAreaMatcher) -> ProjectRow:
     key, first = next(iter(lines.items()))
     activities = [
         ActivityRow(uid, line.activity, district=_district(line, surroundings)) for uid, line in lines.items()
@@ -96,10 +98,10 @@ def _build_project_row(lines: Mapping[str, ProgressLine], surroundings: Surround
         rank=first.rank,
         flagship=first.flagship,
         # The Thai text means "administration expenses".
-        administration=key_of(first.name).startswith(key_of("ค่าใช้จ่ายในการบริหารงาน")),
+        administration=matching_key(first.name).startswith(matching_key("ค่าใช้จ่ายในการบริหารงาน")),
     )
 
 
-def _district(line: ProgressLine, surroundings: Surroundings) -> str:
+def _district(line: ProgressLine, surroundings: OfficeAndAreaMatcher) -> str:
     area = surroundings.areas.certain_area(line.place or line.title, may_be_bare=bool(line.place)) or ""
     return area[:DISTRICT] if area.isdecimal() else ""

@@ -14,7 +14,7 @@ from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
 
 
-def release_year(uow: Context, year_id: int, previewed: str | None = None) -> None:
+def publish_year_progress(uow: Context, year_id: int, previewed: str | None = None) -> None:
     """Replace the public snapshot. Releasing the same content twice changes nothing.
 
     Raises:
@@ -34,7 +34,7 @@ def release_year(uow: Context, year_id: int, previewed: str | None = None) -> No
     log_year_event(uow, year_id, LedgerAction.PUBLISHED)
 
 
-def withdraw_year(uow: Context, year_id: int) -> None:
+def unpublish_year_progress(uow: Context, year_id: int) -> None:
     """Remove a year from the public site. Earlier releases do not become public again."""
     writable_year(uow, year_id)
     if current := current_release(uow.session, year_id):

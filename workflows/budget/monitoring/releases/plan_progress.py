@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from workflows.budget.ledger.origins import match_projects
 from workflows.budget.monitoring.project_status import ProjectStatus
 from workflows.budget.monitoring.releases import snapshot
-from workflows.budget.monitoring.releases.queries import find_released, released_years
+from workflows.budget.monitoring.releases.queries import find_published_year, released_years
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content
@@ -42,7 +42,7 @@ def released_progress(session: Session, document: Document, content: Content) ->
     names = {project.uid: project.body.name for project in content.every(Project)}
     progress: dict[str, ReleasedProgress] = {}
     for year in sorted(set(map(to_buddhist_year, years)) & set(released_years(session, document.unit))):
-        release = find_released(session, document.unit, year)
+        release = find_published_year(session, document.unit, year)
         projects = release.snapshot.projects if release else ()
         uids = match_projects({project.uid: project.name for project in projects}, names)
         for project in projects:

@@ -11,11 +11,11 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session, undefer
 
 from workflows.budget.ledger.balances import load_year_position
-from workflows.budget.ledger.breakdown import breakdown_of, sum_breakdowns
+from workflows.budget.ledger.breakdown import budget_breakdown, sum_breakdowns
 from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
-from workflows.budget.ledger.projects_from_plan import brief_of
+from workflows.budget.ledger.projects_from_plan import load_project_brief
 from workflows.budget.ledger.states import ProjectState
-from workflows.budget.monitoring.project_status import ProjectStatus, status_of
+from workflows.budget.monitoring.project_status import ProjectStatus, determine_project_status
 from workflows.budget.monitoring.releases.snapshot import (
     SHARED,
     ReleasedActivity,
@@ -25,19 +25,19 @@ from workflows.budget.monitoring.releases.snapshot import (
 )
 from workflows.budget.monitoring.reports.status import ReportedStatus, reported_statuses
 from workflows.core.personal_data.masking import PUBLIC_ANSWER
-from workflows.imports.readers.values.areas import DISTRICT, Areas
+from workflows.imports.readers.values.areas import DISTRICT, AreaLookup
 from workflows.plans.content.objects import kinds
-from workflows.plans.content.objects.name_matching import Surroundings
+from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 
 
 def build_snapshot(session: Session, year: BudgetYear, today: dt.date) -> ReleaseSnapshot:
     """Return the funded and cancelled projects with masked texts. Requests without money stay private."""
     position = load_year_position(session, year.id)
     statuses = reported_statuses(session, [year.id], today)
-    areas = Surroundings.of(session, year.unit).areas
+    areas = OfficeAndAreaMatcher.of(session, year.unit).areas
     days = position.activity_dates()
     money = {
-        activity_id: breakdown_of(position, activity_position)
+        activity_id: budget_breakdown(position, activity_position)
         for activity_id, activity_position in position.activities.items()
     }
     activities = defaultdict(list)
@@ -59,7 +59,7 @@ def build_snapshot(session: Session, year: BudgetYear, today: dt.date) -> Releas
                 for activity in listed
             )
             spending_on = min((days[activity.id] for activity in listed if activity.id in days), default=None)
-            status = status_of(row, position, statuses.get(row.id))
+            status = determine_project_status(row, position, statuses.get(row.id))
             project = ReleasedProject(
                 id=row.id,
                 uid=row.uid,
@@ -72,7 +72,7 @@ def build_snapshot(session: Session, year: BudgetYear, today: dt.date) -> Releas
             )
             projects.append(_with_progress(project, statuses.get(row.id)))
     # Listed activities were removed from `money` above, so it now holds only the money outside the listed projects.
-    rest = breakdown_of(position, position.outside_activities)
+    rest = budget_breakdown(position, position.outside_activities)
     outside = sum_breakdowns(breakdown for breakdown in (rest, *money.values()) if holds_money(breakdown))
     dates = position.dates
     leftover = max(0, min(position.leftover, rest.uncommitted or 0))
@@ -96,7 +96,7 @@ def _with_progress(project: ReleasedProject, progress: ReportedStatus | None) ->
     )
 
 
-def _activity_districts(project: YearProject, activities: Sequence[YearActivity], areas: Areas) -> dict[str, str]:
+def _activity_districts(project: YearProject, activities: Sequence[YearActivity], areas: AreaLookup) -> dict[str, str]:
     """Return the district of each activity by uid.
 
     The district comes from a planner's correction, or else from the registered sheet, the places in the plan or the
@@ -104,7 +104,7 @@ def _activity_districts(project: YearProject, activities: Sequence[YearActivity]
     """
     if "district" in project.corrected or (project.amended and project.district):
         return {activity.uid: project.district or SHARED for activity in activities}
-    if project.district or (brief := brief_of(project)) is None:
+    if project.district or (brief := load_project_brief(project)) is None:
         return {activity.uid: activity.district or project.district or SHARED for activity in activities}
     places = {activity.uid: activity.body.places for activity in brief.every(kinds.Activity)}
     title = "" if any(brief_project.body.places for brief_project in brief.every(kinds.Project)) else project.name

@@ -39,7 +39,7 @@ def current_release(session: Session, year_id: int) -> DeliveryRelease | None:
     return session.scalar(select(DeliveryRelease).filter_by(year_id=year_id).where(_CURRENT))
 
 
-def snapshot_of(session: Session, release: DeliveryRelease) -> ReleaseSnapshot:
+def load_release_snapshot(session: Session, release: DeliveryRelease) -> ReleaseSnapshot:
     """Return the snapshot that a release published."""
     return read_snapshot(current_content(session, release))
 
@@ -50,17 +50,19 @@ def released_years(session: Session, unit: str) -> list[int]:
     return sorted(session.scalars(years), reverse=True)
 
 
-def find_released(session: Session, unit: str, fiscal_year: int) -> ReleasedYear | None:
+def find_published_year(session: Session, unit: str, fiscal_year: int) -> ReleasedYear | None:
     """Return a year's snapshot if it is public."""
     query = select(DeliveryRelease).options(undefer(DeliveryRelease.content)).join(BudgetYear).where(_CURRENT)
     query = query.where(BudgetYear.unit == unit, BudgetYear.fiscal_year == fiscal_year)
     row = session.scalar(query) if fiscal_year <= dt.MAXYEAR else None
-    return ReleasedYear(unit, fiscal_year, day_of(row.recorded_at), snapshot_of(session, row)) if row else None
+    return (
+        ReleasedYear(unit, fiscal_year, day_of(row.recorded_at), load_release_snapshot(session, row)) if row else None
+    )
 
 
-def released_name(session: Session, unit: str, uid: str) -> str | None:
+def published_project_name(session: Session, unit: str, uid: str) -> str | None:
     """Return a project's name in the latest public year that lists it."""
-    releases = filter(None, (find_released(session, unit, year) for year in released_years(session, unit)))
+    releases = filter(None, (find_published_year(session, unit, year) for year in released_years(session, unit)))
     return next(
         (project.name for release in releases for project in release.snapshot.projects if project.uid == uid), None
     )
@@ -73,7 +75,7 @@ def released_promises(session: Session, group_id: int) -> list[tuple[ReleasedYea
     """
     promised = {}
     for promise in promises_of_group(session, group_id):
-        if release := find_released(session, promise.year.unit, promise.year.fiscal_year):
+        if release := find_published_year(session, promise.year.unit, promise.year.fiscal_year):
             project = release.snapshot.project(promise.project.id) if promise.project else None
             promised[release.fiscal_year, project] = release, project
     return list(promised.values())

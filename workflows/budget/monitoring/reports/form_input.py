@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Final
 
-from workflows.budget.ledger.projects_from_plan import brief_of
+from workflows.budget.ledger.projects_from_plan import load_project_brief
 from workflows.budget.monitoring.reports.money_input import input_name, money_inputs, read_money, repeated_spending
 from workflows.budget.monitoring.reports.periods import next_month
 from workflows.budget.monitoring.reports.queries import ProjectProgress
@@ -55,7 +55,7 @@ class ReportFormReply:
 
 def kind_of_work(row: ProjectProgress) -> Works | None:
     """Return the kind of work that the proposal declares, or else the only kind that the name suggests."""
-    brief = brief_of(row.project)
+    brief = load_project_brief(row.project)
     item = brief.items.get(row.project.uid) if brief else None
     if item and isinstance(item.body, Project) and item.body.request and item.body.request.facts.works:
         return item.body.request.facts.works
@@ -77,7 +77,9 @@ def can_repeat(status: ReportedStatus | None, today: dt.date) -> bool:
     return status is not None and (status.closed or (status.expected_end or dt.date.min) >= today)
 
 
-def read_reply(rows: Sequence[ProjectProgress], answers: object, today: dt.date, *, complete: bool) -> ReportFormReply:
+def read_report_form(
+    rows: Sequence[ProjectProgress], answers: object, today: dt.date, *, require_all: bool
+) -> ReportFormReply:
     """Read the form's answers by project id. With `require_all`, every project that owes a report needs one."""
     reply = ReportFormReply()
     for row in rows:
@@ -92,7 +94,7 @@ def read_reply(rows: Sequence[ProjectProgress], answers: object, today: dt.date,
             reply.reports.append(
                 NewReport(project_id, today, source=ReportSource.UNCHANGED, spending=repeated_spending(row.activities))
             )
-        elif values["answer"] or (complete and row.waiting):
+        elif values["answer"] or (require_all and row.waiting):
             reply.problems[project_id, "answer"] = "unanswered" if can_repeat(row.status, today) else "needs_update"
     return reply
 

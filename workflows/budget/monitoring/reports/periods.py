@@ -13,12 +13,12 @@ from workflows.budget.ledger.command_support import writable_year
 from workflows.budget.ledger.follow_up import first_day
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.monitoring.reports.models import ReportSchedule, ReportSetting
-from workflows.budget.monitoring.reports.queries import funded_project_progress, open_period
+from workflows.budget.monitoring.reports.queries import current_report_period_end, funded_project_progress
 from workflows.core.calendar.local_time import day_of, moment_of
 from workflows.core.fiscal_years import fiscal_year
 
 # The name under which the process's service task calls `request_reports`.
-WORK: Final = "progress.request"
+REQUEST_REPORTS_HANDLER: Final = "progress.request"
 
 
 def is_monthly(session: Session, unit: str) -> bool:
@@ -55,7 +55,7 @@ def request_reports(context: HandlerContext) -> dict[str, object]:
         # The period ended on the day before the current month or quarter began.
         month = today.month if is_monthly(session, year.unit) else today.month - (today.month - 1) % 3
         end = dt.date(today.year, month, 1) - dt.timedelta(days=1)
-        if unfinished and end >= opened and end > (open_period(session, year.id) or first_day(year)):
+        if unfinished and end >= opened and end > (current_report_period_end(session, year.id) or first_day(year)):
             session.merge(ReportSchedule(year_id=year.id, period_end=end, check_at=context.now))
             session.flush()
         today = max(today, first_day(year))

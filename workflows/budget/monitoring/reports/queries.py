@@ -14,7 +14,7 @@ from workflows.budget.ledger.balances import BudgetPosition, YearPosition, load_
 from workflows.budget.ledger.models import YearActivity, YearProject
 from workflows.budget.ledger.reconciliation import SpendingFigure
 from workflows.budget.monitoring.reports.models import ReportRequest, ReportSchedule
-from workflows.budget.monitoring.reports.status import ReportedStatus, is_followed, reported_statuses
+from workflows.budget.monitoring.reports.status import ReportedStatus, is_progress_monitored, reported_statuses
 
 
 class FundedActivity(NamedTuple):
@@ -48,7 +48,7 @@ class ProjectProgress:
         return self.status is not None and self.status.closed and not self.owes_payment
 
 
-def open_period(session: Session, year_id: int) -> dt.date | None:
+def current_report_period_end(session: Session, year_id: int) -> dt.date | None:
     """Return the last day of the latest period for which reports were requested."""
     return session.scalar(select(ReportSchedule.period_end).filter_by(year_id=year_id))
 
@@ -66,19 +66,23 @@ def spending_dates(session: Session, year_id: int, position: YearPosition) -> di
 
 
 def funded_project_progress(
-    session: Session, year_id: int, today: dt.date, *, briefs: bool = False
+    session: Session, year_id: int, today: dt.date, *, load_briefs: bool = False
 ) -> list[ProjectProgress]:
     """Return a year's funded projects by rank. `load_briefs` adds the descriptions that the report form needs."""
-    return [row for row in all_progress(session, year_id, today, briefs=briefs) if is_followed(row.project, row.money)]
+    return [
+        row
+        for row in all_progress(session, year_id, today, load_briefs=load_briefs)
+        if is_progress_monitored(row.project, row.money)
+    ]
 
 
-def all_progress(session: Session, year_id: int, today: dt.date, *, briefs: bool = False) -> list[ProjectProgress]:
+def all_progress(session: Session, year_id: int, today: dt.date, *, load_briefs: bool = False) -> list[ProjectProgress]:
     """Return all of a year's projects by rank, including those that owe no reports."""
     position = load_year_position(session, year_id)
     statuses = reported_statuses(session, [year_id], today)
-    period_end = open_period(session, year_id)
+    period_end = current_report_period_end(session, year_id)
     query = select(YearProject).filter_by(year_id=year_id).order_by(YearProject.rank.nulls_last(), YearProject.id)
-    projects = session.scalars(query.options(undefer(YearProject.brief)) if briefs else query)
+    projects = session.scalars(query.options(undefer(YearProject.brief)) if load_briefs else query)
     return [_build_project_progress(project, position, statuses.get(project.id), period_end) for project in projects]
 
 
@@ -88,7 +92,8 @@ def _build_project_progress(
     money = position.projects.get(project.id, BudgetPosition())
     activity_ids = position.project_activities.get(project.id, [])
     owes_payment = any(
-        activity_id in position.reported and position.of(activity_id).committed for activity_id in activity_ids
+        activity_id in position.reported and position.activity_or_pool(activity_id).committed
+        for activity_id in activity_ids
     )
     is_due = period_end is not None and (
         status is None or (status.as_of < period_end and (owes_payment or not status.closed))
@@ -98,18 +103,18 @@ def _build_project_progress(
         money,
         position.spending_date(activity_ids),
         status,
-        waiting=is_due and is_followed(project, money),
+        waiting=is_due and is_progress_monitored(project, money),
         ledger=position,
         activities=[
             FundedActivity(
                 id=activity_id,
                 name=position.activity_names[activity_id],
-                money=position.of(activity_id),
+                money=position.activity_or_pool(activity_id),
                 figure=position.figures.get(activity_id),
                 is_disputed=activity_id in position.disagreements,
             )
             for activity_id in activity_ids
-            if position.of(activity_id).budget
+            if position.activity_or_pool(activity_id).budget
         ],
         owes_payment=owes_payment,
     )
@@ -127,7 +132,7 @@ def projects_for_request(session: Session, request: ReportRequest, today: dt.dat
 
     The planners' request covers the projects that no office's request covers.
     """
-    rows = funded_project_progress(session, request.year_id, today, briefs=True)
+    rows = funded_project_progress(session, request.year_id, today, load_briefs=True)
     if request.office:
         return [row for row in rows if row.project.owner == request.office]
     same_period = select(ReportRequest.office).filter_by(year_id=request.year_id, period_end=request.period_end)

@@ -19,7 +19,7 @@ from workflows.budget.ledger.balances import YearPosition, load_year_position
 from workflows.budget.ledger.command_support import audit_columns, check_amount, checked_text, lock_year, writable_year
 from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry
 from workflows.budget.ledger.models import BudgetYear, ReportedSpending, YearActivity, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess, access_of
+from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
 from workflows.budget.monitoring.reports.models import CheckSchedule, ProgressReport, ReportSchedule
 from workflows.budget.monitoring.reports.queries import funded_project_progress, open_requests
 from workflows.budget.monitoring.reports.states import Milestone, ReportSource
@@ -61,7 +61,7 @@ def may_report(access: BudgetAccess, year: BudgetYear, project: YearProject) -> 
 
 def ensure_may_report(uow: UnitOfWork, year: BudgetYear, project_ids: Collection[int]) -> None:
     """Raise `BudgetNotFound` or `NotAuthorized` unless the actor may report on all these projects."""
-    access = access_of(uow)
+    access = budget_access_of(uow)
     projects = {
         project.id: project
         for project in uow.session.scalars(select(YearProject).where(YearProject.year_id == year.id))
@@ -94,7 +94,11 @@ def require_same_money(uow: UnitOfWork, year_id: int, reports: Sequence[NewRepor
     """Lock a year, and refuse amounts that were checked against money that has changed since."""
     lock_year(uow, year_id)
     position = load_year_position(uow.session, year_id)
-    if any(position.of(activity_id) != seen.of(activity_id) for report in reports for activity_id in report.spending):
+    if any(
+        position.activity_or_pool(activity_id) != seen.activity_or_pool(activity_id)
+        for report in reports
+        for activity_id in report.spending
+    ):
         raise BudgetChanged
 
 

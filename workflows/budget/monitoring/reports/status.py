@@ -77,7 +77,7 @@ class ReportedStatus:
         return self.days_late > 0
 
 
-def is_followed(project: YearProject, position: BudgetPosition | None) -> bool:
+def is_progress_monitored(project: YearProject, position: BudgetPosition | None) -> bool:
     """Return whether a project is active and has money left, so that its progress is monitored."""
     funded = position is not None and (position.budget or 0) > position.lapsed + position.returned
     return funded and project.state == ProjectState.ACTIVE and not project.administration

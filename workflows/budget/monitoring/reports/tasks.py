@@ -16,7 +16,7 @@ import engine
 from engine import Prepared, UnitOfWork
 from workflows.budget.ledger.command_support import lock_year
 from workflows.budget.ledger.models import BudgetYear, YearEvent
-from workflows.budget.monitoring.reports.form_input import read_reply
+from workflows.budget.monitoring.reports.form_input import read_report_form
 from workflows.budget.monitoring.reports.models import ReportRequest, ReportSchedule
 from workflows.budget.monitoring.reports.queries import ProjectProgress, funded_project_progress, projects_for_request
 from workflows.budget.monitoring.reports.recording import NewReport, append_reports
@@ -32,7 +32,7 @@ from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import group
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.processes.bindings.binding import ActionEffects, Binding
-from workflows.processes.contracts import Action, Ground, Reason, single_task
+from workflows.processes.contracts import Action, Ground, Reason, single_task_contract
 
 RECORD: Final = Action("report.record", "report_progress")
 _REPORT_STEP_REASON: Final = Reason(
@@ -142,10 +142,10 @@ def _unlink_task(_acting: ActorContext, request: ReportRequest, event: engine.ev
 
 
 def answered_reports(
-    projects: Sequence[ProjectProgress], event: engine.events.TaskCompleted, today: dt.date, *, complete: bool
+    projects: Sequence[ProjectProgress], event: engine.events.TaskCompleted, today: dt.date, *, require_all: bool
 ) -> list[NewReport]:
     """Return the reports with which a task was completed, or raise `IncompleteReport`."""
-    reply = read_reply(projects, event.variables.get(VARIABLE), today, complete=complete)
+    reply = read_report_form(projects, event.variables.get(VARIABLE), today, require_all=require_all)
     for (project_id, name), problem in reply.problems.items():
         raise IncompleteReport(project_id=project_id, field=name, problem=problem)
     return reply.reports
@@ -156,14 +156,14 @@ def _record_answers(acting: ActorContext, request: ReportRequest, event: engine.
     today = day_of(acting.now)
     lock_year(acting, request.year_id)
     projects = projects_for_request(acting.session, request, today)
-    reports = answered_reports(projects, event, today, complete=True)
+    reports = answered_reports(projects, event, today, require_all=True)
     append_reports(acting, request.year_id, reports, {report.project_id: event.due_at for report in reports})
     _unlink_task(acting, request, event)
 
 
 # Connects the process to the `ReportRequest` row, so that the events of its task update the row.
 REPORT: Final[Binding[ReportRequest]] = Binding(
-    single_task(PROGRESS_REPORT, RECORD, _REPORT_STEP_REASON),
+    single_task_contract(PROGRESS_REPORT, RECORD, _REPORT_STEP_REASON),
     ReportRequest.process_instance_id,
     {RECORD: ActionEffects(opened=_link_task, completed=_record_answers, cancelled=_unlink_task)},
 )

@@ -21,12 +21,12 @@ from engine import NotAuthorized, UnitOfWork
 from workflows.budget.ledger.command_support import checked_text, lock_year
 from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry
 from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess, access_of, readable_year
+from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of, readable_year
 from workflows.budget.monitoring.reports.queries import ProjectProgress, funded_project_progress
 from workflows.budget.monitoring.reports.recording import append_reports
 from workflows.budget.monitoring.reports.tasks import answered_reports
 from workflows.budget.monitoring.signals.models import Signal, SignalDecision, SignalItem
-from workflows.budget.monitoring.signals.queries import lock_check, signal_of
+from workflows.budget.monitoring.signals.queries import get_year_signal, lock_year_signals
 from workflows.budget.monitoring.signals.states import ANSWERED_BY_REPORT, UNIT, SignalState, WarningRule
 from workflows.budget.monitoring.signals.summary import item_states, summarize_signal
 from workflows.core.calendar.local_time import day_of
@@ -40,10 +40,10 @@ from workflows.organization.positions.capacities import filter_filled_positions
 from workflows.organization.roles import group, split_group
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.processes.bindings.binding import ActionEffects, Binding
-from workflows.processes.contracts import Action, Ground, Reason, single_task
+from workflows.processes.contracts import Action, Ground, Reason, single_task_contract
 
 ACT_ON_WARNING: Final = Action("warning.act", "act_on_warning")
-_INSTRUCTION: Final = Reason(
+_WARNING_STEP_REASON: Final = Reason(
     Ground.RECORD,
     "This step passes on the instruction about a warning, and records what was done.",
     "ขั้นตอนนี้แจ้งข้อสั่งการเรื่องสัญญาณเตือน และใช้บันทึกผลการดำเนินการ",
@@ -72,22 +72,24 @@ class InvalidDate(DomainError):
     code = "signal_date_invalid"
 
 
-def may_decide(access: BudgetAccess, unit: str) -> bool:
+def is_planner_or_leader(access: BudgetAccess, unit: str) -> bool:
     """Return whether a user is one of the unit's planners or leaders."""
     return access.may_write(unit) or any(group(role, unit) in access.groups for role in LEADERS)
 
 
 def lock_signal_for_decision(uow: UnitOfWork, year_id: int, signal_id: int) -> Signal:
     """Lock and return a signal, or raise `BudgetNotFound` or `NotAuthorized`."""
-    access = access_of(uow)
+    access = budget_access_of(uow)
     unit = readable_year(uow.session, year_id, access).unit
-    if not may_decide(access, unit):
+    if not is_planner_or_leader(access, unit):
         message = f"Only the planners and leaders of {unit} may decide on its warnings."
         raise NotAuthorized(message, act="keep_budget", unit=unit)
-    return _lock_and_refresh(uow, signal_of(uow.session, year_id, signal_id))
+    return _lock_and_refresh(uow, get_year_signal(uow.session, year_id, signal_id))
 
 
-def recipients(session: Session, unit: str, items: Sequence[SignalItem], now: dt.datetime) -> dict[str, list[str]]:
+def item_keys_by_assignee(
+    session: Session, unit: str, items: Sequence[SignalItem], now: dt.datetime
+) -> dict[str, list[str]]:
     """Return the items' keys by their owner's position. The planners get the items of offices without staff."""
     query = select(YearProject.id, Unit.kind, Unit.code).join(Unit, Unit.code == YearProject.owner)
     query = query.where(Unit.kind.in_(OWNER_ROLES), Unit.closed_at.is_(None))
@@ -111,7 +113,7 @@ def assign_signal_items(
 ) -> None:
     """Give the undecided items to the planners as one task. With `to=OWNERS`, each owner gets one for its projects."""
     signal = lock_signal_for_decision(uow, year_id, signal_id)
-    check_date(uow, due_on, "due_on")
+    require_date_within_next_year(uow, due_on, "due_on")
     instruction = checked_text(instruction, "instruction")
     if to not in ("", OWNERS):
         raise InvalidEntry(field="to")
@@ -120,7 +122,7 @@ def assign_signal_items(
     year = uow.session.get_one(BudgetYear, year_id)
     tasks = {planner_of(year.unit): [item.key for item in items]}
     if to and not signal.is_opportunity:
-        tasks = recipients(uow.session, year.unit, items, uow.now)
+        tasks = item_keys_by_assignee(uow.session, year.unit, items, uow.now)
     subject = f"{_SUBJECTS[signal.rule]} พ.ศ. {year.fiscal_year}"
     for position, keys in tasks.items():
         decision = _record_decision(uow, signal, SignalState.ASSIGNED, keys, position=position, instruction=instruction)
@@ -136,15 +138,15 @@ def postpone_or_dismiss(
     reason = checked_text(reason, "reason", required=True)
     state = SignalState.POSTPONED if until else SignalState.DISMISSED
     if until:
-        check_date(uow, until, "until")
+        require_date_within_next_year(uow, until, "until")
     if items := _items_to_decide(uow, signal, state):
         _record_decision(uow, signal, state, [item.key for item in items], comment=reason, until=until)
 
 
-def reopen_signal(uow: UnitOfWork, year_id: int, signal_id: int, *, seen: int | None = None) -> None:
+def reopen_signal(uow: UnitOfWork, year_id: int, signal_id: int, *, seen_decision_count: int | None = None) -> None:
     """Cancel a signal's postponements and dismissals, unless it has decisions that the user has not seen."""
     signal = lock_signal_for_decision(uow, year_id, signal_id)
-    if seen not in (None, len(signal.decisions)):
+    if seen_decision_count not in (None, len(signal.decisions)):
         raise BudgetChanged
     for decision in signal.decisions:
         if decision.state in (SignalState.POSTPONED, SignalState.DISMISSED):
@@ -152,7 +154,7 @@ def reopen_signal(uow: UnitOfWork, year_id: int, signal_id: int, *, seen: int | 
     summarize_signal(signal, day_of(uow.now))
 
 
-def meet_need(uow: UnitOfWork, year_id: int, signal_id: int, key: str, project: str) -> None:
+def record_project_for_need(uow: UnitOfWork, year_id: int, signal_id: int, key: str, project: str) -> None:
     """Record the project that meets a need raised in opinions. The published answer does not change."""
     signal = lock_signal_for_decision(uow, year_id, signal_id)
     project = checked_text(project, "project", required=True)
@@ -180,7 +182,7 @@ def projects_to_report(session: Session, decision: SignalDecision, today: dt.dat
     flagged = {item.project_id for item in signal.items if item.active}
     return [
         replace(row, waiting=row.project.id in flagged and not row.closed)
-        for row in funded_project_progress(session, signal.year_id, today, briefs=True)
+        for row in funded_project_progress(session, signal.year_id, today, load_briefs=True)
         if str(row.project.id) in decision.item_keys and (is_planner or row.project.owner == office)
     ]
 
@@ -223,7 +225,9 @@ def _await_action(acting: ActorContext, decision: SignalDecision, _event: engine
 def _record_action(acting: ActorContext, decision: SignalDecision, event: engine.events.TaskCompleted) -> None:
     """Record the reply and its progress reports. Only the rules decide whether the warning ends."""
     today = day_of(acting.now)
-    if reports := answered_reports(projects_to_report(acting.session, decision, today), event, today, complete=False):
+    if reports := answered_reports(
+        projects_to_report(acting.session, decision, today), event, today, require_all=False
+    ):
         append_reports(acting, acting.session.get_one(Signal, decision.signal_id).year_id, reports, {})
     decision.replied_by = acting.actor.id
     decision.replied_at = acting.now
@@ -250,7 +254,7 @@ def _summarize(acting: ActorContext, decision: SignalDecision) -> None:
 
 # Connects the process to the `SignalDecision` row, so that the events of its task update the row.
 WARNING: Final[Binding[SignalDecision]] = Binding(
-    single_task(WARNING_ACTION, ACT_ON_WARNING, _INSTRUCTION),
+    single_task_contract(WARNING_ACTION, ACT_ON_WARNING, _WARNING_STEP_REASON),
     SignalDecision.process_instance_id,
     {ACT_ON_WARNING: ActionEffects(opened=_await_action, completed=_record_action, cancelled=_cancel)},
     lock=_lock_signal,
@@ -260,12 +264,12 @@ WARNING: Final[Binding[SignalDecision]] = Binding(
 
 def _lock_and_refresh(uow: Context, signal: Signal) -> Signal:
     lock_year(uow, signal.year_id)  # A reply appends reports, and the year is always locked before its signals.
-    lock_check(uow.session, signal.year_id)
+    lock_year_signals(uow.session, signal.year_id)
     uow.session.expire(signal)
     return signal
 
 
-def check_date(uow: UnitOfWork, day: dt.date, field: str) -> None:
+def require_date_within_next_year(uow: UnitOfWork, day: dt.date, field: str) -> None:
     """Raise `InvalidDate` unless a day is between tomorrow and one year from today."""
     if not 0 < (day - day_of(uow.now)).days <= _MAX_DAYS:
         raise InvalidDate(field=field)

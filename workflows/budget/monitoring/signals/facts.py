@@ -20,10 +20,10 @@ from workflows.budget.ledger.states import StatementKind
 from workflows.budget.monitoring.indicators import IndicatorStatus, indicators_of_plans, plans_in_force
 from workflows.budget.monitoring.national import figures
 from workflows.budget.monitoring.national.models import SpendingReport
-from workflows.budget.monitoring.national.targets import SpendingTargets, targets_for
-from workflows.budget.monitoring.project_status import ProjectStatus, status_of
+from workflows.budget.monitoring.national.targets import SpendingTargets, spending_targets_by_scope
+from workflows.budget.monitoring.project_status import ProjectStatus, determine_project_status
 from workflows.budget.monitoring.reports.models import ProgressReport
-from workflows.budget.monitoring.reports.status import ReportedStatus, is_followed, reported_statuses
+from workflows.budget.monitoring.reports.status import ReportedStatus, is_progress_monitored, reported_statuses
 from workflows.budget.monitoring.signals.models import Signal, SignalItem
 from workflows.budget.monitoring.signals.states import WarningRule
 from workflows.budget.project_changes.queries import standby_projects
@@ -31,7 +31,7 @@ from workflows.core.calendar.local_time import day_of, end_of
 from workflows.core.fiscal_years import fiscal_month_end, fiscal_year
 from workflows.plans.content.objects.kinds import Activity, ProjectSet
 from workflows.plans.content.objects.kinds import Project as PlanProject
-from workflows.plans.content.public_editions import find_sealed
+from workflows.plans.content.public_editions import find_public_content
 from workflows.plans.models import IS_ADMITTED, Consultation, Document, Effect, Opinion, OpinionGroup
 from workflows.plans.states import Disposition, EffectKind
 
@@ -99,7 +99,7 @@ def _has_project(session: Session, group: OpinionGroup, consultation: Consultati
     if not uids:
         return False
     for number in {consultation.edition_number, consultation.amended_number} - {None}:
-        content = find_sealed(session, plan, number)
+        content = find_public_content(session, plan, number)
         items = content.items if content else {}
         if any(isinstance(items[uid].body, PlanProject | Activity | ProjectSet) for uid in uids if uid in items):
             return True
@@ -166,9 +166,9 @@ def gather_year_facts(session: Session, years: Sequence[BudgetYear], today: dt.d
         select(YearProject).where(YearProject.year_id.in_(facts_by_year)).order_by(YearProject.id)
     ):
         money = positions[row.year_id].projects.get(row.id, BudgetPosition())
-        has_lapsed = status_of(row, positions[row.year_id], statuses.get(row.id)) == ProjectStatus.LAPSED
+        has_lapsed = determine_project_status(row, positions[row.year_id], statuses.get(row.id)) == ProjectStatus.LAPSED
         project = ProjectFacts(
-            row.id, row.name, money, statuses.get(row.id), is_followed(row, money) and not has_lapsed
+            row.id, row.name, money, statuses.get(row.id), is_progress_monitored(row, money) and not has_lapsed
         )
         facts_by_year[row.year_id].projects[row.id] = project
     for year_id, facts in facts_by_year.items():
@@ -213,7 +213,7 @@ def _add_money(session: Session, facts: YearFacts, year_id: int, position: YearP
 def _add_context(session: Session, units: dict[str, YearFacts], year: int, today: dt.date) -> None:
     """Add the national report, targets, indicators and consultation topics to each unit's facts."""
     reports = figures.latest_reports(session, units, year, today)
-    targets = targets_for(session, units, year)
+    targets = spending_targets_by_scope(session, units, year)
     plans = plans_in_force(session, units, year)
     indicators = indicators_of_plans(session, plans.values(), fiscal_year(today)) if plans else {}
     topics = large_topics(session, units, today) if year == fiscal_year(today) else {}

@@ -52,13 +52,13 @@ def last_signal_checks(session: Session, year_ids: Collection[int]) -> dict[int,
     }
 
 
-def lock_check(session: Session, year_id: int) -> SignalCheck | None:
+def lock_year_signals(session: Session, year_id: int) -> SignalCheck | None:
     """Lock and return a year's `SignalCheck` row, which serialises changes to the year's signals."""
     session.flush()
     return session.get(SignalCheck, year_id, with_for_update=True, populate_existing=True)
 
 
-def signal_of(session: Session, year_id: int, signal_id: int) -> Signal:
+def get_year_signal(session: Session, year_id: int, signal_id: int) -> Signal:
     """Return a signal of a year, or raise `BudgetNotFound`."""
     signal = session.get(Signal, signal_id) if is_valid_id(signal_id) else None
     if signal is None or signal.year_id != year_id:
@@ -66,7 +66,7 @@ def signal_of(session: Session, year_id: int, signal_id: int) -> Signal:
     return signal
 
 
-def scores_of(session: Session, unit: str) -> list[RuleScore]:
+def warning_rule_scores(session: Session, unit: str) -> list[RuleScore]:
     """Count the outcomes of all of a unit's years by rule and version."""
     counts = (func.count().filter(SignalItem.outcome.is_(value)) for value in (True, False, None))
     query = select(Signal.rule, SignalItem.version, func.count(), *counts).join_from(SignalItem, Signal)

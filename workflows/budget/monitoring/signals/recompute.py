@@ -27,7 +27,7 @@ from workflows.budget.monitoring.reports.models import ProgressReport
 from workflows.budget.monitoring.signals.commands import close_needless_tasks, lock_open_assignments
 from workflows.budget.monitoring.signals.facts import ProjectFacts, YearFacts, gather_year_facts
 from workflows.budget.monitoring.signals.models import Signal, SignalCheck, SignalItem
-from workflows.budget.monitoring.signals.queries import lock_check
+from workflows.budget.monitoring.signals.queries import lock_year_signals
 from workflows.budget.monitoring.signals.rules import RULES, Results, UnflaggedReason, WarningFinding, evaluate_rules
 from workflows.budget.monitoring.signals.states import UNIT, WarningRule
 from workflows.budget.monitoring.signals.summary import summarize_signal
@@ -47,7 +47,7 @@ _DAILY_AT: Final = dt.time(5)
 _SOURCES: Final = ("statement_id", "report_id", "spending_report_id", "national_id")
 
 
-def outcome_of(rule: str, item: SignalItem, facts: YearFacts) -> bool | None:
+def determine_item_outcome(rule: str, item: SignalItem, facts: YearFacts) -> bool | None:
     """Return whether an item's problem occurred or its opportunity was used, or None if that is not known yet."""
     # An unused opportunity counts as missed only once the year is over.
     outcome_if_unused = False if facts.today > facts.month_end(12) else None
@@ -160,7 +160,9 @@ def recompute_signals(uow: UnitOfWork, year_ids: Collection[int]) -> None:
     """Bring the signals and outcomes of these years up to date. Repeating it changes nothing."""
     session = uow.session
     today = day_of(uow.now)
-    checks = {year_id: lock_check(session, year_id) or _first_check(uow, year_id) for year_id in sorted(year_ids)}
+    checks = {
+        year_id: lock_year_signals(session, year_id) or _first_check(uow, year_id) for year_id in sorted(year_ids)
+    }
     years = session.execute(select(BudgetYear, _REVISION).where(BudgetYear.id.in_(year_ids))).all()
     all_facts = gather_year_facts(session, [year for year, _ in years], today)
     query = select(Signal).where(Signal.year_id.in_(year_ids)).execution_options(populate_existing=True)
@@ -189,7 +191,7 @@ def recompute_signals(uow: UnitOfWork, year_ids: Collection[int]) -> None:
 
 def _first_check(uow: UnitOfWork, year_id: int) -> SignalCheck:
     lock_year(uow, year_id)
-    check = lock_check(uow.session, year_id) or SignalCheck(
+    check = lock_year_signals(uow.session, year_id) or SignalCheck(
         year_id=year_id, checked_at=uow.now, revision=0, coverage={}
     )
     uow.session.add(check)
@@ -227,5 +229,5 @@ def _update_signal(signal: Signal, results: Results, facts: YearFacts) -> None:
         result = results.get(item.key)
         item.stale = result is UnflaggedReason.UNKNOWN and item.active and not _is_withdrawn(item.evidence, facts)
         item.active = item.stale or isinstance(result, WarningFinding)
-        item.outcome = outcome_of(signal.rule, item, facts)
+        item.outcome = determine_item_outcome(signal.rule, item, facts)
     summarize_signal(signal, facts.today)

@@ -318,10 +318,10 @@ def _check_indicator_pace(facts: YearFacts, indicator: indicators.IndicatorStatu
         or needed is None
     ):
         return UnflaggedReason.UNKNOWN
-    if not indicator.off_pace or (2 * achieved - needed) * indicator.sign >= 0:
+    if not indicator.off_pace or (2 * achieved - needed) * indicator.direction_sign >= 0:
         return UnflaggedReason.PASSED
     values = {"actual": actual.value, "final": final.value, "achieved": achieved, "needed": needed}
     years = {"year": actual.year, "final_year": final.year, "unit": indicator.body.unit}
     return WarningFinding(
-        indicator.body.called, facts.today, {name: str(value) for name, value in values.items()} | years
+        indicator.body.display_name, facts.today, {name: str(value) for name, value in values.items()} | years
     )

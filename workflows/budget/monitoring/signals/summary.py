@@ -25,7 +25,7 @@ def item_states(signal: Signal, today: dt.date) -> dict[SignalItem, str]:
     return {item: decided.get(item.key, default) for item in signal.items if item.active}
 
 
-def totals_of(items: Sequence[SignalItem]) -> tuple[int, int | None]:
+def signal_item_totals(items: Sequence[SignalItem]) -> tuple[int, int | None]:
     """Return the number of items and their satang. The whole unit's amount is never added to its projects'."""
     parts = [item for item in items if item.key != UNIT]
     return len(parts), sum(item.amount or 0 for item in parts or items) or None
@@ -39,7 +39,7 @@ def summarize_signal(signal: Signal, today: dt.date) -> None:
     counted = ACTIVE if signal.state in ACTIVE else (signal.state,)
     counted_items = [item for item, state in states.items() if state in counted]
     parts = [item for item in counted_items if item.key != UNIT]
-    signal.count, signal.amount = totals_of(counted_items)
+    signal.count, signal.amount = signal_item_totals(counted_items)
     signal.stale = any(item.stale for item in counted_items)
     last_flagged = max((item.as_of for item in signal.items), default=today)
     signal.as_of = min((item.as_of for item in parts or counted_items), default=last_flagged)

@@ -17,10 +17,10 @@ from engine import NotAuthorized, TaskFilter, UnitOfWork
 from workflows.budget.ledger.command_support import audit_columns, checked_text, lock_year
 from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry
 from workflows.budget.ledger.models import BudgetYear, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess, access_of, readable_project, readable_year
+from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of, readable_project, readable_year
 from workflows.budget.monitoring.reports.recording import may_report, reschedule_checks
 from workflows.budget.monitoring.reports.tasks import staffed_positions
-from workflows.budget.monitoring.signals.commands import check_date, may_decide
+from workflows.budget.monitoring.signals.commands import is_planner_or_leader, require_date_within_next_year
 from workflows.budget.monitoring.visits.checks import project_checks
 from workflows.budget.monitoring.visits.errors import CheckNotOpen
 from workflows.budget.monitoring.visits.models import Visit
@@ -54,7 +54,9 @@ class Site(NamedTuple):
 
         Planners, leaders and the project's owner record visits. Only planners can change another position's visits.
         """
-        may_record = may_report(self.access, self.year, self.project) or may_decide(self.access, self.year.unit)
+        may_record = may_report(self.access, self.year, self.project) or is_planner_or_leader(
+            self.access, self.year.unit
+        )
         # `capacity` holds the position in which the visit's author was working.
         is_own_visit = visit is None or split_capacity(visit.capacity)[0] in self.access.groups
         return may_record and (is_own_visit or self.access.may_write(self.year.unit))
@@ -66,9 +68,9 @@ class Site(NamedTuple):
             raise NotAuthorized(message, act="keep_budget", unit=self.year.unit)
 
 
-def site_of(session: Session, year_id: int, project_id: int, access: BudgetAccess) -> Site:
+def load_project_site(session: Session, year_id: int, project_id: int, access: BudgetAccess) -> Site:
     """Return the `Site` of a project that the user may read, or raise `BudgetNotFound`."""
-    year = readable_year(session, year_id, access, whole=False)
+    year = readable_year(session, year_id, access, require_full_access=False)
     return Site(year, readable_project(session, year, project_id, access), access)
 
 
@@ -77,13 +79,13 @@ def readable_visit(session: Session, year_id: int, visit_id: int, access: Budget
     visit = session.get(Visit, visit_id, populate_existing=True) if is_valid_id(visit_id) else None
     if visit is None or visit.withdrawn:
         raise BudgetNotFound(visit_id=visit_id)
-    return site_of(session, year_id, visit.project_id, access), visit
+    return load_project_site(session, year_id, visit.project_id, access), visit
 
 
 def editable_visit(uow: UnitOfWork, year_id: int, visit_id: int) -> tuple[Site, Visit]:
     """Lock the year and return a visit, or raise `BudgetNotFound` or `NotAuthorized`."""
-    access = access_of(uow)
-    lock_year(uow, readable_year(uow.session, year_id, access, whole=False).id)
+    access = budget_access_of(uow)
+    lock_year(uow, readable_year(uow.session, year_id, access, require_full_access=False).id)
     site, visit = readable_visit(uow.session, year_id, visit_id, access)
     site.require_edit(visit)
     return site, visit
@@ -91,7 +93,7 @@ def editable_visit(uow: UnitOfWork, year_id: int, visit_id: int) -> tuple[Site, 
 
 def record_visit(uow: UnitOfWork, year_id: int, project_id: int, new: NewVisit) -> int:
     """Record a visit and return its id. Sending the same visit again returns the first."""
-    site = site_of(uow.session, year_id, project_id, access_of(uow))
+    site = load_project_site(uow.session, year_id, project_id, budget_access_of(uow))
     site.require_edit()
     lock_year(uow, year_id)
     values = {"project_id": project_id, **_validated_values(uow, new)}
@@ -135,7 +137,7 @@ def assign_follow_up(uow: UnitOfWork, year_id: int, visit_id: int, request: str,
     """Give the project's owner a task. The planners get it if the owner has no account."""
     (year, project, _access), visit = editable_visit(uow, year_id, visit_id)
     request = checked_text(request, "follow_up", required=True)
-    check_date(uow, due_on, "due_on")
+    require_date_within_next_year(uow, due_on, "due_on")
     if visit.follow_up == request:
         return
     if visit.follow_up:

@@ -11,9 +11,9 @@ from sqlalchemy import select
 from engine import UnitOfWork
 from workflows.budget.ledger.command_support import audit_columns, checked_text, lock_year
 from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry
-from workflows.budget.ledger.permissions import access_of
-from workflows.budget.ledger.projects_from_plan import brief_of
-from workflows.budget.monitoring.visits.commands import Site, editable_visit, site_of
+from workflows.budget.ledger.permissions import budget_access_of
+from workflows.budget.ledger.projects_from_plan import load_project_brief
+from workflows.budget.monitoring.visits.commands import Site, editable_visit, load_project_site
 from workflows.budget.monitoring.visits.models import Photo, Visit
 from workflows.budget.monitoring.visits.states import Location
 from workflows.core.calendar import day_of
@@ -22,7 +22,7 @@ from workflows.core.files.errors import ImageRefused
 from workflows.core.files.kinds import PHOTOGRAPHS, chosen_kinds
 from workflows.core.files.photographs import Coordinates, Photograph
 from workflows.core.files.store import FileStore
-from workflows.organization.geography import provinces_around
+from workflows.organization.geography import provinces_overlapping
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.projects.summaries import summary_of
 
@@ -40,9 +40,9 @@ def add_photo(uow: UnitOfWork, files: FileStore, year_id: int, visit_id: int, pi
         return existing_id
     if len(visit.photos) >= MAX_PHOTOS:
         raise ImageRefused(reason="quota")
-    for rendition in (image, picture.small):
+    for rendition in (image, picture.thumbnail):
         files.receive(io.BytesIO(rendition.data), also=chosen_kinds(PHOTOGRAPHS)).keep()
-    photo = Photo(sha256=image.sha256, small_sha256=picture.small.sha256, width=image.width, height=image.height)
+    photo = Photo(sha256=image.sha256, small_sha256=picture.thumbnail.sha256, width=image.width, height=image.height)
     photo.taken_on = picture.taken_on
     photo.location = _locate(site, picture.place)
     photo.recorded_by = uow.actor.id
@@ -53,17 +53,17 @@ def add_photo(uow: UnitOfWork, files: FileStore, year_id: int, visit_id: int, pi
 
 def add_report_photo(uow: UnitOfWork, files: FileStore, year_id: int, project_id: int, picture: Photograph) -> Photo:
     """Store a photograph from the report form. A person's photographs of one day share a visit without a finding."""
-    site_of(uow.session, year_id, project_id, access_of(uow)).require_edit()
+    load_project_site(uow.session, year_id, project_id, budget_access_of(uow)).require_edit()
     lock_year(uow, year_id)
     values = {"project_id": project_id, "visited_on": day_of(uow.now), "visitors": "", "finding": "", "verdict": ""}
     actor_visits = select(Visit).filter_by(recorded_by=uow.actor.id, capacity=uow.actor.capacity or "", withdrawn=False)
     visit = uow.session.scalar(actor_visits.filter_by(**values)) or Visit(**audit_columns(uow, year_id), **values)
     uow.session.add(visit)
     uow.session.flush()
-    return photo_of(visit, add_photo(uow, files, year_id, visit.id, picture))
+    return get_visit_photo(visit, add_photo(uow, files, year_id, visit.id, picture))
 
 
-def photo_of(visit: Visit, photo_id: int) -> Photo:
+def get_visit_photo(visit: Visit, photo_id: int) -> Photo:
     """Return a visit's photograph, or raise `BudgetNotFound`."""
     for photo in visit.photos:
         if photo.id == photo_id:
@@ -72,7 +72,7 @@ def photo_of(visit: Visit, photo_id: int) -> Photo:
 
 
 def approve_photo(
-    uow: UnitOfWork, year_id: int, visit_id: int, photo_id: int, caption: str, *, seen: str | None = None
+    uow: UnitOfWork, year_id: int, visit_id: int, photo_id: int, caption: str, *, seen_caption: str | None = None
 ) -> None:
     """Record that a planner has looked at a photograph, and that the public may see it with this caption.
 
@@ -81,11 +81,11 @@ def approve_photo(
     """
     site, visit = editable_visit(uow, year_id, visit_id)
     site.access.require_write(site.year.unit)
-    photo = photo_of(visit, photo_id)
+    photo = get_visit_photo(visit, photo_id)
     caption = checked_text(caption, "caption")
     if len(caption) > MAX_CAPTION:
         raise InvalidEntry(field="caption")
-    if seen is not None and photo.caption.split() not in (seen.split(), caption.split()):
+    if seen_caption is not None and photo.caption.split() not in (seen_caption.split(), caption.split()):
         raise BudgetChanged
     photo.caption = caption
     photo.approved_by = uow.actor.id
@@ -94,24 +94,24 @@ def approve_photo(
 
 def withdraw_approval(uow: UnitOfWork, year_id: int, visit_id: int, photo_id: int) -> None:
     """Take a photograph off the public site."""
-    photo = photo_of(editable_visit(uow, year_id, visit_id)[1], photo_id)
+    photo = get_visit_photo(editable_visit(uow, year_id, visit_id)[1], photo_id)
     photo.approved_by = photo.approved_at = None
 
 
 def delete_photo(uow: UnitOfWork, year_id: int, visit_id: int, photo_id: int) -> None:
     """Delete a photograph. The retention purge removes its files later."""
     _site, visit = editable_visit(uow, year_id, visit_id)
-    visit.photos.remove(photo_of(visit, photo_id))
+    visit.photos.remove(get_visit_photo(visit, photo_id))
 
 
 def _locate(site: Site, place: Coordinates | None) -> Location:
     """Compare a photograph's coordinates with the project's, or with its provinces if it has none."""
     if place is None:
         return Location.UNKNOWN
-    brief = brief_of(site.project)
+    brief = load_project_brief(site.project)
     points = [point for project in brief.every(Project) for point in summary_of(brief, project).points] if brief else []
     if not points:
-        inside = any(is_in_province(province, *place) for province in provinces_around(site.year.unit))
+        inside = any(is_in_province(province, *place) for province in provinces_overlapping(site.year.unit))
         return Location.IN_AREA if inside else Location.OUTSIDE_AREA
     longitude_scale = math.cos(math.radians(place[0]))
     degrees = min(

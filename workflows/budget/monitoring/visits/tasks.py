@@ -33,7 +33,7 @@ from workflows.core.jobs.scheduled import TimedDuty
 from workflows.organization.assignees import COMPLETION_CHECK, VISIT_FOLLOW_UP
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.processes.bindings.binding import ActionEffects, Binding
-from workflows.processes.contracts import Action, Ground, Reason, single_task
+from workflows.processes.contracts import Action, Ground, Reason, single_task_contract
 
 CHECK: Final = Action("check.record", "check_completed")
 FOLLOW_UP: Final = Action("visit.follow_up", "follow_up_visit")
@@ -173,13 +173,13 @@ def _record_result(_acting: ActorContext, visit: Visit, event: engine.events.Tas
 
 
 CHECK_REQUEST: Final[Binding[CheckRequest]] = Binding(
-    single_task(COMPLETION_CHECK, CHECK, _CHECK_STEP_REASON),
+    single_task_contract(COMPLETION_CHECK, CHECK, _CHECK_STEP_REASON),
     CheckRequest.process_instance_id,
     {CHECK: ActionEffects(opened=_open_check, completed=_record_checks, cancelled=_close_check)},
     ended=_close_check,
 )
 VISIT: Final[Binding[Visit]] = Binding(
-    single_task(VISIT_FOLLOW_UP, FOLLOW_UP, _FOLLOW_UP_STEP_REASON),
+    single_task_contract(VISIT_FOLLOW_UP, FOLLOW_UP, _FOLLOW_UP_STEP_REASON),
     Visit.process_instance_id,
     {FOLLOW_UP: ActionEffects(opened=_await_result, completed=_record_result)},
 )

@@ -16,7 +16,7 @@ from workflows.budget.ledger.command_support import check_amount, checked_text, 
 from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, FundsInUse, InvalidEntry
 from workflows.budget.ledger.funds import Move, append_moves, move_funds
 from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
-from workflows.budget.ledger.permissions import BudgetAccess, access_of
+from workflows.budget.ledger.permissions import BudgetAccess, budget_access_of
 from workflows.budget.ledger.states import MovementKind
 from workflows.budget.monitoring.year_end.errors import AlreadyCompensated, NotLeftover, SpendingUnknown
 from workflows.budget.monitoring.year_end.settlement import Settlement, SettlementDecision
@@ -26,7 +26,7 @@ from workflows.budget.project_changes.queries import pending_changes
 from workflows.core.calendar import day_of
 
 
-def may_release(access: BudgetAccess, year: BudgetYear, project: YearProject) -> bool:
+def may_release_leftover(access: BudgetAccess, year: BudgetYear, project: YearProject) -> bool:
     """Return whether a user is a planner or works in the project's office."""
     return access.may_write(year.unit) or project.owner in access.offices
 
@@ -43,7 +43,7 @@ def release_leftover(uow: UnitOfWork, year_id: int, totals: Mapping[int, int], r
     """Set the total that each activity releases. A lower total recovers leftover money that is still free."""
     session = uow.session
     year = lock_year(uow, year_id)
-    access = access_of(uow)
+    access = budget_access_of(uow)
     position = load_year_position(session, year_id)
     pending = pending_changes(session, year_id)
     moves = []
@@ -51,14 +51,14 @@ def release_leftover(uow: UnitOfWork, year_id: int, totals: Mapping[int, int], r
         if activity_id not in position.activities:
             raise BudgetNotFound(activity_id=activity_id)
         project = session.get_one(YearProject, session.get_one(YearActivity, activity_id).project_id)
-        if not may_release(access, year, project):
+        if not may_release_leftover(access, year, project):
             raise NotAuthorized("Only the planning office or a project's owner may do this.", act="change_project")
         if project.uid in pending:
             raise ChangePending(change_id=pending[project.uid])
         check_amount(total)
     for activity_id, total in totals.items():
-        if amount := total - position.of(activity_id).released:
-            if amount > 0 and not has_started(position.of(activity_id)):
+        if amount := total - position.activity_or_pool(activity_id).released:
+            if amount > 0 and not has_started(position.activity_or_pool(activity_id)):
                 raise NotLeftover(activity_id=activity_id)
             moves.append(Move(activity_id, None, amount, MovementKind.RELEASE))
     if not totals:
@@ -73,7 +73,7 @@ def settle_year(
     year_id: int,
     decisions: Mapping[int | None, SettlementDecision] | None = None,
     *,
-    seen: str | None = None,
+    seen_digest: str | None = None,
     unknown_is_zero: bool = False,
 ) -> None:
     """Record the year-end list, using the suggestion for each row that has no decision.
@@ -82,7 +82,7 @@ def settle_year(
     """
     year, settlement = _lock_settlement(uow, year_id)
     decisions = decisions or {}
-    if seen not in {None, settlement.digest} or decisions.keys() - {row.key for row in settlement.rows}:
+    if seen_digest not in {None, settlement.digest} or decisions.keys() - {row.key for row in settlement.rows}:
         raise BudgetChanged
     entries = []
     for row in settlement.rows:
@@ -101,7 +101,10 @@ def extend_carry_over(uow: UnitOfWork, year_id: int, until: dt.date, reason: str
     """Set the last day of the year's carry-over, on the basis of the Finance Ministry's agreement."""
     year, settlement = _lock_settlement(uow, year_id)
     reason = checked_text(reason, "reason", required=True)
-    if not settlement.is_over or not settlement.limits[0] <= until <= settlement.limits[1]:
+    if (
+        not settlement.has_year_ended
+        or not settlement.carry_over_date_limits[0] <= until <= settlement.carry_over_date_limits[1]
+    ):
         raise InvalidEntry(field="until")
     if until != settlement.until:
         append_moves(uow, year_id, [Move(None, None, 0, MovementKind.EXTENSION, until)], basis=reason)
@@ -143,6 +146,7 @@ def _ensure_compensations_covered(
         if (
             compensation
             and activity_id in changes
-            and settlement.position.of(activity_id).lapsed_contract + changes[activity_id] < compensation.amount
+            and settlement.position.activity_or_pool(activity_id).lapsed_contract + changes[activity_id]
+            < compensation.amount
         ):
             raise AlreadyCompensated(activity_id=activity_id)

@@ -97,12 +97,12 @@ class Settlement:
         self.position = position = load_year_position(session, year.id)
         self.last_day = last_day(year)
         # The last day of a regular carry-over, and that of its longest extension.
-        self.limits = carry_over_limits(year)
-        self.until = position.extended_until or self.limits[0]
-        self.is_over = today > self.last_day
+        self.carry_over_date_limits = carry_over_limits(year)
+        self.until = position.extended_until or self.carry_over_date_limits[0]
+        self.has_year_ended = today > self.last_day
         self.expired = today > self.until
         self.is_closed = is_closed(year, position, today)
-        self._is_first_period = today <= self.limits[0]
+        self._is_within_regular_carry_over = today <= self.carry_over_date_limits[0]
         self.rows = [
             SettlementRow(key, money, self.expired)
             for key, money in (*sorted(position.activities.items()), (None, position.outside_activities))
@@ -118,15 +118,15 @@ class Settlement:
     @property
     def digest(self) -> str:
         """A hash that changes whenever the list does."""
-        return hashlib.sha256(repr((self.is_over, self.rows)).encode()).hexdigest()
+        return hashlib.sha256(repr((self.has_year_ended, self.rows)).encode()).hexdigest()
 
     def moves(self, row: SettlementRow, decision: SettlementDecision) -> list[Move]:
         """Return the movements that a decision appends to the ledger. Until the year ends, only a return applies."""
-        if not self.is_over:
+        if not self.has_year_ended:
             decision = decision._replace(carry=0)
         self._check(row, decision)
         amounts = {MovementKind.RETURN: decision.returned - row.money.returned}
-        if self.is_over:
+        if self.has_year_ended:
             contract = _lapsed_contract(row, decision) - row.money.lapsed_contract
             amounts[MovementKind.CARRY_OVER] = self._carry_change(row, decision)
             amounts[MovementKind.CONTRACT_LAPSE] = contract
@@ -141,7 +141,9 @@ class Settlement:
         if decision.carry and self.expired:
             raise CarryOverExpired(activity_id=row.key)
         suggestion = row.suggestion
-        differs = decision.returned != suggestion.returned or (self.is_over and decision.carry != suggestion.carry)
+        differs = decision.returned != suggestion.returned or (
+            self.has_year_ended and decision.carry != suggestion.carry
+        )
         if differs and not decision.reason.strip():
             raise ReasonRequired(activity_id=row.key)
 
@@ -150,7 +152,7 @@ class Settlement:
 
         Money that was carried over stays on record as such, even if it is later returned or expires.
         """
-        if not self._is_first_period:
+        if not self._is_within_regular_carry_over:
             return max(0, decision.carry - row.money.carried)
         change = decision.carry - row.unpaid_carry_over
         returned = decision.returned - row.money.returned

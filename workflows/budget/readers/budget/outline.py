@@ -66,11 +66,11 @@ class OutlineEntry:
     role: RowRole | None = None
     parent: OutlineEntry | None = None
     children: list[OutlineEntry] = field(default_factory=list)
-    below: int = 0  # The sum of the children's amounts.
+    children_total: int = 0  # The sum of the children's amounts.
     details: frozenset[str] = frozenset()  # The filled fields that describe a single line.
     other_amounts: Sequence[int | None] = ()  # Further amounts of the row, such as payments.
     may_be_subtotal: bool = True
-    last_part: int | None = None  # The last row covered by a subtotal that was detected by arithmetic.
+    last_covered_row: int | None = None  # The last row covered by a subtotal that was detected by arithmetic.
     tolerance: int = 0  # The rounding error that the subtotal detection allowed.
 
     @property
@@ -89,7 +89,7 @@ class OutlineEntry:
         return self.indent, shape, None if uses_numbering else self.level
 
 
-def level_of(text: str) -> BudgetRowLevel:
+def budget_row_level(text: str) -> BudgetRowLevel:
     """Return the level that a row's text suggests."""
     if category_of(text):
         return BudgetRowLevel.CATEGORY
@@ -107,9 +107,9 @@ def assign_roles(entries: Sequence[OutlineEntry], proposals: Proposals, scale: i
     rows = _nest_entries(entries)
     if _mark_subtotals(entries, proposals, scale):
         rows = _nest_entries(entries)
-    parents = [entry for entry in rows if entry.amounts and entry.below]
+    parents = [entry for entry in rows if entry.amounts and entry.children_total]
     # Rows of one style count as headings if at least half of them equal the sum of their children.
-    votes = Counter((entry.style, entry.amount == entry.below) for entry in parents)
+    votes = Counter((entry.style, entry.amount == entry.children_total) for entry in parents)
     for entry in (entry for entry in parents if entry.role is None):
         if _surely_contains(entry, entry.children[0]) or votes[entry.style, True] >= votes[entry.style, False]:
             entry.role = RowRole.HEADING
@@ -139,13 +139,13 @@ def _mark_subtotals(entries: Sequence[OutlineEntry], proposals: Proposals, scale
     for entry in entries:
         row_number = entry.cells.at.row
         is_parent = bool(entry.children) and entry.role is not RowRole.DATA
-        if entry.role in (RowRole.TOTAL, RowRole.HEADING) or (is_parent and entry.amount in (0, entry.below)):
+        if entry.role in (RowRole.TOTAL, RowRole.HEADING) or (is_parent and entry.amount in (0, entry.children_total)):
             rows.append(Divider(entry.amount))
         elif entry.amount > 0 and entry.role is not RowRole.NOTE:
             row = AmountRow(
                 row=row_number,
                 amount=entry.amount,
-                others=entry.other_amounts,
+                other_amounts=entry.other_amounts,
                 name=entry.text,
                 number=entry.number,
                 is_bold=row_number in bold_rows,
@@ -165,8 +165,8 @@ def _mark_subtotals(entries: Sequence[OutlineEntry], proposals: Proposals, scale
             entry.role = RowRole.TOTAL
         else:
             entry.role = RowRole.HEADING
-            entry.last_part = max(item.row for item in subtotal.items())
-        entry.tolerance = subtotal.rounding
+            entry.last_covered_row = max(item.row for item in subtotal.items())
+        entry.tolerance = subtotal.rounding_difference
     return bool(subtotals)
 
 
@@ -175,15 +175,15 @@ def _nest_entries(entries: Sequence[OutlineEntry]) -> list[OutlineEntry]:
     for entry in entries:
         entry.parent = None
         entry.children = []
-        entry.below = 0
+        entry.children_total = 0
     rows = [entry for entry in entries if entry.role is not RowRole.TOTAL]
     path: list[OutlineEntry] = []
     for row in rows:
-        fixed_depth = 0  # A subtotal detected by arithmetic contains exactly the rows down to `last_part`.
+        fixed_depth = 0  # A subtotal detected by arithmetic contains exactly the rows down to `last_covered_row`.
         for depth, linked_row in enumerate(path):
-            if linked_row.last_part and linked_row.last_part < row.cells.at.row:
+            if linked_row.last_covered_row and linked_row.last_covered_row < row.cells.at.row:
                 del path[depth:]
-            elif linked_row.last_part:
+            elif linked_row.last_covered_row:
                 fixed_depth = depth + 1
         style = row.style
         same_style_depths = (depth for depth in range(fixed_depth, len(path)) if path[depth].style == style)
@@ -193,10 +193,12 @@ def _nest_entries(entries: Sequence[OutlineEntry]) -> list[OutlineEntry]:
         if path:
             row.parent = path[-1]
             row.parent.children.append(row)
-            row.parent.below += row.amount
+            row.parent.children_total += row.amount
         path.append(row)
     for linked_row in reversed(rows):
-        linked_row.below = sum(child.amount if child.amounts else child.below for child in linked_row.children)
+        linked_row.children_total = sum(
+            child.amount if child.amounts else child.children_total for child in linked_row.children
+        )
     return rows
 
 
@@ -208,7 +210,7 @@ def _may_contain(above: OutlineEntry, row: OutlineEntry) -> bool:
         return False
     if _surely_contains(above, row):
         return True
-    if above.amounts and above.below == above.amount:
+    if above.amounts and above.children_total == above.amount:
         return False
     is_numbered_deeper = bool(row.number) and above.level is row.level and not above.number.startswith("(")
     is_detail = bool(above.number) and not row.number and above.level <= row.level
@@ -256,7 +258,7 @@ def subtotal_checks(
         if entry.role is RowRole.DATA or not entry.amounts:
             continue
         if entry.role is RowRole.HEADING:
-            computed = entry.below
+            computed = entry.children_total
             count = len(entry.children)
         else:
             fits = running_total - stated in edges or running_total + stated in edges or stated in by_group

@@ -188,7 +188,7 @@ class _BudgetReader:
         members = {row["iso_code"] for row in province_rows() if row["cluster_code"] == self._unit}
         # The names in the rows may not be budget units, but a cluster's member provinces or the unit's offices. The
         # title then decides.
-        are_places = rows.unit_column in (None, *rows.table.of_field(OF_PROVINCE))
+        are_places = rows.unit_column in (None, *rows.table.columns_with_field(OF_PROVINCE))
         is_of_cluster = are_places and row_units <= members and self._unit in title_units
         is_chosen = rows.proposals.is_chosen_by_user(Aspect.AREA)
         are_offices = not row_units and (

@@ -11,12 +11,12 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import Final
 
-from workflows.budget.readers.budget.outline import OutlineEntry, level_of
+from workflows.budget.readers.budget.outline import OutlineEntry, budget_row_level
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.core.thai import canonical
 from workflows.imports.readers.context import titles_of
-from workflows.imports.readers.figures import NUMBER, OF_PROVINCE, YEAR, RowCells, RowReader
+from workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader
 from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from workflows.imports.readers.interpretation.interpreter import Interpreter
@@ -57,7 +57,9 @@ class TableRows:
         self._findings = findings
         self._width = max((column.at + 1 for column in table.columns), default=0)
         self._rows = RowReader(table.sheet, findings, interpreter)
-        self._columns = {name: table.of_field(name) for name in (*budget_headings.TABLE_KIND.fields, OF_PROVINCE)}
+        self._columns = {
+            name: table.columns_with_field(name) for name in (*budget_headings.TABLE_KIND.fields, OF_PROVINCE)
+        }
         money = [column for column in table.columns if budget_headings.is_money(column.field) and not column.is_hidden]
         money = [
             column
@@ -127,7 +129,7 @@ class TableRows:
             self._findings.append(
                 ReaderFinding(code=Code.UNREADABLE, at=cells.at, field="total", text=cells.texts[column][:80])
             )
-            self.proposals.doubt("budget_amount", cells, column)
+            self.proposals.flag_cell("budget_amount", cells, column)
         return bool(columns)
 
     def _read_entry(self, cells: RowCells) -> OutlineEntry:
@@ -154,7 +156,7 @@ class TableRows:
             first_text = self._rows.text(cells, text_columns[0], budget_headings.TEXT) or ""
         has_items = bool(self._columns[budget_headings.TEXT])
         text = item_text or project or category or first_text
-        number = canonical(self.text(cells, NUMBER))
+        number = canonical(self.text(cells, ROW_NUMBER))
         number = "" if any(map(str.isalpha, number)) else number
         if bullet := BULLET.match(text):
             number = number or canonical(bullet[1])
@@ -166,7 +168,7 @@ class TableRows:
             category=category,
             project=project if has_items else "",
             number=number.rstrip("."),
-            level=level_of(text),
+            level=budget_row_level(text),
             year=self._year_of(cells),
             role=self.proposals.chosen_role(cells.at.row),
         )

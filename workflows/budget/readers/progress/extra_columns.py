@@ -36,7 +36,7 @@ class Marks(TypedDict):
 
 def mark_columns(table: SheetTable) -> dict[str, int]:
     """Return the column of each mark. Y1 and Y2 are recognised under any heading."""
-    columns = {name: column for name in MARKS for column in table.of_field(name)[:1]}
+    columns = {name: column for name in MARKS for column in table.columns_with_field(name)[:1]}
     result_columns = (
         column
         for row in table.rows
@@ -48,9 +48,9 @@ def mark_columns(table: SheetTable) -> dict[str, int]:
     return columns
 
 
-def marks_of(table: SheetTable) -> dict[int, Marks]:
+def read_optional_columns(table: SheetTable) -> dict[int, Marks]:
     """Return the marks by row. A title or heading can give the result of the rows below it."""
-    columns = {name: column for name in MARKS for column in table.of_field(name)[:1]}
+    columns = {name: column for name in MARKS for column in table.columns_with_field(name)[:1]}
     section_result = next(filter(None, (_screening_result(title.text) for title in titles_of(table))), "")
     marks_by_row = {}
     for row in table.rows:

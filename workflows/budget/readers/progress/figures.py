@@ -29,7 +29,7 @@ from workflows.imports.readers.context import titles_of
 from workflows.imports.readers.figures import RowCells
 from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
-from workflows.imports.readers.personal_numbers import find_number
+from workflows.imports.readers.personal_numbers import find_personal_number
 from workflows.imports.readers.tables import SheetColumn, plain_heading
 from workflows.imports.readers.values.amounts import (
     MIN_PROJECT_SATANG,
@@ -77,7 +77,7 @@ class Figures:
         self._findings = findings
         table = proposals.table
         self._rows = rows
-        self._summed: set[str] = set()
+        self._summed_fields: set[str] = set()
         self.columns = {name: self._choose_columns(name) for name in (*MONEY, PROGRESS)}
         # If the chosen payment column is a total, it already includes the payments by other offices. "เอง" marks own
         # payments.
@@ -95,7 +95,7 @@ class Figures:
         self.includes_paid = not self.columns[ORDERS] and self._includes_paid(rows)
         self._check_orders()
         self._check_shares()
-        self._percent = self._percent_factor(rows)
+        self._progress_multiplier = self._percent_factor(rows)
 
     def amount(self, cells: RowCells, name: str) -> int | None:
         """Return a row's amount for the field `name`, in satang."""
@@ -104,7 +104,7 @@ class Figures:
             orders = self.amount(cells, ORDERS) or 0
             return used - orders if used is not None and used >= orders else None
         amounts = [amount for column in self.columns[name] if (amount := self._read_amount(cells, column)) is not None]
-        return sum_known_amounts(*(amounts if name in self._summed else amounts[-1:]))
+        return sum_known_amounts(*(amounts if name in self._summed_fields else amounts[-1:]))
 
     def dashes(self, cells: RowCells) -> tuple[str, ...]:
         """Return the spending amounts that a row writes as a dash, even in a column that has only dashes."""
@@ -128,8 +128,8 @@ class Figures:
         if not texts:
             return None
         number = read_number(texts[-1].removeprefix("ร้อยละ").strip())
-        if number is not None and 0 <= number * self._percent <= COMPLETE:
-            return round(float(number * self._percent), 2)
+        if number is not None and 0 <= number * self._progress_multiplier <= COMPLETE:
+            return round(float(number * self._progress_multiplier), 2)
         status_percent = next(
             (percent for percent, pattern in _STATUS.items() if re.fullmatch(pattern, plain_heading(texts[-1]))), None
         )
@@ -145,7 +145,7 @@ class Figures:
             if self._read_amount(cells, column) is None and not is_blank_cell(cells.values.get(column.at)):
                 text = _safe_excerpt(cells.texts[column.at])
                 self._findings.append(ReaderFinding(code=Code.UNREADABLE, at=cells.at, field=column.field, text=text))
-                self._proposals.doubt("unreadable_amount", cells, column.at)
+                self._proposals.flag_cell("unreadable_amount", cells, column.at)
 
     def _read_amount(self, cells: RowCells, column: SheetColumn) -> int | None:
         value = cells.values.get(column.at)
@@ -187,7 +187,7 @@ class Figures:
             )
             columns = columns[:1] if answer == "first" else columns
             if answer == "sum":
-                self._summed.add(name)
+                self._summed_fields.add(name)
         proposals.refine({column.at: "ignore" for column in candidates if column not in columns})
         return columns
 
@@ -331,4 +331,4 @@ def _matching_columns(columns: Sequence[SheetColumn], pattern: str | re.Pattern[
 
 def _safe_excerpt(text: str) -> str:
     """Return the start of a cell for a finding, or an ellipsis if it contains a personal number."""
-    return "…" if find_number(text) else text[:80]
+    return "…" if find_personal_number(text) else text[:80]

@@ -11,7 +11,7 @@ from collections.abc import Collection
 from dataclasses import replace
 from typing import Final
 
-from workflows.imports.readers.figures import NUMBER, OF_DISTRICT, OF_PROVINCE, PLACE, REMARK, YEAR, field_finder
+from workflows.imports.readers.figures import OF_DISTRICT, OF_PROVINCE, PLACE, REMARK, ROW_NUMBER, YEAR, field_finder
 from workflows.imports.readers.pipeline.layouts import TableKind
 from workflows.imports.readers.sheets import Sheet, format_cell_value
 from workflows.imports.readers.tables import (
@@ -84,12 +84,12 @@ _match_progress_heading: Final = field_finder(
     )
 )
 # The fields that are also accepted under the headings of a project list.
-_SHARED: Final = (*TEXTS, NUMBER, YEAR, PLACE, OF_DISTRICT, OF_PROVINCE)
+_SHARED: Final = (*TEXTS, ROW_NUMBER, YEAR, PLACE, OF_DISTRICT, OF_PROVINCE)
 
 
 def field_of(heading: str) -> str | None:
     """Return the meaning of a plain heading."""
-    field = _match_progress_heading(heading) or projects.field_of(heading) or ""
+    field = _match_progress_heading(heading) or projects.field_for_heading(heading) or ""
     if field in (projects.MONEY, projects.TOTAL) or field.startswith(YEAR_FIELD_PREFIX):
         return None if heading.startswith(("ปี", "fy")) else ALLOTTED
     return field if field in _SHARED or _match_progress_heading(heading) else None
@@ -154,7 +154,7 @@ TABLE_KIND: Final = TableKind(
     is_enough=_has_required_fields,
     detect=_detect_tables,
     fields=(*MONEY, SATANG_PART, PROGRESS, "expected_end", "quarter", "month", *_SHARED, *MARKS[1:]),
-    required="name",
-    ignored=REMARK,
+    required_field="name",
+    ignored_field=REMARK,
     text_fields=("unit",),
 )

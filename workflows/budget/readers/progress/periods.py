@@ -23,7 +23,7 @@ from workflows.core.thai import canonical
 from workflows.imports.readers.context import Title, titles_of
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from workflows.imports.readers.tables import SheetColumn
-from workflows.imports.readers.values.dates import PartialDate, month_of, read_date_cell
+from workflows.imports.readers.values.dates import PartialDate, month_number, read_date_cell
 from workflows.imports.readers.values.years import read_year
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 
@@ -175,7 +175,7 @@ def _period_from_sheet_name(name: str) -> ReportingPeriod:
         return ReportingPeriod(year, month=quarter)
     if day := _day_in_name(text):
         return ReportingPeriod(named_year(text), day)
-    months = (month_of(word) for word in reversed(_MONTH_WORD.findall(text)))
+    months = (month_number(word) for word in reversed(_MONTH_WORD.findall(text)))
     return ReportingPeriod(year, month=next(filter(None, months), None))
 
 

@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.budget.readers.progress.extra_columns import Marks, mark_columns, marks_of
+from workflows.budget.readers.progress.extra_columns import Marks, mark_columns, read_optional_columns
 from workflows.budget.readers.progress.figures import COMPLETE
 from workflows.budget.readers.progress.headings import MARKS, TABLE_KIND, field_of
 from workflows.budget.readers.progress.records import ProgressLine, latest_lines
@@ -30,7 +30,7 @@ from workflows.imports.readers.pipeline.layouts import sheet_tables
 from workflows.imports.readers.pipeline.repeated_sheets import repeated_sheets, without_sheets
 from workflows.imports.readers.sheets import OpenedFile, column_to_letters
 from workflows.imports.readers.tables import table_below
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 from workflows.imports.readers.vocabulary.budget_names import units_in_title
 from workflows.plans.content.project_reader.reader import read_projects
 
@@ -51,8 +51,10 @@ def read_progress(
         findings: list[ReaderFinding] = []
         for table in (table for sheet in opened.sheets for table in sheet_tables(sheet, interpreter, TABLE_KIND)):
             lines += TableRows(table, interpreter, findings, fiscal_year).lines(province)
-            if (title_units := units_in_title(" ".join(table.above)[:1000])) and province not in title_units:
-                findings.append(ReaderFinding(code=Code.OTHER_PROVINCE, kind="title", text=full_name(min(title_units))))
+            if (title_units := units_in_title(" ".join(table.title_texts)[:1000])) and province not in title_units:
+                findings.append(
+                    ReaderFinding(code=Code.OTHER_PROVINCE, kind="title", text=thai_area_name(min(title_units)))
+                )
         if not lines:
             raise no_table("progress", [finding for finding in findings if finding.code is Code.OTHER_UNITS][:1])
         skipped = repeated_sheets((line.at, (line.title, line.as_of, line.allotted, line.paid)) for line in lines)
@@ -122,7 +124,7 @@ def _read_marks(
             column_index for column_index, choice in layout.columns.items() if choice.origin is ChoiceOrigin.USER
         }
         table = replace(table, columns=[column for column in table.columns if column.at not in user_columns])
-        marks |= {RowLocation(sheet.name, row): row_marks for row, row_marks in marks_of(table).items()}
+        marks |= {RowLocation(sheet.name, row): row_marks for row, row_marks in read_optional_columns(table).items()}
         columns = dict(layout.columns)
         for name, column_index in mark_columns(table).items():
             used_columns.add((sheet.name, column_to_letters(column_index)))

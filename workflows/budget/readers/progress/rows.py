@@ -18,12 +18,12 @@ from workflows.budget.readers.budget.outline import (
     BudgetRowLevel,
     OutlineEntry,
     assign_roles,
-    level_of,
+    budget_row_level,
     subtotal_checks,
 )
 from workflows.budget.readers.budget.rows import BULLET, is_total
 from workflows.budget.readers.progress import headings, periods, split_rows
-from workflows.budget.readers.progress.extra_columns import marks_of
+from workflows.budget.readers.progress.extra_columns import read_optional_columns
 from workflows.budget.readers.progress.figures import Figures
 from workflows.budget.readers.progress.records import ProgressLine, sum_known_amounts
 from workflows.budget.readers.unit_codes import rows_of_other_units
@@ -31,10 +31,10 @@ from workflows.core.fiscal_years import FIRST_FISCAL_MONTH
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.core.thai import canonical
 from workflows.imports.readers.figures import (
-    NUMBER,
     OF_DISTRICT,
     OF_PROVINCE,
     PLACE,
+    ROW_NUMBER,
     YEAR,
     RowCells,
     RowReader,
@@ -47,11 +47,11 @@ from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.tables import SheetTable
 from workflows.imports.readers.values.amounts import is_blank_cell
 from workflows.imports.readers.values.date_order import month_first_columns
-from workflows.imports.readers.values.dates import PartialDate, month_of, read_date_cell
-from workflows.imports.readers.values.office_headings import title_office
+from workflows.imports.readers.values.dates import PartialDate, month_number, read_date_cell
+from workflows.imports.readers.values.office_headings import office_in_title
 from workflows.imports.readers.values.years import read_year
 from workflows.imports.readers.vocabulary.budget_names import category_of, units_named
-from workflows.plans.content.project_reader.headings import group_of
+from workflows.plans.content.project_reader.headings import parse_group_heading
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 
 _FIGURES: Final = (*headings.MONEY, headings.PROGRESS)
@@ -62,7 +62,7 @@ _IDENTIFYING: Final = (
     "category",
     "quarter",
     "month",
-    NUMBER,
+    ROW_NUMBER,
     YEAR,
     PLACE,
     OF_DISTRICT,
@@ -92,22 +92,24 @@ class TableRows:
         self._findings = findings
         self._proposals = Proposals([table], interpreter)
         self._rows = RowReader(table.sheet, findings, interpreter)
-        self._marks = marks_of(table)
-        self._columns = {name: table.of_field(name) for name in headings.TABLE_KIND.fields}
+        self._optional_values_by_row = read_optional_columns(table)
+        self._columns = {name: table.columns_with_field(name) for name in headings.TABLE_KIND.fields}
         month_columns = [
             column.at for column in table.columns if column.field == "month" and not _REPORT_DATE.search(column.heading)
         ]
         self._has_report_dates = not (month_columns or self._columns["quarter"])
         if not self._has_report_dates:  # A stated period outranks the day on which a row was reported.
             self._columns["month"] = month_columns
-        self._numeric = [column for name in _FIGURES for column in self._columns[name]]
+        self._numeric_columns = [column for name in _FIGURES for column in self._columns[name]]
         self._width = max((column.at + 1 for column in table.columns), default=0)
         used_columns = [column for columns in self._columns.values() for column in columns]
-        cells = self._rows.read_rows(table, used_columns, [*self._numeric, *self._columns["code"]])
-        if satang_columns := [column for column in self._columns[headings.SATANG_PART] if column - 1 in self._numeric]:
+        cells = self._rows.read_rows(table, used_columns, [*self._numeric_columns, *self._columns["code"]])
+        if satang_columns := [
+            column for column in self._columns[headings.SATANG_PART] if column - 1 in self._numeric_columns
+        ]:
             cells = [split_rows.with_satang(row, satang_columns) for row in cells]
-        self._obstacles = {column.at for column in table.columns if headings.OBSTACLES.search(column.heading)}
-        self._cells = [self._proposals.corrected(row, self._numeric) for row in self._join_split_rows(cells)]
+        self._obstacle_columns = {column.at for column in table.columns if headings.OBSTACLES.search(column.heading)}
+        self._cells = [self._proposals.corrected(row, self._numeric_columns) for row in self._join_split_rows(cells)]
         self._figures = Figures(self._proposals, self._cells, self._rows.notes, findings)
         self._month_first = month_first_columns(
             table, [*self._columns["expected_end"], *self._columns["month"]], interpreter
@@ -167,9 +169,9 @@ class TableRows:
             for column in self._proposals.table.columns
             if column.field == headings.PAID
         }
-        result_columns = set(self._numeric) - set(columns[headings.ALLOTTED])
+        result_columns = set(self._numeric_columns) - set(columns[headings.ALLOTTED])
         name_columns = [*columns["name"], *columns["activity"]]
-        other_columns = {*self._numeric, *columns["code"], *columns["mark"]} - set(paid_columns)
+        other_columns = {*self._numeric_columns, *columns["code"], *columns["mark"]} - set(paid_columns)
         payments = split_rows.payment_rows(rows, name_columns, paid_columns, other_columns)
         key_columns = [column for name in _IDENTIFYING for column in columns[name]]
 
@@ -186,7 +188,7 @@ class TableRows:
         for group in split_rows.group_rows(rows, continues):
             row, *parts = group
             if parts and split_rows.is_actual(row, parts[0]):
-                self._marks[parts[0].at.row] = self._marks[row.at.row]
+                self._optional_values_by_row[parts[0].at.row] = self._optional_values_by_row[row.at.row]
                 row = split_rows.with_actual(row, parts.pop(0), result_columns)
             if parts and split_rows.is_ambiguous(row, parts, paid_columns):
                 answer = answer or self._proposals.ask(
@@ -229,7 +231,7 @@ class TableRows:
         """Return whether an unquoted amount was split at its commas, which shifts the cells after it."""
         is_long = self._proposals.table.sheet.delimiter == "," and max(cells.texts) >= self._width
         return is_long and any(
-            re.fullmatch(r"\d{3}(?:\.\d\d)?", cells.texts.get(column + 1, "")) for column in self._numeric
+            re.fullmatch(r"\d{3}(?:\.\d\d)?", cells.texts.get(column + 1, "")) for column in self._numeric_columns
         )
 
     def _text(self, cells: RowCells, name: str) -> str:
@@ -243,7 +245,7 @@ class TableRows:
         )
 
     def _has_figures(self, cells: RowCells) -> bool:
-        columns = (column for column in self._numeric if column not in self._columns[headings.ALLOTTED])
+        columns = (column for column in self._numeric_columns if column not in self._columns[headings.ALLOTTED])
         return not all(is_blank_cell(cells.values.get(column)) for column in columns)
 
     def _read_entry(self, cells: RowCells) -> OutlineEntry:
@@ -251,14 +253,14 @@ class TableRows:
         text_columns = (
             column
             for column, text in cells.texts.items()
-            if column not in self._numeric and any(map(str.isalpha, text))
+            if column not in self._numeric_columns and any(map(str.isalpha, text))
         )
         first_text = self._rows.text(cells, next(text_columns, -1), "name") or ""
         name = self._text(cells, "name")
         activity = self._text(cells, "activity")
         text = activity or name or first_text
-        code = self._marks[cells.at.row]["code"]
-        number = canonical(periods.plain_number(self._text(cells, NUMBER) or self._text(cells, "rank")))
+        code = self._optional_values_by_row[cells.at.row]["code"]
+        number = canonical(periods.plain_number(self._text(cells, ROW_NUMBER) or self._text(cells, "rank")))
         number = "" if any(map(str.isalpha, number)) else number
         if bullet := BULLET.match(text):
             number = number or canonical(bullet[1])
@@ -269,7 +271,7 @@ class TableRows:
             text=text,
             amounts=self._amounts(cells, amount_field),
             number=number.rstrip("."),
-            level=level_of(text),
+            level=budget_row_level(text),
             role=self._proposals.chosen_role(cells.at.row),
         )
         entry.other_amounts = [self._figures.amount(cells, headings.PAID)]
@@ -363,7 +365,7 @@ class TableRows:
             amounts = self._amounts(entry.cells, headings.PAID)
             if entry.role is RowRole.HEADING and not (below[entry] and self._figures.columns[headings.ALLOTTED]):
                 amounts = {}
-            rows.append(replace(entry, amounts=amounts, below=below[entry]))
+            rows.append(replace(entry, amounts=amounts, children_total=below[entry]))
             below[entry.parent] += sum(amounts.values()) if amounts else below[entry]
         return rows[::-1]
 
@@ -382,8 +384,8 @@ class TableRows:
             name = self._text(cells, "name") or inherited.get("name") or name
             activity = entry.text
         inherited["name"] = name
-        row_marks = self._marks[cells.at.row]
-        project_marks = self._marks[project.cells.at.row]
+        row_marks = self._optional_values_by_row[cells.at.row]
+        project_marks = self._optional_values_by_row[project.cells.at.row]
         texts = {
             field: self._text(cells, field) or self._text(project.cells, field) or inherited.get(field, "")
             for field in ("unit", "issue", "category", PLACE, OF_DISTRICT)
@@ -429,11 +431,15 @@ class TableRows:
         """Return all of a row's notes, its remarks and its obstacles, unless it has none of them."""
         texts = {column: text for column in self._columns["note"] if (text := self._rows.text(cells, column, "note"))}
         no_obstacle_columns = {
-            column for column in self._obstacles if _NO_OBSTACLE.fullmatch(cells.texts.get(column, ""))
+            column for column in self._obstacle_columns if _NO_OBSTACLE.fullmatch(cells.texts.get(column, ""))
         }
         note, remark, obstacles = (
             " ".join(text for column, text in texts.items() if column in columns)[:_MAX_TEXT]
-            for columns in (set(texts), texts.keys() - self._obstacles, self._obstacles - no_obstacle_columns)
+            for columns in (
+                set(texts),
+                texts.keys() - self._obstacle_columns,
+                self._obstacle_columns - no_obstacle_columns,
+            )
         )
         if not note and not no_obstacle_columns:
             return None
@@ -457,7 +463,7 @@ class TableRows:
         quarter = self._text(cells, "quarter")
         if date_range and self._has_report_dates:
             return min(date_range.last, self._day or date_range.last)
-        month = date_range.last.month if date_range else month_text and month_of(month_text)
+        month = date_range.last.month if date_range else month_text and month_number(month_text)
         month = month or periods.quarter_month(f"Q {periods.plain_number(quarter)}")
         for field, text, value in (
             ("quarter", quarter, month),
@@ -515,7 +521,7 @@ def _project_of(entry: OutlineEntry) -> OutlineEntry | None:
     ]
     for depth, heading in enumerate(chain):
         if not (
-            heading.last_part
+            heading.last_covered_row
             and any(descendant.level is BudgetRowLevel.PROJECT for descendant in (*chain[depth + 1 :], entry))
         ):
             return heading
@@ -532,6 +538,6 @@ def _parents(entry: OutlineEntry) -> Iterator[OutlineEntry]:
 
 def _heading_group(text: str) -> dict[str, str]:
     """Return the issue or office that a heading names."""
-    if group := group_of(text):
+    if group := parse_group_heading(text):
         return {group[0]: group[1]}
-    return {"unit": title_office(text) or text} if _OFFICE.match(text) else {}
+    return {"unit": office_in_title(text) or text} if _OFFICE.match(text) else {}

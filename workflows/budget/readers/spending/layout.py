@@ -23,7 +23,7 @@ from workflows.core.thai import canonical
 from workflows.imports.readers.sheets import Sheet, SheetRow, Value, format_cell_value
 from workflows.imports.readers.tables import plain_heading
 from workflows.imports.readers.values.amounts import named_scale
-from workflows.imports.readers.values.dates import month_of, read_date
+from workflows.imports.readers.values.dates import month_number, read_date
 from workflows.imports.readers.vocabulary.budget_names import units_named
 
 AMOUNTS: Final = ("budget", "committed", "paid")
@@ -139,7 +139,7 @@ def stated_targets(sheets: Sequence[Sheet], fiscal_year: int | None) -> Iterator
     """Yield the month (1 is October), expense, measure and percentage of each target in the footnotes."""
     for sheet in sheets:
         for verb, name, year, rest in _TARGET.findall(_text(sheet.rows[-_EDGE_ROWS:])):
-            month = month_of(name)
+            month = month_number(name)
             if not month or fiscal_year_of_month(to_common_year(int(year)), month) != fiscal_year:
                 continue
             for expense, word in _EXPENSES.items():

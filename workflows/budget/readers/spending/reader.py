@@ -22,7 +22,7 @@ from workflows.budget.readers.spending.layout import (
     stated_targets,
 )
 from workflows.core.money import MAX_SATANG, SATANG_PER_BAHT, format_whole_baht
-from workflows.imports.readers.cells.preparation import prepare
+from workflows.imports.readers.cells.preparation import prepare_cells
 from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.formats.format_detection import open_file
@@ -73,7 +73,7 @@ def read_spending(content: bytes) -> SpendingFile:
     opened = open_file(content)
     # A filter only hides rows, and the total still includes them.
     sheets = [replace(sheet, hidden_rows=(), hidden_columns=()) for sheet in opened.sheets if find_table(sheet)]
-    tables = list(filter(None, map(find_table, prepare(OpenedFile(sheets), Interpreter({}))[0].sheets)))
+    tables = list(filter(None, map(find_table, prepare_cells(OpenedFile(sheets), Interpreter({}))[0].sheets)))
     if not tables:
         raise invalid_report_error("central" if any(map(is_central, opened.sheets)) else "no_sheet")
     if not (tables := [table for table in tables if not table.is_partial]):

@@ -18,13 +18,17 @@ from workflows.data.imports.reader.locations import (
     locate_code,
     locate_region,
     members_of,
-    province_in,
+    province_in_office_name,
 )
 from workflows.imports.readers.sheets import Value, format_cell_value
 from workflows.imports.readers.values.amounts import is_blank_cell
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
 
-_DIGITS: Final = {LocationLevel.PROVINCE: PROVINCE, LocationLevel.DISTRICT: DISTRICT, LocationLevel.TAMBON: TAMBON}
+_CODE_LENGTH_BY_LEVEL: Final = {
+    LocationLevel.PROVINCE: PROVINCE,
+    LocationLevel.DISTRICT: DISTRICT,
+    LocationLevel.TAMBON: TAMBON,
+}
 _MIN_OFFICIAL_SHARE: Final = 0.9
 
 
@@ -34,16 +38,16 @@ class CodeEvidence:
 
     is_official: bool
     """Whether nearly all numbers are official area codes."""
-    names: int | None = None
+    name_column: int | None = None
     """The column that names the areas of the same level."""
-    agreeing: int = 0
+    agreeing_count: int = 0
     conflicts: Sequence[tuple[str, str]] = ()
     """Each code that belongs to another area than the name in its row, with that name."""
 
     @property
     def is_confirmed(self) -> bool:
         """Whether most names agree with their codes."""
-        return self.agreeing > len(self.conflicts)
+        return self.agreeing_count > len(self.conflicts)
 
 
 def code_evidence(
@@ -87,10 +91,12 @@ def _locate_name(name: str, level: LocationLevel, coded: Location, provinces: tu
     """Look a name up near its code first, because districts and tambons share names."""
     if level is LocationLevel.REGION:
         return locate_region(name)
-    levels = tuple(dict.fromkeys(_DIGITS.get(candidate or level, PROVINCE) for candidate in (level, coded.level)))
+    levels = tuple(
+        dict.fromkeys(_CODE_LENGTH_BY_LEVEL.get(candidate or level, PROVINCE) for candidate in (level, coded.level))
+    )
     near = locate(name, levels, (coded.province or "",), coded.district)
     named = near if near.is_certain else locate(name, levels, provinces)
-    return province_in(name) if level is LocationLevel.PROVINCE and not named.area else named
+    return province_in_office_name(name) if level is LocationLevel.PROVINCE and not named.area else named
 
 
 def _contains(area: str, coded: Location) -> bool:

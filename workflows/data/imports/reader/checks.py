@@ -35,13 +35,13 @@ _RATE: Final = re.compile(
     re.IGNORECASE,
 )
 _SMALL_ERROR: Final = Decimal("0.01")  # a share of the total
-_ROUNDING: Final = Decimal("0.001")
+_ROUNDING_TOLERANCE: Final = Decimal("0.001")
 # A zero is suspect only if all other values are at least this large.
 _FAR_FROM_ZERO: Final = 100
 _MIN_YEARS_FOR_PATTERN: Final = 4
 _LARGE_ERROR: Final = Decimal("0.1")
 
-_Sum = tuple[IndicatorLine, ValueCell, Sequence[ValueCell]]
+_TotalWithParts = tuple[IndicatorLine, ValueCell, Sequence[ValueCell]]
 """A stated total in its series, and the figures that should add up to it."""
 
 
@@ -61,7 +61,7 @@ def check_values(lines: Sequence[IndicatorLine], interpreter: Interpreter) -> li
     findings: list[ReaderFinding] = []
     outliers: set[ValueCell] = set()
     for line in (line for line in lines if line.frequency is Frequency.YEAR and len(line.figures) > 1):
-        figures = line.in_order()  # Months and quarters are seasonal, so only years are compared.
+        figures = line.figures_by_date()  # Months and quarters are seasonal, so only years are compared.
         for index in find_outliers({index: figure.value for index, figure in enumerate(figures)}):
             outliers.add(figures[index])
             findings.append(_finding(Code.JUMP, figures[index], figures[index].value or Decimal(0)))
@@ -89,7 +89,7 @@ def _suspect_zeros(figures: Sequence[ValueCell]) -> Iterator[ReaderFinding]:
 
 
 def _check_totals(
-    sums: Iterator[_Sum], outliers: Collection[ValueCell], interpreter: Interpreter
+    sums: Iterator[_TotalWithParts], outliers: Collection[ValueCell], interpreter: Interpreter
 ) -> Iterator[ReaderFinding]:
     """Yield a finding for each total that differs from the sum of its parts.
 
@@ -138,14 +138,14 @@ def _parent_area(location: Location) -> str | None:
     )
 
 
-def _pair_with_parts(total: IndicatorLine, parts: Sequence[IndicatorLine]) -> Iterator[_Sum]:
+def _pair_with_parts(total: IndicatorLine, parts: Sequence[IndicatorLine]) -> Iterator[_TotalWithParts]:
     """Pair each figure of a total with its parts for that period, preferring parts on the same sheet."""
     for period, figure in total.figures.items():
         figures = [part.figures[period] for part in parts if period in part.figures]
         yield total, figure, [part for part in figures if part.at.sheet == figure.at.sheet] or figures
 
 
-def _sums_over_areas(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
+def _sums_over_areas(lines: Sequence[IndicatorLine]) -> Iterator[_TotalWithParts]:
     """Yield each figure of an area with the figures of the areas directly below it."""
     parts: defaultdict[object, list[IndicatorLine]] = defaultdict(list)
     unclear = set()  # measures with rows that may or may not be part of a total
@@ -160,7 +160,7 @@ def _sums_over_areas(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
             yield from _pair_with_parts(line, parts.pop((line.measure, line.unit, line.frequency, line.area), []))
 
 
-def _sums_over_dimensions(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
+def _sums_over_dimensions(lines: Sequence[IndicatorLine]) -> Iterator[_TotalWithParts]:
     """Yield the total of each dimension with the figures for the dimension's other values."""
     groups: defaultdict[object, tuple[list[IndicatorLine], list[IndicatorLine]]] = defaultdict(lambda: ([], []))
     for line in lines:
@@ -173,10 +173,10 @@ def _sums_over_dimensions(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
                 parts.append(line)
     for totals, parts in groups.values():
         if len(totals) == 1:
-            yield from filter(_is_flat, _pair_with_parts(totals[0], parts))
+            yield from filter(_has_no_nested_parts, _pair_with_parts(totals[0], parts))
 
 
-def _sums_over_measures(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
+def _sums_over_measures(lines: Sequence[IndicatorLine]) -> Iterator[_TotalWithParts]:
     """Yield the totals in the first or last row of a table whose other rows each name a measure."""
     groups: defaultdict[object, list[IndicatorLine]] = defaultdict(list)
     for line in lines:
@@ -185,10 +185,10 @@ def _sums_over_measures(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
         parts = [line for line in group if not line.is_total and not line.dimensions]
         if len(parts) == len(group) - 1 and len({line.at for line in group}) == len(group):
             for total in (line for line in (group[0], group[-1]) if line.is_total):
-                yield from filter(_is_flat, _pair_with_parts(total, parts))
+                yield from filter(_has_no_nested_parts, _pair_with_parts(total, parts))
 
 
-def _is_flat(stated: _Sum) -> bool:
+def _has_no_nested_parts(stated: _TotalWithParts) -> bool:
     """Return False if the parts exceed their total because they include subtotals or further breakdowns."""
     _line, total, parts = stated
     values = [part.value for part in parts if part.value]
@@ -199,7 +199,7 @@ def _is_flat(stated: _Sum) -> bool:
 
     def is_reached(start: Decimal, amount: Decimal) -> bool:
         """Return whether the consecutive parts after the running sum `start` add up to `amount` at some point."""
-        slack = abs(amount) * _ROUNDING
+        slack = abs(amount) * _ROUNDING_TOLERANCE
         return bisect_left(ordered, start + amount - slack) < bisect_right(ordered, start + amount + slack)
 
     excess = sums[-1] - total.value
@@ -210,7 +210,7 @@ def _is_flat(stated: _Sum) -> bool:
     )
 
 
-def _sums_over_months(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
+def _sums_over_months(lines: Sequence[IndicatorLine]) -> Iterator[_TotalWithParts]:
     """Yield each yearly figure with the figures of its months, and again with those of its quarters."""
     parts: defaultdict[object, list[ValueCell]] = defaultdict(list)
     for line in (line for line in lines if line.frequency is not Frequency.YEAR):

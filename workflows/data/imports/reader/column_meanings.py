@@ -1,7 +1,7 @@
 """Proposes the meaning of each column of an imported statistical table from its heading and its cells.
 
 A meaning is called a field. A column holds either values or labels that describe its row: the measure (what is
-counted), a dimension (a category such as sex), the unit, the area or the period. `NUMBER` is the field for row numbers,
+counted), a dimension (a category such as sex), the unit, the area or the period. `ROW_NUMBER` is the field for row numbers,
 and `OTHER` is for recognized headings that are not imported.
 
 A `SheetColumn` has its position in `at` and its stacked header cells in `levels`. Its `field` comes from the heading
@@ -24,22 +24,22 @@ from workflows.data.imports.reader.area_codes import CodeEvidence, code_evidence
 from workflows.data.imports.reader.headings import (
     AREA_CODE,
     AREA_FIELDS,
+    CATEGORY_LABEL,
     DIMENSION,
     FIELDS,
     GRAND_TOTAL,
-    LOCAL,
+    LOCAL_GOVERNMENT,
     MEASURE,
     MONTH,
     OTHER,
-    PART,
     PERIOD_FIELDS,
     REGION,
-    REVISED,
-    ROLE,
+    REVISED_MARK,
     SOURCE,
     STATUS,
     UNIT,
     VALUE,
+    VALUE_ROLE,
     ValueHeading,
     field_of,
 )
@@ -49,12 +49,12 @@ from workflows.data.imports.reader.locations import (
     area_in_title,
     locate,
     locate_code,
-    province_in,
+    province_in_office_name,
 )
 from workflows.data.imports.reader.measures import RANK, is_unit, shared_unit, split_mark, split_unit
 from workflows.data.imports.reader.periods import period_in_column, split_period
 from workflows.imports.readers.columns import IGNORE
-from workflows.imports.readers.figures import NUMBER, OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE, REMARK, YEAR
+from workflows.imports.readers.figures import OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE, REMARK, ROW_NUMBER, YEAR
 from workflows.imports.readers.non_data_rows import TOTAL, is_note
 from workflows.imports.readers.sheets import Value, format_cell_value
 from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
@@ -64,7 +64,7 @@ from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
 _SAMPLE_SIZE: Final = 60  # different cells by which a column is recognized
 _MIN_LOCAL_GOVERNMENT_CODE: Final = 1_000
 _MAX_REGIONS: Final = 20
-_LEVELS: Final = {
+_AREA_LEVEL_BY_FIELD: Final = {
     REGION: LocationLevel.REGION,
     OF_PROVINCE: LocationLevel.PROVINCE,
     OF_DISTRICT: LocationLevel.DISTRICT,
@@ -87,7 +87,7 @@ _SCORE_HEADING: Final = re.compile("ด้าน|หมวด|ประเด็
 _REPEAT_TOLERANCE: Final = 1.02  # Real tables repeat a few rows.
 _LONG_NOTE: Final = 40  # characters
 _ROW_NUMBER_HEADING: Final = re.compile(r"ลำดับ(?:ที่|ความสำคัญ)?|(?:เลข)?ที่|no|id")
-_KEY_FIELDS: Final = (MEASURE, DIMENSION, UNIT, LOCAL, AREA_CODE, *AREA_FIELDS, *PERIOD_FIELDS)
+_KEY_FIELDS: Final = (MEASURE, DIMENSION, UNIT, LOCAL_GOVERNMENT, AREA_CODE, *AREA_FIELDS, *PERIOD_FIELDS)
 """The fields that distinguish one row from another."""
 _YEAR_HEADING: Final = re.compile(r"^ปี|year|^yr", re.IGNORECASE)
 
@@ -97,26 +97,26 @@ class ColumnMeanings:
 
     def __init__(self, table: SheetTable, provinces: tuple[str, ...]) -> None:
         self._provinces = provinces
-        self._titles = [text for text in table.above if not is_note([text])]
+        self._titles = [text for text in table.title_texts if not is_note([text])]
         self._rows = [row.values for row in table.rows if _is_record(row.values)]
         headed = {column.at: column for column in table.columns}
         for column in (column for column in table.columns if (column.field or "").startswith(YEAR_FIELD_PREFIX)):
             after = headed.get(column.at + 1, SheetColumn(column.at + 1, "", None))
-            if not after.heading and not after.is_chosen and self._alternates(after.at):
+            if not after.heading and not after.is_chosen and self._alternates_with_previous(after.at):
                 headed[after.at] = replace(column, at=after.at)  # A CSV file does not keep merged headings.
         visible = (
             position for position in range(max(headed, default=-1) + 1) if position not in table.sheet.hidden_columns
         )
         self.columns = {position: headed.get(position, SheetColumn(position, "", None)) for position in visible}
-        self.samples = {position: self.texts(position, _SAMPLE_SIZE) for position in self.columns}
-        self.classes: list[int] = []
+        self.samples = {position: self.distinct_texts(position, _SAMPLE_SIZE) for position in self.columns}
+        self.category_columns: list[int] = []
         """The columns whose labels are categories of the title's measure, and can name a series alone."""
-        self.doubtful_labels: list[int] = []
+        self.possible_footnote_columns: list[int] = []
         """The columns that are read as labels, but may hold footnotes."""
-        self.codes: dict[int, CodeEvidence] = {}
+        self.code_evidence_by_column: dict[int, CodeEvidence] = {}
         """The columns of area codes, whether or not they are used."""
 
-    def texts(self, position: int, limit: int | None = None) -> list[str]:
+    def distinct_texts(self, position: int, limit: int | None = None) -> list[str]:
         """Return the different texts of a column, in the order of the rows."""
         cells = list(dict.fromkeys(row[position] for row in self._rows if position < len(row)))[:limit]
         return [canonical(format_cell_value(cell)) for cell in cells if not is_blank_cell(cell)]
@@ -140,7 +140,7 @@ class ColumnMeanings:
             if position < len(row)
         )
 
-    def nested(self, position: int) -> set[str]:
+    def nested_labels(self, position: int) -> set[str]:
         """Return the labels that recur below different rows, such as the same occupations below each sex."""
         counts = Counter(
             canonical(format_cell_value(row[position])) for row in self._rows if position < len(row) and row[position]
@@ -152,7 +152,7 @@ class ColumnMeanings:
         """Return whether most cells of a column have no Thai text."""
         return self._most_cells_match(position, str.isascii)
 
-    def is_offset(self, position: int) -> bool:
+    def is_offset_from_previous(self, position: int) -> bool:
         """Return whether a column is the one before it minus a constant, such as a target."""
         pairs = {
             (read_number(row[position - 1]), read_number(row[position]))
@@ -174,7 +174,7 @@ class ColumnMeanings:
             len(row) > position and row[position] and row[position - 1] for row in self._rows
         )
 
-    def propose(self, headings: Mapping[int, ValueHeading]) -> dict[int, str]:
+    def propose_fields(self, headings: Mapping[int, ValueHeading]) -> dict[int, str]:
         """Return a field for each column."""
         fields: dict[int, str] = {}
         for position, column in self.columns.items():
@@ -197,14 +197,14 @@ class ColumnMeanings:
                 if field == DIMENSION and self.columns[position].field is None
             )
             name_columns = [
-                position for position in unknown if not self._has_numbers(position) and not self._level(position)
+                position for position in unknown if not self._has_numbers(position) and not self._area_level(position)
             ]
             if (
                 first := next((position for position in name_columns if self._names_measures(position)), None)
             ) is not None:
                 fields[first] = MEASURE
             elif any(column.field for column in self.columns.values()):
-                self.classes = name_columns
+                self.category_columns = name_columns
         # Beside columns of years, columns without a year hold their sums and means.
         if any(heading.period.year for heading in value_headings) and YEAR not in fields.values():
             fields |= {
@@ -221,7 +221,7 @@ class ColumnMeanings:
         )
         return is_mixed or not any(map(_BROKEN_DOWN.search, self._titles))
 
-    def _alternates(self, position: int) -> bool:
+    def _alternates_with_previous(self, position: int) -> bool:
         """Return whether a column has numbers, and only in rows where the column before it is empty."""
         rows = [row for row in self._rows if position < len(row) and read_number(row[position]) is not None]
         return bool(rows) and all(row[position - 1] is None for row in rows)
@@ -259,13 +259,13 @@ class ColumnMeanings:
         if field in (REMARK, OTHER) and not (
             _SCORE_HEADING.match(column.heading) and self._is_numeric_after_area_names(position)
         ):
-            is_local = self._level(position) is LocationLevel.LOCAL_GOVERNMENT
-            default_field = PLACE if position in self._name_levels else IGNORE
-            return LOCAL if is_local else default_field
+            is_local = self._area_level(position) is LocationLevel.LOCAL_GOVERNMENT
+            default_field = PLACE if position in self._area_name_levels else IGNORE
+            return LOCAL_GOVERNMENT if is_local else default_field
         if any(heading.period) and field not in (UNIT, STATUS, SOURCE):
-            return PLACE if not self._has_numbers(position) and self._level(position) else VALUE
+            return PLACE if not self._has_numbers(position) and self._area_level(position) else VALUE
         # A letter in the third position means a word rather than a row number such as "1." or "2a".
-        has_words = field == NUMBER and self._most_cells_match(position, lambda text: text[2:3].isalpha())
+        has_words = field == ROW_NUMBER and self._most_cells_match(position, lambda text: text[2:3].isalpha())
         if field is None or field not in FIELDS or has_words:
             return None
         return (
@@ -277,24 +277,24 @@ class ColumnMeanings:
     def _field_of_numeric_column(self, column: SheetColumn, field: str, earlier_fields: Mapping[int, str]) -> str:
         """Decide whether numbers below the heading of a label are labels, or values such as a count of districts."""
         position = column.at
-        is_first = all(earlier_field in (IGNORE, NUMBER) for earlier_field in earlier_fields.values())
+        is_first = all(earlier_field in (IGNORE, ROW_NUMBER) for earlier_field in earlier_fields.values())
         precedes_values = VALUE not in earlier_fields.values() and any(
             self._has_values(other) for other in self.columns if other > position
         )
-        if field == NUMBER:
+        if field == ROW_NUMBER:
             numbers = self._numbers(position)
-            is_alone = sum(other.field == NUMBER for other in self.columns.values()) == 1
+            is_alone = sum(other.field == ROW_NUMBER for other in self.columns.values()) == 1
             is_over_time = numbers[:1] != [Decimal(1)] and any(
                 earlier_field in PERIOD_FIELDS for earlier_field in earlier_fields.values()
             )
             if is_first or (precedes_values and is_alone and numbers == sorted(numbers) and not is_over_time):
-                return NUMBER
+                return ROW_NUMBER
             is_order = _ROW_NUMBER_HEADING.fullmatch(plain_heading(column.heading))
             return IGNORE if is_order and not self._is_rank(column, earlier_fields) else VALUE
         if len(column.levels) > 1 and field_of(plain_heading(column.levels[-1])) is None:
             return AREA_CODE if field in AREA_FIELDS and _CODE.search(column.heading) else VALUE
-        if field in (*AREA_FIELDS, LOCAL):
-            return self._field_of_numeric_area_column(column, field, is_leading=precedes_values)
+        if field in (*AREA_FIELDS, LOCAL_GOVERNMENT):
+            return self._field_of_numeric_area_column(column, field, precedes_values=precedes_values)
         is_label = True
         if field in (MEASURE, UNIT, SOURCE):
             is_label = is_first
@@ -307,34 +307,38 @@ class ColumnMeanings:
     def _is_rank(self, column: SheetColumn, earlier_fields: Mapping[int, str]) -> bool:
         """Return whether a column ranks what the labels before it name, and does not just count the rows."""
         has_heading = any(RANK.fullmatch(plain_heading(level)) for level in column.levels)
-        has_labels = any(field not in (IGNORE, NUMBER) for field in earlier_fields.values())
+        has_labels = any(field not in (IGNORE, ROW_NUMBER) for field in earlier_fields.values())
         return has_heading and has_labels and self._has_values(column.at) and not self._counts_up(column.at)
 
-    def _field_of_numeric_area_column(self, column: SheetColumn, field: str, *, is_leading: bool) -> str:
+    def _field_of_numeric_area_column(self, column: SheetColumn, field: str, *, precedes_values: bool) -> str:
         """Decide whether the numbers below an area heading identify areas or are values."""
         position = column.at
         numbers = self._numbers(column.at)
-        is_compared = not self._name_levels and any(map(self._is_national, self.columns.values()))
+        is_compared = not self._area_name_levels and any(map(self._is_national, self.columns.values()))
         if any(number != int(number) for number in numbers) or (is_compared and not _CODE.search(column.heading)):
             return VALUE
-        if field in (REGION, LOCAL):
+        if field in (REGION, LOCAL_GOVERNMENT):
             fits = all(
                 number <= _MAX_REGIONS if field == REGION else number >= _MIN_LOCAL_GOVERNMENT_CODE
                 for number in numbers
             )
-            return field if is_leading and fits else VALUE
-        has_names = _LEVELS.get(field) in self._name_levels.values() or (
-            field == OF_PROVINCE and self.offices is not None
+            return field if precedes_values and fits else VALUE
+        has_names = _AREA_LEVEL_BY_FIELD.get(field) in self._area_name_levels.values() or (
+            field == OF_PROVINCE and self.office_name_column is not None
         )
         if _CODE.search(column.heading) or has_names:
             return AREA_CODE
         evidence = self._evidence(position)
         has_level = field == PLACE or self._most_cells_match(
-            position, lambda text: locate_code(text).level is _LEVELS[field]
+            position, lambda text: locate_code(text).level is _AREA_LEVEL_BY_FIELD[field]
         )
-        if evidence.is_official and has_level and (evidence.is_confirmed or (is_leading and not evidence.conflicts)):
+        if (
+            evidence.is_official
+            and has_level
+            and (evidence.is_confirmed or (precedes_values and not evidence.conflicts))
+        ):
             return field
-        return AREA_CODE if field == OF_PROVINCE and is_leading and not self._name_levels else VALUE
+        return AREA_CODE if field == OF_PROVINCE and precedes_values and not self._area_name_levels else VALUE
 
     def _is_national(self, column: SheetColumn) -> bool:
         """Return whether a column has the values of the whole country."""
@@ -343,7 +347,7 @@ class ColumnMeanings:
 
     def _is_numeric_after_area_names(self, position: int) -> bool:
         """Return whether a column has numbers, and follows all columns that name areas."""
-        return self._has_values(position) and position > max(self._name_levels, default=position)
+        return self._has_values(position) and position > max(self._area_name_levels, default=position)
 
     def _numbers(self, position: int) -> list[Decimal]:
         return [number for text in self.samples[position] if (number := read_number(text)) is not None]
@@ -352,33 +356,37 @@ class ColumnMeanings:
         return bool(self.samples[position]) and self._has_numbers(position)
 
     @cached_property
-    def _name_levels(self) -> dict[int, LocationLevel]:
+    def _area_name_levels(self) -> dict[int, LocationLevel]:
         """The level of each column that names areas. The cells decide, and the heading only where they cannot."""
         levels: dict[int, LocationLevel] = {}
         for column in sorted(self.columns.values(), key=lambda column: column.field not in AREA_FIELDS):
             if self._has_numbers(column.at) or column.field not in (*AREA_FIELDS, OTHER, None):
                 continue
-            level = self._level(column.at) if column.field != OF_TAMBON else None
-            if level not in _LEVELS.values():
+            level = self._area_level(column.at) if column.field != OF_TAMBON else None
+            if level not in _AREA_LEVEL_BY_FIELD.values():
                 is_mixed = column.field == PLACE and level in ABOVE_PROVINCE
-                level = LocationLevel.PROVINCE if is_mixed else _LEVELS.get(column.field or "")
+                level = LocationLevel.PROVINCE if is_mixed else _AREA_LEVEL_BY_FIELD.get(column.field or "")
             if level and (column.field in AREA_FIELDS or level not in levels.values()):
                 levels[column.at] = level
         return levels
 
     def _evidence(self, position: int) -> CodeEvidence:
-        levels = self._name_levels if self.offices is None else {self.offices: LocationLevel.PROVINCE}
+        levels = (
+            self._area_name_levels
+            if self.office_name_column is None
+            else {self.office_name_column: LocationLevel.PROVINCE}
+        )
         return code_evidence(self._rows, position, levels, self._provinces)
 
     @cached_property
-    def offices(self) -> int | None:
+    def office_name_column(self) -> int | None:
         """The column of office names that mention provinces, if the table otherwise only numbers the provinces."""
         headed = (
             position
             for position, column in self.columns.items()
             if field_of(plain_heading(column.heading)) in (OF_PROVINCE, AREA_CODE)
         )
-        if self._name_levels or not any(map(self._has_values, headed)):
+        if self._area_name_levels or not any(map(self._has_values, headed)):
             return None
         texts = (
             position
@@ -386,16 +394,21 @@ class ColumnMeanings:
             if column.field != SOURCE and not self._has_numbers(position)
         )
         return next(
-            (position for position in texts if self._most_cells_match(position, lambda text: province_in(text).area)),
+            (
+                position
+                for position in texts
+                if self._most_cells_match(position, lambda text: province_in_office_name(text).area)
+            ),
             None,
         )
 
     def _check_codes(self, fields: dict[int, str]) -> None:
         """Use a column of codes only if no name contradicts it."""
         has_names = any(
-            field in (*AREA_FIELDS, LOCAL) and not self._has_numbers(position) for position, field in fields.items()
+            field in (*AREA_FIELDS, LOCAL_GOVERNMENT) and not self._has_numbers(position)
+            for position, field in fields.items()
         )
-        has_names = has_names or self.offices is not None
+        has_names = has_names or self.office_name_column is not None
         for position, column in self.columns.items():
             may_be_codes = (
                 column.field == OTHER and has_names and self._has_values(position) and fields[position] == IGNORE
@@ -403,16 +416,18 @@ class ColumnMeanings:
             if fields[position] != AREA_CODE and not may_be_codes:
                 continue
             evidence = self._evidence(position)
-            if self.offices is not None:
-                evidence = replace(evidence, names=None)
-            elif evidence.names is not None and fields[evidence.names] not in AREA_FIELDS:
-                evidence = replace(evidence, names=None, conflicts=())
-            if may_be_codes and not (evidence.is_confirmed and evidence.names is not None):
+            if self.office_name_column is not None:
+                evidence = replace(evidence, name_column=None)
+            elif evidence.name_column is not None and fields[evidence.name_column] not in AREA_FIELDS:
+                evidence = replace(evidence, name_column=None, conflicts=())
+            if may_be_codes and not (evidence.is_confirmed and evidence.name_column is not None):
                 continue
             if column.is_chosen or evidence.is_official or evidence.is_confirmed or not has_names:
-                self.codes[position] = evidence
+                self.code_evidence_by_column[position] = evidence
             if not column.is_chosen:
-                fields[position] = AREA_CODE if position in self.codes and not evidence.conflicts else IGNORE
+                fields[position] = (
+                    AREA_CODE if position in self.code_evidence_by_column and not evidence.conflicts else IGNORE
+                )
 
     def _find_notes(self, fields: dict[int, str]) -> None:
         """Find the footnotes among the columns of text that separate no rows, and the columns that may be either."""
@@ -426,14 +441,14 @@ class ColumnMeanings:
                 not heading
                 or _CATEGORY_HEADING.match(heading)
                 or self.is_indented(position)
-                or self._most_cells_match(position, PART.fullmatch)
+                or self._most_cells_match(position, CATEGORY_LABEL.fullmatch)
             ):
                 continue
             others = [other for other, field in fields.items() if field in _KEY_FIELDS and other != position]
             if (
                 not others
                 or not self.samples[position]
-                or self.distinct([*others, position]) > self.distinct(others) * _REPEAT_TOLERANCE
+                or self.count_distinct_rows([*others, position]) > self.count_distinct_rows(others) * _REPEAT_TOLERANCE
             ):
                 continue
             is_last = not any(field == VALUE for other, field in fields.items() if other > position)
@@ -450,8 +465,8 @@ class ColumnMeanings:
             ):
                 is_status = any(split_mark(text)[1] and not text.startswith("*") for text in self.samples[position])
                 fields[position] = STATUS if is_status and STATUS not in fields.values() else REMARK
-            elif splits and not self.is_written_once(position, fields) and self._is_like_note(position, fields):
-                self.doubtful_labels.append(position)
+            elif splits and not self.has_one_label_per_group(position, fields) and self._is_like_note(position, fields):
+                self.possible_footnote_columns.append(position)
 
     def _splits_series(self, position: int, fields: Mapping[int, str]) -> bool:
         """Return whether the text of a column changes from one period to another while all other labels stay."""
@@ -468,9 +483,11 @@ class ColumnMeanings:
             )  # Further labels continue its group.
             return not is_outer or is_blank_cell(cells[0])
         periods = [other for other, field in fields.items() if field in PERIOD_FIELDS]
-        return self.distinct([*periods, position]) == self.distinct(periods) and len({*cells}) < len(cells)
+        return self.count_distinct_rows([*periods, position]) == self.count_distinct_rows(periods) and len(
+            {*cells}
+        ) < len(cells)
 
-    def is_written_once(self, position: int, fields: Mapping[int, str]) -> bool:
+    def has_one_label_per_group(self, position: int, fields: Mapping[int, str]) -> bool:
         """Return whether a column has each label only in the first row of its group."""
         cells = self._cells(position)
         if None not in cells or cells[0] is None or any(cell == below is not None for cell, below in pairwise(cells)):
@@ -503,7 +520,7 @@ class ColumnMeanings:
         position = column.at
         if not self.samples[position]:
             return field
-        if field == OF_PROVINCE and self._level(position) is LocationLevel.DISTRICT:
+        if field == OF_PROVINCE and self._area_level(position) is LocationLevel.DISTRICT:
             return PLACE
         is_dimension = False
         if field == STATUS:
@@ -517,14 +534,16 @@ class ColumnMeanings:
         elif field == REGION:  # ภาค also means an economic sector, as in ภาคเกษตร (agriculture).
             is_dimension = self._most_cells_match(
                 position, lambda text: re.match("(?:นอก)?ภาค[ก-๙]", text)
-            ) and not self._level(position)
+            ) and not self._area_level(position)
         elif field == PLACE:  # Labels such as ในเขตเทศบาล (municipal area) are parts, not places.
-            is_dimension = all(map(PART.fullmatch, self.samples[position])) and len(self.samples[position]) > 1
-        elif field == MEASURE and not self._has_numbers(position) and self._is_repeated(position):
+            is_dimension = (
+                all(map(CATEGORY_LABEL.fullmatch, self.samples[position])) and len(self.samples[position]) > 1
+            )
+        elif field == MEASURE and not self._has_numbers(position) and self._repeats_measure_in_english(position):
             return IGNORE
         return DIMENSION if is_dimension else field
 
-    def _is_repeated(self, position: int) -> bool:
+    def _repeats_measure_in_english(self, position: int) -> bool:
         """Return whether a column repeats the Thai names of the measures in English."""
         earlier_columns = (
             column.at for column in self.columns.values() if column.at < position and column.field == MEASURE
@@ -556,7 +575,7 @@ class ColumnMeanings:
             may_be_years = (
                 precedes_values and not has_years and (not column.heading or _YEAR_HEADING.search(column.heading))
             )
-            first_area_column = min(self._name_levels, default=position)
+            first_area_column = min(self._area_name_levels, default=position)
             is_grouping = position < first_area_column and any(
                 self._has_values(other) for other in self.columns if other > first_area_column
             )
@@ -564,15 +583,15 @@ class ColumnMeanings:
             is_value = column.heading and not is_grouping
             default_field = VALUE if is_value else IGNORE
             return YEAR if may_be_years and self._most_cells_match(position, _is_period) else default_field
-        if level := self._level(position):
+        if level := self._area_level(position):
             if level is LocationLevel.LOCAL_GOVERNMENT:
-                return LOCAL
+                return LOCAL_GOVERNMENT
             return DIMENSION if self._is_second_area(position, earlier_fields) else PLACE
         if all(map(is_unit, self.samples[position])) and not any(
             other.field == UNIT for other in self.columns.values()
         ):
             return UNIT
-        is_undated_value = ROLE.fullmatch(column.heading) and self._most_cells_match(
+        is_undated_value = VALUE_ROLE.fullmatch(column.heading) and self._most_cells_match(
             position, lambda text: shared_unit([text])
         )
         if (
@@ -593,9 +612,9 @@ class ColumnMeanings:
         if (
             title_provinces
             and self.columns[position].heading
-            and self._level(position) in (*ABOVE_PROVINCE, LocationLevel.PROVINCE)
+            and self._area_level(position) in (*ABOVE_PROVINCE, LocationLevel.PROVINCE)
         ):
-            texts = self.texts(position)
+            texts = self.distinct_texts(position)
             if "จังหวัด" not in texts and title_provinces.isdisjoint(
                 locate(text, (PROVINCE,), ()).province for text in texts
             ):
@@ -605,12 +624,12 @@ class ColumnMeanings:
             for column in self.columns.values()
             if earlier_fields.get(column.at, column.field) in AREA_FIELDS and column.at != position
         ]
-        if self._level(position) is LocationLevel.NATION and len(self.samples[position]) > 1:  # countries
+        if self._area_level(position) is LocationLevel.NATION and len(self.samples[position]) > 1:  # countries
             return bool(others)
-        kind = (self._level(position), self.is_english(position))
-        return any((self._level(other), self.is_english(other)) == kind for other in others)
+        kind = (self._area_level(position), self.is_english(position))
+        return any((self._area_level(other), self.is_english(other)) == kind for other in others)
 
-    def _level(self, position: int) -> LocationLevel | None:
+    def _area_level(self, position: int) -> LocationLevel | None:
         """Return the most frequent level in a column that mainly names areas."""
         texts = [text for text in self.samples[position] if not TOTAL.fullmatch(text) and not text.isdecimal()]
         locations = (locate(text, (DISTRICT, PROVINCE, TAMBON), self._provinces) for text in texts)
@@ -631,7 +650,7 @@ class ColumnMeanings:
             for position in value_columns[:-1]
             if not any(headings[position].period) and not headings[position].location
         ]
-        distinct_row_count = self.distinct(label_columns)
+        distinct_row_count = self.count_distinct_rows(label_columns)
         for position in (*sorted(unused_columns, key=self._has_numbers), *possible_code_columns):
             if distinct_row_count == len(self._rows):
                 break
@@ -642,9 +661,13 @@ class ColumnMeanings:
                 position in possible_code_columns and headings[value_columns[-1]] == ValueHeading()
             )  # The last is headed just "value".
             is_label = is_only_value or (position in possible_code_columns and self._counts_up(position))
-            if is_number and not is_label and (not label_columns or 2 * self.distinct([position]) > len(self._rows)):
+            if (
+                is_number
+                and not is_label
+                and (not label_columns or 2 * self.count_distinct_rows([position]) > len(self._rows))
+            ):
                 continue
-            count_with_column = self.distinct([*label_columns, position])
+            count_with_column = self.count_distinct_rows([*label_columns, position])
             # The column must double the distinct rows. For text, resolving half of the duplicate rows is enough.
             if count_with_column >= 2 * distinct_row_count or (
                 not is_number and 2 * (count_with_column - distinct_row_count) >= len(self._rows) - distinct_row_count
@@ -662,7 +685,7 @@ class ColumnMeanings:
             and all(number - previous == 1 for previous, number in pairwise(numbers))
         )
 
-    def distinct(self, columns: Sequence[int]) -> int:
+    def count_distinct_rows(self, columns: Sequence[int]) -> int:
         """Count the combinations of cells in some columns. An empty cell repeats the one above it."""
         merged = (0 not in columns and isinstance(row[0], str) and bool(TOTAL.match(row[0])) for row in self._rows)
         labels = (tuple(map(str, cells)) for cells in self._filled_down(columns))
@@ -685,5 +708,5 @@ def _is_record(values: Sequence[Value]) -> bool:
 
 
 def _is_period(text: str) -> bool:
-    period, rest = split_period(split_mark(REVISED.sub("", text))[0])
+    period, rest = split_period(split_mark(REVISED_MARK.sub("", text))[0])
     return any(period) and not rest

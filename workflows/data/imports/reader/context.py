@@ -29,7 +29,7 @@ from workflows.data.imports.reader.locations import (
     locate_region,
     members_of,
 )
-from workflows.data.imports.reader.measures import CONTINUED, Title, multiplier, read_titles
+from workflows.data.imports.reader.measures import CONTINUED, Title, read_titles, unit_multiplier
 from workflows.data.imports.reader.periods import ParsedPeriod, combine_periods, split_period
 from workflows.data.imports.reader.series import ValueRow
 from workflows.data.imports.reader.subjects import subject_of_sheet
@@ -48,11 +48,11 @@ from workflows.imports.readers.non_data_rows import TOTAL, is_note
 from workflows.imports.readers.pipeline.validation import EXAMPLES, InvalidChoice
 from workflows.imports.readers.sheets import Sheet
 from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON, Areas, full_name
+from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON, AreaLookup, thai_area_name
 from workflows.imports.readers.values.office_headings import is_office
 from workflows.imports.readers.values.years import split_years
 
-UNSTATED: Final = Location(place="?")
+UNSTATED_AREA: Final = Location(place="?")
 """The area of values until the whole file has been read, if their table names none."""
 _NATIONAL: Final = re.compile(
     r"(?:ทั่ว|ทั้ง)ประเทศ|ราชอาณาจักร|(?<!แห่ง)ประเทศไทย|มวลรวมในประเทศ|\bgdp\b|whole kingdom|nationwide", re.IGNORECASE
@@ -76,7 +76,7 @@ class TitleCorrection(NamedTuple):
     """The user's correction of a title, with the measure, area and period of each affected value."""
 
     value: str
-    cells: set[object]
+    value_keys: set[object]
 
 
 class FileContext:
@@ -97,17 +97,17 @@ class FileContext:
         self.tables: list[TableFacts] = []
         self.corrections: dict[tuple[Aspect, str], TitleCorrection] = {}
         """The user's corrections of titles. Each also applies to later tables with the same title."""
-        self.is_only_own = for_plan
+        self.skips_other_provinces = for_plan
         """Whether the values of other provinces are left out."""
-        self.left_out: set[Location] = set()
-        self._seen: set[str] = set()
-        self.without_subject: Collection[str] = ()
+        self.skipped_locations: set[Location] = set()
+        self._seen_provinces: set[str] = set()
+        self.omitted_subject_keys: Collection[str] = ()
         """The choice keys of the table subjects (topics from titles) that are not added to measure names."""
         self.last_table: tuple[Title, Location | None] = (Title(), None)
         """The title and the stated area of the last table, which the next sheet can continue."""
         self.last_sheet_lines: tuple[str, ...] = ()
 
-    def is_own(self, location: Location) -> bool:
+    def is_in_importing_unit(self, location: Location) -> bool:
         """Return whether an area is the importing unit or lies in it."""
         members = members_of(location.area or "")
         return {*(members or [location.province or ""])} <= {*self.provinces} or location.area == self.unit
@@ -115,7 +115,7 @@ class FileContext:
     def is_elsewhere(self, location: Location) -> bool:
         """Return whether an area is known to be larger than the importing unit, or outside it."""
         location = locate_code(location.within) if location.within else location
-        return bool(location.province or location.level in ABOVE_PROVINCE) and not self.is_own(location)
+        return bool(location.province or location.level in ABOVE_PROVINCE) and not self.is_in_importing_unit(location)
 
     def skips_row(self, location: Location) -> bool:
         """Return whether a row lies in another province and need not be read.
@@ -124,16 +124,16 @@ class FileContext:
         """
         province = location.province
         if (
-            not self.is_only_own
+            not self.skips_other_provinces
             or not province
             or province in self.provinces
             or location.level is LocationLevel.PROVINCE
         ):
             return False
-        if province not in self._seen:
-            self._seen.add(province)
+        if province not in self._seen_provinces:
+            self._seen_provinces.add(province)
             return False
-        self.left_out.add(location)
+        self.skipped_locations.add(location)
         return True
 
     def location(self, code: str) -> Location:
@@ -187,7 +187,7 @@ class FileContext:
         if any(_is_too_large(row, len(self.provinces)) for row in unstated):
             return NATION
         hint_count = sum(any(map(hint.search, (*self.titles, *self.notes))) for hint in _NATIONAL_PUBLICATION_HINTS)
-        if not hint_count or note_areas or any(map(self.is_own, row_areas)):
+        if not hint_count or note_areas or any(map(self.is_in_importing_unit, row_areas)):
             return None
         if any(map(_PROVINCIAL.search, {*texts, *self.titles}.difference(self.notes))):
             return None
@@ -200,13 +200,15 @@ def _lacks_area(row: ValueRow) -> bool:
     A local government needs a province too, because the same names occur all over the country.
     """
     stated = row.subject.location
-    return stated == UNSTATED or (stated.level is LocationLevel.LOCAL_GOVERNMENT and not (stated.area or stated.within))
+    return stated == UNSTATED_AREA or (
+        stated.level is LocationLevel.LOCAL_GOVERNMENT and not (stated.area or stated.within)
+    )
 
 
 def _assign_area(row: ValueRow, default: Location) -> ValueRow:
     """Give a row the default area, or place its local government within that area."""
     stated = row.subject.location
-    location = default if stated == UNSTATED else stated._replace(within=default.area)
+    location = default if stated == UNSTATED_AREA else stated._replace(within=default.area)
     return ValueRow(row.subject._replace(location=location), row.figures)
 
 
@@ -218,7 +220,7 @@ def _is_too_large(row: ValueRow, province_count: int) -> bool:
     limit = next((limit for name, limit in _PROVINCE_LIMITS.items() if unit.endswith(name)), inf)
     if _RESIDENTS.match(row.subject.measure or "") and (not unit or unit.endswith(("คน", "persons"))):
         limit = _MAX_PROVINCE_RESIDENTS
-    return any(figure.value and figure.value * multiplier(unit) > limit * province_count for figure in row.figures)
+    return any(figure.value and figure.value * unit_multiplier(unit) > limit * province_count for figure in row.figures)
 
 
 class SheetContext:
@@ -230,11 +232,11 @@ class SheetContext:
         self._is_only_table = is_only_table
         self._previous_area: Location | None = None
         self._first_page: SheetTable | None = None
-        self._moved: dict[Location, Location] = {}  # maps the rows' area to the one that the user chose
+        self._area_corrections: dict[Location, Location] = {}  # maps the rows' area to the one that the user chose
         self.title = Title()
         self.sheet_lines: tuple[str, ...] = ()
         """The name of this sheet, or of the sheet that it continues, without areas and periods."""
-        self.keys: list[str] = []
+        self.choice_keys: list[str] = []
         """The keys of the choices that were made for the current table."""
 
     def first_title(self, table: SheetTable, sheet_title: Title) -> Title:
@@ -243,8 +245,8 @@ class SheetContext:
         A sheet marked `(ต่อ)` (continued) takes the title of the previous sheet.
         """
         title, area = self._file.last_table
-        is_marked = any(map(CONTINUED.search, (self._sheet.name or "", *table.above)))
-        continues = is_marked and read_titles(table.above).measure in (None, title.measure)
+        is_marked = any(map(CONTINUED.search, (self._sheet.name or "", *table.title_texts)))
+        continues = is_marked and read_titles(table.title_texts).measure in (None, title.measure)
         is_unnamed = continues and not subject_of_sheet(sheet_title.lines, (), self._file.provinces)
         self.sheet_lines = self._file.last_sheet_lines = (
             self._file.last_sheet_lines if is_unnamed else sheet_title.lines
@@ -261,10 +263,12 @@ class SheetContext:
             return title
         if stated.year and sheet_period.reporting_year(is_fiscal=is_fiscal) not in (0, stated.year):
             is_year = re.search(r"\d{4}|ปี", self._sheet.name or "") or any(sheet_period[1:])  # Sheets have numbers too.
-            return replace(title, doubt=sheet_period) if is_year and not title.is_edition else title
+            return replace(title, alternative_period=sheet_period) if is_year and not title.has_edition_date else title
         period = combine_periods(stated, sheet_period, is_fiscal=is_fiscal)
-        if self._is_only_table and stated.year and period != stated and (sheet_period.year or title.is_edition):
-            return title if title.is_edition else replace(title, doubt=period)  # It may be the day of the export.
+        if self._is_only_table and stated.year and period != stated and (sheet_period.year or title.has_edition_date):
+            return (
+                title if title.has_edition_date else replace(title, alternative_period=period)
+            )  # It may be the day of the export.
         return replace(title, period=period)
 
     def stated_area(self, table: SheetTable, layout: Layout, *, continues: bool) -> Location | None:
@@ -273,15 +277,19 @@ class SheetContext:
         Ask if the titles, the name of the sheet and the cells name areas that exclude each other.
         """
         candidates = list(self._areas_in_titles(table))
-        if not candidates and self._previous_area and (continues or self._file.is_own(self._previous_area)):
-            self._moved = self._moved if continues else {}
+        if (
+            not candidates
+            and self._previous_area
+            and (continues or self._file.is_in_importing_unit(self._previous_area))
+        ):
+            self._area_corrections = self._area_corrections if continues else {}
             return self._previous_area
         sheet_area = area_in_title(self._sheet.name or "", self._file.provinces)
         if sheet_area and not (
             self._previous_area and any(_areas_differ(sheet_area, area) for area, _source in candidates)
         ):
             candidates.append((sheet_area, CellRef(self._sheet.name)))  # Further tables may be there for comparison.
-        self._moved = {}
+        self._area_corrections = {}
         if not candidates:
             return None
         publisher_cells = {cell for cell, text in table.titles if is_office(text) and not read_titles([text]).measure}
@@ -301,21 +309,23 @@ class SheetContext:
             if conflicting and conflicting.area:
                 options = (conflicting.area, code) if cell_area else (code, conflicting.area)
                 location = self._file.location(self._ask_which_area(options, table, source))
-                self._moved = {cell_area: location} if cell_area and _areas_differ(cell_area, location) else {}
+                self._area_corrections = (
+                    {cell_area: location} if cell_area and _areas_differ(cell_area, location) else {}
+                )
             else:
                 location = self._file.location(self._resolve_stated_value(Aspect.AREA, code, table, source))
         self._previous_area = location
         return location
 
-    def moved(self, area: Location) -> Location:
+    def corrected_area(self, area: Location) -> Location:
         """Return the area of a value, after the user has decided between the title and the cells."""
-        return self._moved.get(area, area)
+        return self._area_corrections.get(area, area)
 
     def _conflicting_area_in_cells(self, layout: Layout, stated: Location) -> Location | None:
         """Return the province or district that holds all values of a table, if it is not the stated one."""
-        if not stated.province or _has_own_column(layout):
+        if not stated.province or _has_column_without_area(layout):
             return None
-        cell_areas, other_province = self._parts(layout, stated)
+        cell_areas, other_province = self._areas_in_cells(layout, stated)
         provinces = {location.province for location in cell_areas if location.province}
         districts = {location.district for location in cell_areas if location.province}
         code = other_province or (provinces.pop() if len(provinces) == 1 else None)
@@ -328,27 +338,27 @@ class SheetContext:
         proposal = replace(self._propose_choice(Aspect.AREA, options[0], table, source), options=options, basis="")
         area, is_answered = self._resolve_choice(proposal)
         if not is_answered:
-            facts = {"text": full_name(options[0]), "other": full_name(options[1])}
+            facts = {"text": thai_area_name(options[0]), "other": thai_area_name(options[1])}
             self._file.interpreter.add_question(
                 InterpretationQuestion(choice=proposal, reason="areas_differ", facts=facts)
             )
         return area
 
-    def _parts(self, layout: Layout, stated: Location | None) -> tuple[set[Location], str | None]:
+    def _areas_in_cells(self, layout: Layout, stated: Location | None) -> tuple[set[Location], str | None]:
         """Return the areas that the rows and columns name, or else the other province in which they lie."""
         provinces = (stated.province,) if stated and stated.province else self._file.provinces
-        cell_areas = {heading.location for heading in layout.figures.values() if heading.location}
-        for position in layout.areas:
+        cell_areas = {heading.location for heading in layout.value_headings.values() if heading.location}
+        for position in layout.area_columns:
             if any(location.level is LocationLevel.PROVINCE for location in cell_areas):
                 break
-            field = layout.labels[position]
-            texts = [text for text in layout.cells.texts(position) if not TOTAL.fullmatch(text)]
+            field = layout.label_fields[position]
+            texts = [text for text in layout.column_meanings.distinct_texts(position) if not TOTAL.fullmatch(text)]
             levels = {OF_PROVINCE: (PROVINCE,), AREA_CODE: (PROVINCE,), OF_TAMBON: (TAMBON,)}.get(
                 field, (DISTRICT, PROVINCE)
             )
             locations = [locate_region(text) if field == REGION else locate(text, levels, provinces) for text in texts]
             is_unknown = 2 * sum(location.is_certain for location in locations) <= len(locations) and field != OF_TAMBON
-            if is_unknown and (other_province := Areas(self._file.unit, provinces).other_province(texts)):
+            if is_unknown and (other_province := AreaLookup(self._file.unit, provinces).other_province(texts)):
                 return set(), other_province
             cell_areas.update(
                 location for location in locations if location.province or location.level in ABOVE_PROVINCE
@@ -357,9 +367,9 @@ class SheetContext:
 
     def covered_area(self, layout: Layout, stated: Location | None) -> Location:
         """Return the area that a table covers. It is empty if its rows are a selection that makes up no area."""
-        if stated and self._moved:
+        if stated and self._area_corrections:
             return stated
-        cell_areas, other_province = self._parts(layout, stated)
+        cell_areas, other_province = self._areas_in_cells(layout, stated)
         if other_province:
             return locate_code(other_province)
         row_provinces = {location.province for location in cell_areas if location.province}
@@ -367,11 +377,11 @@ class SheetContext:
             covered = {stated.province} if stated.province else {*members_of(stated.area or "")}
             if row_provinces <= covered or not stated.province:
                 return stated
-        if not cell_areas or (_has_own_column(layout) and not row_provinces):
-            return UNSTATED
+        if not cell_areas or (_has_column_without_area(layout) and not row_provinces):
+            return UNSTATED_AREA
         if len(row_provinces) == 1 and any(location.district for location in cell_areas):
             return locate_code(row_provinces.pop())
-        is_own = all(map(self._file.is_own, cell_areas))
+        is_own = all(map(self._file.is_in_importing_unit, cell_areas))
         return combined_area(cell_areas) or (self._file.location(self._file.unit) if is_own else Location())
 
     def period(self, table: SheetTable, title: Title) -> ParsedPeriod:
@@ -380,11 +390,11 @@ class SheetContext:
         if stated.year:
             titled = self._first_page or table
             titles = (
-                text for text in titled.above if split_period(text)[0].year or stated.year in split_years(text)[0]
+                text for text in titled.title_texts if split_period(text)[0].year or stated.year in split_years(text)[0]
             )
             source = title_cell(titled, next(titles, ""))
-            if any(title.doubt):
-                options = (stated.text, title.doubt.text)
+            if any(title.alternative_period):
+                options = (stated.text, title.alternative_period.text)
                 proposal = replace(self._propose_choice(Aspect.PERIOD, stated.text, table, source), options=options)
                 text, other = (f"{to_buddhist_year(int(option[:4]))}{option[4:]}" for option in options)
                 self._file.interpreter.ask(proposal, "period_doubtful", text=text, other=other)
@@ -402,7 +412,7 @@ class SheetContext:
     def _areas_in_titles(self, table: SheetTable) -> Iterator[tuple[Location, CellRef]]:
         """Yield each area that a table's titles or its top left cell name, with the cell that names it."""
         provinces = self._file.provinces
-        for text in reversed(table.above):
+        for text in reversed(table.title_texts):
             location = None if is_note([text]) else area_in_title(text, provinces)
             if location and (location.province or not is_office(text)):
                 yield location, title_cell(table, text)
@@ -425,30 +435,30 @@ class SheetContext:
         area = self._file.location(self._file.interpreter.decide(proposal).value)
         return proposal.key, [_assign_area(row, area) if _lacks_area(row) else row for row in rows]
 
-    def key_of(self, table: SheetTable) -> str:
+    def table_key(self, table: SheetTable) -> str:
         """Return how choices name a table: by its first header row, unless it is the file's only one."""
         return "" if self._is_only_table else str(_header_row(table))
 
-    def begin(self, table: SheetTable, title: Title) -> None:
+    def begin_table(self, table: SheetTable, title: Title) -> None:
         """Start the next table. A further printed page of the previous table shares its area and period."""
-        titles = {CONTINUED.sub("", text) for text in table.above}
+        titles = {CONTINUED.sub("", text) for text in table.title_texts}
         first = self._first_page
-        if not (first and first.columns == table.columns and title == self.title and titles <= {*first.above}):
+        if not (first and first.columns == table.columns and title == self.title and titles <= {*first.title_texts}):
             self._first_page = table
         self.title = title
-        self.keys = []
+        self.choice_keys = []
 
     def _propose_choice(self, aspect: Aspect, value: str, table: SheetTable, source: CellRef) -> InterpretationChoice:
         """Build a proposal for a table and record its key. Later pages default to the first page's key."""
-        subject = self.key_of(table)
+        subject = self.table_key(table)
         if choice_key(aspect, subject, self._sheet.name) not in self._file.interpreter.user_choices:
-            subject = self.key_of(self._first_page or table)
+            subject = self.table_key(self._first_page or table)
         # The basis identifies the title, so that a remembered correction applies only to the same title.
         basis = "|".join([*self.title.lines, value])
         choice = InterpretationChoice(
             aspect=aspect, value=value, sheet=self._sheet.name, subject=subject, source=source, basis=basis
         )
-        self.keys.append(choice.key)
+        self.choice_keys.append(choice.key)
         return choice
 
     def _resolve_stated_value(self, aspect: Aspect, value: str, table: SheetTable, source: CellRef) -> str:
@@ -474,9 +484,11 @@ def _areas_differ(first: Location, second: Location) -> bool:
     return any(left and right and left != right for left, right in pairs)
 
 
-def _has_own_column(layout: Layout) -> bool:
+def _has_column_without_area(layout: Layout) -> bool:
     """Return whether a table has values whose area neither their row nor their column names."""
-    return not layout.areas and any(not (heading.location or heading.is_total) for heading in layout.figures.values())
+    return not layout.area_columns and any(
+        not (heading.location or heading.is_total) for heading in layout.value_headings.values()
+    )
 
 
 def title_cell(table: SheetTable, title: str) -> CellRef:

@@ -24,9 +24,9 @@ from workflows.data.imports.reader.subjects import (
     name_with_subject,
     names_collection,
     names_subject,
-    new_words,
     subject_of,
     subject_of_sheet,
+    words_not_in,
 )
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin, InterpretationChoice
 from workflows.imports.readers.non_data_rows import is_note
@@ -47,10 +47,10 @@ class TableDescription:
         self._layout = layout
         self._title = title
         self._file = file
-        self._table_key = sheet.key_of(table)
+        self._table_key = sheet.table_key(table)
         self._sheet_lines = sheet.sheet_lines
-        self._is_titled = title.lines != sheet.sheet_lines or bool(read_titles(table.above).lines)
-        self.keys: list[str] = []
+        self._is_titled = title.lines != sheet.sheet_lines or bool(read_titles(table.title_texts).lines)
+        self.choice_keys: list[str] = []
         self.subject_key = ""
         """The key of the subject choice, if the file adds a subject to the names from rows or columns."""
 
@@ -87,14 +87,14 @@ class TableDescription:
             self.subject_key = choice.key if subject else ""
         elif not subject:
             labels_to_extend = series_names
-        if choice.value == NONE or choice.key in self._file.without_subject:
+        if choice.value == NONE or choice.key in self._file.omitted_subject_keys:
             return rows
         renamed = {label: name_with_subject(label, choice.value) for label in labels_to_extend}
         title_measure = self._title.measure or ""  # The title names a column that is headed just จำนวน (count).
         if (
             title_measure
             and title_measure in names - series_names
-            and (added := new_words(choice.value, [title_measure]))
+            and (added := words_not_in(choice.value, [title_measure]))
         ):
             renamed[title_measure] = name_with_subject(title_measure, added)
         return _rename_measures(rows, renamed)
@@ -109,7 +109,7 @@ class TableDescription:
     def _subject(self, lines: Iterable[str], series_names: Collection[str]) -> str:
         """Return what the title and the sheet's name add to the names of the series."""
         subject = subject_of(lines, series_names)
-        subject = subject if len(series_names) > 1 or new_words(subject, series_names) else ""
+        subject = subject if len(series_names) > 1 or words_not_in(subject, series_names) else ""
         sheet_subject = subject_of_sheet(self._sheet_lines, series_names, self._file.provinces)
         if self._has_full_names and names_collection(sheet_subject, series_names):
             return subject
@@ -119,13 +119,13 @@ class TableDescription:
         )
         if sheet_subject.isascii() and (subject or (is_program_name and not any(map(is_quantity, series_names)))):
             return subject
-        titles = [*self._title.lines, *(text for text in self._table.above if not is_note([text]))]
+        titles = [*self._title.lines, *(text for text in self._table.title_texts if not is_note([text]))]
         shared = [
             *(titles if self._is_titled else ()),
-            *self._layout.names.values(),
+            *self._layout.column_names.values(),
             *(series_names if len(series_names) == 1 else ()),
         ]
-        return f"{subject} {new_words(sheet_subject, shared)}".strip()
+        return f"{subject} {words_not_in(sheet_subject, shared)}".strip()
 
     def with_units(self, rows: list[ValueRow]) -> list[ValueRow]:
         """Replace the units that the user has corrected. Values are not converted."""
@@ -163,7 +163,7 @@ class TableDescription:
     def _decide_unit(self, stated: str, value: str, source: CellRef | None) -> InterpretationChoice:
         """Decide a unit. Headings that name their measures identify a table without a title."""
         key = re.sub("[@=]", "", canonical(stated))
-        headings = sorted({figures.measure for figures in self._layout.figures.values()})
+        headings = sorted({figures.measure for figures in self._layout.value_headings.values()})
         is_named = not self._layout.columns_of(MEASURE) and all(map(names_subject, headings))
         lines = self._title.lines or (headings if is_named else ())
         basis = self._basis(lines, key)
@@ -181,7 +181,9 @@ class TableDescription:
     @property
     def _has_full_names(self) -> bool:
         """Whether the rows name indicators, to which the name of their collection adds nothing."""
-        return any(_FULL_NAMES.search(self._layout.names[position]) for position in self._layout.columns_of(MEASURE))
+        return any(
+            _FULL_NAMES.search(self._layout.column_names[position]) for position in self._layout.columns_of(MEASURE)
+        )
 
     def _decide(
         self,
@@ -204,43 +206,43 @@ class TableDescription:
             source=source,
             basis=basis,
         )
-        self.keys.append(proposal.key)
+        self.choice_keys.append(proposal.key)
         earlier = self._file.corrections.get((aspect, proposal.basis))
-        if earlier and earlier.cells.isdisjoint(_value_keys(rows)):
+        if earlier and earlier.value_keys.isdisjoint(_value_keys(rows)):
             proposal = replace(proposal, value=earlier.value, origin=ChoiceOrigin.USER)
         choice = self._file.interpreter.decide(proposal)
         if choice.origin is ChoiceOrigin.USER and choice.basis:
             if not earlier or earlier.value != choice.value:
                 earlier = self._file.corrections[aspect, choice.basis] = TitleCorrection(choice.value, set())
-            earlier.cells.update(_value_keys(rows))
+            earlier.value_keys.update(_value_keys(rows))
         return choice
 
     def _subject_cell(self, subject: str, labels: set[str]) -> CellRef | None:
         """Return the cell from which the subject was read."""
-        parts = ((text, subject_of(read_titles([text]).lines, labels)) for text in self._table.above)
+        parts = ((text, subject_of(read_titles([text]).lines, labels)) for text in self._table.title_texts)
         title = next((text for text, part in parts if part and part in subject), "")
-        is_in_rows = not title and new_words(subject, self._sheet_lines)
+        is_in_rows = not title and words_not_in(subject, self._sheet_lines)
         if is_in_rows and self._table.rows:
             return CellRef(self._table.sheet.name, self._table.rows[0].number)
         return title_cell(self._table, title) if subject else None
 
     def _name_cell(self, name: str) -> CellRef:
         """Return the cell from which the name of the measure was read."""
-        if title := next((text for text in self._table.above if read_titles([text]).measure == name), ""):
+        if title := next((text for text in self._table.title_texts if read_titles([text]).measure == name), ""):
             return title_cell(self._table, title)
         if name == self._title.measure:
             return CellRef(self._table.sheet.name)
-        return self._table.heading_cell(next(iter([*self._layout.columns_of(MEASURE), *self._layout.figures])))
+        return self._table.heading_cell(next(iter([*self._layout.columns_of(MEASURE), *self._layout.value_headings])))
 
     def _unit_cell(self, row: ValueRow) -> CellRef:
         """Return the cell from which a row's unit was read."""
         figure = row.figures[0]
         unit = row.subject.unit
-        if self._layout.figures.get(figure.column) and self._layout.figures[figure.column].unit:
+        if self._layout.value_headings.get(figure.column) and self._layout.value_headings[figure.column].unit:
             return self._table.heading_cell(figure.column)
         if columns := self._layout.columns_of(UNIT):
             return CellRef(figure.at.sheet, figure.at.row, columns[0])
-        titles = (text for text in self._table.above if unit in (split_unit(canonical(text))[1], text))
+        titles = (text for text in self._table.title_texts if unit in (split_unit(canonical(text))[1], text))
         if title := next(titles, ""):
             return title_cell(self._table, title)
         return CellRef(figure.at.sheet) if unit == self._title.unit else CellRef(figure.at.sheet, figure.at.row)

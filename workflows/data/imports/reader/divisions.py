@@ -11,20 +11,24 @@ from typing import Final
 from workflows.data.imports.reader.subjects import names_subject
 
 # Kinds of area and period, such as province, district, quarter and year.
-_LEVEL: Final = r"(?:ภาค|(?:กลุ่ม)?จังหวัด|(?:กิ่ง)?อำเภอ|ตำบล|ไตรมาส|ปี(?:งบประมาณ|การศึกษา|เพาะปลูก|ปฏิทิน)?|เดือน(?![ก-๙]))"
+_AREA_OR_PERIOD: Final = (
+    r"(?:ภาค|(?:กลุ่ม)?จังหวัด|(?:กิ่ง)?อำเภอ|ตำบล|ไตรมาส|ปี(?:งบประมาณ|การศึกษา|เพาะปลูก|ปฏิทิน)?|เดือน(?![ก-๙]))"
+)
 # The same, plus sex, age group, village and administrative zone.
-_KNOWN: Final = rf"(?:{_LEVEL}|เพศ|(?:กลุ่ม|ช่วง|หมวด)?อายุ|หมู่บ้าน|เขต(?:การปกครอง)?)"
+_KNOWN_DIMENSION: Final = rf"(?:{_AREA_OR_PERIOD}|เพศ|(?:กลุ่ม|ช่วง|หมวด)?อายุ|หมู่บ้าน|เขต(?:การปกครอง)?)"
 # Words such as "of", "only", "for" and "in", with which the title continues.
 _QUALIFIER: Final = r"ของ|เฉพาะ|สำหรับ|ใน|ที่(?:ไม่|มี|เป็น|ได้)"
-_WORD: Final = r"[^\s,:(]"
-_ITEM: Final = rf"(?:{_KNOWN}(?={_QUALIFIER}|และ)|{_WORD}+)"
+_WORD_CHARACTER: Final = r"[^\s,:(]"
+_DIMENSION: Final = rf"(?:{_KNOWN_DIMENSION}(?={_QUALIFIER}|และ)|{_WORD_CHARACTER}+)"
 """Thai has no spaces between words, so only the end of a known dimension can be seen."""
-_FURTHER: Final = rf"(?:[ ,]*(?:และ ?|/ ?){_ITEM}|[ ,]+(?:ราย)?{_KNOWN}(?!{_WORD}| \d))*"
+_FURTHER_DIMENSIONS: Final = (
+    rf"(?:[ ,]*(?:และ ?|/ ?){_DIMENSION}|[ ,]+(?:ราย)?{_KNOWN_DIMENSION}(?!{_WORD_CHARACTER}| \d))*"
+)
 # Matches "per province", "classified by ..." or "sorted by ...", and any further dimensions.
 _DIVISION: Final = re.compile(
-    rf"(?:(?:จำแนก|แยก)?(?:ตาม|เป็น)?ราย{_LEVEL}"
-    rf"|(?:จำแนก|แยก)(?:ตาม|เป็น|ราย) ?{_ITEM}(?:(?:[ ,]+{_WORD}+){{1,4}}?(?=[ ,]+และ))?"
-    rf"|เรียงลำดับ{_WORD}*(?: (?:จาก|ตาม){_WORD}+)?){_FURTHER}"
+    rf"(?:(?:จำแนก|แยก)?(?:ตาม|เป็น)?ราย{_AREA_OR_PERIOD}"
+    rf"|(?:จำแนก|แยก)(?:ตาม|เป็น|ราย) ?{_DIMENSION}(?:(?:[ ,]+{_WORD_CHARACTER}+){{1,4}}?(?=[ ,]+และ))?"
+    rf"|เรียงลำดับ{_WORD_CHARACTER}*(?: (?:จาก|ตาม){_WORD_CHARACTER}+)?){_FURTHER_DIMENSIONS}"
 )
 
 

@@ -32,7 +32,7 @@ class TableFacts:
     sheet: str | None
     first_row: int
     last_row: int
-    keys: Sequence[str]
+    choice_keys: Sequence[str]
     subject_key: str = ""
     """The key of the subject choice, if the file adds a subject to the names of the series."""
 
@@ -50,7 +50,7 @@ def lines_by_table(lines: Sequence[IndicatorLine], tables: Sequence[TableFacts])
     return table_lines
 
 
-def examples_of(
+def pick_table_examples(
     lines: Sequence[IndicatorLine], tables: Sequence[TableFacts], provinces: Collection[str]
 ) -> list[TableExamples]:
     """Return examples from the first tables, preferring the user's provinces and dissimilar series."""
@@ -69,8 +69,10 @@ def _has_number(line: IndicatorLine) -> bool:
 
 def _choice_keys(table: TableFacts) -> list[str]:
     """Return a table's choice keys. A table without a subject also gets the key for the sheet's measure."""
-    has_subject = any(split_key(key)[0] is Aspect.SUBJECT for key in table.keys)
-    return [*table.keys] if has_subject else [*table.keys, choice_key(Aspect.CONTEXT, MEASURE, table.sheet)]
+    has_subject = any(split_key(key)[0] is Aspect.SUBJECT for key in table.choice_keys)
+    return (
+        [*table.choice_keys] if has_subject else [*table.choice_keys, choice_key(Aspect.CONTEXT, MEASURE, table.sheet)]
+    )
 
 
 def _table_at(starts: Sequence[tuple[int, int]], place: RowLocation) -> int:
@@ -96,7 +98,9 @@ def _pick_examples(
         likeness = [(line.name in names, line.name in names and line.location in areas) for line in candidates]
         picked.append(candidates.pop(likeness.index(min(likeness))))
     # The second example shows the first period, and the others the last.
-    figures = [list(filter(is_inside, line.in_order()))[0 if index == 1 else -1] for index, line in enumerate(picked)]
+    figures = [
+        list(filter(is_inside, line.figures_by_date()))[0 if index == 1 else -1] for index, line in enumerate(picked)
+    ]
     return list(map(_example, picked, figures))
 
 

@@ -23,12 +23,12 @@ from workflows.data.imports.reader.periods import (
     split_span,
 )
 from workflows.imports.readers.figures import (
-    COMMON_WORDS,
-    NUMBER,
+    COMMON_HEADING_PATTERNS,
     OF_DISTRICT,
     OF_PROVINCE,
     OF_TAMBON,
     PLACE,
+    ROW_NUMBER,
     YEAR,
     field_finder,
 )
@@ -43,35 +43,35 @@ UNIT = "unit"
 STATUS = "status"
 SOURCE = "source"
 REGION = "region"
-LOCAL = "local_government"
+LOCAL_GOVERNMENT = "local_government"
 AREA_CODE = "area_code"
 MONTH = "month"
 # Recognized columns that are normally not imported, such as codes and coordinates.
 OTHER = "other"
 # Headings that belong to a list of projects rather than to statistics.
-OF_PROJECTS = "projects"
+PROJECT_FIELD = "projects"
 ISSUE: Final = "issue"
 """The development issue (a theme of a plan). Only an import into a plan reads this field."""
 ISSUE_HEADING: Final = re.compile(r"ประเด็น(?:การพัฒนา)?")
 AREA_FIELDS: Final = (REGION, OF_PROVINCE, OF_DISTRICT, PLACE, OF_TAMBON)
 """The fields that name an area, from the largest to the smallest."""
 PERIOD_FIELDS: Final = (YEAR, MONTH)
-LABELS: Final = (MEASURE, UNIT, *AREA_FIELDS)
+LABEL_FIELDS: Final = (MEASURE, UNIT, *AREA_FIELDS)
 FIELDS: Final = (
     MEASURE,
     DIMENSION,
     VALUE,
     UNIT,
     *AREA_FIELDS,
-    LOCAL,
+    LOCAL_GOVERNMENT,
     AREA_CODE,
     *PERIOD_FIELDS,
     STATUS,
     SOURCE,
-    NUMBER,
+    ROW_NUMBER,
 )
 """The fields that a column can hold, besides the values of one year."""
-PART: Final = re.compile(
+CATEGORY_LABEL: Final = re.compile(
     r"(?:- ?)?(?:(?:(?:เพศ)?(?:ชาย|หญิง)|รวม)(?: [a-z]+)?|(?:fe)?male|total|(?:ค่า)?เป้าหมาย|ผล(?:การดำเนินงาน)?"
     r"|(?:ใน|นอก)เขต.*|เขต(?:เมือง|ชนบท)|\d\d?(?: ?- ?\d\d?)?(?: ?ปี)?(?: ?ขึ้นไป| ?และมากกว่า|\+)?|urban|rural|อื่น ?ๆ)",
     re.IGNORECASE,
@@ -79,29 +79,29 @@ PART: Final = re.compile(
 """Categories such as "male", "urban" or an age group, which mean nothing without their measure."""
 GRAND_TOTAL: Final = re.compile(r"(?:ยอด)?รวม(?:ยอด|ทั้งสิ้น|ทั้งหมด)?(?: total)?|(?:grand )?total", re.IGNORECASE)
 
-_NAME: Final = r"(?:name)?(?:th|thai|t|en|eng|english|e)?(?:name)?"
+_NAME_SUFFIX: Final = r"(?:name)?(?:th|thai|t|en|eng|english|e)?(?:name)?"
 _field_for_heading_text: Final = field_finder(
     (
-        *COMMON_WORDS,
-        (NUMBER, r"id"),
+        *COMMON_HEADING_PATTERNS,
+        (ROW_NUMBER, r"id"),
         (MEASURE, r"(?:ชื่อ|รายการ)?(?:ตัวชี้วัด|ตัวบ่งชี้|เครื่องชี้)(?:สำคัญ|การพัฒนา|จังหวัด|หน่วย(?:นับ|วัด)?)*|รายการ(?:ข้อมูล)?|ชื่อข้อมูล"),
         (MEASURE, r"indicators?|measure|kpi|items?|tablename"),
         (DIMENSION, r"เพศ|(?:กลุ่ม|ช่วง|หมวด)อายุ(?:ปี)?|สัญชาติ|หมู่ที่|sex|gender|agegroup|attribute"),
         (UNIT, r"หน่วย(?:นับ|วัด)?|units?"),
         (STATUS, r"สถานะ(?:ข้อมูล)?|status"),
         (YEAR, r"(?:budget|data)year|year(?:be|ce|ad|th|en)|timeperiod"),
-        (MONTH, rf"(?:ปี)?(?:เดือน|ไตรมาส)(?:ที่|ปี)?|วันที่|วันเดือนปี|(?:year)?month{_NAME}|quarter|date|period|y+mm"),
-        (REGION, rf"(?:ชื่อ|ภูมิ)?ภาค|กลุ่มจังหวัด|เขต(?:สุขภาพ|ตรวจราชการ)(?:ที่)?|reg(?:ion)?{_NAME}"),
-        (OF_PROVINCE, rf"(?:prov(?:ince)?|changwat|cwt){_NAME}"),
-        (OF_DISTRICT, rf"(?:district|amp(?:hoe|hur)?){_NAME}|(?:ชื่อ)?สำนักทะเบียน"),
-        (OF_TAMBON, rf"(?:subdistrict|tambon){_NAME}"),
+        (MONTH, rf"(?:ปี)?(?:เดือน|ไตรมาส)(?:ที่|ปี)?|วันที่|วันเดือนปี|(?:year)?month{_NAME_SUFFIX}|quarter|date|period|y+mm"),
+        (REGION, rf"(?:ชื่อ|ภูมิ)?ภาค|กลุ่มจังหวัด|เขต(?:สุขภาพ|ตรวจราชการ)(?:ที่)?|reg(?:ion)?{_NAME_SUFFIX}"),
+        (OF_PROVINCE, rf"(?:prov(?:ince)?|changwat|cwt){_NAME_SUFFIX}"),
+        (OF_DISTRICT, rf"(?:district|amp(?:hoe|hur)?){_NAME_SUFFIX}|(?:ชื่อ)?สำนักทะเบียน"),
+        (OF_TAMBON, rf"(?:subdistrict|tambon){_NAME_SUFFIX}"),
         (PLACE, r"(?:ภาค|(?:กลุ่ม)?จังหวัด|อำเภอ|เขตการปกครอง|และ){2,}|(?:region|province|district|area|and){2,}"),
-        (LOCAL, r"(?:ชื่อ)?(?:อปท|องค์กรปกครองส่วนท้องถิ่น)|localgovernment"),
+        (LOCAL_GOVERNMENT, r"(?:ชื่อ)?(?:อปท|องค์กรปกครองส่วนท้องถิ่น)|localgovernment"),
         (
             AREA_CODE,
             r"รหัส(?:จังหวัด|อำเภอ|ตำบล|พื้นที่)|(?:prov(?:ince)?|cwt|(?:sub)?district|amphoe|tambon|area)(?:code|id)",
         ),
-        (OF_PROJECTS, r"(?:ชื่อ)?โครงการ(?:กิจกรรม)?|(?:ชุด|กลุ่ม)โครงการ(?:สำคัญ)?|แหล่ง(?:งบประมาณ|เงิน)"),
+        (PROJECT_FIELD, r"(?:ชื่อ)?โครงการ(?:กิจกรรม)?|(?:ชุด|กลุ่ม)โครงการ(?:สำคัญ)?|แหล่ง(?:งบประมาณ|เงิน)"),
         (SOURCE, r"แหล่ง(?:ที่มา|ข้อมูล).*|ที่มา|source"),
         (OTHER, r"รหัส.*|.*code|หน่วยงาน.*|ผู้รับผิดชอบ|อันดับ(?:ที่)?|ประเด็น(?:การพัฒนา)?|ด้าน|หมวด"),
         (OTHER, r"ลำดับที่(?!ของ|ใน)[ก-๙]+|(?:ค่า)?พิกัด[a-z]*|ละติจูด|ลองจิจูด|lat(?:itude)?|longitude|lon"),
@@ -110,12 +110,14 @@ _field_for_heading_text: Final = field_finder(
 
 _GENERIC_HEADING: Final = re.compile(r"ค่า|ค่าข้อมูล|ค่าตัวชี้วัด|ข้อมูล(?:รายปี|ย้อนหลัง|ปี)?|รายปี|จำนวน|(?:obs)?values?|")
 # Words that say whether values are a baseline, a target or actual results.
-ROLE: Final = re.compile(r"(?:ค่า|ข้อมูล)?(?:เป้าหมาย|ฐาน|พื้นฐาน|ผล(?:การดำเนินงาน|งาน)?)(?:รายปี)?|baseline|target|actual")
+VALUE_ROLE: Final = re.compile(
+    r"(?:ค่า|ข้อมูล)?(?:เป้าหมาย|ฐาน|พื้นฐาน|ผล(?:การดำเนินงาน|งาน)?)(?:รายปี)?|baseline|target|actual"
+)
 _REMARK: Final = re.compile(r"[(\[].*[)\]]|[a-z]\.?", re.IGNORECASE)
 """A remark in brackets or a single letter. Beside a year, it does not name a measure."""
 _ENDS_IN_LETTER: Final = re.compile(r"\S[ _][a-z]$", re.IGNORECASE)
 _GROUPED_YEAR: Final = re.compile(r"^2[, ](5\d\d)$")  # a year formatted with a thousands separator
-REVISED: Final = re.compile(r"(?:(?<=\d{4})|(?<=\d{4}\))) ?r\d?$|(?<=\d{4}p)\d$", re.IGNORECASE)
+REVISED_MARK: Final = re.compile(r"(?:(?<=\d{4})|(?<=\d{4}\))) ?r\d?$|(?<=\d{4}p)\d$", re.IGNORECASE)
 """The mark of a revised year. Its values are ordinary ones."""
 
 
@@ -141,14 +143,14 @@ class ValueHeading:
 
 def field_of(heading: str) -> str | None:
     """Return the field that a plain heading names."""
-    return _field_for_heading_text(REVISED.sub("", heading))
+    return _field_for_heading_text(REVISED_MARK.sub("", heading))
 
 
-def is_enough(fields: Collection[str]) -> bool:
+def identifies_indicator_table(fields: Collection[str]) -> bool:
     """Return whether the recognized fields identify an indicator table by its measures, areas or periods."""
     years = sum(field.startswith(YEAR_FIELD_PREFIX) for field in fields)
     return years > 1 or any(
-        field in (MEASURE, VALUE, LOCAL, AREA_CODE, *PERIOD_FIELDS, *AREA_FIELDS) for field in fields
+        field in (MEASURE, VALUE, LOCAL_GOVERNMENT, AREA_CODE, *PERIOD_FIELDS, *AREA_FIELDS) for field in fields
     )
 
 
@@ -161,7 +163,7 @@ def read_heading(
     is_fiscal = is_fiscal or bool(FISCAL.search(column.heading))
     is_dated = split_period(split_span(canonical(column.heading))[0])[0].year or column.field
     for header_cell in column.levels:
-        text, unit = split_unit(REVISED.sub("", _GROUPED_YEAR.sub(r"2\1", canonical(header_cell))))
+        text, unit = split_unit(REVISED_MARK.sub("", _GROUPED_YEAR.sub(r"2\1", canonical(header_cell))))
         if is_dated:
             text, span = split_span(text)
             heading = replace(heading, span=span or heading.span)
@@ -177,7 +179,7 @@ def read_heading(
             heading, period=combine_periods(period, heading.period, is_fiscal=is_fiscal), mark=mark or heading.mark
         )
         plain = plain_heading(rest)
-        is_label_word = not unit and field_of(plain) in (*PERIOD_FIELDS, *LABELS, DIMENSION)
+        is_label_word = not unit and field_of(plain) in (*PERIOD_FIELDS, *LABEL_FIELDS, DIMENSION)
         if is_label_word and (header_cell in label_headings or not _is_counted(header_cell, column, provinces)):
             continue
         location = _area_of(rest, provinces)
@@ -190,7 +192,7 @@ def read_heading(
             heading = replace(heading, text_beside_year=rest) if period.year else heading
         heading = replace(heading, unit=unit or heading.unit)
     endings = (" ".join(words[start:]) for start in range(len(words)))
-    return replace(heading, measure=" ".join(words), part=next(filter(PART.fullmatch, endings), ""))
+    return replace(heading, measure=" ".join(words), part=next(filter(CATEGORY_LABEL.fullmatch, endings), ""))
 
 
 def _area_of(text: str, provinces: tuple[str, ...]) -> Location:
@@ -222,5 +224,5 @@ def split_role(heading: ValueHeading) -> tuple[str, str]:
     """
     remark = heading.text_beside_year if _REMARK.fullmatch(heading.text_beside_year) else ""
     words = "".join(heading.measure.rsplit(remark, 1) if remark else heading.measure).split()
-    roles = [word for word in words if ROLE.fullmatch(word)]
+    roles = [word for word in words if VALUE_ROLE.fullmatch(word)]
     return " ".join(word for word in words if word not in roles), " ".join([*roles, remark]).strip()

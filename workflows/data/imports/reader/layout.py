@@ -24,10 +24,10 @@ from workflows.data.imports.reader.headings import (
     FIELDS,
     ISSUE,
     ISSUE_HEADING,
-    LOCAL,
+    LOCAL_GOVERNMENT,
     MEASURE,
     PERIOD_FIELDS,
-    REVISED,
+    REVISED_MARK,
     VALUE,
     ValueHeading,
     read_heading,
@@ -59,7 +59,7 @@ from workflows.imports.readers.pipeline.layouts import refine_columns
 from workflows.imports.readers.sheets import column_to_letters
 from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetTable, plain_heading
 from workflows.imports.readers.values.amounts import read_number
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 from workflows.imports.readers.values.date_order import DatePattern, month_first_columns
 
 _MIN_PHONE_NUMBER: Final = 10_000_000  # Numbers this large may be telephone numbers.
@@ -74,12 +74,12 @@ class Layout:
         self._for_plan = for_plan
         self._sheet = table.sheet.name
         self._interpreter = interpreter
-        self.cells = ColumnMeanings(table, provinces)
+        self.column_meanings = ColumnMeanings(table, provinces)
         self.findings: list[ReaderFinding] = []
-        columns = self.cells.columns
-        self.names = _unique_column_names({position: column.heading for position, column in columns.items()})
-        self.is_fiscal = any(map(FISCAL.search, (*table.above, self._sheet or "", *self.names.values())))
-        above_labels = self.cells.label_headings
+        columns = self.column_meanings.columns
+        self.column_names = _unique_column_names({position: column.heading for position, column in columns.items()})
+        self.is_fiscal = any(map(FISCAL.search, (*table.title_texts, self._sheet or "", *self.column_names.values())))
+        above_labels = self.column_meanings.label_headings
         headings = {
             position: read_heading(column, provinces, above_labels, is_fiscal=self.is_fiscal)
             for position, column in columns.items()
@@ -91,50 +91,59 @@ class Layout:
                 for position, column in columns.items()
                 if re.fullmatch(r"\d\d", column.heading)
             }
-        self.labels: dict[int, str] = {}
+        self.label_fields: dict[int, str] = {}
         """The field of each column that describes its row."""
         # The parsed heading of each column of values.
-        self.figures: dict[int, ValueHeading] = {}
+        self.value_headings: dict[int, ValueHeading] = {}
         self._assign_fields(table, headings)
-        self.classes = {self.names[position] for position in self.cells.classes}
-        self.counts = {
-            position for position, heading in self.figures.items() if heading.period.year or self._is_small(position)
+        self.category_column_names = {self.column_names[position] for position in self.column_meanings.category_columns}
+        self.non_personal_columns = {
+            position
+            for position, heading in self.value_headings.items()
+            if heading.period.year or self._is_small(position)
         }
         """The columns of values that surely hold no telephone or ID numbers."""
-        self.translations = self._translations()
-        self.codes = {
-            evidence.names: position
-            for position, evidence in self.cells.codes.items()
-            if evidence.names in self.labels and self.labels.get(position) == AREA_CODE
+        self.translation_columns = self._find_translation_columns()
+        self.code_column_by_name_column = {
+            evidence.name_column: position
+            for position, evidence in self.column_meanings.code_evidence_by_column.items()
+            if evidence.name_column in self.label_fields and self.label_fields.get(position) == AREA_CODE
         }
         """For a column of names, the column with the codes of the same areas."""
-        self.areas = self._area_columns()
-        self.lists_offices = any("สำนักทะเบียน" in self.names[position] for position in self.areas)
-        self.indented = {
+        self.area_columns = self._find_area_columns()
+        self.lists_registration_offices = any(
+            "สำนักทะเบียน" in self.column_names[position] for position in self.area_columns
+        )
+        self.indented_area_columns = {
             indented
-            for position in self.areas
-            if self.cells.is_indented(position)
+            for position in self.area_columns
+            if self.column_meanings.is_indented(position)
             for indented in (position - 1, position)
         }
         pairs = (*pairwise(self.columns_of(MEASURE, DIMENSION)), *pairwise(self.columns_of(YEAR)))
-        self.sublabels = {
+        self.sublabel_columns = {
             position for before, position in pairs if columns[position].heading in ("", columns[before].heading)
         }
         """The columns whose labels are indented below those of the column before them."""
         keys = [
             position
-            for position in (*self.areas, *self.columns_of(MEASURE, DIMENSION, *PERIOD_FIELDS))
-            if position not in self.translations
+            for position in (*self.area_columns, *self.columns_of(MEASURE, DIMENSION, *PERIOD_FIELDS))
+            if position not in self.translation_columns
         ]
-        self.nested = self.cells.nested(keys[0]) if len(keys) == 1 else set()
+        self.nested_labels = self.column_meanings.nested_labels(keys[0]) if len(keys) == 1 else set()
         """The labels that break down the row above them."""
         self.has_tambons = any(
-            self.labels[position] == OF_TAMBON or "ตำบล" in self.names[position] for position in self.areas
+            self.label_fields[position] == OF_TAMBON or "ตำบล" in self.column_names[position]
+            for position in self.area_columns
         )
-        self.periods = {position: self._periods_of(table, position) for position in self.columns_of(*PERIOD_FIELDS)}
+        self.periods_by_column = {
+            position: self._periods_of(table, position) for position in self.columns_of(*PERIOD_FIELDS)
+        }
         """For each text of a period column: the period, its other words and its footnote mark."""
-        self.has_dated_rows = any(parsed[0].year for by_text in self.periods.values() for parsed in by_text.values())
-        self.has_years = self.has_dated_rows or any(heading.period.year for heading in self.figures.values())
+        self.has_dated_rows = any(
+            parsed[0].year for by_text in self.periods_by_column.values() for parsed in by_text.values()
+        )
+        self.has_years = self.has_dated_rows or any(heading.period.year for heading in self.value_headings.values())
         years = {
             position: column.field
             for position, column in columns.items()
@@ -142,39 +151,49 @@ class Layout:
         }
         self.year_columns = set(years) if len(set(years.values())) > 1 else set()
         """The columns that keep their year in a row that states another, such as the year of its baseline."""
-        self.comparisons = self._resolve_comparison_columns()
+        self.comparison_columns = self._resolve_comparison_columns()
         """The columns that repeat a figure of a larger area beside each of the rows' areas."""
         self._complete_headings()
         self._drop_stray_words()
-        self.has_area_headings = any(heading.location for heading in self.figures.values())
+        self.has_area_headings = any(heading.location for heading in self.value_headings.values())
         self.groups: list[list[int]] = []
         """The columns of values. Those below one merged heading form a group."""
-        for position, heading in self.figures.items():
-            if self.figures.get(position - 1) == heading:
+        for position, heading in self.value_headings.items():
+            if self.value_headings.get(position - 1) == heading:
                 self.groups[-1].append(position)
             else:
                 self.groups.append([position])
 
     def columns_of(self, *fields: str) -> list[int]:
         """Return the columns of some fields, from left to right."""
-        return [position for position, field in self.labels.items() if field in fields]
+        return [position for position, field in self.label_fields.items() if field in fields]
 
     @cached_property
-    def written_once(self) -> set[int]:
+    def fill_down_columns(self) -> set[int]:
         """The columns in which an empty cell repeats the label above it, although no label follows in its row."""
-        areas = [position for position in self.areas if position not in self.indented] if self.periods else []
+        areas = (
+            [position for position in self.area_columns if position not in self.indented_area_columns]
+            if self.periods_by_column
+            else []
+        )
         columns = (
             position
             for position in (*areas, *self.columns_of(DIMENSION))
-            if self.sublabels.isdisjoint((position, position + 1))
+            if self.sublabel_columns.isdisjoint((position, position + 1))
         )
-        return {position for position in columns if self.cells.is_written_once(position, self.labels)}
+        return {
+            position
+            for position in columns
+            if self.column_meanings.has_one_label_per_group(position, self.label_fields)
+        }
 
     @cached_property
-    def compared(self) -> dict[str, Location]:
+    def comparison_areas(self) -> dict[str, Location]:
         """The larger area of each comparison row, such as "income of the country" beside "income", by label."""
         names = {
-            text: split_unit(text)[0] for position in self.columns_of(MEASURE) for text in self.cells.texts(position)
+            text: split_unit(text)[0]
+            for position in self.columns_of(MEASURE)
+            for text in self.column_meanings.distinct_texts(position)
         }
         compared = compared_areas({*names.values()})
         areas = {text: compared[name][1] for text, name in names.items() if name in compared}
@@ -182,14 +201,20 @@ class Layout:
 
     def _assign_fields(self, table: SheetTable, headings: Mapping[int, ValueHeading]) -> None:
         """Assign each column to `figures` or `labels`. The user's choices override the proposals."""
-        proposed = self.cells.propose(headings)
+        proposed = self.column_meanings.propose_fields(headings)
         for position, field in proposed.items():
             if field == VALUE and headings[position].period.year:
                 proposed[position] = f"{YEAR_FIELD_PREFIX}{headings[position].period.year}"
-            elif self._for_plan and field == IGNORE and ISSUE_HEADING.fullmatch(plain_heading(self.names[position])):
+            elif (
+                self._for_plan
+                and field == IGNORE
+                and ISSUE_HEADING.fullmatch(plain_heading(self.column_names[position]))
+            ):
                 proposed[position] = ISSUE
         proposed |= {
-            position: column.field or IGNORE for position, column in self.cells.columns.items() if column.is_chosen
+            position: column.field or IGNORE
+            for position, column in self.column_meanings.columns.items()
+            if column.is_chosen
         }
         self.issue_columns = [position for position, field in proposed.items() if field == ISSUE]
         refine_columns(
@@ -202,15 +227,15 @@ class Layout:
         for position, field in proposed.items():
             if field.startswith(YEAR_FIELD_PREFIX):
                 period = headings[position].period._replace(year=int(field.removeprefix(YEAR_FIELD_PREFIX)))
-                self.figures[position] = replace(headings[position], period=period)
+                self.value_headings[position] = replace(headings[position], period=period)
             elif field == VALUE:
-                self.figures[position] = headings[position]
+                self.value_headings[position] = headings[position]
             elif field in FIELDS:
-                self.labels[position] = field
+                self.label_fields[position] = field
 
     def _ask_about_codes(self, table: SheetTable) -> None:
         """Ask about codes that contradict the names, or that are neither official nor explained by names."""
-        for position, evidence in self.cells.codes.items():
+        for position, evidence in self.column_meanings.code_evidence_by_column.items():
             proposal = InterpretationChoice(
                 aspect=Aspect.COLUMN,
                 subject=table.subject(position),
@@ -222,14 +247,14 @@ class Layout:
             )
             if evidence.conflicts:
                 code, name = evidence.conflicts[0]
-                self._interpreter.ask(proposal, "codes_differ", area=full_name(code), text=name)
+                self._interpreter.ask(proposal, "codes_differ", area=thai_area_name(code), text=name)
             elif not evidence.is_official and not evidence.is_confirmed:
                 proposal = replace(proposal, value=AREA_CODE, options=(AREA_CODE, DIMENSION))
                 self._interpreter.ask(proposal, "codes_unknown")
 
     def _ask_about_notes(self, table: SheetTable) -> None:
         """Ask about each column that may hold either labels or footnotes."""
-        for position in self.cells.doubtful_labels:
+        for position in self.column_meanings.possible_footnote_columns:
             proposal = InterpretationChoice(
                 aspect=Aspect.COLUMN,
                 subject=table.subject(position),
@@ -239,38 +264,48 @@ class Layout:
                 source=table.heading_cell(position),
                 options=(DIMENSION, IGNORE),
             )
-            self._interpreter.ask(proposal, "label_or_note", text=self.cells.samples[position][0])
+            self._interpreter.ask(proposal, "label_or_note", text=self.column_meanings.samples[position][0])
 
     def _is_small(self, position: int) -> bool:
         """Return whether a column's numbers are too small or too punctuated to be telephone or ID numbers."""
         return all(
             abs(read_number(text) or Decimal(0)) < _MIN_PHONE_NUMBER or "," in text or "." in text
-            for text in self.cells.samples[position]
+            for text in self.column_meanings.samples[position]
         )
 
-    def _translations(self) -> set[int]:
+    def _find_translation_columns(self) -> set[int]:
         """Return the columns to the right of the values that repeat the Thai areas in English, as in yearbooks."""
-        last = max(self.figures, default=0)
+        last = max(self.value_headings, default=0)
         areas = self.columns_of(*AREA_FIELDS)
-        has_thai = any(position < last and not self.cells.is_english(position) for position in areas)
-        return {position for position in areas if has_thai and position > last and self.cells.is_english(position)}
+        has_thai = any(position < last and not self.column_meanings.is_english(position) for position in areas)
+        return {
+            position for position in areas if has_thai and position > last and self.column_meanings.is_english(position)
+        }
 
-    def _area_columns(self) -> list[int]:
+    def _find_area_columns(self) -> list[int]:
         """Return the columns that give the area, largest first. Codes replace names only if the user says so."""
         named = sorted(
             self.columns_of(*AREA_FIELDS),
-            key=lambda position: (position in self.translations, AREA_FIELDS.index(self.labels[position])),
+            key=lambda position: (position in self.translation_columns, AREA_FIELDS.index(self.label_fields[position])),
         )
-        chosen = {names: position for names, position in self.codes.items() if self.cells.codes[position].conflicts}
-        further = [position for position in self.columns_of(AREA_CODE) if position not in self.codes.values()]
-        return [*(chosen.get(position, position) for position in named), *further] or self.columns_of(LOCAL)
+        chosen = {
+            names: position
+            for names, position in self.code_column_by_name_column.items()
+            if self.column_meanings.code_evidence_by_column[position].conflicts
+        }
+        further = [
+            position
+            for position in self.columns_of(AREA_CODE)
+            if position not in self.code_column_by_name_column.values()
+        ]
+        return [*(chosen.get(position, position) for position in named), *further] or self.columns_of(LOCAL_GOVERNMENT)
 
     def _periods_of(self, table: SheetTable, position: int) -> dict[str, tuple[ParsedPeriod, str, str | None]]:
         """Parse each text of a period column into its period, its other words and its footnote mark."""
-        texts = {text: split_mark(REVISED.sub("", text)) for text in self.cells.texts(position)}
+        texts = {text: split_mark(REVISED_MARK.sub("", text)) for text in self.column_meanings.distinct_texts(position)}
         month_first = bool(month_first_columns(table, [position], self._interpreter, DatePattern.MONTHLY))
         parsed = {
-            text: period_in_column(split_span(bare)[0], self.names[position], month_first=month_first)
+            text: period_in_column(split_span(bare)[0], self.column_names[position], month_first=month_first)
             for text, (bare, _) in texts.items()
         }
         periods = [period for period, _rest in parsed.values()]
@@ -286,28 +321,32 @@ class Layout:
 
         Return the columns that repeat such a value beside the area of each row.
         """
-        compared = compared_areas({column.measure for column in self.figures.values()})
-        has_areas = any(column.location for column in self.figures.values()) or any(
+        compared = compared_areas({column.measure for column in self.value_headings.values()})
+        has_areas = any(column.location for column in self.value_headings.values()) or any(
             area for _, area in compared.values()
         )
         keys = self.columns_of(MEASURE, DIMENSION, *PERIOD_FIELDS)
         repeated: set[int] = set()
-        for position, column in self.figures.items():
+        for position, column in self.value_headings.items():
             if column.location or column.measure not in compared or not has_areas:
                 continue
             measure, area = compared[column.measure]
-            if self.areas and (area is None or self.cells.distinct([*keys, position]) > self.cells.distinct(keys)):
+            if self.area_columns and (
+                area is None
+                or self.column_meanings.count_distinct_rows([*keys, position])
+                > self.column_meanings.count_distinct_rows(keys)
+            ):
                 continue  # The values differ between the rows' areas, so they belong to those areas.
-            self.figures[position] = replace(
+            self.value_headings[position] = replace(
                 column, measure=measure, location=area, text_beside_year=column.text_beside_year and measure
             )
-            if self.areas:
+            if self.area_columns:
                 repeated.add(position)
         return repeated
 
     def _complete_headings(self) -> None:
         """Complete each column from the others: dates, totals, and a unit that is stated above one year only."""
-        columns = list(self.figures.values())
+        columns = list(self.value_headings.values())
         periods_by_date = periods_of_dates(column.period for column in columns)
         self.is_fiscal |= is_in_fiscal_month_order([column.period for column in columns if not column.period.year])
         has_parts = any(column.location or column.period.month or column.period.quarter for column in columns)
@@ -315,33 +354,33 @@ class Layout:
         has_provinces = any(column.location and column.location.province for column in columns)
         units = {column.measure: column.unit for column in columns if column.unit}
         with_unit = {(column.measure, column.period, column.location) for column in columns if column.unit}
-        for position, column in self.figures.items():
+        for position, column in self.value_headings.items():
             unit = (
                 column.unit
                 if (column.measure, column.period, column.location) in with_unit
                 else units.get(column.measure)
             )
-            before = self.figures.get(position - 1, column)
+            before = self.value_headings.get(position - 1, column)
             if not unit and before.measure != column.measure and is_percentage(before.unit or before.measure):
-                unit = PERCENT if self.cells.is_offset(position) else None
+                unit = PERCENT if self.column_meanings.is_offset_from_previous(position) else None
             completed = replace(column, unit=unit, period=periods_by_date.get(column.period, column.period))
             total = column.part or column.measure
             is_part = column.location and not (has_provinces and column.location.level in ABOVE_PROVINCE)
             if has_parts and TOTAL.fullmatch(total) and not (is_part or any(column.period[1:])):
                 measure = column.measure.removesuffix(total).strip()
                 completed = replace(completed, measure=measure, part="", text_beside_year="", is_total=True)
-            self.figures[position] = completed
+            self.value_headings[position] = completed
         if any(column.location for column in columns):
             self._resolve_subtotal_areas()
 
     def _resolve_subtotal_areas(self) -> None:
         """Give a subtotal among columns of areas the area of the columns before it, and not that of the table."""
-        totals = Counter((column.measure, column.period) for column in self.figures.values() if column.is_total)
+        totals = Counter((column.measure, column.period) for column in self.value_headings.values() if column.is_total)
         parts: defaultdict[object, list[Location]] = defaultdict(list)
-        begins_with_total = next(iter(self.figures.values())).is_total
-        for position, column in self.figures.items():
+        begins_with_total = next(iter(self.value_headings.values())).is_total
+        for position, column in self.value_headings.items():
             key = (column.measure, column.period)
-            heading = self.cells.columns[position].heading
+            heading = self.column_meanings.columns[position].heading
             if column.location and not column.is_total:
                 parts[key].append(column.location)
             elif column.is_total:
@@ -351,16 +390,16 @@ class Layout:
                 )
                 # The words mean region, cluster and zone.
                 if not column.location and (is_subtotal or re.search("ภาค|กลุ่ม|เขต", heading)):
-                    self.figures[position] = replace(column, location=subtotal_area(heading, summed))
+                    self.value_headings[position] = replace(column, location=subtotal_area(heading, summed))
             elif column.measure == "จังหวัด":  # "province", compared with the region and the country
-                self.figures[position] = replace(column, measure="")
+                self.value_headings[position] = replace(column, measure="")
 
     def _drop_stray_words(self) -> None:
         """Drop and report the words of headings that do not distinguish columns.
 
         These are roles such as "target", and remarks in brackets. Other doubtful words beside a year are only reported.
         """
-        figures = self.figures
+        figures = self.value_headings
         split_headings = {position: split_role(column) for position, column in figures.items()}
         keys = {
             position: (split_headings[position][0], column.unit, column.period, column.span, column.location)

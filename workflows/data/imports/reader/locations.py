@@ -22,9 +22,9 @@ from workflows.imports.readers.values.areas import (
     DISTRICT,
     PROVINCE,
     TAMBON,
-    Areas,
-    full_name,
+    AreaLookup,
     province_code,
+    thai_area_name,
 )
 
 _NATION: Final = (
@@ -38,7 +38,7 @@ _OTHER_REGION: Final = re.compile(
     r"|(?:bangkok|bkk).*(?:vicinit|region).*|เขต(?:สุขภาพ|ตรวจราชการ)(?:ที่)?\d+|ภาค(?:เหนือ|กลาง|ใต้|ตะวันออก).+"
 )
 """Regions that publishers use but the planning system does not. They have no code."""
-_LOCAL: Final = re.compile(
+_LOCAL_GOVERNMENT: Final = re.compile(
     r"(?:ท้องถิ่น)?(?:เทศบาล|เมืองพัทยา)|องค์การบริหารส่วน|อบ[ตจ]|ท[นมต]\.|.+ municipality$", re.IGNORECASE
 )
 _UNNAMED_LARGER_AREA: Final = re.compile(r"ภาค|กลุ่มจังหวัด|เขต(?:สุขภาพ|ตรวจราชการ)?(?:ที่)? ?\d*")
@@ -111,21 +111,21 @@ class Location(NamedTuple):
 @lru_cache(maxsize=4_096)
 def locate_code(code: str) -> Location:
     """Return the area of a code such as `TH`, `NORTH`, `TH-52`, `52`, `5205` or `52050000`."""
-    if code in _groups():
-        return Location(code, _groups()[code][0])
+    if code in _province_groups():
+        return Location(code, _province_groups()[code][0])
     digits = re.sub(r"^TH-?|(?:00)+$", "", code)
     level = {PROVINCE: LocationLevel.PROVINCE, DISTRICT: LocationLevel.DISTRICT, TAMBON: LocationLevel.TAMBON}.get(
         len(digits)
     )
-    # For an unknown code, `full_name` returns the code itself or the name of the parent area.
-    if level is None or full_name(digits) in (digits, full_name(digits[:-2])):
+    # For an unknown code, `thai_area_name` returns the code itself or the name of the parent area.
+    if level is None or thai_area_name(digits) in (digits, thai_area_name(digits[:-2])):
         return Location(place=code)
     return Location(f"TH-{digits}" if level is LocationLevel.PROVINCE else digits, level)
 
 
 def members_of(code: str) -> Collection[str]:
     """Return the provinces of the nation, a region or a cluster."""
-    return _groups()[code][1] if code in _groups() else ()
+    return _province_groups()[code][1] if code in _province_groups() else ()
 
 
 @lru_cache(maxsize=16_384)
@@ -136,7 +136,7 @@ def locate(text: str, levels: tuple[int, ...], provinces: tuple[str, ...], distr
     """
     text = canonical(text)
     name = re.sub("^ท้องถิ่น(?=เขต)", "", _NUMBERING.sub("", text[:_MAX_TEXT_LENGTH]))
-    if _LOCAL.match(name):
+    if _LOCAL_GOVERNMENT.match(name):
         within = _areas(provinces).in_text(name).area if "จังหวัด" in name else None
         return Location(level=LocationLevel.LOCAL_GOVERNMENT, place=text, within=within)
     best = Location(place=text)
@@ -214,13 +214,13 @@ def area_in_title(text: str, provinces: tuple[str, ...]) -> Location | None:
         return whole_text_area
     text = canonical(text)
     plain = plain_heading(text)
-    group = max((name for name in _group_names() if not name.isascii() and name in plain), key=len, default="")
+    group = max((name for name in _group_codes_by_name() if not name.isascii() and name in plain), key=len, default="")
     if "กลุ่มจังหวัด" in text:
-        return locate_code(_group_names()[group]) if group.startswith("กลุ่ม") else None
+        return locate_code(_group_codes_by_name()[group]) if group.startswith("กลุ่ม") else None
     lookup = _areas(provinces).in_text(text, may_be_bare=False)
     if not lookup.area and (other := _areas(provinces).other_province([text], may_be_bare=False)):
         lookup = _areas((other,)).in_text(text, may_be_bare=False)
-    if lookup.area and (lookup.doubt is not Code.AREA_GUESSED or full_name(lookup.area).split(".")[-1] in text):
+    if lookup.area and (lookup.doubt is not Code.AREA_GUESSED or thai_area_name(lookup.area).split(".")[-1] in text):
         return locate_code(lookup.area)
     words = re.findall(r"[ก-๙]+|[a-z]+", AREA_PREFIX.sub(" ", text[: 2 * _MAX_TEXT_LENGTH]), re.IGNORECASE)
     phrases = {
@@ -233,17 +233,19 @@ def area_in_title(text: str, provinces: tuple[str, ...]) -> Location | None:
     if len(codes) == 1 and not re.search("ไม่รวม|ยกเว้น|ปริมณฑล|exclud", text):
         return locate_code(codes.pop())
     regions = [
-        phrase for phrase in phrases if phrase.lower().endswith(" region") and plain_heading(phrase) in _group_names()
+        phrase
+        for phrase in phrases
+        if phrase.lower().endswith(" region") and plain_heading(phrase) in _group_codes_by_name()
     ]
     if group := group or plain_heading(max(regions, key=len, default="")):
-        return locate_code(_group_names()[group])
+        return locate_code(_group_codes_by_name()[group])
     return locate_code(NATION) if _NATION_IN_TITLE.search(text) else None
 
 
 @lru_cache(maxsize=4_096)
-def province_in(text: str) -> Location:
+def province_in_office_name(text: str) -> Location:
     """Return the one province that the name of an office mentions, as in `สพป.ลำปาง เขต 1`."""
-    codes = {code for code in members_of(NATION) if full_name(code).removeprefix("จ.") in text}
+    codes = {code for code in members_of(NATION) if thai_area_name(code).removeprefix("จ.") in text}
     return locate_code(codes.pop()) if len(codes) == 1 else Location(place=text)
 
 
@@ -255,7 +257,9 @@ def combined_area(parts: Collection[Location]) -> Location | None:
         return locate_code(NATION)
     if len(provinces) == 1 and not regions:
         return locate_code(provinces.pop())
-    return next((locate_code(code) for code, (_level, members) in _groups().items() if members == provinces), None)
+    return next(
+        (locate_code(code) for code, (_level, members) in _province_groups().items() if members == provinces), None
+    )
 
 
 def subtotal_area(label: str, parts: Sequence[Location]) -> Location:
@@ -263,7 +267,7 @@ def subtotal_area(label: str, parts: Sequence[Location]) -> Location:
     are_provinces = len(parts) > 1 and all(part.level is LocationLevel.PROVINCE for part in parts)
     if are_provinces and (area := combined_area(parts)):
         return area
-    ends = dict.fromkeys(part.place or full_name(part.area or "") for part in (*parts[:1], *parts[-1:]))
+    ends = dict.fromkeys(part.place or thai_area_name(part.area or "") for part in (*parts[:1], *parts[-1:]))
     return Location(level=LocationLevel.REGION, place=f"{label} {' – '.join(ends)}".strip())
 
 
@@ -272,18 +276,18 @@ def _locate_above_province(name: str) -> Location | None:
     plain = plain_heading(name)
     if _NATION_ALONE.fullmatch(plain):
         return locate_code(NATION)
-    if code := _group_names().get(plain):
+    if code := _group_codes_by_name().get(plain):
         return locate_code(code)
     return Location(level=LocationLevel.REGION, place=name) if _OTHER_REGION.fullmatch(plain) else None
 
 
 @lru_cache(maxsize=128)
-def _areas(provinces: tuple[str, ...]) -> Areas:
-    return Areas("", provinces)  # The unit is empty, so "all districts" matches no area.
+def _areas(provinces: tuple[str, ...]) -> AreaLookup:
+    return AreaLookup("", provinces)  # The unit is empty, so "all districts" matches no area.
 
 
 @cache
-def _groups() -> dict[str, tuple[LocationLevel, set[str]]]:
+def _province_groups() -> dict[str, tuple[LocationLevel, set[str]]]:
     """Return the level and the member provinces of the nation and of each region and cluster, by code."""
     groups: dict[str, tuple[LocationLevel, set[str]]] = {}
     for row in province_rows():
@@ -294,7 +298,7 @@ def _groups() -> dict[str, tuple[LocationLevel, set[str]]]:
 
 
 @cache
-def _group_names() -> dict[str, str]:
+def _group_codes_by_name() -> dict[str, str]:
     """Map the Thai and English names of regions and clusters to their codes."""
     names = {"ภาคอีสาน": "NORTHEAST"}
     for row in province_rows():

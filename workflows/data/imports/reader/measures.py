@@ -53,13 +53,15 @@ CONTINUED: Final = re.compile(r" ?\((?:ต่อ|cont(?:inued|'?d)?\.?)\)", re.I
 _PROVISIONAL: Final = (
     r"เบื้องต้น|ประมาณการ|คาดการณ์|ชั่วคราว|ไม่เป็นทางการ|ยังไม่(?:ครบ|สมบูรณ์|ยืนยัน)|provisional|preliminary|estimate"
 )
-_MARK: Final = re.compile(
+_FOOTNOTE_MARK: Final = re.compile(
     rf" ?(?:\(?(?P<sign>\*+|(?<![a-z])[pe](?![a-z])|(?:(?<= )|(?<=^25\d\d))\d/)\)?"
     rf"|\(?(?:ข้อมูล|ตัวเลข)?(?P<word>{_PROVISIONAL})\)?)$",
     re.IGNORECASE,
 )
 _MARK_IN_NOTE: Final = re.compile(r"(\*+|(?<![\d/])\d/(?!\d))")
-_TABLE: Final = re.compile(r"(?:ตาราง(?:ที่)?|table|ตัวชี้วัด(?=ที่| ?[:\d])(?:ที่)?) ?[\d.-]* ?:? ?(?:แสดง)?", re.IGNORECASE)
+_TABLE_NUMBER: Final = re.compile(
+    r"(?:ตาราง(?:ที่)?|table|ตัวชี้วัด(?=ที่| ?[:\d])(?:ที่)?) ?[\d.-]* ?:? ?(?:แสดง)?", re.IGNORECASE
+)
 _AS_OF: Final = re.compile(r"(?:ข้อมูล ?ณ|(?<![ก-๙])ณ (?:วันที่|สิ้น|เดือน|\d)|ตั้งแต่ต้นปี|as of ).*", re.IGNORECASE)
 _EDITION: Final = re.compile(
     r"(?:ผล|การ|ข้อมูล)*(?:พยากรณ์|คาดการณ์|ประมาณการ|ปรับปรุง|ครั้งที่|รอบที่|รอบ(?=เดือน|ไตรมาส)|เผยแพร่|ประกาศ|จัดทำ|ประมวลผล|พิมพ์|ฉบับ"
@@ -78,7 +80,7 @@ _BASE_YEAR: Final = re.compile(
     re.IGNORECASE,
 )
 _AREA_MENTION: Final = re.compile(r"(?:^| |ของ|ใน)(?:(?:อำเภอ|อ\.)[ก-๙]+|(?:จังหวัด|จ\.) ?(?P<province>[ก-๙]+))")
-_UNNAMED: Final = re.compile(r"(?:sheet|แผ่น(?:งาน)?|ชีต|data|ข้อมูล|ตัวชี้วัด)? ?[\d.]*", re.IGNORECASE)
+_PLACEHOLDER_NAME: Final = re.compile(r"(?:sheet|แผ่น(?:งาน)?|ชีต|data|ข้อมูล|ตัวชี้วัด)? ?[\d.]*", re.IGNORECASE)
 _MULTIPLIER: Final = re.compile(r"(?:พัน|หมื่น|แสน|ล้าน)+|million|thousand", re.IGNORECASE)
 _PERCENT: Final = re.compile(r"ร้อยละ(?! ?\d)|(?<!\d)(?<!\d )%|เปอร์เซ็นต์|percent", re.IGNORECASE)
 _RATIO: Final = re.compile(r"อัตรา|สัดส่วน|ดัชนี|ต่อหัว|growth|share|per capita", re.IGNORECASE)
@@ -87,8 +89,8 @@ _MAX_TEXT_LENGTH: Final = 500
 PERCENT: Final = "ร้อยละ"
 PROVISIONAL_MARK: Final = "p"
 """The mark that needs no note to mean provisional."""
-ESTIMATE: Final = "e"
-_ESTIMATED: Final = frozenset({ESTIMATE, "estimate", "ประมาณการ", "คาดการณ์"})
+ESTIMATE_MARK: Final = "e"
+_ESTIMATED: Final = frozenset({ESTIMATE_MARK, "estimate", "ประมาณการ", "คาดการณ์"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -102,9 +104,9 @@ class Title:
     """The part of the year that the values cover."""
     lines: tuple[str, ...] = ()
     """The text of each line without areas, periods and units. `measure` is one of these lines."""
-    doubt: ParsedPeriod = NO_PERIOD
+    alternative_period: ParsedPeriod = NO_PERIOD
     """Another period that may be meant."""
-    is_edition: bool = False
+    has_edition_date: bool = False
     """Whether the title says when the table was made."""
     is_forecast: bool = False
     """Whether the title calls the values of its year a forecast or an estimate."""
@@ -136,14 +138,14 @@ def shared_unit(values: Iterable[str]) -> str | None:
 
 
 @lru_cache(maxsize=256)
-def multiplier(unit: str | None) -> int:
+def unit_multiplier(unit: str | None) -> int:
     """Return the factor that a unit includes, such as 1,000 for `พันคน`."""
     match = _MULTIPLIER.match(unit or "")
     return scale_of(f"({match[0]} baht)") if match else 1
 
 
 @lru_cache(maxsize=1_024)
-def own_unit(name: str, inherited: str | None) -> str | None:
+def unit_for_measure(name: str, inherited: str | None) -> str | None:
     """Return the unit of a measure in a table that states one. Percentages, ratios and ranks do not share it."""
     rank = RANK.match(name)
     if rank and not re.match(r" ?\d{1,3}(?!\d)", name[rank.end() :]):  # "อันดับ 1 จีน" labels an ordinary value
@@ -151,7 +153,7 @@ def own_unit(name: str, inherited: str | None) -> str | None:
     if inherited and not is_percentage(inherited):
         if is_percentage(name):
             return PERCENT
-        if _RATIO.search(name) and multiplier(inherited) > 1:
+        if _RATIO.search(name) and unit_multiplier(inherited) > 1:
             return None
     return inherited
 
@@ -168,17 +170,17 @@ def is_unit(text: str) -> bool:
 
 def split_mark(text: str) -> tuple[str, str | None]:
     """Split a year or value into its text and its trailing footnote mark, if it has one."""
-    match = _MARK.search(text) if len(text) <= _MAX_TEXT_LENGTH else None
+    match = _FOOTNOTE_MARK.search(text) if len(text) <= _MAX_TEXT_LENGTH else None
     if match is None:
         return text, None
     if (match["word"] or match["sign"]).lower() in _ESTIMATED:
-        return text[: match.start()], ESTIMATE
+        return text[: match.start()], ESTIMATE_MARK
     return text[: match.start()], PROVISIONAL_MARK if match["word"] or match["sign"].isalpha() else match["sign"]
 
 
 def provisional_marks(notes: Iterable[str]) -> set[str | int]:
     """Return the marks and the years that notes call provisional."""
-    marks: set[str | int] = {PROVISIONAL_MARK, ESTIMATE}
+    marks: set[str | int] = {PROVISIONAL_MARK, ESTIMATE_MARK}
     for note in notes:
         first, *marked = _MARK_IN_NOTE.split(canonical(note))
         if re.search(_PROVISIONAL, first, re.IGNORECASE):
@@ -210,7 +212,7 @@ def read_titles(texts: Sequence[str]) -> Title:
             as_of = ParsedPeriod(split_period(date[0])[0].year)
         if not text or is_note([text]) or is_unit(text):
             continue
-        table_prefix = _TABLE.match(rest)
+        table_prefix = _TABLE_NUMBER.match(rest)
         rest = rest[table_prefix.end() :] if table_prefix else rest
         base_years = _BASE_YEAR.findall(rest)  # A base year belongs to the name, and is not the year of the values.
         stated, rest = split_period(_BASE_YEAR.sub("", _AS_OF.sub("", rest)))
@@ -225,7 +227,12 @@ def read_titles(texts: Sequence[str]) -> Title:
         if date and rest and not is_publisher and (ending := _AFTER_DATE.search(split_unit(date[0])[0])):
             trailing_words = " ".join(filter(None, (trailing_words, *split_division(ending[1]))))
         additions += filter(None, [_extra_title_words(trailing_words or "")])
-        if not _UNNAMED.fullmatch(rest) and any(map(str.isalpha, rest)) and not is_publisher and not _is_area(rest):
+        if (
+            not _PLACEHOLDER_NAME.fullmatch(rest)
+            and any(map(str.isalpha, rest))
+            and not is_publisher
+            and not _is_area(rest)
+        ):
             measures.append(
                 (
                     not rest.isascii(),
@@ -244,8 +251,8 @@ def read_titles(texts: Sequence[str]) -> Title:
         period,
         span,
         lines,
-        cleaned_titles.doubt,
-        cleaned_titles.is_edition or any(as_of),
+        cleaned_titles.alternative_period,
+        cleaned_titles.has_edition_date or any(as_of),
         cleaned_titles.is_forecast,
     )
 
@@ -269,8 +276,8 @@ class _CleanedTitles(NamedTuple):
     """Title lines without the dates of their edition. The other fields are those of `Title`."""
 
     texts: list[str]
-    doubt: ParsedPeriod
-    is_edition: bool
+    alternative_period: ParsedPeriod
+    has_edition_date: bool
     is_forecast: bool
 
 

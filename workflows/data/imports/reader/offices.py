@@ -14,15 +14,15 @@ from typing import Final
 from workflows.data.imports.reader.locations import Location, LocationLevel
 from workflows.data.imports.reader.series import AREA_PART_DIMENSION, ValueRow
 from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 
-WITHOUT_LOCAL: Final = "ไม่รวมท้องถิ่น"
+EXCLUDING_LOCAL_GOVERNMENTS: Final = "ไม่รวมท้องถิ่น"
 """The part of an area that lies outside the local governments which the table lists beside it."""
 _ROUNDING: Final = Decimal("0.001")
-_OWN_REGISTER: Final = "ท้องถิ่น"
+_LOCAL_REGISTER_PREFIX: Final = "ท้องถิ่น"
 
 
-def with_office_parts(
+def mark_partial_areas(
     rows: list[ValueRow],
     findings: list[ReaderFinding],
     incomplete_provinces: Collection[str | None],
@@ -44,7 +44,7 @@ def with_office_parts(
     for row in rows:
         by_province[row.subject.location.province].append(row)
     with_register = {
-        location.province for location in local_governments if (location.place or "").startswith(_OWN_REGISTER)
+        location.province for location in local_governments if (location.place or "").startswith(_LOCAL_REGISTER_PREFIX)
     }
     partial_provinces = set()
     for province, province_rows in by_province.items():
@@ -67,7 +67,7 @@ def with_office_parts(
         and (location.level is LocationLevel.DISTRICT or _tambon_of(location) in shared_tambons)
     }
     if first := next((row for row in rows if row.subject.location in partial_areas), None):
-        findings.append(ReaderFinding(code=Code.PART_OF_AREA, at=first.at, text=WITHOUT_LOCAL))
+        findings.append(ReaderFinding(code=Code.PART_OF_AREA, at=first.at, text=EXCLUDING_LOCAL_GOVERNMENTS))
     return [_as_part(row) if row.subject.location in partial_areas else row for row in rows]
 
 
@@ -95,14 +95,14 @@ def _are_districts_whole(rows: Sequence[ValueRow], *, lists_offices: bool) -> bo
 
 def _tambon_of(location: Location) -> tuple[str | None, str]:
     """Return the province and the bare name of a tambon, also of one that is listed below a local government."""
-    name = full_name(location.area).split()[0] if location.area else (location.place or " ").rpartition(" ")[2]
+    name = thai_area_name(location.area).split()[0] if location.area else (location.place or " ").rpartition(" ")[2]
     return location.province, name.removeprefix("ตำบล").removeprefix("ต.")
 
 
 def _as_part(row: ValueRow) -> ValueRow:
-    """Add `WITHOUT_LOCAL` to the measure and the dimensions of a row."""
+    """Add `EXCLUDING_LOCAL_GOVERNMENTS` to the measure and the dimensions of a row."""
     subject = row.subject
-    measure = subject.measure and f"{subject.measure} {WITHOUT_LOCAL}"
+    measure = subject.measure and f"{subject.measure} {EXCLUDING_LOCAL_GOVERNMENTS}"
     dimensions = dict(subject.dimensions)
-    dimensions[AREA_PART_DIMENSION] = f"{dimensions.get(AREA_PART_DIMENSION, '')} {WITHOUT_LOCAL}".strip()
+    dimensions[AREA_PART_DIMENSION] = f"{dimensions.get(AREA_PART_DIMENSION, '')} {EXCLUDING_LOCAL_GOVERNMENTS}".strip()
     return ValueRow(subject._replace(measure=measure, dimensions=tuple(dimensions.items())), row.figures)

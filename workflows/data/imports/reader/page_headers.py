@@ -19,7 +19,7 @@ from workflows.imports.readers.values.amounts import read_number
 _MAX_YEAR_GAP: Final = 10  # the gap between two censuses
 
 
-def with_whole_headers(sheet: Sheet, header_rows: Sequence[int]) -> tuple[Sheet, list[int]]:
+def complete_repeated_headers(sheet: Sheet, header_rows: Sequence[int]) -> tuple[Sheet, list[int]]:
     """Complete each repeated header from the previous one.
 
     A single header row that is repeated alone is removed. Return the sheet and the numbers of the removed rows.
@@ -41,7 +41,7 @@ def with_whole_headers(sheet: Sheet, header_rows: Sequence[int]) -> tuple[Sheet,
         lacks_label = first_period_column > 0 and all(
             value is None or value in header_values for value in row.values[:first_period_column]
         )
-        if row.number > last_header_row and lacks_label and _continues(block, header):
+        if row.number > last_header_row and lacks_label and _continues_header(block, header):
             header = [
                 _with_labels(repeated, first, first_period_column)
                 for repeated, first in zip(block, header, strict=True)
@@ -52,14 +52,14 @@ def with_whole_headers(sheet: Sheet, header_rows: Sequence[int]) -> tuple[Sheet,
             index += len(header) - 1
         elif row.number <= last_header_row or header_values.isdisjoint(row.values):
             rows.append(row)
-        elif _repeats(block, headings):
+        elif _repeats_header(block, headings):
             below = sheet.rows[index + len(header) : index + len(header) + 1]
             rows += [
                 _fill_blank_headings(repeated, first, [*block, *below])
                 for repeated, first in zip(block, header, strict=True)
             ]
             index += len(header) - 1
-        elif not _is_in_other_header(sheet, index) and any(_repeats([row], [texts]) for texts in headings):
+        elif not _is_in_other_header(sheet, index) and any(_repeats_header([row], [texts]) for texts in headings):
             removed_rows.append(row.number)
         else:
             rows.append(row)
@@ -81,7 +81,7 @@ def _periods(row: SheetRow) -> dict[int, ParsedPeriod]:
     return {position: period for position, (period, rest) in cells.items() if any(period) and not rest}
 
 
-def _continues(rows: Sequence[SheetRow], header: Sequence[SheetRow]) -> bool:
+def _continues_header(rows: Sequence[SheetRow], header: Sequence[SheetRow]) -> bool:
     """Return whether rows repeat a header with different periods."""
     if len(rows) != len(header):
         return False
@@ -124,7 +124,7 @@ def _with_labels(row: SheetRow, header_row: SheetRow, first_period_column: int) 
     return row if values == list(row.values) else SheetRow(row.number, values)
 
 
-def _repeats(rows: Sequence[SheetRow], headings: Sequence[Mapping[int, str]]) -> bool:
+def _repeats_header(rows: Sequence[SheetRow], headings: Sequence[Mapping[int, str]]) -> bool:
     """Return whether rows have several filled cells, all of which equal the header in the same column."""
     texts = [_texts(row) for row in rows]
     is_same = all(cells.items() <= first.items() for cells, first in zip(texts, headings, strict=False))

@@ -13,7 +13,7 @@ from typing import Final, NamedTuple
 
 from workflows.core.fiscal_years import FIRST_FISCAL_MONTH, calendar_year_of_month, fiscal_year_of_month
 from workflows.core.thai import MONTHS, canonical
-from workflows.imports.readers.values.dates import month_of, read_date
+from workflows.imports.readers.values.dates import month_number, read_date
 from workflows.imports.readers.values.years import YEAR_PREFIX, read_typed_year, split_years
 
 FISCAL: Final = re.compile(r"ปีงบ|fiscal|budget.?year|\bfy", re.IGNORECASE)
@@ -123,7 +123,7 @@ def split_period(text: str, *, month_first: bool = False) -> tuple[ParsedPeriod,
         for period_match in _QUARTER.finditer(text)
     }
     parts = quarters or {
-        ParsedPeriod(_parse_year(period_match["year"]), month=month_of(period_match["name"].replace("ฏ", "ฎ")) or 0)
+        ParsedPeriod(_parse_year(period_match["year"]), month=month_number(period_match["name"].replace("ฏ", "ฎ")) or 0)
         for period_match in _MONTH.finditer(text)
     }
     part = NO_PERIOD
@@ -151,7 +151,7 @@ def split_span(text: str) -> tuple[str, str]:
     if match["year"] and not split_years(rest)[0]:
         rest = f"{rest} {_parse_year(match['year'])}".strip()
     if match["first"]:
-        is_whole = (month_of(match["last"]) or 0) % len(MONTHS) + 1 == month_of(match["first"])
+        is_whole = (month_number(match["last"]) or 0) % len(MONTHS) + 1 == month_number(match["first"])
         span = "" if is_whole else re.sub(r" ?\d+ ?", "", span)  # All years share the name.
     return rest, span
 

@@ -22,16 +22,24 @@ from workflows.data.imports.garbage_collection import collector_paused
 from workflows.data.imports.reader.checks import check_values, is_additive
 from workflows.data.imports.reader.context import FileContext
 from workflows.data.imports.reader.examples import TableFacts
-from workflows.data.imports.reader.headings import FIELDS, ISSUE, LABELS, MEASURE, PART, field_of, is_enough
+from workflows.data.imports.reader.headings import (
+    CATEGORY_LABEL,
+    FIELDS,
+    ISSUE,
+    LABEL_FIELDS,
+    MEASURE,
+    field_of,
+    identifies_indicator_table,
+)
 from workflows.data.imports.reader.locations import LocationLevel, compared_areas, locate
 from workflows.data.imports.reader.measures import split_unit
 from workflows.data.imports.reader.missing_values import missing_reason
-from workflows.data.imports.reader.page_headers import with_whole_headers
+from workflows.data.imports.reader.page_headers import complete_repeated_headers
 from workflows.data.imports.reader.periods import Frequency, ParsedPeriod, split_period
 from workflows.data.imports.reader.rows import DataSheetReader
 from workflows.data.imports.reader.series import IndicatorLine, ValueCell, ValueRow, build_series, group_duplicates
 from workflows.imports.readers.columns import ColumnFields
-from workflows.imports.readers.figures import TABLE_TITLE, figures_kind, read_figures
+from workflows.imports.readers.figures import TABLE_TITLE, figures_table_kind, read_figures
 from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.readers.interpretation.choices import (
@@ -51,7 +59,7 @@ from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES, NONE
 from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, Value, format_cell_value
 from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetTable, guessed_tables, table_below
 from workflows.imports.readers.values.amounts import is_blank_cell
-from workflows.imports.readers.values.areas import PROVINCE, full_name
+from workflows.imports.readers.values.areas import PROVINCE, thai_area_name
 
 # The ways to turn monthly, quarterly or daily values into a yearly one.
 SUM = "sum"
@@ -61,7 +69,7 @@ SKIP = "skip"
 _PERIODS_PER_YEAR: Final = {Frequency.QUARTER: 4, Frequency.MONTH: 12, Frequency.DAY: 365}
 _MEAN_DIGITS: Final = 4
 
-_BY_HEADINGS: Final = figures_kind(field_of, is_enough, LABELS, FIELDS, MEASURE)
+_TABLES_BY_HEADINGS: Final = figures_table_kind(field_of, identifies_indicator_table, LABEL_FIELDS, FIELDS, MEASURE)
 _MAX_UNREADABLE: Final = 20  # A table with at most this many unreadable cells or rows is accepted.
 _TABLE_NUMBER: Final = re.compile(r"(?:ตาราง(?:ที่)?|table) ?\d[\d.-]*", re.IGNORECASE)
 _MAX_TITLE_ROWS: Final = 5
@@ -84,15 +92,17 @@ def drop_other_areas(
     rows -= {figure.at for line in local_lines for figure in line.figures.values()}
     file.interpreter.roles.update(dict.fromkeys(rows, RowRole.REJECTED))
     findings[:] = [finding for finding in findings if finding.at not in rows]
-    names = {location.area or location.place for location in (*file.left_out, *(line.location for line in others))}
+    names = {
+        location.area or location.place for location in (*file.skipped_locations, *(line.location for line in others))
+    }
     findings.append(ReaderFinding(code=Code.OTHER_AREAS, kind=kind, text=str(len(names))))
     provinces = {line.location.province for line in others}
     if not local_lines and len(provinces) == 1 and (province := provinces.pop()):
-        findings.append(ReaderFinding(code=Code.OTHER_PROVINCE, text=full_name(province)))
+        findings.append(ReaderFinding(code=Code.OTHER_PROVINCE, text=thai_area_name(province)))
     return local_lines
 
 
-def yearly_lines(
+def to_yearly_series(
     lines: Sequence[IndicatorLine], interpreter: Interpreter, findings: list[ReaderFinding]
 ) -> list[IndicatorLine]:
     """Turn shorter periods into years as the user chooses. A yearly value that the file states takes precedence."""
@@ -103,7 +113,7 @@ def yearly_lines(
         key = (line.measure, line.unit, line.location)
         stated = yearly[key].values if key in yearly else {}
         years: defaultdict[int, list[ValueCell]] = defaultdict(list)
-        for figure in (figure for figure in line.in_order() if figure.value is not None):
+        for figure in (figure for figure in line.figures_by_date() if figure.value is not None):
             year = figure.period.reporting_year(is_fiscal=line.is_fiscal)
             if stated.get(year) is None:
                 years[year].append(figure)
@@ -183,16 +193,16 @@ def read_indicators(
     Raises:
         FileUnreadable: The file has no such table; `reason` says why.
     """
-    table_kind = replace(TABLES, fields=(*FIELDS, ISSUE)) if for_plan else TABLES
+    table_kind = replace(INDICATOR_TABLES, fields=(*FIELDS, ISSUE)) if for_plan else INDICATOR_TABLES
     # `interpret` may read the file several times, so keep the tables of each attempt.
     passes: list[tuple[Sequence[IndicatorLine], Sequence[TableFacts]]] = []
 
     def read(opened: OpenedFile, interpreter: Interpreter) -> Reading[IndicatorLine]:
         opened = replace(opened, sheets=list(map(with_full_regions, opened.sheets)))
         file = FileContext(province, tuple(sorted(members or [province])), interpreter, for_plan=for_plan)
-        file.without_subject = without_subject
+        file.omitted_subject_keys = without_subject
         other_provinces_choice = get_chosen_value(interpreter.user_choices, Aspect.OTHER_PROVINCES) or other_provinces
-        file.is_only_own = for_plan or other_provinces_choice == "skip"
+        file.skips_other_provinces = for_plan or other_provinces_choice == "skip"
 
         def read_sheet(sheet: Sheet, tables: list[SheetTable], findings: list[ReaderFinding]) -> list[ValueRow]:
             is_only_table = len(tables) == sum(bool(other_sheet.rows) for other_sheet in opened.sheets) == 1
@@ -206,7 +216,9 @@ def read_indicators(
 
         rows, findings = read_figures(opened, interpreter, table_kind, read_sheet, kind="indicators")
         lines = build_series(file.with_default_area(rows), findings)
-        partly_read = {location.province for location in file.left_out}  # The parts of their totals were not all read.
+        partly_read = {
+            location.province for location in file.skipped_locations
+        }  # The parts of their totals were not all read.
         checkable = [
             line
             for line in lines
@@ -214,7 +226,7 @@ def read_indicators(
         ]
         findings += check_values(checkable, interpreter)
         if for_plan:
-            lines = yearly_lines(drop_other_areas(lines, file, findings), interpreter, findings)
+            lines = to_yearly_series(drop_other_areas(lines, file, findings), interpreter, findings)
             lines = [replace(line, issue=file.issues.get(line.at, "")) for line in lines]
         elif _skips_other_provinces(lines, file, other_provinces):
             lines = drop_other_areas(lines, file, findings, kind="chosen")
@@ -223,7 +235,9 @@ def read_indicators(
         return Reading(lines, group_duplicates(findings))
 
     source = open_file(content) if isinstance(content, bytes) else content
-    reading = interpret(source, with_heading_meanings(source, TABLES, said, choices), read, keeps_status=True)
+    reading = interpret(
+        source, with_heading_meanings(source, INDICATOR_TABLES, said, choices), read, keep_provisional_marks=True
+    )
     tables = next(tables for lines, tables in passes if lines is reading.lines)
     return IndicatorList(reading.lines, reading.findings, reading.interpretation, tables)
 
@@ -245,8 +259,10 @@ def _is_understood(rows: Sequence[ValueRow], *, for_plan: bool) -> bool:
 def _skips_other_provinces(lines: Sequence[IndicatorLine], file: FileContext, proposal: str) -> bool:
     """Decide whether to keep only the importing unit's series, in a file that also has those of other provinces."""
     areas = {line.location for line in lines}
-    is_mixed = any(area.province and file.is_elsewhere(area) for area in areas) and any(map(file.is_own, areas))
-    if not is_mixed and not file.left_out:
+    is_mixed = any(area.province and file.is_elsewhere(area) for area in areas) and any(
+        map(file.is_in_importing_unit, areas)
+    )
+    if not is_mixed and not file.skipped_locations:
         return False
     aspect = Aspect.OTHER_PROVINCES
     choice = InterpretationChoice(
@@ -282,7 +298,7 @@ def _detect_tables(sheet: Sheet) -> list[SheetTable]:
     tables = _find_tables(sheet)
     if not tables or tables[0].span:
         return tables
-    completed, repeated = with_whole_headers(sheet, tables[0].header_rows)
+    completed, repeated = complete_repeated_headers(sheet, tables[0].header_rows)
     if completed is sheet:
         return tables
     first, *others = _find_tables(completed) or tables
@@ -304,7 +320,7 @@ def _with_joined_titles(sheet: Sheet) -> Sheet:
 
 def _find_tables(sheet: Sheet) -> list[SheetTable]:
     """Find tables by their headings, or else by guessing. Tables that are side by side are separated."""
-    tables = _BY_HEADINGS.detect(sheet)
+    tables = _TABLES_BY_HEADINGS.detect(sheet)
     if not tables:
         return list(filter(_is_statistical, map(_with_whole_header, guessed_tables(sheet, field_of))))
     starts = _further_label_columns([table for table in tables if table.header_rows == tables[0].header_rows])
@@ -317,7 +333,7 @@ def _find_tables(sheet: Sheet) -> list[SheetTable]:
         side = replace(sheet, rows=[row for row in rows if any(value is not None for value in row.values)])
         side_tables += [
             replace(table, sheet=sheet, span=range(start, stop))
-            for table in _with_titles(side, _BY_HEADINGS.detect(side))
+            for table in _with_titles(side, _TABLES_BY_HEADINGS.detect(side))
         ]
     return side_tables
 
@@ -364,7 +380,7 @@ def _repeated_headings(table: SheetTable) -> list[int]:
     """Return where the headings start again, as they do when a long list is printed in two halves."""
     columns = [column for column in table.columns if column.heading]
     pairs = [(column.heading, after.heading) for column, after in pairwise(columns)]
-    if not pairs or len(set(pairs[0])) == 1 or not any(column.field in LABELS for column in columns[:2]):
+    if not pairs or len(set(pairs[0])) == 1 or not any(column.field in LABEL_FIELDS for column in columns[:2]):
         return []
     return [columns[index].at for index, pair in enumerate(pairs) if index and pair == pairs[0]]
 
@@ -392,7 +408,7 @@ def _with_titles(sheet: Sheet, tables: list[SheetTable]) -> list[SheetTable]:
             tables[number - 1] = replace(before, rows=[row for row in before.rows if row not in rows])
             repeated = [*table.repeated_rows, *(row.number for row in rows)]
             tables[number] = replace(
-                table, titles=titles, above=[text for _cell, text in titles], repeated_rows=repeated
+                table, titles=titles, title_texts=[text for _cell, text in titles], repeated_rows=repeated
             )
     return tables
 
@@ -410,7 +426,7 @@ def _is_statistical(table: SheetTable) -> bool:
     if sum(any(period) and not rest for period, rest in map(split_period, texts)) > 1:
         return True
     compared = compared_areas(texts)
-    if sum(bool(PART.fullmatch(text)) or text in compared or _is_area(text) for text in texts) > 1:
+    if sum(bool(CATEGORY_LABEL.fullmatch(text)) or text in compared or _is_area(text) for text in texts) > 1:
         return True
     rows = table.rows[:_SAMPLE_ROWS]
     names = {text for row in rows for value in row.values if (text := format_cell_value(value))[:1].isalpha()}
@@ -421,7 +437,7 @@ def _is_area(text: str) -> bool:
     return locate(text, (PROVINCE,), ()).is_certain
 
 
-TABLES: Final = replace(_BY_HEADINGS, detect=_detect_tables)
+INDICATOR_TABLES: Final = replace(_TABLES_BY_HEADINGS, detect=_detect_tables)
 
 
 def with_full_regions(sheet: Sheet) -> Sheet:

@@ -13,7 +13,7 @@ from functools import cached_property
 from typing import Final, NamedTuple
 
 from workflows.core.thai import canonical
-from workflows.data.imports.reader.headings import AREA_CODE, LOCAL, PART, REGION
+from workflows.data.imports.reader.headings import AREA_CODE, CATEGORY_LABEL, LOCAL_GOVERNMENT, REGION
 from workflows.data.imports.reader.layout import Layout
 from workflows.data.imports.reader.locations import (
     ABOVE_PROVINCE,
@@ -49,16 +49,16 @@ class RowArea(NamedTuple):
 class RowAreas:
     """Tracks the current area while the rows of a table are read from top to bottom."""
 
-    def __init__(self, layout: Layout, whole: Location, provinces: tuple[str, ...]) -> None:
+    def __init__(self, layout: Layout, table_area: Location, provinces: tuple[str, ...]) -> None:
         self.layout = layout
-        self.whole = whole
-        self._provinces = (whole.province,) if whole.province else provinces
+        self.table_area = table_area
+        self._provinces = (table_area.province,) if table_area.province else provinces
         self._all_provinces = self._provinces
-        self._district = whole.district  # the district whose tambons follow
-        self._block: Location | None = None  # the area that the last heading row named
-        self._last = whole
-        self._parent = whole.area  # the area that contains the local governments which follow
-        self._summed: dict[Location, None] = {}  # used as an ordered set
+        self._district = table_area.district  # the district whose tambons follow
+        self._heading_area: Location | None = None  # the area that the last heading row named
+        self._current_area = table_area
+        self._parent = table_area.area  # the area that contains the local governments which follow
+        self._provinces_since_total: dict[Location, None] = {}  # used as an ordered set
         # Whether totals follow their parts. It is None until the first total is read.
         self._are_totals_below: bool | None = None
 
@@ -72,8 +72,8 @@ class RowAreas:
         elif field == OF_TAMBON or (self._district and self.layout.has_tambons and field == PLACE):
             levels = (TAMBON, *levels)
         elif field == PLACE:
-            levels = (*levels, TAMBON) if self.whole.province else (PROVINCE, DISTRICT, TAMBON)
-        if field == LOCAL and text.isdecimal():
+            levels = (*levels, TAMBON) if self.table_area.province else (PROVINCE, DISTRICT, TAMBON)
+        if field == LOCAL_GOVERNMENT and text.isdecimal():
             return Location(place=text)
         return locate(text, levels, self._provinces, self._district)
 
@@ -83,24 +83,26 @@ class RowAreas:
         if location.level is LocationLevel.DISTRICT:
             self._district = location.area
         else:
-            self._block = location
+            self._heading_area = location
 
-    def of_row(self, labels: Mapping[int, str]) -> RowArea | None:
+    def area_of_row(self, labels: Mapping[int, str]) -> RowArea | None:
         """Return the area of a row, or None if its area columns are empty."""
-        if not self.layout.areas:
-            return RowArea(self._last)
+        if not self.layout.area_columns:
+            return RowArea(self._current_area)
         location: Location | None = None
         # The text and the field of the last cell that gave an area.
         previous_cell = ("", "")
         part = ""
-        for position in (position for position in self.layout.areas if position in labels):
+        for position in (position for position in self.layout.area_columns if position in labels):
             text = canonical(labels[position])
-            field = self.layout.labels[position]
+            field = self.layout.label_fields[position]
             named = _with_code(
-                self.find(text, field), labels.get(self.layout.codes.get(position, -1)), adjacent_area=location
+                self.find(text, field),
+                labels.get(self.layout.code_column_by_name_column.get(position, -1)),
+                adjacent_area=location,
             )
             is_translation = field in (previous_cell[1], PLACE) and text.isascii() != previous_cell[0].isascii()
-            is_repeat = position in self.layout.translations and (
+            is_repeat = position in self.layout.translation_columns and (
                 part or (location and (location.is_certain or not named.area))
             )
             if is_repeat or (location and (is_translation or field == AREA_CODE) and not named.is_certain):
@@ -108,8 +110,10 @@ class RowAreas:
             # Check the name first, because the tambon รวมไทยพัฒนา begins with "total".
             if not named.is_certain:
                 if TOTAL.fullmatch(text) or _WHOLE_AREA_LABEL.fullmatch(text):
-                    return self.of_total(text, field, location)._replace(part=part)
-                if (PART.fullmatch(text) and "อื่น" not in text) or (not named.level and text in self.layout.nested):
+                    return self.area_of_total(text, field, location)._replace(part=part)
+                if (CATEGORY_LABEL.fullmatch(text) and "อื่น" not in text) or (
+                    not named.level and text in self.layout.nested_labels
+                ):
                     part = f"{part} {text}".strip()
                     continue
             if location and _is_no_smaller(named, location):
@@ -128,20 +132,24 @@ class RowAreas:
             location = self._complete_location(named, field, location)
             previous_cell = (text, field)
         if part and not location:
-            location = locate_code(self._last.within) if "เขต" in part and self._last.within else self._last
+            location = (
+                locate_code(self._current_area.within)
+                if "เขต" in part and self._current_area.within
+                else self._current_area
+            )
         return RowArea(location, part=part) if location else None
 
-    def of_total(self, text: str, field: str = PLACE, adjacent_area: Location | None = None) -> RowArea:
+    def area_of_total(self, text: str, field: str = PLACE, adjacent_area: Location | None = None) -> RowArea:
         """Return the area of a total: the one that it names, the one beside it, or that of the rows above it."""
         total = TOTAL.fullmatch(text)
         match = total or _WHOLE_AREA_LABEL.fullmatch(text)
         name = ((match["of"] if match else None) or "").strip().removeprefix("ทั้ง")
         named = locate(name, (DISTRICT, PROVINCE), self._provinces)
         district = self._district
-        heading_area = self._block
-        self._district = self.whole.district
-        summed = list(self._summed)
-        self._summed = {}
+        heading_area = self._heading_area
+        self._district = self.table_area.district
+        summed = list(self._provinces_since_total)
+        self._provinces_since_total = {}
         if self._are_totals_below is None:
             self._are_totals_below = bool(summed)
         if named.is_certain:
@@ -151,11 +159,11 @@ class RowAreas:
                 locate_code(adjacent_area.province) if "จังหวัด" in text and adjacent_area.province else adjacent_area
             )
         elif _LARGER_AREA_LABEL.search(text):
-            around = (heading_area, self._subtotal(text, summed), self.whole)
+            around = (heading_area, self._subtotal(text, summed), self.table_area)
             location = next(
                 (candidate for candidate in around if candidate and candidate.level in ABOVE_PROVINCE), Location()
             )
-        elif "จังหวัด" in text and (province := (heading_area or self.whole).province):
+        elif "จังหวัด" in text and (province := (heading_area or self.table_area).province):
             location = locate_code(province)
         elif text == "จังหวัด" and len(self._provinces) == 1:  # "province", compared with the country
             location = locate_code(self._provinces[0])
@@ -165,9 +173,9 @@ class RowAreas:
             location = heading_area
         else:
             subtotal = self._subtotal(text, summed) if total else None
-            location = subtotal or self.whole
-        self._last = location if any(location) else Location(place=text)
-        return RowArea(self._last, total is not None)
+            location = subtotal or self.table_area
+        self._current_area = location if any(location) else Location(place=text)
+        return RowArea(self._current_area, total is not None)
 
     def _subtotal(self, text: str, summed: list[Location]) -> Location | None:
         """Return the area of a total that closes only some of the table's provinces."""
@@ -183,21 +191,21 @@ class RowAreas:
     def _province_count(self) -> int:
         named = (
             locate(text, (PROVINCE,), ())
-            for position in self.layout.areas
-            for text in self.layout.cells.texts(position)
+            for position in self.layout.area_columns
+            for text in self.layout.column_meanings.distinct_texts(position)
         )
         return len({location.area for location in named if location.level is LocationLevel.PROVINCE})
 
     @cached_property
     def _has_subtotals(self) -> bool:
-        return self.layout.cells.count_totals(self.layout.areas) > 1
+        return self.layout.column_meanings.count_totals(self.layout.area_columns) > 1
 
     def _complete_location(self, named: Location, field: str, adjacent_area: Location | None) -> Location:
         """Give an area without a code its level and the area around it, and apply it to the rows below."""
-        if named.level is None and field in (REGION, LOCAL):
+        if named.level is None and field in (REGION, LOCAL_GOVERNMENT):
             named = named._replace(level=LocationLevel.REGION if field == REGION else LocationLevel.LOCAL_GOVERNMENT)
         if named.area is None and named.within is None and named.level is not LocationLevel.REGION:
-            around = self._parent if named.level else (self._block or self.whole).area
+            around = self._parent if named.level else (self._heading_area or self.table_area).area
             within = adjacent_area.area if adjacent_area else around
             named = named._replace(within=None if field == OF_PROVINCE else within)
         self._enter(named)
@@ -209,12 +217,12 @@ class RowAreas:
 
     def _enter(self, location: Location) -> None:
         """Make an area the current one, so that the names in the following rows are looked up within it."""
-        self._last = location
+        self._current_area = location
         self._parent = location.area or self._parent
         if location.level is LocationLevel.PROVINCE and location.area:
             self._provinces = (location.area,)
             self._district = None
-            self._summed[location] = None
+            self._provinces_since_total[location] = None
         elif location.level in ABOVE_PROVINCE:
             self._provinces = self._all_provinces
             self._district = None

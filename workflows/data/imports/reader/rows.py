@@ -17,38 +17,44 @@ from itertools import groupby
 from typing import Final, NamedTuple
 
 from workflows.core.thai import canonical
-from workflows.data.imports.reader.context import UNSTATED, FileContext, SheetContext
+from workflows.data.imports.reader.context import UNSTATED_AREA, FileContext, SheetContext
 from workflows.data.imports.reader.description import TableDescription
 from workflows.data.imports.reader.examples import TableFacts
 from workflows.data.imports.reader.headings import (
+    CATEGORY_LABEL,
     DIMENSION,
     GRAND_TOTAL,
     ISSUE,
-    LOCAL,
+    LOCAL_GOVERNMENT,
     MEASURE,
     MONTH,
-    OF_PROJECTS,
-    PART,
+    PROJECT_FIELD,
     SOURCE,
     STATUS,
     UNIT,
     ValueHeading,
 )
 from workflows.data.imports.reader.layout import Layout
-from workflows.data.imports.reader.locations import Location, LocationLevel, area_in_title, locate, province_in
+from workflows.data.imports.reader.locations import (
+    Location,
+    LocationLevel,
+    area_in_title,
+    locate,
+    province_in_office_name,
+)
 from workflows.data.imports.reader.measures import (
     CONTINUED,
-    ESTIMATE,
+    ESTIMATE_MARK,
     Title,
-    multiplier,
-    own_unit,
     provisional_marks,
     read_titles,
     shared_unit,
     split_mark,
     split_unit,
+    unit_for_measure,
+    unit_multiplier,
 )
-from workflows.data.imports.reader.offices import with_office_parts
+from workflows.data.imports.reader.offices import mark_partial_areas
 from workflows.data.imports.reader.periods import NO_PERIOD, ParsedPeriod, combine_periods, split_period, split_span
 from workflows.data.imports.reader.row_areas import RowArea, RowAreas
 from workflows.data.imports.reader.series import (
@@ -59,7 +65,7 @@ from workflows.data.imports.reader.series import (
     ValueRow,
     ValueSubject,
 )
-from workflows.imports.readers.figures import NUMBER, YEAR, RowCells, RowReader, unused_row
+from workflows.imports.readers.figures import ROW_NUMBER, YEAR, RowCells, RowReader, unused_row
 from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import RowRole
@@ -80,7 +86,7 @@ _DatedColumns = tuple[
 _CONJUNCTIONS: Final = ("และ", "หรือ", "and ", "or ")
 
 
-class Labels:
+class LabelTracker:
     """Remembers the last label of each column."""
 
     def __init__(self, rows: RowReader) -> None:
@@ -89,36 +95,41 @@ class Labels:
 
     def begin_group(self, position: int, text: str, layout: Layout) -> None:
         """Apply the label of a row without values to the rows below it."""
-        self._last |= {position: text} | {other: "" for other in layout.sublabels if other > position}
+        self._last |= {position: text} | {other: "" for other in layout.sublabel_columns if other > position}
 
-    def of_row(self, cells: RowCells, layout: Layout) -> dict[int, str]:
+    def labels_of_row(self, cells: RowCells, layout: Layout) -> dict[int, str]:
         """Return the labels of a row by column. An empty cell repeats the one above it while the group continues."""
         labels: dict[int, str] = {}
         has_new_label = has_typed_label = False
         last_label_column = max(
-            (position for position in cells.texts if layout.labels.get(position, SOURCE) not in (SOURCE, STATUS)),
+            (position for position in cells.texts if layout.label_fields.get(position, SOURCE) not in (SOURCE, STATUS)),
             default=-1,
         )
-        for position, field in layout.labels.items():
-            if field == NUMBER:
+        for position, field in layout.label_fields.items():
+            if field == ROW_NUMBER:
                 continue
             text = self._rows.text(cells, position, field)
-            if text is None and position not in cells.texts and field != STATUS and position not in layout.indented:
+            if (
+                text is None
+                and position not in cells.texts
+                and field != STATUS
+                and position not in layout.indented_area_columns
+            ):
                 continues = not has_new_label and (
                     field in (UNIT, SOURCE) or (position < last_label_column and not has_typed_label)
                 )
-                if position in layout.written_once and not any(map(TOTAL.fullmatch, cells.texts.values())):
+                if position in layout.fill_down_columns and not any(map(TOTAL.fullmatch, cells.texts.values())):
                     continues = True
-                is_required = field in (MEASURE, YEAR) and not (has_typed_label and position in layout.sublabels)
+                is_required = field in (MEASURE, YEAR) and not (has_typed_label and position in layout.sublabel_columns)
                 text = self._last.get(position) if continues or is_required else None
-            if field in (MEASURE, DIMENSION) or position in layout.areas:
+            if field in (MEASURE, DIMENSION) or position in layout.area_columns:
                 # "ไม่ระบุ" (unspecified) is a label.
                 text = text or (cells.texts[position] if cells.texts.get(position, "").startswith("ไม่") else None)
                 has_new_label = has_new_label or (text or "") != self._last.get(position)
                 has_typed_label = has_typed_label or position in cells.texts
-            has_typed_label = has_typed_label or (position + 1 in layout.sublabels and position in cells.texts)
-            is_only_total = position + 1 in layout.sublabels and all(
-                map(GRAND_TOTAL.fullmatch, layout.cells.samples[position])
+            has_typed_label = has_typed_label or (position + 1 in layout.sublabel_columns and position in cells.texts)
+            is_only_total = position + 1 in layout.sublabel_columns and all(
+                map(GRAND_TOTAL.fullmatch, layout.column_meanings.samples[position])
             )
             self._last[position] = "" if is_only_total else text or ""
             if text:
@@ -126,19 +137,19 @@ class Labels:
         return labels
 
 
-def join_wrapped(rows: Sequence[RowCells], layout: Layout, interpreter: Interpreter) -> list[RowCells]:
+def join_wrapped_labels(rows: Sequence[RowCells], layout: Layout, interpreter: Interpreter) -> list[RowCells]:
     """Join a label that begins with a conjunction to the one above it, if only one of the two rows has values."""
     columns = layout.columns_of(MEASURE, DIMENSION)
     joined: list[RowCells] = []
     for row in rows:
         joined.append(row)
         position, rest = next(iter(row.texts.items()))
-        if len(joined) == 1 or position in layout.figures or not rest.startswith(_CONJUNCTIONS):
+        if len(joined) == 1 or position in layout.value_headings or not rest.startswith(_CONJUNCTIONS):
             continue
         above = joined[-2]
         start = max((column for column in columns if column <= position and column in above.texts), default=None)
-        retained, dropped = (above, row) if layout.figures.keys().isdisjoint(row.texts) else (row, above)
-        if start is None or layout.figures.keys() & dropped.texts or interpreter.chosen_role(dropped.at):
+        retained, dropped = (above, row) if layout.value_headings.keys().isdisjoint(row.texts) else (row, above)
+        if start is None or layout.value_headings.keys() & dropped.texts or interpreter.chosen_role(dropped.at):
             continue
         label = {start: f"{above.texts[start]} {rest}"}
         texts = {column: text for column, text in row.texts.items() if column != position} | {**above.texts} | label
@@ -153,7 +164,7 @@ def join_wrapped(rows: Sequence[RowCells], layout: Layout, interpreter: Interpre
 class _RowLabels(NamedTuple):
     """The parsed labels of a row."""
 
-    words: tuple[tuple[str | None, str], ...]
+    name_parts: tuple[tuple[str | None, str], ...]
     """The parts of the measure's full name, each with its dimension if it has one."""
     unit: str | None
     location: Location
@@ -168,8 +179,8 @@ class _Page(NamedTuple):
     table: SheetTable
     layout: Layout
     title: Title
-    row_segments: list[ValueRow]
-    keys: list[str]
+    value_rows: list[ValueRow]
+    choice_keys: list[str]
 
 
 class DataSheetReader:
@@ -182,45 +193,47 @@ class DataSheetReader:
         self._context = SheetContext(sheet, file, is_only_table=is_only_table)
         self._roles = file.interpreter.roles
         self._rows = RowReader(sheet, findings, file.interpreter)
-        self._sheet_title = self._title = self._group = read_titles([sheet.name or ""])
-        self._labels = Labels(self._rows)
-        self._parent = ""  # the last measure, which rows such as ชาย (male) break down
-        self._outer = ""  # the last label that is not nested
+        self._sheet_title = self._title = self._group_title = read_titles([sheet.name or ""])
+        self._labels = LabelTracker(self._rows)
+        self._parent_measure = ""  # the last measure, which rows such as ชาย (male) break down
+        self._outer_label = ""  # the last label that is not nested
         self._year = 0  # the year of the last row, which applies to the months below it
         self._row_area: Location | None = None  # an area that is named in the column of the measures
-        self._period: ParsedPeriod | None = None
+        self._default_period: ParsedPeriod | None = None
         # The title's month or quarter, if it applies to every year of the table.
         self._season = NO_PERIOD
         self._span = ""
-        self._dated: dict[object, list[_DatedColumns]] = {}  # cached for the last row's period, which most rows share
-        self._subjects: dict[object, ValueSubject] = {}
-        self._comparisons: set[object] = set()
-        self._marks: set[str | int] = set()
+        self._dated_columns_cache: dict[
+            object, list[_DatedColumns]
+        ] = {}  # cached for the last row's period, which most rows share
+        self._subject_cache: dict[object, ValueSubject] = {}
+        self._seen_comparisons: set[object] = set()
+        self._provisional_marks: set[str | int] = set()
 
     def read_values(self, tables: Sequence[SheetTable]) -> Iterator[ValueRow]:
         """Yield the values of each row."""
         parsed_tables = []
         for table in (table for table in tables if not _lists_projects(table)):
             layout = Layout(table, self._file.provinces, self._file.interpreter, for_plan=self._file.for_plan)
-            if layout.figures:
-                used_columns = {*layout.figures, *layout.labels, *layout.issue_columns}
-                table_rows = self._rows.read_rows(table, used_columns, layout.counts, self._names_area)
+            if layout.value_headings:
+                used_columns = {*layout.value_headings, *layout.label_fields, *layout.issue_columns}
+                table_rows = self._rows.read_rows(table, used_columns, layout.non_personal_columns, self._names_area)
                 parsed_tables.append((table, layout, table_rows))
-        notes = [*self._rows.notes, *(text for table in tables for text in table.above if is_note([text]))]
+        notes = [*self._rows.notes, *(text for table in tables for text in table.title_texts if is_note([text]))]
         self._file.notes += notes
-        self._marks = provisional_marks(notes)
+        self._provisional_marks = provisional_marks(notes)
         self._title = self._sheet_title = self._sheet_title.with_fallback(Title(unit=read_titles(notes).unit))
-        self._group = Title()
-        titles = {text for table in tables for text in table.above}
+        self._group_title = Title()
+        titles = {text for table in tables for text in table.title_texts}
         self._file.titles += titles
         areas = None
         pages: list[_Page] = []
         for table, layout, rows in parsed_tables:
             areas = self._begin_table(table, layout, areas)
             self._findings += layout.findings
-            self._note_issues(rows, layout)
+            self._record_development_issues(rows, layout)
             value_rows = list(self._read_table(table, rows, areas, titles))
-            pages.append(_Page(table, layout, self._title, value_rows, self._context.keys))
+            pages.append(_Page(table, layout, self._title, value_rows, self._context.choice_keys))
         for _title, group in groupby(pages, lambda page: (page.title.lines, page.title.unit)):
             yield from self._apply_description(list(group))
 
@@ -228,7 +241,7 @@ class DataSheetReader:
         self, table: SheetTable, rows: Sequence[RowCells], areas: RowAreas, titles: Collection[str]
     ) -> Iterator[ValueRow]:
         """Yield the values of a table, and apply its heading rows to the rows below them."""
-        for cells in join_wrapped(rows, areas.layout, self._file.interpreter):
+        for cells in join_wrapped_labels(rows, areas.layout, self._file.interpreter):
             role = self._file.interpreter.chosen_role(cells.at)
             if role is RowRole.HEADING:
                 self._apply_if_heading(replace(cells, texts=dict([min(cells.texts.items())])), areas, titles)
@@ -240,50 +253,52 @@ class DataSheetReader:
     def _apply_description(self, pages: Sequence[_Page]) -> list[ValueRow]:
         """Decide the subject and the units once for the printed pages that share a title."""
         table, layout, title, _value_rows, _keys = pages[0]
-        value_rows = [value_row for page in pages for value_row in page.row_segments]
+        value_rows = [value_row for page in pages for value_row in page.value_rows]
         if not value_rows:
             return []
         description = TableDescription(table, layout, title, self._file, self._context)
         value_rows = description.with_units(description.with_subject(value_rows))
-        keys = dict.fromkeys([*description.keys, *(key for page in pages for key in page.keys)])
-        if any(value_row.subject.location == UNSTATED for value_row in value_rows):
+        keys = dict.fromkeys([*description.choice_keys, *(key for page in pages for key in page.choice_keys)])
+        if any(value_row.subject.location == UNSTATED_AREA for value_row in value_rows):
             key, value_rows = self._context.with_chosen_area(table, value_rows)
             keys[key] = None
         rows = (min(table.header_rows, default=1), value_rows[-1].at.row)
         self._file.tables.append(TableFacts(self._sheet.name, *rows, list(keys), description.subject_key))
-        incomplete = {location.province for location in self._file.left_out}
-        return with_office_parts(value_rows, self._findings, incomplete, lists_offices=layout.lists_offices)
+        incomplete = {location.province for location in self._file.skipped_locations}
+        return mark_partial_areas(
+            value_rows, self._findings, incomplete, lists_offices=layout.lists_registration_offices
+        )
 
     def _names_area(self, text: str) -> bool:
         return locate(text, (DISTRICT, PROVINCE), self._file.provinces).is_certain
 
     def _begin_table(self, table: SheetTable, layout: Layout, previous_areas: RowAreas | None) -> RowAreas:
         """Read the titles of a table. Without a measure of its own, it continues the printed page before it."""
-        title = read_titles(table.above)
+        title = read_titles(table.title_texts)
         inherited = self._title if previous_areas else self._context.first_title(table, self._sheet_title)
         continues = title.measure in (None, inherited.measure)
         if not continues:
             inherited = self._sheet_title
-            self._group = Title()
-            self._labels = Labels(self._rows)
-            self._parent = ""
-        elif self._group.measure == inherited.measure or any(title.period):
-            self._group = Title()
+            self._group_title = Title()
+            self._labels = LabelTracker(self._rows)
+            self._parent_measure = ""
+        elif self._group_title.measure == inherited.measure or any(title.period):
+            self._group_title = Title()
         title = self._context.with_sheet_period(
             title.with_fallback(inherited), self._sheet_title.period, is_fiscal=layout.is_fiscal
         )
         self._title = title
-        self._period = None
-        self._dated = {}
-        self._subjects = {}
-        self._comparisons = set()
-        self._context.begin(table, title)
+        self._default_period = None
+        self._dated_columns_cache = {}
+        self._subject_cache = {}
+        self._seen_comparisons = set()
+        self._context.begin_table(table, title)
         self._season = _season(title.period, layout)
         self._span = _span(title, layout)
         stated = self._context.stated_area(table, layout, continues=continues)
         self._file.last_table = (title, stated)
         whole = self._context.covered_area(layout, stated)
-        if previous_areas and continues and previous_areas.whole == whole:
+        if previous_areas and continues and previous_areas.table_area == whole:
             previous_areas.layout = layout
             return previous_areas
         return RowAreas(layout, whole, self._file.provinces)
@@ -292,7 +307,7 @@ class DataSheetReader:
         """Apply a row that only names the area, period, measure or unit of those below. Return whether it is one."""
         layout = areas.layout
         texts = {
-            position: text for position, text in cells.texts.items() if layout.labels.get(position) != NUMBER
+            position: text for position, text in cells.texts.items() if layout.label_fields.get(position) != ROW_NUMBER
         } or cells.texts
         position, text = next(iter(texts.items()))
         # A further label to the right of the values may be a translation.
@@ -301,22 +316,22 @@ class DataSheetReader:
             for other, other_text in texts.items()
             if other != position and (other_text != text or text[0].isdigit())
         )
-        if any(other in layout.figures or other < max(layout.figures) for other in others):
-            return position in layout.figures and _repeats_years(texts, layout)
+        if any(other in layout.value_headings or other < max(layout.value_headings) for other in others):
+            return position in layout.value_headings and _repeats_years(texts, layout)
         title = read_titles([text])
         name = CONTINUED.sub("", text)
         named = (
             locate(name, (DISTRICT, PROVINCE), self._file.provinces)
-            if position not in layout.areas
+            if position not in layout.area_columns
             else areas.find(name)
         )
         is_area = named.is_certain and not text.isdecimal()
-        names_group = title.measure or (title.period.year and layout.labels and not layout.has_years)
-        if position in layout.figures and not (is_area or title.unit or (names_group and len(cells.texts) == 1)):
+        names_group = title.measure or (title.period.year and layout.label_fields and not layout.has_years)
+        if position in layout.value_headings and not (is_area or title.unit or (names_group and len(cells.texts) == 1)):
             return False
         if is_area:
             is_district_row = (
-                named.level is LocationLevel.DISTRICT and not layout.has_tambons and position in layout.areas
+                named.level is LocationLevel.DISTRICT and not layout.has_tambons and position in layout.area_columns
             )
             if is_district_row or named.level in (LocationLevel.TAMBON, LocationLevel.LOCAL_GOVERNMENT):
                 return name != text
@@ -337,20 +352,22 @@ class DataSheetReader:
         title = replace(title, measure=None) if title.measure == "จำนวน" else title  # counts above percentages
         if title.lines[1:] and not is_title and title.lines != self._title.lines:
             title = replace(title, measure=" ".join(title.lines))
-        has_sublabels = position + 1 in layout.sublabels and not is_title and not any(title.period)
-        if title.measure and (has_sublabels or (layout.labels.get(position) == MEASURE and not is_title)):
+        has_sublabels = position + 1 in layout.sublabel_columns and not is_title and not any(title.period)
+        if title.measure and (has_sublabels or (layout.label_fields.get(position) == MEASURE and not is_title)):
             self._labels.begin_group(position, text, layout)
-            self._parent = text
+            self._parent_measure = text
             if has_sublabels:
                 return
-        if title.period.year and layout.labels.get(position) == YEAR and position + 1 in layout.sublabels:
+        if title.period.year and layout.label_fields.get(position) == YEAR and position + 1 in layout.sublabel_columns:
             self._labels.begin_group(position, text, layout)
         self._year = 0 if title.period.year else self._year
-        self._group = title.with_fallback(Title(period=self._group.period) if title.measure else self._group)
+        self._group_title = title.with_fallback(
+            Title(period=self._group_title.period) if title.measure else self._group_title
+        )
         if title.measure and not is_title:
             if layout.columns_of(MEASURE):
                 self._findings.append(unused_row(cells.at, [text]))
-            elif not title.unit and position in layout.areas:
+            elif not title.unit and position in layout.area_columns:
                 self._findings.append(unused_row(cells.at, [text], Code.HEADING_GUESSED))
 
     def _read_row(
@@ -358,24 +375,32 @@ class DataSheetReader:
     ) -> Iterator[ValueRow]:
         """Yield the values of one row, and record its role and any findings."""
         layout = areas.layout
-        labels = self._labels.of_row(cells, layout)
+        labels = self._labels.labels_of_row(cells, layout)
         total = next(
-            (text for position in layout.columns_of(NUMBER) if TOTAL.fullmatch(text := cells.texts.get(position, ""))),
+            (
+                text
+                for position in layout.columns_of(ROW_NUMBER)
+                if TOTAL.fullmatch(text := cells.texts.get(position, ""))
+            ),
             "",
         )
-        if total and not layout.areas:  # The cell that says "total" is merged across the label columns.
+        if total and not layout.area_columns:  # The cell that says "total" is merged across the label columns.
             label_columns = layout.columns_of(MEASURE, DIMENSION)
             labels |= dict.fromkeys(label_columns, "") | dict.fromkeys(label_columns[:1], total)
-        area = areas.of_total(total) if total and layout.areas else areas.of_row(labels)
-        if not layout.areas and layout.cells.offices is not None and layout.cells.offices in cells.texts:
-            area = RowArea(province_in(cells.texts[layout.cells.offices]))
+        area = areas.area_of_total(total) if total and layout.area_columns else areas.area_of_row(labels)
+        if (
+            not layout.area_columns
+            and layout.column_meanings.office_name_column is not None
+            and layout.column_meanings.office_name_column in cells.texts
+        ):
+            area = RowArea(province_in_office_name(cells.texts[layout.column_meanings.office_name_column]))
         if role is RowRole.TOTAL and (area is None or area.location.level is None):
-            area = areas.of_total("รวม")
+            area = areas.area_of_total("รวม")
         period_details = self._row_period(cells, labels, layout)
         if area and not layout.has_area_headings and self._file.skips_row(area.location):
             self._roles[cells.at] = RowRole.REJECTED
             return
-        if area is None or period_details is None or not (labels or total or not layout.labels):
+        if area is None or period_details is None or not (labels or total or not layout.label_fields):
             is_total = any(map(TOTAL.fullmatch, labels.values()))
             self._roles[cells.at] = RowRole.TOTAL if is_total else RowRole.REJECTED
             self._findings.append(unused_row(cells.at, cells.texts.values()))
@@ -386,7 +411,7 @@ class DataSheetReader:
         location = row.location
         if (
             not location.is_certain
-            and location != UNSTATED
+            and location != UNSTATED_AREA
             and (location.place or location.guessed_from)
             and not area.is_total
         ):
@@ -407,13 +432,13 @@ class DataSheetReader:
     ) -> Iterator[ValueRow]:
         """Yield the figures of a row, grouped by subject."""
         row_period, row_mark = period_and_mark
-        typed = (cells.texts[position] for position in layout.figures if position in cells.texts)
+        typed = (cells.texts[position] for position in layout.value_headings if position in cells.texts)
         typed_unit = None if row.unit or self._title.unit else shared_unit(typed)
         value_rows: dict[object, ValueRow] = {}
-        period_key = (row_period, self._group.period, row.span)
-        if period_key not in self._dated:
-            self._dated = {period_key: list(self._dated_columns(table, layout, row_period, row.span))}
-        for group, column, period, span, key in self._dated[period_key]:
+        period_key = (row_period, self._group_title.period, row.span)
+        if period_key not in self._dated_columns_cache:
+            self._dated_columns_cache = {period_key: list(self._dated_columns(table, layout, row_period, row.span))}
+        for group, column, period, span, key in self._dated_columns_cache[period_key]:
             if key not in value_rows:
                 subject = self._cached_subject(row, column, layout, span)
                 value_rows[key] = ValueRow(
@@ -427,21 +452,23 @@ class DataSheetReader:
             )
             for position in filled or group[:1]:
                 value, mark = self._read_value(cells, position, period, subject.unit)
-                if position in layout.comparisons and self._is_repeated((position, period, subject, value)):
+                if position in layout.comparison_columns and self._is_repeated((position, period, subject, value)):
                     continue
                 is_forecast = self._title.is_forecast and period.year == self._title.period.year
-                marks = (period.year, mark, row_mark, column.mark, ESTIMATE if is_forecast else None)
-                is_provisional = not self._marks.isdisjoint(marks)
+                marks = (period.year, mark, row_mark, column.mark, ESTIMATE_MARK if is_forecast else None)
+                is_provisional = not self._provisional_marks.isdisjoint(marks)
                 text = cells.texts.get(position, "") if value is None else ""
                 figures.append(
-                    ValueCell(cells.at, position, period, value, is_provisional, ESTIMATE in marks, row.source, text)
+                    ValueCell(
+                        cells.at, position, period, value, is_provisional, ESTIMATE_MARK in marks, row.source, text
+                    )
                 )
         yield from (value_row for value_row in value_rows.values() if value_row.figures)
 
     def _is_repeated(self, comparison: object) -> bool:
         """Record a larger area's figure, and return whether an earlier row already had it."""
-        is_repeated = comparison in self._comparisons
-        self._comparisons.add(comparison)
+        is_repeated = comparison in self._seen_comparisons
+        self._seen_comparisons.add(comparison)
         return is_repeated
 
     def _dated_columns(
@@ -449,18 +476,18 @@ class DataSheetReader:
     ) -> Iterator[_DatedColumns]:
         """Yield each group of value columns with the period that it has in the current row."""
         for group in layout.groups:
-            column = layout.figures[group[0]]
+            column = layout.value_headings[group[0]]
             by_precedence = (
                 (column.period, row_period) if group[0] in layout.year_columns else (row_period, column.period)
             )
-            period = combine_periods(*by_precedence, self._group.period, self._season, is_fiscal=layout.is_fiscal)
+            period = combine_periods(*by_precedence, self._group_title.period, self._season, is_fiscal=layout.is_fiscal)
             if not period.year:
-                self._period = self._period or self._context.period(table, self._title)
-                period = combine_periods(period, self._period, is_fiscal=layout.is_fiscal)
+                self._default_period = self._default_period or self._context.period(table, self._title)
+                period = combine_periods(period, self._default_period, is_fiscal=layout.is_fiscal)
             span = "" if period.month or period.quarter else column.span or row_span or self._span
             yield group, column, period, span, (column.measure, column.unit, column.location, column.is_total, span)
 
-    def _note_issues(self, rows: Sequence[RowCells], layout: Layout) -> None:
+    def _record_development_issues(self, rows: Sequence[RowCells], layout: Layout) -> None:
         """Record the development issue (plan theme) of each row. An empty cell repeats the one above it."""
         for position in layout.issue_columns[:1]:
             issue = ""
@@ -478,11 +505,11 @@ class DataSheetReader:
         mark = next(
             (split_mark(labels[position])[1] for position in layout.columns_of(STATUS) if position in labels), None
         )
-        for position, parsed_periods in layout.periods.items():
+        for position, parsed_periods in layout.periods_by_column.items():
             text = canonical(labels.get(position, ""))
             period, rest, own_mark = parsed_periods.get(text) or (*split_period(text), None)
             is_whole = bool(TOTAL.fullmatch(rest) or _WHOLE_YEAR.fullmatch(rest))
-            needs_year = layout.labels[position] == YEAR and position not in layout.sublabels
+            needs_year = layout.label_fields[position] == YEAR and position not in layout.sublabel_columns
             if not any(period) and (needs_year or (text and not is_whole)):
                 return None
             if any(map(str.isalpha, rest)) and not is_whole:
@@ -506,30 +533,32 @@ class DataSheetReader:
             (labels[position] for position in layout.columns_of(UNIT) if position in labels), None
         )
         for position, text in labels.items():
-            field = layout.labels[position]
-            if field not in (MEASURE, DIMENSION, LOCAL) or position in layout.areas or not text:
+            field = layout.label_fields[position]
+            if field not in (MEASURE, DIMENSION, LOCAL_GOVERNMENT) or position in layout.area_columns or not text:
                 continue
             name = text
-            if layout.nested and canonical(text) not in layout.nested:
-                self._outer = text
-            if field == MEASURE and not layout.areas:
+            if layout.nested_labels and canonical(text) not in layout.nested_labels:
+                self._outer_label = text
+            if field == MEASURE and not layout.area_columns:
                 name = self._without_area(text, layout)
                 location = self._row_area or location
-            if field == MEASURE and not _is_part(name):
-                self._parent = name
-            if field == LOCAL and locate(text, (PROVINCE,), ()).level is LocationLevel.LOCAL_GOVERNMENT:
+            if field == MEASURE and not _is_category_label(name):
+                self._parent_measure = name
+            if field == LOCAL_GOVERNMENT and locate(text, (PROVINCE,), ()).level is LocationLevel.LOCAL_GOVERNMENT:
                 location = location._replace(level=LocationLevel.LOCAL_GOVERNMENT) if location.area else location
             name, named_unit = (name, None) if stated_unit else split_unit(name)
             unit = named_unit or unit
             if name:
-                name_parts.append((None if field == MEASURE and not _is_part(name) else layout.names[position], name))
+                name_parts.append(
+                    (None if field == MEASURE and not _is_category_label(name) else layout.column_names[position], name)
+                )
         if area.part:
             name_parts.append((AREA_PART_DIMENSION, area.part))
         is_total = area.is_total or any(
             (TOTAL if dimension else GRAND_TOTAL).fullmatch(text) for dimension, text in name_parts
         )
         source = next((labels[position] for position in layout.columns_of(SOURCE) if position in labels), None)
-        span = "".join(split_span(labels.get(position, ""))[1] for position in layout.periods)
+        span = "".join(split_span(labels.get(position, ""))[1] for position in layout.periods_by_column)
         return _RowLabels(tuple(name_parts), unit, location, is_total, source, span)
 
     def _without_area(self, text: str, layout: Layout) -> str:
@@ -537,46 +566,49 @@ class DataSheetReader:
         named = locate(text, (PROVINCE,), self._file.provinces)
         if named.is_certain and named.level is not LocationLevel.LOCAL_GOVERNMENT and not text.isdecimal():
             self._row_area = named
-            return "" if text == self._outer else self._parent
-        if not _is_part(text) and canonical(text) not in layout.nested:
+            return "" if text == self._outer_label else self._parent_measure
+        if not _is_category_label(text) and canonical(text) not in layout.nested_labels:
             mentioned = area_in_title(text, self._file.provinces) if "จังหวัด" in text else None
             is_elsewhere = mentioned and self._file.is_elsewhere(mentioned)
-            self._row_area = mentioned if is_elsewhere else layout.compared.get(canonical(text))
+            self._row_area = mentioned if is_elsewhere else layout.comparison_areas.get(canonical(text))
         return text
 
     def _cached_subject(self, row: _RowLabels, column: ValueHeading, layout: Layout, span: str) -> ValueSubject:
         """Build the subject once for all rows that differ only in their area."""
-        headings = (self._group.measure, self._group.unit, self._parent, self._outer)
-        key = (row.words, row.unit, row.is_total, row.source, id(column), span, headings)
-        if (subject := self._subjects.get(key)) is None:
-            subject = self._subjects[key] = self._build_subject(row, column, layout, span)
-        return subject._replace(location=self._context.moved(column.location or row.location))
+        headings = (self._group_title.measure, self._group_title.unit, self._parent_measure, self._outer_label)
+        key = (row.name_parts, row.unit, row.is_total, row.source, id(column), span, headings)
+        if (subject := self._subject_cache.get(key)) is None:
+            subject = self._subject_cache[key] = self._build_subject(row, column, layout, span)
+        return subject._replace(location=self._context.corrected_area(column.location or row.location))
 
     def _build_subject(self, row: _RowLabels, column: ValueHeading, layout: Layout, span: str) -> ValueSubject:
         """Combine a row's labels, a column's heading and the titles above them into a subject."""
         column_words = ((None, column.measure.removesuffix(column.part).strip()), (COLUMN_DIMENSION, column.part))
-        name_parts = [*row.words, *((dimension, text) for dimension, text in column_words if text)]
+        name_parts = [*row.name_parts, *((dimension, text) for dimension, text in column_words if text)]
         name = " ".join(text for dimension, text in name_parts if dimension is None)
-        title_measure = "" if name else self._group.measure or self._title.measure or ""
+        title_measure = "" if name else self._group_title.measure or self._title.measure or ""
         if span:
             name_parts.append((YEAR_PART_DIMENSION, span))
         # Plans match indicators by name, so a label names its series with or without a classifying title.
         is_named = self._file.for_plan and any(
-            dimension in layout.classes and not _is_part(text) for dimension, text in row.words
+            dimension in layout.category_column_names and not _is_category_label(text)
+            for dimension, text in row.name_parts
         )
         prefix = "" if is_named else title_measure
         texts = (text for dimension, text in name_parts if dimension != YEAR_PART_DIMENSION or text not in prefix)
         measure = " ".join([prefix, *texts]).strip()
-        headings = (self._group.measure, self._title.measure, self._sheet_title.measure, self._outer)
+        headings = (self._group_title.measure, self._title.measure, self._sheet_title.measure, self._outer_label)
         label = _without_repeat(name, column_words[0][1], layout)
         return ValueSubject(
             measure=measure or None,
             name=label or title_measure or None,
             dimensions=tuple((dimension, text) for dimension, text in name_parts if dimension),
             unit=column.unit
-            or own_unit(column.measure, row.unit or own_unit(name, self._group.unit or self._title.unit)),
+            or unit_for_measure(
+                column.measure, row.unit or unit_for_measure(name, self._group_title.unit or self._title.unit)
+            ),
             location=column.location or row.location,
-            sections=("" if name else self._parent, *(text or "" for text in headings)),
+            sections=("" if name else self._parent_measure, *(text or "" for text in headings)),
             is_total=row.is_total or column.is_total or bool(column.part and TOTAL.fullmatch(column.part)),
             is_fiscal=layout.is_fiscal,
             source=row.source,
@@ -587,7 +619,7 @@ class DataSheetReader:
         self, cells: RowCells, position: int, period: ParsedPeriod, unit: str | None
     ) -> tuple[Decimal | None, str | None]:
         """Return the number of a cell and its mark. The unit of its series may follow the number, but no other."""
-        value = in_unit(cells.values.get(position), multiplier(unit))
+        value = in_unit(cells.values.get(position), unit_multiplier(unit))
         mark = None
         if type(value) is int:
             return Decimal(value), None
@@ -607,26 +639,28 @@ def _lists_projects(table: SheetTable) -> bool:
     """Return whether a table names projects. A column that counts them does not."""
     cells = [
         row.values[position]
-        for position in table.of_field(OF_PROJECTS)
+        for position in table.columns_with_field(PROJECT_FIELD)
         for row in table.rows
         if position < len(row.values)
     ]
     filled = [cell for cell in cells if not is_blank_cell(cell)]
     numeric_count = sum(read_number(cell) is not None for cell in filled)
-    return bool(table.of_field(OF_PROJECTS)) and 2 * numeric_count <= len(filled)
+    return bool(table.columns_with_field(PROJECT_FIELD)) and 2 * numeric_count <= len(filled)
 
 
 def _without_repeat(name: str, heading: str, layout: Layout) -> str:
     """Remove a column's heading from the end of a name that begins with it, unless the headings differ."""
     is_repeat = (
-        heading and name.startswith(heading) and all(column.measure == heading for column in layout.figures.values())
+        heading
+        and name.startswith(heading)
+        and all(column.measure == heading for column in layout.value_headings.values())
     )
     return name.removesuffix(f" {heading}") if is_repeat else name
 
 
 def _season(stated: ParsedPeriod, layout: Layout) -> ParsedPeriod:
     """Return the month or quarter of a title if the table compares it across years, and is not just dated by it."""
-    years = {column.period.year for column in layout.figures.values()}
+    years = {column.period.year for column in layout.value_headings.values()}
     is_compared = not stated.year or years == {stated.year - 1, stated.year}
     return stated._replace(year=0) if is_compared and not stated.day and not layout.columns_of(MONTH) else NO_PERIOD
 
@@ -634,17 +668,18 @@ def _season(stated: ParsedPeriod, layout: Layout) -> ParsedPeriod:
 def _span(title: Title, layout: Layout) -> str:
     """Return the part of a year in a title, if the table has only that year and the one that it is compared with."""
     years = (0, title.period.year - 1, title.period.year)
-    fits = all(column.period.year in years and not column.span for column in layout.figures.values())
+    fits = all(column.period.year in years and not column.span for column in layout.value_headings.values())
     return title.span if fits and not layout.has_dated_rows else ""
 
 
 def _repeats_years(texts: Mapping[int, str], layout: Layout) -> bool:
     """Return whether a row gives the years of the header again, as `(2022)` below `2565`."""
     return all(
-        position in layout.figures and split_period(text)[0].year == layout.figures[position].period.year > 0
+        position in layout.value_headings
+        and split_period(text)[0].year == layout.value_headings[position].period.year > 0
         for position, text in texts.items()
     )
 
 
-def _is_part(text: str) -> bool:
-    return PART.fullmatch(text) is not None
+def _is_category_label(text: str) -> bool:
+    return CATEGORY_LABEL.fullmatch(text) is not None

@@ -118,12 +118,16 @@ class IndicatorLine:
         """The whole years whose values are provisional."""
         return [figure.period.year for figure in self._years() if figure.is_provisional]
 
-    def in_order(self) -> list[ValueCell]:
+    def figures_by_date(self) -> list[ValueCell]:
         """Return the figures from the earliest to the latest."""
         return [self.figures[period] for period in sorted(self.figures)]
 
     def _years(self) -> list[ValueCell]:
-        return [figure for figure in self.in_order() if figure.period.year] if self.frequency is Frequency.YEAR else []
+        return (
+            [figure for figure in self.figures_by_date() if figure.period.year]
+            if self.frequency is Frequency.YEAR
+            else []
+        )
 
 
 def build_series(rows: Sequence[ValueRow], findings: list[ReaderFinding]) -> list[IndicatorLine]:

@@ -23,7 +23,7 @@ _QUANTITY: Final = (
 _QUANTITIES: Final = re.compile(_QUANTITY, re.IGNORECASE)
 """Generic quantities, such as area or price, which do not name a measure without a subject."""
 # Leading words that name no subject, such as "table", "report" and "statistics of".
-_GENERIC: Final = re.compile(
+_GENERIC_PREFIX: Final = re.compile(
     r"^(?:ตาราง|แสดง|แบบ(?=รายงาน|สรุป)|รายงาน|สรุป|ข้อมูล|สถิติ|สถานการณ์|ตัวชี้วัด|เครื่องชี้|จำนวน|ทั่วไป|พื้นฐาน|(?:ที่)?สำคัญ|ย้อนหลัง|ของ|ด้าน"
     r"|(?:เพื่อ|ประกอบ)?(?:การจัดทำ)?แผน(?:พัฒนา|ปฏิบัติราชการ)|การพัฒนา(?=จังหวัด|กลุ่มจังหวัด| |$)|(?:ระดับ|กลุ่ม)?จังหวัด|ประจำปี"
     r"|(?:และ)?ค่าเป้าหมาย|(?:statistics|data|indicators?|table|report|summary|of|on)\b|[\s:,.-])+",
@@ -35,14 +35,14 @@ _NO_SUBJECT: Final = re.compile(
 )
 """Generic sheet names, such as "copy" or "latest", which name no subject."""
 _SHEET_NUMBER: Final = re.compile(r"^[a-z]?[\d.-]+[ _]*(?=[ก-๙])|\(\d+\)$", re.IGNORECASE)
-_PLAN: Final = re.compile("แผน(?:พัฒนา|ปฏิบัติ)|ยุทธศาสตร์|ประเด็น|เป้าประสงค์|เป้าหมาย|ผลการดำเนินงาน")
+_PLANNING_WORDS: Final = re.compile("แผน(?:พัฒนา|ปฏิบัติ)|ยุทธศาสตร์|ประเด็น|เป้าประสงค์|เป้าหมาย|ผลการดำเนินงาน")
 _SECTORS: Final = re.compile(
     r"(?:เศรษฐกิจ|สังคม|สิ่งแวดล้อม|ทรัพยากร(?:ธรรมชาติ)?|ความมั่นคง|คุณภาพชีวิต|การศึกษา|สาธารณสุข|ด้าน|และ|[\s,])+"
 )
 # `subject_of` replaces each quantity with \0. This matches the marker with the conjunctions around it.
-_DANGLING: Final = re.compile(r"(?:และ|\band\b|[\s:,])*\0(?:\0|และ|ของ|\b(?:and|of)\b|[\s:,])*")
+_REMOVED_QUANTITY: Final = re.compile(r"(?:และ|\band\b|[\s:,])*\0(?:\0|และ|ของ|\b(?:and|of)\b|[\s:,])*")
 _IN_PROVINCE: Final = re.compile(r"(?:ของ|ใน)?(?:จังหวัด|จ\.) ?([ก-๙]+)")
-_LEVELS: Final = re.compile(r"(?:ระดับ|รวมทั้ง)ประเทศ(?:[ ,]|และ|ระดับ|ราย|ภาค|จังหวัด|อำเภอ)*")
+_AREA_LEVEL_PHRASE: Final = re.compile(r"(?:ระดับ|รวมทั้ง)ประเทศ(?:[ ,]|และ|ระดับ|ราย|ภาค|จังหวัด|อำเภอ)*")
 _MIN_SUBJECT_LETTERS: Final = 2
 
 
@@ -57,11 +57,11 @@ def subject_of(lines: Iterable[str], labels: Collection[str]) -> str:
     is_listed = any(map(is_quantity, labels))  # The title then lists quantities, also those of other tables.
     parts = []
     for line in lines:
-        placeless = _IN_PROVINCE.sub(_without_province, _LEVELS.sub(" ", line))
+        placeless = _IN_PROVINCE.sub(_without_province, _AREA_LEVEL_PHRASE.sub(" ", line))
         marked = _QUANTITIES.sub(
             lambda match: "\0" if is_listed or _stem(match[0]) in repeated else match[0], placeless
         )
-        text = _GENERIC.sub("", _DANGLING.sub(" ", _GENERIC.sub("", marked))).strip(" :,-")
+        text = _GENERIC_PREFIX.sub("", _REMOVED_QUANTITY.sub(" ", _GENERIC_PREFIX.sub("", marked))).strip(" :,-")
         if (
             sum(map(str.isalpha, text)) >= _MIN_SUBJECT_LETTERS
             and not _NO_SUBJECT.fullmatch(text)
@@ -81,10 +81,10 @@ def names_collection(line: str, labels: Collection[str]) -> bool:
     subject = subject_of([line], ())
     topics = [words[0] for topic in subject.split("และ") if (words := topic.split())]
     is_listed = len(topics) > 1 and any(topic in label for topic in topics for label in labels)
-    return bool(is_listed or _PLAN.search(line) or _SECTORS.fullmatch(subject))
+    return bool(is_listed or _PLANNING_WORDS.search(line) or _SECTORS.fullmatch(subject))
 
 
-def new_words(subject: str, known: Iterable[str]) -> str:
+def words_not_in(subject: str, known: Iterable[str]) -> str:
     """Return the words of a subject that some texts do not contain."""
     plain = "|".join(map(plain_heading, known))
     words = [word for word in subject.split() if plain_heading(word) not in plain]

@@ -21,7 +21,7 @@ from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Ch
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.sheets import format_cell_value
 from workflows.imports.readers.tables import SheetTable
-from workflows.imports.readers.values.dates import month_of, read_date_cell
+from workflows.imports.readers.values.dates import month_number, read_date_cell
 from workflows.imports.readers.values.holiday_dates import (
     has_days,
     is_day_only,
@@ -33,7 +33,7 @@ from workflows.imports.readers.values.years import read_typed_year, split_years
 _TITLE: Final = re.compile("วันหยุด|^ประกาศ|ปฏิทิน|holiday|calendar", re.IGNORECASE)
 _FISCAL: Final = re.compile(r"ปีงบ|\bfy|fiscal", re.IGNORECASE)
 # The date or number of the announcement itself, which must not be read as a holiday's date.
-_ISSUED: Final = re.compile(r"(?:ณ|เมื่อ|ลง) ?วันที่.*|ที่ ?\d+/\d{4}")
+_ISSUE_DATE_OR_NUMBER: Final = re.compile(r"(?:ณ|เมื่อ|ลง) ?วันที่.*|ที่ ?\d+/\d{4}")
 # A name after the Thai word for "province" or "region".
 _AREA: Final = re.compile(r"(?=(?:จังหวัด|จ\.) ?([ก-๎]{3,20})|(ภาค[ก-๎]{3,20}))")
 # "Except", "border", "upper" or "lower": the title means only a part of the area that it names.
@@ -45,7 +45,7 @@ _PERIOD: Final = re.compile(r"(\d{4})(?:-(0[1-9]|1[0-2]))?")
 
 def is_title(text: str) -> bool:
     """Return whether a text above the first holiday of a list without headings is a title."""
-    text = _ISSUED.sub("", canonical(text))
+    text = _ISSUE_DATE_OR_NUMBER.sub("", canonical(text))
     return is_period(text) or bool((_TITLE.search(text) or text.startswith("จังหวัด")) and not names_day(text))
 
 
@@ -55,11 +55,11 @@ def is_period(text: str) -> bool:
     rest = rest.removeprefix("ประจำ").removeprefix("เดือน").strip()
     if not rest:
         return len(years) == 1 and not has_days(text)
-    return " " not in rest and month_of(rest) is not None
+    return " " not in rest and month_number(rest) is not None
 
 
 def _months(text: str) -> list[int]:
-    return [month for word in _FILLER_PATTERN.split(text) if word and (month := month_of(word))]
+    return [month for word in _FILLER_PATTERN.split(text) if word and (month := month_number(word))]
 
 
 def _years(text: str) -> list[int]:
@@ -75,29 +75,31 @@ class HolidayTableContext:
         self._interpreter = interpreter
         self._area_of = area_of
         self._given_area = area
-        self._titles = [Title(_ISSUED.sub("", canonical(text)), source) for text, source in titles_of(table)]
+        self._titles = [
+            Title(_ISSUE_DATE_OR_NUMBER.sub("", canonical(text)), source) for text, source in titles_of(table)
+        ]
         self._is_fiscal = next((bool(_FISCAL.search(text)) for text, _source in self._titles if _years(text)), False)
         self._year: int | None = None
         self._month: int | None = None
         self._area: str | None = None
-        self._previous: tuple[int, int] | None = None  # the year and month of the last completed date
-        self._january: int | None = None  # the year of a January that follows December
+        self._previous_year_and_month: tuple[int, int] | None = None  # the year and month of the last completed date
+        self._january_year: int | None = None  # the year of a January that follows December
 
     def is_heading(self, text: str) -> bool:
         """Return whether a text alone in its row states the period or the area of the rows below it."""
-        text = _ISSUED.sub("", canonical(text))
+        text = _ISSUE_DATE_OR_NUMBER.sub("", canonical(text))
         # A text that begins with "substitute holiday" is a holiday's name, not a heading.
         is_stated = is_title(text) and not text.startswith("วันหยุดชดเชย") and (_years(text) or self._areas(text))
         return bool(is_period(text) or self._area_of(text) or is_stated)
 
-    def enter(self, heading: str) -> None:
+    def apply_heading(self, heading: str) -> None:
         """Apply a group heading to the rows that follow."""
-        heading = _ISSUED.sub("", canonical(heading))
+        heading = _ISSUE_DATE_OR_NUMBER.sub("", canonical(heading))
         if len(years := _years(heading)) == 1:
             self._year = years[0]
             self._is_fiscal = _FISCAL.search(heading) is not None
         if not _months(heading) or years:
-            self._previous = self._january = None
+            self._previous_year_and_month = self._january_year = None
         self._month = next(iter(_months(heading)), self._month)
         self._area = next(iter(self._areas(heading)), self._area)
 
@@ -105,7 +107,7 @@ class HolidayTableContext:
         """Return the area of a row, or None if it names an unknown one."""
         return self._area_of(named) if named else self._area or self._table_area
 
-    def dated(self, row: int, text: str, month: str = "", year: str = "") -> str:
+    def complete_date(self, row: int, text: str, month: str = "", year: str = "") -> str:
         """Complete a date with the cells for its month and year, or else from the context."""
         self._year = read_typed_year(year) or next(iter(_years(month)), self._year)
         self._is_fiscal &= not year
@@ -114,7 +116,7 @@ class HolidayTableContext:
             if not 0 < number <= len(MONTHS):
                 return text
             self._month = number
-        if (english := _MONTH_AND_DAY.fullmatch(text)) and month_of(english[2]):
+        if (english := _MONTH_AND_DAY.fullmatch(text)) and month_number(english[2]):
             # Turn "April 13" into "13 April".
             text = english.expand(r"\1\3 \2")
         if is_day_only(text) and (context_month := self._month or self._period[1]):
@@ -127,8 +129,11 @@ class HolidayTableContext:
         if year is None or self._is_fiscal:
             return year and calendar_year_of_month(year, month)
         if month != 1:
-            self._january = None
-        elif self._previous == (year, len(MONTHS)):  # Either the next year begins, or the list starts again.
+            self._january_year = None
+        elif self._previous_year_and_month == (
+            year,
+            len(MONTHS),
+        ):  # Either the next year begins, or the list starts again.
             sheet = self._table.sheet.name
             options = (str(year + 1), str(year))
             proposal = InterpretationChoice(
@@ -140,9 +145,11 @@ class HolidayTableContext:
                 source=CellRef(sheet, row),
                 options=options,
             )
-            self._january = read_typed_year(self._interpreter.ask(proposal, "holiday_january", row=str(row)).value[:4])
-        self._previous = (year, month)
-        return self._january or year
+            self._january_year = read_typed_year(
+                self._interpreter.ask(proposal, "holiday_january", row=str(row)).value[:4]
+            )
+        self._previous_year_and_month = (year, month)
+        return self._january_year or year
 
     @cached_property
     def _period(self) -> tuple[int | None, int | None]:
@@ -158,7 +165,9 @@ class HolidayTableContext:
             source=next(iter(years.values()), None),
         )
         # Among complete dates, one without a year is a typing error that its own row reports.
-        texts = [_ISSUED.sub("", " ".join(map(format_cell_value, row.values))) for row in self._table.rows]
+        texts = [
+            _ISSUE_DATE_OR_NUMBER.sub("", " ".join(map(format_cell_value, row.values))) for row in self._table.rows
+        ]
         has_dates = any(
             has_days(f"{text} {below}" if is_period(below) else text) for text, below in pairwise([*texts, ""])
         )

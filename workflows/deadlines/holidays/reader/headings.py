@@ -11,7 +11,7 @@ from typing import Final
 
 from workflows.core.thai import MONTHS, tidy
 from workflows.deadlines.holidays.reader.context import is_title
-from workflows.deadlines.holidays.reader.lines import days_of, kind_named
+from workflows.deadlines.holidays.reader.lines import kind_named, read_date_spans
 from workflows.imports.readers.cells.ticks import are_marks
 from workflows.imports.readers.interpretation.choices import CellRef
 from workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
@@ -26,8 +26,8 @@ from workflows.imports.readers.values.holiday_dates import (
 from workflows.imports.readers.values.weekdays import WEEKDAY
 from workflows.imports.readers.values.years import read_typed_year
 
-_LISTS_DAYS: Final = re.compile(r"[^\d\s]\s\d{1,2}$")
-_NUMBER_OF_NAME: Final = re.compile(r"(?:(?<!วัน)ที่|ร\.|[a-zA-Z])\s\d{1,2}$")  # "รัชกาลที่ 5", "Day 2"
+_ENDS_WITH_NUMBER: Final = re.compile(r"[^\d\s]\s\d{1,2}$")
+_NUMBER_IS_PART_OF_NAME: Final = re.compile(r"(?:(?<!วัน)ที่|ร\.|[a-zA-Z])\s\d{1,2}$")  # "รัชกาลที่ 5", "Day 2"
 _LEAP_YEAR: Final = 2028
 _HEADINGS_BY_FIELD: Final[Mapping[str, tuple[str, ...]]] = {
     "date": (
@@ -95,15 +95,15 @@ def headed_tables(sheet: Sheet) -> list[SheetTable]:
     return find_tables(sheet, field_of, lambda fields: "name" in fields and not {"date", "weekday"}.isdisjoint(fields))
 
 
-def tables_of(sheet: Sheet) -> list[SheetTable]:
+def find_holiday_tables(sheet: Sheet) -> list[SheetTable]:
     """Return the holiday tables of a sheet."""
     tables = headed_tables(sheet)
     if tables or not sheet.rows:
         return [*map(with_inferred_columns, tables)]
-    rows = [texts_of(sheet, row) for row in sheet.rows]
+    rows = [visible_texts(sheet, row) for row in sheet.rows]
     title_count = next((index for index, texts in enumerate(rows) if len(texts) != 1 or not is_title(texts[0])), 0)
     titles = [(CellRef(sheet.name, row.number), rows[index][0]) for index, row in enumerate(sheet.rows[:title_count])]
-    sentences = (split_sentence(_with_placeholder_year(sentence_of(texts))) for texts in rows[title_count:])
+    sentences = (split_sentence(_with_placeholder_year(join_into_sentence(texts))) for texts in rows[title_count:])
     is_text = not any(map(_has_date_cell, rows)) and any(sentences)
     columns = (
         [SheetColumn(0, "", "sentence")] if is_text else _guess_columns(replace(sheet, rows=sheet.rows[title_count:]))
@@ -134,7 +134,7 @@ def with_inferred_columns(table: SheetTable) -> SheetTable:
     return replace(table, columns=sorted(columns, key=lambda column: column.at))
 
 
-def texts_of(sheet: Sheet, row: SheetRow) -> list[str]:
+def visible_texts(sheet: Sheet, row: SheetRow) -> list[str]:
     """Return the visible texts of a row."""
     return [
         text
@@ -143,7 +143,7 @@ def texts_of(sheet: Sheet, row: SheetRow) -> list[str]:
     ]
 
 
-def sentence_of(texts: Sequence[str]) -> str:
+def join_into_sentence(texts: Sequence[str]) -> str:
     """Restore a line of text that was split into cells."""
     # A list number such as "1." is not followed by a comma.
     return (
@@ -165,11 +165,12 @@ def _has_date_cell(cells: Sequence[str]) -> bool:
     """
     if any(starmap(_is_day_and_month, pairwise(cells))):
         return True
-    if len(cells) <= 1 or (_LISTS_DAYS.search(cells[0]) and not _NUMBER_OF_NAME.search(cells[0])):
+    if len(cells) <= 1 or (_ENDS_WITH_NUMBER.search(cells[0]) and not _NUMBER_IS_PART_OF_NAME.search(cells[0])):
         return False
     # `split_sentence` returns a date and a name. A date cell has no name.
     return any(
-        days_of(text) and not (split_sentence(text) or ("", ""))[1] for text in map(_with_placeholder_year, cells)
+        read_date_spans(text) and not (split_sentence(text) or ("", ""))[1]
+        for text in map(_with_placeholder_year, cells)
     )
 
 

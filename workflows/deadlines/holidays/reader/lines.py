@@ -18,7 +18,7 @@ from workflows.imports.readers.values.dates import read_date_cell
 from workflows.imports.readers.values.holiday_dates import (
     Span,
     names_another_weekday,
-    names_no_such_day,
+    names_nonexistent_day,
     read_date,
     read_days,
 )
@@ -27,7 +27,7 @@ from workflows.imports.readers.values.name_titles import split_title
 _MIDNIGHT: Final = re.compile(r"(?:0?0[:.]00(?:[:.]00)?|12:00(?::00)? ?AM)(?: ?น\.?)?", re.IGNORECASE)
 _TIME: Final = re.compile(r"(\d{1,2})[:.](\d{2})(?:[:.]\d{2})? ?([AP]M)?", re.IGNORECASE)
 _CANCELLED: Final = re.compile(r"ยกเลิก|งดหยุด|ไม่หยุด|ไม่(?:ถือ)?เป็นวันหยุด|เลื่อน(?:ออก)?ไป|\bcancell?ed\b", re.IGNORECASE)
-_ONLY: Final = re.compile(r"เฉพาะ|ยกเว้น|\b(?:only|except)\b", re.IGNORECASE)
+_RESTRICTION: Final = re.compile(r"เฉพาะ|ยกเว้น|\b(?:only|except)\b", re.IGNORECASE)
 MAX_HOLIDAY_DAYS: Final = 31  # A longer calendar entry is not a holiday.
 
 AreaOf = Callable[[str], str | None]
@@ -94,14 +94,14 @@ def lines_of_row(
     if area is None or kind is None:
         yield HolidayLine(number, text, trouble=HolidayProblem.NO_AREA if area is None else HolidayProblem.NO_KIND)
         return
-    spans = days_of(cells.get("date", ""), month_first="date" in month_first)
+    spans = read_date_spans(cells.get("date", ""), month_first="date" in month_first)
     if spans and cells.get("end"):
         first = spans[0][0]
         last = read_date(cells["end"], month_first="end" in month_first)
         if last and last > first and _MIDNIGHT.fullmatch(cells.get("end_time", "")):
             last -= dt.timedelta(days=1)  # Outlook ends an all-day event at the start of the next day.
         spans = [(first, last)] if last else []
-    if not spans and any(map(names_no_such_day, (cells.get("date", text), cells.get("end", "")))):
+    if not spans and any(map(names_nonexistent_day, (cells.get("date", text), cells.get("end", "")))):
         yield HolidayLine(number, text, trouble=HolidayProblem.NO_SUCH_DAY)
         return
     announced = read_date(cells.get("announced_on", ""), month_first="announced_on" in month_first)
@@ -119,7 +119,7 @@ def _find_problem(text: str, cells: Mapping[str, str], spans: Sequence[Span]) ->
         return HolidayProblem.CANCELLED
     if any(names_another_weekday(cells.get(field, ""), spans[0][0]) for field in ("date", "weekday")):
         return HolidayProblem.OTHER_WEEKDAY
-    if not cells.get("area") and _ONLY.search(cells.get("remark", "")):
+    if not cells.get("area") and _RESTRICTION.search(cells.get("remark", "")):
         return HolidayProblem.LIMITED
     begins, ends = (_time_of(cells.get(name, "")) for name in ("start_time", "end_time"))
     if begins and ends and spans[0][0] == spans[-1][1] and dt.timedelta() < ends - begins < MIN_HOLIDAY_DURATION:
@@ -138,7 +138,7 @@ def _time_of(text: str) -> dt.timedelta | None:
     return dt.timedelta(hours=hours, minutes=int(match[2]))
 
 
-def days_of(text: str, *, month_first: bool = False) -> list[Span]:
+def read_date_spans(text: str, *, month_first: bool = False) -> list[Span]:
     """Return the first and last day of each span of days that a date cell names."""
     if days := read_days(text, month_first=month_first):
         return days

@@ -15,12 +15,12 @@ from typing import Final
 from workflows.core.spreadsheets import unescape
 from workflows.core.thai import tidy
 from workflows.deadlines.holidays.reader.context import HolidayTableContext
-from workflows.deadlines.holidays.reader.headings import sentence_of, texts_of
+from workflows.deadlines.holidays.reader.headings import join_into_sentence, visible_texts
 from workflows.deadlines.holidays.reader.lines import HolidayLine, HolidayProblem, lines_of_row
 from workflows.imports.readers.cells.ditto import Dittos, is_ditto
-from workflows.imports.readers.cells.ticks import several_answers, ticked
+from workflows.imports.readers.cells.ticks import several_answers, ticked_headings
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.hidden_data import find_skipped_columns, row_findings
+from workflows.imports.readers.hidden_data import find_skipped_columns, hidden_row_findings
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.merged_cells import filled_down
 from workflows.imports.readers.non_data_rows import is_note, is_signature
@@ -35,7 +35,7 @@ from workflows.imports.readers.values.holiday_dates import (
     split_sentence,
 )
 
-_DATES: Final = ("date", "end", "announced_on")
+_DATE_FIELDS: Final = ("date", "end", "announced_on")
 _TOTAL: Final = re.compile(r"(?:รวม|ทั้งสิ้น|ทั้งหมด|total)", re.IGNORECASE)
 # "And", a bracket or a part of a royal title: such a row continues the long name in the row above.
 _REST_OF_NAME: Final = re.compile(r"และ|\(|พระบาท|สมเด็จ|มหา|บรม|พระบรม|พระวชิร")
@@ -55,8 +55,8 @@ class HolidayReader:
     """Reads one table. `findings` is complete once `lines` has returned."""
 
     def __init__(self, table: SheetTable, tally: RowTally, context: HolidayTableContext) -> None:
-        if not table.of_field("entry"):
-            dates = [index for field in _DATES for index in table.of_field(field)]
+        if not table.columns_with_field("entry"):
+            dates = [index for field in _DATE_FIELDS for index in table.columns_with_field(field)]
             table = with_restored_dates(table, dates, tally.interpreter, DatePattern.SORTED)
         self._table = table
         self._sheet = table.sheet
@@ -66,11 +66,13 @@ class HolidayReader:
         self._columns = {
             column.field: column.at for column in reversed(visible) if column.field and column.field != "kind_tick"
         }
-        self._ticks = {(column.levels or [""])[-1]: column.at for column in visible if column.field == "kind_tick"}
+        self._tick_columns = {
+            (column.levels or [""])[-1]: column.at for column in visible if column.field == "kind_tick"
+        }
         self._merged = filled_down(table.sheet)
         self._dittos = Dittos()
         self._records: list[_Record] = []
-        self.findings = [*find_skipped_columns(table)[1], *row_findings(table)]
+        self.findings = [*find_skipped_columns(table)[1], *hidden_row_findings(table)]
 
     def lines(self) -> Iterator[HolidayLine]:
         """Yield a line for each day, and one for each row that gives none."""
@@ -90,7 +92,7 @@ class HolidayReader:
 
     def _month_first(self) -> set[str]:
         """Return the date fields that are written with the month first."""
-        dates = {index: field for field, index in self._columns.items() if field in _DATES}
+        dates = {index: field for field, index in self._columns.items() if field in _DATE_FIELDS}
         weekdays = {record.row.number: record.cells.get("weekday", "") for record in self._records}
         rows = replace(self._table, rows=[record.row for record in self._records])
         indexes = month_first_columns(
@@ -102,9 +104,9 @@ class HolidayReader:
         """Yield the data rows with their texts, skipping notes and totals and applying group headings."""
         in_signature_block = False
         for row in self._table.rows:
-            texts = texts_of(self._sheet, row)
+            texts = visible_texts(self._sheet, row)
             is_dated = any(map(names_day, texts))
-            in_signature_block = not is_dated and is_signature(texts, is_signed=in_signature_block)
+            in_signature_block = not is_dated and is_signature(texts, in_signature_block=in_signature_block)
             if "entry" in self._columns or (is_dated and self._cell(row, "date") and self._cell(row, "name")):
                 role = RowRole.DATA
             elif (
@@ -121,14 +123,14 @@ class HolidayReader:
                 role = RowRole.HEADING if is_alone and self._context.is_heading(texts[0]) else RowRole.DATA
             role = self._tally.assign(row, role)
             if role is RowRole.HEADING:
-                self._context.enter(" ".join(texts))
+                self._context.apply_heading(" ".join(texts))
             elif role is RowRole.DATA:
                 yield row, texts
 
     def _is_note(self, texts: Sequence[str]) -> bool:
         if "sentence" not in self._columns:
             return is_note(texts)
-        sentence = sentence_of(texts)
+        sentence = join_into_sentence(texts)
         return is_note([sentence]) and not (split_sentence(sentence) or ("", ""))[1]
 
     def _cell(self, row: SheetRow, field: str) -> str:
@@ -150,17 +152,18 @@ class HolidayReader:
         previous = self._records[-1] if self._records else None
         is_unnumbered = bool(previous and previous.cells.get("number") and not self._cell(row, "number"))
         values = {
-            index: self._resolved_cell_text(row, index) for index in (*self._columns.values(), *self._ticks.values())
+            index: self._resolved_cell_text(row, index)
+            for index in (*self._columns.values(), *self._tick_columns.values())
         }
         cells = {field: unescape(values[index]) for field, index in self._columns.items()}
         continues_name = texts == [cells.get("name")] and (
             _REST_OF_NAME.match(texts[0]) or (is_unnumbered and not cells.get("date"))
         )
-        if previous and continues_name and self._join(row, previous):
+        if previous and continues_name and self._try_join(row, previous):
             previous.cells["name"] = f"{previous.cells['name']} {cells['name']}"
             previous.text = f"{previous.text} {cells['name']}"
             return
-        if previous and is_unnumbered and cells.get("date") and not cells.get("name") and self._join(row, previous):
+        if previous and is_unnumbered and cells.get("date") and not cells.get("name") and self._try_join(row, previous):
             cells = {
                 **previous.cells,
                 "end": "",
@@ -169,8 +172,8 @@ class HolidayReader:
             }
         for field in ("date", "end"):
             date = _resolve_date_dittos(cells.get(field, ""), previous.cells.get(field, "") if previous else "")
-            cells[field] = self._context.dated(row.number, date, cells.get("month", ""), cells.get("year", ""))
-        if kinds := ticked({heading: values[index] for heading, index in self._ticks.items()}):
+            cells[field] = self._context.complete_date(row.number, date, cells.get("month", ""), cells.get("year", ""))
+        if kinds := ticked_headings({heading: values[index] for heading, index in self._tick_columns.items()}):
             cells["kind"] = ", ".join(kinds)
         if len(kinds) > 1:
             self.findings.append(several_answers(RowLocation(self._sheet.name, row.number), "kind", kinds))
@@ -182,7 +185,7 @@ class HolidayReader:
         )
         self._records.append(_Record(row, text, cells, self._context.area(cells.get("area", ""))))
 
-    def _join(self, row: SheetRow, last: _Record) -> bool:
+    def _try_join(self, row: SheetRow, last: _Record) -> bool:
         """Return whether a row may be joined to the previous record, and record a finding if so."""
         if not self._tally.may_join(row, self._columns.get("number")):
             return False
@@ -199,12 +202,12 @@ class HolidayReader:
         return bool(joined and joined[1]) and not (alone and alone[1])
 
     def _add_sentence(self, row: SheetRow, texts: Sequence[str]) -> None:
-        text = sentence_of(texts)
+        text = join_into_sentence(texts)
         if self._ends_sentence(text):
             last = self._records.pop()
             row = last.row
             text = f"{last.text} {text}"
-        parts = split_sentence(self._context.dated(row.number, text) if names_day(text) else text)
+        parts = split_sentence(self._context.complete_date(row.number, text) if names_day(text) else text)
         cells = {"date": parts[0], "name": parts[1]} if parts else {}
         self._records.append(_Record(row, text, cells, self._context.area("")))
 

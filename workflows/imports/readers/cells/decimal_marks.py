@@ -32,7 +32,7 @@ class _Notation(Enum):
     UNCLEAR_POINT = auto()  # 2.525
 
 
-_FORMS: Final = re.compile(
+_NOTATION_PATTERN: Final = re.compile(
     r"(?P<PROVES_COMMA>[0๐],\d+|\d{1,3}(?:[.\s]\d{3})+,\d\d?)"
     r"|(?P<SUGGESTS_POINT>\d{1,3},[0๐]{3})"
     r"|(?P<UNCLEAR_COMMA>\d{1,3},\d{3})"
@@ -63,8 +63,8 @@ class _Column:
 
     headings: list[str] = field(default_factory=list)
     # The row, notation and match of each number that is stored as text.
-    written: list[tuple[int, _Notation, re.Match[str]]] = field(default_factory=list)
-    forms: Counter[_Notation] = field(default_factory=Counter)
+    text_numbers: list[tuple[int, _Notation, re.Match[str]]] = field(default_factory=list)
+    notation_counts: Counter[_Notation] = field(default_factory=Counter)
     has_figures: bool = False
     """Whether the column holds more than references, such as item 1.2 or villages 3,4."""
 
@@ -76,14 +76,14 @@ class _Column:
         text = format_cell_value(value)
         number = _NUMBER.fullmatch(text)
         if number is None or _YEARS.fullmatch(text):
-            if not self.forms:
+            if not self.notation_counts:
                 self.headings.append(text)
         elif not isinstance(value, str):
-            self.forms[_Notation.SUGGESTS_POINT] += 1
-        elif match := _FORMS.fullmatch(number["digits"]):
+            self.notation_counts[_Notation.SUGGESTS_POINT] += 1
+        elif match := _NOTATION_PATTERN.fullmatch(number["digits"]):
             notation = _Notation[str(match.lastgroup)]
-            self.forms[notation] += 1
-            self.written.append((row, notation, number))
+            self.notation_counts[notation] += 1
+            self.text_numbers.append((row, notation, number))
             self.has_figures = self.has_figures or not _REFERENCES.fullmatch(text.strip())
 
 
@@ -97,7 +97,7 @@ def with_decimal_points(sheet: Sheet, all_text: str, interpreter: Interpreter) -
         (row, position): _swap_separators(number)
         for position, mark in _decide_marks(sheet, columns, interpreter).items()
         if mark == COMMA
-        for row, notation, number in columns[position].written
+        for row, notation, number in columns[position].text_numbers
         if notation is not _Notation.POINT
     }
 
@@ -111,30 +111,32 @@ def _figure_columns(sheet: Sheet) -> dict[int, _Column]:
     return {
         position: column
         for position, column in sorted(columns.items())
-        if column.written and (column.has_figures or _FIGURE_HEADING.search(column.heading))
+        if column.text_numbers and (column.has_figures or _FIGURE_HEADING.search(column.heading))
     }
 
 
 def _decide_marks(sheet: Sheet, columns: Mapping[int, _Column], interpreter: Interpreter) -> dict[int, str]:
     """Return each column's decimal mark. One mark applies to the whole sheet unless columns conflict."""
-    column_marks = {position: _own_mark(column.forms) for position, column in columns.items()}
+    column_marks = {position: _mark_of_column(column.notation_counts) for position, column in columns.items()}
     is_mixed = {POINT, COMMA} <= set(column_marks.values())
     if is_mixed or any(key.startswith(f"{Aspect.DECIMAL_MARK}:") for key in interpreter.user_choices):
         marks = {}
         for position, column in columns.items():
-            mark, is_sure = _verdict(column.forms if is_mixed else _total(columns.values()))
-            is_sure = is_sure and not (is_mixed and column_marks[position] is None and _unclear(column.forms))
+            mark, is_sure = _likely_mark(column.notation_counts if is_mixed else _sum_notation_counts(columns.values()))
+            is_sure = is_sure and not (
+                is_mixed and column_marks[position] is None and _count_unclear(column.notation_counts)
+            )
             marks[position] = _resolve_mark(
                 sheet, {position: column}, column_to_letters(position), (mark, is_sure), interpreter
             )
         return marks
     if not columns:
         return {}
-    notation_counts = _total(columns.values())
-    verdict = _verdict(notation_counts)
+    notation_counts = _sum_notation_counts(columns.values())
+    verdict = _likely_mark(notation_counts)
     # Programs separate by semicolons where the comma is the decimal mark.
     has_no_evidence = notation_counts[_Notation.UNCLEAR_COMMA] and not (
-        _commas(notation_counts) or notation_counts[_Notation.POINT]
+        _count_decimal_commas(notation_counts) or notation_counts[_Notation.POINT]
     )
     if (
         has_no_evidence
@@ -145,42 +147,42 @@ def _decide_marks(sheet: Sheet, columns: Mapping[int, _Column], interpreter: Int
     return dict.fromkeys(columns, _resolve_mark(sheet, columns, "", verdict, interpreter))
 
 
-def _total(columns: Iterable[_Column]) -> Counter[_Notation]:
-    return sum((column.forms for column in columns), Counter())
+def _sum_notation_counts(columns: Iterable[_Column]) -> Counter[_Notation]:
+    return sum((column.notation_counts for column in columns), Counter())
 
 
-def _commas(notation_counts: Counter[_Notation]) -> int:
+def _count_decimal_commas(notation_counts: Counter[_Notation]) -> int:
     return notation_counts[_Notation.PROVES_COMMA] + notation_counts[_Notation.SUGGESTS_COMMA]
 
 
-def _unclear(notation_counts: Counter[_Notation]) -> int:
+def _count_unclear(notation_counts: Counter[_Notation]) -> int:
     return notation_counts[_Notation.UNCLEAR_COMMA] + notation_counts[_Notation.UNCLEAR_POINT]
 
 
-def _own_mark(notation_counts: Counter[_Notation]) -> str | None:
+def _mark_of_column(notation_counts: Counter[_Notation]) -> str | None:
     """Return the mark that a column shows without help from other columns."""
-    mark, is_sure = _verdict(notation_counts)
+    mark, is_sure = _likely_mark(notation_counts)
     evidence = (
         notation_counts[_Notation.POINT]
         if mark == POINT
-        else notation_counts[_Notation.PROVES_COMMA] or _commas(notation_counts) >= _MIN_EVIDENCE
+        else notation_counts[_Notation.PROVES_COMMA] or _count_decimal_commas(notation_counts) >= _MIN_EVIDENCE
     )
     return mark if is_sure and evidence else None
 
 
-def _verdict(notation_counts: Counter[_Notation]) -> tuple[str, bool]:
+def _likely_mark(notation_counts: Counter[_Notation]) -> tuple[str, bool]:
     """Return the more likely mark, and whether it is certain enough not to ask."""
-    commas = _commas(notation_counts)
+    commas = _count_decimal_commas(notation_counts)
     points = notation_counts[_Notation.POINT] + notation_counts[_Notation.SUGGESTS_POINT]
     if notation_counts[_Notation.PROVES_COMMA] and not notation_counts[_Notation.POINT]:
         return COMMA, points <= _MIN_EVIDENCE * commas
     if points >= _MIN_EVIDENCE * commas:  # The few cells with a comma are reported as unreadable.
         return POINT, True
     if commas <= points or commas * _UNCLEAR_PER_CLEAR < notation_counts[_Notation.UNCLEAR_COMMA]:
-        return POINT, not _unclear(notation_counts)
+        return POINT, not _count_unclear(notation_counts)
     if points:
-        return COMMA, not (_unclear(notation_counts) or notation_counts[_Notation.SUGGESTS_POINT])
-    return COMMA, commas >= _MIN_EVIDENCE or not _unclear(notation_counts)
+        return COMMA, not (_count_unclear(notation_counts) or notation_counts[_Notation.SUGGESTS_POINT])
+    return COMMA, commas >= _MIN_EVIDENCE or not _count_unclear(notation_counts)
 
 
 def _resolve_mark(
@@ -195,7 +197,7 @@ def _resolve_mark(
     _, row, position, text = min(
         (notation not in example_forms, row, position, number.string)
         for position, column in columns.items()
-        for row, notation, number in column.written
+        for row, notation, number in column.text_numbers
     )
     proposal = InterpretationChoice(
         aspect=Aspect.DECIMAL_MARK,

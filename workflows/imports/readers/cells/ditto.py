@@ -18,12 +18,14 @@ _DITTO_PHRASE: Final = re.compile(
 )
 
 
-def is_ditto(value: Value, *, words: bool = True) -> bool:
+def is_ditto(value: Value, *, include_phrases: bool = True) -> bool:
     """Return whether a cell is a ditto mark.
 
     Pass `include_phrases=False` for free text, in which "as above" is part of the content.
     """
-    return isinstance(value, str) and bool(_MARK.fullmatch(value) or (words and _DITTO_PHRASE.fullmatch(value)))
+    return isinstance(value, str) and bool(
+        _MARK.fullmatch(value) or (include_phrases and _DITTO_PHRASE.fullmatch(value))
+    )
 
 
 def has_dittos(sheet: Sheet) -> bool:
@@ -46,7 +48,7 @@ class Dittos:
 
     def resolve(self, column: int, value: Value, *, words: bool = True) -> Value:
         """Return a cell's value, or the last value above it for a ditto mark. A mark with nothing above it stays."""
-        if is_ditto(value, words=words):
+        if is_ditto(value, include_phrases=words):
             return self._above.get(column, value)
         if value is not None and not (isinstance(value, str) and not value.strip()):
             self._above[column] = value

@@ -53,7 +53,7 @@ def without_rows(sheet: Sheet, removed: Collection[int]) -> Sheet:
     for above, row in pairwise(sheet.rows):
         if above.number in removed:
             for column, (source, value) in enumerate(zip(above.values, row.values, strict=False)):
-                if source is not None and is_ditto(value, words=False):
+                if source is not None and is_ditto(value, include_phrases=False):
                     moved[row.number, column] = moved.get((above.number, column), source)
     merged = []
     first_cells = values_at(sheet, [(area.first_row, area.first_column) for area in sheet.merged])

@@ -17,7 +17,7 @@ from typing import Final
 from workflows.imports.readers.cells.decimal_marks import with_decimal_points
 from workflows.imports.readers.cells.editing import Cell, values_at, with_values, without_rows
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.formats.formatting import CONTEXT, STATUS_MARK, is_exponent
+from workflows.imports.readers.formats.formatting import STATUS_MARK, SUPERSCRIPT_CONTEXT_LENGTH, is_exponent
 from workflows.imports.readers.formats.quoting import without_text_prefix
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef, InterpretationChoice, get_chosen_value
 from workflows.imports.readers.interpretation.interpreter import Interpreter
@@ -38,20 +38,20 @@ from workflows.imports.readers.values.scales import with_scale
 SKIP: Final = "skip"
 READ: Final = "read"
 SKIP_ROW: Final = "skip_row"
-_MIN_NAME: Final = 7  # characters; shorter texts are titles, units or remarks
+_MIN_NAME_LENGTH: Final = 7  # characters; shorter texts are titles, units or remarks
 
 POSSIBLE_MARK: Final = re.compile(r"[⁰¹²³⁴-⁹ᵃᵇᶜᵈᵉᵖʳ/*†‡\]](?<!\D/)(?!(?<=/)\d)| [pe]\b")
 """A quick test that finds every mark, but not the slashes of dates."""
-_RAISED: Final = re.compile("⁽?(⁻?[⁰¹²³⁴-⁹ᵃᵇᶜᵈᵉᵖʳ]++)(?>(?:,[⁰¹²³⁴-⁹]++)*)(?:⁾|[/)ᐟ](?=\\s|$))?")
-_AFTER_NUMBER: Final = re.compile(
+_SUPERSCRIPT_MARK: Final = re.compile("⁽?(⁻?[⁰¹²³⁴-⁹ᵃᵇᶜᵈᵉᵖʳ]++)(?>(?:,[⁰¹²³⁴-⁹]++)*)(?:⁾|[/)ᐟ](?=\\s|$))?")
+_MARK_AFTER_NUMBER: Final = re.compile(
     r"((?:\s*+[-−(]?\d[\d,./-]*+[%)]?(?: ?(?:ล้าน)?บาท)?)|.{1,40}\b2[05]\d\d)"
     r"(?>(?: *+(?:\*++|[†‡]|\[\d\d?\])| ++(?:\d\d?/,?|[pe]))+)\s*"
 )
 _STATUS: Final = re.compile(rf"\d *+{STATUS_MARK}\s*$")
-_AFTER_WORD: Final = re.compile(r"(?:(?<=[ก-๏)])|(?<=[^\s/]) )\d/(?=\s*+(?:$|\())")
+_MARK_AFTER_WORD: Final = re.compile(r"(?:(?<=[ก-๏)])|(?<=[^\s/]) )\d/(?=\s*+(?:$|\())")
 
 
-def prepare(
+def prepare_cells(
     opened: OpenedFile, interpreter: Interpreter, *, keeps_status: bool = False
 ) -> tuple[OpenedFile, list[ReaderFinding]]:
     """Return the sheets as readers should see them, and findings about what was skipped.
@@ -66,7 +66,7 @@ def prepare(
         # One search through all text is much faster than one for each cell, and most sheets need nothing more.
         text = "\n".join(["", *(value for row in sheet.rows for value in row.values if isinstance(value, str)), ""])
         if POSSIBLE_MARK.search(text) or "\n'" in text or '\n="' in text:
-            sheet = with_values(sheet, _without_typed_marks(sheet, keeps_status=keeps_status))
+            sheet = with_values(sheet, _without_typed_marks(sheet, keep_provisional_marks=keeps_status))
         sheets.append(with_values(sheet, with_decimal_points(sheet, text, interpreter)))
         if len(sheet.rows) < len(original.rows):
             removed = {row.number for row in original.rows} - {row.number for row in sheet.rows}
@@ -108,34 +108,35 @@ def _without_invisible(sheet: Sheet, interpreter: Interpreter, findings: list[Re
     return with_values(sheet, dict.fromkeys([*copies, *cells]))
 
 
-def _without_typed_marks(sheet: Sheet, *, keeps_status: bool) -> dict[Cell, Value]:
+def _without_typed_marks(sheet: Sheet, *, keep_provisional_marks: bool) -> dict[Cell, Value]:
     return {
         (row.number, column): bare
         for row in sheet.rows
         for column, value in enumerate(row.values)
         if isinstance(value, str)
-        and (bare := without_footnotes(without_text_prefix(value), keeps_status=keeps_status)) != value
+        and (bare := without_footnotes(without_text_prefix(value), keep_provisional_marks=keep_provisional_marks))
+        != value
     }
 
 
-def without_footnotes(text: str, *, keeps_status: bool = False) -> str:
+def without_footnotes(text: str, *, keep_provisional_marks: bool = False) -> str:
     """Return a text without its footnote marks. A mark at the start stays, because that text is the footnote."""
     if not POSSIBLE_MARK.search(text):
         return text
 
     def replace(match: re.Match[str]) -> str:
-        before = text[max(match.start() - CONTEXT, 0) : match.start()]
+        before = text[max(match.start() - SUPERSCRIPT_CONTEXT_LENGTH, 0) : match.start()]
         digits = unicodedata.normalize("NFKC", match[1]).replace("−", "-")
         if not before.strip() or is_exponent(before, digits) or text.startswith("⁄", match.end()):
             return match[0]
         return ")" if match[0].endswith(")") and has_bracket else ""
 
     has_bracket = "(" in text
-    bare = _RAISED.sub(replace, text)
-    if keeps_status and _STATUS.search(bare):
+    bare = _SUPERSCRIPT_MARK.sub(replace, text)
+    if keep_provisional_marks and _STATUS.search(bare):
         return bare
-    number = _AFTER_NUMBER.fullmatch(bare)
-    return number[1] if number else _AFTER_WORD.sub("", bare)
+    number = _MARK_AFTER_NUMBER.fullmatch(bare)
+    return number[1] if number else _MARK_AFTER_WORD.sub("", bare)
 
 
 def marked_cells(sheet: Sheet, kind: MarkKind) -> list[Cell]:
@@ -233,4 +234,4 @@ def _name_columns(row: SheetRow, filled: Collection[int]) -> list[int]:
     if not lengths:
         return []
     longest = max(lengths, key=lengths.__getitem__)
-    return [next((column for column, length in lengths.items() if length >= _MIN_NAME), longest), longest]
+    return [next((column for column, length in lengths.items() if length >= _MIN_NAME_LENGTH), longest), longest]

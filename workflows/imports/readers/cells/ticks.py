@@ -28,7 +28,7 @@ def are_marks(texts: Iterable[str]) -> bool:
     return 2 * sum(bool(_TICK.fullmatch(mark) or _EMPTY.fullmatch(mark)) for mark in marks) >= len(marks)
 
 
-def ticked(cells: Mapping[str, str]) -> list[str]:
+def ticked_headings(cells: Mapping[str, str]) -> list[str]:
     """Return the headings that one row ticks. Next to a tick, a cross means "no"."""
     marks = {heading: mark for heading, text in cells.items() if not _EMPTY.fullmatch(mark := text.strip(_PADDING))}
     return [heading for heading, mark in marks.items() if not _CROSS.fullmatch(mark)] or list(marks)

@@ -8,7 +8,7 @@ from workflows.imports.readers.errors import too_large
 from workflows.imports.readers.sheets import MAX_COLUMNS, MAX_ROWS, SheetRow, Value, normalize_full_width
 
 
-class Collector:
+class RowCollector:
     """Collects the rows of a file one at a time, and enforces the limits on rows and columns."""
 
     def __init__(self) -> None:

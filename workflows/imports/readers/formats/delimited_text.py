@@ -6,8 +6,8 @@ import re
 from typing import Final
 
 from workflows.imports.readers.errors import FileUnreadable, UnreadableReason, too_large
-from workflows.imports.readers.formats.collector import Collector
-from workflows.imports.readers.formats.quoting import Splitter, find_delimiter
+from workflows.imports.readers.formats.collector import RowCollector
+from workflows.imports.readers.formats.quoting import RecordSplitter, find_delimiter
 from workflows.imports.readers.sheets import MAX_ROWS, Sheet, SheetRow
 
 _SEPARATOR_LINE: Final = re.compile(r"\s*\"?sep=([,;\t|])\"?(?:\r\n?|\n|$)", re.IGNORECASE)
@@ -15,7 +15,7 @@ _MAX_CELL_LENGTH: Final = 131_072
 # Excel also saves empty cells that are only formatted, so a short list can be as large as a whole sheet.
 _EXCEL_ROWS: Final = 1_048_576
 _EXCEL_COLUMNS: Final = 16_384
-_BLOCK: Final = 200_000
+_SCAN_BLOCK_LENGTH: Final = 200_000
 
 
 def read_text(text: str) -> tuple[Sheet, str]:
@@ -30,8 +30,8 @@ def read_text(text: str) -> tuple[Sheet, str]:
     if _exceeds_a_sheet(text, delimiter):
         raise too_large()
     rows: list[SheetRow] = []
-    collector = Collector()
-    for number, record in enumerate(Splitter(text, delimiter).records(), 1):
+    collector = RowCollector()
+    for number, record in enumerate(RecordSplitter(text, delimiter).records(), 1):
         if not any(record):
             continue
         if max(map(len, record)) > _MAX_CELL_LENGTH:
@@ -47,5 +47,8 @@ def _exceeds_a_sheet(text: str, delimiter: str) -> bool:
     """Detect far too many lines or cells in a line before the text is split, which takes much more memory."""
     if max(text.count("\n"), text.count("\r")) > _EXCEL_ROWS + MAX_ROWS:
         return True
-    blocks = (text[start : start + _BLOCK] for start in range(0, len(text) - _BLOCK, _BLOCK))
+    blocks = (
+        text[start : start + _SCAN_BLOCK_LENGTH]
+        for start in range(0, len(text) - _SCAN_BLOCK_LENGTH, _SCAN_BLOCK_LENGTH)
+    )
     return any("\n" not in block and "\r" not in block and block.count(delimiter) > _EXCEL_COLUMNS for block in blocks)

@@ -59,7 +59,7 @@ Condition = tuple[str, float]
 class FormatSection:
     """How a format shows the numbers that meet one condition."""
 
-    shows: DisplayKind = DisplayKind.NUMBER
+    display_kind: DisplayKind = DisplayKind.NUMBER
     condition: Condition | None = None
     divisor: int = 1
     unit: int = 1
@@ -98,7 +98,7 @@ GENERAL: Final = NumberFormat()
 def number_format(number: int, code: str | None) -> NumberFormat:
     """Return the format with a code, or the built-in format with this number if the code is None."""
     if not code:
-        return NumberFormat((FormatSection(shows=_BUILT_IN[number]),)) if number in _BUILT_IN else GENERAL
+        return NumberFormat((FormatSection(display_kind=_BUILT_IN[number]),)) if number in _BUILT_IN else GENERAL
     parts: list[list[str]] = [[]]
     for token in _TOKEN.findall(code[:_MAX_LENGTH]):
         if token == ";":  # noqa: S105 (not a password)
@@ -132,20 +132,20 @@ def _parse_section(parts: Sequence[str], by_sign: Condition | None) -> FormatSec
     text = "".join(part.strip('"').removeprefix("\\") for part in parts if part[0] not in "[_*").strip()
     condition = parse_condition(brackets) or by_sign
     if _ELAPSED.search(brackets):
-        return FormatSection(shows=DisplayKind.TIME, condition=condition)
+        return FormatSection(display_kind=DisplayKind.TIME, condition=condition)
     if _PLACEHOLDER.search(symbols) and "yy" not in symbols.lower():
         has_fixed_digits = any(len(part) > 1 and "0" in part for part in parts[1:])
         divisor = min(1000 ** len("".join(_SCALING.findall(symbols))), MAX_FACTOR)
         return FormatSection(
-            shows=DisplayKind.PERCENT if "%" in symbols else DisplayKind.NUMBER,
+            display_kind=DisplayKind.PERCENT if "%" in symbols else DisplayKind.NUMBER,
             condition=condition,
             divisor=divisor,
             unit=printed_unit(_PLACEHOLDER.sub(" ", text), divisor),
             mask=text if _DIGIT_MASK.fullmatch(text) and not has_fixed_digits else "",
         )
     if _TIME.search(symbols) and not _DATE.search(symbols):
-        return FormatSection(shows=DisplayKind.TIME, condition=condition)
+        return FormatSection(display_kind=DisplayKind.TIME, condition=condition)
     if _DATE.search(symbols) or "m" in symbols.lower():
-        return FormatSection(shows=DisplayKind.DATE, condition=condition)
+        return FormatSection(display_kind=DisplayKind.DATE, condition=condition)
     is_colour_only = brackets and not text and not parse_condition(brackets)
     return FormatSection(condition=condition, literal=None if is_colour_only else text)

@@ -22,7 +22,7 @@ from workflows.imports.readers.errors import (
 from workflows.imports.readers.formats.delimited_text import read_text
 from workflows.imports.readers.formats.docx.table_sheets import read_docx_tables
 from workflows.imports.readers.formats.html_tables import is_web_page, read_web_page
-from workflows.imports.readers.formats.ods import read_document
+from workflows.imports.readers.formats.ods import read_ods
 from workflows.imports.readers.formats.xls import read_xls
 from workflows.imports.readers.formats.xlsx import read_workbook, related_parts
 from workflows.imports.readers.formats.zip_archives import ZipPackage
@@ -49,10 +49,10 @@ _UTF8_AS_THAI: Final = re.compile("เ[ธน][\u20ac\x80-\x9f\u2018-\u2026\xa0�
 _MIN_GARBLED_LETTERS: Final = 10
 _MIN_GARBLED_SHARE: Final = 0.3  # In correct Thai, only about 1% of the text matches, such as เธอ.
 
-_ARCHIVE: Final = b"PK\x03\x04"
-_OLD_OFFICE: Final = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
+_ZIP_SIGNATURE: Final = b"PK\x03\x04"
+_OLE_SIGNATURE: Final = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
 # Early Excel files, which have no OLE container.
-_OLDEST_SHEETS: Final = (b"\x09\x08", b"\x09\x04", b"\x09\x02", b"\x09\x00")
+_BIFF_SIGNATURES: Final = (b"\x09\x08", b"\x09\x04", b"\x09\x02", b"\x09\x00")
 _OTHER_SIGNATURES: Final = (
     (b"%PDF", "pdf"),
     (b"{\\rtf", "document"),
@@ -89,13 +89,13 @@ def open_file(content: bytes) -> OpenedFile:
     Raises:
         FileUnreadable: The file cannot be read. `reason` says why, and the fact `kind` gives its type.
     """
-    text = text_of(content)
+    text = decode_if_text(content)
     if text is None:
         return read_xls(content) if is_xls(content) else _open_package(ZipPackage(content))
     return OpenedFile(read_web_page(text) if is_web_page(text) else [read_text(text)[0]])
 
 
-def text_of(content: bytes) -> str | None:
+def decode_if_text(content: bytes) -> str | None:
     """Return the text of a file, or None for a workbook.
 
     Raises:
@@ -105,27 +105,27 @@ def text_of(content: bytes) -> str | None:
         raise FileUnreadable("Expected a list, but the file is empty.", reason=UnreadableReason.EMPTY)
     if len(content) > MAX_FILE_BYTES:
         raise too_large()
-    if content.startswith(_ARCHIVE):
+    if content.startswith(_ZIP_SIGNATURE):
         return None
     _reject_unsupported(content)
     return None if is_xls(content) else decode(content)
 
 
 def is_xls(content: bytes) -> bool:
-    """Return whether a file that `text_of` accepts is a binary Excel workbook."""
-    return content.startswith((_OLD_OFFICE, *_OLDEST_SHEETS))
+    """Return whether a file that `decode_if_text` accepts is a binary Excel workbook."""
+    return content.startswith((_OLE_SIGNATURE, *_BIFF_SIGNATURES))
 
 
 def _open_package(package: ZipPackage) -> OpenedFile:
     if "content.xml" in package:
-        return read_document(package)
+        return read_ods(package)
     main = dict(related_parts(package, "").values()).get("officeDocument", "")
     return read_docx_tables(package, main) if main.startswith("word/") else read_workbook(package)
 
 
 def _reject_unsupported(content: bytes) -> None:
     """Raise `FileUnreadable` if the first bytes of a file identify an unsupported format."""
-    if content.startswith(_OLD_OFFICE):
+    if content.startswith(_OLE_SIGNATURE):
         if "EncryptedPackage".encode("utf-16-le") in content:
             raise encrypted()
         # Either kind can embed the other, and the outer one is listed first.

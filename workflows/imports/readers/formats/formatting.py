@@ -34,8 +34,8 @@ _FIGURE: Final = re.compile(r"^-?\d[\d,.]*+ ?$|(?<![\d/-])2[05]\d\d ?$")
 _EXPONENT: Final = re.compile(r"-?\d{1,2}")
 _LENGTH_UNIT: Final = re.compile(r"(?:(?<![a-z])(?:[kcm]?m|ft)|(?<![ก-๏])[กซม]?ม\.?|เมตร)$", re.IGNORECASE)
 _POWER_OF_TEN: Final = re.compile(r"[x×*(] ?10$")
-CONTEXT: Final = 8  # the number of characters before a superscript that decide its meaning
-_MAX_RECORDS: Final = MAX_ROWS * MAX_COLUMNS // 4
+SUPERSCRIPT_CONTEXT_LENGTH: Final = 8  # the number of characters before a superscript that decide its meaning
+_MAX_MARKS: Final = MAX_ROWS * MAX_COLUMNS // 4
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -55,7 +55,7 @@ FontRun = tuple[str, Font]
 
 def is_exponent(before: str, raised: str) -> bool:
     """Return whether superscript digits belong to the text before them, as in m² and ×10⁶."""
-    before = before[-CONTEXT:]
+    before = before[-SUPERSCRIPT_CONTEXT_LENGTH:]
     if raised in ("2", "3") and _LENGTH_UNIT.search(before):
         return True
     return bool(_EXPONENT.fullmatch(raised) and (raised[0] == "-" or _POWER_OF_TEN.search(before)))
@@ -122,7 +122,7 @@ class Formatting:
         self._since_1904 = since_1904
         self._bold: dict[int, int] = {}  # the length of the longest bold text, by row
 
-    def bold(self, row: int, value: Value) -> None:
+    def record_bold(self, row: int, value: Value) -> None:
         """Record a cell whose font is bold."""
         if isinstance(value, str):
             self._bold[row] = max(len(value), self._bold.get(row, 0))
@@ -147,7 +147,7 @@ class Formatting:
         """Return the value of a numeric cell. It keeps the decimals that the format rounds away."""
         section = code.section_for(number)
         if font is not PLAIN:
-            self.font(row, column, font)
+            self.record_font(row, column, font)
         if section.literal == "" and number:
             self._mark(row, column, MarkKind.INVISIBLE)
         elif section.literal and (number or any(map(str.isalpha, section.literal))):
@@ -158,9 +158,9 @@ class Formatting:
             is_printed = section.unit > 1
             self.scales.append(ScaledCell(row, column, section.unit if is_printed else section.divisor, is_printed))
             number = rescaled(number, 1, section.divisor)
-        return to_displayed_value(number, section.shows, since_1904=self._since_1904)
+        return to_displayed_value(number, section.display_kind, since_1904=self._since_1904)
 
-    def font(self, row: int, column: int, font: Font) -> None:
+    def record_font(self, row: int, column: int, font: Font) -> None:
         """Record the font of a non-empty cell that is neither text nor a number."""
         if font.is_invisible:
             self._mark(row, column, MarkKind.INVISIBLE)
@@ -168,7 +168,7 @@ class Formatting:
             self._mark(row, column, MarkKind.STRUCK)
 
     def _mark(self, row: int, column: int, kind: MarkKind) -> None:
-        if len(self.marks) >= _MAX_RECORDS:
+        if len(self.marks) >= _MAX_MARKS:
             raise too_large()
         self.marks.append(MarkedCell(row, column, kind))
 

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from typing import Final
 
-from workflows.imports.readers.formats.collector import Collector
+from workflows.imports.readers.formats.collector import RowCollector
 from workflows.imports.readers.formats.formatting import PLAIN, WHITE, Font, FontRun, Formatting
 from workflows.imports.readers.sheets import MAX_COLUMNS, MAX_ROWS, CellRange, Sheet, SheetRow, Value
 
@@ -38,7 +38,7 @@ _ALIASES: Final = {
     "background-image": "background",
     "text-decoration-line": "text-decoration",
 }
-_USED: Final = frozenset(
+_RELEVANT_CSS_PROPERTIES: Final = frozenset(
     {*_ALIASES, *_ALIASES.values(), *_ATTRIBUTES.values()}
     | {"display", "visibility", "mso-hide", "opacity", "font-size", "vertical-align", "text-line-through"}
 )
@@ -59,9 +59,9 @@ class ComputedStyle:
     font: Font = PLAIN
     is_collapsed: bool = False
     """Whether the element itself takes no space. Hidden rows and columns do not count as invisible text."""
-    is_in_hidden: bool = False
-    is_blanked: bool = False
-    has_no_size: bool = False
+    is_in_hidden_element: bool = False
+    has_hidden_visibility: bool = False
+    has_zero_font_size: bool = False
     colour: str = ""
     background: str = WHITE
 
@@ -105,9 +105,11 @@ class StyleSheet:
             or rule.get("visibility") == "collapse"
             or _is_zero(rule.get({"tr": "height", "col": "width"}.get(tag, "opacity")))
         )
-        is_in_hidden = parent.is_in_hidden or (is_collapsed and tag not in ("tr", "col", "colgroup", "body", "html"))
-        is_blanked = rule["visibility"] == "hidden" if "visibility" in rule else parent.is_blanked
-        has_no_size = _is_zero(rule["font-size"]) if "font-size" in rule else parent.has_no_size
+        is_in_hidden = parent.is_in_hidden_element or (
+            is_collapsed and tag not in ("tr", "col", "colgroup", "body", "html")
+        )
+        is_blanked = rule["visibility"] == "hidden" if "visibility" in rule else parent.has_hidden_visibility
+        has_no_size = _is_zero(rule["font-size"]) if "font-size" in rule else parent.has_zero_font_size
         colour = rule.get("color", parent.colour)
         background = rule.get("background", "none")
         background = parent.background if background in ("none", "transparent") else background
@@ -122,9 +124,9 @@ class StyleSheet:
         return ComputedStyle(
             font=PLAIN if font == PLAIN else font,
             is_collapsed=is_collapsed,
-            is_in_hidden=is_in_hidden,
-            is_blanked=is_blanked,
-            has_no_size=has_no_size,
+            is_in_hidden_element=is_in_hidden,
+            has_hidden_visibility=is_blanked,
+            has_zero_font_size=has_no_size,
             colour=colour,
             background=background,
         )
@@ -146,7 +148,11 @@ def _declarations(text: str) -> dict[str, str]:
         (name.strip(), value)
         for name, _, value in (declaration.partition(":") for declaration in text.lower().split(";"))
     )
-    return {_ALIASES.get(name, name): _normalise_css_value(value) for name, value in pairs if name in _USED}
+    return {
+        _ALIASES.get(name, name): _normalise_css_value(value)
+        for name, value in pairs
+        if name in _RELEVANT_CSS_PROPERTIES
+    }
 
 
 def _normalise_css_value(text: str) -> str:
@@ -225,7 +231,7 @@ class _PageParser:
         self.merged: list[CellRange] = []
         self.hidden_columns: set[int] = set()
         self.hidden_rows: set[int] = set()
-        self._collector = Collector()
+        self._collector = RowCollector()
         self._tables: list[_Table] = []
         self._row_number = 1
         self._text_outside_tables: list[FontRun] = []

@@ -7,7 +7,7 @@ from typing import Final
 
 from workflows.core.files.active_content import Attributes
 from workflows.imports.readers.errors import FileUnreadable, UnreadableReason, not_a_list, too_large
-from workflows.imports.readers.formats.collector import Collector
+from workflows.imports.readers.formats.collector import RowCollector
 from workflows.imports.readers.formats.format_codes import (
     GENERAL,
     MAX_FACTOR,
@@ -26,11 +26,11 @@ _NUMBER_STYLES: Final = frozenset({"number-style", "currency-style", "percentage
 _PROPERTIES: Final = frozenset(
     f"{kind}-properties" for kind in ("text", "table", "table-cell", "table-row", "table-column")
 )
-_MAX_PARENTS: Final = 20
+_MAX_STYLE_INHERITANCE: Final = 20
 _MAX_CONDITIONS: Final = 3
 _MAX_DIGITS: Final = 20
 _MAX_TEXT: Final = 255
-PERCENT: Final = NumberFormat((FormatSection(shows=DisplayKind.PERCENT),))
+PERCENT: Final = NumberFormat((FormatSection(display_kind=DisplayKind.PERCENT),))
 
 _CONTENT: Final = "content.xml"
 _STYLES: Final = "styles.xml"
@@ -68,7 +68,7 @@ class _NumberStyle:
     def section(self, condition: Condition | None) -> FormatSection:
         text = self.text.strip()
         return FormatSection(
-            shows=DisplayKind.PERCENT if self.kind == "percentage-style" else DisplayKind.NUMBER,
+            display_kind=DisplayKind.PERCENT if self.kind == "percentage-style" else DisplayKind.NUMBER,
             condition=condition,
             divisor=self.divisor,
             unit=printed_unit(text, self.divisor),
@@ -83,9 +83,9 @@ class Styles:
     def __init__(self) -> None:
         self._names = LocalNames()
         self._styles: dict[str, dict[str, str]] = {}
-        self._numbers: dict[str, _NumberStyle] = {}
-        self._style: dict[str, str] | None = None
-        self._number: _NumberStyle | None = None
+        self._number_styles: dict[str, _NumberStyle] = {}
+        self._open_style: dict[str, str] | None = None
+        self._open_number_style: _NumberStyle | None = None
         self._fonts: dict[tuple[str, ...], Font] = {}
         self._formats: dict[str, NumberFormat] = {}
 
@@ -94,27 +94,27 @@ class Styles:
         element = self._names[name]
         attributes = {self._names[key]: value for key, value in qualified.items()}
         if element == "style" and attributes.get("family") != "graphic":
-            self._style = self._styles[attributes.get("name", "")] = attributes
+            self._open_style = self._styles[attributes.get("name", "")] = attributes
         elif element in _NUMBER_STYLES:
-            self._number = self._numbers[attributes.get("name", "")] = _NumberStyle(element)
-        elif self._number is not None:
-            self._number.read(element, attributes)
-        elif self._style is not None and (element in _PROPERTIES or element == "map"):
+            self._open_number_style = self._number_styles[attributes.get("name", "")] = _NumberStyle(element)
+        elif self._open_number_style is not None:
+            self._open_number_style.read(element, attributes)
+        elif self._open_style is not None and (element in _PROPERTIES or element == "map"):
             if "color" in attributes:
                 attributes.setdefault("use-window-font-color", "false")
             if "text-line-through-type" in attributes:  # LibreOffice writes only this for text that came from Excel.
                 attributes.setdefault("text-line-through-style", attributes["text-line-through-type"])
-            self._style.update(attributes)
+            self._open_style.update(attributes)
 
     def end(self, name: str) -> None:
         """End an element."""
         if self._names[name] == "style" or self._names[name] in _NUMBER_STYLES:
-            self._style = self._number = None
+            self._open_style = self._open_number_style = None
 
     def text(self, piece: str) -> None:
         """Add character data."""
-        if self._number is not None:
-            self._number.text = (self._number.text + piece)[:_MAX_TEXT]
+        if self._open_number_style is not None:
+            self._open_number_style.text = (self._open_number_style.text + piece)[:_MAX_TEXT]
 
     def hides(self, name: str) -> bool:
         """Return whether the style of a sheet, row or column hides it or gives it no size."""
@@ -145,13 +145,15 @@ class Styles:
     def number_format(self, name: str) -> NumberFormat:
         """Return the number format of a cell style."""
         if name not in self._formats:
-            style = self._numbers.get(self._property("data-style-name", name))
+            style = self._number_styles.get(self._property("data-style-name", name))
             self._formats[name] = GENERAL if style is None else self._format(style)
         return self._formats[name]
 
     def _format(self, style: _NumberStyle) -> NumberFormat:
         sections = [
-            self._numbers[name].section(condition) for condition, name in style.conditions if name in self._numbers
+            self._number_styles[name].section(condition)
+            for condition, name in style.conditions
+            if name in self._number_styles
         ]
         default = style.section(None)
         return NumberFormat((*sections, default), hides_text=style.kind == "text-style" and default.literal == "")
@@ -160,7 +162,7 @@ class Styles:
         """Return a property from the innermost of these styles that sets or inherits it."""
         for name in reversed(names):
             style = self._styles.get(name)
-            for _ in range(_MAX_PARENTS):
+            for _ in range(_MAX_STYLE_INHERITANCE):
                 if style is None:
                     break
                 if key in style:
@@ -176,7 +178,7 @@ def _clamped_int(text: str, limit: int) -> int:
         return 1
 
 
-def read_document(package: ZipPackage) -> OpenedFile:
+def read_ods(package: ZipPackage) -> OpenedFile:
     """Return the sheets of an .ods workbook.
 
     Raises:
@@ -188,7 +190,7 @@ def read_document(package: ZipPackage) -> OpenedFile:
         package.parse(_STYLES, styles.start, styles.end, styles.text)
     parser = _Parser(styles)
     package.parse(_CONTENT, parser.start, parser.end, parser.text)
-    return OpenedFile(parser.sheets, list(parser.hidden))
+    return OpenedFile(parser.sheets, list(parser.hidden_sheet_names))
 
 
 def _reject_unsupported(package: ZipPackage) -> None:
@@ -215,9 +217,9 @@ class _Parser:
 
     def __init__(self, styles: Styles) -> None:
         self.sheets: list[Sheet] = []
-        self.hidden: dict[str, None] = {}
+        self.hidden_sheet_names: dict[str, None] = {}
         self._names = LocalNames()
-        self._collector = Collector()
+        self._collector = RowCollector()
         self._styles = styles
         self._reset_sheet("")
         self._start_handlers = {
@@ -229,7 +231,7 @@ class _Parser:
             "p": self._begin_paragraph,
             "s": self._begin_spaces,
             "span": self._begin_span,
-            **dict.fromkeys(_FLOATING, self._begin_note),
+            **dict.fromkeys(_FLOATING, self._begin_floating_element),
         }
 
     def _reset_sheet(self, name: str) -> None:
@@ -240,7 +242,7 @@ class _Parser:
         self._hidden_rows: set[int] = set()
         # The row and column of each formula that was saved without its result.
         self._uncomputed: list[tuple[int, int]] = []
-        self._number = 1
+        self._row_number = 1
         self._column = 0
         self._formatting = Formatting()
         self._column_styles: dict[int, str] = {}
@@ -251,7 +253,7 @@ class _Parser:
         self._spans: list[str] = []
         self._runs: list[FontRun] = []
         self._paragraphs = 0
-        self._notes = self._depth = 0
+        self._floating_depth = self._paragraph_depth = 0
         self._is_visible = True
 
     def start(self, name: str, attributes: Attributes) -> None:
@@ -280,12 +282,12 @@ class _Parser:
     def _begin_span(self, attributes: Attributes) -> None:
         self._spans.append(attributes.get("style-name", ""))
 
-    def _begin_note(self, _attributes: Attributes) -> None:
-        self._notes += 1
+    def _begin_floating_element(self, _attributes: Attributes) -> None:
+        self._floating_depth += 1
 
     def _begin_paragraph(self, _attributes: Attributes) -> None:
-        self._depth += 1
-        if not self._notes:
+        self._paragraph_depth += 1
+        if not self._floating_depth:
             if self._paragraphs:
                 self.text("\n")
             self._paragraphs += 1
@@ -320,9 +322,9 @@ class _Parser:
         elif kind == "span":
             del self._spans[-1:]
         elif kind in _FLOATING:
-            self._notes -= 1
+            self._floating_depth -= 1
         elif kind == "p":
-            self._depth -= 1
+            self._paragraph_depth -= 1
         elif kind == "table-row":
             self._end_of_row()
         elif kind == "table" and self._is_visible:
@@ -343,9 +345,9 @@ class _Parser:
             self._styles.end(name)
 
     def text(self, piece: str) -> None:
-        if not self._depth:
+        if not self._paragraph_depth:
             self._styles.text(piece)
-        elif not self._notes:
+        elif not self._floating_depth:
             self._runs.append((piece, self._styles.font(self._style, *self._spans[-_MAX_NESTING:])))
 
     def _end_of_cell(self) -> None:
@@ -355,26 +357,26 @@ class _Parser:
         if has_value or any(text.strip() for text, _font in self._runs):
             self._filled.append((range(self._column, self._column + repeats), attributes, self._runs))
         elif "formula" in attributes and "value-type" not in attributes and not self._paragraphs:
-            self._uncomputed.append((self._number, self._column))
+            self._uncomputed.append((self._row_number, self._column))
         if not self._is_visible and (self._filled or self._uncomputed):
-            self.hidden[self._name] = None
+            self.hidden_sheet_names[self._name] = None
         colspan = _parse_count(attributes.get("number-columns-spanned"))
         rowspan = _parse_count(attributes.get("number-rows-spanned"))
         if colspan > 1 or rowspan > 1:
             self._merged.append(
-                CellRange(self._number, self._column, self._number + rowspan - 1, self._column + colspan - 1)
+                CellRange(self._row_number, self._column, self._row_number + rowspan - 1, self._column + colspan - 1)
             )
         self._column += repeats
 
     def _end_of_row(self) -> None:
         repeats = _parse_count(self._row.get("number-rows-repeated"))
         if self._is_visible and self._filled:
-            numbers = range(self._number, self._number + min(repeats, MAX_ROWS + 1))
+            numbers = range(self._row_number, self._row_number + min(repeats, MAX_ROWS + 1))
             for number in numbers:
                 self._collector.row(number, self._values(number), self._rows)
             if self._is_hidden(self._row):
                 self._hidden_rows.update(numbers)
-        self._number += repeats
+        self._row_number += repeats
 
     def _values(self, row: int) -> list[Value]:
         width = max(columns.stop for columns, _attributes, _runs in self._filled)
@@ -393,7 +395,7 @@ class _Parser:
         number_format = self._styles.number_format(style)
         font = self._styles.font(style)
         if kind == "date" and (moment := parse_iso_moment(attributes.get("date-value", ""))):
-            self._formatting.font(row, column, font)
+            self._formatting.record_font(row, column, font)
             return moment
         if (
             kind in ("float", "currency", "percentage")
@@ -402,7 +404,7 @@ class _Parser:
             number_format = PERCENT if kind == "percentage" and number_format is GENERAL else number_format
             return self._formatting.number(row, column, number, number_format, font)
         if self._styles.is_bold(style):
-            self._formatting.bold(row, "".join(text for text, _font in runs))
+            self._formatting.record_bold(row, "".join(text for text, _font in runs))
         if number_format.hides_text:
             runs = [(text, replace(font, is_invisible=True)) for text, font in runs]
         return self._formatting.text(row, column, runs) or None

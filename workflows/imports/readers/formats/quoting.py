@@ -17,7 +17,9 @@ _SAMPLE_LENGTH: Final = 500_000
 _DELIMITERS: Final = ",;\t|"
 _QUOTED: Final = re.compile(rf'(?<![^{_DELIMITERS}\r\n=])"(?>(?:[^"]++|"")*)"(?![^{_DELIMITERS}\r\n])')
 _AMOUNTS: Final = re.compile(r"(?>(?:\d{1,3}(?:,\d{3})*(?:\.\d+)?(?:\s+|$))+)")
-_WIDE: Final = 4  # A line of prose hardly ever splits into exactly as many cells as a table this wide has.
+_WIDE_TABLE_COLUMNS: Final = (
+    4  # A line of prose hardly ever splits into exactly as many cells as a table this wide has.
+)
 _TEXT_PREFIX: Final = re.compile(r"""="([^"]*)"|'([\d=+@-][^']*)""")
 
 
@@ -35,7 +37,7 @@ def find_delimiter(text: str) -> str:
     return max(_DELIMITERS, key=lambda delimiter: _most_common_width(line.count(delimiter) + 1 for line in lines))
 
 
-class Splitter:
+class RecordSplitter:
     """Follows RFC 4180, except where the width of the table shows that a quotation mark is part of the text."""
 
     def __init__(self, text: str, delimiter: str) -> None:
@@ -136,15 +138,19 @@ class Splitter:
             for line in rest.split("\n", _SAMPLE_RECORDS)[:_SAMPLE_RECORDS]
             if line
         ]
-        return 2 * sum(self._is_like(first_row, row) for row in rows) > len(rows)
+        return 2 * sum(self._is_similar_row(first_row, row) for row in rows) > len(rows)
 
-    def _is_like(self, first_row: Sequence[str], row: Sequence[str]) -> bool:
+    def _is_similar_row(self, first_row: Sequence[str], row: Sequence[str]) -> bool:
         """Return whether `row` looks like another row of the same table as `first_row`."""
         starts_alike = _cell_shape(first_row[0]) == _cell_shape(row[0])
         if self._delimiter == "\t":
-            return (starts_alike and 1 < len(row) <= self._width) or len(row) == self._width >= _WIDE
+            return (starts_alike and 1 < len(row) <= self._width) or len(row) == self._width >= _WIDE_TABLE_COLUMNS
         is_prose = all(cell.startswith(" ") or cell[:3] == "000" for cell in row[1:])
-        return len(row) == self._width and not is_prose and (starts_alike or (not row[0] and self._width >= _WIDE))
+        return (
+            len(row) == self._width
+            and not is_prose
+            and (starts_alike or (not row[0] and self._width >= _WIDE_TABLE_COLUMNS))
+        )
 
 
 def _most_common_width(widths: Iterable[int]) -> tuple[int, int]:

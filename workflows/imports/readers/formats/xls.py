@@ -13,15 +13,15 @@ from typing import Any, Final
 import orjson
 
 from workflows.imports.readers.errors import FileUnreadable, UnreadableReason, encrypted, too_large
-from workflows.imports.readers.formats.collector import Collector
+from workflows.imports.readers.formats.collector import RowCollector
 from workflows.imports.readers.formats.format_codes import GENERAL, NumberFormat, number_format
 from workflows.imports.readers.formats.formatting import PLAIN, Font, FontRun, Formatting
 from workflows.imports.readers.formats.zip_archives import broken_workbook
 from workflows.imports.readers.sheets import MAX_COLUMNS, MAX_ROWS, CellRange, OpenedFile, Sheet, SheetRow, Value
 
 _CPU_SECONDS: Final = 5
-_BYTES_PER_FURTHER_SECOND: Final = 500_000
-_MEMORY: Final = 256 * 1024**2
+_BYTES_PER_EXTRA_CPU_SECOND: Final = 500_000
+_BASE_MEMORY_BYTES: Final = 256 * 1024**2
 _MEMORY_PER_BYTE: Final = 40
 
 
@@ -33,7 +33,7 @@ def read_xls(content: bytes) -> OpenedFile:
     """
     book = _parse(content)
     styles = _Styles(book)
-    collector = Collector()
+    collector = RowCollector()
     visible = (sheet for sheet in book["sheets"] if "rows" in sheet)
     return OpenedFile(
         [_build_sheet(sheet, styles, Formatting(since_1904=book["since_1904"]), collector) for sheet in visible],
@@ -45,8 +45,8 @@ def _parse(content: bytes) -> Mapping[str, Any]:
     """Parse a workbook in a child process, whose CPU and memory limits grow with the file's size."""
     spec = find_spec("xlrd")
     packages = Path(spec.origin).parents[1] if spec and spec.origin else ""
-    seconds = _CPU_SECONDS + len(content) // _BYTES_PER_FURTHER_SECOND
-    limits = map(str, (seconds, _MEMORY + _MEMORY_PER_BYTE * len(content), MAX_ROWS))
+    seconds = _CPU_SECONDS + len(content) // _BYTES_PER_EXTRA_CPU_SECOND
+    limits = map(str, (seconds, _BASE_MEMORY_BYTES + _MEMORY_PER_BYTE * len(content), MAX_ROWS))
     process = subprocess.run(  # noqa: S603 (our own script; the file goes to its standard input)
         [sys.executable, "-IS", Path(__file__).with_name("xls_process.py"), *limits, packages],
         input=content,
@@ -102,14 +102,14 @@ class _Styles:
         return PLAIN if font == PLAIN else font
 
 
-def _build_sheet(parsed: Mapping[str, Any], styles: _Styles, formatting: Formatting, collector: Collector) -> Sheet:
+def _build_sheet(parsed: Mapping[str, Any], styles: _Styles, formatting: Formatting, collector: RowCollector) -> Sheet:
     rows: list[SheetRow] = []
     for number, cells in parsed["rows"]:
         values: list[Value] = [None] * (cells[-1][0] + 1)
         for column, value, style, font_changes in cells:
             cell_format, font = styles[style]
             if style in styles.bold:
-                formatting.bold(number, value)
+                formatting.record_bold(number, value)
             if not isinstance(value, str):
                 values[column] = formatting.number(number, column, value, cell_format, font)
             elif font_changes or font is not PLAIN or cell_format.hides_text:

@@ -21,7 +21,7 @@ _WHITE: Final = (255, 255, 255)
 _SUPERSCRIPT: Final = 1
 _BOLD_WEIGHT: Final = 700
 _UNICODE_SINCE: Final = 80  # Excel 97
-_WESTERN: Final = (None, 1252)
+_WESTERN_CODE_PAGES: Final = (None, 1252)
 """Code pages that older files declare although their text is Thai."""
 
 
@@ -34,7 +34,7 @@ def parse(content: bytes, max_rows: int) -> dict[str, Any]:
     options |= {"file_contents": content, "ignore_workbook_corruption": True, "logfile": io.StringIO()}
     try:
         book: Any = xlrd.open_workbook(**options)
-        if book.biff_version < _UNICODE_SINCE and book.codepage in _WESTERN:
+        if book.biff_version < _UNICODE_SINCE and book.codepage in _WESTERN_CODE_PAGES:
             book = xlrd.open_workbook(**options, encoding_override="cp874")
         sheets = []
         for index in range(book.nsheets):

@@ -15,18 +15,18 @@ from typing import Final
 
 from workflows.core.files.active_content import Attributes
 from workflows.imports.readers.errors import FileUnreadable, not_a_list, old_format, too_large
-from workflows.imports.readers.formats.collector import Collector
+from workflows.imports.readers.formats.collector import RowCollector
 from workflows.imports.readers.formats.formatting import Formatting
 from workflows.imports.readers.formats.number_formats import parse_iso_moment
 from workflows.imports.readers.formats.xlsx_styles import (
     DEFAULT_STYLE,
-    TRUE,
+    XML_TRUE_VALUES,
     StoredText,
     TextParser,
     XlsxCellStyle,
+    parse_index,
     read_shared_strings,
     read_styles,
-    small_number,
 )
 from workflows.imports.readers.formats.zip_archives import LocalNames, ZipPackage, broken_workbook, local_attribute
 from workflows.imports.readers.sheets import (
@@ -55,7 +55,7 @@ _OTHER_DOCUMENT_KINDS: Final = {"ppt": "slides", "visio": "picture"}
 class Book:
     """The strings, styles and settings that all sheets of a workbook share."""
 
-    texts: list[StoredText] = field(default_factory=list)
+    shared_strings: list[StoredText] = field(default_factory=list)
     styles: dict[str, XlsxCellStyle] = field(default_factory=dict)
     # Whether the workbook counts its dates from 1904 instead of 1900.
     since_1904: bool = False
@@ -66,7 +66,7 @@ class Book:
 class SheetParser:
     """Collects the rows, merged areas, and hidden rows and columns of one sheet."""
 
-    def __init__(self, book: Book, collector: Collector) -> None:
+    def __init__(self, book: Book, collector: RowCollector) -> None:
         self._book = book
         self._collector = collector
         self._names = LocalNames()
@@ -83,7 +83,7 @@ class SheetParser:
         self._style = "0"
         self._content = TextParser()
         self._formatting = Formatting(since_1904=book.since_1904)
-        self._conditional: list[CellRange] = []
+        self._conditional_format_areas: list[CellRange] = []
         self._has_table_style = False
         self._hidden_by_format: set[tuple[int, int]] = set()
         self._is_formula = self._has_value = False
@@ -117,11 +117,11 @@ class SheetParser:
         """Return whether a table style or conditional formatting may give white text a background."""
         if mark.kind is not MarkKind.INVISIBLE or (mark.row, mark.column) in self._hidden_by_format:
             return False
-        if self._has_table_style or len(self._conditional) > _MAX_CONDITIONAL:
+        if self._has_table_style or len(self._conditional_format_areas) > _MAX_CONDITIONAL:
             return True
         return any(
             area.first_row <= mark.row <= area.last_row and area.first_column <= mark.column <= area.last_column
-            for area in self._conditional
+            for area in self._conditional_format_areas
         )
 
     def _start(self, name: str, attributes: Attributes) -> None:
@@ -133,13 +133,13 @@ class SheetParser:
             self._style = attributes.get("s", "0")
             self._is_formula = self._has_value = False
         elif kind in ("v", "t"):
-            self._content.is_open = not self._content.is_phonetic
+            self._content.is_collecting = not self._content.is_phonetic
             self._has_value = True
         elif kind == "f":
             self._is_formula = True
         elif kind == "row":
             reference = attributes.get("r")
-            self._row_number = small_number(reference) or self._row_number + 1
+            self._row_number = parse_index(reference) or self._row_number + 1
             self._column = -1
             self._values = []
             self._is_hidden = _is_hidden(attributes, "ht")
@@ -153,7 +153,7 @@ class SheetParser:
             self._add_area(attributes.get("ref", ""), self._merged)
         elif kind == "conditionalFormatting":
             for ref in attributes.get("sqref", "").split():
-                self._add_area(ref if ":" in ref else f"{ref}:{ref}", self._conditional)
+                self._add_area(ref if ":" in ref else f"{ref}:{ref}", self._conditional_format_areas)
         elif kind == "tablePart":
             self._has_table_style = True
         else:
@@ -174,7 +174,7 @@ class SheetParser:
                     self._values.extend([None] * missing)
                     self._values.append(value)
         elif kind in ("v", "t"):
-            self._content.is_open = False
+            self._content.is_collecting = False
         elif kind == "row" and self._values:
             self._collector.row(self._row_number, self._values, self._rows)
             if self._is_hidden:
@@ -198,16 +198,18 @@ class SheetParser:
             if kind == "n":
                 return self._numeric_value(text, style)
             if kind == "s":
-                texts = self._book.texts
-                number = small_number(text)
+                texts = self._book.shared_strings
+                number = parse_index(text)
                 text = texts[number] if number is not None and number < len(texts) else ""
             elif kind == "d":
-                self._formatting.font(self._row_number, self._column, style.font)
+                self._formatting.record_font(self._row_number, self._column, style.font)
                 return parse_iso_moment(text) or text
             elif kind == "b":
-                text = "TRUE" if text in TRUE else "FALSE"
+                text = "TRUE" if text in XML_TRUE_VALUES else "FALSE"
         if style.is_bold:
-            self._formatting.bold(self._row_number, text if isinstance(text, str) else "".join(run[0] for run in text))
+            self._formatting.record_bold(
+                self._row_number, text if isinstance(text, str) else "".join(run[0] for run in text)
+            )
         if isinstance(text, str) and not style.affects_text:
             return text
         if style.code.hides_text:
@@ -238,8 +240,8 @@ class SheetParser:
 
     def _record_hidden_columns(self, attributes: Attributes) -> None:
         if _is_hidden(attributes, "width"):
-            first = small_number(attributes.get("min"))
-            last = small_number(attributes.get("max"))
+            first = parse_index(attributes.get("min"))
+            last = parse_index(attributes.get("max"))
             if first and last:
                 self._hidden_columns.update(range(first - 1, min(last, _LAST_COLUMN)))
 
@@ -267,7 +269,7 @@ def _without_cells(rows: Iterable[SheetRow], cells: Collection[tuple[int, int]])
 
 
 def _is_hidden(attributes: Attributes, size: str) -> bool:
-    return attributes.get("hidden") in TRUE or _NO_SIZE.fullmatch(attributes.get(size, "")) is not None
+    return attributes.get("hidden") in XML_TRUE_VALUES or _NO_SIZE.fullmatch(attributes.get(size, "")) is not None
 
 
 def read_workbook(package: ZipPackage) -> OpenedFile:
@@ -288,7 +290,7 @@ def read_workbook(package: ZipPackage) -> OpenedFile:
     related = related_parts(package, main_part)
     for kind, target in related.values():
         if kind == "sharedStrings" and target in package:
-            book.texts = read_shared_strings(package, target)
+            book.shared_strings = read_shared_strings(package, target)
         elif kind == "styles" and target in package:
             book.styles = read_styles(package, target)
     book.since_1904 = workbook_index.since_1904
@@ -299,7 +301,7 @@ def read_workbook(package: ZipPackage) -> OpenedFile:
 def _read_sheets(
     package: ZipPackage, book: Book, workbook_index: _WorkbookIndex, related: dict[str, tuple[str, str]]
 ) -> OpenedFile:
-    collector = Collector()
+    collector = RowCollector()
     sheets = []
     hidden = []
     for name, key, is_visible in workbook_index.sheets:
@@ -356,9 +358,9 @@ def _read_workbook_index(package: ZipPackage, main_part: str) -> _WorkbookIndex:
                 (attributes.get("name", ""), local_attribute(attributes, "id") or "", is_visible)
             )
         elif names[name] == "calcPr":
-            workbook_index.recalculates_on_load = attributes.get("fullCalcOnLoad") in TRUE
+            workbook_index.recalculates_on_load = attributes.get("fullCalcOnLoad") in XML_TRUE_VALUES
         elif names[name] == "workbookPr":
-            workbook_index.since_1904 = attributes.get("date1904") in TRUE
+            workbook_index.since_1904 = attributes.get("date1904") in XML_TRUE_VALUES
 
     package.parse(main_part, start)
     return workbook_index

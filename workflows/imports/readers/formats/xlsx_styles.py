@@ -12,7 +12,7 @@ from workflows.imports.readers.formats.format_codes import GENERAL, NumberFormat
 from workflows.imports.readers.formats.formatting import PLAIN, WHITE, Font, FontRun
 from workflows.imports.readers.formats.zip_archives import LocalNames, ZipPackage
 
-TRUE: Final = ("1", "true", "on")
+XML_TRUE_VALUES: Final = ("1", "true", "on")
 _MAX_DIGITS: Final = 9  # Applies to row numbers, column numbers and references.
 _ESCAPED: Final = re.compile("_x([0-9A-Fa-f]{4})_")
 _WHITES: Final = dict.fromkeys(("theme 0", "indexed 1", "indexed 9", "indexed 65"), WHITE)
@@ -30,9 +30,9 @@ class StoredFont:
     def read(self, element: str, attributes: Attributes) -> None:
         """Read one property from a child of `<font>` or `<rPr>`."""
         if element == "strike":
-            self.is_struck = attributes.get("val", "1") in TRUE
+            self.is_struck = attributes.get("val", "1") in XML_TRUE_VALUES
         elif element == "b":
-            self.is_bold = attributes.get("val", "1") in TRUE
+            self.is_bold = attributes.get("val", "1") in XML_TRUE_VALUES
         elif element == "vertAlign":
             self.is_superscript = attributes.get("val") == "superscript"
         elif element == "color":
@@ -76,13 +76,13 @@ class TextParser:
 
     def __init__(self) -> None:
         self.pieces: list[str] = []
-        self.is_open = self.is_phonetic = False
+        self.is_collecting = self.is_phonetic = False
         self._starts: list[tuple[int, StoredFont | None]] = []  # the first piece and the font of each run
 
     def start(self, element: str, attributes: Attributes) -> None:
         """Start an element within the string."""
         if element == "t":
-            self.is_open = not self.is_phonetic
+            self.is_collecting = not self.is_phonetic
         elif element == "rPh":
             self.is_phonetic = True
         elif element in ("r", "rPr"):
@@ -92,7 +92,7 @@ class TextParser:
 
     def add(self, piece: str) -> None:
         """Add character data."""
-        if self.is_open:
+        if self.is_collecting:
             self.pieces.append(piece)
 
     def take(self) -> StoredText:
@@ -120,7 +120,7 @@ def read_shared_strings(package: ZipPackage, part: str) -> list[StoredText]:
     def end(name: str) -> None:
         element = names[name]
         if element == "t":
-            parser.is_open = False
+            parser.is_collecting = False
         elif element == "si":
             texts.append(parser.take())
         elif element == "rPh":
@@ -163,7 +163,7 @@ class _StyleParser:
             case "", "numFmts" | "fonts" | "fills" | "cellXfs" | "indexedColors" as element:
                 self.section = element
             case "numFmts", "numFmt":
-                self.codes[small_number(attributes.get("numFmtId")) or 0] = attributes.get("formatCode", "")
+                self.codes[parse_index(attributes.get("numFmtId")) or 0] = attributes.get("formatCode", "")
             case "fonts", "font":
                 self.fonts.append(StoredFont())
             case "fonts", element if self.fonts:
@@ -171,7 +171,7 @@ class _StyleParser:
             case "fills", element:
                 self._fill(element, attributes)
             case "cellXfs", "xf":
-                self.styles.append([small_number(attributes.get(key)) or 0 for key in ("numFmtId", "fontId", "fillId")])
+                self.styles.append([parse_index(attributes.get(key)) or 0 for key in ("numFmtId", "fontId", "fillId")])
             case "indexedColors", "rgbColor":
                 self.palette.append(_colour(attributes))
 
@@ -197,7 +197,7 @@ def _colour(attributes: Attributes) -> str:
     return colour + attributes.get("tint", "").strip("0.")
 
 
-def small_number(text: str | None) -> int | None:
+def parse_index(text: str | None) -> int | None:
     """Return a number by which the parts of a workbook refer to each other, or None if the text is not one."""
     return int(text) if text and text.isdecimal() and len(text) <= _MAX_DIGITS else None
 

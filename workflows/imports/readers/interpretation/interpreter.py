@@ -34,7 +34,7 @@ class Interpreter:
         self.tables: list[TableLayout] = []
         self.roles: dict[RowLocation, RowRole] = {}
         self.checks: list[Check] = []
-        self.unrecognised: list[InterpretationQuestion] = []
+        self.unknown_table_questions: list[InterpretationQuestion] = []
         """Questions about tables with unknown headings. They are asked only if such a table is needed."""
         self._choices: dict[str, InterpretationChoice] = {}
         self._questions: dict[str, InterpretationQuestion] = {}

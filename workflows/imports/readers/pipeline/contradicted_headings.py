@@ -15,7 +15,7 @@ from workflows.imports.readers.sheets import format_cell_value
 from workflows.imports.readers.tables import SheetTable
 from workflows.imports.readers.values.amounts import is_blank_cell, read_number
 
-_NUMBER: Final = "number"
+_ROW_NUMBER_FIELD: Final = "number"
 _PLACES: Final = ("province", "district", "tambon")
 _SAMPLE_CELLS: Final = 60
 _MIN_CELLS: Final = 2
@@ -32,19 +32,21 @@ def without_contradictions(table: SheetTable, name_field: str, text_fields: Coll
     """
     columns = list(table.columns)
     for index, column in enumerate(columns):
-        if column.is_chosen or column.field not in (_NUMBER, name_field, *_PLACES, *text_fields):
+        if column.is_chosen or column.field not in (_ROW_NUMBER_FIELD, name_field, *_PLACES, *text_fields):
             continue
         cells = _sample(table, column.at)
         if len(cells) < _MIN_CELLS:
             continue
-        if column.field == _NUMBER:
+        if column.field == _ROW_NUMBER_FIELD:
             if all(_WORD.search(cell) and not _DIGIT.search(cell) for cell in cells):
                 columns[index] = replace(column, field=None)
         elif cells == [str(count) for count in range(1, len(cells) + 1)] and column.field == name_field:
-            columns[index] = replace(column, field=_NUMBER)
+            columns[index] = replace(column, field=_ROW_NUMBER_FIELD)
         elif _are_numbers(cells):
             text_columns = (
-                position for position in table.of_field(column.field) if not _are_numbers(_sample(table, position))
+                position
+                for position in table.columns_with_field(column.field)
+                if not _are_numbers(_sample(table, position))
             )
             if column.field in text_fields or next(text_columns, None) is not None:
                 columns[index] = replace(column, field=None)

@@ -30,7 +30,7 @@ def stated_count(text: str, nouns: str | Collection[str]) -> int | None:
     return int(match[1].replace(",", "")) if match else None
 
 
-def check_numbers(interpreter: Interpreter, table: SheetTable, column: int, starts: Collection[int]) -> None:
+def check_running_numbers(interpreter: Interpreter, table: SheetTable, column: int, starts: Collection[int]) -> None:
     """Record how many records the running numbers imply. `starts` are the rows where the records begin.
 
     Call this after the row roles are set. Numbered headings and rejected rows are not expected to be records.

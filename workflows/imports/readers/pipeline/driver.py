@@ -15,11 +15,11 @@ from decimal import Decimal
 from functools import lru_cache
 from typing import Final, Generic, Protocol, TypeVar
 
-from workflows.imports.readers.cells.preparation import prepare
+from workflows.imports.readers.cells.preparation import prepare_cells
 from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.hidden_data import file_findings
+from workflows.imports.readers.hidden_data import unread_content_findings
 from workflows.imports.readers.interpretation.choices import (
     Aspect,
     ChoiceOrigin,
@@ -138,7 +138,7 @@ def _unclaimed_role(row: SheetRow, *, is_above: bool) -> RowRole:
     has_number = any(read_number(text) is not None for text in texts)
     if is_above and (len(texts) <= _MAX_TITLE_CELLS or not has_number):
         return RowRole.HEADING
-    if not texts or is_note(texts) or is_signature(texts, is_signed=False):
+    if not texts or is_note(texts) or is_signature(texts, in_signature_block=False):
         return RowRole.NOTE
     return RowRole.REJECTED
 
@@ -171,7 +171,7 @@ def interpret(
     choices: Choices | None,
     read: Callable[[OpenedFile, Interpreter], Reading[RecordT]],
     *,
-    keeps_status: bool = False,
+    keep_provisional_marks: bool = False,
 ) -> Reading[RecordT]:
     """Read a file. `read` makes one pass and must keep no state, because it is repeated with other choices.
 
@@ -187,7 +187,9 @@ def interpret(
 
     @lru_cache(maxsize=2)
     def read_with(*changes: tuple[str, str]) -> Reading[RecordT]:
-        return _read_once(opened, Interpreter(user_choices | dict(changes)), read, keeps_status=keeps_status)
+        return _read_once(
+            opened, Interpreter(user_choices | dict(changes)), read, keep_provisional_marks=keep_provisional_marks
+        )
 
     def attempt(changes: Choices) -> Interpretation:
         try:
@@ -225,17 +227,17 @@ def _read_once(
     interpreter: Interpreter,
     read: Callable[[OpenedFile, Interpreter], Reading[RecordT]],
     *,
-    keeps_status: bool,
+    keep_provisional_marks: bool,
 ) -> Reading[RecordT]:
     """Read the file once, then add the findings and filter the questions in the way all readers share."""
-    prepared, skipped = prepare(opened, interpreter, keeps_status=keeps_status)
-    unread = [*file_findings(opened), *skipped]
+    prepared, skipped = prepare_cells(opened, interpreter, keeps_status=keep_provisional_marks)
+    unread = [*unread_content_findings(opened), *skipped]
     try:
         reading = read(prepared, interpreter)
     except FileUnreadable as error:
         if error.reason is UnreadableReason.NO_TABLE:
             account_for_rows(prepared, interpreter, (), ())
-            for question in interpreter.unrecognised[:1]:
+            for question in interpreter.unknown_table_questions[:1]:
                 interpreter.add_question(question)
             error.causes = list(dict.fromkeys([*unread, *error.causes]))
             error.interpretation = interpreter.result(InterpretationOutcome(0))
@@ -255,7 +257,9 @@ def _read_once(
         if question.choice.sheet not in unused_sheets or _can_add_rows(question)
     ]
     questions += [
-        question for question in interpreter.unrecognised if _sheet_choice(interpreter, question.choice.sheet) == "read"
+        question
+        for question in interpreter.unknown_table_questions
+        if _sheet_choice(interpreter, question.choice.sheet) == "read"
     ]
     repeated = {finding.sheet for finding in findings if finding.code is Code.REPEATED_SHEET}
     questions = [

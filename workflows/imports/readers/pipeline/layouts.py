@@ -44,10 +44,10 @@ from workflows.imports.readers.tables import (
 )
 from workflows.imports.readers.values.amounts import read_number
 
-_MAX_HEADING: Final = 60  # characters
+_MAX_HEADING_LENGTH: Final = 60  # characters
 _MIN_KNOWN_HEADINGS: Final = 2
 
-_REMOVED: Final = (RowRole.NOTE, RowRole.REJECTED)
+_EXCLUDED_ROLES: Final = (RowRole.NOTE, RowRole.REJECTED)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -61,9 +61,9 @@ class TableKind:
     detect: Callable[[Sheet], list[SheetTable]]
     fields: Sequence[str]
     """The meanings that a user can give a column."""
-    required: str
+    required_field: str
     """The field to ask for if the headings are unknown."""
-    ignored: str | None = None
+    ignored_field: str | None = None
     """The field that the reader gets for a column that the user ignores."""
     text_fields: Collection[str] = ()
     """The fields besides `required` that hold text. If there are any, the headings are checked against their cells."""
@@ -87,7 +87,9 @@ def sheet_tables(sheet: Sheet, interpreter: Interpreter, kind: TableKind) -> lis
     if is_detected or any(_is_readable(table, kind) for table in tables):
         return tables
     interpreter.decide(replace(sheet_choice, value="skip", origin=ChoiceOrigin.ASSUMED))
-    interpreter.unrecognised += [question for table in tables if (question := _missing_column_question(table, kind))]
+    interpreter.unknown_table_questions += [
+        question for table in tables if (question := _missing_column_question(table, kind))
+    ]
     return []
 
 
@@ -138,7 +140,7 @@ def _find_tables(sheet: Sheet, interpreter: Interpreter, kind: TableKind) -> tup
 
 def _crop_sheet(sheet: Sheet, area: CellRange | None, header: range, roles: Mapping[int, RowRole]) -> Sheet:
     """Crop a sheet. The titles directly above the range stay, because they can state its unit, area or year."""
-    rows = [row for row in sheet.rows if roles.get(row.number) not in _REMOVED]
+    rows = [row for row in sheet.rows if roles.get(row.number) not in _EXCLUDED_ROLES]
     if area is None:
         return replace(sheet, rows=rows)
     cropped_rows: list[SheetRow] = []
@@ -194,9 +196,9 @@ def _with_choices(table: SheetTable, interpreter: Interpreter, kind: TableKind) 
         if value is None:
             continue
         if (
-            value in (*kind.fields, IGNORE, kind.ignored)
+            value in (*kind.fields, IGNORE, kind.ignored_field)
             or value.startswith(YEAR_FIELD_PREFIX)
-            or position in table.of_field(value)
+            or position in table.columns_with_field(value)
         ):
             meanings[position] = value
         else:
@@ -204,24 +206,24 @@ def _with_choices(table: SheetTable, interpreter: Interpreter, kind: TableKind) 
             interpreter.add_question(
                 InterpretationQuestion(choice=choice, reason="unknown_meaning", facts={"text": value})
             )
-    return with_meanings(table, meanings, kind.ignored)
+    return with_meanings(table, meanings, kind.ignored_field)
 
 
 def _with_fitting_cells(table: SheetTable, interpreter: Interpreter, kind: TableKind) -> SheetTable:
     """If the column of names holds only running numbers, ask whether another column has the names."""
-    fitting = without_contradictions(table, kind.required, kind.text_fields)
-    if fitting.of_field(kind.required) or not table.of_field(kind.required):
+    fitting = without_contradictions(table, kind.required_field, kind.text_fields)
+    if fitting.columns_with_field(kind.required_field) or not table.columns_with_field(kind.required_field):
         return fitting
     question = _missing_column_question(fitting, kind)
     if question is None or question.choice.source is None or question.choice.source.column is None:
         return fitting
     interpreter.add_question(replace(question, reason="names_elsewhere"))
-    return with_meanings(fitting, {question.choice.source.column: kind.required}, kind.ignored)
+    return with_meanings(fitting, {question.choice.source.column: kind.required_field}, kind.ignored_field)
 
 
 def _without_other_table(table: SheetTable, interpreter: Interpreter, kind: TableKind) -> SheetTable:
     """End a table at the header of another, and ask, because the rows below it could also continue the list."""
-    index = find_other_header(table, kind.field_of, kind.required)
+    index = find_other_header(table, kind.field_of, kind.required_field)
     if index is None:
         return table
     sheet = table.sheet.name
@@ -243,7 +245,7 @@ def _without_other_table(table: SheetTable, interpreter: Interpreter, kind: Tabl
 
 
 def _is_readable(table: SheetTable, kind: TableKind) -> bool:
-    is_confirmed = any(column.is_chosen and column.field == kind.required for column in table.columns)
+    is_confirmed = any(column.is_chosen and column.field == kind.required_field for column in table.columns)
     return is_confirmed or kind.is_enough(
         {column.field for column in table.columns if column.field and not column.is_hidden}
     )
@@ -269,7 +271,7 @@ def _record_layouts(tables: Sequence[SheetTable], interpreter: Interpreter, kind
         numbers = [*table.header_rows, *(row.number for row in table.rows)]
         if not numbers or not positions:
             continue
-        fields = {column.at: column.field for column in table.columns if column.field != kind.ignored}
+        fields = {column.at: column.field for column in table.columns if column.field != kind.ignored_field}
         columns = {
             position: interpreter.decide(_column_choice(table, position, fields.get(position) or IGNORE, kind.fields))
             for position in positions
@@ -299,11 +301,13 @@ def _missing_column_question(table: SheetTable, kind: TableKind) -> Interpretati
         values = {row.values[position] for row in table.rows if position < len(row.values)}
         return sum(sum(map(str.isalpha, value)) for value in values if isinstance(value, str))
 
-    candidates = table.of_field(kind.required) or [position for position in table.positions() if position not in known]
+    candidates = table.columns_with_field(kind.required_field) or [
+        position for position in table.positions() if position not in known
+    ]
     best = max(candidates, key=count_letters, default=None)
     if best is None or not count_letters(best):
         return None
-    choice = _column_choice(table, best, kind.required, kind.fields)
+    choice = _column_choice(table, best, kind.required_field, kind.fields)
     return InterpretationQuestion(choice=replace(choice, origin=ChoiceOrigin.ASSUMED), reason="missing_column")
 
 
@@ -323,14 +327,18 @@ def find_other_header(table: SheetTable, field_of: FieldOf, required: str) -> in
             position: text for position, value in enumerate(row.values) if (text := format_cell_value(value).strip())
         }
         cells = list(texts.values())
-        if any(len(text) > _MAX_HEADING or read_number(text) is not None for text in cells):
+        if any(len(text) > _MAX_HEADING_LENGTH or read_number(text) is not None for text in cells):
             continue
         known = {position: field for position, text in texts.items() if (field := field_of(plain_heading(text)))}
-        if len(set(known.values())) < _MIN_KNOWN_HEADINGS or is_note(cells) or is_signature(cells, is_signed=False):
-            continue
-        if any(position in texts and known.get(position) != required for position in table.of_field(required)) and (
-            2 * len(known) > len(texts) or any(fields.get(position) == field for position, field in known.items())
+        if (
+            len(set(known.values())) < _MIN_KNOWN_HEADINGS
+            or is_note(cells)
+            or is_signature(cells, in_signature_block=False)
         ):
+            continue
+        if any(
+            position in texts and known.get(position) != required for position in table.columns_with_field(required)
+        ) and (2 * len(known) > len(texts) or any(fields.get(position) == field for position, field in known.items())):
             return index
     return None
 

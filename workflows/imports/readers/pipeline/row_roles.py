@@ -19,7 +19,7 @@ from workflows.imports.readers.interpretation.choices import Aspect, CellRef, In
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
 from workflows.imports.readers.merged_cells import filled_down
-from workflows.imports.readers.pipeline.counts import check_numbers, stated_count
+from workflows.imports.readers.pipeline.counts import check_running_numbers, stated_count
 from workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
 from workflows.imports.readers.tables import SheetTable
 
@@ -41,7 +41,7 @@ class RowTally:
         self._lines = Counter[int]()
         self._distinct = Counter[int]()
         self._rejected = Counter[int]()
-        self._decided: set[int] = set()
+        self._join_candidates: set[int] = set()
         # The heading and total rows, which delimit the groups that a count can cover.
         self._boundaries: dict[int, RowRole] = {}
 
@@ -68,7 +68,7 @@ class RowTally:
 
     def may_join(self, row: SheetRow, number_column: int | None) -> bool:
         """Propose that a row continues the record above it, and return the decision."""
-        self._decided.add(row.number)
+        self._join_candidates.add(row.number)
         name = self._sheet.name
         # A record starts either at each running "number" or at each "row".
         source = CellRef(name, row.number, number_column)
@@ -80,8 +80,8 @@ class RowTally:
     def check(self, tables: Sequence[SheetTable], nouns: str, total_nouns: str = "") -> None:
         """Check running numbers and counts. `nouns` follow a count anywhere, `total_nouns` only in a total row."""
         for table in tables:
-            for column in table.of_field("number")[:1]:
-                check_numbers(self.interpreter, table, column, self._record_starts(table, column))
+            for column in table.columns_with_field("number")[:1]:
+                check_running_numbers(self.interpreter, table, column, self._record_starts(table, column))
             self._boundaries |= {cell.row: RowRole.HEADING for cell, _text in table.titles if cell.row}
         rows = [row for row in self._sheet.rows if row.number in self._boundaries]
         figures = self._figure_columns(tables) if RowRole.TOTAL in self._boundaries.values() else ()
@@ -108,7 +108,7 @@ class RowTally:
 
     def _record_starts(self, table: SheetTable, column: int) -> list[int]:
         """Return the rows that need a running number. A full row that only lacks its number is accepted."""
-        rows = [row for row in table.rows if self._distinct[row.number] and row.number not in self._decided]
+        rows = [row for row in table.rows if self._distinct[row.number] and row.number not in self._join_candidates]
         widths = {row.number: len(row.values) - row.values.count(None) for row in rows}
         numbered = {
             row.number
@@ -133,7 +133,7 @@ class RowTally:
             if row.number in self._lines
             for column, text in enumerate(map(format_cell_value, row.values))
             if (len(text) == 1 or text.replace(",", "").replace(".", "").isdecimal())
-            and column not in table.of_field("number")
+            and column not in table.columns_with_field("number")
         }
 
     def _stated_count(

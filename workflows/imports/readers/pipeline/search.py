@@ -30,7 +30,7 @@ from workflows.imports.readers.interpretation.model import (
     RowRole,
 )
 
-_CHECKABLE: Final = (
+_CHECKABLE_ASPECTS: Final = (
     Aspect.RECORD_START,
     Aspect.MONEY_UNIT,
     Aspect.MONEY_COLUMNS,
@@ -40,9 +40,9 @@ _CHECKABLE: Final = (
     Aspect.OTHER_TABLE,
     Aspect.SUBTOTALS,
 )
-_SKIPPING: Final = (Aspect.STRUCK_OUT, Aspect.HIDDEN_TEXT, Aspect.OTHER_PROVINCES, Aspect.ROW)
+_SKIPPING_ASPECTS: Final = (Aspect.STRUCK_OUT, Aspect.HIDDEN_TEXT, Aspect.OTHER_PROVINCES, Aspect.ROW)
 """Totals never decide these aspects, because a formula also adds up the cells that should be skipped."""
-_SEARCHED: Final = (*_CHECKABLE, *_SKIPPING)
+_SEARCHED_ASPECTS: Final = (*_CHECKABLE_ASPECTS, *_SKIPPING_ASPECTS)
 
 Trials = Mapping[str, Interpretation]
 
@@ -55,35 +55,39 @@ class InterpretationSearch:
     ) -> None:
         self._best = initial
         self._user_choices = user_choices
-        self._attempt = attempt
-        self._passes = passes
-        self._asked: dict[str, InterpretationQuestion] = {}
+        self._read_with_choices = attempt
+        self._remaining_passes = passes
+        self._open_questions: dict[str, InterpretationQuestion] = {}
         self._evidence: dict[str, CellRef] = {}
-        self._explained: set[tuple[CheckKind, CellRef]] = set()
+        self._explained_checks: set[tuple[CheckKind, CellRef]] = set()
         self.settled: dict[str, str] = {}
         """The choices that the checks have decided."""
 
     def run(self) -> Interpretation:
         """Return the best interpretation, with the questions that remain."""
         for question in self._best.questions:
-            if question.choice.aspect in _SEARCHED:
+            if question.choice.aspect in _SEARCHED_ASPECTS:
                 self._answer(question)
         self._explain_by_rejected_rows()
         asked_keys = {question.choice.key for question in self._best.questions}
         for choice in [
-            candidate for aspect in _SEARCHED for candidate in self._best.choices if candidate.aspect is aspect
+            candidate for aspect in _SEARCHED_ASPECTS for candidate in self._best.choices if candidate.aspect is aspect
         ]:
-            if choice.key not in asked_keys and (choice.origin is not ChoiceOrigin.USER or choice.aspect in _SKIPPING):
+            if choice.key not in asked_keys and (
+                choice.origin is not ChoiceOrigin.USER or choice.aspect in _SKIPPING_ASPECTS
+            ):
                 self._explain(choice)
-        questions = [self._asked.pop(question.choice.key, question) for question in self._best.questions]
-        questions += [question for question in self._asked.values() if question.reason == "check_differs"]
+        questions = [self._open_questions.pop(question.choice.key, question) for question in self._best.questions]
+        questions += [question for question in self._open_questions.values() if question.reason == "check_differs"]
         choices = [
             replace(choice, origin=ChoiceOrigin.CHECKED, source=self._evidence[choice.key])
             if choice.key in self.settled
             else choice
             for choice in self._best.choices
         ]
-        sheets_with_questions = {question.choice.sheet for question in questions if question.choice.aspect in _SEARCHED}
+        sheets_with_questions = {
+            question.choice.sheet for question in questions if question.choice.aspect in _SEARCHED_ASPECTS
+        }
         for question in self._mismatches():
             if get_chosen_value(self._user_choices, Aspect.MISMATCH, sheet=question.choice.sheet):
                 choices.append(replace(question.choice, origin=ChoiceOrigin.USER))
@@ -94,10 +98,10 @@ class InterpretationSearch:
     def _try_options(self, choice: InterpretationChoice) -> Trials:
         """Read the file with every option, or with none if the remaining passes do not suffice."""
         others = [option for option in choice.options if option != choice.value]
-        if not others or len(others) > self._passes:
+        if not others or len(others) > self._remaining_passes:
             return {}
-        self._passes -= len(others)
-        tried = {option: self._attempt({**self.settled, choice.key: option}) for option in others}
+        self._remaining_passes -= len(others)
+        tried = {option: self._read_with_choices({**self.settled, choice.key: option}) for option in others}
         return {option: tried.get(option, self._best) for option in choice.options}
 
     def _answer(self, question: InterpretationQuestion) -> None:
@@ -107,12 +111,14 @@ class InterpretationSearch:
         failed = {option: _failures(trial, choice.sheet) for option, trial in trials.items()}
         failed_checks = [check for checks in failed.values() for check in checks]
         fitting = [option for option, checks in failed.items() if not checks]
-        if choice.aspect in _CHECKABLE and _options_give_same_result(choice, fitting, trials):
+        if choice.aspect in _CHECKABLE_ASPECTS and _options_give_same_result(choice, fitting, trials):
             option = choice.value if choice.value in fitting else fitting[0]
             if proof := next((check for check in failed_checks if _resolves(choice, trials[option], [check])), None):
                 self._settle(choice, option, proof)
                 return
-        self._asked[choice.key] = replace(question, outcomes={name: trial.outcome for name, trial in trials.items()})
+        self._open_questions[choice.key] = replace(
+            question, outcomes={name: trial.outcome for name, trial in trials.items()}
+        )
 
     def _explain_by_rejected_rows(self) -> None:
         """A difference needs no question if the rows that the user has rejected account for it exactly."""
@@ -122,12 +128,14 @@ class InterpretationSearch:
             if role == RowRole.REJECTED and split_key(key)[0] is Aspect.ROW
         ]
         if rows and (failed := set(map(_check_id, _failures(self._best, None)))):
-            complete = self._attempt(self.settled | dict.fromkeys(rows, RowRole.DATA.value))
-            self._explained |= (failed & _agreeing(complete)) - set(map(_check_id, _failures(complete, None)))
+            complete = self._read_with_choices(self.settled | dict.fromkeys(rows, RowRole.DATA.value))
+            self._explained_checks |= (failed & _agreeing(complete)) - set(map(_check_id, _failures(complete, None)))
 
     def _explain(self, choice: InterpretationChoice) -> None:
         """Find out whether another option of a choice removes the differences on its sheet."""
-        failed = [check for check in _failures(self._best, choice.sheet) if _check_id(check) not in self._explained]
+        failed = [
+            check for check in _failures(self._best, choice.sheet) if _check_id(check) not in self._explained_checks
+        ]
         if not failed:
             return
         trials = self._try_options(choice)
@@ -143,24 +151,24 @@ class InterpretationSearch:
         is_circular = all(check.kind is CheckKind.RUNNING_NUMBERS for check in failed)
         is_stated = choice.aspect is Aspect.MONEY_UNIT and choice.origin is ChoiceOrigin.FILE
         if (
-            choice.aspect in _CHECKABLE
+            choice.aspect in _CHECKABLE_ASPECTS
             and not is_stated
             and not is_circular
             and _options_give_same_result(choice, fitting, trials)
         ):
             self._settle(choice, fitting[0], failed[0])
             return
-        self._explained |= failed_ids
+        self._explained_checks |= failed_ids
         if choice.origin is not ChoiceOrigin.USER:
             outcomes = {name: trial.outcome for name, trial in trials.items()}
-            self._asked[choice.key] = InterpretationQuestion(
+            self._open_questions[choice.key] = InterpretationQuestion(
                 choice=choice, reason="check_differs", facts=_facts(failed[0]), outcomes=outcomes
             )
 
     def _settle(self, choice: InterpretationChoice, option: str, proof: Check) -> None:
         self.settled[choice.key] = option
         self._evidence[choice.key] = proof.source
-        self._best = self._attempt(self.settled)
+        self._best = self._read_with_choices(self.settled)
 
     def _mismatches(self) -> Iterator[InterpretationQuestion]:
         """Yield one question for each sheet whose counts or totals differ for no known reason."""
@@ -175,7 +183,7 @@ class InterpretationSearch:
             is_minor = check.is_partial and (
                 check.kind is CheckKind.SUM or (check.kind, check.source.sheet) in confirmed
             )
-            if not is_minor and _check_id(check) not in self._explained:
+            if not is_minor and _check_id(check) not in self._explained_checks:
                 first_failures.setdefault(check.source.sheet, check)
         last_total: dict[str | None, float] = {}  # The last row of each sheet that a matching total confirms.
         for check in (

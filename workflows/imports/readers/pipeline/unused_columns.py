@@ -10,11 +10,11 @@ from workflows.imports.readers.columns import IGNORE
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.choices import ChoiceOrigin, InterpretationChoice
 from workflows.imports.readers.interpretation.model import Interpretation, RowRole
-from workflows.imports.readers.personal_numbers import find_number
+from workflows.imports.readers.personal_numbers import find_personal_number
 from workflows.imports.readers.sheets import OpenedFile, SheetRow, column_to_letters, format_cell_value
 from workflows.imports.readers.values.amounts import is_blank_cell
 
-_MAX_HEADING: Final = 80  # characters
+_MAX_HEADING_LENGTH: Final = 80  # characters
 
 
 def unused_columns(
@@ -57,4 +57,4 @@ def _heading(choice: InterpretationChoice, rows: dict[int, SheetRow]) -> str:
     if source is None or source.row not in rows or source.column is None:
         return ""
     text = tidy("".join(map(format_cell_value, rows[source.row].values[source.column : source.column + 1])))
-    return "" if find_number(text) else shortened(text, _MAX_HEADING)
+    return "" if find_personal_number(text) else shortened(text, _MAX_HEADING_LENGTH)

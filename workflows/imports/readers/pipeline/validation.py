@@ -16,7 +16,7 @@ from workflows.imports.readers.interpretation.choices import Aspect, Choices, ch
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.sheets import MAX_COLUMNS, CellRange, OpenedFile, column_to_letters
 from workflows.imports.readers.tables import YEAR_FIELD_PREFIX
-from workflows.imports.readers.values.areas import full_name, province_code
+from workflows.imports.readers.values.areas import province_code, thai_area_name
 from workflows.imports.readers.values.years import read_year
 
 NONE: Final = "none"
@@ -155,10 +155,10 @@ def _normalize_area(text: str) -> str | None:
     """Return the code of a known area. A province can also be given by its name."""
     code = text.upper()
     if re.fullmatch(r"[0-9]{4}|[0-9]{6}", code):
-        # For an unknown code, `full_name` returns the code itself or the name of the parent area.
-        return code if full_name(code) not in (code, full_name(code[:-2])) else None
+        # For an unknown code, `thai_area_name` returns the code itself or the name of the parent area.
+        return code if thai_area_name(code) not in (code, thai_area_name(code[:-2])) else None
     cluster_and_region_codes = {
         area_code for row in province_rows() for area_code in (row["cluster_code"], region_code(row["region_en"]))
     }
-    is_province = re.fullmatch(r"TH-[0-9]{2}", code) and full_name(code) != code
+    is_province = re.fullmatch(r"TH-[0-9]{2}", code) and thai_area_name(code) != code
     return code if is_province or code in (NATION, *cluster_and_region_codes) else province_code(text)

@@ -27,12 +27,12 @@ def numbering_agrees(node: SubtotalNode) -> bool:
         return False
     if all(part.head.number.strip("().").startswith(f"{number}.") for part in node.parts):
         return True
-    return len(node.parts) > 1 and numbering_restarts(node) and (is_emphasised(node) or is_bare(node))
+    return len(node.parts) > 1 and numbering_restarts(node) and (is_emphasised(node) or looks_like_heading(node))
 
 
 def numbering_restarts(node: SubtotalNode) -> bool:
     """Return whether the row has a number and the numbers of the parts below it restart from 1."""
-    if not node.head.number or node.is_below or node.section != node.far_section:
+    if not node.head.number or node.is_below or node.section != node.last_part_section:
         return False
     return all(part.head.number.strip("().") == str(count) for count, part in enumerate(node.parts, 1))
 
@@ -96,7 +96,7 @@ def is_emphasised(node: SubtotalNode) -> bool:
     return all(row.is_bold > part.head.is_bold or row.indent < part.head.indent for part in node.parts)
 
 
-def is_bare(node: SubtotalNode) -> bool:
+def looks_like_heading(node: SubtotalNode) -> bool:
     """Return whether the row is above its parts and lacks the office, code or place that they all have."""
     return lacks_details(node) and not node.is_below and not numbering_continues(node)
 
@@ -130,8 +130,8 @@ def subtotal_styles(rows: Sequence[SubtotalNode], matched: Sequence[SubtotalNode
         style = node.head.style
         sums[style] += 1
         if len(node.parts) > 1 or is_emphasised(node):
-            proofs[style] += 2 if node.is_closed else 1
-        elif is_bare(node):  # Neighbours often have the same amount, so one such pair proves nothing.
+            proofs[style] += 2 if node.has_clear_end else 1
+        elif looks_like_heading(node):  # Neighbours often have the same amount, so one such pair proves nothing.
             proofs[style] += 1
     return {style for style in sums if proofs[style] > 1 and 2 * sums[style] >= counts[style]}
 
@@ -146,11 +146,11 @@ def years_contradict(node: SubtotalNode, step: int) -> bool:
 
     A single outdated cell cannot explain such a difference.
     """
-    years = [amount for amount in node.head.others if amount]
+    years = [amount for amount in node.head.other_amounts if amount]
     return len(years) > 1 and sum(years) == node.head.amount and not other_columns_agree(node, step)
 
 
-def chance(node: SubtotalNode) -> float:
+def coincidence_probability(node: SubtotalNode) -> float:
     """Estimate how probable it is that an item equals such a sum by accident. Round amounts often do."""
     amounts = [part.head.amount for part in node.parts]
     if len(amounts) == 1:
@@ -177,7 +177,7 @@ def _chance_of_pair(node: SubtotalNode) -> float:
     shared = [total for total, (other,) in _other_columns(node) if 0 < total == other]
     # Consecutive numbers outweigh an equal amount, but not an equal partial payment.
     if numbering_continues(node):
-        shared = [amount for amount in shared if amount < row.amount and len(row.others) == 1]
+        shared = [amount for amount in shared if amount < row.amount and len(row.other_amounts) == 1]
     else:
         shared.append(row.amount)
     return min((1 / int(str(amount).rstrip("0")) for amount in shared), default=1)
@@ -191,5 +191,5 @@ def _chance_of_sum(total: int, parts: Sequence[int]) -> float:
 
 def _other_columns(node: SubtotalNode) -> list[tuple[int, list[int]]]:
     """Return the row's amount and its parts' amounts for each further column that both fill."""
-    columns = zip(node.head.others, *(part.head.others for part in node.parts), strict=True)
+    columns = zip(node.head.other_amounts, *(part.head.other_amounts for part in node.parts), strict=True)
     return [(total, [part or 0 for part in parts]) for total, *parts in columns if total is not None and any(parts)]

@@ -73,7 +73,7 @@ class _SubtotalFinder:
         self._sheet = sheet
         self._items: list[SubtotalNode] = []
         # The amounts stated directly above each section.
-        self._stated: defaultdict[int, set[int]] = defaultdict(set)
+        self._stated_amounts: defaultdict[int, set[int]] = defaultdict(set)
         section = 0
         for row in rows:
             if isinstance(row, AmountRow):
@@ -82,11 +82,11 @@ class _SubtotalFinder:
             if self._items and self._items[-1].section == section:
                 section += 1
             if row.amount:
-                self._stated[section].add(row.amount)
-        self._totals = {amount for amounts in self._stated.values() for amount in amounts}
+                self._stated_amounts[section].add(row.amount)
+        self._totals = {amount for amounts in self._stated_amounts.values() for amount in amounts}
         self._has_restarts = any(node.head.number.strip("().") == "1" for node in self._items[1:])
-        self._prices = Counter(node.head.amount for node in self._items)
-        self._step = _rounding_step(gcd(*(node.head.amount for node in self._items)), scale)
+        self._amount_counts = Counter(node.head.amount for node in self._items)
+        self._rounding_step = _rounding_step(gcd(*(node.head.amount for node in self._items)), scale)
 
     def roots(self) -> list[SubtotalNode]:
         """Return the rows that no subtotal covers, and the outermost subtotals."""
@@ -131,19 +131,21 @@ class _SubtotalFinder:
                 is_near
                 and not is_group
                 and section not in settled_sections
-                and _is_free(first)
+                and _may_become_subtotal(first)
                 and first.head.style in styles
             ):
                 result.append(SubtotalNode(first.head, section, others, adds_up=False))
             else:
                 result += neighbours
         differing = _added_subtotals(result, roots)
-        return result if differing and self._ask("subtotals_differ", differing, proposes=True) else roots
+        return result if differing and self._ask("subtotals_differ", differing, propose_subtotal=True) else roots
 
     def _with_outdated_total(self, roots: list[SubtotalNode], *, below: bool) -> list[SubtotalNode]:
         """Ask about a first or last row that looks like a total and is nearly the sum of all others."""
         first, *others = roots[::-1] if below else roots
-        if not (_is_free(first) and _begins_with_near_total([node.head.amount for node in (first, *others)])):
+        if not (
+            _may_become_subtotal(first) and _begins_with_near_total([node.head.amount for node in (first, *others)])
+        ):
             return roots
         items = [SubtotalNode(item, first.section) for node in others for item in node.items()]
         compared = SubtotalNode(first.head, first.section, items)
@@ -151,18 +153,18 @@ class _SubtotalFinder:
         if not (is_bare or evidence.is_emphasised(compared)):
             return roots
         total = SubtotalNode(first.head, first.section, others, adds_up=False)
-        return [total] if self._ask("subtotals_differ", [total], proposes=True) else roots
+        return [total] if self._ask("subtotals_differ", [total], propose_subtotal=True) else roots
 
     def _collapse(
         self, nodes: Sequence[SubtotalNode], accepts: Callable[[SubtotalNode], bool], *, below: bool
     ) -> list[SubtotalNode]:
-        return collapse(nodes, accepts, step=self._step, below=below)
+        return collapse(nodes, accepts, step=self._rounding_step, below=below)
 
     def _matches_total(self, nodes: Collection[SubtotalNode], totals: Iterable[int] | None = None) -> bool:
         """Return whether the nodes add up to one of `totals`, which default to all totals in the table."""
         summed = sum(node.head.amount for node in nodes)
         stated = self._totals if totals is None else totals
-        return any(is_sum(total, summed, len(nodes), self._step) for total in stated)
+        return any(is_sum(total, summed, len(nodes), self._rounding_step) for total in stated)
 
     def _confirmed_sections(self, nodes: Sequence[SubtotalNode]) -> set[int]:
         """Return the sections whose rows add up to the heading above them or the total below them."""
@@ -172,8 +174,8 @@ class _SubtotalFinder:
         return {
             section
             for section, members in sections.items()
-            if self._matches_total(members, self._stated[section] | self._stated[section + 1])
-            and all(node.far_section == section for node in members)
+            if self._matches_total(members, self._stated_amounts[section] | self._stated_amounts[section + 1])
+            and all(node.last_part_section == section for node in members)
         }
 
     def _collapse_by_format(
@@ -195,7 +197,7 @@ class _SubtotalFinder:
         def differs(node: SubtotalNode) -> bool:
             if node.section in settled_sections:
                 return evidence.is_emphasised(node)
-            is_whole = node.section == node.far_section or node.is_closed
+            is_whole = node.section == node.last_part_section or node.has_clear_end
             return is_whole and evidence.stands_out(node)
 
         def is_numbered(node: SubtotalNode) -> bool:
@@ -229,13 +231,13 @@ class _SubtotalFinder:
         result: list[SubtotalNode] = []
         for node in roots if below else reversed(roots):
             parts: list[SubtotalNode] = []
-            is_alike = _is_free(node) and node.section not in settled_sections and node.head.style in styles
+            is_alike = _may_become_subtotal(node) and node.section not in settled_sections and node.head.style in styles
             while is_alike and result and _may_be_part(result[-1], node):
                 parts.append(result.pop())
             result.append(SubtotalNode(node.head, node.section, parts, adds_up=False) if parts else node)
         result = result if below else result[::-1]
         differing = _added_subtotals(result, roots)
-        return result if differing and self._ask("subtotals_differ", differing, proposes=True) else roots
+        return result if differing and self._ask("subtotals_differ", differing, propose_subtotal=True) else roots
 
     def _collapse_by_amounts(self, roots: list[SubtotalNode], settled_sections: Collection[int]) -> list[SubtotalNode]:
         """Collapse the subtotals that look like ordinary rows, and ask about the doubtful ones."""
@@ -270,7 +272,7 @@ class _SubtotalFinder:
         doubtful = [node for node in reading if node.parts and node not in known and node not in accepted]
         for propose_subtotal in (True, False):
             group = [node for node in doubtful if is_likely(node) is propose_subtotal]
-            if group and self._ask("subtotals", _added_subtotals(group, roots), proposes=propose_subtotal):
+            if group and self._ask("subtotals", _added_subtotals(group, roots), propose_subtotal=propose_subtotal):
                 accepted.update(group)
         known |= accepted
         return [remaining for node in reading for remaining in _expand_match(node, known.__contains__)]
@@ -291,14 +293,14 @@ class _SubtotalFinder:
         """
 
         def fits(node: SubtotalNode) -> bool:
-            is_whole = node.section == node.far_section or node.is_closed
+            is_whole = node.section == node.last_part_section or node.has_clear_end
             return node.section not in settled_sections and is_whole and (not is_strict or self._columns_agree(node))
 
         def is_group(node: SubtotalNode) -> bool:
             if len(node.parts) > 1:
                 return fits(node)
-            has_evidence = evidence.is_bare(node) or (not is_strict and self._pair_has_evidence(node))
-            return has_evidence and node.section == node.far_section and fits(node)
+            has_evidence = evidence.looks_like_heading(node) or (not is_strict and self._pair_has_evidence(node))
+            return has_evidence and node.section == node.last_part_section and fits(node)
 
         def is_single(node: SubtotalNode) -> bool:
             return len(node.parts) == 1 and not node.parts[0].parts and fits(node)
@@ -315,7 +317,7 @@ class _SubtotalFinder:
         return [plain, self._collapse(with_singles, is_group, below=below)]
 
     def _columns_agree(self, node: SubtotalNode) -> bool:
-        return evidence.other_columns_agree(node, self._step)
+        return evidence.other_columns_agree(node, self._rounding_step)
 
     def _pair_has_evidence(self, node: SubtotalNode) -> bool:
         """Return whether a row with a single part has evidence besides its amount.
@@ -347,7 +349,7 @@ class _SubtotalFinder:
         """Return whether a distinctive row confirms the matches among its parts, which it needs to add up."""
         has_matches = len(node.parts) > 1 and any(part not in known for part in node.parts)
         is_distinctive = evidence.numbering_agrees(node) or evidence.stands_out(node)
-        return has_matches and node.is_closed and is_distinctive and self._columns_agree(node)
+        return has_matches and node.has_clear_end and is_distinctive and self._columns_agree(node)
 
     def _is_regular(self, reading: Sequence[SubtotalNode], roots: Sequence[SubtotalNode]) -> bool:
         """Return whether groups, some of which have a single row, make up nearly the whole list."""
@@ -368,8 +370,11 @@ class _SubtotalFinder:
 
     def _is_precise(self, node: SubtotalNode) -> bool:
         """Return whether the amounts are so precise that the match is hardly an accident."""
-        is_standard_price = len(node.parts) == 1 and self._prices[node.head.amount] > _MAX_EQUAL_AMOUNTS
-        return not is_standard_price and evidence.chance(node) * len(self._items) < _MAX_ACCIDENTS_IF_PRECISE
+        is_standard_price = len(node.parts) == 1 and self._amount_counts[node.head.amount] > _MAX_EQUAL_AMOUNTS
+        return (
+            not is_standard_price
+            and evidence.coincidence_probability(node) * len(self._items) < _MAX_ACCIDENTS_IF_PRECISE
+        )
 
     def _is_likely(self, node: SubtotalNode) -> bool:
         return evidence.is_emphasised(node) or (len(node.parts) > 1 and self._is_precise(node))
@@ -380,18 +385,21 @@ class _SubtotalFinder:
             return True
         if evidence.numbering_continues(node) and not (evidence.lacks_details(node) or evidence.wording_agrees(node)):
             return False
-        is_contradicted = node.section != node.far_section or evidence.years_contradict(node, self._step)
+        is_contradicted = node.section != node.last_part_section or evidence.years_contradict(node, self._rounding_step)
         if is_contradicted and not evidence.stands_out(node):
             return False
-        return len(self._items) <= _SHORT_LIST or evidence.chance(node) * len(self._items) < _MAX_ACCIDENTS_IF_POSSIBLE
+        return (
+            len(self._items) <= _SHORT_LIST
+            or evidence.coincidence_probability(node) * len(self._items) < _MAX_ACCIDENTS_IF_POSSIBLE
+        )
 
-    def _ask(self, reason: str, subtotals: Sequence[SubtotalNode], *, proposes: bool) -> bool:
+    def _ask(self, reason: str, subtotals: Sequence[SubtotalNode], *, propose_subtotal: bool) -> bool:
         rows = [node.head.row for node in subtotals]
-        return ask_about_subtotals(self._interpreter, self._sheet, rows, reason, proposes=proposes)
+        return ask_about_subtotals(self._interpreter, self._sheet, rows, reason, propose_subtotal=propose_subtotal)
 
 
 def ask_about_subtotals(
-    interpreter: Interpreter, sheet: str | None, rows: Iterable[int], reason: str, *, proposes: bool
+    interpreter: Interpreter, sheet: str | None, rows: Iterable[int], reason: str, *, propose_subtotal: bool
 ) -> bool:
     """Ask one question for several rows, and return whether they count as subtotals."""
     ordered = sorted(rows)
@@ -399,7 +407,7 @@ def ask_about_subtotals(
         aspect=Aspect.SUBTOTALS,
         subject=str(ordered[0]),
         sheet=sheet,
-        value="skip" if proposes else "read",
+        value="skip" if propose_subtotal else "read",
         origin=ChoiceOrigin.ASSUMED,
         source=CellRef(sheet, ordered[0]),
         options=ALLOWED_VALUES[Aspect.SUBTOTALS],
@@ -429,7 +437,7 @@ def _expand_match(node: SubtotalNode, is_kept: Callable[[SubtotalNode], bool]) -
     return sorted(rows, key=lambda row: row.head.row)
 
 
-def _is_free(node: SubtotalNode) -> bool:
+def _may_become_subtotal(node: SubtotalNode) -> bool:
     """Return whether a row is still an item and may become a subtotal."""
     return node.head.may_be_subtotal and not (node.parts or node.head.is_heading)
 

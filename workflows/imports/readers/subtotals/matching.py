@@ -137,7 +137,7 @@ def _make_subtotal(node: SubtotalNode, nodes: Sequence[SubtotalNode], first: int
     last = nodes[first]
     beyond = nodes[first - 1] if first else None
     parts = nodes[first:end][::-1]
-    if beyond is None or beyond.section != last.far_section:
-        return SubtotalNode(node.head, node.section, parts, is_closed=True)
+    if beyond is None or beyond.section != last.last_part_section:
+        return SubtotalNode(node.head, node.section, parts, has_clear_end=True)
     is_closed = beyond.head.style != last.head.style
-    return SubtotalNode(node.head, node.section, parts, is_closed=is_closed, next_number=beyond.head.number)
+    return SubtotalNode(node.head, node.section, parts, has_clear_end=is_closed, next_number=beyond.head.number)

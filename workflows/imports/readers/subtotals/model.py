@@ -16,7 +16,7 @@ class AmountRow:
 
     row: int
     amount: int
-    others: Sequence[int | None] = ()
+    other_amounts: Sequence[int | None] = ()
     """Further amounts that a subtotal also adds up, such as payments or single years."""
     name: str = ""
     number: str = ""
@@ -55,7 +55,7 @@ class SubtotalNode:
     head: AmountRow
     section: int
     parts: Sequence[SubtotalNode] = ()
-    is_closed: bool = False
+    has_clear_end: bool = False
     """Whether the group clearly ends, because no row of the same kind follows the last part."""
     adds_up: bool = True
     """False for a row that is written like a subtotal but has another amount."""
@@ -64,11 +64,11 @@ class SubtotalNode:
     size: int = field(init=False)
     """The number of rows in this tree, including the head."""
     # The section of the part that is furthest from the head.
-    far_section: int = field(init=False)
+    last_part_section: int = field(init=False)
 
     def __post_init__(self) -> None:
         self.size = 1 + sum(part.size for part in self.parts)
-        self.far_section = self.parts[-1].far_section if self.parts else self.section
+        self.last_part_section = self.parts[-1].last_part_section if self.parts else self.section
 
     @property
     def is_below(self) -> bool:
@@ -78,15 +78,15 @@ class SubtotalNode:
     @property
     def has_groups(self) -> bool:
         """Whether further subtotals or headings divide the parts."""
-        return self.section != self.far_section or any(part.parts for part in self.parts)
+        return self.section != self.last_part_section or any(part.parts for part in self.parts)
 
     @property
-    def rounding(self) -> int:
+    def rounding_difference(self) -> int:
         """The total difference between subtotals and their parts that rounding explains."""
         if not self.parts or not self.adds_up:
             return 0
         difference = abs(self.head.amount - sum(part.head.amount for part in self.parts))
-        return difference + sum(part.rounding for part in self.parts)
+        return difference + sum(part.rounding_difference for part in self.parts)
 
     def subtotals(self) -> Iterator[SubtotalNode]:
         """Yield the subtotals in this tree, outermost first."""

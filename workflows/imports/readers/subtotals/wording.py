@@ -27,7 +27,7 @@ class Rank(IntEnum):
 
 
 # A word must come before any shorter word that it begins with.
-_KINDS: Final = {
+_RANK_BY_WORD: Final = {
     "โครงการหลัก": Rank.MAIN_PROJECT,
     "โครงการย่อย": Rank.SUBPROJECT,
     "โครงการ": Rank.PROJECT,
@@ -36,8 +36,10 @@ _KINDS: Final = {
     "กิจกรรม": Rank.ACTIVITY,
     **dict.fromkeys(("แผนงาน", "ประเด็น", "ยุทธศาสตร์", "แนวทาง", "ชุดโครงการ", "ด้าน"), Rank.GROUP),
 }
-_KIND: Final = re.compile(rf"[-•\d.() ]*({'|'.join(_KINDS)})?\s*")
-_WHOLE: Final = re.compile(r"(?:งบ|วงเงิน|ยอด|ภาพรวม|ทุก|ทั้ง|รวม|สรุป).{0,30}(?:ทั้ง(?:สิ้น|หมด|จังหวัด|อำเภอ|แผน|ปี)|รวม)|ภาพรวม")
+_KIND: Final = re.compile(rf"[-•\d.() ]*({'|'.join(_RANK_BY_WORD)})?\s*")
+_GRAND_TOTAL_NAME: Final = re.compile(
+    r"(?:งบ|วงเงิน|ยอด|ภาพรวม|ทุก|ทั้ง|รวม|สรุป).{0,30}(?:ทั้ง(?:สิ้น|หมด|จังหวัด|อำเภอ|แผน|ปี)|รวม)|ภาพรวม"
+)
 _MIN_SHARED_PREFIX: Final = 6  # characters
 
 
@@ -46,8 +48,8 @@ def rank_of(name: str) -> Rank:
     """Return the rank that a name implies."""
     kind, rest = _split(name)
     if kind:
-        return _KINDS[kind]
-    return Rank.WHOLE if _WHOLE.match(rest) else Rank.PROJECT
+        return _RANK_BY_WORD[kind]
+    return Rank.WHOLE if _GRAND_TOTAL_NAME.match(rest) else Rank.PROJECT
 
 
 def are_variants(name: str, other: str) -> bool:

@@ -8,12 +8,12 @@ from typing import Final
 from workflows.core.thai import canonical
 
 MAX_CODE_LENGTH: Final = 100
-LEVELS: Final = (
+GOAL_LEVEL_WORDS: Final = (
     "(?:ประเด็น)?ยุทธศาสตร์(?:ชาติ)?(?:ด้าน)?|แผนแม่บท(?:ประเด็น)?|แผนย่อย|หมุดหมาย|เป้าหมาย|เป้าประสงค์|กลยุทธ์|ประเด็น"
     "|แนวทาง|ทิศทาง|มิติ|ด้าน|หมวด|goal|target|milestone|strategy|pillar"
 )
-_LEADING: Final = re.compile(
-    rf"(?P<code>(?i:{LEVELS})(?:ย่อย|หลัก|การพัฒนา)?(?:ที่)? ?\d+(?:\.\d+)*+|SDG ?\d+(?:\.\d+)*+"
+_LEADING_CODE: Final = re.compile(
+    rf"(?P<code>(?i:{GOAL_LEVEL_WORDS})(?:ย่อย|หลัก|การพัฒนา)?(?:ที่)? ?\d+(?:\.\d+)*+|SDG ?\d+(?:\.\d+)*+"
     r"|\(?[A-Z]?(?:\d{1,2}|0\d+|\d{6})(?:\.(?:\d+|[a-z]\b))*+)(?![\d,])(?:[.):] ?| |$|(?=[ก-ไ]))(?:[-–:] )?(?P<name>.*)"
 )
 _NUMBER: Final = re.compile(r"\d.*")
@@ -33,7 +33,7 @@ def normalize_code(text: str) -> str:
 
 def split_code(text: str) -> tuple[str, str]:
     """Return the code with which a text begins, if any, and the rest."""
-    match = _LEADING.fullmatch(text)
+    match = _LEADING_CODE.fullmatch(text)
     return (normalize_code(match["code"]), match["name"]) if match else ("", text)
 
 

@@ -23,14 +23,14 @@ class GoalEntry:
     code: str
     name: str
     parent: GoalEntry | None = None
-    above: GoalEntry | None = None  # the parent according to a column of level numbers
+    parent_by_depth: GoalEntry | None = None  # the parent according to a column of level numbers
     parent_code: str = ""
     parent_cell: CellRef | None = None
     kpis: list[str] = field(default_factory=list)
     # Whether plans may link to this goal.
     selectable: bool = True
     # Whether the code had lost a trailing zero in Excel, as when 1.10 becomes 1.1.
-    is_restored: bool = False
+    has_restored_code: bool = False
 
 
 class TreeReport:
@@ -39,7 +39,7 @@ class TreeReport:
     def __init__(self, interpreter: Interpreter) -> None:
         self.interpreter = interpreter
         self.findings: list[ReaderFinding] = []
-        self.corrected: set[CellRef] = set()
+        self.corrected_cells: set[CellRef] = set()
         self._question_count = 0
 
     def ask_cell(self, cell: CellRef, reason: str, text: str, **facts: str) -> None:

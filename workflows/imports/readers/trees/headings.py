@@ -16,7 +16,7 @@ from workflows.core.thai import tidy
 from workflows.imports.readers.pipeline.layouts import TableKind
 from workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
 from workflows.imports.readers.tables import SheetColumn, SheetTable, find_tables, plain_heading
-from workflows.imports.readers.trees.codes import LEVELS, split_code
+from workflows.imports.readers.trees.codes import GOAL_LEVEL_WORDS, split_code
 
 CODE = "tree_code"
 PARENT = "parent"
@@ -28,7 +28,9 @@ DEPTH: Final = "depth"
 # These columns are used if a table has no code or name column.
 _NUMBER = "number"
 _DETAIL = "detail"
-_LEVEL: Final = rf"(?:(?:{LEVELS})(?:{LEVELS}|ย่อย|หลัก|การพัฒนา|ระดับ|ของ|ภาค|ฯ|s){{0,4}}|(?:ระดับ(?:ที่)?|level)\d)"
+_LEVEL: Final = (
+    rf"(?:(?:{GOAL_LEVEL_WORDS})(?:{GOAL_LEVEL_WORDS}|ย่อย|หลัก|การพัฒนา|ระดับ|ของ|ภาค|ฯ|s){{0,4}}|(?:ระดับ(?:ที่)?|level)\d)"
+)
 _HEADINGS: Final = {
     PARENT: r"(?:รหัส)?(?:รายการ|หัวข้อ|เป้าหมาย)?(?:แม่|ระดับบน|ระดับเหนือ|ต้นสังกัด|(?:อยู่)?ภายใต้(?:รหัส)?)|parent(?:id|code)?",
     CODE: rf"รหัส(?:{_LEVEL}|รายการ)?|{_LEVEL}?(?:code|id)|{_LEVEL}ที่",
@@ -54,10 +56,10 @@ def row_texts(row: SheetRow) -> dict[int, str]:
     return {position: text for position in range(len(row.values)) if (text := cell_text(row, position))}
 
 
-def has_codes(table: SheetTable, position: int, *, named: bool) -> bool:
+def has_codes(table: SheetTable, position: int, *, with_name: bool) -> bool:
     """Return whether most cells of a column hold a code, followed by a name if `with_name` is true."""
     parts = [split_code(text) for text in {cell_text(row, position) for row in table.rows} if text]
-    return 2 * sum(bool(code) and bool(name) is named for code, name in parts) > len(parts)
+    return 2 * sum(bool(code) and bool(name) is with_name for code, name in parts) > len(parts)
 
 
 def _field_of(heading: str) -> str | None:
@@ -89,18 +91,26 @@ def _refine_columns(table: SheetTable) -> SheetTable:
     """Resolve the headings whose meaning depends on the cells or on the other columns."""
     fields = {column.at: column.field for column in table.columns if not column.is_hidden}
     for position, field in fields.items():
-        if field == LEVEL and fields.get(position + 1) in (NAME, _DETAIL) and has_codes(table, position, named=False):
+        if (
+            field == LEVEL
+            and fields.get(position + 1) in (NAME, _DETAIL)
+            and has_codes(table, position, with_name=False)
+        ):
             fields[position] = CODE
             fields[position + 1] = NAME
-    names = [position for position, field in fields.items() if field in (NAME, LEVEL)] or table.of_field(_DETAIL)[:1]
+    names = [position for position, field in fields.items() if field in (NAME, LEVEL)] or table.columns_with_field(
+        _DETAIL
+    )[:1]
     if PARENT in fields.values():
-        names = (table.of_field(NAME) or names)[:1]
-    if len(names) == 1 and CODE not in fields.values() and not has_codes(table, names[0], named=True):
-        fields |= dict.fromkeys(table.of_field(_NUMBER)[-1:], CODE)
-    elif len(table.of_field(_NUMBER)) == len(names) > 1:
-        fields |= dict.fromkeys(table.of_field(_NUMBER), CODE)
+        names = (table.columns_with_field(NAME) or names)[:1]
+    if len(names) == 1 and CODE not in fields.values() and not has_codes(table, names[0], with_name=True):
+        fields |= dict.fromkeys(table.columns_with_field(_NUMBER)[-1:], CODE)
+    elif len(table.columns_with_field(_NUMBER)) == len(names) > 1:
+        fields |= dict.fromkeys(table.columns_with_field(_NUMBER), CODE)
     fields = {position: field for position, field in fields.items() if field in (CODE, PARENT, KPI, SELECTABLE)}
-    fields |= {position: DEPTH for position in table.of_field(DEPTH) if has_codes(table, position, named=False)}
+    fields |= {
+        position: DEPTH for position in table.columns_with_field(DEPTH) if has_codes(table, position, with_name=False)
+    }
     fields |= dict.fromkeys(names, LEVEL if len(names) > 1 else NAME)
     return replace(table, columns=[replace(column, field=fields.get(column.at)) for column in table.columns])
 
@@ -121,10 +131,10 @@ def _detect_outline(sheet: Sheet) -> list[SheetTable]:
     return [SheetTable(sheet=sheet, columns=columns, rows=[row for row in sheet.rows if row.number >= first_row])]
 
 
-TREES: Final = TableKind(
+GOAL_TREE_TABLES: Final = TableKind(
     field_of=_field_of,
     is_enough=_is_enough,
     detect=_detect,
     fields=(CODE, NAME, PARENT, LEVEL, DEPTH, KPI, SELECTABLE),
-    required=NAME,
+    required_field=NAME,
 )

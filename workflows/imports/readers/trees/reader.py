@@ -13,7 +13,7 @@ from typing import Final
 from workflows.core.thai import canonical
 from workflows.imports.readers.errors import no_table
 from workflows.imports.readers.findings import Code, ReaderFinding
-from workflows.imports.readers.hidden_data import row_findings
+from workflows.imports.readers.hidden_data import hidden_row_findings
 from workflows.imports.readers.interpretation.choices import Choices
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.pipeline.driver import Reading, interpret
@@ -22,7 +22,7 @@ from workflows.imports.readers.pipeline.row_roles import RowTally
 from workflows.imports.readers.sheets import OpenedFile, column_to_letters
 from workflows.imports.readers.trees.codes import is_usable, number_of, split_code
 from workflows.imports.readers.trees.entries import GoalEntry, TreeReport
-from workflows.imports.readers.trees.headings import TREES
+from workflows.imports.readers.trees.headings import GOAL_TREE_TABLES
 from workflows.imports.readers.trees.rows import TreeRows
 
 _NO_PARENT: Final = ("", "0", "null", "none", "n/a", "na", "nan", "root", "ไม่มี")
@@ -38,10 +38,10 @@ def _read(opened: OpenedFile, interpreter: Interpreter) -> Reading[GoalEntry]:
     entries = []
     for sheet in opened.sheets:
         tally = RowTally(sheet, interpreter)
-        tables = sheet_tables(sheet, interpreter, TREES)
+        tables = sheet_tables(sheet, interpreter, GOAL_TREE_TABLES)
         for table in tables:
             entries += TreeRows(table, tally, report).entries()
-            report.findings += row_findings(table)
+            report.findings += hidden_row_findings(table)
             for column in table.columns:
                 if not (column.field or column.is_chosen):
                     code = Code.HIDDEN if column.is_hidden else Code.COLUMN_UNUSED
@@ -63,7 +63,7 @@ def as_tree(entries: Sequence[GoalEntry], report: TreeReport) -> list[GoalEntry]
     by_number = dict[str, GoalEntry]()
     for entry in by_code.values():
         by_name[canonical(entry.name)].append(entry)
-    by_truncated_code = {entry.code.rstrip("0"): entry for entry in entries if entry.is_restored}
+    by_truncated_code = {entry.code.rstrip("0"): entry for entry in entries if entry.has_restored_code}
     children = defaultdict[GoalEntry | None, list[GoalEntry]](list)
     for entry in by_code.values():
         if entry.parent:
@@ -154,7 +154,7 @@ def _stated_parent(
     # Excel may have shortened the parent's code from 1.10 to 1.1.
     if (longer := by_code.get(f"{stated}0")) and "." in stated and entry.code.startswith(f"{longer.code}."):
         return longer
-    if stated in by_truncated_code and not entry.code.startswith(f"{stated}.") and cell not in report.corrected:
+    if stated in by_truncated_code and not entry.code.startswith(f"{stated}.") and cell not in report.corrected_cells:
         report.ask_cell(cell, "tree_which_parent", stated, other=by_truncated_code[stated].code)
     named = by_name.get(stated, ())
     parent = by_code.get(stated) or (named[0] if len(named) == 1 else by_code.get(split_code(stated)[0]))
@@ -168,7 +168,7 @@ def _implied_parent(
 ) -> GoalEntry | None:
     """Return the parent that a code implies: 1.2 belongs to 1 or to "Milestone 1", and 010203 to 0102."""
     code = entry.code
-    above = by_code[entry.above.code] if entry.above else None
+    above = by_code[entry.parent_by_depth.code] if entry.parent_by_depth else None
     if code.isdecimal():
         is_running_number = "99" in by_code and "100" in by_code
         return above if is_running_number else by_code.get(code[:-2], above)

@@ -48,7 +48,7 @@ class CellLines:
     def __init__(self, table: SheetTable, names: Sequence[int], codes: Mapping[int, int]) -> None:
         self._name_columns = names
         self._code_columns = codes
-        self._kpi_columns = table.of_field(KPI)
+        self._kpi_columns = table.columns_with_field(KPI)
         self._lines = {
             cell_text(row, position): [
                 text for line in value.splitlines() if (text := cell_text(SheetRow(0, [line]), 0))
@@ -139,12 +139,14 @@ class TreeRows:
         self._tally = tally
         self._report = report
         self._sheet = table.sheet.name
-        self._name_columns = sorted([*table.of_field(NAME), *table.of_field(LEVEL)])
+        self._name_columns = sorted([*table.columns_with_field(NAME), *table.columns_with_field(LEVEL)])
         self._merged = filled_down(table.sheet)
         self._dittos = Dittos()
-        self._zeros = defaultdict[int, TrailingZeroRestorer](TrailingZeroRestorer)
-        self._names_with_codes = {position for position in self._name_columns if has_codes(table, position, named=True)}
-        if len(self._names_with_codes) == len(self._name_columns) and not table.of_field(CODE):
+        self._zero_restorers = defaultdict[int, TrailingZeroRestorer](TrailingZeroRestorer)
+        self._names_with_codes = {
+            position for position in self._name_columns if has_codes(table, position, with_name=True)
+        }
+        if len(self._names_with_codes) == len(self._name_columns) and not table.columns_with_field(CODE):
             self._name_columns = _sort_columns_by_level(table, self._name_columns)
         self._by_depth: dict[int, GoalEntry] = {}
         # The current goal of each level, by name column.
@@ -162,7 +164,9 @@ class TreeRows:
         for row in self._table.rows:
             texts = list(row_texts(row).values())
             in_signature_block = (
-                bool(texts) and not split_code(texts[0])[0] and is_signature(texts, is_signed=in_signature_block)
+                bool(texts)
+                and not split_code(texts[0])[0]
+                and is_signature(texts, in_signature_block=in_signature_block)
             )
             role = RowRole.NOTE if not texts or in_signature_block or is_note(texts) else RowRole.DATA
             if self._tally.assign(row, RowRole.TOTAL if _TOTAL.fullmatch(" ".join(texts)) else role) is RowRole.DATA:
@@ -195,7 +199,7 @@ class TreeRows:
             else None
         )
         if typed not in (None, "keep"):
-            self._report.corrected.add(cell)
+            self._report.corrected_cells.add(cell)
             proposal = InterpretationChoice(
                 aspect=Aspect.CELL, subject=cell.address, sheet=self._sheet, value=text, source=cell
             )
@@ -209,7 +213,7 @@ class TreeRows:
 
     def _code_columns(self, rows: list[dict[int, str]]) -> tuple[dict[int, int], int | None]:
         """Return the code column of each name column, or the one column that has the code of each row's last goal."""
-        codes = self._table.of_field(CODE)
+        codes = self._table.columns_with_field(CODE)
         names = self._name_columns
         if len(codes) == len(names):
             return dict(zip(names, codes, strict=True)), None
@@ -224,8 +228,8 @@ class TreeRows:
     def _read_row(self, row: SheetRow, cells: dict[int, str], codes: dict[int, int]) -> None:
         place = RowLocation(self._sheet, row.number)
         levels = [position for position in self._name_columns if position in cells or codes.get(position) in cells]
-        kpis = [cells[position] for position in self._table.of_field(KPI) if position in cells]
-        is_read = all(self._enter(place, cells, position, codes.get(position)) for position in levels)
+        kpis = [cells[position] for position in self._table.columns_with_field(KPI) if position in cells]
+        is_read = all(self._enter_goal(place, cells, position, codes.get(position)) for position in levels)
         if not (is_read and self._path and (levels or kpis)):
             self._tally.reject(row)
             self._report.ask_row(place, "tree_incomplete", " ".join(row_texts(row).values()))
@@ -234,24 +238,26 @@ class TreeRows:
         deepest.kpis += kpis
         entry = self._path[levels[-1]] if levels else deepest
         if levels and len(self._name_columns) == 1:
-            for position in self._table.of_field(DEPTH)[:1]:
-                self._indent(entry, CellRef(self._sheet, row.number, position), normalize_code(cells.get(position, "")))
-        for position in self._table.of_field(SELECTABLE):
+            for position in self._table.columns_with_field(DEPTH)[:1]:
+                self._place_by_depth(
+                    entry, CellRef(self._sheet, row.number, position), normalize_code(cells.get(position, ""))
+                )
+        for position in self._table.columns_with_field(SELECTABLE):
             answer = normalize_code(cells.get(position, "")).lower()
             entry.selectable &= answer not in _NO
             if answer not in _YES | _NO:
                 self._report.ask_cell(CellRef(self._sheet, row.number, position), "tree_yes_no", cells[position])
 
-    def _indent(self, entry: GoalEntry, cell: CellRef, depth: str) -> None:
+    def _place_by_depth(self, entry: GoalEntry, cell: CellRef, depth: str) -> None:
         """Place a goal below the last one with a lower level number, unless its code or row names a parent."""
         if not re.fullmatch(r"[0-9]{1,2}", depth):
             self._report.ask_cell(cell, "tree_depth", depth)
             return
         ancestors = {level: ancestor for level, ancestor in self._by_depth.items() if level < int(depth)}
-        entry.above = ancestors.get(max(ancestors, default=-1))
+        entry.parent_by_depth = ancestors.get(max(ancestors, default=-1))
         self._by_depth = ancestors | {int(depth): entry}
 
-    def _enter(self, place: RowLocation, cells: dict[int, str], position: int, code_column: int | None) -> bool:
+    def _enter_goal(self, place: RowLocation, cells: dict[int, str], position: int, code_column: int | None) -> bool:
         """Make a cell the current goal of its level. Return false if it lacks its code or name."""
         code, name = split_code(cells.get(position, ""))
         column = position
@@ -276,14 +282,14 @@ class TreeRows:
             return True
         if not name or (not code and code_column is not None):
             return False
-        self._add(place, cells, position, column, (code, name))
+        self._add_goal(place, cells, position, column, (code, name))
         return True
 
-    def _add(
+    def _add_goal(
         self, place: RowLocation, cells: dict[int, str], position: int, column: int, goal: tuple[str, str]
     ) -> None:
         code, name = goal
-        restored = self._zeros[column].restore(code, name)
+        restored = self._zero_restorers[column].restore(code, name)
         ancestors = {
             level: ancestor
             for level, ancestor in self._path.items()
@@ -291,7 +297,7 @@ class TreeRows:
         }
         entry = GoalEntry(place, CellRef(self._sheet, place.row, column), restored, name)
         entry.parent = next(reversed(ancestors.values()), None)
-        for parent_column in self._table.of_field(PARENT)[:1]:
+        for parent_column in self._table.columns_with_field(PARENT)[:1]:
             entry.parent_code = normalize_code(cells.get(parent_column, ""))
             entry.parent_cell = CellRef(self._sheet, place.row, parent_column)
         first_occurrence = (
@@ -299,8 +305,8 @@ class TreeRows:
         )
         if first_occurrence is entry:
             self._entries.append(entry)
-            entry.is_restored = restored != code
-            if entry.is_restored:
+            entry.has_restored_code = restored != code
+            if entry.has_restored_code:
                 self._report.findings.append(ReaderFinding(code=Code.CODE_RESTORED, at=place, text=restored))
         if first_occurrence is not self._path.get(position):
             self._path = ancestors | {position: first_occurrence}

@@ -37,13 +37,13 @@ _SCALE: Final = re.compile(
     rf"(?P<times>(?:{'|'.join(_MULTIPLIERS)})+)?\s*(?:บาท|บ\.|฿|baht|thb)?(?: ?ถ้วน|\.-?)?", re.IGNORECASE
 )
 # The group `amount` catches what makes "baht" part of an amount or of another word, rather than a unit.
-_IN_HEADING: Final = re.compile(
+_UNIT_IN_HEADING: Final = re.compile(
     rf"(?P<amount>\d[\d,.]*(?:{CLOSING_MARK})?\s*|ละ ?|กว่า ?|เกิน ?|ครึ่ง|หลาย|พระ|พุทธ|บท)?"
     rf"(?:(?P<times>(?:{'|'.join(_MULTIPLIERS)})*)\s*(?:บาท|baht|thb)"
     rf"|(?:\(|หน่วย\s*:?)\s*(?P<alone>(?:{'|'.join(_MULTIPLIERS)})+)\s*(?:\)|$))",
     re.IGNORECASE,
 )
-_DECLARATION: Final = re.compile(
+_UNIT_DECLARATION: Final = re.compile(
     r"(?:^|[(\[:=]|หน่วย(?:นับ|เงิน)?|เป็น|งบประมาณ|จำนวนเงิน|\bunit|\bin) ?"
     rf"(?:(?P<times>(?:{'|'.join(_MULTIPLIERS)})*) ?(?:บาท|baht|thb)(?![ก-๙])"
     rf"|(?P<alone>(?:{'|'.join(_MULTIPLIERS)})+) ?(?:\)|$))",
@@ -92,7 +92,7 @@ def read_money(value: Value, *, heading: str = "", scale: int | None = None) -> 
     return None if satang is None or _loses_digits(satang) else round(satang)
 
 
-def typed_money(text: str) -> int | None:
+def parse_typed_money(text: str) -> int | None:
     """Return the satang typed into a form field, or None for a percentage or a number with a fraction of a satang."""
     satang = read_money(text)
     number = read_number(text)
@@ -155,7 +155,7 @@ def named_scale(text: str) -> int | None:
 
     An amount such as `วงเงิน 50 ล้านบาท` does not count as a unit.
     """
-    for match in _IN_HEADING.finditer(_without_spelled_amounts(text)):
+    for match in _UNIT_IN_HEADING.finditer(_without_spelled_amounts(text)):
         if match["alone"] or not match["amount"] or _YEAR.fullmatch(match["amount"]):
             return _multiplier_of(match["times"] or match["alone"] or "")
     return None
@@ -163,7 +163,7 @@ def named_scale(text: str) -> int | None:
 
 def declared_scale(text: str) -> int | None:
     """Return the unit, in baht, that a title or note declares: `หน่วย : ล้านบาท`. Mentioning money is not enough."""
-    match = _DECLARATION.search(_without_spelled_amounts(text))
+    match = _UNIT_DECLARATION.search(_without_spelled_amounts(text))
     return _multiplier_of(match["times"] or match["alone"] or "") if match else None
 
 

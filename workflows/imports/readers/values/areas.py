@@ -27,7 +27,7 @@ AREA_PREFIX: Final = re.compile(
     r"|((?:กิ่ง)?อำเภอ(?! ?(?:ใน|ของ)จังหวัด)|(?<![ก-ฮ]\.)(?<![ก-๙])อ\.)|(จังหวัด|(?<![ก-๙.])จ\.)"
 )
 """Matches the word before the name of a tambon (group 1), a district (2) or a province (3)."""
-_LEVELS: Final = (TAMBON, DISTRICT, PROVINCE)
+_AREA_LEVELS: Final = (TAMBON, DISTRICT, PROVINCE)
 # Phrases such as "the whole province" or "all districts".
 _EVERYWHERE: Final = re.compile(
     r"(?:ทั้ง|ทั่ว|ทุก|ระดับ|ภาพรวม|\d ?)(?:จังหวัด|อำเภอ|พื้นที่)|^(?:ใน|พื้นที่)*(?:กลุ่ม)?จังหวัด$|^กลุ่มจังหวัด"
@@ -68,17 +68,17 @@ class AreaMatch:
     doubt: Code | None = None
 
 
-class Areas:
+class AreaLookup:
     """Looks up the areas within a province, or within the provinces of a cluster."""
 
-    def __init__(self, whole: str, provinces: Collection[str] = ()) -> None:
+    def __init__(self, unit_code: str, provinces: Collection[str] = ()) -> None:
         # The code of the province or cluster (a group of provinces) that the lookup covers.
-        self.whole = whole
-        self._provinces = tuple(sorted(code.removeprefix("TH-") for code in provinces or [whole]))
+        self.unit_code = unit_code
+        self._provinces = tuple(sorted(code.removeprefix("TH-") for code in provinces or [unit_code]))
         self.in_text = lru_cache(4_096)(self._in_text)
         self.by_name = lru_cache(4_096)(self._by_name)
 
-    def is_own(self, province: str) -> bool:
+    def covers_province(self, province: str) -> bool:
         """Return whether this lookup covers a province."""
         return province.removeprefix("TH-") in self._provinces
 
@@ -108,14 +108,14 @@ class Areas:
         """Return the outside province that most of the texts name, directly or through its districts."""
         mentions = Counter(code for text in texts for code in self._provinces_in(text, may_be_bare=may_be_bare))
         majority = [code for code, count in mentions.items() if 2 * count > len(texts)]
-        return f"TH-{majority[0]}" if len(majority) == 1 and not self.is_own(majority[0]) else None
+        return f"TH-{majority[0]}" if len(majority) == 1 and not self.covers_province(majority[0]) else None
 
     def _provinces_in(self, text: str, *, may_be_bare: bool) -> Collection[str]:
         area_match = self.in_text(text, may_be_bare=may_be_bare)
-        if area_match.area == self.whole and area_match.doubt is None:
+        if area_match.area == self.unit_code and area_match.doubt is None:
             return self._provinces
         if area_match.area is not None and (
-            area_match.doubt is None or not self.is_own(area_match.area.removeprefix("TH-")[:PROVINCE])
+            area_match.doubt is None or not self.covers_province(area_match.area.removeprefix("TH-")[:PROVINCE])
         ):
             return [area_match.area.removeprefix("TH-")[:PROVINCE]]
         text = canonical(text)[:_MAX_TEXT_LENGTH]
@@ -138,13 +138,13 @@ class Areas:
             return AreaMatch(self._enclosing_area([]), Code.UNKNOWN_AREA)
         ends = [*(match.start() for match in prefixes[1:]), len(text)]
         segments = [
-            (_LEVELS[(match.lastindex or 1) - 1], text[match.end() : end].strip())
+            (_AREA_LEVELS[(match.lastindex or 1) - 1], text[match.end() : end].strip())
             for match, end in zip(prefixes, ends, strict=False)
         ]
         codes: list[str] = []
         doubts: list[Code] = []
         within = self._provinces
-        for level in reversed(_LEVELS):
+        for level in reversed(_AREA_LEVELS):
             level_codes: list[str] = []
             for segment_level, segment in segments:
                 if segment_level == level <= smallest and segment[:1].isalpha():
@@ -156,7 +156,7 @@ class Areas:
             within = tuple(level_codes) or within
         if not codes and may_be_bare:
             if _EVERYWHERE.search(text):
-                return AreaMatch(self.whole)
+                return AreaMatch(self.unit_code)
             codes = self._find_without_prefixes(text)
         return AreaMatch(self._enclosing_area(codes), max(doubts, default=None) if codes else Code.UNKNOWN_AREA)
 
@@ -192,7 +192,7 @@ class Areas:
         words = [plain_heading(word) for word in (text, *_SEPARATORS.split(text))]
         codes: list[str] = []
         within = self._provinces
-        for level in reversed(_LEVELS):
+        for level in reversed(_AREA_LEVELS):
             names = _codes_by_name(level, within)
             level_codes = [names[word][0] for word in words if len(names.get(word, ())) == 1]
             words = [word for word in words if word not in names]
@@ -204,14 +204,14 @@ class Areas:
         """Return the smallest area that contains the most specific of the given areas."""
         distinct_codes = set(codes)
         smallest = list(
-            distinct_codes - {code[:level] for code in distinct_codes for level in _LEVELS if level < len(code)}
+            distinct_codes - {code[:level] for code in distinct_codes for level in _AREA_LEVELS if level < len(code)}
         )
         if not smallest:
             return None
         common = commonprefix(smallest)  # noqa: RUF071 (codes, no paths)
         # Each level adds two digits to a code, so cut the common prefix to an even length.
         code = common[: len(common) // 2 * 2]
-        return f"TH-{code}" if len(code) == PROVINCE else code or self.whole
+        return f"TH-{code}" if len(code) == PROVINCE else code or self.unit_code
 
 
 def is_province(name: str) -> bool:
@@ -225,7 +225,7 @@ def province_code(name: str) -> str | None:
 
 
 @lru_cache(maxsize=10_000)
-def full_name(code: str) -> str:
+def thai_area_name(code: str) -> str:
     """Return the Thai name of an area as written in an address, or the code itself if it is unknown."""
     from geothai import districts, provinces, subdistricts
 
@@ -247,7 +247,7 @@ def names_within(provinces: Collection[str]) -> list[str]:
 
     names = []
     for province in sorted(provinces):
-        province_suffix = f" {full_name(province)}" if len(provinces) > 1 else ""
+        province_suffix = f" {thai_area_name(province)}" if len(provinces) > 1 else ""
         for district in districts(province.removeprefix("TH-")):
             district_name = f"อ.{district.name_th}{province_suffix}"
             names += [district_name, *(f"ต.{tambon.name_th} {district_name}" for tambon in subdistricts(district.code))]

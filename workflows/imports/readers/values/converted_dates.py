@@ -22,7 +22,7 @@ from workflows.imports.readers.values.dates import common_era, read_date, read_d
 _YEAR: Final = re.compile(r"(?<!\d)19[4-9]\d(?!\d)")
 _NUMERIC: Final = re.compile(r"\s*\d\d?[-/]\d\d?[-/]\d\d")
 _PLAUSIBLE_FROM: Final = 1980  # Somebody may have held a position since then.
-_SHIFT: Final = 57  # from 1970 to 2027, which is B.E. 2570
+_YEAR_SHIFT: Final = 57  # from 1970 to 2027, which is B.E. 2570
 _MONTHS: Final = 12
 _MIN_DAYS: Final = 3
 
@@ -66,7 +66,7 @@ def _text(value: Value) -> str:
 
 
 def _shift_year(value: Value) -> Value:
-    text, count = _YEAR.subn(lambda match: str(int(match[0]) + _SHIFT), _text(value))
+    text, count = _YEAR.subn(lambda match: str(int(match[0]) + _YEAR_SHIFT), _text(value))
     if not count:
         return value
     return (read_date(text) or text) if isinstance(value, dt.date) else text

@@ -148,7 +148,7 @@ def _guess(dates: Sequence[_Date], heading: str, pattern: DatePattern, weekdays:
         return _Guess(_Strength.DEFAULT, dates[0])
     if is_thai or example.parts[2] == ".":
         return _Guess(_Strength.LIKELY, example)
-    return _by_style(example, heading, _by_sequence(dates, pattern))
+    return _guess_from_style(example, heading, _month_first_by_sequence(dates, pattern))
 
 
 def _only_order(date: _Date, weekday_text: str) -> bool | None:
@@ -164,7 +164,7 @@ def _only_order(date: _Date, weekday_text: str) -> bool | None:
     return fits[0] if len(fits) == 1 else None
 
 
-def _by_style(example: _Date, heading: str, sequence: bool | None) -> _Guess:  # noqa: FBT001
+def _guess_from_style(example: _Date, heading: str, sequence: bool | None) -> _Guess:  # noqa: FBT001
     """Weigh the signs of an American export against what the sequence of the dates suggests."""
     if _AM_PM.search(example.cell):
         strength = _Strength.DOUBTFUL if sequence is False else _Strength.LIKELY
@@ -177,7 +177,7 @@ def _by_style(example: _Date, heading: str, sequence: bool | None) -> _Guess:  #
     return _Guess(_Strength.DOUBTFUL if is_export else _Strength.DEFAULT, example, is_english and is_timestamp)
 
 
-def _by_sequence(dates: Sequence[_Date], pattern: DatePattern) -> bool | None:
+def _month_first_by_sequence(dates: Sequence[_Date], pattern: DatePattern) -> bool | None:
     """Return whether the month comes first, if only one order makes the dates clustered or chronological."""
     distinct = {date.parts[0]: date for date in dates}.values()
     readings = [[day for date in distinct if (day := date.read(month_first=order))] for order in (False, True)]

@@ -35,7 +35,7 @@ _AMERICAN: Final = re.compile(
 _MONTH_ONLY: Final = re.compile(rf"(?:เดือน\s*)?{_NAME}[\s\-/]*{_ERA}(\d{{4}}|\d{{2}})", re.IGNORECASE)
 _YEAR_ONLY: Final = re.compile(rf"(?:ปี(?!งบ)\s*)?{_ERA}(\d{{4}})")
 _SERIAL: Final = re.compile(r"\d{5}(?:\.\d+)?")  # Excel's serial number of a day, such as 46447.
-_SERIALS: Final = (15_000, 80_000)  # from 1941 to 2119
+_SERIAL_RANGE: Final = (15_000, 80_000)  # from 1941 to 2119
 _SAME_SOUND: Final = str.maketrans("ฏดณ", "ฎฎน")  # common misspellings, such as กรกฏาคม
 _MIN_MONTH_NAME_LENGTH: Final = 4  # The length of a spoken form such as "เมษา".
 _REMARK: Final = re.compile(r"(?<=.)\s*\((?!GMT|UTC)[^()]*\)$")  # "30 ก.ย. 2569 (เกษียณ)"
@@ -89,11 +89,11 @@ def _parse_date(text: str, *, month_first: bool) -> dt.date | None:
         day = match[2 if month_first else 1]
     elif match := _DATE_WITH_MONTH_NAME.fullmatch(text):
         year = match[3]
-        month = month_of(match[2])
+        month = month_number(match[2])
         day = match[1]
     elif match := _AMERICAN.fullmatch(text):
         year = match[3]
-        month = month_of(match[1])
+        month = month_number(match[1])
         day = match[2]
     else:
         return None
@@ -109,7 +109,7 @@ def read_date_cell(value: Value, *, month_first: bool = False) -> PartialDate | 
     elif _SERIAL.fullmatch(text):
         day = (
             common_era(serial_date)
-            if _SERIALS[0] < float(text) < _SERIALS[1] and (serial_date := date_of(float(text)))
+            if _SERIAL_RANGE[0] < float(text) < _SERIAL_RANGE[1] and (serial_date := date_of(float(text)))
             else None
         )
     else:
@@ -120,7 +120,7 @@ def read_date_cell(value: Value, *, month_first: bool = False) -> PartialDate | 
 def _parse_month_or_year(text: str) -> PartialDate | None:
     if len(text) > _MAX_LENGTH:
         return None
-    if (match := _MONTH_ONLY.fullmatch(text)) and (month := month_of(match[1])):
+    if (match := _MONTH_ONLY.fullmatch(text)) and (month := month_number(match[1])):
         first = _date(int(match[2]), month, 1)
         return PartialDate.of_month(first.year, month) if first else None
     if (match := _YEAR_ONLY.fullmatch(text)) and (first := _date(int(match[1]), 1, 1)):
@@ -133,7 +133,7 @@ def common_era(day: dt.date) -> dt.date | None:
     return _date(day.year, day.month, day.day)
 
 
-def month_of(word: str) -> int | None:
+def month_number(word: str) -> int | None:
     """Return the number of a month by its name: มกราคม, ม.ค., เมษา, Jan."""
     plain = word.replace(".", "").replace(" ", "").lower().translate(_SAME_SOUND)
     for names in (MONTHS, _THAI_ABBREVIATIONS):

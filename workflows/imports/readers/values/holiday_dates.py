@@ -9,7 +9,7 @@ from typing import Final
 
 from workflows.core.thai import MONTHS, canonical, tidy
 from workflows.imports.readers.values.date_order import writes_month_first
-from workflows.imports.readers.values.dates import month_of, read_date
+from workflows.imports.readers.values.dates import month_number, read_date
 from workflows.imports.readers.values.periods import read_days as read_days_between
 from workflows.imports.readers.values.weekdays import WEEKDAY, weekday_in
 
@@ -19,7 +19,7 @@ __all__ = [
     "is_day_only",
     "names_another_weekday",
     "names_day",
-    "names_no_such_day",
+    "names_nonexistent_day",
     "read_date",
     "read_days",
     "split_sentence",
@@ -75,7 +75,7 @@ def split_sentence(text: str) -> tuple[str, str] | None:
     return None
 
 
-def names_no_such_day(text: str) -> bool:
+def names_nonexistent_day(text: str) -> bool:
     """Return whether a text names a day that its month does not have, such as 31 June."""
     earlier = _LATE_DAY.sub("28", canonical(text))
     return not has_days(text) and has_days(earlier)
@@ -88,14 +88,16 @@ def is_day_only(text: str) -> bool:
 
 def names_day(text: str) -> bool:
     """Return whether a text contains a date, with or without its year."""
-    return any(map(month_of, _DAY_AND_WORD.findall(text))) or bool(_DAY_AND_NUMBER.fullmatch(text)) or has_days(text)
+    return (
+        any(map(month_number, _DAY_AND_WORD.findall(text))) or bool(_DAY_AND_NUMBER.fullmatch(text)) or has_days(text)
+    )
 
 
 def with_year(text: str, year_of: Callable[[int], int | None]) -> str:
     """Add the year to a date that lacks it. `year_of` gets its first month, and is only called for such a date."""
     if numeric := _DAY_AND_NUMBER.fullmatch(canonical(text)):
         text = f"{numeric[1]} {MONTHS[int(numeric[2]) - 1]}"
-    months = [(month, match.end()) for match in _DAY_AND_WORD.finditer(text) if (month := month_of(match[1]))]
+    months = [(month, match.end()) for match in _DAY_AND_WORD.finditer(text) if (month := month_number(match[1]))]
     if not months or _YEAR_FOLLOWS.match(text, months[-1][1]) or has_days(text):
         return text
     first_month = months[0][0]
@@ -123,7 +125,7 @@ def _is_only_dates(text: str) -> bool:
     word = _FIRST_WORD.match(text)
     if word is None or not read_days(text):
         return False
-    return not any(map(str.isalpha, word[1])) or word[1].startswith(("และ", "ถึง")) or month_of(word[1]) is not None
+    return not any(map(str.isalpha, word[1])) or word[1].startswith(("และ", "ถึง")) or month_number(word[1]) is not None
 
 
 def _consecutive_spans(day_list: re.Match[str], last: dt.date | None) -> list[Span]:

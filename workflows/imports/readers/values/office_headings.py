@@ -23,7 +23,7 @@ _WITHIN_TITLE: Final = re.compile(
 )
 _OTHER_ROLE: Final = re.compile("โดย|ณ |ที่มา|คำสั่ง|หนังสือ|ประชุม|อบรม|ส่ง|เรียน|หัวหน้า")  # the author, venue or addressee
 _NON_OFFICE_HEADING: Final = re.compile(r"(?:ราย|บัญชี|ทำเนียบ|ข้าราชการ|พนักงาน|ลูกจ้าง|ประเภท|ผู้บริหาร|ตำแหน่ง|ชุดที่|แผ่นที่|หน้า)")
-_GENERAL_SHEET: Final = re.compile(
+_GENERIC_SHEET_NAME: Final = re.compile(
     r"แผ่น|ชี[ตท]|ตาราง|ข้อมูล|บุคลากร|เจ้าหน้าที่|ผู้|หัวหน้า|รวม|ทั้งหมด|สรุป|สำเนา|แบบ|การตอบ|จังหวัด|[^ก-๙]*$|.*\d\d"
 )
 
@@ -33,7 +33,7 @@ def is_office(text: str) -> bool:
     return _OFFICE.match(canonical(text)) is not None
 
 
-def title_office(title: str) -> str | None:
+def office_in_title(title: str) -> str | None:
     """Return the office that a title or a sheet name states: `บัญชีรายชื่อข้าราชการ สำนักงานจังหวัดน่าน ปี 2570`."""
     text = _HEADCOUNT.sub("", _AFTER_OFFICE.sub("", _NUMBERED.sub("", tidy(title))))
     name = _OFFICE_LABEL.sub("", text)
@@ -43,10 +43,10 @@ def title_office(title: str) -> str | None:
     return match[0] if match and not _OTHER_ROLE.search(text, 0, match.start()) else None
 
 
-def sheet_office(name: str) -> str | None:
+def office_in_sheet_name(name: str) -> str | None:
     """Return a sheet name that may be the short name of an office, such as `ประมง` (fisheries)."""
-    office = heading_office(name)
-    return None if not office or is_province(office) or _GENERAL_SHEET.match(office) else office
+    office = office_in_heading(name)
+    return None if not office or is_province(office) or _GENERIC_SHEET_NAME.match(office) else office
 
 
 def split_office(text: str) -> tuple[str, str]:
@@ -59,7 +59,7 @@ def split_office(text: str) -> tuple[str, str]:
     return " ".join(words[:office_start]), " ".join(words[office_start:])
 
 
-def heading_office(text: str) -> str | None:
+def office_in_heading(text: str) -> str | None:
     """Return the office in a group heading, without numbering or headcount, or None for other headings."""
     name = _HEADCOUNT.sub("", _OFFICE_LABEL.sub("", _NUMBERED.sub("", tidy(text)))).rstrip(" :")
     return None if not name or _NON_OFFICE_HEADING.match(name) else name

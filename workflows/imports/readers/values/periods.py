@@ -12,7 +12,7 @@ from typing import Final
 
 from workflows.core.thai import canonical
 from workflows.imports.readers.sheets import Value
-from workflows.imports.readers.values.dates import PartialDate, month_of, read_date, read_date_cell
+from workflows.imports.readers.values.dates import PartialDate, month_number, read_date, read_date_cell
 
 _MAX_LENGTH: Final = 120
 _TO: Final = re.compile(r"\s*(?:[-–—~]|(?:จน)?ถึง(?:วันที่)?|\bto\b)\s*", re.IGNORECASE)
@@ -80,7 +80,7 @@ def _range_start(text: str, last: dt.date, *, month_first: bool) -> dt.date | No
     if (day := read_date(text, month_first=month_first)) is not None:
         return day
     match = _DAY_AND_MONTH.fullmatch(text)
-    month = month_of(match[2]) if match and match[2] else last.month
+    month = month_number(match[2]) if match and match[2] else last.month
     if match is None or month is None:
         return None
     year = last.year - 1 if month > last.month else last.year

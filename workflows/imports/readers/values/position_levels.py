@@ -15,16 +15,16 @@ _PROFESSIONAL_LEVELS: Final = (
 )
 # The grades of managers: primary, middle and higher.
 _GRADE: Final = "ต้น|กลาง|สูง"
-_SHORT: Final = "ปก|ชก|ชพ|ชช|ทว|ปง|ชง|อว|ทพ|อต|อส|บต|บส"
-_KIND: Final = r"(?:ประเภท\s*)?(?:(?:นัก)?(?:บริหาร|ปกครอง)|(?:ผู้)?อำนวยการ)(?:งาน\S+)?"
+_LEVEL_ABBREVIATIONS: Final = "ปก|ชก|ชพ|ชช|ทว|ปง|ชง|อว|ทพ|อต|อส|บต|บส"
+_MANAGEMENT_CATEGORY: Final = r"(?:ประเภท\s*)?(?:(?:นัก)?(?:บริหาร|ปกครอง)|(?:ผู้)?อำนวยการ)(?:งาน\S+)?"
 # Governors, heads of offices, directors and district chiefs.
 _LEADING_POST: Final = re.compile("(?:รอง)?ผู้ว่า|หัวหน้า|ผู้อำนวยการ|นายอำเภอ|ปลัดจังหวัด")
 _ENDINGS: Final = tuple(
     re.compile(pattern)
     for pattern in (
-        rf"\s*\(?\s*{_KIND}\s*(?:ระดับ)?\s*(?:{_GRADE})\s*\)?$",
+        rf"\s*\(?\s*{_MANAGEMENT_CATEGORY}\s*(?:ระดับ)?\s*(?:{_GRADE})\s*\)?$",
         rf"\s*\(?\s*ระดับ\s*(?:{_GRADE}|{_PROFESSIONAL_LEVELS}|\d+)\s*\)?$",
-        rf"(?:\s+|\s*\()(?:{_GRADE}|{_PROFESSIONAL_LEVELS}|(?:{_SHORT})\.?)\s*\)?$",
+        rf"(?:\s+|\s*\()(?:{_GRADE}|{_PROFESSIONAL_LEVELS}|(?:{_LEVEL_ABBREVIATIONS})\.?)\s*\)?$",
         rf"(?<=จังหวัด)(?:{_GRADE})$|(?<!ผู้)(?<!ศูนย์)(?<!ห้อง)(?<!ชุด)(?:{_PROFESSIONAL_LEVELS})$",
     )
 )

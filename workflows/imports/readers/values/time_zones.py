@@ -6,7 +6,7 @@ import datetime as dt
 import re
 from typing import Final
 
-_HOURS: Final = {
+_UTC_OFFSET_HOURS: Final = {
     "Z": 0,
     "GMT": 0,
     "UTC": 0,
@@ -34,7 +34,7 @@ _HOURS: Final = {
 }
 _TIME: Final = re.compile(
     r"(?P<separator>[T ])(?P<hour>\d{1,2})[:.](?P<minute>\d\d)(?P<second>[:.]\d\d(?:\.\d+)?)? ?"
-    rf"(?P<half>[AP]\.?M\.?|ก่อนเที่ยง|หลังเที่ยง)?(?:น\.)? ?\(?(?P<zone>{'|'.join(_HOURS)})? ?"
+    rf"(?P<half>[AP]\.?M\.?|ก่อนเที่ยง|หลังเที่ยง)?(?:น\.)? ?\(?(?P<zone>{'|'.join(_UTC_OFFSET_HOURS)})? ?"
     r"(?:(?P<sign>[-+−])(?P<hours>[01]?\d):?(?P<minutes>[0-5]\d)?)?\)?(?: ?[(\[].*)?$",
     re.IGNORECASE,
 )
@@ -65,5 +65,5 @@ def thai_day(day: dt.date, timestamp: str) -> dt.date:
     if match["sign"]:
         offset = (60 * int(match["hours"]) + int(match["minutes"] or 0)) * (1 if match["sign"] == "+" else -1)
     else:
-        offset = 60 * _HOURS[match["zone"].upper()]
-    return day + dt.timedelta(hours=hour + _HOURS["ICT"], minutes=int(match["minute"]) - offset)
+        offset = 60 * _UTC_OFFSET_HOURS[match["zone"].upper()]
+    return day + dt.timedelta(hours=hour + _UTC_OFFSET_HOURS["ICT"], minutes=int(match["minute"]) - offset)

@@ -9,7 +9,7 @@ import re
 from typing import Final
 
 from workflows.core.fiscal_years import to_common_year
-from workflows.core.thai import canonical, whole_year
+from workflows.core.thai import canonical, expand_short_year
 from workflows.imports.readers.sheets import Value, format_cell_value, normalize_full_width
 from workflows.imports.readers.values.dates import BUDDHIST_FROM
 
@@ -27,8 +27,8 @@ _YEARS_IN_TEXT: Final = re.compile(
 _GROUPED: Final = re.compile(r"(?<=^2)[, ](?=[05]\d\d(?:\.0+)?\*?$)")  # A thousands separator, as in 2,571.
 _SHORT: Final = re.compile(r"[4-9]\d\**")
 _MAX_LENGTH: Final = 60
-_FIRST = 1900
-_LAST = 2199
+_MIN_YEAR = 1900
+_MAX_YEAR = 2199
 
 
 def read_year(value: Value) -> int | None:
@@ -40,10 +40,10 @@ def read_year(value: Value) -> int | None:
     match = _YEAR.fullmatch(text) if len(text) <= _MAX_LENGTH else None
     if match is None:
         return None
-    year = whole_year(int(match["year"]))
+    year = expand_short_year(int(match["year"]))
     if year >= BUDDHIST_FROM:
         year = to_common_year(year)
-    return year if _FIRST <= year <= _LAST else None
+    return year if _MIN_YEAR <= year <= _MAX_YEAR else None
 
 
 def read_typed_year(text: str) -> int | None:

@@ -8,7 +8,14 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import Final
 
-from workflows.imports.readers.figures import COMMON_WORDS, NUMBER, OF_PROVINCE, REMARK, YEAR, field_finder
+from workflows.imports.readers.figures import (
+    COMMON_HEADING_PATTERNS,
+    OF_PROVINCE,
+    REMARK,
+    ROW_NUMBER,
+    YEAR,
+    field_finder,
+)
 from workflows.imports.readers.pipeline.layouts import TableKind
 from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, format_cell_value
 from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetTable, find_tables, plain_heading
@@ -38,8 +45,8 @@ _MONEY_WORDS: Final = rf"(?:{_MONEY}|{_MONEY_QUALIFIERS})*+"
 _HEADING_PATTERNS: Final = (
     *(
         field_and_pattern
-        for field_and_pattern in COMMON_WORDS
-        if field_and_pattern[0] in (NUMBER, YEAR, REMARK, OF_PROVINCE)
+        for field_and_pattern in COMMON_HEADING_PATTERNS
+        if field_and_pattern[0] in (ROW_NUMBER, YEAR, REMARK, OF_PROVINCE)
     ),
     (YEAR, r"fy|budgetyear"),
     (UNIT, r"(?:ชื่อ)?หน่วย(?:งาน)?(?:ที่)?(?:ขอ|ได้)?รับงบ(?:ประมาณ)?|(?:จังหวัด(?:และ)?)?กลุ่มจังหวัด(?:จังหวัด)?"),
@@ -105,8 +112,8 @@ TABLE_KIND: Final = TableKind(
     field_of=field_of,
     is_enough=_is_enough,
     detect=_detect,
-    fields=(TEXT, MONEY, PROJECT, CATEGORY, CODE, UNIT, OFFICE, YEAR, NUMBER),
-    required=TEXT,
-    ignored=REMARK,
+    fields=(TEXT, MONEY, PROJECT, CATEGORY, CODE, UNIT, OFFICE, YEAR, ROW_NUMBER),
+    required_field=TEXT,
+    ignored_field=REMARK,
     text_fields=(PROJECT,),
 )

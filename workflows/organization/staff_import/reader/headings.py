@@ -22,8 +22,8 @@ from workflows.imports.readers.values.office_headings import is_office
 from workflows.imports.readers.values.periods import is_open_ended
 
 NAME = "name"
-FIRST = "first"
-LAST = "last"
+FIRST_NAME = "first"
+LAST_NAME = "last"
 TITLE = "title"
 NAME_POSITION = "name_position"
 POSITION = "position"
@@ -37,7 +37,7 @@ END = "to"
 PERIOD = "period"
 NUMBER = "number"
 REPORTED_AS: Final = {
-    **dict.fromkeys((FIRST, LAST, NAME_POSITION), NAME),
+    **dict.fromkeys((FIRST_NAME, LAST_NAME, NAME_POSITION), NAME),
     **dict.fromkeys((LEVEL, POSITION_UNIT), POSITION),
     GROUP: UNIT,
     PERIOD: START,
@@ -47,8 +47,8 @@ REASON_HEADINGS: Final = {"th": "เหตุที่ยังไม่ได�
 """The last heading in a workbook of rejected rows, by language. It identifies that workbook when it is uploaded."""
 HEADINGS: Final = {
     NAME: "ชื่อ - สกุล",
-    FIRST: "ชื่อตัว",
-    LAST: "นามสกุล",
+    FIRST_NAME: "ชื่อตัว",
+    LAST_NAME: "นามสกุล",
     TITLE: "คำนำหน้า",
     NAME_POSITION: "ชื่อ - สกุล / ตำแหน่ง",
     POSITION: "ตำแหน่ง",
@@ -81,8 +81,8 @@ _HEADING_RULES: Final = (  # The first match wins. Headings are compared without
     (NAME_POSITION, r"^ชื่อ.*สกุล.*(?:และ)?ตำแหน่ง|^name.*position"),
     (POSITION_UNIT, r"^ตำแหน่ง.*(?:สังกัด|หน่วยงาน|ส่วนราชการ)"),
     (TITLE, r"^คำนำ(?:หน้า)?|^ชื่อ(?:นาม)?สกุลคำนำ|^(?:ยศ|title|prefix)"),
-    (LAST, r"^(?:(?:ชื่อ(?:นาม)?สกุล)?(?:นาม)?สกุล|lastname|surname|familyname)$"),
-    (FIRST, r"^(?:ชื่อตัว|ชื่อจริง|firstname|givenname)$"),
+    (LAST_NAME, r"^(?:(?:ชื่อ(?:นาม)?สกุล)?(?:นาม)?สกุล|lastname|surname|familyname)$"),
+    (FIRST_NAME, r"^(?:ชื่อตัว|ชื่อจริง|firstname|givenname)$"),
     (PERIOD, r"^(?:ระยะเวลา|ช่วงเวลา|ช่วงวันที่|วาระ|period|term)|ดำรงตำแหน่งระหว่าง|ตั้งแต่.*ถึง"),
     (END, r"^(?:จน)?ถึง|^(?:วัน|วันที่)?(?:สิ้นสุด|พ้น|ครบวาระ|หมดวาระ)|^(?:to|until|end(?:date)?)$"),
     (START, r"ตั้งแต่|^(?:from|since|start(?:date)?)$"),
@@ -106,9 +106,9 @@ def field_of(heading: str) -> str | None:
     return None if field == _OTHER else field
 
 
-def is_enough(fields: Collection[str]) -> bool:
+def has_required_fields(fields: Collection[str]) -> bool:
     """Return whether these fields make a staff list, which needs a name and at least one other field."""
-    return bool({NAME, NAME_POSITION, FIRST} & set(fields)) and len(set(fields)) > 1
+    return bool({NAME, NAME_POSITION, FIRST_NAME} & set(fields)) and len(set(fields)) > 1
 
 
 def is_person(row: SheetRow) -> bool:
@@ -124,12 +124,12 @@ def with_inferred_columns(table: SheetTable) -> SheetTable:
     """Refine the meaning of a table's columns by their neighbours and their cells."""
     table = _with_ticks(table)
     columns = {column.at: column for column in table.columns}
-    name_columns = table.of_field(NAME)
+    name_columns = table.columns_with_field(NAME)
     fields: dict[int, str | None] = {}
     # Next to ชื่อ, ชื่อสกุล is the surname.
     if len(name_columns) > 1 and plain_heading(columns[name_columns[0]].heading) == "ชื่อ":
-        fields = {**dict.fromkeys(name_columns), name_columns[0]: FIRST, name_columns[1]: LAST}
-    if not table.of_field(EMAIL):  # such as "ช่องทางติดต่อ"
+        fields = {**dict.fromkeys(name_columns), name_columns[0]: FIRST_NAME, name_columns[1]: LAST_NAME}
+    if not table.columns_with_field(EMAIL):  # such as "ช่องทางติดต่อ"
         unavailable = {column.at for column in table.columns if column.field} | set(table.sheet.hidden_columns)
         inferred = _infer_fields(table.rows[:_SAMPLE_ROWS])
         fields |= {index: EMAIL for index, field in inferred.items() if field == EMAIL and index not in unavailable}

@@ -30,7 +30,7 @@ from workflows.organization.staff_import.reader.headings import (
     NAME,
     REASON_HEADINGS,
     field_of,
-    is_enough,
+    has_required_fields,
     is_person,
     table_from_content,
     with_inferred_columns,
@@ -120,11 +120,13 @@ def _holds_rejected_rows(table: SheetTable) -> bool:
 
 
 def _tables_of(sheet: Sheet) -> list[SheetTable]:
-    tables = find_tables(sheet, field_of, is_enough, is_person) or filter(None, [table_from_content(sheet)])
+    tables = find_tables(sheet, field_of, has_required_fields, is_person) or filter(None, [table_from_content(sheet)])
     return [*map(with_inferred_columns, tables)]
 
 
-_KIND: Final = TableKind(field_of=field_of, is_enough=is_enough, detect=_tables_of, fields=FIELDS, required=NAME)
+_KIND: Final = TableKind(
+    field_of=field_of, is_enough=has_required_fields, detect=_tables_of, fields=FIELDS, required_field=NAME
+)
 
 
 def _read(opened: OpenedFile, interpreter: Interpreter, *, province: str, name: str) -> Reading[StaffLine]:

@@ -16,15 +16,15 @@ from typing import Final
 
 from workflows.core.thai import canonical, shortened, tidy
 from workflows.imports.readers.cells.ditto import Dittos, is_ditto, without_stray_quote
-from workflows.imports.readers.cells.ticks import several_answers, ticked
+from workflows.imports.readers.cells.ticks import several_answers, ticked_headings
 from workflows.imports.readers.context import Title, ask_context, decide_context, titles_of
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.hidden_data import find_skipped_columns, row_findings
+from workflows.imports.readers.hidden_data import find_skipped_columns, hidden_row_findings
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.merged_cells import filled_down
 from workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
 from workflows.imports.readers.pasted import is_running_number
-from workflows.imports.readers.personal_numbers import find_number, mask_numbers, without_number
+from workflows.imports.readers.personal_numbers import find_personal_number, mask_numbers, without_number
 from workflows.imports.readers.pipeline.row_roles import RowTally
 from workflows.imports.readers.sheets import FORMULA_ERRORS, SheetRow, Value, column_to_letters, format_cell_value
 from workflows.imports.readers.tables import SheetTable, plain_heading
@@ -34,11 +34,11 @@ from workflows.imports.readers.values.dates import PartialDate, read_date_cell
 from workflows.imports.readers.values.emails import find_addresses
 from workflows.imports.readers.values.name_titles import full_title, is_title, split_title
 from workflows.imports.readers.values.office_headings import (
-    heading_office,
     is_office,
-    sheet_office,
+    office_in_heading,
+    office_in_sheet_name,
+    office_in_title,
     split_office,
-    title_office,
 )
 from workflows.imports.readers.values.periods import is_dash, is_open_ended, read_period
 from workflows.imports.readers.values.person_names import is_vacant, people_in, split_name, split_position
@@ -70,29 +70,29 @@ class PeopleReader:
         date_columns = [
             index
             for field in (known_headings.START, known_headings.END, known_headings.PERIOD)
-            for index in table.of_field(field)
+            for index in table.columns_with_field(field)
         ]
         table = with_restored_dates(table, date_columns, tally.interpreter)
         skipped_columns, findings = find_skipped_columns(table)
-        self._left_out = skipped_columns | set(table.sheet.hidden_columns)
-        self.findings = [*findings, *row_findings(table)]
+        self._excluded_columns = skipped_columns | set(table.sheet.hidden_columns)
+        self.findings = [*findings, *hidden_row_findings(table)]
         self._table = table
         self._sheet = table.sheet
         self._tally = tally
         self._fields = {
-            column.field: table.of_field(column.field)
+            column.field: table.columns_with_field(column.field)
             for column in table.columns
             if column.field in known_headings.HEADINGS
         }
-        self._field_at = {index: field for field, columns in self._fields.items() for index in columns}
+        self._field_by_column = {index: field for field, columns in self._fields.items() for index in columns}
         self._ticks = {
             field: tick_columns
             for tick, field in known_headings.TICKED.items()
-            if (tick_columns := table.of_field(tick))
+            if (tick_columns := table.columns_with_field(tick))
         }
         self._name_columns = {
             index
-            for field in (known_headings.NAME, known_headings.FIRST, known_headings.NAME_POSITION)
+            for field in (known_headings.NAME, known_headings.FIRST_NAME, known_headings.NAME_POSITION)
             for index in self._columns_of(field)
         }
         self._headings = {column.at: column.heading for column in table.columns}
@@ -112,7 +112,7 @@ class PeopleReader:
         self._resolved: dict[int, Value] = {}  # the current row, with merged cells and ditto marks filled in
         self._office = self._office_from_title()
         self._month_first = {
-            self._field_at[index] for index in month_first_columns(table, date_columns, tally.interpreter)
+            self._field_by_column[index] for index in month_first_columns(table, date_columns, tally.interpreter)
         }
 
     def lines(self) -> list[StaffLine]:
@@ -131,7 +131,7 @@ class PeopleReader:
 
     def _with_sheet_office(self, lines: list[StaffLine]) -> list[StaffLine]:
         """Propose the sheet's name as the office if nothing else names one."""
-        guess = sheet_office(self._sheet.name or "")
+        guess = office_in_sheet_name(self._sheet.name or "")
         if not guess or not lines or self._has_office_column() or any(line.unit for line in lines):
             return lines
         office = ask_context(self._tally.interpreter, self._table, known_headings.UNIT, guess, "sheet_office")
@@ -157,7 +157,7 @@ class PeopleReader:
             }
             cell_texts = list(texts.values())
             heading = None
-            in_signature_block = is_signature(cell_texts, is_signed=in_signature_block) or (
+            in_signature_block = is_signature(cell_texts, in_signature_block=in_signature_block) or (
                 is_signer(cell_texts) and self._name_columns.isdisjoint(texts)
             )
             if cell_texts and is_total(cell_texts):
@@ -187,7 +187,7 @@ class PeopleReader:
             elif role is RowRole.HEADING:
                 heading = heading or " ".join(cell_texts)
                 if (is_office(heading) or not self._columns_of(known_headings.UNIT)) and (
-                    office := heading_office(heading)
+                    office := office_in_heading(heading)
                 ):
                     records.append(self._without_numbers(RowLocation(self._sheet.name, row.number), "unit", office))
         return records
@@ -207,7 +207,7 @@ class PeopleReader:
         number_column = next(iter(self._columns_of(known_headings.NUMBER)), None)
         if isinstance(above, str) or number_column in texts:
             return None
-        joined_row = join_rows(above, row, texts, self._field_at)
+        joined_row = join_rows(above, row, texts, self._field_by_column)
         if joined_row is None or not self._tally.may_join(row, number_column):
             return None
         self._tally.assign(row, RowRole.DATA)
@@ -223,7 +223,7 @@ class PeopleReader:
         """Return the office of a list that names it only in its title or sheet name."""
         if self._has_office_column():
             return None
-        named = (Title(office, source) for text, source in titles_of(self._table) if (office := title_office(text)))
+        named = (Title(office, source) for text, source in titles_of(self._table) if (office := office_in_title(text)))
         return decide_context(self._tally.interpreter, self._table, known_headings.UNIT, next(named, None)) or None
 
     def _values_by_field(self, row: SheetRow) -> RowValues:
@@ -247,7 +247,7 @@ class PeopleReader:
                 elif value is not None and (index in self._name_columns or not is_dash(value)):
                     row_values.setdefault(field, value)
         for field, columns in self._ticks.items():
-            answers = ticked(
+            answers = ticked_headings(
                 {self._headings[index]: format_cell_value(self._resolved_value(row, index)) for index in columns}
             )
             if len(answers) > 1:
@@ -270,7 +270,7 @@ class PeopleReader:
         at = RowLocation(self._sheet.name, row.number)
         name = " ".join(
             format_cell_value(row_values[field])
-            for field in (known_headings.NAME, known_headings.FIRST, known_headings.LAST)
+            for field in (known_headings.NAME, known_headings.FIRST_NAME, known_headings.LAST_NAME)
             if row_values.get(field)
         )
         name = name or format_cell_value(row_values.get(known_headings.NAME_POSITION))
@@ -344,7 +344,7 @@ class PeopleReader:
 
     def _without_numbers(self, at: RowLocation, field: str, text: str) -> str:
         """Return a text on one line. A personal number in it, such as a phone number, is reported and removed."""
-        personal_number = find_number(text)
+        personal_number = find_personal_number(text)
         if personal_number is None:
             return self._tidy(text)
         self.findings.append(ReaderFinding(code=Code.PERSONAL_DATA, at=at, field=field, kind=personal_number[0]))
@@ -384,7 +384,7 @@ class PeopleReader:
         cells: dict[str, str] = {}
         for index in range(max(len(row.values), *(index + 1 for index in self._headings))):
             value = self._resolved.get(index, row.values[index] if index < len(row.values) else None)
-            if index not in self._left_out and (index in self._headings or value is not None):
+            if index not in self._excluded_columns and (index in self._headings or value is not None):
                 heading = self._headings.get(index) or column_to_letters(index)
                 cells[f"{heading} ({column_to_letters(index)})" if heading in cells else heading] = mask_numbers(
                     format_cell_value(value)
@@ -397,7 +397,7 @@ class PeopleReader:
         name = f"{line.title or ''}{line.name}" if line.name else ""
         for fields, text in (
             ((known_headings.UNIT, known_headings.GROUP, known_headings.POSITION_UNIT), line.unit),
-            ((known_headings.NAME, known_headings.FIRST, known_headings.NAME_POSITION), name),
+            ((known_headings.NAME, known_headings.FIRST_NAME, known_headings.NAME_POSITION), name),
             ((known_headings.EMAIL,), line.email),
         ):
             headings = [self._headings[index] for field in fields for index in self._columns_of(field)]
@@ -459,12 +459,14 @@ def join_rows(above: SheetRow, row: SheetRow, texts: Mapping[int, str], fields: 
         if (
             is_ditto(text)
             or is_ditto(before)
-            or field in {known_headings.NUMBER, known_headings.TITLE, known_headings.FIRST}
+            or field in {known_headings.NUMBER, known_headings.TITLE, known_headings.FIRST_NAME}
         ):
             return None
         if field in {known_headings.NAME, known_headings.NAME_POSITION}:
             name_cell_has_position = {known_headings.POSITION, known_headings.POSITION_UNIT}.isdisjoint(fields.values())
-            separator = _name_separator(before, text, is_numbered=is_numbered, has_position=name_cell_has_position)
+            separator = _name_separator(
+                before, text, is_numbered=is_numbered, name_cell_has_position=name_cell_has_position
+            )
         elif not before:
             separator = None if len(texts) == 1 and (is_office(text) or index == 0) else ""
         else:
@@ -475,7 +477,7 @@ def join_rows(above: SheetRow, row: SheetRow, texts: Mapping[int, str], fields: 
     return SheetRow(above.number, values)
 
 
-def _name_separator(before: str, text: str, *, is_numbered: bool, has_position: bool) -> str | None:
+def _name_separator(before: str, text: str, *, is_numbered: bool, name_cell_has_position: bool) -> str | None:
     """Return the separator with which `text` continues a name, or None if it does not.
 
     A name is continued by a missing surname, or by the position if that has no column of its own.
@@ -485,7 +487,7 @@ def _name_separator(before: str, text: str, *, is_numbered: bool, has_position: 
         return None
     if " " not in split_name(before)[1]:
         return " " if is_numbered and not title and " " not in text.removeprefix("ณ ") else None
-    if not has_position:
+    if not name_cell_has_position:
         return None
     if split_position(before)[1]:
         return "" if _CONTINUATION.match(text) else None
@@ -539,5 +541,5 @@ def group_heading(
     ((index, text),) = cells
     if index not in name_columns:
         return text if len(texts) == 1 else None
-    is_person = split_title(text)[0] is not None or (" " in text and heading_office(text) is not None)
+    is_person = split_title(text)[0] is not None or (" " in text and office_in_heading(text) is not None)
     return None if is_person and not is_office(text) else text

@@ -13,7 +13,7 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of
-from workflows.organization.positions.capacities import names_of
+from workflows.organization.positions.capacities import names_of_people
 from workflows.organization.units import get_unit
 from workflows.participation.committees.minutes_format import MinutesFormat
 from workflows.participation.committees.models import AgendaItem, AgendaSection, Meeting, Member
@@ -39,7 +39,7 @@ def build_minutes(session: Session, meeting: Meeting, today: dt.date, minutes_fo
     blocks = [*_attendance_blocks(meeting), Heading(f"เริ่มประชุมเวลา {meeting.starts:%H.%M} น.")]
     blocks += _agenda_blocks(meeting, minutes_format)
     ends = f"{meeting.ends:%H.%M}" if meeting.ends else "." * 15
-    names = names_of(session, [meeting.recorded_by, meeting.signed_by])
+    names = names_of_people(session, [meeting.recorded_by, meeting.signed_by])
     blocks += [Heading(f"เลิกประชุมเวลา {ends} น."), f"ผู้จดรายงานการประชุม: {names.get(meeting.recorded_by, _BLANK)}"]
     blocks.append(f"ผู้ตรวจรายงานการประชุม: {names.get(meeting.signed_by, _BLANK)}")
     if meeting.signed_at:

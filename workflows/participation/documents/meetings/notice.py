@@ -13,11 +13,11 @@ from workflows.core.fiscal_years import fiscal_year
 from workflows.organization.roles import split_group
 from workflows.organization.units import get_unit
 from workflows.participation.committees.models import Meeting, MeetingStage
-from workflows.participation.committees.permissions import head_of, secretary_of
+from workflows.participation.committees.permissions import chair_position, secretary_position
 from workflows.participation.documents.meetings.minutes import HEADINGS
 from workflows.plans.documents.form_versions import style_in_force
 from workflows.plans.documents.official_letters.context import (
-    BODIES,
+    BODY_NAMES,
     format_date_or_blank,
     format_meeting_time,
     format_time_or_blank,
@@ -30,7 +30,7 @@ from workflows.plans.documents.rendering.letter_layout import LetterFacts
 from workflows.plans.documents.rendering.style import DocumentStyle
 
 
-def notice_of(read: UnitOfWork, meeting: Meeting) -> LetterOrder:
+def build_meeting_notice(read: UnitOfWork, meeting: Meeting) -> LetterOrder:
     """Return a meeting's notice with its agenda, or the notice of its cancellation.
 
     The office's registry adds the letter's running number.
@@ -43,11 +43,11 @@ def notice_of(read: UnitOfWork, meeting: Meeting) -> LetterOrder:
     year = fiscal_year(meeting.day)
     dated = day_of(as_of) if is_cancelled else meeting.called_on
     letterhead = unit_letterhead(session, unit, as_of)
-    signer, post = signatory(read, head_of(unit), letterhead, as_of)
+    signer, post = signatory(read, chair_position(unit), letterhead, as_of)
     placeholders: FieldValues = {
         "เจ้าของแผน": get_unit(session, unit).name_th,
         "ปีงบประมาณ": str(year),
-        "คณะกรรมการ": BODIES[split_group(secretary_of(unit))[0]],
+        "คณะกรรมการ": BODY_NAMES[split_group(secretary_position(unit))[0]],
         "เลขที่": format_letter_number("", letterhead.prefix, is_circular=True),
         "วันที่": format_date_or_blank(dated),
         "ส่วนราชการ": letterhead.address,

@@ -28,7 +28,7 @@ from workflows.plans.editions.printed_documents import find_substituted_roles
 from workflows.plans.editions.submission_package import plan_level_files
 from workflows.plans.handover.shown_content import parse_shown_editions
 from workflows.plans.models import PlanFile
-from workflows.plans.states import NAMING_PEOPLE, EditionState, FileRole
+from workflows.plans.states import PERSONAL_DATA_FILE_ROLES, EditionState, FileRole
 
 if TYPE_CHECKING:
     from pypdf import PdfReader, PdfWriter
@@ -72,7 +72,7 @@ def edition_documents(
                 )
                 load = partial(bytes, stored_book) if stored_book else _content_printer(session, file, store, site, now)
                 yield PackDocument(document.title, load)
-            elif file.role not in NAMING_PEOPLE and not file.withheld:
+            elif file.role not in PERSONAL_DATA_FILE_ROLES and not file.withheld:
                 fits = file.media_type == "application/pdf" and file.size <= MAX_BYTES
                 # Calling `bytes` returns no content, so the file is listed as omitted.
                 yield PackDocument(file.name, partial(_read_stored_file, store, file.sha256) if fits else bytes)

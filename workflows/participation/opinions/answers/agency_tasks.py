@@ -31,10 +31,10 @@ from workflows.participation.opinions.models import OpinionAssignment
 from workflows.participation.opinions.rounds import Round, lock_round_for_editing, record_action, round_of
 from workflows.plans.content.assignments.assign_parts import assignable_offices
 from workflows.plans.content.assignments.submit_parts import notify_about_part
-from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.editions.lifecycle import planner_group_of
 from workflows.plans.models import Consultation, OpinionGroup
 from workflows.processes.bindings.binding import ActionEffects, Binding
-from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task
+from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -46,12 +46,12 @@ _REASSIGNED_REASON: Final = "ผู้จัดทำแผนมอบหมา
 _ROUND_ENDED_REASON: Final = "การตอบความเห็นของการรับฟังครั้งนี้สิ้นสุดแล้ว"
 _ROUND_ENDED_AT: Final = func.coalesce(OpinionAssignment.stopped_at, Consultation.answered_at, Consultation.closed_at)
 ANSWER: Final = Action("opinions.answer", "answer_groups")
-_ANSWERS: Final = Reason(
+_STEP_REQUIRED_REASON: Final = Reason(
     Ground.RECORD,
     "An office answers the opinions that it was given at this step, or gives them back.",
     "หน่วยงานตอบหรือส่งคืนความเห็นที่ได้รับมอบหมายที่ขั้นตอนนี้",
 )
-_OFFICE: Final = Reason(
+_FIXED_ROLE_REASON: Final = Reason(
     Ground.PRIVACY,
     "Only the office that was given the opinions may read and answer them.",
     "เฉพาะหน่วยงานที่ได้รับมอบหมายเท่านั้นที่อ่านและตอบความเห็นเหล่านั้นได้",
@@ -189,7 +189,7 @@ def _accept_answers(acting: ActorContext, assignment: OpinionAssignment, event: 
         "left": str(unanswered),
     }
     notify_about_part(
-        session, round_.document, drafters_of(round_.document), facts, instance_id=assignment.run, now=acting.now
+        session, round_.document, planner_group_of(round_.document), facts, instance_id=assignment.run, now=acting.now
     )
 
 
@@ -201,7 +201,7 @@ def _delete_completed_assignment(
 
 
 OFFICE_ANSWERS: Final[Binding[OpinionAssignment]] = Binding(
-    single_task(ANSWERS_OF_AN_OFFICE, ANSWER, _ANSWERS, FixedRole(ANSWER, _OFFICE)),
+    single_task_contract(ANSWERS_OF_AN_OFFICE, ANSWER, _STEP_REQUIRED_REASON, FixedRole(ANSWER, _FIXED_ROLE_REASON)),
     OpinionAssignment.run,
     {ANSWER: ActionEffects(completed=_accept_answers)},
     ended=_delete_completed_assignment,

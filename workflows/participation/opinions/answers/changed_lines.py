@@ -19,7 +19,7 @@ from workflows.participation.opinions.public_queries import format_places, passa
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Issue, Need, Project
 from workflows.plans.content.objects.tree import Content
 
-BASELINE: Final = "ค่าฐาน"
+BASELINE_LABEL: Final = "ค่าฐาน"
 _PARAGRAPH: Final = "ข้อความ"
 _MIN_SIMILARITY: Final = 0.8  # A new line that is this similar to a removed line counts as restoring it.
 
@@ -39,7 +39,7 @@ def changed_lines(old: Content | None, new: Content | None, uid: str) -> list[Ch
 
     Differences in spacing, or between Thai and Arabic digits, are ignored.
     """
-    return diff_lines(lines_of(old, uid), lines_of(new, uid))
+    return diff_lines(public_lines_of(old, uid), public_lines_of(new, uid))
 
 
 def diff_lines(old: LinesByLabel, new: LinesByLabel) -> list[ChangedLine]:
@@ -97,20 +97,24 @@ def money_line(year: int, satang: int) -> ChangedLine:
     return ChangedLine(f"งบประมาณปี {to_buddhist_year(year)}", "", format_thai_baht(satang) if satang else "")
 
 
-def lines_of(content: Content | None, uid: str) -> LinesByLabel:
+def public_lines_of(content: Content | None, uid: str) -> LinesByLabel:
     """Return the public lines of an object by label. An object that is absent has none."""
     if content is None or uid not in content.items:
         return {}
     body = content.items[uid].body
-    labelled_texts = [("ชื่อ", body.called), *_labelled_fields(body), *((_PARAGRAPH, text) for text in passages_of(body))]
+    labelled_texts = [
+        ("ชื่อ", body.display_name),
+        *_labelled_fields(body),
+        *((_PARAGRAPH, text) for text in passages_of(body)),
+    ]
     if isinstance(body, Project | Activity):
         years = (money_line(year, satang) for year, satang in content.money(uid).items())
         labelled_texts += [(line.label, line.now) for line in years if line.now] or [("งบประมาณ", "ยังไม่ได้ตั้งงบประมาณ")]
-        for part in content.within(uid)[1:]:
+        for part in content.subtree(uid)[1:]:
             facts = (f"{label} {text}" for label, text in _labelled_fields(part.body) if text)
             satang = sum(content.money(part.uid).values())
             description = " · ".join(
-                filter(None, [part.body.called, *facts, format_thai_baht(satang) if satang else ""])
+                filter(None, [part.body.display_name, *facts, format_thai_baht(satang) if satang else ""])
             )
             labelled_texts.append(("กิจกรรม" if isinstance(part.body, Activity) else "ตัวชี้วัด", description))
     lines: dict[str, list[str]] = {}
@@ -142,7 +146,7 @@ def _labelled_fields(body: Body) -> Iterator[tuple[str, str]]:
         yield "ลำดับความเร่งด่วน", str(body.urgency or "")
     elif isinstance(body, Indicator):
         yield from (("หน่วยวัด", body.unit), ("วิธีคำนวณ", body.formula), ("แหล่งข้อมูล", body.source))
-        yield BASELINE, format_trimmed(body.baseline.value) if body.baseline else ""
+        yield BASELINE_LABEL, format_trimmed(body.baseline.value) if body.baseline else ""
         for yearly_value in body.values:
             if yearly_value.target is not None:
                 yield f"ค่าเป้าหมายปี {to_buddhist_year(yearly_value.year)}", format_trimmed(yearly_value.target)

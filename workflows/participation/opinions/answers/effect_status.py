@@ -23,9 +23,9 @@ from workflows.core.thai import canonical
 from workflows.participation.opinions.answers.changed_lines import (
     ChangedLine,
     diff_lines,
-    lines_of,
     lost_lines,
     money_line,
+    public_lines_of,
 )
 from workflows.participation.opinions.answers.effects import ConsultationDiff
 from workflows.participation.opinions.models import LossReason
@@ -75,13 +75,13 @@ class EffectStatus:
     edition: int
     is_approved: bool
     lines: Sequence[ChangedLine] = ()  # `was` is what the answer promised, `now` what the edition says.
-    loss: str = ""  # A hash that identifies how the effect was lost. It is empty unless the effect is lost.
+    loss_hash: str = ""  # A hash that identifies how the effect was lost. It is empty unless the effect is lost.
     reason: str = ""
 
     @property
     def needs_reason(self) -> bool:
         """Whether the effect is lost and no reason has been recorded."""
-        return bool(self.loss) and not self.reason
+        return bool(self.loss_hash) and not self.reason
 
 
 def current_edition(session: Session, document: Document) -> int | None:
@@ -106,7 +106,7 @@ class EffectCheck:
         status = EffectStatus(state, self.edition, self._is_approved, lines)
         if state in _LOST:
             loss = hashlib.sha256(orjson.dumps([state, [line.now for line in lines]])).hexdigest()
-            return replace(status, loss=loss, reason=self._reasons.get((effect.id, loss), ""))
+            return replace(status, loss_hash=loss, reason=self._reasons.get((effect.id, loss), ""))
         is_newer = self.edition != self._published.edition and effect.kind != EffectKind.OBSERVATION
         return (
             status if self._is_approved or is_newer or state in {EffectState.UNCHANGED, EffectState.PRESENT} else None
@@ -164,13 +164,13 @@ class EffectCheck:
         may_be_withdrawn = measures_in(
             content.items[uid] for content in self._contents if content and uid in content.items
         )
-        if not self._checked.is_unsent and not may_be_withdrawn:
+        if not self._checked.is_draft_edition and not may_be_withdrawn:
             _comparison_cache.put(key, comparison)
         return comparison
 
     def _compare_books(self) -> EffectState:
-        consulted, promised = self._published.books
-        checked = self._checked.books[1]
+        consulted, promised = self._published.upload_hashes
+        checked = self._checked.upload_hashes[1]
         if promised - consulted <= checked:
             return EffectState.SAME_BOOK
         replaced = consulted - promised
@@ -185,9 +185,9 @@ def _compare_object(effect: Effect, consulted: Content | None, promised: Content
         return EffectState.REINSTATED if checked_uid else EffectState.STANDS, ()
     if checked_uid is None:
         return EffectState.GONE, ()
-    before = lines_of(consulted, uid)
-    after = lines_of(promised, uid)
-    current = lines_of(checked, checked_uid)
+    before = public_lines_of(consulted, uid)
+    after = public_lines_of(promised, uid)
+    current = public_lines_of(checked, checked_uid)
     if effect.kind == EffectKind.PROJECT:
         label = money_line(effect.year or 0, 0).label
         before, after, current = ({label: lines.get(label, [])} for lines in (before, after, current))
@@ -205,13 +205,13 @@ def _find_counterpart(uid: str, consulted: Content | None, promised: Content, ch
     if uid in checked.items:
         return uid
     bodies = (content.items[uid].body for content in (promised, consulted) if content and uid in content.items)
-    names = {(body.kind, canonical(body.called)) for body in bodies if body.called}
+    names = {(body.kind, canonical(body.display_name)) for body in bodies if body.display_name}
     added = (content_object for content_object in checked.items.values() if content_object.uid not in promised.items)
     return next(
         (
             content_object.uid
             for content_object in added
-            if (content_object.body.kind, canonical(content_object.body.called)) in names
+            if (content_object.body.kind, canonical(content_object.body.display_name)) in names
         ),
         None,
     )

@@ -26,8 +26,8 @@ from workflows.plans.content.diff.comparison import changes_between
 from workflows.plans.content.live.resolving import resolve_content
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.public_editions import find_sealed
-from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.public_editions import find_public_content
+from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.editions.lifecycle import last_edition
 from workflows.plans.models import Edition, Effect, OpinionGroup, PlanFile
 from workflows.plans.states import EditionState, EffectKind, FileRole
@@ -77,22 +77,22 @@ class ConsultationDiff:
         self._consulted_edition = consultation.edition_number
         default_edition = (consultation.amended_number or self._consulted_edition) if round_.is_final else newest
         self.edition = edition or default_edition
-        self.is_unsent = last is not None and last.number == self.edition and last.state == EditionState.DRAFT
+        self.is_draft_edition = last is not None and last.number == self.edition and last.state == EditionState.DRAFT
 
     @cached_property
     def old(self) -> Content | None:
         """The content of the consulted edition, if it was written in the application."""
-        return find_sealed(self._session, self._document, self._consulted_edition)
+        return find_public_content(self._session, self._document, self._consulted_edition)
 
     @cached_property
     def new(self) -> Content | None:
         """The content of the later edition."""
-        if self.is_unsent:
-            return resolve_content(self._session, content_of(self._session, self._document))
-        return find_sealed(self._session, self._document, self.edition)
+        if self.is_draft_edition:
+            return resolve_content(self._session, get_working_content(self._session, self._document))
+        return find_public_content(self._session, self._document, self.edition)
 
     @cached_property
-    def books(self) -> tuple[set[str], set[str]]:
+    def upload_hashes(self) -> tuple[set[str], set[str]]:
         """The hashes of the uploaded plan and forms, in the consulted edition and in the later edition."""
         files = select(PlanFile.sha256).join(Edition, Edition.id == PlanFile.edition_id)
         files = files.where(
@@ -105,9 +105,9 @@ class ConsultationDiff:
         return old_hashes, new_hashes
 
     @property
-    def has_other_book(self) -> bool:
+    def has_new_upload(self) -> bool:
         """Whether the later edition has an uploaded plan or forms that the consulted edition did not have."""
-        old_hashes, new_hashes = self.books
+        old_hashes, new_hashes = self.upload_hashes
         return bool(new_hashes - old_hashes)
 
     def changed(self) -> dict[str, EffectProof]:
@@ -134,11 +134,13 @@ class ConsultationDiff:
             return self._proof_of_change(effect.uid or "")
         if effect.kind == EffectKind.PROJECT:
             return self._proof_of_project(effect.uid or "", effect.year or 0)
-        is_confirmed = effect.kind == EffectKind.OBSERVATION or (effect.kind == EffectKind.BOOK and self.has_other_book)
+        is_confirmed = effect.kind == EffectKind.OBSERVATION or (effect.kind == EffectKind.BOOK and self.has_new_upload)
         return EffectProof(effect.kind, effect.text) if is_confirmed and any(map(str.isalpha, effect.text)) else None
 
     def _proof_of_change(self, uid: str) -> EffectProof | None:
-        names = [content.items[uid].body.called for content in (self.new, self.old) if content and uid in content.items]
+        names = [
+            content.items[uid].body.display_name for content in (self.new, self.old) if content and uid in content.items
+        ]
         lines = changed_lines(self.old, self.new, uid) if self.new else []
         return EffectProof(EffectKind.CHANGED, names[0], lines) if lines else None
 
@@ -175,7 +177,7 @@ def add_effect(uow: UnitOfWork, round_: Round, effect: Effect) -> None:
     }
     if (effect.kind, effect.uid, effect.year, effect.text) in existing_keys:
         return
-    if proof is None and (effect.uid or (effect.kind == EffectKind.BOOK and not diff.has_other_book)):
+    if proof is None and (effect.uid or (effect.kind == EffectKind.BOOK and not diff.has_new_upload)):
         raise EffectOutdated
     if (
         proof is None

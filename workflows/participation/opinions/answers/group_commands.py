@@ -19,9 +19,9 @@ from workflows.participation.opinions.answers.agency_tasks import end_idle_tasks
 from workflows.participation.opinions.answers.groups import (
     MAX_NAME_LENGTH,
     get_group,
-    make_group,
+    get_or_create_group,
+    move_to_group,
     regroup,
-    sort_into,
     validate_topic,
 )
 from workflows.participation.opinions.errors import AnswerRefused, GroupChanged
@@ -53,11 +53,13 @@ def proposed_topic(subject: str) -> str:
 def get_or_create_named_group(uow: UnitOfWork, round_: Round, topic: str) -> OpinionGroup:
     """Return the newest group with this name, regardless of its content object, or create one.
 
-    The errors of `make_group` can be raised.
+    The errors of `get_or_create_group` can be raised.
     """
     lock_round_for_editing(uow, round_)
     named = select(OpinionGroup).filter_by(consultation_id=round_.id, topic=validate_topic(topic))
-    return uow.session.scalar(named.order_by(OpinionGroup.id.desc()).limit(1)) or make_group(uow, round_, topic)
+    return uow.session.scalar(named.order_by(OpinionGroup.id.desc()).limit(1)) or get_or_create_group(
+        uow, round_, topic
+    )
 
 
 def group_by_object(uow: UnitOfWork, round_: Round) -> tuple[int, int]:
@@ -95,7 +97,7 @@ def group_by_object(uow: UnitOfWork, round_: Round) -> tuple[int, int]:
 def create_group_for_opinion(uow: UnitOfWork, round_: Round, opinion_id: int, topic: str) -> OpinionGroup:
     """Put an unsorted opinion into a new group, even if another group has the same name.
 
-    The errors of `make_group` can also be raised.
+    The errors of `get_or_create_group` can also be raised.
 
     Raises:
         GroupChanged: The opinion has been grouped in the meantime, or is no longer admitted.
@@ -105,7 +107,7 @@ def create_group_for_opinion(uow: UnitOfWork, round_: Round, opinion_id: int, to
     group = OpinionGroup(consultation_id=round_.id, topic=validate_topic(topic), about=about)
     uow.session.add(group)
     uow.session.flush()
-    if not sort_into(uow, round_, group.id, Opinion.id == opinion_id, Opinion.group_id.is_(None)):
+    if not move_to_group(uow, round_, group.id, Opinion.id == opinion_id, Opinion.group_id.is_(None)):
         raise GroupChanged
     return group
 
@@ -126,7 +128,7 @@ def name_version(group: OpinionGroup) -> str:
 def rename_group(uow: UnitOfWork, round_: Round, group_id: int, topic: str, *, seen: str | None = None) -> None:
     """Rename a group.
 
-    Raise `TopicRenamed` if `seen` is not the current `name_version`. The errors of `make_group` can also be raised.
+    Raise `TopicRenamed` if `seen` is not the current `name_version`. The errors of `get_or_create_group` can also be raised.
     """
     lock_round_for_editing(uow, round_)
     group = get_group(uow.session, round_, group_id)

@@ -70,7 +70,7 @@ def validate_topic(topic: str) -> str:
     return name
 
 
-def make_group(uow: UnitOfWork, round_: Round, topic: str, *, about: str | None = None) -> OpinionGroup:
+def get_or_create_group(uow: UnitOfWork, round_: Round, topic: str, *, about: str | None = None) -> OpinionGroup:
     """Return the group with this name and content object, and create it if necessary.
 
     The errors of `lock_round_for_editing` and `validate_topic` can be raised.
@@ -83,7 +83,7 @@ def make_group(uow: UnitOfWork, round_: Round, topic: str, *, about: str | None 
     return group
 
 
-def sort_into(uow: UnitOfWork, round_: Round, group_id: int | None, *conditions: ColumnElement[bool]) -> int:
+def move_to_group(uow: UnitOfWork, round_: Round, group_id: int | None, *conditions: ColumnElement[bool]) -> int:
     """Move admitted opinions into a group, or out of their groups, and return how many moved.
 
     The errors of `lock_round_for_editing` can be raised.

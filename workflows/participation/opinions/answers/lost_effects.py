@@ -42,10 +42,10 @@ class LostEffect(NamedTuple):
     @property
     def is_editable(self) -> bool:
         """Whether the reason can be edited. A reason is final once the approvers and the public can read it."""
-        return self.status.needs_reason or self.effect.reported_loss != self.status.loss
+        return self.status.needs_reason or self.effect.reported_loss != self.status.loss_hash
 
 
-def statuses_in(
+def list_effect_statuses(
     session: Session, round_: Round, *conditions: ColumnElement[bool], edition: int | None = None
 ) -> list[tuple[Effect, EffectStatus]]:
     """Return the published effects of a round that have a status in an edition, by default the current edition."""
@@ -55,14 +55,14 @@ def statuses_in(
     return [(effect, status) for effect in effects if (status := check.status_of(effect))]
 
 
-def losses_in(
+def list_lost_effects(
     session: Session, round_: Round, *conditions: ColumnElement[bool], edition: int | None = None
 ) -> list[LostEffect]:
     """Return the effects of a round that an edition has lost, by default the current edition."""
     return [
         LostEffect(effect, status)
-        for effect, status in statuses_in(session, round_, *conditions, edition=edition)
-        if status.loss
+        for effect, status in list_effect_statuses(session, round_, *conditions, edition=edition)
+        if status.loss_hash
     ]
 
 
@@ -96,7 +96,7 @@ def unexplained_rounds(session: Session) -> Iterator[tuple[Round, int]]:
     for round_ in rounds_with_effects(session, running, _UNCHECKED_OR_LOST):
         if current_edition(session, round_.document) == round_.consultation.amended_number:
             continue
-        if topics := {loss.effect.group_id for loss in losses_in(session, round_) if loss.status.needs_reason}:
+        if topics := {loss.effect.group_id for loss in list_lost_effects(session, round_) if loss.status.needs_reason}:
             yield round_, len(topics)
 
 
@@ -108,14 +108,16 @@ def recheck_effects(session: Session, plan_key: str, *, now: dt.datetime, editio
     """
     for round_ in rounds_with_effects(session, [plan_key]):
         lock_round(session, round_)
-        if unexplained := [loss for loss in losses_in(session, round_, edition=edition) if loss.status.needs_reason]:
+        if unexplained := [
+            loss for loss in list_lost_effects(session, round_, edition=edition) if loss.status.needs_reason
+        ]:
             raise EffectsLost(round=round_.key, edition=unexplained[0].status.edition, effects=len(unexplained))
         _report_changes(session, round_, now)
 
 
-def revision_of(losses: Iterable[LostEffect]) -> str:
+def losses_revision(losses: Iterable[LostEffect]) -> str:
     """Return a string that changes whenever the editable losses change."""
-    return " ".join(loss.status.loss for loss in losses if loss.is_editable)
+    return " ".join(loss.status.loss_hash for loss in losses if loss.is_editable)
 
 
 def explain_losses(
@@ -134,15 +136,17 @@ def explain_losses(
     lock_round(session, round_)
     number = get_edition(session, round_.document, edition).number
     losses = [
-        loss for loss in losses_in(session, round_, OpinionGroup.id == group_id, edition=number) if loss.is_editable
+        loss
+        for loss in list_lost_effects(session, round_, OpinionGroup.id == group_id, edition=number)
+        if loss.is_editable
     ]
-    if not losses or revision not in {None, revision_of(losses)}:
+    if not losses or revision not in {None, losses_revision(losses)}:
         raise LossChanged
     if not any(map(str.isalpha, reason)) or len(reason) > MAX_EFFECT_LENGTH:
         raise LossReasonRefused(field="reason")
     for effect, status in losses:
-        session.execute(delete(LossReason).filter_by(effect_id=effect.id, loss=status.loss))
-        session.add(LossReason(effect_id=effect.id, loss=status.loss, text=reason))
+        session.execute(delete(LossReason).filter_by(effect_id=effect.id, loss=status.loss_hash))
+        session.add(LossReason(effect_id=effect.id, loss=status.loss_hash, text=reason))
     record_action(uow, round_, "loss_explained", count=0, text=reason, group_id=group_id)
     session.flush()
     _report_changes(session, round_, uow.now)
@@ -150,13 +154,13 @@ def explain_losses(
 
 def _report_changes(session: Session, round_: Round, now: dt.datetime) -> None:
     """Queue an email to the senders of each topic whose effects have changed since they were last reported."""
-    lost = {effect.id: status for effect, status in losses_in(session, round_)}
+    lost = {effect.id: status for effect, status in list_lost_effects(session, round_)}
     changed_group_ids = set()
     for effect in effects_of(session, round_, _CAN_BE_LOST):
         status = lost.get(effect.id)
         if status and status.needs_reason:
             continue
-        loss = status.loss if status else ""
+        loss = status.loss_hash if status else ""
         if loss != (effect.reported_loss or ""):
             changed_group_ids.add(effect.group_id)
             if effect.reported_loss:  # If the same loss happens again, it needs a new reason.

@@ -17,7 +17,7 @@ from workflows.core.errors import DomainError
 from workflows.participation.opinions.answers.changed_lines import ChangedLine
 from workflows.participation.opinions.answers.effects import effects_of
 from workflows.participation.opinions.answers.groups import get_group
-from workflows.participation.opinions.answers.lost_effects import losses_in
+from workflows.participation.opinions.answers.lost_effects import list_lost_effects
 from workflows.participation.opinions.answers.report import REDACTED, serialise_proof, stored_proof
 from workflows.participation.opinions.models import LossReason
 from workflows.participation.opinions.rounds import Round, check_drafter, lock_round, record_action
@@ -78,7 +78,7 @@ def redact_phrase(uow: UnitOfWork, round_: Round, group_id: int, phrase: str) ->
 
 
 def _redact_effects(uow: UnitOfWork, round_: Round, group: OpinionGroup, redact: Callable[[str], str]) -> None:
-    for loss in losses_in(uow.session, round_, OpinionGroup.id == group.id):
+    for loss in list_lost_effects(uow.session, round_, OpinionGroup.id == group.id):
         for line in loss.status.lines:
             # This only records a match. The report redacts the phrase when it reads the edition.
             redact(line.now)

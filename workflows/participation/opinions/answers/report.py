@@ -56,7 +56,7 @@ class AnswerRow:
     @property
     def losses(self) -> list[tuple[EffectProof, EffectStatus]]:
         """The lost effects. A change that was recorded as two kinds of effect appears once."""
-        lost = [(proof, status) for proof, status in self.effects if status and status.loss]
+        lost = [(proof, status) for proof, status in self.effects if status and status.loss_hash]
         distinct: list[tuple[EffectProof, EffectStatus]] = []
         for proof, status in sorted(lost, key=lambda loss: -len(loss[1].lines)):
             similar_statuses = (
@@ -95,7 +95,7 @@ def answer_rows(
         proof = diff.proof_of(effect) if diff else stored_proof(effect)
         if proof:
             status = None if diff else check().status_of(effect)
-            if status and status.loss:
+            if status and status.loss_hash:
                 status = replace(
                     status,
                     lines=_mask_lines(_mask_lines(unreleased.hide_in(status.lines), redactor()), mask_partners),

@@ -13,7 +13,7 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from workflows.core.numbers import format_trimmed
-from workflows.participation.opinions.answers.changed_lines import BASELINE, ChangedLine
+from workflows.participation.opinions.answers.changed_lines import BASELINE_LABEL, ChangedLine
 from workflows.participation.opinions.answers.effect_status import current_edition
 from workflows.participation.opinions.answers.effects import ConsultationDiff
 from workflows.participation.opinions.rounds import Round
@@ -22,7 +22,7 @@ from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.kinds import Indicator
 
 UNRELEASED: Final = "[ยังไม่เผยแพร่]"
-_IN_PROJECT: Final = re.compile(rf"(?<= · {BASELINE} )\S+")
+_BASELINE_IN_PROJECT_LINE: Final = re.compile(rf"(?<= · {BASELINE_LABEL} )\S+")
 
 
 class UnreleasedBaselines:
@@ -43,8 +43,8 @@ class UnreleasedBaselines:
     def _hide_in_text(self, label: str, text: str) -> str:
         return (
             self._hide_number(text)
-            if label == BASELINE
-            else _IN_PROJECT.sub(lambda match: self._hide_number(match[0]), text)
+            if label == BASELINE_LABEL
+            else _BASELINE_IN_PROJECT_LINE.sub(lambda match: self._hide_number(match[0]), text)
         )
 
     def _hide_number(self, text: str) -> str:

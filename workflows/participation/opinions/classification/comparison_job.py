@@ -26,7 +26,7 @@ IN_A_CLUSTER: Final = IS_ADMITTED & Opinion.alike.not_in(["", NOT_A_DUPLICATE])
 _BATCH_SIZE: Final = 250
 # the pause between jobs, so that a stream of opinions is compared in batches
 _INTERVAL: Final = dt.timedelta(seconds=20)
-_AFTER_FAILURE: Final = dt.timedelta(hours=1)
+_INTERVAL_AFTER_FAILURE: Final = dt.timedelta(hours=1)
 _ROUNDS_TO_COMPARE: Final = select(Consultation.id).where(
     Consultation.published_at.is_(None),
     Consultation.closed_at.is_(None),
@@ -105,5 +105,5 @@ def _may_repeat(last_job: QueuedJob | None, now: dt.datetime) -> bool:
     if last_job is None:
         return True
     return last_job.due_at is None and abs(now - last_job.changed_at) >= (
-        _AFTER_FAILURE if last_job.error else _INTERVAL
+        _INTERVAL_AFTER_FAILURE if last_job.error else _INTERVAL
     )

@@ -33,7 +33,7 @@ class DuplicateCluster(NamedTuple):
     classified_member: tuple[Opinion, TextSegments] | None
 
     @property
-    def unshown(self) -> int:
+    def omitted_count(self) -> int:
         """The number of opinions that `lines` does not cover."""
         return self.size - sum(count for _opinion, count, _segments in self.lines)
 

@@ -14,10 +14,10 @@ from engine import fold, mended
 from workflows.core.personal_data.patterns import WORD_ENDS
 from workflows.imports.readers.values.areas import names_within
 from workflows.imports.readers.values.opinion_hashes import comparable_text
-from workflows.organization.geography import provinces_around
+from workflows.organization.geography import provinces_overlapping
 
-FACT: Final = "fact"
-SIMILAR_WORDS: Final = "words"
+FACT_DIFFERENCE: Final = "fact"
+WORDING_DIFFERENCE: Final = "words"
 
 _MIN_SIMILARITY: Final = 75  # out of 100
 _NGRAM_BYTES: Final = 10  # five characters in UTF-16
@@ -74,7 +74,7 @@ class DuplicateIndex:
 def mark_differences(texts: Sequence[str], unit: str) -> list[list[tuple[str, str]]]:
     """Split each text into segments, and mark how each segment differs from the other texts.
 
-    `FACT` marks a number, place or negation that some of the texts lack. `SIMILAR_WORDS` marks any other difference
+    `FACT_DIFFERENCE` marks a number, place or negation that some of the texts lack. `WORDING_DIFFERENCE` marks any other difference
     from the first text.
     """
     clean_texts = [mended(text) for text in texts]
@@ -90,7 +90,7 @@ def mark_differences(texts: Sequence[str], unit: str) -> list[list[tuple[str, st
         codes = _difference_codes(clean_texts[0], text)
         for match in matches:
             if fold(match[0]) in differing_facts:
-                codes[match.start() : match.end()] = [FACT] * len(match[0])
+                codes[match.start() : match.end()] = [FACT_DIFFERENCE] * len(match[0])
         segments = groupby(zip(text, codes, strict=True), key=lambda pair: pair[1])
         segmented.append([("".join(character for character, _code in segment), code) for code, segment in segments])
     return segmented
@@ -110,9 +110,9 @@ def _difference_codes(first: str, text: str) -> list[str]:
     for block in Levenshtein.editops(_LETTER.findall(first), letters).as_matching_blocks():
         if block.size >= _MIN_MATCH_LENGTH or block.b == 0 or block.b + block.size == len(letters):
             code = (
-                FACT
+                FACT_DIFFERENCE
                 if text.endswith(_PLACE_PREFIXES, 0, matched_until) and not text.startswith(" ", matched_until)
-                else SIMILAR_WORDS
+                else WORDING_DIFFERENCE
             )
             codes[matched_until : starts[block.b]] = [code] * (starts[block.b] - matched_until)
             matched_until = starts[block.b + block.size]
@@ -130,6 +130,6 @@ def _sketch(normalised: str) -> list[int]:
 @lru_cache(maxsize=8)
 def _fact_pattern(unit: str) -> re.Pattern[str]:
     """Return a pattern that matches numbers, the place names around a unit, and negations."""
-    names = {address.split()[0].partition(".")[2] for address in names_within(provinces_around(unit))}
+    names = {address.split()[0].partition(".")[2] for address in names_within(provinces_overlapping(unit))}
     places = [re.escape(name) for name in sorted(names, key=len, reverse=True) if len(name) > _MIN_MATCH_LENGTH]
     return re.compile(rf"\d+(?:[.,/]\d+)*|(?:{'|'.join([*places, 'ไม่', 'คัดค้าน', 'ยกเลิก'])}){WORD_ENDS}")

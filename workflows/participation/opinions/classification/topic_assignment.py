@@ -14,7 +14,7 @@ from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
 from workflows.participation.opinions.answers.group_commands import dissolve_group
-from workflows.participation.opinions.answers.groups import get_group, regroup, sort_into
+from workflows.participation.opinions.answers.groups import get_group, move_to_group, regroup
 from workflows.participation.opinions.intake.moderation import batch_ids, format_id_ranges
 from workflows.participation.opinions.listing import count_members, list_distinct_texts
 from workflows.participation.opinions.models import OpinionHistoryEntry
@@ -45,7 +45,7 @@ def assign_topics(
 ) -> list[OpinionHistoryEntry]:
     """Put unsorted opinions into groups, and return the history entries with which this can be undone.
 
-    The errors of `sort_into` can be raised.
+    The errors of `move_to_group` can be raised.
     """
     lock_round_for_editing(uow, round_)
     actions = []
@@ -78,7 +78,7 @@ def undo_topic_assignment(uow: UnitOfWork, round_: Round, action_ids: Collection
         for ids in batch_ids(
             [opinion_id for first, last in id_ranges for opinion_id in range(int(first), int(last or first) + 1)]
         ):
-            moved += sort_into(uow, round_, None, Opinion.group_id == group.id, Opinion.id.in_(ids))
+            moved += move_to_group(uow, round_, None, Opinion.group_id == group.id, Opinion.id.in_(ids))
             affected_groups.add(group)
     for group in affected_groups:
         if not (group.disposition or group.owner or count_members(uow.session, group.id).opinions):

@@ -31,7 +31,7 @@ from workflows.imports.readers.interpretation.model import Interpretation
 from workflows.imports.readers.values.opinion_hashes import comparable_text, digest_of
 from workflows.imports.undo import UNDO_REASON, Dependency, OpinionRecord, Use, mark_undone, require_unused
 from workflows.participation.opinions.intake.manual_entry import (
-    LISTED,
+    IMPORTED_CHANNEL,
     EnteredOpinion,
     build_new_opinion,
     ensure_open,
@@ -171,7 +171,7 @@ def import_opinions(
             build_new_opinion(
                 uow,
                 row.line.heard,
-                channel=LISTED,
+                channel=IMPORTED_CHANNEL,
                 about=row.about,
                 once=f"{row.line.known_by}:{action.id}:{secrets.token_hex(8)}",
             )
@@ -189,7 +189,7 @@ def imports_of(session: Session, round_: Round) -> list[tuple[OpinionHistoryEntr
         .order_by(OpinionHistoryEntry.id.desc())
     )
     imports = (
-        (action, session.scalar(imported_by(round_, action.id).limit(1)))
+        (action, session.scalar(imported_opinions_query(round_, action.id).limit(1)))
         for action in session.scalars(actions.limit(_MAX_RECENT_IMPORTS)).all()
     )
     return [(action, first) for action, first in imports if first]
@@ -206,7 +206,7 @@ def imports_without_file(session: Session, round_: Round) -> list[tuple[OpinionH
 def first_entered_at(session: Session, round_: Round, condition: ColumnElement[bool]) -> dt.datetime | None:
     """Return when the first matching opinion arrived. For an imported opinion, this is the time of the import."""
     conditions = (Opinion.consultation_id == round_.id, condition)
-    is_imported = (Opinion.channel == LISTED) & Opinion.once.like("%:%:%") & Opinion.once.is_not(None)
+    is_imported = (Opinion.channel == IMPORTED_CHANNEL) & Opinion.once.like("%:%:%") & Opinion.once.is_not(None)
     times = [session.scalar(select(func.min(Opinion.given_at)).where(*conditions, ~is_imported))]
     if idempotency_key := session.scalar(
         select(Opinion.once).where(*conditions, is_imported).order_by(Opinion.id).limit(1)
@@ -226,7 +226,7 @@ def withhold_imported_opinions(uow: UnitOfWork, round_: Round, action_id: int) -
     imports = select(StoredImport).filter_by(kind=ImportKind.OPINIONS.value, scope=str(round_.id))
     if stored := uow.session.scalar(imports.filter_by(undo=dump(OpinionRecord(action_id)))):
         mark_undone(uow, stored)
-    imported_ids = imported_by(round_, action_id).with_only_columns(Opinion.id).correlate(None)
+    imported_ids = imported_opinions_query(round_, action_id).with_only_columns(Opinion.id).correlate(None)
     ids = uow.session.scalars(
         update(Opinion).where(Opinion.id.in_(imported_ids)).values(once=None).returning(Opinion.id)
     ).all()
@@ -242,7 +242,7 @@ def undo_record(session: Session, round_: Round, rows: Sequence[PreviewRow]) -> 
 def dependencies_of(session: Session, round_: Round, action_id: int) -> Iterator[Dependency]:
     """Yield the opinions of an import that have been grouped, answered or published."""
     used = Opinion.group_id.is_not(None) | Opinion.disposition.is_not(None) | (Opinion.public_text != "")
-    for opinion in session.scalars(imported_by(round_, action_id).where(IS_ADMITTED, used)):
+    for opinion in session.scalars(imported_opinions_query(round_, action_id).where(IS_ADMITTED, used)):
         if opinion.public_text:
             use = Use.PUBLISHED
         elif opinion.disposition:
@@ -258,9 +258,9 @@ def excerpt(round_: Round, opinion: Opinion) -> str:
     return f"#{opinion.id} {text[:_EXCERPT_LENGTH]}{'…' if len(text) > _EXCERPT_LENGTH else ''}"
 
 
-def imported_by(round_: Round, action_id: int) -> Select[Opinion]:
+def imported_opinions_query(round_: Round, action_id: int) -> Select[Opinion]:
     """Return the query for the opinions that an import has added."""
-    query = select(Opinion).filter_by(consultation_id=round_.id, channel=LISTED).order_by(Opinion.id)
+    query = select(Opinion).filter_by(consultation_id=round_.id, channel=IMPORTED_CHANNEL).order_by(Opinion.id)
     return query.where(Opinion.once.contains(f":{action_id}:"))
 
 
@@ -278,7 +278,7 @@ def _find_known_rows(session: Session, round_: Round, rows: Sequence[OpinionImpo
     """
     opinions = session.execute(select(Opinion.id, Opinion.channel, Opinion.once).filter_by(consultation_id=round_.id))
     keys_by_reference = {
-        export_reference(round_, opinion.id): (opinion.once or "") if opinion.channel == LISTED else ""
+        export_reference(round_, opinion.id): (opinion.once or "") if opinion.channel == IMPORTED_CHANNEL else ""
         for opinion in opinions
     }
     known_indexes = {index for index, row in enumerate(rows) if keys_by_reference.pop(row.mark, None) is not None}

@@ -12,7 +12,7 @@ from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import OFFICE_OPENS, day_of, moment_of
-from workflows.core.personal_data.masking import NO_NAME, SCREENING
+from workflows.core.personal_data.masking import NAME_PLACEHOLDER, SCREENING
 from workflows.core.personal_data.patterns import NAME, THREAT
 from workflows.imports.readers.values.opinion_hashes import digest_of
 from workflows.participation.opinions.answers.groups import regroup
@@ -29,8 +29,8 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 # The values of `Opinion.channel` for opinions that were typed in and that were imported from a list.
-KEYED = "keyed"
-LISTED = "list"
+TYPED_CHANNEL = "keyed"
+IMPORTED_CHANNEL = "list"
 MANUAL_ENTRY_CHANNELS: Final = (
     OpinionChannel.PAPER,
     OpinionChannel.MEETING,
@@ -69,7 +69,7 @@ class EnteredOpinion:
         )
 
     @property
-    def stamp(self) -> str:
+    def content_hash(self) -> str:
         """A hash that changes when any field changes."""
         return hmac.digest(b"", ascii(self).encode(), "sha256").hex()[:24]
 
@@ -94,7 +94,7 @@ def ensure_open(round_: Round) -> None:
 
 def _screening_flags(text: str) -> list[str]:
     """Return the kinds of sensitive content that a moderator must check before a text is released."""
-    return list(dict.fromkeys([*SCREENING.kinds_in(text), *([NAME] if NO_NAME in text else [])]))
+    return list(dict.fromkeys([*SCREENING.kinds_in(text), *([NAME] if NAME_PLACEHOLDER in text else [])]))
 
 
 def build_new_opinion(
@@ -135,7 +135,7 @@ def enter_manually(uow: UnitOfWork, round_: Round, entry: EnteredOpinion, *, for
         KeyingRefused: The channel, sector or day is invalid.
     """
     lock_round_for_entry(uow, round_)
-    idempotency_key = f"{KEYED}:{digest_of(form)}:{entry.stamp}"
+    idempotency_key = f"{TYPED_CHANNEL}:{digest_of(form)}:{entry.content_hash}"
     if existing := uow.session.scalar(select(Opinion).filter_by(consultation_id=round_.id, once=idempotency_key)):
         return existing
     return add_opinions(uow.session, round_, [replace(_validate_entry(uow, round_, entry), once=idempotency_key)])[0]
@@ -144,7 +144,9 @@ def enter_manually(uow: UnitOfWork, round_: Round, entry: EnteredOpinion, *, for
 def staff_entered_query(round_: Round) -> Select[Opinion]:
     """Return the query for the opinions that officials typed in or imported, except withheld and withdrawn ones."""
     is_active = Opinion.state.in_([OpinionState.IN, OpinionState.HELD])
-    return select(Opinion).where(Opinion.consultation_id == round_.id, is_active, Opinion.channel.in_([KEYED, LISTED]))
+    return select(Opinion).where(
+        Opinion.consultation_id == round_.id, is_active, Opinion.channel.in_([TYPED_CHANNEL, IMPORTED_CHANNEL])
+    )
 
 
 def get_staff_entered(session: Session, round_: Round, opinion_id: int) -> Opinion:
@@ -165,14 +167,14 @@ def correct(uow: UnitOfWork, round_: Round, opinion_id: int, entry: EnteredOpini
     The errors of `enter_manually` can also be raised.
 
     Raises:
-        OpinionChanged: The stored entry's `stamp` is no longer `seen`.
+        OpinionChanged: The stored entry's `content_hash` is no longer `seen`.
     """
     lock_round_for_entry(uow, round_)
     opinion = get_staff_entered(uow.session, round_, opinion_id)
     if entry == (before := EnteredOpinion.of(opinion)):
         return
     corrected = _validate_entry(uow, round_, entry, before)
-    if seen not in {None, before.stamp}:
+    if seen not in {None, before.content_hash}:
         raise OpinionChanged
     if corrected.text != opinion.text:
         regroup(uow.session, round_, None, Opinion.id == opinion.id)
@@ -236,5 +238,5 @@ def _validate_entry(
         if not is_valid and (before is None or getattr(before, field) != getattr(entry, field)):
             raise KeyingRefused(field=field)
     return build_new_opinion(
-        uow, entry, channel=KEYED, about=SubjectMatcher(uow.session, round_).find(entry.on_what), once=None
+        uow, entry, channel=TYPED_CHANNEL, about=SubjectMatcher(uow.session, round_).find(entry.on_what), once=None
     )

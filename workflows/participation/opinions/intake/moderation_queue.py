@@ -45,21 +45,23 @@ THREATS: Final = (UNREAD_THREAT | (Opinion.ground == THREAT)) & (Opinion.text !=
 class ModerationRow:
     """A set of opinions that are moderated together."""
 
-    tick: str  # the checkbox value, which consists of the row's key and its number of opinions
+    checkbox_value: str  # the checkbox value, which consists of the row's key and its number of opinions
     first: Opinion
     count: int
-    wordings: int
-    since: dt.datetime
-    unlike: list[str]  # the texts of a flood with the rarest beginnings, which may come from genuine senders
+    distinct_text_count: int
+    first_received_at: dt.datetime
+    unusual_texts: list[str]  # the texts of a flood with the rarest beginnings, which may come from genuine senders
 
 
 class ModerationQueue:
     """The opinions of a round that meet some conditions. With `split_floods`, floods are listed by text."""
 
-    def __init__(self, session: Session, round_: Round, *conditions: ColumnElement[bool], apart: bool = False) -> None:
+    def __init__(
+        self, session: Session, round_: Round, *conditions: ColumnElement[bool], split_floods: bool = False
+    ) -> None:
         self._session = session
         self._round = round_
-        self._apart = apart
+        self._split_floods = split_floods
         self._condition = and_(Opinion.consultation_id == round_.id, *conditions)
         self._rows = self._rows_subquery()
 
@@ -78,7 +80,7 @@ class ModerationQueue:
         query = select(columns.key, first, func.count(), func.count(columns.digest.distinct()), since).group_by(
             columns.key
         )
-        order = func.min(columns.alike) if self._apart else func.count() <= _FLOOD_THRESHOLD
+        order = func.min(columns.alike) if self._split_floods else func.count() <= _FLOOD_THRESHOLD
         query = query.order_by(columns.key.startswith(THREAT).desc(), order, since, first)
         rows = self._session.execute(query.offset(skip).limit(limit)).all()
         firsts = select(Opinion).where(Opinion.id.in_([row[1] for row in rows]))
@@ -86,17 +88,17 @@ class ModerationQueue:
         masked_by_id = {opinion.id: masked_row(self._round, opinion) for opinion in by_id.values()}
         return [
             ModerationRow(
-                tick=f"{key}:{count}",
+                checkbox_value=f"{key}:{count}",
                 first=masked_by_id[first_id],
                 count=count,
-                wordings=wordings,
-                since=first_received_at,
-                unlike=self._unusual_texts(by_id[first_id]) if wordings > 1 else [],
+                distinct_text_count=wordings,
+                first_received_at=first_received_at,
+                unusual_texts=self._unusual_texts(by_id[first_id]) if wordings > 1 else [],
             )
             for key, first_id, count, wordings, first_received_at in rows
         ]
 
-    def ticked(self, ticks: Collection[str]) -> dict[str, list[int]]:
+    def selected_opinion_ids(self, ticks: Collection[str]) -> dict[str, list[int]]:
         """Return the opinion IDs of each ticked row that still has the number of opinions that the page showed."""
         columns = self._rows.c
         ids_by_key = defaultdict(list)
@@ -112,14 +114,16 @@ class ModerationQueue:
     def _rows_subquery(self) -> Subquery:
         """Return a subquery that gives each opinion the key of its row."""
         key: ColumnElement[str] = Opinion.state + Opinion.ground + Opinion.digest
-        if not self._apart:
+        if not self._split_floods:
             floods = select(Opinion.burst).where(self._condition, Opinion.burst != "").group_by(Opinion.burst)
             floods = floods.having(func.count() > _FLOOD_THRESHOLD).correlate(None)
             is_flood = Opinion.burst.in_(floods) & ~IS_ADMITTED & ~held_for(Doubt.CORRECTED)
             key = case((is_flood, literal(_FLOOD) + Opinion.ground + Opinion.burst), else_=key)
         key = case((UNREAD_THREAT, THREAT), else_="") + key
         same_prefix_count = (
-            func.count().over(partition_by=func.substr(Opinion.text, 1, _PREFIX_LENGTH)) if self._apart else literal(0)
+            func.count().over(partition_by=func.substr(Opinion.text, 1, _PREFIX_LENGTH))
+            if self._split_floods
+            else literal(0)
         )
         query = select(key.label("key"), Opinion.id, Opinion.digest, Opinion.given_at, same_prefix_count.label("alike"))
         return query.where(self._condition).subquery()
@@ -132,11 +136,11 @@ class ModerationQueue:
         return [self._round.mask(text) for text in self._session.scalars(rare.limit(_SAMPLES))]
 
 
-def was_read(tick: str) -> bool:
+def is_fully_shown(tick: str) -> bool:
     """Return whether a ticked row shows the text of all its opinions, and is not a threat."""
     return not tick.startswith((THREAT, _FLOOD))
 
 
-def due_on(session: Session, round_: Round, since: dt.datetime, days: int) -> dt.date:
+def moderation_due_date(session: Session, round_: Round, since: dt.datetime, days: int) -> dt.date:
     """Return the day by which a moderator should have read an opinion that arrived at `since`."""
     return UnitCalendar(areas_or_nation).add(session, day_of(since), days, round_.document.unit)

@@ -27,7 +27,7 @@ UNREAD: Final = Opinion.public_text.is_(None)
 class TextRelease(NamedTuple):
     """A moderator's decision on the public text of an opinion and of all opinions with the same text.
 
-    `seen` is the opinion's `stamp_of` when the moderator read it. An empty `text` hides the opinion.
+    `seen` is the opinion's `text_version_of` when the moderator read it. An empty `text` hides the opinion.
     """
 
     opinion_id: int
@@ -43,7 +43,7 @@ class ReleaseResult(NamedTuple):
     refused: dict[int, str]  # "changed", "number" (a personal number remains) or "long"
 
 
-def stamp_of(opinion: Opinion) -> str:
+def text_version_of(opinion: Opinion) -> str:
     """Return a hash that changes when the sender corrects an opinion or a colleague releases it."""
     return hashlib.sha256(repr((opinion.text, opinion.public_text)).encode()).hexdigest()[:16]
 
@@ -89,7 +89,7 @@ def release_texts(
         opinion = uow.session.scalar(query.execution_options(populate_existing=True))
         if opinion is not None and opinion.public_text == text:
             continue
-        if opinion is None or stamp_of(opinion) != seen:
+        if opinion is None or text_version_of(opinion) != seen:
             refused[opinion_id] = "changed"
         elif len(text) > MAX_PUBLIC_LENGTH or STAFF.kinds_in(text):
             refused[opinion_id] = "long" if len(text) > MAX_PUBLIC_LENGTH else "number"
@@ -114,6 +114,6 @@ def release_as_proposed(
     return release_texts(
         uow,
         round_,
-        [TextRelease(opinion.id, stamp_of(opinion), propose(opinion.text)) for opinion in opinions],
+        [TextRelease(opinion.id, text_version_of(opinion), propose(opinion.text)) for opinion in opinions],
         *conditions,
     )

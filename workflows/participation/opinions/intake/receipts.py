@@ -10,14 +10,14 @@ from sqlalchemy import insert, select
 from sqlalchemy.orm import Session
 
 from engine import Prepared
-from workflows.core.thai import arabic
+from workflows.core.thai import to_arabic_digits
 from workflows.participation.opinions.models import Receipt
 from workflows.plans.models import Opinion
 
 _ALPHABET: Final = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 _MISREAD: Final = str.maketrans("OIL", "011")
 _LENGTH = 12
-_PART = 4
+_GROUP_LENGTH = 4
 _ISSUE: Final = Prepared(insert(Receipt))
 
 
@@ -35,8 +35,10 @@ def code_from(secret: bytes) -> str:
 
 def format_code(code: str) -> str:
     """Return a code as a receipt shows it, however it was typed."""
-    characters = "".join(char for char in arabic(code).upper().translate(_MISREAD) if char.isascii() and char.isalnum())
-    return "-".join(characters[start : start + _PART] for start in range(0, len(characters), _PART))
+    characters = "".join(
+        char for char in to_arabic_digits(code).upper().translate(_MISREAD) if char.isascii() and char.isalnum()
+    )
+    return "-".join(characters[start : start + _GROUP_LENGTH] for start in range(0, len(characters), _GROUP_LENGTH))
 
 
 def find_opinion(session: Session, code: str) -> Opinion | None:

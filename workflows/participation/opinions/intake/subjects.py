@@ -14,7 +14,7 @@ from workflows.participation.opinions.rounds import Round
 from workflows.plans.content.objects.issue_numbers import numbered_issues
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Issue, Project, Section
 from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.public_editions import find_sealed
+from workflows.plans.content.public_editions import find_public_content
 
 _KINDS: Final = {"ประเด็น": Issue, "ตัวชี้วัด": Indicator, "โครงการ": Project, "บท": Section}
 # An optional kind of object, an optional number and the name, as in "Issue 2 Tourism".
@@ -28,7 +28,7 @@ class SubjectMatcher:
     """An index of the named objects in a round's edition. It is empty if the plan consists only of files."""
 
     def __init__(self, session: Session, round_: Round) -> None:
-        content = find_sealed(session, round_.document, round_.consultation.edition_number)
+        content = find_public_content(session, round_.document, round_.consultation.edition_number)
         items = [
             content_object
             for content_object in (content.items.values() if content else ())

@@ -16,11 +16,11 @@ from workflows.imports.undo import (
     OpinionRecord,
 )
 from workflows.organization.approvals.differences import ApprovalDifference, text
-from workflows.organization.approvals.undo import UndoImport, label, load_undo_record
+from workflows.organization.approvals.undo import UndoImport, load_undo_record, undo_label_cell
 from workflows.participation.opinions.intake.importing import (
     dependencies_of,
     excerpt,
-    imported_by,
+    imported_opinions_query,
     withhold_imported_opinions,
 )
 from workflows.participation.opinions.intake.manual_entry import ensure_open
@@ -60,16 +60,16 @@ class UndoOpinionImport(UndoImport):
         round_, action_id = _round_and_action(uow, stored)
         return {
             opinion.digest: excerpt(round_, opinion)
-            for opinion in uow.session.scalars(imported_by(round_, action_id))
+            for opinion in uow.session.scalars(imported_opinions_query(round_, action_id))
             if opinion.digest
         }
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
-        round_, action_id = _round_and_action(uow, self.stored(uow))
-        opinions = uow.session.scalars(imported_by(round_, action_id))
+        round_, action_id = _round_and_action(uow, self.load_import(uow))
+        opinions = uow.session.scalars(imported_opinions_query(round_, action_id))
         return [
-            ApprovalDifference((text(excerpt(round_, opinion)),), label("added"), label("withheld"))
+            ApprovalDifference((text(excerpt(round_, opinion)),), undo_label_cell("added"), undo_label_cell("withheld"))
             for opinion in opinions
         ]
 

@@ -21,7 +21,7 @@ from sqlalchemy.orm import Session
 from engine import Actor, attest
 from workflows.participation.opinions.answers.effects import ConsultationDiff, effects_of, ensure_effects
 from workflows.participation.opinions.answers.report import answer_rows, serialise_proof
-from workflows.participation.opinions.comment_period import ensure_closed
+from workflows.participation.opinions.comment_period import ensure_comment_period_over
 from workflows.participation.opinions.errors import RoundAtWork
 from workflows.participation.opinions.models import OpinionHistoryEntry
 from workflows.participation.opinions.process.unanswered_check import ensure_answered
@@ -29,11 +29,11 @@ from workflows.participation.opinions.process.waivers import is_publication_waiv
 from workflows.participation.opinions.rounds import Round, check_drafter, lock_round
 from workflows.plans.consultation.answer_notifications import notify_opinions_answered
 from workflows.plans.consultation.consultations import NEEDS_EFFECT
-from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.editions.lifecycle import planner_group_of
 from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.models import HAS_OPINIONS, Consultation, Cycle, Document, Effect, Observation, OpinionGroup
 from workflows.plans.states import EffectKind, ObservationState
-from workflows.plans.tracking.carried_remarks import PROMISED_IN, due_year
+from workflows.plans.tracking.carried_remarks import CONSULTATION_PROMISE_BODY, due_year
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -50,9 +50,9 @@ def close_answers(session: Session, round_: Round, now: dt.datetime) -> None:
     """
     lock_round(session, round_)
     consultation = round_.consultation
-    ensure_closed(round_, now)
+    ensure_comment_period_over(round_, now)
     if waiver_of(session, round_) is None:
-        ensure_answered(session, round_, accepts_bare=consultation.window_opens_at is None)
+        ensure_answered(session, round_, allow_accepted_without_reason=consultation.window_opens_at is None)
     consultation.answered_at = consultation.answered_at or now
     session.flush()
 
@@ -158,8 +158,8 @@ def _add_remark(session: Session, round_: Round, effect: Effect, now: dt.datetim
     remark = Observation(
         document_id=document.id,
         unit=document.unit,
-        body=PROMISED_IN,
-        owner=drafters_of(document),
+        body=CONSULTATION_PROMISE_BODY,
+        owner=planner_group_of(document),
         text=": ".join(filter(None, [group.topic, effect.text])),
         raised_on=round_.consultation.edition_number,
         due_fiscal_year=due_year(session.get_one(Cycle, document.cycle_id), None),

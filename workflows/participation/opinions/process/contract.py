@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import Final
 
 from workflows.plans.rules.process_contracts import GIVES_ANSWERS, STORES_ANSWERS
-from workflows.processes.contracts import Action, Contract, Ground, Reason, Required, follows
+from workflows.processes.contracts import Action, Contract, Ground, Reason, Required, required_after
 
 OPEN: Final = Action("consultation.open", "open")
 PLAN_MEETING: Final = Action("consultation.plan_meeting", "plan_meeting")
@@ -87,13 +87,13 @@ CONSULTATION: Final = Contract(
     (
         Required(OPEN, _OPENS_ROUND, before=(PLAN_MEETING, INVITE, KEEP_MINUTES, CLOSE)),
         Required(PLAN_MEETING, GIVES_ANSWERS, before=(INVITE,)),
-        follows(INVITE, SIGN_INVITATION, _INVITES, HOLD_MEETING),
-        follows(KEEP_OPINIONS, GIVE_OPINION, STORES_ANSWERS),
-        follows(KEEP_MINUTES, HOLD_MEETING, STORES_ANSWERS),
+        required_after(INVITE, SIGN_INVITATION, _INVITES, HOLD_MEETING),
+        required_after(KEEP_OPINIONS, GIVE_OPINION, STORES_ANSWERS),
+        required_after(KEEP_MINUTES, HOLD_MEETING, STORES_ANSWERS),
         Required(CHECK_CLOSING, _CHECKS_CLOSING, before=(AWAIT_CLOSING,)),
         Required(AWAIT_CLOSING, _WAITS, before=(COUNT_OPINIONS,), after=COUNT_OPINIONS),
         Required(CLOSE_ANSWERS, _CLOSES_ANSWERS, before=(RELEASE_ANSWERS,), after=ANSWER),
-        follows(PUBLISH, RELEASE_ANSWERS, _PUBLISHES, CLOSE),
-        follows(CLOSE, OPEN, _CLOSES_ROUND),
+        required_after(PUBLISH, RELEASE_ANSWERS, _PUBLISHES, CLOSE),
+        required_after(CLOSE, OPEN, _CLOSES_ROUND),
     ),
 )

@@ -21,7 +21,7 @@ from engine import Actor, HandlerContext, TaskHandler
 from workflows.core.form_values import mapping, number, rows, text
 from workflows.organization.bodies import DecisionOutcome
 from workflows.participation.opinions.answers.lost_effects import recheck_effects
-from workflows.participation.opinions.comment_period import ensure_closed
+from workflows.participation.opinions.comment_period import ensure_comment_period_over
 from workflows.participation.opinions.errors import OpinionRefused
 from workflows.participation.opinions.process.closing import (
     close_answers,
@@ -33,19 +33,19 @@ from workflows.participation.opinions.process.legacy_answers_form import store_f
 from workflows.participation.opinions.register import MAX_OPINION_LENGTH
 from workflows.participation.opinions.rounds import find_round_of_instance
 from workflows.plans.editions.required_files import (
-    ANNOUNCING,
-    ANSWERING,
-    COMMITTEE,
-    MINUTES,
-    OPINING,
-    PUBLISHING,
+    ANNOUNCE_STEP,
+    ANSWER_OPINIONS_STEP,
+    COMMITTEE_STEP,
+    GIVE_OPINION_STEP,
+    HOLD_MEETING_STEP,
+    PUBLISH_ANSWERS_STEP,
     SENDING_STEPS,
-    SIGNING,
+    SIGN_SUBMISSION_STEP,
 )
 from workflows.plans.handover.seal_on_send import last_submitted_number
 from workflows.plans.states import DecisionSubject
 
-GUARDED_TASKS: Final = frozenset({COMMITTEE, SIGNING, ANNOUNCING})
+GUARDED_TASKS: Final = frozenset({COMMITTEE_STEP, SIGN_SUBMISSION_STEP, ANNOUNCE_STEP})
 """The tasks in a plan's own process at which its rounds are checked."""
 # Maps each guarded handler to whether it announces the plan.
 _ANNOUNCES: Final = {"plan.record_decision": False, "plan.submit": False, "plan.announce": True}
@@ -75,7 +75,7 @@ def guard_rounds(session: Session, event: object, now: dt.datetime) -> None:
         if _submits_edition(event):
             recheck_effects(session, event.business_key or "", now=now)
     elif isinstance(event, engine.events.TaskCreated | engine.events.TaskReopened):
-        is_back = (event.process_id, event.element_id) in {MINUTES, ANSWERING}
+        is_back = (event.process_id, event.element_id) in {HOLD_MEETING_STEP, ANSWER_OPINIONS_STEP}
         if is_back and (round_ := find_round_of_instance(session, event.instance_id)) and not round_.is_final:
             round_.consultation.answered_at = None
 
@@ -108,7 +108,7 @@ def _end_plan(handler: TaskHandler, context: HandlerContext) -> Mapping[str, obj
 def _ensure_periods_over(session: Session, plan_key: str, now: dt.datetime) -> None:
     """Refuse to end a plan during a comment period, because a plan that has ended accepts no opinions."""
     for round_ in open_rounds(session, plan_key):
-        ensure_closed(round_, now)
+        ensure_comment_period_over(round_, now)
 
 
 def _check_completed_task(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
@@ -116,20 +116,22 @@ def _check_completed_task(session: Session, event: engine.events.TaskCompleted, 
     outcome = text(event.variables, "outcome") or event.outcome
     if event.element_id in GUARDED_TASKS and outcome not in _NON_ADVANCING_OUTCOMES:
         actor = Actor(event.actor, event.capacity)
-        announces = event.element_id == ANNOUNCING
+        announces = event.element_id == ANNOUNCE_STEP
         settle_open_rounds(session, event.business_key or "", announces=announces, actor=actor, now=now)
     elif event.element_id == _SIGNING_UNCHANGED and outcome not in _NON_ADVANCING_OUTCOMES:
         _ensure_periods_over(session, event.business_key or "", now)
-    elif step in {MINUTES, OPINING}:
+    elif step in {HOLD_MEETING_STEP, GIVE_OPINION_STEP}:
         # The minutes and the invited offices' forms contain opinions.
         if any(len(text(row, "text")) > MAX_OPINION_LENGTH for row in rows(event.variables.get("opinions"))):
             raise OpinionRefused(field="opinions")
-    elif step in {ANSWERING, PUBLISHING} and (round_ := find_round_of_instance(session, event.instance_id)):
+    elif step in {ANSWER_OPINIONS_STEP, PUBLISH_ANSWERS_STEP} and (
+        round_ := find_round_of_instance(session, event.instance_id)
+    ):
         if round_.is_final:
             return
-        if step == PUBLISHING and outcome != _AMEND_AGAIN:
+        if step == PUBLISH_ANSWERS_STEP and outcome != _AMEND_AGAIN:
             ensure_publishable(session, round_, last_submitted_number(session, round_.document), now)
-        elif step == ANSWERING:
+        elif step == ANSWER_OPINIONS_STEP:
             # Store the form's answers before counting the missing ones.
             if round_.consultation.window_opens_at is None:
                 store_form_answers(session, round_, event.variables.get("answers"), by=event.actor, now=now)

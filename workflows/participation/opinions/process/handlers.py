@@ -18,7 +18,7 @@ from sqlalchemy.orm import Session
 from engine import BpmnError, HandlerContext, Inverse, TaskHandler
 from workflows.core.errors import DomainError
 from workflows.core.form_values import code, day, mapping, number, rows, text
-from workflows.participation.opinions.comment_period import open_until, open_window
+from workflows.participation.opinions.comment_period import open_comment_period, open_until
 from workflows.participation.opinions.early_closing import restore_advertised_date
 from workflows.participation.opinions.errors import OpinionsUnanswered, WindowOpen
 from workflows.participation.opinions.process import legacy_answers_form
@@ -36,7 +36,7 @@ from workflows.plans.handover.seal_on_send import has_newer_draft
 from workflows.plans.models import Opinion
 from workflows.plans.process.handlers import HandlerResult
 from workflows.plans.process.undo_handlers import only_reads
-from workflows.plans.review.decision_sources import ensure_once, has_invited
+from workflows.plans.review.decision_sources import ensure_authorised_once, has_invited
 from workflows.plans.states import EditionState, OpinionChannel, OpinionState, Sector
 
 _LEGACY_ANSWERS_HANDLER: Final = "consultation.keep_answers"  # used only by diagrams that predate the register
@@ -71,7 +71,7 @@ class ConsultationHandlers:
         edition_number = number(context.variables, "edition")
         if edition_number is not None:
             edition = lifecycle.get_edition(context.session, document, edition_number)
-            lifecycle.seal(context.session, edition, EditionState.SUBMITTED, now=context.now)
+            lifecycle.seal_edition(context.session, edition, EditionState.SUBMITTED, now=context.now)
         consultation = consultations.open_consultation(
             context.session, document, edition=edition_number, instance_id=context.instance_id, now=context.now
         )
@@ -86,7 +86,7 @@ class ConsultationHandlers:
         round_ = _locked_round(context)
         consultation = round_.consultation
         document = round_.document
-        ensure_once(context, document, partial(has_invited, context.session))
+        ensure_authorised_once(context, document, partial(has_invited, context.session))
         parties = [party.row() for party in self._parties.of_consultation(context.session, document.unit, context.now)]
         invited = consultations.invite(
             context.session,
@@ -99,7 +99,7 @@ class ConsultationHandlers:
         # The diagram asks for a public comment period with this header. A round held on paper has none.
         if context.headers.get("public") == "window" and consultation.paper_id is None:
             last_day = day(mapping(context.variables.get("meeting")), "last_day")
-            open_window(context.session, round_, last_day, now=context.now)
+            open_comment_period(context.session, round_, last_day, now=context.now)
         self._on_invited(context.session, round_, context.now)
         return {
             "participants": [

@@ -12,9 +12,9 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.core.form_values import number, rows, text, unless_dash
+from workflows.core.form_values import blank_if_dash, number, rows, text
 from workflows.participation.opinions.rounds import Round, lock_round
-from workflows.plans.consultation.consultations import BEFORE, MEETING, SECTOR_NAMES, disposition_of
+from workflows.plans.consultation.consultations import BEFORE, MEETING, SECTOR_NAMES, parse_disposition
 from workflows.plans.models import IS_ADMITTED, Opinion, OpinionGroup
 from workflows.plans.states import OpinionState, Sector
 
@@ -27,7 +27,12 @@ def rows_to_answer(session: Session, round_: Round) -> list[dict[str, object]]:
     query = select(Opinion).where(Opinion.consultation_id == round_.id, is_unanswered).order_by(Opinion.id)
     is_from_task = Opinion.channel.in_((BEFORE, MEETING))
     return [
-        {"id": opinion.id, "speaker": _speaker(opinion), "on_what": unless_dash(opinion.on_what), "text": opinion.text}
+        {
+            "id": opinion.id,
+            "speaker": _speaker(opinion),
+            "on_what": blank_if_dash(opinion.on_what),
+            "text": opinion.text,
+        }
         for channel_query in (
             query.where(is_from_task),
             query.where(~is_from_task).limit(_MAX_ROWS_FROM_OTHER_CHANNELS),
@@ -44,7 +49,7 @@ def store_form_answers(session: Session, round_: Round, answers: object, *, by: 
     """
     answered = []
     for opinion, single_group, row in _match_rows(session, round_, answers):
-        answer = {"disposition": disposition_of(row), "reason": text(row, "reason")}
+        answer = {"disposition": parse_disposition(row), "reason": text(row, "reason")}
         if [opinion.disposition, opinion.reason] != [*answer.values()]:
             group = single_group or OpinionGroup(consultation_id=round_.id, topic=opinion.on_what, revision=0)
             _write_answer(opinion, group, **answer, answered_at=now, answered_by=by)
@@ -89,4 +94,4 @@ def _write_answer(opinion: Opinion, group: OpinionGroup, **answer: object) -> No
 
 def _speaker(opinion: Opinion) -> str:
     sector = SECTOR_NAMES[Sector(opinion.sector)] if opinion.sector else ""
-    return " · ".join(filter(None, [sector, unless_dash(opinion.speaker)]))
+    return " · ".join(filter(None, [sector, blank_if_dash(opinion.speaker)]))

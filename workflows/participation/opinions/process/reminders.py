@@ -22,10 +22,10 @@ from workflows.organization.geography import areas_or_nation
 from workflows.organization.positions.capacities import holders_of_any
 from workflows.participation.opinions.answers.lost_effects import unexplained_rounds
 from workflows.participation.opinions.intake.importing import first_entered_at
-from workflows.participation.opinions.intake.moderation_queue import THREATS, UNREAD_THREAT, due_on
+from workflows.participation.opinions.intake.moderation_queue import THREATS, UNREAD_THREAT, moderation_due_date
 from workflows.participation.opinions.intake.public_text import UNREAD
 from workflows.participation.opinions.rounds import Round, round_of
-from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.editions.lifecycle import planner_group_of
 from workflows.plans.models import IS_ADMITTED, Consultation, Document, Opinion
 from workflows.plans.states import FINAL_STATES, OpinionState
 
@@ -74,7 +74,7 @@ class Reminder:
             count, held_count = session.execute(query.where(Opinion.consultation_id == round_id, is_unread)).one()
             if count:
                 since = first_entered_at(session, round_, is_unread) or now
-                due = due_on(session, round_, since, self._days).isoformat()
+                due = moderation_due_date(session, round_, since, self._days).isoformat()
                 facts = {"count": count, "held": held_count, "read_by": due}
                 yield from _notices_for_drafters(session, round_, f"opinions:{round_id}:{today}", facts, now)
 
@@ -107,7 +107,7 @@ def _threat_notices(session: Session, now: dt.datetime) -> Iterator[Notice]:
 def _notices_for_drafters(
     session: Session, round_: Round, key: str, details: dict[str, object], now: dt.datetime
 ) -> list[Notice]:
-    position = drafters_of(round_.document)
+    position = planner_group_of(round_.document)
     facts = {
         "business_key": round_.document.plan_key,
         "group": position,

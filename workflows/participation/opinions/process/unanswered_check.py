@@ -101,7 +101,7 @@ def tally_opinions(session: Session, round_: Round) -> OpinionCounts:
     )
 
 
-def ensure_answered(session: Session, round_: Round, *, accepts_bare: bool = False) -> OpinionCounts:
+def ensure_answered(session: Session, round_: Round, *, allow_accepted_without_reason: bool = False) -> OpinionCounts:
     """Check that all of a round's opinions are answered, and lock it so that none is added before the commit.
 
     Diagrams that predate the register use `allow_accepted_without_reason`, because their form did not ask for a reason
@@ -112,7 +112,7 @@ def ensure_answered(session: Session, round_: Round, *, accepts_bare: bool = Fal
     """
     lock_round(session, round_)
     counts = tally_opinions(session, round_)
-    if accepts_bare and counts.unanswered:
+    if allow_accepted_without_reason and counts.unanswered:
         accepted_without_reason = (IS_ADMITTED, Opinion.disposition == Disposition.ACCEPTED, Opinion.reason == "")
         excused = session.scalars(
             select(func.count()).where(Opinion.consultation_id == round_.id, *accepted_without_reason)

@@ -1,6 +1,6 @@
 """Finds waivers, which are the only exception to the consultation preconditions.
 
-A waiver is a step that two administrators have skipped, with a reason and a legal basis. `ANSWERING` and `PUBLISHING`
+A waiver is a step that two administrators have skipped, with a reason and a legal basis. `ANSWER_OPINIONS_STEP` and `PUBLISH_ANSWERS_STEP`
 are pairs of a process ID and an element ID.
 """
 
@@ -10,9 +10,9 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.participation.opinions.rounds import Round
-from workflows.plans.editions.required_files import ANSWERING, PUBLISHING
+from workflows.plans.editions.required_files import ANSWER_OPINIONS_STEP, PUBLISH_ANSWERS_STEP
 from workflows.plans.models import SkippedPlanStep
-from workflows.plans.queries.skipped_decisions import CONSULTING, LeftOutView, build_skip_view
+from workflows.plans.queries.skipped_decisions import CONSULT_STEP, LeftOutView, build_skip_view
 
 
 def waiver_of(session: Session, round_: Round) -> LeftOutView | None:
@@ -21,7 +21,7 @@ def waiver_of(session: Session, round_: Round) -> LeftOutView | None:
         SkippedPlanStep.business_key == round_.document.plan_key,
         SkippedPlanStep.instance_id == round_.consultation.process_instance_id,
         SkippedPlanStep.at >= round_.consultation.opened_at,
-        SkippedPlanStep.element_id.in_((ANSWERING[1], PUBLISHING[1], CONSULTING)),
+        SkippedPlanStep.element_id.in_((ANSWER_OPINIONS_STEP[1], PUBLISH_ANSWERS_STEP[1], CONSULT_STEP)),
         SkippedPlanStep.legal_basis != "",
     )
     skipped_step = session.scalar(query.order_by(SkippedPlanStep.id.desc()).limit(1))
@@ -31,4 +31,4 @@ def waiver_of(session: Session, round_: Round) -> LeftOutView | None:
 def is_publication_waived(session: Session, round_: Round) -> bool:
     """Return whether the publication of a round was skipped, alone or with the whole consultation."""
     waiver = waiver_of(session, round_)
-    return waiver is not None and waiver.element_id != ANSWERING[1]
+    return waiver is not None and waiver.element_id != ANSWER_OPINIONS_STEP[1]

@@ -13,9 +13,9 @@ from dataclasses import replace
 from itertools import islice
 from typing import Final
 
-from workflows.core.personal_data.masking import NO_NAME
+from workflows.core.personal_data.masking import NAME_PLACEHOLDER
 from workflows.imports.readers.cells.ticks import are_marks
-from workflows.imports.readers.personal_numbers import kind_of_heading
+from workflows.imports.readers.personal_numbers import personal_number_kind_of_heading
 from workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
 from workflows.imports.readers.tables import (
     SheetColumn,
@@ -38,26 +38,38 @@ ABOUT = "about"
 TEXT = "text"
 CHANNEL = "way"
 NUMBER = "number"
-MARK = "mark"
+EXPORT_REFERENCE = "mark"
 COUNT = "count"
 OTHER = "other"
 NAME = "name"
 CONTACT = "contact"
 RATING: Final = "rating"
-PLACEHOLDERS: Final = {NAME: NO_NAME, CONTACT: "[ไม่แสดงที่อยู่]"}
+PLACEHOLDERS: Final = {NAME: NAME_PLACEHOLDER, CONTACT: "[ไม่แสดงที่อยู่]"}
 """The placeholders that a stored sheet has in the columns that identify a sender."""
-TICKED: Final = {f"{field}_tick": field for field in (SECTOR, CHANNEL, ABOUT, RATING)}
+TICK_COLUMN_FIELDS: Final = {f"{field}_tick": field for field in (SECTOR, CHANNEL, ABOUT, RATING)}
 """Maps each kind of tick column to its field. The heading of a ticked column is the field's value."""
-FIELDS: Final = (TEXT, RECEIVED, SECTOR, ABOUT, CHANNEL, RATING, *TICKED, NAME, CONTACT, NUMBER, MARK)
-IMPORTED: Final = frozenset({TEXT, RECEIVED, SECTOR, ABOUT, CHANNEL, MARK})
+FIELDS: Final = (
+    TEXT,
+    RECEIVED,
+    SECTOR,
+    ABOUT,
+    CHANNEL,
+    RATING,
+    *TICK_COLUMN_FIELDS,
+    NAME,
+    CONTACT,
+    NUMBER,
+    EXPORT_REFERENCE,
+)
+IMPORTED_FIELDS: Final = frozenset({TEXT, RECEIVED, SECTOR, ABOUT, CHANNEL, EXPORT_REFERENCE})
 PLAN_PART: Final = re.compile(r"(?:ประเด็น(?:การพัฒนา)?|ยุทธศาสตร์|บท)\s*(?:ที่)?\s*\d[^\]]*")
 _OPTION_TESTS: Final[Sequence[Callable[[str], object]]] = (
-    SECTORS.named,
-    CHANNEL_VOCABULARY.named,
+    SECTORS.exact_match,
+    CHANNEL_VOCABULARY.exact_match,
     PLAN_PART.match,
     is_rating,
 )
-"""For each entry of `TICKED`, a function that recognises its headings."""
+"""For each entry of `TICK_COLUMN_FIELDS`, a function that recognises its headings."""
 # A heading that asks what, why or how, but not for personal details.
 _OPEN_QUESTION: Final = re.compile(
     r"(?!.*(?:ชื่อ|ติดต่อ|ที่อยู่|อาชีพ|ตำแหน่ง|หน่วยงานของ|name|address|contact|occupation))"
@@ -68,7 +80,7 @@ _OPINION: Final = "(?:ความ(?:คิด)?เห็น|ข้อคิด�
 _SUBJECT: Final = "เรื่อง|ประเด็น(?:การพัฒนา|ยุทธศาสตร์)?|หัวข้อ|หมวด|ด้าน|เกี่ยวกับ|(?:ชื่อ)?โครงการ|ส่วนของ(?:ร่าง)?แผน"
 _QUESTION_START: Final = "^(?:ท่าน|คุณ|โปรด|กรุณา)"
 _HEADING_PATTERNS: Final = (  # The first match decides. Headings are compared without spaces and punctuation.
-    (MARK, "^(?:รหัสในทะเบียน|idintheregister|registerid)$"),
+    (EXPORT_REFERENCE, "^(?:รหัสในทะเบียน|idintheregister|registerid)$"),
     (NUMBER, "^(?:ลำดับ(?:ที่)?|ที่|ข้อ(?:ที่)?|เลขที่(?:รับ)?|no|id)$"),
     (COUNT, "^(?:จำนวน|ร้อยละ|ความถี่|count)"),
     (OTHER, "^(?:หมายเหตุ|ระดับ|คะแนน|ผลการ|คำชี้แจง|คำตอบ|เหตุผล|การดำเนิน|วัน.*(?:เกิด|ชี้แจง)|ชื่อเรื่องที่ตอบ|topicofthe)"),
@@ -108,13 +120,13 @@ def tables_of(sheet: Sheet) -> list[SheetTable]:
         or _single_column_tables(sheet)
         or _tables_by_content(sheet)
     )
-    return [table for table in map(with_inferred_columns, tables) if table.of_field(TEXT)]
+    return [table for table in map(with_inferred_columns, tables) if table.columns_with_field(TEXT)]
 
 
 def with_inferred_columns(table: SheetTable) -> SheetTable:
     """Refine the meaning of a table's columns by their cells."""
     inferred = _with_open_questions(_infer_fields_from_cells(_with_ticks(table)))
-    if inferred.of_field(TEXT):
+    if inferred.columns_with_field(TEXT):
         return inferred
 
     def is_only_text(column: SheetColumn) -> bool:
@@ -130,7 +142,7 @@ def with_inferred_columns(table: SheetTable) -> SheetTable:
 
 def partly_closed_questions(table: SheetTable) -> dict[int, str]:
     """Return the headings of the text columns that hold mostly ratings, if the table has other text columns."""
-    text_columns = [column for column in table.columns if column.at in table.of_field(TEXT)]
+    text_columns = [column for column in table.columns if column.at in table.columns_with_field(TEXT)]
     headings = {
         column.at: column.heading
         for column in text_columns
@@ -141,8 +153,8 @@ def partly_closed_questions(table: SheetTable) -> dict[int, str]:
 
 def _with_open_questions(table: SheetTable) -> SheetTable:
     """Add the free-text questions with unknown headings, and the reason for a rating if there is no other text."""
-    needs_reason = not table.of_field(TEXT) and any(
-        RATING in {column.field, TICKED.get(column.field or "")} for column in table.columns
+    needs_reason = not table.columns_with_field(TEXT) and any(
+        RATING in {column.field, TICK_COLUMN_FIELDS.get(column.field or "")} for column in table.columns
     )
 
     def is_open(column: SheetColumn) -> bool:
@@ -176,10 +188,14 @@ def _is_data_row(row: SheetRow) -> bool:
     """
     texts = [text for value in row.values if (text := format_cell_value(value).strip())]
     is_dated = any(isinstance(value, dt.date) for value in row.values) or any(map(read_date, texts))
-    is_known = any(SECTORS.named(text) or CHANNEL_VOCABULARY.named(text) or is_full_name(text) for text in texts)
+    is_known = any(
+        SECTORS.exact_match(text) or CHANNEL_VOCABULARY.exact_match(text) or is_full_name(text) for text in texts
+    )
     if len(texts) == 1 or is_dated or texts[0].rstrip(".").isdecimal():
         return True
-    if any(len(set(filter(None, map(vocabulary.named, texts)))) > 1 for vocabulary in (SECTORS, CHANNEL_VOCABULARY)):
+    if any(
+        len(set(filter(None, map(vocabulary.exact_match, texts)))) > 1 for vocabulary in (SECTORS, CHANNEL_VOCABULARY)
+    ):
         return not any(field_of(plain_heading(text)) == TEXT for text in texts)  # the headings of tick columns
     return is_known and len({field_of(plain_heading(text)) for text in texts} - {None, TEXT, ABOUT, OTHER}) <= 1
 
@@ -252,9 +268,9 @@ def _tables_by_content(sheet: Sheet) -> list[SheetTable]:
         sizes = {column.at: sum(map(len, set(_column_texts(table, column.at)))) for column in unassigned}
         longest = max(sizes, key=sizes.__getitem__, default=-1)
         has_sentences = sizes.get(longest, 0) > _MIN_AVERAGE_LENGTH * len(table.rows[:_SAMPLE_ROWS])
-        if table.of_field(TEXT) and not table.of_field(COUNT):
+        if table.columns_with_field(TEXT) and not table.columns_with_field(COUNT):
             tables.append(table)
-        elif has_sentences and (table.of_field(SECTOR) or table.of_field(CHANNEL)):
+        elif has_sentences and (table.columns_with_field(SECTOR) or table.columns_with_field(CHANNEL)):
             columns = [replace(column, field=TEXT) if column.at == longest else column for column in table.columns]
             tables.append(replace(table, columns=columns))
     return tables
@@ -275,7 +291,9 @@ def _with_ticks(table: SheetTable) -> SheetTable:
         table = replace(table, rows=table.rows[1:], header_rows=[*table.header_rows, table.rows[0].number])
     for column_index, column in columns_by_index.items():
         option = column.levels[-1].rpartition("[")[2].removesuffix("]") if column.levels else ""
-        field = next((field for field, matches in zip(TICKED, _OPTION_TESTS, strict=True) if matches(option)), None)
+        field = next(
+            (field for field, matches in zip(TICK_COLUMN_FIELDS, _OPTION_TESTS, strict=True) if matches(option)), None
+        )
         texts = _column_texts(table, column_index) if field else []
         if field and are_marks(texts) and (texts or column.field != TEXT):
             columns_by_index[column_index] = replace(column, heading=option, field=field)
@@ -318,9 +336,9 @@ def _infer_fields_from_cells(table: SheetTable) -> SheetTable:
             and is_closed_question(column.heading, _column_texts(table, column_index, None))
         ):
             field = RATING
-        elif field == NAME and SECTOR not in assigned_fields and _majority_matches(texts, SECTORS.named):
+        elif field == NAME and SECTOR not in assigned_fields and _majority_matches(texts, SECTORS.exact_match):
             field = SECTOR
-        elif field is None and kind_of_heading(plain_heading(column.heading)) is None:
+        elif field is None and personal_number_kind_of_heading(plain_heading(column.heading)) is None:
             field = next(
                 (
                     candidate
@@ -348,8 +366,8 @@ def _majority_matches(texts: Sequence[str], matches: Callable[[str], object]) ->
 _CELL_TESTS: Final[Sequence[tuple[str, Callable[[str], object]]]] = (
     (RECEIVED, lambda text: read_date(text) or read_date(text, month_first=True)),
     (NUMBER, re.compile(r"\d{1,5}\.?").fullmatch),
-    (SECTOR, SECTORS.named),
-    (CHANNEL, CHANNEL_VOCABULARY.named),
+    (SECTOR, SECTORS.exact_match),
+    (CHANNEL, CHANNEL_VOCABULARY.exact_match),
     (NAME, is_full_name),
     (CONTACT, find_addresses),
     (ABOUT, re.compile("ประเด็น|ตัวชี้วัด|บทที่").match),

@@ -24,8 +24,8 @@ from workflows.imports.readers.values.opinion_hashes import digest_of
 from workflows.imports.readers.values.person_names import split_name
 from workflows.participation.readers.opinions.headings import (
     CONTACT,
-    IMPORTED,
-    MARK,
+    EXPORT_REFERENCE,
+    IMPORTED_FIELDS,
     NAME,
     OTHER,
     PLACEHOLDERS,
@@ -67,7 +67,7 @@ def mask_opinions(opened: OpenedFile, choices: Choices | None = None) -> OpenedF
             for line in read_opinions(opened, choices=choices).lines:
                 if (masked := names.mask_names(line.nameless)) != line.text:
                     digests[digest_key(line.at, masked)] = line.digest or digest_of(line.text)
-    has_text = any(table.of_field(TEXT) for sheet_tables in tables for table in sheet_tables)
+    has_text = any(table.columns_with_field(TEXT) for sheet_tables in tables for table in sheet_tables)
     tables = [[_with_suspects(table, has_text=has_text) for table in sheet_tables] for sheet_tables in tables]
     sheets = [
         _mask_opinion_sheet(sheet, sheet_tables, names)
@@ -82,7 +82,7 @@ def _apply_column_choices(table: SheetTable, choices: Choices) -> SheetTable:
         field = next(
             filter(None, (get_chosen_value(choices, Aspect.COLUMN, key, table.sheet.name) for key in subjects)), None
         )
-        if field in IMPORTED:
+        if field in IMPORTED_FIELDS:
             return replace(column, is_chosen=True)
         return replace(column, field=field) if field in PLACEHOLDERS and column.field != NAME else column
 
@@ -107,9 +107,13 @@ def _mask_opinion_sheet(sheet: Sheet, tables: Sequence[SheetTable], names: Sende
     fields: dict[int, dict[int, str]] = {}
     senders: dict[int, str] = {}
     for table in tables:
-        imported = {column_index: field for field in (TEXT, MARK) for column_index in table.of_field(field)}
+        imported = {
+            column_index: field
+            for field in (TEXT, EXPORT_REFERENCE)
+            for column_index in table.columns_with_field(field)
+        }
         personal = {column.at: column.field for column in table.columns if column.field in PLACEHOLDERS}
-        suspects = dict.fromkeys(table.of_field(_SUSPECT), _SUSPECT)
+        suspects = dict.fromkeys(table.columns_with_field(_SUSPECT), _SUSPECT)
         for row in table.rows:
             if not is_label(row):
                 is_heading = imported and len(row.values) == 1

@@ -18,7 +18,7 @@ _SCALE: Final = re.compile(
 _NO_COMMENT: Final = re.compile(
     r"ไม่(?:มี|แสดง|ออก(?=ความ))(?:ความ(?:คิด)?เห็น|ข้อเสนอ(?:แนะ)?|เพิ่มเติม|ครับ|ค่ะ|คะ)*|none|nocomments?"
 )
-_LETTER: Final = re.compile(r"^[ก-จa-e][.)]\s*", re.IGNORECASE)
+_OPTION_LETTER: Final = re.compile(r"^[ก-จa-e][.)]\s*", re.IGNORECASE)
 _SCORE: Final = re.compile(r"(?:10|\d) ?(?:/|out of) ?(?:5|10)|[★☆⭐👍👎😀-🙄 \ufe0f]+")
 _MAX_RATING_LENGTH: Final = 40
 _MAX_GRID_OPTIONS: Final = 7
@@ -28,7 +28,7 @@ _MIN_RATING_SHARE: Final = 0.8
 def is_rating(text: str) -> bool:
     """Return whether a text is only a point on a scale."""
     return 0 < len(text) <= _MAX_RATING_LENGTH and bool(
-        _SCALE.fullmatch(plain_heading(_LETTER.sub("", text))) or _SCORE.fullmatch(text)
+        _SCALE.fullmatch(plain_heading(_OPTION_LETTER.sub("", text))) or _SCORE.fullmatch(text)
     )
 
 

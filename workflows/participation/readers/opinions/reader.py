@@ -29,7 +29,7 @@ from workflows.imports.readers.values.opinion_hashes import digest_of
 from workflows.participation.readers.opinions.headings import (
     COUNT,
     FIELDS,
-    IMPORTED,
+    IMPORTED_FIELDS,
     OTHER,
     PLACEHOLDERS,
     TEXT,
@@ -46,7 +46,7 @@ _JSON: Final = re.compile(r'[\s\[]*\{\s*(?:"|\n)')  # The keys of a JSON export 
 _COUNT_UNITS: Final = "ข้อ|รายการ|ความคิดเห็น|ความเห็น"
 _TOTAL_COUNT_UNITS: Final = f"{_COUNT_UNITS}|เรื่อง|คน|ราย"  # In a title, a number of people means the attendees.
 _KIND: Final = TableKind(
-    field_of=field_of, is_enough=is_enough, detect=tables_of, fields=FIELDS, required=TEXT, ignored=OTHER
+    field_of=field_of, is_enough=is_enough, detect=tables_of, fields=FIELDS, required_field=TEXT, ignored_field=OTHER
 )
 
 
@@ -101,7 +101,9 @@ def _chosen_tables(sheet: Sheet, interpreter: Interpreter) -> list[SheetTable]:
 def _without_masked(table: SheetTable, interpreter: Interpreter) -> SheetTable:
     """Ask the user to withdraw the choice of a column whose cells were not stored."""
     picked = (
-        column.at for column in table.columns if column.is_chosen and column.field in IMPORTED and not column.is_hidden
+        column.at
+        for column in table.columns
+        if column.is_chosen and column.field in IMPORTED_FIELDS and not column.is_hidden
     )
     masked = [
         column_index
@@ -135,7 +137,7 @@ def _read_sheets(opened: OpenedFile, interpreter: Interpreter) -> Reading[Opinio
     if not any(line.text or line.mark for line in lines):
         raise no_table("opinions", [])
     for tally, tables in sheets:
-        has_frequencies = any(table.of_field(COUNT) for table in tables)
+        has_frequencies = any(table.columns_with_field(COUNT) for table in tables)
         tally.check(tables, _COUNT_UNITS, _COUNT_UNITS if has_frequencies else _TOTAL_COUNT_UNITS)
     check_grand_totals(interpreter, [tally for tally, _tables in sheets])
     if opened.digests:

@@ -12,18 +12,18 @@ from dataclasses import dataclass, replace
 from functools import cache
 from typing import Final
 
-from workflows.core.personal_data.masking import NO_NAME
+from workflows.core.personal_data.masking import NAME_PLACEHOLDER
 from workflows.core.spreadsheets import unescape
 from workflows.core.thai import canonical, shortened, tidy
 from workflows.imports.readers.cells.ditto import Dittos, is_ditto
-from workflows.imports.readers.cells.ticks import boxes_in, several_answers, ticked
+from workflows.imports.readers.cells.ticks import boxes_in, several_answers, ticked_headings
 from workflows.imports.readers.context import Title, decide_context, titles_of
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.imports.readers.hidden_data import find_skipped_columns, row_findings
+from workflows.imports.readers.hidden_data import find_skipped_columns, hidden_row_findings
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.merged_cells import filled_down, horizontal_merges
 from workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
-from workflows.imports.readers.personal_numbers import find_number
+from workflows.imports.readers.personal_numbers import find_personal_number
 from workflows.imports.readers.pipeline.row_roles import RowTally
 from workflows.imports.readers.sheets import (
     FORMULA_ERRORS,
@@ -42,7 +42,7 @@ from workflows.participation.readers.opinions.headings import (
     ABOUT,
     CHANNEL,
     CONTACT,
-    MARK,
+    EXPORT_REFERENCE,
     NAME,
     NUMBER,
     PLAN_PART,
@@ -50,7 +50,7 @@ from workflows.participation.readers.opinions.headings import (
     RECEIVED,
     SECTOR,
     TEXT,
-    TICKED,
+    TICK_COLUMN_FIELDS,
     partly_closed_questions,
 )
 from workflows.participation.readers.opinions.ratings import is_no_comment, is_rating
@@ -93,7 +93,7 @@ class OpinionLine:
 
 def _personal_kind(text: str) -> str | None:
     """Return the kind of personal data that a text seems to contain, if any."""
-    if number := find_number(text):
+    if number := find_personal_number(text):
         return number[0]
     if contains_full_name(text):
         return NAME
@@ -106,7 +106,7 @@ def is_label(row: SheetRow) -> bool:
     if len(texts) != 1:
         return bool(texts) and _is_total(texts)
     is_heading = any(_fields_in_heading(_COUNT_SUFFIX.sub("", tidy(texts[0])).strip()))
-    is_other = _is_total(texts) or is_note(texts) or is_signature(texts, is_signed=False)
+    is_other = _is_total(texts) or is_note(texts) or is_signature(texts, in_signature_block=False)
     return is_other or (is_heading and not contains_full_name(texts[0]))
 
 
@@ -125,32 +125,36 @@ class OpinionReader:
     """A reader for one table. `findings` is complete after `lines` has been called."""
 
     def __init__(self, table: SheetTable, names: SenderNames, tally: RowTally) -> None:
-        dates = table.of_field(RECEIVED)[:1]
+        dates = table.columns_with_field(RECEIVED)[:1]
         table = with_restored_dates(table, dates, tally.interpreter, DatePattern.CLUSTERED)
         self._table = table
         self._names = names
         self._tally = tally
-        self._text_columns = table.of_field(TEXT)
-        self._rating_columns = table.of_field(RATING)
+        self._text_columns = table.columns_with_field(TEXT)
+        self._rating_columns = table.columns_with_field(RATING)
         self._columns = {
-            field: indexes[0] for field in (*_METADATA_FIELDS, MARK, NUMBER) if (indexes := table.of_field(field))
+            field: indexes[0]
+            for field in (*_METADATA_FIELDS, EXPORT_REFERENCE, NUMBER)
+            if (indexes := table.columns_with_field(field))
         }
         self._ticks: dict[str, dict[int, str]] = {}
         for column in table.columns:
-            if column.field in TICKED and not column.is_hidden:
-                self._ticks.setdefault(TICKED[column.field], {})[column.at] = column.heading
+            if column.field in TICK_COLUMN_FIELDS and not column.is_hidden:
+                self._ticks.setdefault(TICK_COLUMN_FIELDS[column.field], {})[column.at] = column.heading
         self._merged = filled_down(table.sheet)
-        self._across = horizontal_merges(table.sheet)
+        self._horizontal_merges = horizontal_merges(table.sheet)
         month_first = month_first_columns(table, dates, tally.interpreter, DatePattern.CLUSTERED)
         heading = next((column.heading for column in table.columns if column.at in dates), "")
         self._parse_day = cache(
             lambda text: _parse_received_date(with_zone_of(heading, text), month_first=bool(month_first))
         )
-        self._parse_sector = cache(SECTORS.meant)
-        self._parse_channel = cache(CHANNEL_VOCABULARY.meant)
+        self._parse_sector = cache(SECTORS.best_match)
+        self._parse_channel = cache(CHANNEL_VOCABULARY.best_match)
         self._mask_names = cache(names.mask_names)
         parts = {column.at: part[0] for column in table.columns if (part := PLAN_PART.search(column.heading))}
-        self._parts = {} if ABOUT in self._columns else parts  # a form with a question for each part of the plan
+        self._plan_part_by_column = (
+            {} if ABOUT in self._columns else parts
+        )  # a form with a question for each part of the plan
         stated = dict(_fields_in_titles(table))
         self._defaults = {
             field: decide_context(tally.interpreter, table, field, stated.get(field))
@@ -158,9 +162,9 @@ class OpinionReader:
             if field not in self._columns and field not in self._ticks
         }
         self._dittos = Dittos()
-        self._partly_closed = partly_closed_questions(table)
-        self._is_signed = False
-        self.findings = [*self._column_findings(), *row_findings(table)]
+        self._mostly_rating_headings = partly_closed_questions(table)
+        self._in_signature_block = False
+        self.findings = [*self._column_findings(), *hidden_row_findings(table)]
 
     def lines(self) -> list[OpinionLine]:
         """Return the opinions from top to bottom."""
@@ -187,13 +191,13 @@ class OpinionReader:
                 opinion_start_row = None
                 rating_only_rows.append(row.number)
                 self._tally.reject(row)
-            self._is_signed = False
+            self._in_signature_block = False
             next_number = row.number + 1
         if rating_only_rows:
             numbers = join_truncated([str(number) for number in rating_only_rows])
             self.findings.append(ReaderFinding(code=Code.RATINGS_ONLY, sheet=sheet.name, text=numbers))
         for line in lines:
-            has_name = line.nameless != line.text or (NO_NAME in line.text and not line.mark)
+            has_name = line.nameless != line.text or (NAME_PLACEHOLDER in line.text and not line.mark)
             if kind := _personal_kind(line.nameless) or (NAME if has_name else None):
                 self.findings.append(ReaderFinding(code=Code.PERSONAL_DATA, at=line.at, field=TEXT, kind=kind))
         return lines
@@ -210,10 +214,12 @@ class OpinionReader:
             return RowRole.NOTE
         if _is_total(texts):
             return RowRole.TOTAL
-        if has_text and not (len(texts) == 1 and self._is_heading_or_note(row, texts[0], is_signed=self._is_signed)):
+        if has_text and not (
+            len(texts) == 1 and self._is_heading_or_note(row, texts[0], is_signed=self._in_signature_block)
+        ):
             return RowRole.DATA
-        self._is_signed = is_signature(texts, is_signed=self._is_signed)
-        if self._is_signed or is_note(texts):
+        self._in_signature_block = is_signature(texts, in_signature_block=self._in_signature_block)
+        if self._in_signature_block or is_note(texts):
             return RowRole.NOTE
         return RowRole.DATA if self._is_rated(row) else self._heading_role(place, cells)
 
@@ -264,24 +270,28 @@ class OpinionReader:
 
     def _is_heading_or_note(self, row: SheetRow, text: str, *, is_signed: bool) -> bool:
         """Return whether a lone text in the opinion column is a heading, note or signature."""
-        spans = self._across.get(row.number, ())
+        spans = self._horizontal_merges.get(row.number, ())
         is_across = any(first <= column <= last for first, last in spans for column in self._columns.values())
-        is_other = is_note([text]) or is_signature([text], is_signed=is_signed) or PLAN_PART.match(text)
+        is_other = is_note([text]) or is_signature([text], in_signature_block=is_signed) or PLAN_PART.match(text)
         return is_across or bool(
-            self._columns and self._has_no_merged_metadata(row) and (is_other or SECTORS.named(text))
+            self._columns and self._has_no_merged_metadata(row) and (is_other or SECTORS.exact_match(text))
         )
 
     def _heading_role(self, place: RowLocation, cells: Mapping[int, str]) -> RowRole:
         """Classify a row that may be a group heading. A heading's values become the defaults for the rows below."""
         texts = [text for text in cells.values() if not text.rstrip(".").isdecimal()]
-        sender_columns = (*self._table.of_field(NAME), *self._table.of_field(CONTACT), self._columns.get(MARK))
+        sender_columns = (
+            *self._table.columns_with_field(NAME),
+            *self._table.columns_with_field(CONTACT),
+            self._columns.get(EXPORT_REFERENCE),
+        )
         if len(texts) != 1:
             return RowRole.DATA
         heading = _COUNT_SUFFIX.sub("", tidy(texts[0])).strip()
         heading_fields = dict(_fields_in_heading(heading))
         is_in_field_column = any(self._columns.get(field) in cells for field in heading_fields) and len(cells) > 1
         if is_in_field_column or (
-            not heading_fields and (find_number(heading) or any(column in cells for column in sender_columns))
+            not heading_fields and (find_personal_number(heading) or any(column in cells for column in sender_columns))
         ):
             return RowRole.DATA
         quoted = shortened(self._mask_names(heading), _MAX_QUOTE_LENGTH)
@@ -302,7 +312,7 @@ class OpinionReader:
         text = format_cell_value(self._dittos.resolve(column, text, words=column not in self._text_columns))
         return (
             ""
-            if _EMPTY_ANSWER.fullmatch(text) or text in FORMULA_ERRORS or is_ditto(text, words=False)
+            if _EMPTY_ANSWER.fullmatch(text) or text in FORMULA_ERRORS or is_ditto(text, include_phrases=False)
             else unescape(text)
         )
 
@@ -310,17 +320,19 @@ class OpinionReader:
         """Return all the answers that a row gives for a field that should have only one."""
         if field in self._ticks:
             options = self._ticks[field]
-            if ticked_options := ticked(
+            if ticked_options := ticked_headings(
                 {heading: self._resolved_text(row, column) for column, heading in options.items()}
             ):
                 return ticked_options
         text = self._resolved_text(row, self._columns.get(field)) or self._defaults.get(field, "")
         if boxes := boxes_in(text):
-            return ticked(boxes) or [""]
+            return ticked_headings(boxes) or [""]
         parts = re.split(r"\s*[,;/\n]\s*", text)
         vocabulary = {SECTOR: SECTORS, CHANNEL: CHANNEL_VOCABULARY}.get(field)
         return (
-            parts if vocabulary and parts[1:] and len(set(filter(None, map(vocabulary.named, parts)))) > 1 else [text]
+            parts
+            if vocabulary and parts[1:] and len(set(filter(None, map(vocabulary.exact_match, parts)))) > 1
+            else [text]
         )
 
     def _read_row(self, place: RowLocation, row: SheetRow) -> Iterator[OpinionLine]:
@@ -332,9 +344,15 @@ class OpinionReader:
         written = {column: text for column in self._text_columns if (text := self._resolved_text(row, column))}
         comments = {column: text for column, text in written.items() if not is_no_comment(text)}
         ratings = {
-            column: heading for column, heading in self._partly_closed.items() if is_rating(comments.get(column, ""))
+            column: heading
+            for column, heading in self._mostly_rating_headings.items()
+            if is_rating(comments.get(column, ""))
         }
-        if (ratings or self._is_rated(row)) and len(comments) == len(ratings) and not self._field_text(row, MARK):
+        if (
+            (ratings or self._is_rated(row))
+            and len(comments) == len(ratings)
+            and not self._field_text(row, EXPORT_REFERENCE)
+        ):
             return
         comments |= {column: f"{heading}: {comments[column]}" for column, heading in ratings.items()}
         self.findings += [
@@ -351,7 +369,7 @@ class OpinionReader:
                 self.findings.append(ReaderFinding(code=Code.UNREADABLE, at=place, field=field, text=quoted))
         texts: dict[str, list[str]] = {}
         for column, text in (comments or written).items():
-            texts.setdefault(self._parts.get(column, single_answers[ABOUT]), []).append(text)
+            texts.setdefault(self._plan_part_by_column.get(column, single_answers[ABOUT]), []).append(text)
         is_missing = {TEXT: not texts, SECTOR: SECTOR not in self._defaults and not any(answers[SECTOR])}
         self.findings += [
             ReaderFinding(code=Code.MISSING, at=place, field=field) for field in is_missing if is_missing[field]
@@ -366,7 +384,7 @@ class OpinionReader:
                 sector=sector,
                 about=self._mask_names(about),
                 way=way,
-                mark=self._field_text(row, MARK),
+                mark=self._field_text(row, EXPORT_REFERENCE),
             )
 
     def _column_findings(self) -> Iterator[ReaderFinding]:
@@ -387,7 +405,7 @@ class OpinionReader:
                 continue
             if column.field in {NAME, CONTACT}:
                 yield replace(unused_finding, code=Code.PERSONAL_DATA, kind=column.field)
-            elif column.at not in omitted and MARK not in self._columns:
+            elif column.at not in omitted and EXPORT_REFERENCE not in self._columns:
                 yield replace(unused_finding, text=column.heading)
         yield from findings
 
@@ -432,9 +450,9 @@ def _fields_in_heading(text: str) -> Iterator[tuple[str, str]]:
     if PLAN_PART.match(text) or _LABELLED.match(text) or text.startswith(("ตัวชี้วัด", "โครงการ")):
         yield ABOUT, _LABELLED.sub("", text)
         return
-    if sector := next(filter(SECTORS.named, (text, *re.findall(r"ภาคส่วน\s*:?\s*\S+|ภาค\S+", text))), None):
+    if sector := next(filter(SECTORS.exact_match, (text, *re.findall(r"ภาคส่วน\s*:?\s*\S+|ภาค\S+", text))), None):
         yield SECTOR, sector
-    if CHANNEL_VOCABULARY.named(text) or len(CHANNEL_VOCABULARY.within(text)) == 1:
+    if CHANNEL_VOCABULARY.exact_match(text) or len(CHANNEL_VOCABULARY.keyword_matches(text)) == 1:
         yield CHANNEL, text
     days = [candidate for candidate in _DAY.findall(canonical(text)) or [text] if read_date(candidate)]
     if len(days) == 1 and not _NO_DAY.search(canonical(text)):

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 from typing import Final
 
 from engine import mended
-from workflows.core.personal_data.masking import NO_NAME
+from workflows.core.personal_data.masking import NAME_PLACEHOLDER
 from workflows.core.personal_data.patterns import NO_PERSON, WORD_ENDS
 from workflows.core.thai import tidy
 from workflows.imports.readers.values.name_titles import FORMS_OF_ADDRESS
@@ -32,7 +32,7 @@ _CONTEXT_LENGTH: Final = 40
 
 def is_full_name(text: str) -> bool:
     """Return whether a text is a title with a first and a last name, or the placeholder for a name."""
-    return text == NO_NAME or re.fullmatch(_TITLED_NAME, tidy(text)) is not None
+    return text == NAME_PLACEHOLDER or re.fullmatch(_TITLED_NAME, tidy(text)) is not None
 
 
 def contains_full_name(text: str) -> bool:
@@ -42,7 +42,7 @@ def contains_full_name(text: str) -> bool:
 
 def without_full_names(text: str) -> str:
     """Replace each title with a first and a last name in a text by a placeholder."""
-    return re.sub(_TITLED_NAME, NO_NAME, tidy(text)) if contains_full_name(text) else text
+    return re.sub(_TITLED_NAME, NAME_PLACEHOLDER, tidy(text)) if contains_full_name(text) else text
 
 
 class SenderNames:
@@ -66,7 +66,7 @@ class SenderNames:
         lowercase = re.sub("[A-Z]+", lambda match: match[0].lower(), plain)
         for start, end in sorted([*self._name_spans(lowercase), *_sender_name_spans(lowercase, sender)]):
             if start >= position:
-                parts += [plain[position:start], NO_NAME]
+                parts += [plain[position:start], NAME_PLACEHOLDER]
             position = max(position, end)
         return "".join([*parts, plain[position:]]) if parts else text
 
@@ -101,7 +101,7 @@ def _split_names(cell: str) -> Iterator[list[str]]:
     คุณ and ลุง can be a title or the start of a name, so both readings are yielded.
     """
     for written in (
-        part for person in people_in(cell.replace(NO_NAME, "")) for part in re.split(r"[,;/]|\sและ", person)
+        part for person in people_in(cell.replace(NAME_PLACEHOLDER, "")) for part in re.split(r"[,;/]|\sและ", person)
     ):
         name = split_name(written)[1].partition("(")[0].lower()
         title = _FORMS_OF_ADDRESS.match(name)

@@ -18,17 +18,21 @@ class Vocabulary:
         self._names = {code: re.compile(f"(?:{prefixes})*(?:{code}|{names})") for code, (names, _) in patterns.items()}
         self._keywords = {code: re.compile(keywords) for code, (_, keywords) in patterns.items()}
 
-    def named(self, text: str) -> str | None:
+    def exact_match(self, text: str) -> str | None:
         """Return a code if the whole text is one of its names."""
         plain = plain_heading(text).lstrip("0123456789") if len(text) <= _MAX_TEXT_LENGTH else ""
         return next((code for code, names in self._names.items() if names.fullmatch(plain)), None)
 
-    def meant(self, text: str) -> str | None:
+    def best_match(self, text: str) -> str | None:
         """Return the code that best matches a cell's text. The first part of the text takes priority."""
         first = re.split("[(/,;]", text)[0]
-        return self.named(text) or self.named(first) or next(iter(self.within(first) or self.within(text)), None)
+        return (
+            self.exact_match(text)
+            or self.exact_match(first)
+            or next(iter(self.keyword_matches(first) or self.keyword_matches(text)), None)
+        )
 
-    def within(self, text: str) -> list[str]:
+    def keyword_matches(self, text: str) -> list[str]:
         """Return all codes whose keywords occur in a text."""
         plain = plain_heading(text[:_MAX_TEXT_LENGTH])
         return [code for code, keywords in self._keywords.items() if keywords.search(plain)]

@@ -25,7 +25,7 @@ from workflows.participation.surveys.imports.mapping import (
     DISTRICT,
     SECTOR,
     ColumnUse,
-    convert,
+    convert_replies,
     require_distinct,
     suggest_uses,
 )
@@ -56,7 +56,7 @@ class ReplyImportPreview:
         self.uses = build(draft_of(stored)["uses"], list[ColumnUse])
         questions = self.survey.questions if self.survey else []
         first_key = self.survey.next_key if self.survey else 1
-        self.converted = convert(self.file, stored.scope, questions, self.uses, first_key=first_key)
+        self.converted = convert_replies(self.file, stored.scope, questions, self.uses, first_key=first_key)
         known_keys = set(session.scalars(select(SurveyReply.key).filter_by(survey_id=survey_id)))
         missing = Counter(key.rpartition(":")[0] for key in known_keys.difference(self.file.keys))
         self.new: list[NewReply] = []
@@ -67,7 +67,7 @@ class ReplyImportPreview:
                 minute = reply.key.rpartition(":")[0]
                 (self.edited if minute and missing[minute] > 0 else self.new).append(reply)
                 missing[minute] -= 1
-        self.known = len(self.converted.replies) - len(self.new)
+        self.known_count = len(self.converted.replies) - len(self.new)
 
 
 def read_file(session: Session, content: bytes, unit: str, survey: Survey | None) -> ParsedFile:

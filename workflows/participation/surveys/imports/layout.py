@@ -10,7 +10,7 @@ from itertools import groupby
 from typing import Final
 
 from workflows.core.spreadsheets import unescape
-from workflows.core.thai import arabic, tidy
+from workflows.core.thai import tidy, to_arabic_digits
 from workflows.imports.readers.cells.ditto import is_ditto
 from workflows.imports.readers.merged_cells import filled_down
 from workflows.imports.readers.sheets import Sheet, Value, column_to_letters, format_cell_value
@@ -31,7 +31,7 @@ TICKED: Final = _MARKS | {"1", "TRUE", "True", "true"}
 TICK_OPTIONS: Final[tuple[str, ...]] = ("เลือก", "ไม่เลือก")
 _CROSSES: Final = frozenset("xX×✗✘")
 _UNTICKED: Final = frozenset({"", "0", "☐", "FALSE", "False"})
-_HEADER_WITHIN: Final = 10
+_HEADER_SEARCH_ROWS: Final = 10
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,10 +42,10 @@ class ReplyColumn:
     cells: list[str]
 
 
-def marked_header(sheet: Sheet) -> int | None:
+def find_header_row(sheet: Sheet) -> int | None:
     """Return the index of the fullest row that has the heading of timestamps or form numbers."""
     widths = {}
-    for index, row in enumerate(sheet.rows[:_HEADER_WITHIN]):
+    for index, row in enumerate(sheet.rows[:_HEADER_SEARCH_ROWS]):
         plain = [plain_heading(format_cell_value(cell)) for cell in row.values if cell]
         if plain[1:] and (any(map(TIME_COLUMN.fullmatch, plain)) or NUMBER_COLUMN.fullmatch(plain[0])):
             widths[index] = (bool(NUMBER_COLUMN.fullmatch(plain[0])), len(plain))
@@ -61,7 +61,7 @@ def columns_of(sheet: Sheet) -> list[ReplyColumn]:
     names = _column_headings(rows[start], rows[start + 1] if end > start + 1 else [""] * width)
     is_numbered = bool(NUMBER_COLUMN.fullmatch(plain_heading(names[0][0])))
     merged = filled_down(sheet)
-    is_ditto_mark = cache(lambda cell: is_ditto(cell, words=False))
+    is_ditto_mark = cache(lambda cell: is_ditto(cell, include_phrases=False))
     replies: list[list[str]] = []
     districts = []
     district = ""
@@ -102,8 +102,8 @@ def tick_answers(cells: Sequence[str], has_answers: Sequence[bool]) -> list[str]
 
 def _header_range(sheet: Sheet, rows: Sequence[Sequence[str]]) -> tuple[int, int]:
     """Return the range of the one or two heading rows."""
-    marked = marked_header(sheet)
-    filled = [sum(map(bool, row)) for row in rows[:_HEADER_WITHIN]]
+    marked = find_header_row(sheet)
+    filled = [sum(map(bool, row)) for row in rows[:_HEADER_SEARCH_ROWS]]
     start = (
         next((index for index, count in enumerate(filled) if 2 * count > max(filled)), 0) if marked is None else marked
     )
@@ -155,7 +155,7 @@ def _ends_with_sums(rows: Sequence[Sequence[str]]) -> bool:
     if not rows[2:] or rows[-1][0] or not rows[-2][0]:
         return False
     return all(
-        arabic(cell) == str(sum(int(row[index]) for row in rows[:-1] if re.fullmatch(r"\d{1,9}", row[index])))
+        to_arabic_digits(cell) == str(sum(int(row[index]) for row in rows[:-1] if re.fullmatch(r"\d{1,9}", row[index])))
         for index, cell in enumerate(rows[-1])
         if cell
     )

@@ -15,10 +15,10 @@ from functools import lru_cache
 from itertools import pairwise
 from typing import Final
 
-from workflows.core.thai import arabic, canonical, shortened
+from workflows.core.thai import canonical, shortened, to_arabic_digits
 from workflows.imports.readers.tables import plain_heading
 from workflows.imports.readers.values.areas import DISTRICT as DISTRICT_DIGITS
-from workflows.imports.readers.values.areas import Areas
+from workflows.imports.readers.values.areas import AreaLookup
 from workflows.participation.readers.opinions.ratings import is_no_comment
 from workflows.participation.readers.opinions.vocabulary import SECTORS
 from workflows.participation.surveys.errors import ColumnRepeated
@@ -27,7 +27,7 @@ from workflows.participation.surveys.imports.reading import ReplyFile, unnumbere
 from workflows.participation.surveys.queries import districts_of, provinces_in
 from workflows.participation.surveys.questions import (
     FIVE_LEVELS,
-    MAX_LABEL,
+    MAX_LABEL_LENGTH,
     MAX_OPTIONS,
     OTHER,
     Answer,
@@ -55,8 +55,8 @@ _SEPARATOR: Final = re.compile(r"([;,]?\n|;|,(?!\d{3}))")
 _CODES: Final = re.compile(r"\d[\d\s,;.]*+$|(?:\d\d?[\s,;]+){2,}")
 _OTHER: Final = re.compile(r"^(?:อื่น ?ๆ|others?(?=:|$))(?: ?\(?(?:โปรด)?ระบุ\)?)?[: ]*", re.IGNORECASE)
 _FREE_TEXT: Final = re.compile(r"เสนอแนะ|เพิ่มเติม|อธิบาย|comment|suggest", re.IGNORECASE)
-_NO_SCALE: Final = re.compile(r"จำนวน|กี่(?!ย|คะแนน)|หมู่ที่|^เพศ|^อายุ|^อาชีพ|how many", re.IGNORECASE)
-_SMALL_FILE: Final = 30
+_ASKS_FOR_NUMBER: Final = re.compile(r"จำนวน|กี่(?!ย|คะแนน)|หมู่ที่|^เพศ|^อายุ|^อาชีพ|how many", re.IGNORECASE)
+_SMALL_FILE_ANSWERS: Final = 30
 _SHORT_OPTION_LENGTH: Final = 40
 _MAX_WRAPS: Final = 3  # line breaks within one option
 
@@ -65,7 +65,7 @@ SECTOR: Final = "sector"
 SECTOR_ORDER: Final = tuple(sector.value for sector in reversed(Sector))
 """The order of the sectors on the forms, which gives them their numbers on paper."""
 # A group column holds the respondent's district or sector, by which results are broken down.
-_HEADINGS: Final = {DISTRICT: "อำเภอ|district", SECTOR: "ภาคส่วน|sector"}
+_GROUP_HEADINGS: Final = {DISTRICT: "อำเภอ|district", SECTOR: "ภาคส่วน|sector"}
 _HINTS: Final = {DISTRICT: "พื้นที่|อาศัย|ภูมิลำเนา", SECTOR: "ในฐานะ|สถานะ|ประเภท|กลุ่มผู้|สังกัด"}
 _KINDS: Final = frozenset(kind.value for kind in QuestionKind)
 
@@ -73,10 +73,10 @@ _KINDS: Final = frozenset(kind.value for kind in QuestionKind)
 def infer_question(heading: str, cells: Sequence[str]) -> tuple[QuestionKind, tuple[str, ...]]:
     """Return a question's likely kind and options. In a larger file, an answer given once counts as "other"."""
     answers = Counter(filter(None, cells))
-    is_small = answers.total() < _SMALL_FILE
+    is_small = answers.total() < _SMALL_FILE_ANSWERS
     # Up to one answer in 30 may be off the scale without stopping the column from being a rating.
     stray = {answer for answer, count in answers.items() if count == 1 and answer not in _SCALES[-1]}
-    on_scale = answers.keys() - (stray if _SMALL_FILE * len(stray) <= answers.total() else set())
+    on_scale = answers.keys() - (stray if _SMALL_FILE_ANSWERS * len(stray) <= answers.total() else set())
     levels = {_normalise(_SCORE.sub("", answer)) for answer in on_scale} - _NOT_RATED
     if set("345") <= levels - _MISSING_CODES <= set("12345"):
         levels -= _MISSING_CODES
@@ -88,7 +88,7 @@ def infer_question(heading: str, cells: Sequence[str]) -> tuple[QuestionKind, tu
     options = tuple(
         option
         for option, count in counts.most_common(MAX_OPTIONS)
-        if len(option) <= MAX_LABEL
+        if len(option) <= MAX_LABEL_LENGTH
         and not _OTHER.match(option)
         and (count > 1 or (is_small and len(option) <= _SHORT_OPTION_LENGTH))
     )
@@ -101,7 +101,7 @@ def infer_question(heading: str, cells: Sequence[str]) -> tuple[QuestionKind, tu
 
 def asks_for_number(heading: str) -> bool:
     """Return whether a question's numbers are counts or codes, and so neither scores nor ticks."""
-    return bool(_NO_SCALE.search(heading))
+    return bool(_ASKS_FOR_NUMBER.search(heading))
 
 
 class AnswerReader:
@@ -114,7 +114,7 @@ class AnswerReader:
         self._uses_codes = question.has_codes
         if self._uses_codes:
             self._numbers |= {str(number): number for number, _text in numbered}
-        self._longest = max((len(_SEPARATOR.split(option)) for option in question.options), default=1)
+        self._max_option_parts = max((len(_SEPARATOR.split(option)) for option in question.options), default=1)
 
     def read(self, cell: str) -> Answer | None:
         """Return the answer in a cell. Text that matches no option becomes an "other" answer."""
@@ -134,7 +134,7 @@ class AnswerReader:
         chosen = set()
         rest = []
         start = 0
-        longest = self._longest + 2 * min(cell.count("\n"), _MAX_WRAPS)
+        longest = self._max_option_parts + 2 * min(cell.count("\n"), _MAX_WRAPS)
         while start < len(parts):  # The odd parts are separators. The longest matching option wins.
             ends = range(min(len(parts), start + longest), start, -2)
             end = next((stop for stop in ends if self._option_number("".join(parts[start:stop]))), start + 1)
@@ -173,7 +173,7 @@ def _count_options(answers: Counter[str]) -> Counter[str]:
                 continues = pair in joined or _normalise("".join(pair)) in unwrapped
             else:
                 continues = pair in joined and not has_semicolons
-            if len(options[-1]) <= MAX_LABEL and (continues or options[-1].count("(") > options[-1].count(")")):
+            if len(options[-1]) <= MAX_LABEL_LENGTH and (continues or options[-1].count("(") > options[-1].count(")")):
                 options[-1] += (" " if is_break else ", ") + pair[1]
             else:
                 options.append(pair[1])
@@ -234,7 +234,7 @@ def suggest_uses(file: ReplyFile, unit: str, questions: Sequence[SurveyQuestion]
         elif group := next(
             (
                 group_name
-                for group_name in _HEADINGS
+                for group_name in _GROUP_HEADINGS
                 if group_name not in used_targets and _is_group_column(column, group_name, unit)
             ),
             None,
@@ -265,13 +265,13 @@ def require_distinct(uses: Sequence[ColumnUse]) -> None:
         raise ColumnRepeated
 
 
-def convert(
+def convert_replies(
     file: ReplyFile, unit: str, questions: Sequence[SurveyQuestion], uses: Sequence[ColumnUse], *, first_key: int = 1
 ) -> ConvertedReplies:
     """Read all rows. A row without any answer is not a reply."""
     result = ConvertedReplies(list(questions))
     answers: list[dict[int, Answer]] = [{} for _key in file.keys]
-    groups = {name: [""] * len(file.keys) for name in _HEADINGS}
+    groups = {name: [""] * len(file.keys) for name in _GROUP_HEADINGS}
     has_answers = _has_answers(file)
     for column, use in zip(file.columns, uses, strict=True):
         unmatched = Counter[str]()
@@ -314,7 +314,7 @@ def _merge_question(
     if use.target in _KINDS:
         kind = QuestionKind(use.target)
         key = max([first_key, *(question.key + 1 for question in questions)])
-        text = shortened(unnumbered(column.heading), MAX_LABEL - 10)
+        text = shortened(unnumbered(column.heading), MAX_LABEL_LENGTH - 10)
         if any(question.text == text for question in questions):
             text += f" ({key})"
         questions.append(
@@ -347,9 +347,9 @@ def _heading_key(heading: str) -> str:
 def _is_group_column(column: ReplyColumn, group: str, unit: str) -> bool:
     """Return whether a column holds the district or the sector, as named by `group`."""
     name = _heading_key(column.heading)
-    if re.fullmatch(_HEADINGS[group], name):
+    if re.fullmatch(_GROUP_HEADINGS[group], name):
         return True
-    if not re.search(f"{_HEADINGS[group]}|{_HINTS[group]}", name):
+    if not re.search(f"{_GROUP_HEADINGS[group]}|{_HINTS[group]}", name):
         return False
     sample = [cell for cell in column.cells if cell][:200]
     return 3 * sum(map(bool, _group_codes(ReplyColumn("", sample), group, unit))) > 2 * len(sample)
@@ -357,13 +357,13 @@ def _is_group_column(column: ReplyColumn, group: str, unit: str) -> bool:
 
 def _group_codes(column: ReplyColumn, group: str, unit: str, *, by_number: bool = False) -> list[str]:
     """Return each row's district or sector. Numbers have a meaning only on an existing survey's paper form."""
-    areas = Areas(unit, provinces_in(unit))
+    areas = AreaLookup(unit, provinces_in(unit))
 
     def district(cell: str) -> str:
         return (areas.by_name(cell, (DISTRICT_DIGITS,)).area or "")[:DISTRICT_DIGITS]
 
-    find: Callable[[str], str | None] = district if group == DISTRICT else SECTORS.meant
+    find: Callable[[str], str | None] = district if group == DISTRICT else SECTORS.best_match
     valid_codes = tuple(districts_of(unit)) if group == DISTRICT else SECTOR_ORDER
     numbered = {str(number): code for number, code in enumerate(valid_codes, 1) if by_number}
-    codes = {cell: numbered.get(arabic(cell)) or find(cell) or "" for cell in set(column.cells) if cell}
+    codes = {cell: numbered.get(to_arabic_digits(cell)) or find(cell) or "" for cell in set(column.cells) if cell}
     return [codes[cell] if codes.get(cell) in valid_codes else "" for cell in column.cells]

@@ -23,7 +23,7 @@ from workflows.participation.surveys.imports.layout import (
     TIME_COLUMN,
     ReplyColumn,
     columns_of,
-    marked_header,
+    find_header_row,
 )
 
 NUMBER_HEADING: Final = "ลำดับ"
@@ -62,7 +62,7 @@ def read_replies(content: bytes) -> ReplyFile:
     """Read the sheet with timestamps or form numbers, or else the longest. Raises `FileUnreadable`."""
     opened = open_file(_unzip_csv(content))
     sheet = max(
-        opened.sheets, key=lambda candidate: (marked_header(candidate) is not None, len(candidate.rows)), default=None
+        opened.sheets, key=lambda candidate: (find_header_row(candidate) is not None, len(candidate.rows)), default=None
     )
     if sheet is None or not sheet.rows:
         raise no_table("replies", ())

@@ -11,18 +11,18 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from workflows.plans.content.annual.requests import request_of, requested_amount
-from workflows.plans.content.objects.annual_values import PARTS, Request
+from workflows.plans.content.objects.annual_values import REQUEST_PARTS, Request
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content, Item
 
 
 class RankedProject(NamedTuple):
-    """A project in the list. `running` adds up the administration budget and all projects down to this one."""
+    """A project in the list. `running_total` adds up the administration budget and all projects down to this one."""
 
     rank: int | None  # None for the administration budget
     item: Item[Project]
     satang: int
-    running: int
+    running_total: int
 
     @property
     def uid(self) -> str:
@@ -46,7 +46,7 @@ class RankedList:
     @property
     def by_part(self) -> dict[int, int]:
         """The satang that the ranked projects request in each numbered part of the budget request."""
-        return {part: sum(row.satang for row in self.rows if row.request.part == part) for part in PARTS}
+        return {part: sum(row.satang for row in self.rows if row.request.part == part) for part in REQUEST_PARTS}
 
     @property
     def version(self) -> str:
@@ -56,12 +56,12 @@ class RankedList:
 
     def count_within(self, satang: int) -> int:
         """Return how many projects from the top an amount covers in full."""
-        return sum(row.running <= satang for row in self.rows)
+        return sum(row.running_total <= satang for row in self.rows)
 
 
 def ranked_list(content: Content, *, ministries: bool = False) -> RankedList:
     """Return the requests for the unit's own budget, or those to ministries. Projects not yet placed come last."""
-    amounts = content.of_projects(requested_amount)
+    amounts = content.map_projects(requested_amount)
     projects = [project for project in content.every(Project) if bool(request_of(project.body).ministry) == ministries]
     rows: list[RankedProject] = []
     administration: list[RankedProject] = []

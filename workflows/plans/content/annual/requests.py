@@ -13,12 +13,14 @@ from typing import Final
 
 from workflows.plans.content.objects.annual_values import BASIS_UID, Evidence, Request
 from workflows.plans.content.objects.kinds import Activity, AnnualBasis, Project
-from workflows.plans.content.objects.tree import Content, Frame, Item
+from workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from workflows.plans.content.objects.values import Money, Stage
 
-_DEFAULT: Final = Request()
+_DEFAULT_REQUEST: Final = Request()
 # Local governments, businesses, communities, state enterprises, funds and loans.
-_OUTSIDE: Final = re.compile(r"อปท|อบจ|อบต|เทศบาล|องค์การบริหารส่วน|ท้องถิ่น|เอกชน|ชุมชน|รัฐวิสาหกิจ|กองทุน|เงินกู้|อื่น|local|private")
+_OUTSIDE_FUNDER: Final = re.compile(
+    r"อปท|อบจ|อบต|เทศบาล|องค์การบริหารส่วน|ท้องถิ่น|เอกชน|ชุมชน|รัฐวิสาหกิจ|กองทุน|เงินกู้|อื่น|local|private"
+)
 _MINISTRY: Final = re.compile("กระทรวง|กรม|ส่วนราชการ|งบปกติ|ฟังก์ชั|function|ministry")
 _CLUSTER: Final = re.compile("กลุ่มจังหวัด|กลุ่มจว|cluster")
 _PROVINCE: Final = re.compile("(?<!กลุ่ม)(?<!ส่วน)(?:จังหวัด|จว)|provinc")
@@ -41,7 +43,7 @@ def funder_of(source: str, level: str) -> Funder:
         return Funder.OWN
     if _MINISTRY.search(text):
         return Funder.MINISTRY
-    return Funder.OTHER if other_level.search(text) or _OUTSIDE.search(text) else Funder.OWN
+    return Funder.OTHER if other_level.search(text) or _OUTSIDE_FUNDER.search(text) else Funder.OWN
 
 
 def basis_of(content: Content) -> AnnualBasis | None:
@@ -52,10 +54,10 @@ def basis_of(content: Content) -> AnnualBasis | None:
 
 def request_of(project: Project) -> Request:
     """Return a project's request, with defaults if nobody has filled it in."""
-    return project.request or _DEFAULT
+    return project.request or _DEFAULT_REQUEST
 
 
-def is_requested(frame: Frame, project: Project, amount: Money) -> bool:
+def is_requested(frame: PlanFrame, project: Project, amount: Money) -> bool:
     """Return whether an amount is requested for the plan's fiscal year from the unit's own budget.
 
     A request to a ministry also counts the amounts whose source is a ministry.

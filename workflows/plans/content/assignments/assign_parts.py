@@ -15,12 +15,12 @@ from workflows.core.thai import shortened
 from workflows.organization.custom_cases import MAX_SUBJECT_LENGTH
 from workflows.organization.roles import group
 from workflows.plans.consultation.organization_parties import KnownParties
-from workflows.plans.content.assignments.submit_parts import PART, notify_about_part
+from workflows.plans.content.assignments.submit_parts import PART_BINDING, notify_about_part
 from workflows.plans.content.commands import StaleRevision
 from workflows.plans.content.errors import ContentRefused, ContentTooLarge
 from workflows.plans.content.models import ContentAssignment
 from workflows.plans.content.ownership.assigned_parts import MAX_ASSIGNED, AssignedPart, assigned_parts, withdraw_parts
-from workflows.plans.content.storage.working_copy import WorkingCopy, writing
+from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
 from workflows.plans.errors import PlanClosed, PlanNotFound
 
 if TYPE_CHECKING:
@@ -52,7 +52,7 @@ def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.d
         ContentRefused: The position is not in `assignable_offices`.
         ContentTooLarge: The maximum number of parts is already assigned.
     """
-    with writing(uow, plan_key) as copy:
+    with edit_working_copy(uow, plan_key) as copy:
         document = copy.document
         item = copy.find(uid)
         if item is None:
@@ -74,7 +74,9 @@ def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.d
         withdraw_parts(uow, document, {uid}, reason=_REASSIGNED_REASON)
         subject = shortened(item.body.name, MAX_SUBJECT_LENGTH) or plan_key
         assignment = ContentAssignment(document_id=document.id, uid=uid, position=position)
-        PART.start(uow, assignment, document.unit, subject, {"plan": document.plan_key, "part": uid, **task_variables})
+        PART_BINDING.start(
+            uow, assignment, document.unit, subject, {"plan": document.plan_key, "part": uid, **task_variables}
+        )
 
 
 def withdraw_assignment(uow: UnitOfWork, plan_key: str, uid: str, *, position: str | None = None) -> None:
@@ -84,7 +86,7 @@ def withdraw_assignment(uow: UnitOfWork, plan_key: str, uid: str, *, position: s
         NotAuthorized: The actor is not one of the plan's writers.
         StaleRevision: The part is assigned to an office other than `position`.
     """
-    with writing(uow, plan_key) as copy:
+    with edit_working_copy(uow, plan_key) as copy:
         if assignment := assigned_parts(uow, copy.document).get(uid):
             if position and position != assignment.position:
                 raise StaleRevision(uid, theirs=copy.find(uid), yours=None)
@@ -95,4 +97,6 @@ def withdraw_assignment(uow: UnitOfWork, plan_key: str, uid: str, *, position: s
 def _notify_withdrawal(uow: UnitOfWork, copy: WorkingCopy, assignment: AssignedPart, reason: str) -> None:
     item = copy.find(assignment.uid)
     facts = {"name": item.body.name if item else "", "reason": reason}
-    notify_about_part(uow.session, copy.document, assignment.position, facts, instance_id=assignment.run, now=uow.now)
+    notify_about_part(
+        uow.session, copy.document, assignment.position, facts, instance_id=assignment.instance_id, now=uow.now
+    )

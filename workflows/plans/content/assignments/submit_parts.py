@@ -18,7 +18,7 @@ from workflows.core.database.handler_context import ActorContext
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
 from workflows.organization.positions.capacities import holders_of_any
-from workflows.plans.content.checks.alignment import trees_of
+from workflows.plans.content.checks.alignment import load_reference_trees
 from workflows.plans.content.checks.blocking_rules import (
     MISPRINTS,
     FindingsBlock,
@@ -34,8 +34,8 @@ from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.ownership.assigned_parts import NO_POSITION, AssignedPart
 from workflows.plans.content.ownership.contract import CONTRACT, SUBMIT_PART
 from workflows.plans.content.ownership.office_shares import OfficeShare
-from workflows.plans.content.storage.cache import content_of
-from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.content.storage.cache import get_working_content
+from workflows.plans.editions.lifecycle import planner_group_of
 from workflows.plans.models import Document
 from workflows.processes.bindings.binding import ActionEffects, Binding
 
@@ -46,12 +46,12 @@ class PartSubmission:
 
     uid: str
     document: Document
-    whole: Content
+    plan_content: Content
     # the objects of the plan that belong to the office
     share: OfficeShare
     blocking_findings: list[ContentFinding]  # findings that block the plan and that the office can fix by itself
-    others: list[ContentFinding]  # further open findings
-    comments: int  # the number of open comments on the part that the office must resolve
+    other_findings: list[ContentFinding]  # further open findings
+    open_comment_count: int  # the number of open comments on the part that the office must resolve
     # whether open comments prevent the submission
     comments_block: bool
 
@@ -69,11 +69,13 @@ def find_part_submission(session: Session, instance_id: str) -> PartSubmission |
     if assignment is None:
         return None
     document = session.get_one(Document, assignment.document_id)
-    content = content_of(session, document)
+    content = get_working_content(session, document)
     share = OfficeShare.of(
         session, content, {assignment.uid: AssignedPart(assignment.uid, assignment.position, instance_id, None)}
     )
-    findings = all_findings(content, trees_of(session, content), baselines=baseline_findings(session, content))
+    findings = all_findings(
+        content, load_reference_trees(session, content), baselines=baseline_findings(session, content)
+    )
     office_findings = [finding for finding in findings if finding.is_open and share.has(content, finding.uid)]
     office_findings = list(filter(is_fixable_by_office, office_findings))
     rules = strictest_rules(session, document)
@@ -109,12 +111,17 @@ def _submit_part(acting: ActorContext, assignment: ContentAssignment, event: eng
     if findings := part.blocking_findings:
         codes = ", ".join(dict.fromkeys(finding.code for finding in findings))
         raise FindingsBlock(f"Expected a part without findings that block, but got: {codes}.", count=len(findings))
-    if part.comments and part.comments_block:
-        raise CommentsOpen(count=part.comments)
-    facts = {"name": part.whole.items[part.uid].body.name, "part": part.uid, "office": part.share.office.name}
+    if part.open_comment_count and part.comments_block:
+        raise CommentsOpen(count=part.open_comment_count)
+    facts = {"name": part.plan_content.items[part.uid].body.name, "part": part.uid, "office": part.share.office.name}
     facts["reason"] = str(event.variables.get("comment") or "")
     notify_about_part(
-        acting.session, part.document, drafters_of(part.document), facts, instance_id=assignment.run, now=acting.now
+        acting.session,
+        part.document,
+        planner_group_of(part.document),
+        facts,
+        instance_id=assignment.run,
+        now=acting.now,
     )
 
 
@@ -132,7 +139,7 @@ def notify_about_part(
     )
 
 
-PART: Final[Binding[ContentAssignment]] = Binding(
+PART_BINDING: Final[Binding[ContentAssignment]] = Binding(
     CONTRACT,
     ContentAssignment.run,
     {SUBMIT_PART: ActionEffects(completed=_submit_part)},

@@ -17,13 +17,13 @@ from sqlalchemy.orm import Session
 from workflows.data.calculations.aggregation import aggregation_of
 from workflows.data.calculations.arithmetic import YearFigure
 from workflows.data.calculations.formulas import Formula
-from workflows.data.calculations.queries import figures_of
+from workflows.data.calculations.queries import calculate_figures
 from workflows.data.calculations.release_history import figures_ever_released
 from workflows.data.models import Batch, Measure, Series, SeriesValue, is_current
 from workflows.data.periods import YEARLY
 from workflows.data.states import Aggregation, Status
 from workflows.organization.geography import cluster_of
-from workflows.plans.content.objects.codec import clean
+from workflows.plans.content.objects.codec import clean_content_text
 from workflows.plans.content.objects.values import Citation, MeasureLink
 
 
@@ -48,7 +48,7 @@ class CatalogueValue:
     @property
     def unit(self) -> str:
         """The unit of the number."""
-        return self.formula.unit_from(self.measure.unit) if self.formula else self.measure.unit
+        return self.formula.result_unit(self.measure.unit) if self.formula else self.measure.unit
 
     @property
     def is_part_year(self) -> bool:
@@ -136,7 +136,7 @@ def calculated_values(session: Session, formulas: Collection[Formula]) -> dict[F
             for figure in reversed(figures)
             if figure.is_complete
         ]
-        for formula, figures in figures_of(session, formulas).items()
+        for formula, figures in calculate_figures(session, formulas).items()
     }
 
 
@@ -174,7 +174,7 @@ def _calculated_citation(formula: Formula, figure: YearFigure) -> Citation:
         version=figure.version,
         value=+figure.number,
         provisional=figure.provisional,
-        source=clean(f"{figure.source} (คำนวณ: {formula.thai_name})") if figure.source else "",
+        source=clean_content_text(f"{figure.source} (คำนวณ: {formula.thai_name})") if figure.source else "",
         calculation=formula.code,
     )
 
@@ -188,5 +188,5 @@ def _citation(series: Series, value: SeriesValue, source: str) -> Citation:
         version=value.version,
         value=+value.number,  # rounds to the 28 digits that a plan stores
         provisional=value.status != Status.FINAL,
-        source=clean(source),
+        source=clean_content_text(source),
     )

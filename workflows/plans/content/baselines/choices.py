@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session
 from engine import fold
 from workflows.data.calculations.aggregation import aggregation_of
 from workflows.data.calculations.formulas import Formula, Result
-from workflows.data.calculations.queries import formulas_for, offered_formulas, populations_for
+from workflows.data.calculations.queries import find_population_series, formulas_for, offered_formulas
 from workflows.data.measures import name_key
 from workflows.data.models import Measure, MeasureName, Series, SeriesValue
 from workflows.data.periods import YEARLY, PeriodKind
@@ -27,7 +27,7 @@ from workflows.plans.content.baselines.catalogue import (
     formula_of,
     latest_values,
 )
-from workflows.plans.content.baselines.names import likeness, required_result
+from workflows.plans.content.baselines.names import measure_similarity, required_result
 from workflows.plans.content.objects.kinds import Indicator
 
 _MIN_SIMILARITY: Final = 0.6
@@ -51,19 +51,19 @@ def suggest_baselines(
     if indicator.measure and indicator.measure.catalogue in catalogues:
         if formula := formula_of(indicator.measure):
             return calculated_values(session, [formula])[formula][:1]
-        latest = latest_of(session, [indicator.measure.series])
+        latest = latest_values_in_order(session, [indicator.measure.series])
     else:
         series_ids = series_by_name(session, next(iter(catalogues), ""), area).get(
             name_key(indicator.name, indicator.unit)
         )
-        if series_ids and (exact := latest_of(session, sorted(series_ids))):
+        if series_ids and (exact := latest_values_in_order(session, sorted(series_ids))):
             return exact[:1]
         best = [
             key
             for score, _name, key in _score_measures(session, catalogues, indicator)[:_MAX_SUGGESTIONS]
             if score >= _MIN_SIMILARITY
         ]
-        latest = [value for value in first_choices(session, best, area) if value.series.area == area]
+        latest = [value for value in representative_values(session, best, area) if value.series.area == area]
     return [
         value
         for value in fit_values_to_indicators(session, [(indicator, value) for value in latest])
@@ -81,7 +81,7 @@ def fit_values_to_indicators(
     if not pairs:
         return []
     catalogues = {value.measure.catalogue for _, value in pairs}
-    populations = populations_for(session, catalogues, {value.series.area for _, value in pairs})
+    populations = find_population_series(session, catalogues, {value.series.area for _, value in pairs})
     candidates = [
         _fitting_formulas(indicator, value, populations.get((value.measure.catalogue, value.series.area), 0))
         for indicator, value in pairs
@@ -124,14 +124,16 @@ def ranked_series(session: Session, measure_id: int, area: str) -> Sequence[int]
     return [series.id for series in sorted(session.scalars(query), key=series_order(area, PeriodKind.YEAR))]
 
 
-def first_choices(session: Session, measure_ids: Sequence[int], area: str) -> list[CatalogueValue]:
+def representative_values(session: Session, measure_ids: Sequence[int], area: str) -> list[CatalogueValue]:
     """Return the latest value of the series that best represents each measure."""
     measures = session.scalars(select(Measure).where(Measure.id.in_(measure_ids))).all()
     leading = leading_series(session, measures, area=area, kind=PeriodKind.YEAR)
-    return latest_of(session, [leading[measure_id][0].id for measure_id in measure_ids if measure_id in leading])
+    return latest_values_in_order(
+        session, [leading[measure_id][0].id for measure_id in measure_ids if measure_id in leading]
+    )
 
 
-def latest_of(session: Session, series_ids: Sequence[int]) -> list[CatalogueValue]:
+def latest_values_in_order(session: Session, series_ids: Sequence[int]) -> list[CatalogueValue]:
     """Return the latest values of some series, in their order."""
     latest = latest_values(session, series_ids)
     return [latest[series_id] for series_id in series_ids if series_id in latest]
@@ -154,7 +156,7 @@ def series_by_name(session: Session, catalogue: str, area: str) -> dict[str, set
     return series_ids
 
 
-def equal_value(
+def find_matching_value(
     session: Session, series_ids_by_name: Mapping[str, set[int]], indicator: Indicator
 ) -> CatalogueValue | None:
     """Return the value with the name, unit, year and number of a typed baseline, among `series_by_name`."""
@@ -173,5 +175,8 @@ def _score_measures(
     query = select(Measure.id, Measure.name, Measure.unit).where(
         Measure.catalogue.in_(catalogues), Measure.archived_at.is_(None), Measure.latest_period.is_not(None)
     )
-    scored = [(likeness(indicator, name, unit), name, measure_id) for measure_id, name, unit in session.execute(query)]
+    scored = [
+        (measure_similarity(indicator, name, unit), name, measure_id)
+        for measure_id, name, unit in session.execute(query)
+    ]
     return sorted(scored, key=lambda row: (-row[0], row[1]))

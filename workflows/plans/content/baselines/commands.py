@@ -1,6 +1,6 @@
 """Links a plan's indicators to values in a statistics catalogue, which become their baselines.
 
-Each command locks the plan's working copy with `writing_parts`, and fails if the actor may not edit it.
+Each command locks the plan's working copy with `edit_working_copy_or_share`, and fails if the actor may not edit it.
 """
 
 from __future__ import annotations
@@ -28,20 +28,20 @@ from workflows.plans.content.baselines.catalogue import (
     current_values,
     formula_of,
 )
-from workflows.plans.content.commands import StaleRevision, version_of
+from workflows.plans.content.commands import StaleRevision, version_digest
 from workflows.plans.content.objects.citations import baseline_from, without_reasons, without_source
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Baseline, Direction, MeasureLink, Party, Place
-from workflows.plans.content.storage.working_copy import WorkingCopy, writing_parts
+from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy_or_share
 from workflows.plans.errors import PlanNotFound
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 # A value's key has the form "series ID:period:version", optionally followed by ":calculation".
-_KEY: Final = re.compile(r"(\d{1,9}):([\dQ-]{4,10}):\d{1,9}(?::([\w.]+))?", re.ASCII)
-_PLACES: Final = frozenset({AreaLevel.PROVINCE, AreaLevel.DISTRICT, AreaLevel.TAMBON})
+_VALUE_KEY: Final = re.compile(r"(\d{1,9}):([\dQ-]{4,10}):\d{1,9}(?::([\w.]+))?", re.ASCII)
+_PLACE_LEVELS: Final = frozenset({AreaLevel.PROVINCE, AreaLevel.DISTRICT, AreaLevel.TAMBON})
 
 
 class LatestValue(NamedTuple):
@@ -53,16 +53,18 @@ class LatestValue(NamedTuple):
 
 def baseline_version(indicator: Indicator) -> str:
     """Return the version of an indicator's baseline."""
-    return version_of(indicator.baseline)
+    return version_digest(indicator.baseline)
 
 
 def lock_baseline(uow: UnitOfWork, plan_key: str, uid: str) -> Baseline | None:
     """Lock a plan, and return the present baseline of one of its indicators."""
-    with writing_parts(uow, plan_key) as copy:
+    with edit_working_copy_or_share(uow, plan_key) as copy:
         return _indicator(copy, uid).baseline
 
 
-def take_baseline(uow: UnitOfWork, plan_key: str, uid: str, value_key: str, *, seen: str | None = None) -> None:
+def set_baseline_from_catalogue(
+    uow: UnitOfWork, plan_key: str, uid: str, value_key: str, *, seen_version: str | None = None
+) -> None:
     """Give an indicator the baseline, year, unit, area and source of the value with a `CatalogueValue.key`.
 
     Raises:
@@ -70,24 +72,24 @@ def take_baseline(uow: UnitOfWork, plan_key: str, uid: str, value_key: str, *, s
         DataChanged: The value was revised or withdrawn after the writer saw it.
         StaleRevision: The baseline that it would replace no longer has `seen_version`.
     """
-    with writing_parts(uow, plan_key) as copy:
+    with edit_working_copy_or_share(uow, plan_key) as copy:
         present = _indicator(copy, uid)
         linked = _link_to_key(uow, copy, present, value_key)
-        if seen and baseline_version(present) not in {seen, baseline_version(linked)}:
+        if seen_version and baseline_version(present) not in {seen_version, baseline_version(linked)}:
             raise StaleRevision(uid, theirs=copy.find(uid), yours=linked)
         copy.change(uid, linked)
 
 
 def add_indicator(uow: UnitOfWork, plan_key: str, uid: str, value_key: str, *, parent: str | None = None) -> None:
-    """Add an indicator that starts from a catalogue value, unless `uid` exists. Raises as `take_baseline` does."""
-    with writing_parts(uow, plan_key) as copy:
+    """Add an indicator that starts from a catalogue value, unless `uid` exists. Raises as `set_baseline_from_catalogue` does."""
+    with edit_working_copy_or_share(uow, plan_key) as copy:
         if copy.find(uid) is None:
             copy.add(Item(uid=uid, body=_link_to_key(uow, copy, Indicator(), value_key), parent=parent))
 
 
 def unlink(uow: UnitOfWork, plan_key: str, uid: str) -> None:
     """End an indicator's link. Its baseline stays as a typed number, without the catalogue's source."""
-    with writing_parts(uow, plan_key) as copy:
+    with edit_working_copy_or_share(uow, plan_key) as copy:
         copy.change(uid, replace(_indicator(copy, uid), measure=None))
 
 
@@ -131,7 +133,7 @@ def _indicator(copy: WorkingCopy, uid: str) -> Indicator:
 
 def _resolve_value_key(uow: UnitOfWork, unit: str, key: str) -> CatalogueValue:
     """Return the catalogue value for a key, checking that it is accessible and still current."""
-    parts = _KEY.fullmatch(key)
+    parts = _VALUE_KEY.fullmatch(key)
     if parts is None or (series := uow.session.get(Series, int(parts[1]))) is None:
         raise MeasureNotFound
     measure = readable_measure(uow.session, series.measure_id, access_of(uow.session, uow.actor, uow.now))
@@ -161,11 +163,11 @@ def _cite_value(session: Session, unit: str, body: Indicator, value: CatalogueVa
     measure = value.measure
     series = value.series
     is_elsewhere = series.area != unit
-    area = series.area if is_elsewhere and series.level in _PLACES else ""
+    area = series.area if is_elsewhere and series.level in _PLACE_LEVELS else ""
     details = series.dimensions.values() if count_partial_dimensions(series.dimensions) else ()
     name = " · ".join(filter(None, (measure.name, *details, _area_name(series) if is_elsewhere and not area else "")))
     if value.formula:
-        name = value.formula.name_from(name)
+        name = value.formula.result_name(name)
     link = MeasureLink(
         catalogue=measure.catalogue,
         id=measure.id,

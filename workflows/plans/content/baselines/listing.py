@@ -13,4 +13,4 @@ _ORDER: Final[tuple[type[Body], ...]] = (Target, Issue, Indicator, ProjectSet, P
 def all_indicators(content: Content) -> list[Item[Body]]:
     """Return the indicators of targets and issues, then standalone ones, then those of projects."""
     roots = [item for kind in _ORDER for item in content.parts(None, kind)]
-    return [item for root in roots for item in content.within(root.uid) if isinstance(item.body, Indicator)]
+    return [item for root in roots for item in content.subtree(root.uid) if isinstance(item.body, Indicator)]

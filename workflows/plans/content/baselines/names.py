@@ -35,7 +35,7 @@ _SYNONYMS: Final = {
 }
 
 
-def likeness(indicator: Indicator, name: str, unit: str) -> float:
+def measure_similarity(indicator: Indicator, name: str, unit: str) -> float:
     """Return from 0 to 1 how much a measure resembles an indicator, by their names or by their subjects."""
     indicator_subject = _subject(indicator.name)
     measure_subject = _subject(name)

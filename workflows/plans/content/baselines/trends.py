@@ -25,7 +25,9 @@ from workflows.plans.content.objects.values import Citation
 _EARLIER_YEARS: Final = 4
 
 
-def trends_of(session: Session, indicators: Sequence[Indicator], catalogues: Collection[str]) -> list[Sparkline | None]:
+def build_trend_charts(
+    session: Session, indicators: Sequence[Indicator], catalogues: Collection[str]
+) -> list[Sparkline | None]:
     """Return a chart for each indicator that has values for two years. Only `catalogues` supply earlier years."""
     citations = [indicator.citation for indicator in indicators if indicator.citation] if catalogues else []
     yearly = [citation for citation in citations if citation.period_kind in YEARLY]
@@ -50,7 +52,7 @@ def _trend(indicator: Indicator, values: Iterable[CatalogueValue]) -> Sparkline 
     targets = {year: target for year, target in targets.items() if year > latest}
     if len(measured) + len(targets) <= 1:
         return None
-    return Sparkline(indicator.called, _points(measured), _points(targets))
+    return Sparkline(indicator.display_name, _points(measured), _points(targets))
 
 
 def _precedes(value: CatalogueValue, baseline: Citation) -> bool:

@@ -16,14 +16,20 @@ from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
 from engine import Cache
-from workflows.data.calculations.queries import figures_of
+from workflows.data.calculations.queries import calculate_figures
 from workflows.data.measures import name_key
 from workflows.data.models import Measure, MeasureName
-from workflows.organization.geography import provinces_around
+from workflows.organization.geography import provinces_overlapping
 from workflows.plans.content.baselines.catalogue import formula_of
 from workflows.plans.content.models import ContentObject
 from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.objects.rows import STORED, StoredRow, item_from_entry, item_of, split_entries
+from workflows.plans.content.objects.rows import (
+    STORED_ROWS_QUERY,
+    StoredRow,
+    item_from_entry,
+    item_from_row,
+    split_entries,
+)
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Citation, Kind
 from workflows.plans.content.storage.sealing import sealed_bytes
@@ -47,7 +53,7 @@ def recent_plans(session: Session, catalogue: str) -> dict[Document, list[tuple[
 
 @cache
 def _recent_contents(catalogue: str) -> Select[Document, Edition, PlanFile]:
-    units = {catalogue, *provinces_around(catalogue)}
+    units = {catalogue, *provinces_overlapping(catalogue)}
     recent = (
         select(Document.id, Cycle.fiscal_year)
         .join(Cycle, Cycle.id == Document.cycle_id)
@@ -88,14 +94,16 @@ def is_based_on(session: Session, citation: Citation, values: Collection[tuple[i
     formula = formula_of(citation)
     if formula is None:
         return (citation.series, citation.period, citation.value) in values
-    figures = (figure for figure in figures_of(session, [formula])[formula] if figure.year == citation.period)
+    figures = (figure for figure in calculate_figures(session, [formula])[formula] if figure.year == citation.period)
     return any((citation.series, value.period, value.number) in values for figure in figures for value in figure.inputs)
 
 
 def _build_index(session: Session, file: PlanFile, *, is_draft: bool) -> _Index:
     if is_draft:
-        rows = session.execute(STORED.where(ContentObject.kind == Kind.INDICATOR), {"plan": file.document_id})
-        items = [item_of(StoredRow._make(row)) for row in rows]
+        rows = session.execute(
+            STORED_ROWS_QUERY.where(ContentObject.kind == Kind.INDICATOR), {"plan": file.document_id}
+        )
+        items = [item_from_row(StoredRow._make(row)) for row in rows]
     else:
         segments = split_entries(sealed_bytes(session, file.sha256))[1].values()
         items = [item_from_entry(segment.entry()) for segment in segments if segment.kind == Kind.INDICATOR]

@@ -12,9 +12,9 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.new_plan.dated_tables import rows_for
+from workflows.plans.content.new_plan.dated_tables import read_applicable_rows
 from workflows.plans.content.objects.kinds import Body, Issue, Project
-from workflows.plans.content.objects.tree import Content, Frame, Item
+from workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from workflows.plans.references.models import TreeNode, TreeVersion
 from workflows.plans.references.suggestions import similar_nodes
 from workflows.plans.references.trees import Trees, search_nodes, trees_for
@@ -22,12 +22,12 @@ from workflows.plans.references.trees import Trees, search_nodes, trees_for
 _MAX_COMPARED: Final = 1_000  # nodes of one tree
 
 
-def judgements_for(frame: Frame) -> list[str]:
+def alignment_ratings_for(frame: PlanFrame) -> list[str]:
     """Return the ratings for how well an object serves a node, the best first."""
-    return [row["words"] for row in rows_for("judgements.csv", frame)]
+    return [row["words"] for row in read_applicable_rows("judgements.csv", frame)]
 
 
-def trees_of(
+def load_reference_trees(
     session: Session,
     content: Content,
     *,

@@ -19,7 +19,7 @@ from workflows.core.database.read_cache import once_per_reading
 from workflows.core.errors import DomainError
 from workflows.organization.safeguards.last_administrator import lock_administration
 from workflows.organization.safeguards.two_person_rule import enforce_two_person_rule
-from workflows.plans.content.checks.alignment import trees_of
+from workflows.plans.content.checks.alignment import load_reference_trees
 from workflows.plans.content.checks.cited_baselines import baseline_findings
 from workflows.plans.content.checks.cluster_findings import cluster_findings
 from workflows.plans.content.checks.findings import ContentFinding, Gap, all_findings
@@ -28,26 +28,26 @@ from workflows.plans.content.checks.live_findings import live_findings
 from workflows.plans.content.editing.comments import CommentsOpen, open_comments
 from workflows.plans.content.errors import ImageUnavailable, SealBroken
 from workflows.plans.content.models import FindingRule
-from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.offers.merged import strays_in
+from workflows.plans.content.offers.merged import find_stray_offer_parts
 from workflows.plans.content.queries import EditionContent, content_file
 from workflows.plans.content.storage.images import ensure_images_intact
-from workflows.plans.content.storage.sealing import bytes_of
+from workflows.plans.content.storage.sealing import read_content_bytes
 from workflows.plans.editions.required_files import (
-    MEETING,
-    RANKING,
-    RESOLVING,
+    ACTION_PLAN_RESOLUTION_STEP,
+    PLAN_MEETING_STEP,
+    RANK_PROJECTS_STEP,
     SENDING_STEPS,
     Demand,
     FileRequirement,
     RuleChanged,
     SendingStep,
-    signing_of,
+    signing_step_for,
 )
 from workflows.plans.models import Document, Edition, PlanFile
 
-SUBMISSION_STEPS: Final = (*SENDING_STEPS, MEETING, RESOLVING)
+SUBMISSION_STEPS: Final = (*SENDING_STEPS, PLAN_MEETING_STEP, ACTION_PLAN_RESOLUTION_STEP)
 MISPRINTS: Final = (
     Gap.NO_NAME,
     Gap.UNREADABLE,
@@ -58,7 +58,7 @@ MISPRINTS: Final = (
 )
 """Findings that would print wrongly. Gaps in the plan's logic only warn, unless an administrator changes that."""
 _STRICTEST_FIRST: Final = (Demand.REQUIRED, Demand.REASON, Demand.FREE)
-_FREE: Final = FileRequirement(Demand.FREE)
+_NON_BLOCKING_RULE: Final = FileRequirement(Demand.FREE)
 _DEFAULT_RULES: Final = dict.fromkeys(
     (*MISPRINTS, Gap.BASELINE_EXPIRED, Gap.BASELINE_PART_YEAR), FileRequirement(Demand.REASON)
 ) | {
@@ -67,10 +67,10 @@ _DEFAULT_RULES: Final = dict.fromkeys(
     Gap.LIVE_BROKEN: FileRequirement(Demand.REQUIRED),
     Gap.LIVE_BEHIND: FileRequirement(Demand.REASON),
 }
-_LATEST: Final = select(func.max(FindingRule.id)).group_by(
+_LATEST_RULE_IDS: Final = select(func.max(FindingRule.id)).group_by(
     FindingRule.process_id, FindingRule.element_id, FindingRule.code
 )
-_IN_FORCE: Final = Prepared(select(FindingRule.__table__).where(FindingRule.id.in_(_LATEST)))
+_CURRENT_RULES_QUERY: Final = Prepared(select(FindingRule.__table__).where(FindingRule.id.in_(_LATEST_RULE_IDS)))
 
 
 class FindingsBlock(DomainError):
@@ -92,7 +92,7 @@ def _load_overrides(session: Session) -> dict[tuple[str, str, str], FileRequirem
         (row["process_id"], row["element_id"], row["code"]): FileRequirement(
             Demand(row["demand"]), row["actor"], row["at"], row["request_id"]
         )
-        for row in _IN_FORCE.rows(session.connection(), {})
+        for row in _CURRENT_RULES_QUERY.rows(session.connection(), {})
     }
 
 
@@ -100,14 +100,17 @@ def _effective_rules(
     step: SendingStep, overrides: Mapping[tuple[str, str, str], FileRequirement]
 ) -> dict[Gap, FileRequirement]:
     # Ranking uses the rules of the committee's resolution, so that the planner learns early what would block it.
-    step = RESOLVING if step == RANKING else step
+    step = ACTION_PLAN_RESOLUTION_STEP if step == RANK_PROJECTS_STEP else step
     defaults = _DEFAULT_RULES if step in SUBMISSION_STEPS else {}
-    return {gap: overrides.get((step.process_id, step.element_id, gap)) or defaults.get(gap, _FREE) for gap in Gap}
+    return {
+        gap: overrides.get((step.process_id, step.element_id, gap)) or defaults.get(gap, _NON_BLOCKING_RULE)
+        for gap in Gap
+    }
 
 
 def strictest_rules(session: Session, document: Document) -> dict[Gap, FileRequirement]:
     """Return the strictest rule for each kind of finding among the steps that a plan passes through."""
-    signing_step = signing_of(document)
+    signing_step = signing_step_for(document)
     steps = [step for step in SUBMISSION_STEPS if step.process_id in {signing_step.process_id, "consultation"}]
     overrides = _load_overrides(session)
     rules_by_step = [_effective_rules(step, overrides) for step in (*steps, signing_step)]
@@ -167,21 +170,21 @@ def check_content_file(
 ) -> tuple[Content, list[ContentFinding]]:
     """Return a file's content and all its findings, including answered ones.
 
-    Callers that already have the result of `bytes_of` can pass it as `file_bytes`.
+    Callers that already have the result of `read_content_bytes` can pass it as `file_bytes`.
 
     Raises:
         SealBroken: The file differs from what was sealed.
     """
-    content = from_file(file_bytes or bytes_of(session, file))
+    content = content_from_file(file_bytes or read_content_bytes(session, file))
     sealed_at = session.get_one(Edition, file.edition_id).sealed_at
-    strays = strays_in(session, content, sealed_at=sealed_at)
+    strays = find_stray_offer_parts(session, content, sealed_at=sealed_at)
     baselines = baseline_findings(session, content, sealed=sealed_at is not None)
-    trees = trees_of(session, content, sealed_at=sealed_at)
+    trees = load_reference_trees(session, content, sealed_at=sealed_at)
     # Live blocks are the charts and tables that follow the current data.
     live = live_findings(session, content, sealed=sealed_at is not None) + cluster_findings(session, content)
     if not sealed_at:
         live += lesson_findings(session, content)
-    return content, all_findings(content, trees, strays=strays, baselines=baselines, live=live)
+    return content, all_findings(content, trees, stray_uids=strays, baselines=baselines, live=live)
 
 
 def open_findings(read: UnitOfWork, edition_content: EditionContent) -> list[ContentFinding]:
@@ -196,7 +199,7 @@ def find_submission_errors(session: Session, file: PlanFile, step: SendingStep) 
     if comments_block(rules) and (comments := open_comments(session, file.document_id)):
         yield CommentsOpen(count=len(comments))
     try:
-        file_bytes = bytes_of(session, file)
+        file_bytes = read_content_bytes(session, file)
         ensure_images_intact(session, file, file_bytes)
         may_block = any(rule.demand is not Demand.FREE for rule in rules.values())
         if may_block and (findings := filter_blocking(check_content_file(session, file, file_bytes)[1], rules)):

@@ -34,7 +34,7 @@ _CAUSED_IN_PLAN: Final[Mapping[Gap, tuple[Gap, ...]]] = {
     Gap.PROJECT_WITHOUT_GUIDELINE: _NO_ISSUES,
     Gap.PROJECT_WITHOUT_INDICATOR: (Gap.PLAN_ONLY_PROJECTS,),
 }
-_ORDER: Final = (*GAPS_AFFECTING_TOTAL, Gap.UNREADABLE, *PLAN_LEVEL_GAPS, Gap.TARGET_SURPASSED, *Gap)
+_MOST_SERIOUS_FIRST: Final = (*GAPS_AFFECTING_TOTAL, Gap.UNREADABLE, *PLAN_LEVEL_GAPS, Gap.TARGET_SURPASSED, *Gap)
 
 
 def mark_consequences(content: Content, findings: Sequence[ContentFinding]) -> list[ContentFinding]:
@@ -61,7 +61,7 @@ def by_seriousness(finding: ContentFinding) -> tuple[bool, int, int]:
     is_name = finding.code is Gap.UNMATCHED and finding.field in TARGET_KINDS
     return (
         not finding.bears_on_decision,
-        _ORDER.index(finding.code),
+        _MOST_SERIOUS_FIRST.index(finding.code),
         [*TARGET_KINDS].index(finding.field) if is_name else 0,
     )
 

@@ -19,33 +19,37 @@ from workflows.core.richtext.blocks import Block, Row, Table
 from workflows.core.richtext.numbering import CAPTION_LABELS, number_book
 from workflows.core.richtext.walk import cell_text, once_per_row, run_text, texts
 from workflows.core.thai import canonical, shortened, tidy
-from workflows.imports.readers.personal_numbers import PLACEHOLDERS, find_number
+from workflows.imports.readers.personal_numbers import PLACEHOLDERS, find_personal_number
 from workflows.plans.content.checks.finding_types import ContentFinding, Gap
 from workflows.plans.content.document_reader.captions import is_unit_line
 from workflows.plans.content.document_reader.mentions import Label, Mention, doubtful_mentions, mentions_in
 from workflows.plans.content.document_reader.totals import wrong_totals
 from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.tree import Content, Frame
+from workflows.plans.content.objects.tree import Content, PlanFrame
 
 _MAX_NAME_LENGTH: Final = 60
-_DIGITS: Final = re.compile(r"\d(?:[ .-]?\d){8,}")  # a mistyped number is not detected, and must not be quoted either
+_LONG_NUMBER: Final = re.compile(
+    r"\d(?:[ .-]?\d){8,}"
+)  # a mistyped number is not detected, and must not be quoted either
 # This cache and that of mentions store each text's length with its result, as the entry's weight.
-_excerpts: Final = Cache[str, tuple[int, str]](4_000_000, weigh=lambda entry: entry[0] + 1)
+_excerpt_cache: Final = Cache[str, tuple[int, str]](4_000_000, weigh=lambda entry: entry[0] + 1)
 
 _RowTexts = tuple[tuple[str, str, int], ...]  # each cell's column, text and column span
-_mentions: Final = Cache[str, tuple[int, list[Mention]]](4_000_000, weigh=lambda entry: entry[0] + 1)
-_findings: Final = WeakKeyDictionary[Content, list[ContentFinding]]()
-_latest: Final = Cache[Frame, tuple[list[tuple[str, tuple[Block, ...]]], list[ContentFinding]]](4)
+_mention_cache: Final = Cache[str, tuple[int, list[Mention]]](4_000_000, weigh=lambda entry: entry[0] + 1)
+_findings_by_content: Final = WeakKeyDictionary[Content, list[ContentFinding]]()
+_latest_check_by_plan: Final = Cache[PlanFrame, tuple[list[tuple[str, tuple[Block, ...]]], list[ContentFinding]]](4)
 
 
 def chapter_findings(content: Content) -> list[ContentFinding]:
     """Return the findings in the text of all chapters. An edit outside the chapters reuses the previous result."""
-    if content not in _findings:
+    if content not in _findings_by_content:
         chapters = [(section.uid, section.body.blocks) for section in content.every(Section)]
-        latest = _latest.get(content.frame)
-        _findings[content] = latest[1] if latest and latest[0] == chapters else _check_chapters(dict(chapters))
-        _latest.put(content.frame, (chapters, _findings[content]))
-    return list(_findings[content])
+        latest = _latest_check_by_plan.get(content.frame)
+        _findings_by_content[content] = (
+            latest[1] if latest and latest[0] == chapters else _check_chapters(dict(chapters))
+        )
+        _latest_check_by_plan.put(content.frame, (chapters, _findings_by_content[content]))
+    return list(_findings_by_content[content])
 
 
 def _check_chapters(chapters: Mapping[str, Sequence[Block]]) -> list[ContentFinding]:
@@ -103,7 +107,7 @@ def _wrong_totals(
 
 
 def _first_safe_name(*texts: str) -> str:
-    return safe_name(next(filter(None, texts), ""))
+    return quotable_name(next(filter(None, texts), ""))
 
 
 def _stale_mentions(chapters: Mapping[str, Sequence[Block]]) -> Iterator[ContentFinding]:
@@ -135,7 +139,7 @@ def _outline(block: Block) -> Block:
 
 
 def _mentions_in(text: str) -> list[Mention]:
-    return _mentions.get_or_load(text, lambda: (len(text), [*mentions_in(text)]))[1]
+    return _mention_cache.get_or_load(text, lambda: (len(text), [*mentions_in(text)]))[1]
 
 
 def locate_personal_data(block: Block) -> Iterator[str]:
@@ -148,13 +152,13 @@ def locate_personal_data(block: Block) -> Iterator[str]:
     affected_columns = {column_id for row in table.rows for column_id in _columns_with_personal_data(row)}
     for index, column in enumerate(table.columns):
         if column.id in affected_columns:
-            names = filter(None, map(safe_name, (block.caption, _heading(table, column.id))))
+            names = filter(None, map(quotable_name, (block.caption, _heading(table, column.id))))
             yield f"{', '.join(names)} (คอลัมน์ที่ {index + 1})".strip()
 
 
-def safe_name(text: str) -> str:
+def quotable_name(text: str) -> str:
     """Return a short form of a text that a finding may quote."""
-    return _excerpt(text) or shortened(_DIGITS.sub("…", tidy(text)), _MAX_NAME_LENGTH)
+    return _excerpt(text) or shortened(_LONG_NUMBER.sub("…", tidy(text)), _MAX_NAME_LENGTH)
 
 
 def _heading(table: Table, column: str) -> str:
@@ -172,14 +176,14 @@ def _columns_with_personal_data(row: Row) -> list[str]:
 
 
 def _excerpt(text: str) -> str:
-    return _excerpts.get_or_load(text, lambda: (len(text), _up_to_number(text)))[1]
+    return _excerpt_cache.get_or_load(text, lambda: (len(text), _text_before_personal_number(text)))[1]
 
 
-def _up_to_number(text: str) -> str:
+def _text_before_personal_number(text: str) -> str:
     """Return the words before the first number and a placeholder, or nothing if the text has no such number."""
     for line in text.split("\n"):
         # The match holds the kind of number, phone or ID, and its text.
-        if (match := find_number(line)) and match[1] not in PLACEHOLDERS.values():
-            prefix = _DIGITS.sub("…", canonical(line).partition(match[1])[0])
+        if (match := find_personal_number(line)) and match[1] not in PLACEHOLDERS.values():
+            prefix = _LONG_NUMBER.sub("…", canonical(line).partition(match[1])[0])
             return tidy(f"{shortened(prefix, _MAX_NAME_LENGTH)} {PLACEHOLDERS[match[0]]}")
     return ""

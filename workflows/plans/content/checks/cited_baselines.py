@@ -26,7 +26,7 @@ from workflows.plans.content.baselines.catalogue import (
 )
 from workflows.plans.content.baselines.choices import fit_values_to_indicators
 from workflows.plans.content.checks.finding_types import ContentFinding, Gap
-from workflows.plans.content.objects.citations import FIELD
+from workflows.plans.content.objects.citations import CITATION_FIELD
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Citation
@@ -43,10 +43,10 @@ def baseline_findings(session: Session, content: Content, *, sealed: bool = Fals
     if not sealed:
         return list(baseline_updates(session, content))
     return [
-        ContentFinding(Gap(answer.code), item.uid, FIELD, answer.about)
+        ContentFinding(Gap(answer.code), item.uid, CITATION_FIELD, answer.about)
         for item in content.every(Indicator)
         for answer in item.body.answers
-        if answer.field == FIELD
+        if answer.field == CITATION_FIELD
     ]
 
 
@@ -102,7 +102,7 @@ def baseline_updates(session: Session, content: Content) -> BaselineUpdates:
 
 
 def _finding(code: Gap, uid: str, citation: Citation) -> ContentFinding:
-    return ContentFinding(code, uid, FIELD, f"{citation.period} v{citation.version}")
+    return ContentFinding(code, uid, CITATION_FIELD, f"{citation.period} v{citation.version}")
 
 
 def has_expired(value: CatalogueValue, today: dt.date) -> bool:

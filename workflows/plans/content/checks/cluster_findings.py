@@ -13,9 +13,9 @@ from workflows.plans.content.annual.requests import Funder, funder_of
 from workflows.plans.content.checks.finding_types import ContentFinding, Gap
 from workflows.plans.content.models import ContentObject, Offer
 from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.tree import Content, Frame
-from workflows.plans.content.offers.queries import IN_THE_PLAN
-from workflows.plans.content.projects.amounts import requested
+from workflows.plans.content.objects.tree import Content, PlanFrame
+from workflows.plans.content.offers.queries import ACCEPTED_OFFER_STATES
+from workflows.plans.content.projects.amounts import requested_amounts
 from workflows.plans.models import Cycle, Document
 from workflows.plans.states import DocumentState, PlanLevel
 
@@ -28,13 +28,13 @@ _ACCEPTED_UIDS: Final = (
     .join(Document, Document.id == Offer.document_id)
     .join(Cycle, Cycle.id == Document.cycle_id)
     .where(Cycle.fiscal_year <= bindparam("year"), Cycle.plan_to >= bindparam("year"))
-    .where(Offer.province == bindparam("province"), Offer.state.in_(sorted(IN_THE_PLAN)))
+    .where(Offer.province == bindparam("province"), Offer.state.in_(sorted(ACCEPTED_OFFER_STATES)))
     .where(Document.state != DocumentState.REJECTED, _CLUSTER_HAS_PROJECT)
 )
 
 
 @once_per_reading
-def accepted_by_cluster(session: Session, frame: Frame) -> frozenset[str]:
+def accepted_by_cluster(session: Session, frame: PlanFrame) -> frozenset[str]:
     """Return the uids of a province's projects that its cluster accepted in this or an earlier cycle of the period."""
     if frame.level != PlanLevel.PROVINCE:
         return frozenset()
@@ -54,5 +54,5 @@ def cluster_findings(session: Session, content: Content) -> list[ContentFinding]
 
 
 def _requests_own_budget(content: Content, uid: str) -> bool:
-    amounts = requested(content.parts(uid, Activity))
+    amounts = requested_amounts(content.parts(uid, Activity))
     return any(amount.satang and funder_of(amount.source, content.frame.level) is Funder.OWN for amount in amounts)

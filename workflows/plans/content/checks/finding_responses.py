@@ -2,7 +2,7 @@
 
 A finding is a problem that an automatic check found, and a reference node is a goal of a higher-level plan. An answer
 to a finding is stored in its object, so it is logged and submitted with that object. Each command locks the plan's
-working copy with `writing`, and fails if the actor may not edit it.
+working copy with `edit_working_copy`, and fails if the actor may not edit it.
 """
 
 from __future__ import annotations
@@ -13,17 +13,17 @@ from typing import TYPE_CHECKING
 
 from workflows.core.calendar import BANGKOK
 from workflows.core.errors import DomainError
-from workflows.plans.content.checks.alignment import judgements_for, trees_of
+from workflows.plans.content.checks.alignment import alignment_ratings_for, load_reference_trees
 from workflows.plans.content.checks.cited_baselines import baseline_findings
 from workflows.plans.content.checks.cluster_findings import cluster_findings
 from workflows.plans.content.checks.findings import ContentFinding, all_findings
 from workflows.plans.content.checks.lesson_findings import lesson_findings
 from workflows.plans.content.checks.live_findings import live_findings
-from workflows.plans.content.commands import StaleRevision, version_of
+from workflows.plans.content.commands import StaleRevision, version_digest
 from workflows.plans.content.objects.kinds import Body
 from workflows.plans.content.objects.values import Alignment, Answer, Likeness
-from workflows.plans.content.offers.merged import strays_in
-from workflows.plans.content.storage.working_copy import WorkingCopy, writing
+from workflows.plans.content.offers.merged import find_stray_offer_parts
+from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
 from workflows.plans.errors import PlanNotFound, ReasonRequired
 
 if TYPE_CHECKING:
@@ -49,7 +49,7 @@ def answer_finding(uow: UnitOfWork, plan_key: str, key: str, *, reason: str, lik
         FindingGone: The finding no longer exists, or already has a different answer.
         ReasonRequired: The finding is dismissed without a reason.
     """
-    with writing(uow, plan_key) as copy:
+    with edit_working_copy(uow, plan_key) as copy:
         finding = _get_finding(uow, copy, key)
         likeness = likeness if finding.other else None
         reason = reason.strip()
@@ -80,15 +80,15 @@ def record_answer(
     copy.change(finding.uid, replace(body, answers=(*body.answers, new_answer)))
 
 
-def reopen_finding(uow: UnitOfWork, plan_key: str, key: str, *, seen: str | None = None) -> None:
+def reopen_finding(uow: UnitOfWork, plan_key: str, key: str, *, seen_version: str | None = None) -> None:
     """Withdraw the answer to a finding.
 
     Raises:
         FindingGone: The finding no longer exists, or its answer's version differs from `seen_version`.
     """
-    with writing(uow, plan_key) as copy:
+    with edit_working_copy(uow, plan_key) as copy:
         finding = _get_finding(uow, copy, key)
-        if seen and finding.answer is not None and version_of(finding.answer) != seen:
+        if seen_version and finding.answer is not None and version_digest(finding.answer) != seen_version:
             raise FindingGone
         for uid in filter(None, (finding.uid, finding.other)):
             body = _body(copy, uid)
@@ -103,13 +103,18 @@ def reopen_finding(uow: UnitOfWork, plan_key: str, key: str, *, seen: str | None
 
 def lock_alignments(uow: UnitOfWork, plan_key: str, uid: str) -> tuple[Alignment, ...]:
     """Lock a plan, and return an object's present links to nodes."""
-    with writing(uow, plan_key) as copy:
+    with edit_working_copy(uow, plan_key) as copy:
         item = copy.find(uid)
         return item.body.alignments if item else ()
 
 
 def align(
-    uow: UnitOfWork, plan_key: str, uid: str, *alignments: Alignment, serves: bool, seen: Collection[str] | None = None
+    uow: UnitOfWork,
+    plan_key: str,
+    uid: str,
+    *alignments: Alignment,
+    serves: bool,
+    seen_versions: Collection[str] | None = None,
 ) -> None:
     """Link an object to nodes of higher-level plans, or remove those links if `serves` is false.
 
@@ -118,14 +123,14 @@ def align(
         ReasonRequired: A judgement has no reason.
         StaleRevision: A link would be replaced or removed, but its version is not in `seen_versions`.
     """
-    with writing(uow, plan_key) as copy:
+    with edit_working_copy(uow, plan_key) as copy:
         alignments_by_key = {(alignment.tree, alignment.node): alignment for alignment in alignments}
-        nodes = trees_of(uow.session, copy.content(), extra_nodes=alignments_by_key).nodes
+        nodes = load_reference_trees(uow.session, copy.content(), extra_nodes=alignments_by_key).nodes
         if serves and not all(
             key in nodes and nodes[key].selectable and not nodes[key].dropped for key in alignments_by_key
         ):
             raise NodeRefused
-        if any(alignment.judgement not in {"", *judgements_for(copy.frame)} for alignment in alignments):
+        if any(alignment.judgement not in {"", *alignment_ratings_for(copy.frame)} for alignment in alignments):
             raise NodeRefused
         if any(alignment.judgement and not alignment.reason.strip() for alignment in alignments):
             raise ReasonRequired("Expected a reason for the judgement, but got none.", field="reason")
@@ -137,18 +142,20 @@ def align(
             [replace(alignment, name=nodes[key].name) for key, alignment in alignments_by_key.items()] if serves else []
         )
         replaced = set(body.alignments).difference(others, added)
-        if seen is not None and any(version_of(link) not in seen for link in replaced):
+        if seen_versions is not None and any(version_digest(link) not in seen_versions for link in replaced):
             raise StaleRevision(uid, theirs=copy.find(uid), yours=None)
         copy.change(uid, replace(body, alignments=(*others, *added)))
 
 
 def _get_finding(uow: UnitOfWork, copy: WorkingCopy, key: str) -> ContentFinding:
     content = copy.content()
-    strays = strays_in(uow.session, content)
+    strays = find_stray_offer_parts(uow.session, content)
     baselines = baseline_findings(uow.session, content)
     live = live_findings(uow.session, content) + lesson_findings(uow.session, content)
     live += cluster_findings(uow.session, content)
-    findings = all_findings(content, trees_of(uow.session, content), strays=strays, baselines=baselines, live=live)
+    findings = all_findings(
+        content, load_reference_trees(uow.session, content), stray_uids=strays, baselines=baselines, live=live
+    )
     finding = next((candidate for candidate in findings if candidate.key == key), None)
     if finding is None:
         raise FindingGone

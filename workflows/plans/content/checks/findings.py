@@ -31,7 +31,7 @@ from workflows.plans.content.objects.kinds import (
     Section,
     Target,
 )
-from workflows.plans.content.objects.linked_goals import links_chapter
+from workflows.plans.content.objects.linked_goals import find_alignment_chapter
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Direction, Kind, Likeness, Place, Stage, Typed
 from workflows.plans.content.projects.coordinates import format_coordinates, is_swapped
@@ -48,23 +48,23 @@ __all__ = [
     "ContentFinding",
     "Gap",
     "all_findings",
-    "by_weight",
-    "findings_of",
-    "gap_of",
+    "by_budget_impact",
+    "classify_unparsed_text",
+    "list_open_findings",
     "misplaced_guidelines",
-    "served_by",
+    "uids_served_by",
 ]
 
 REQUIRED_BRIEF_FIELDS: Final = ("reason", "objectives", "output", "outcome")
 
 
-def by_weight(finding: ContentFinding) -> tuple[bool, bool]:
+def by_budget_impact(finding: ContentFinding) -> tuple[bool, bool]:
     """Return a sort key that puts open duplicates first, then other findings that can change the total."""
     affects_total = finding.is_open and finding.bears_on_total
     return not affects_total, affects_total and finding.other is None
 
 
-def findings_of(content: Content, trees: Trees | None = None) -> list[ContentFinding]:
+def list_open_findings(content: Content, trees: Trees | None = None) -> list[ContentFinding]:
     """Return the open findings."""
     return [finding for finding in all_findings(content, trees or Trees()) if finding.is_open]
 
@@ -73,9 +73,9 @@ def all_findings(
     content: Content,
     trees: Trees,
     *,
-    of_projects: Collection[Gap] = frozenset(Gap),
-    among: Collection[str] | None = None,
-    strays: Collection[str] = (),
+    project_gaps: Collection[Gap] = frozenset(Gap),
+    project_uids: Collection[str] | None = None,
+    stray_uids: Collection[str] = (),
     baselines: Collection[ContentFinding] = (),
     live: Collection[ContentFinding] = (),
 ) -> list[ContentFinding]:
@@ -88,7 +88,7 @@ def all_findings(
     cluster, `baselines` are findings about cited statistics, and `live` are further findings, such as those about
     charts that are generated from data.
     """
-    served = set[str]().union(*content.of_projects(served_by).values())
+    served = set[str]().union(*content.map_projects(uids_served_by).values())
     project_sets = content.every(ProjectSet)
     non_project_uids = {item.uid for item in content.non_project_objects}
     findings = [
@@ -100,16 +100,16 @@ def all_findings(
         for project_set in project_sets
         if not content.parts(project_set.uid, Project)
     ]
-    findings_by_project = content.of_projects(_check_project_and_parts)
+    findings_by_project = content.map_projects(_check_project_and_parts)
     findings += chain.from_iterable(
-        findings_by_project.values() if among is None else (findings_by_project[uid] for uid in among)
+        findings_by_project.values() if project_uids is None else (findings_by_project[uid] for uid in project_uids)
     )
     findings += [
         ContentFinding(Gap.GUIDELINE_OF_OTHER_ISSUE, uid, Kind.GUIDELINE, content.items[guideline].body.name)
-        for uid, guidelines in content.of_projects(misplaced_guidelines).items()
+        for uid, guidelines in content.map_projects(misplaced_guidelines).items()
         for guideline in guidelines
     ]
-    findings += [ContentFinding(Gap.LEFT_OF_OFFER, uid, "name") for uid in strays]
+    findings += [ContentFinding(Gap.LEFT_OF_OFFER, uid, "name") for uid in stray_uids]
     findings += [*baselines, *live, *chapter_findings(content)]
     findings += [finding for item in content.aligned for finding in _check_alignments(item, trees)]
     for indicator in content.every(Indicator):
@@ -117,7 +117,7 @@ def all_findings(
     findings = [
         finding
         for finding in findings
-        if finding.code in of_projects or finding.uid in non_project_uids or finding.code in PLAN_LEVEL_GAPS
+        if finding.code in project_gaps or finding.uid in non_project_uids or finding.code in PLAN_LEVEL_GAPS
     ]
     if is_action_key(content.frame.plan):
         findings = [
@@ -125,9 +125,9 @@ def all_findings(
             for finding in findings
             if finding.uid not in non_project_uids and _applies_to_action_plan(content, finding)
         ]
-    findings.sort(key=lambda finding: content.places[finding.uid])
-    if Gap.DUPLICATE in of_projects or Gap.ALIKE in of_projects:
-        findings += [finding for finding in _check_duplicates(content, among) if finding.code in of_projects]
+    findings.sort(key=lambda finding: content.index_by_uid[finding.uid])
+    if Gap.DUPLICATE in project_gaps or Gap.ALIKE in project_gaps:
+        findings += [finding for finding in _check_duplicates(content, project_uids) if finding.code in project_gaps]
     return mark_consequences(content, [_with_answer(content, finding) for finding in findings])
 
 
@@ -165,14 +165,14 @@ def _check_non_project_objects(content: Content, served: Collection[str]) -> Ite
         elif isinstance(item.body, Guideline) and item.uid not in served:
             yield ContentFinding(Gap.GUIDELINE_WITHOUT_PROJECT, item.uid)
         elif isinstance(item.body, Section) and not (
-            item.body.is_written or content.parts(item.uid, Section) or item.uid == links_chapter(content)
+            item.body.is_written or content.parts(item.uid, Section) or item.uid == find_alignment_chapter(content)
         ):
             yield ContentFinding(Gap.EMPTY_CHAPTER, item.uid, "blocks")
 
 
 def _check_project_and_parts(content: Content, project: Item[Project]) -> list[ContentFinding]:
     common_findings = [
-        finding for item in content.within(project.uid) for finding in _check_common_fields(content, item)
+        finding for item in content.subtree(project.uid) for finding in _check_common_fields(content, item)
     ]
     return [*common_findings, *_check_project(content, project), *_check_budget(content, project)]
 
@@ -182,7 +182,7 @@ def _check_common_fields(content: Content, item: Item[Body]) -> Iterator[Content
     if not body.name.strip():
         yield ContentFinding(Gap.NO_NAME, item.uid, "name")
     yield from (
-        ContentFinding(gap_of(typed), item.uid, typed.field, typed.text)
+        ContentFinding(classify_unparsed_text(typed), item.uid, typed.field, typed.text)
         for typed in body.typed
         if not _awaits_figure(typed)
     )
@@ -210,7 +210,7 @@ def _check_common_fields(content: Content, item: Item[Body]) -> Iterator[Content
             )
 
 
-def gap_of(typed: Typed) -> Gap:
+def classify_unparsed_text(typed: Typed) -> Gap:
     """Return the kind of finding for a text that could not be stored as a value."""
     is_money = typed.field.partition(".")[0] in {"money", "total"}
     return Gap.SMALL_AMOUNT if is_money and would_lose_digits(typed.text) else Gap.UNREADABLE
@@ -227,7 +227,7 @@ def _check_issue(content: Content, issue: Item[Issue], *, has_incoming_link: boo
         yield ContentFinding(Gap.ISSUE_WITHOUT_NEED, issue.uid, "links")
     if not content.parts(issue.uid, Guideline):
         yield ContentFinding(Gap.ISSUE_WITHOUT_GUIDELINE, issue.uid)
-    if not any(isinstance(part.body, Indicator) for part in content.within(issue.uid)):
+    if not any(isinstance(part.body, Indicator) for part in content.subtree(issue.uid)):
         yield ContentFinding(Gap.ISSUE_WITHOUT_INDICATOR, issue.uid)
     if not issue.body.alignments:
         yield ContentFinding(Gap.ISSUE_NOT_ALIGNED, issue.uid, "alignments")
@@ -236,7 +236,7 @@ def _check_issue(content: Content, issue: Item[Issue], *, has_incoming_link: boo
 def _check_indicator(content: Content, indicator: Item[Indicator], *, is_served: bool) -> Iterator[ContentFinding]:
     """Yield an indicator's findings. A top-level indicator is checked only if a project serves it."""
     body = indicator.body
-    parent = content.above(indicator)
+    parent = content.parent_of(indicator)
     target_years = {yearly.year for yearly in body.values if yearly.target is not None}
     if parent is None and not is_served:
         return
@@ -279,7 +279,7 @@ def _check_target_direction(indicator: Item[Indicator]) -> Iterator[ContentFindi
 def _check_project(content: Content, project: Item[Project]) -> Iterator[ContentFinding]:
     body = project.body
     uid = project.uid
-    parts = [part.body for part in content.within(project.uid)]
+    parts = [part.body for part in content.subtree(project.uid)]
     yield from _check_project_links(content, uid)
     if not content.parts(uid, Activity):
         yield ContentFinding(Gap.PROJECT_WITHOUT_ACTIVITY, uid)
@@ -300,7 +300,7 @@ def _check_project(content: Content, project: Item[Project]) -> Iterator[Content
 
 
 def _check_project_links(content: Content, uid: str) -> Iterator[ContentFinding]:
-    kinds = {content.items[served_uid].body.kind for served_uid in content.of_projects(served_by)[uid]}
+    kinds = {content.items[served_uid].body.kind for served_uid in content.map_projects(uids_served_by)[uid]}
     if kinds.isdisjoint((Kind.ISSUE, Kind.GUIDELINE)) and content.every(Issue):
         yield ContentFinding(Gap.PROJECT_WITHOUT_ISSUE, uid, Kind.ISSUE)
     if Kind.GUIDELINE not in kinds:
@@ -341,10 +341,10 @@ def _check_alignments(item: Item[Body], trees: Trees) -> Iterator[ContentFinding
 def _check_duplicates(content: Content, project_uids: Collection[str] | None) -> Iterator[ContentFinding]:
     paired = set()
     for pair in find_similar_pairs(content, project_uids):
-        paired.add(pair.again.uid)
-        code = Gap.DUPLICATE if pair.likely is Likeness.SAME else Gap.ALIKE
+        paired.add(pair.later.uid)
+        code = Gap.DUPLICATE if pair.likely_relation is Likeness.SAME else Gap.ALIKE
         yield ContentFinding(
-            code, pair.again.uid, "name", pair.first.body.name, other=pair.first.uid, likely=pair.likely
+            code, pair.later.uid, "name", pair.first.body.name, other=pair.first.uid, likely=pair.likely_relation
         )
     for duplicate, first in find_similar_offered_projects(content, project_uids):
         if duplicate.uid not in paired:
@@ -366,12 +366,12 @@ def _with_answer(content: Content, finding: ContentFinding) -> ContentFinding:
     return replace(finding, answer=matches[-1]) if matches else finding
 
 
-def served_by(content: Content, project: Item[Project]) -> set[str]:
+def uids_served_by(content: Content, project: Item[Project]) -> set[str]:
     """Return the IDs of the objects that a project, its set or its parts link to.
 
     A link to an indicator also counts for that indicator's parent.
     """
-    items = content.around(project)
+    items = content.with_parts_and_set(project)
     linked = [target for item in items for link in item.body.links if (target := content.linked(link))]
     indicator_parents = {
         target.parent for target in linked if isinstance(target.body, Indicator) and target.parent is not None
@@ -381,7 +381,7 @@ def served_by(content: Content, project: Item[Project]) -> set[str]:
 
 def misplaced_guidelines(content: Content, project: Item[Body]) -> list[str]:
     """Return the ids of a project's guidelines that belong to none of the issues that it or its set names."""
-    links = (link for item in content.around(project) for link in item.body.links)
+    links = (link for item in content.with_parts_and_set(project) for link in item.body.links)
     issues = {link.uid for link in links if link.kind is Kind.ISSUE and link.uid in content.items}
     linked = map(content.linked, project.body.links if issues else ())
     return [

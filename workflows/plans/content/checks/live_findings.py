@@ -14,7 +14,7 @@ from workflows.plans.content.checks.finding_types import ContentFinding, Gap
 from workflows.plans.content.live.building import UNAVAILABLE, period_text
 from workflows.plans.content.live.datasets import CitedMeasure, cited_measures
 from workflows.plans.content.live.plan_blocks import PLAN_QUERIES, has_lost_issue
-from workflows.plans.content.live.resolving import measure_of, released_result
+from workflows.plans.content.live.resolving import queried_measure_id, released_result
 from workflows.plans.content.objects.kinds import Section
 from workflows.plans.content.objects.tree import Content
 
@@ -28,10 +28,10 @@ def live_findings(session: Session, content: Content, *, sealed: bool = False) -
         )
         return [ContentFinding(Gap.LIVE_BEHIND, uid, answer.field, answer.about) for uid, answer in answers]
     queries = [(item.uid, block.live) for item in chapters for block in item.body.blocks if block.live]
-    cited = cited_measures(session, content.frame.unit, {measure_of(live) for _uid, live in queries})
+    cited = cited_measures(session, content.frame.unit, {queried_measure_id(live) for _uid, live in queries})
     findings = []
     for uid, live in queries:
-        cited_measure = cited.get(measure_of(live))
+        cited_measure = cited.get(queried_measure_id(live))
         if gap := live_gap(session, content, live, cited_measure):
             findings.append(
                 ContentFinding(gap, uid, "blocks", _describe_measure(gap, cited_measure) if cited_measure else "")

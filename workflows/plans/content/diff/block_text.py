@@ -7,10 +7,10 @@ from typing import Final
 
 from workflows.core.charts import from_json, render
 from workflows.core.richtext.blocks import Block, Cell, Table
-from workflows.core.richtext.grid import table_of
+from workflows.core.richtext.grid import build_table
 from workflows.core.richtext.walk import cell_text, images, texts
 
-SHORT_HASH: Final = 8
+SHORT_HASH_LENGTH: Final = 8
 
 
 def table_in(block: Block) -> Table | None:
@@ -19,7 +19,7 @@ def table_in(block: Block) -> Table | None:
         return block.table
     figure = render(from_json(block.chart), "th")
     rows = ([f"{cell.text} {cell.note}".strip() for cell in (row.heading, *row.cells)] for row in figure.rows)
-    return table_of([figure.headings, *rows], header_rows=1)
+    return build_table([figure.headings, *rows], header_rows=1)
 
 
 def row_text(cells: Iterable[Cell]) -> str:
@@ -34,5 +34,5 @@ def block_lines(block: Block) -> list[str]:
     return [
         *(fragment.text for fragment in texts(block) if not (fragment.row and fragment.role == "text")),
         *(row_text(row.cells) for row in (table.rows if table else ())),
-        *(f"ภาพ {image.sha256[:SHORT_HASH]}" for image in images([block])),
+        *(f"ภาพ {image.sha256[:SHORT_HASH_LENGTH]}" for image in images([block])),
     ]

@@ -18,7 +18,7 @@ from workflows.core.richtext.walk import cell_text, run_text
 from workflows.plans.content.diff.block_text import row_text, table_in
 
 # An item's index in the old and in the new version, or None where it is missing.
-_Pair = tuple[int | None, int | None]
+_IndexPair = tuple[int | None, int | None]
 
 
 class TableAxis(NamedTuple):
@@ -101,7 +101,7 @@ def block_changes(old: Sequence[Block], new: Sequence[Block]) -> Iterator[BlockC
             yield BlockChange(new_block, new_index + 1, is_removed=False, differences=differences)
 
 
-def _pair_blocks(old: Sequence[Block], new: Sequence[Block]) -> Iterator[_Pair]:
+def _pair_blocks(old: Sequence[Block], new: Sequence[Block]) -> Iterator[_IndexPair]:
     """Pair blocks by id, else by text, else by order. A table or figure is recognised wherever it has moved."""
     figures = _match_by_keys([_figure_keys(block) for block in old], [_figure_keys(block) for block in new])
     moved = {
@@ -133,7 +133,7 @@ def _figure_keys(block: Block) -> Sequence[Hashable]:
     return (block.kind, block.id), block.image and block.image.sha256, block.caption and (block.kind, block.caption)
 
 
-def _match_by_keys(old: Sequence[Sequence[Hashable]], new: Sequence[Sequence[Hashable]]) -> list[_Pair]:
+def _match_by_keys(old: Sequence[Sequence[Hashable]], new: Sequence[Sequence[Hashable]]) -> list[_IndexPair]:
     """Pair items by their first key, the rest by their second, and so on. An empty key matches nothing."""
     matches: dict[int, int] = {}
     unmatched = dict.fromkeys(range(len(old)))

@@ -32,7 +32,7 @@ def changes_between(old: Content, new: Content) -> list[ObjectChange]:
     """
     before = _snapshots_by_uid(old)
     after = _snapshots_by_uid(new)
-    year_shift = years_later(old, new)
+    year_shift = period_shift_years(old, new)
     moved_uids = moved_between(old.items.values(), new.items.values())
     changes: list[ObjectChange] = []
     for uid in {**after, **before}:
@@ -46,11 +46,11 @@ def changes_between(old: Content, new: Content) -> list[ObjectChange]:
 
 def find_action_on(old: Content, new: Content, uid: str) -> ChangeAction | None:
     """Return how an object and its descendants changed, or None if they did not."""
-    before, after = (_take_snapshot(content.within(uid)) if uid in content.items else None for content in (old, new))
+    before, after = (_take_snapshot(content.subtree(uid)) if uid in content.items else None for content in (old, new))
     siblings = (
         content.parts(content.items[uid].parent, Body) if uid in content.items else () for content in (old, new)
     )
-    return _classify_change(before, after, years_later(old, new), is_moved=uid in moved_between(*siblings))
+    return _classify_change(before, after, period_shift_years(old, new), is_moved=uid in moved_between(*siblings))
 
 
 def moved_between(old: Iterable[ContentNode], new: Iterable[ContentNode]) -> set[str]:
@@ -73,7 +73,7 @@ def moved_between(old: Iterable[ContentNode], new: Iterable[ContentNode]) -> set
     return moved_uids
 
 
-def years_later(old: Content, new: Content) -> int:
+def period_shift_years(old: Content, new: Content) -> int:
     """Return by how many years the period of a plan has moved."""
     return new.frame.first_year - old.frame.first_year
 
@@ -89,7 +89,7 @@ def has_changed_yearly_amounts(old: Content, new: Content, uid: str) -> bool:
     if requested_satang(new, uid) is None:
         return False
     before, after = ({year: satang for year, satang in content.money(uid).items() if satang} for content in (old, new))
-    return after not in (before, {year + years_later(old, new): satang for year, satang in before.items()})
+    return after not in (before, {year + period_shift_years(old, new): satang for year, satang in before.items()})
 
 
 def _classify_change(
@@ -105,7 +105,7 @@ def _classify_change(
 
 
 def _snapshots_by_uid(content: Content) -> dict[str, _Snapshot]:
-    projects = {project.uid: content.within(project.uid) for project in content.every(Project)}
+    projects = {project.uid: content.subtree(project.uid) for project in content.every(Project)}
     parts = {part.uid for subtree in projects.values() for part in subtree[1:]}
     return {uid: _take_snapshot(projects.get(uid, [item])) for uid, item in content.items.items() if uid not in parts}
 

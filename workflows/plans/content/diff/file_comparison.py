@@ -14,9 +14,9 @@ from workflows.plans.content.objects.kinds import BODIES, Activity, Body
 from workflows.plans.content.objects.rows import RawEntry, item_from_entry, split_entries
 from workflows.plans.content.objects.tree import Content, Item, by_parent, walk
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.projects.budget_totals import may_have_unread, requested_in_entries
+from workflows.plans.content.projects.budget_totals import may_have_omitted_amounts, requested_in_entries
 
-_EMPTY: Final = {str(kind): body() for kind, body in BODIES.items()}
+_EMPTY_BODIES: Final = {str(kind): body() for kind, body in BODIES.items()}
 
 
 class ContentComparison(NamedTuple):
@@ -31,29 +31,31 @@ class ContentComparison(NamedTuple):
     years: tuple[Mapping[int, int], Mapping[int, int]]  # satang of the whole plan, before and after
 
     @property
-    def before(self) -> int:
+    def old_total(self) -> int:
         """The satang that the old version requests over all years."""
         return sum(self.years[0].values())
 
     @property
-    def after(self) -> int:
+    def new_total(self) -> int:
         """The satang that the new version requests over all years."""
         return sum(self.years[1].values())
 
 
-def compare_content_files(old: bytes, new: bytes, *, known: Content | None = None) -> ContentComparison:
+def compare_content_files(old: bytes, new: bytes, *, new_content: Content | None = None) -> ContentComparison:
     """Compare two canonical files. The caller can pass `new_content` if it has parsed the new file."""
     old_frame, old_segments = split_entries(old)
     new_frame, new_segments = split_entries(new)
     identical = {uid for uid, segment in new_segments.items() if old_segments.get(uid) == segment}
     with_unreadable_amounts = {
-        uid for uid in identical if new_segments[uid].kind != Kind.SECTION and may_have_unread(new_segments[uid].rest)
+        uid
+        for uid in identical
+        if new_segments[uid].kind != Kind.SECTION and may_have_omitted_amounts(new_segments[uid].raw_json)
     }
     moved_uids = moved_between(old_segments.values(), new_segments.values())
     # Objects with unreadable amounts are parsed too, so that both sides can count the amounts missing from their sums.
     to_parse = _affected_uids(old_segments, new_segments, identical - with_unreadable_amounts - moved_uids)
     new_items = {
-        uid: known.items[uid] if known else item_from_entry(new_segments[uid].entry())
+        uid: new_content.items[uid] if new_content else item_from_entry(new_segments[uid].entry())
         for uid in to_parse & new_segments.keys()
     }
     old_items = {
@@ -123,4 +125,4 @@ def _project_of(segments: Mapping[str, RawEntry], uid: str) -> str | None:
 
 
 def _placeholder(segment: RawEntry) -> Item[Body]:
-    return Item(uid=segment.uid, parent=segment.parent, body=_EMPTY[segment.kind])
+    return Item(uid=segment.uid, parent=segment.parent, body=_EMPTY_BODIES[segment.kind])

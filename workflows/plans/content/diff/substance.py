@@ -11,19 +11,19 @@ from sqlalchemy.orm import Session
 from engine import fold
 from workflows.core.richtext.walk import cell_text
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.plans.content.diff.comparison import ObjectChange, years_later
+from workflows.plans.content.diff.comparison import ObjectChange, period_shift_years
 from workflows.plans.content.diff.file_comparison import ContentComparison
 from workflows.plans.content.new_plan.copying import shift_years
 from workflows.plans.content.objects.kinds import Body, Indicator, Project, Section
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, YearValue
-from workflows.plans.content.storage.sealing import file_of
+from workflows.plans.content.storage.sealing import find_content_file
 from workflows.plans.content.storage.working_copy import ChangeAction
 from workflows.plans.editions.lifecycle import find_edition, get_edition
 from workflows.plans.handover.file_copies import edition_in_force
 from workflows.plans.models import Document, Edition
 from workflows.plans.records import EDITIONS, consultations, standing_decisions
-from workflows.plans.states import CONSENTING, DecisionSubject, EditionState
+from workflows.plans.states import CONSENTING_OUTCOMES, DecisionSubject, EditionState
 
 PLAN_INDICATOR_PARENTS: Final = frozenset({Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE})
 """The parents of plan-level indicators. Other indicators are background data or belong to a project."""
@@ -46,13 +46,13 @@ class ChangedShare:
     """The changed part of an earlier total, with the threshold in per cent."""
 
     changed: int
-    of: int
+    total: int
     threshold: int
 
     @property
     def is_over(self) -> bool:
         """Whether the change exceeds the threshold."""
-        return 100 * self.changed > self.threshold * self.of
+        return 100 * self.changed > self.threshold * self.total
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,7 +96,7 @@ def substance_of(compared: ContentComparison, thresholds: Thresholds) -> Substan
             for change in changes
             if change.item.body.kind in thresholds.kinds and _is_substantive(compared, change)
         ],
-        money=ChangedShare(max(gained, lost), compared.before, thresholds.money),
+        money=ChangedShare(max(gained, lost), compared.old_total, thresholds.money),
         projects=ChangedShare(len(added_or_removed), len(compared.old.every(Project)), thresholds.projects),
         gained=gained,
         lost=lost,
@@ -131,7 +131,9 @@ def find_reference_edition(session: Session, document: Document, number: int) ->
     """
     if consulted_numbers := consulted_edition_numbers(session, document):
         return find_edition(session, document, consulted_numbers[-1])
-    if (in_force := edition_in_force(session, document)) is not None and file_of(session, in_force) is not None:
+    if (in_force := edition_in_force(session, document)) is not None and find_content_file(
+        session, in_force
+    ) is not None:
         return in_force
     sent = (edition for edition in EDITIONS.of(session, document.id) if edition.state != EditionState.DRAFT)
     return next((edition for edition in sent if edition.number < number), None)
@@ -144,14 +146,14 @@ def approved_by_committee(session: Session, document: Document) -> int | None:
         for decision in standing_decisions(session, document.id)
         if decision.subject == DecisionSubject.PLAN
         and decision.body in (DecisionBody.PROVINCE_COMMITTEE, DecisionBody.CLUSTER_COMMITTEE)
-        and decision.outcome in CONSENTING - {DecisionOutcome.SKIPPED}
+        and decision.outcome in CONSENTING_OUTCOMES - {DecisionOutcome.SKIPPED}
     ]
     # A correction takes the position of the decision that it corrects.
     last = max(approvals, key=lambda decision: decision.corrects or decision.id, default=None)
     return last.edition_number if last else None
 
 
-def baselines_of(session: Session, document: Document, edition: Edition) -> list[BaselineEdition]:
+def find_baseline_editions(session: Session, document: Document, edition: Edition) -> list[BaselineEdition]:
     """Return the editions against which a change of substance is judged.
 
     The committee's edition counts too, unless a later one was consulted on. A draft that undoes what the committee
@@ -171,7 +173,7 @@ def is_plan_level(content: Content, item: Item[Body]) -> bool:
     """Return whether an object is a plan-level indicator, or is not an indicator at all."""
     if not isinstance(item.body, Indicator):
         return True
-    parent = content.above(item)
+    parent = content.parent_of(item)
     return parent is not None and parent.body.kind in PLAN_INDICATOR_PARENTS
 
 
@@ -187,7 +189,7 @@ def _is_substantive(compared: ContentComparison, change: ObjectChange) -> bool:
         return before is not after
     return _substantive_fields(after) not in (
         _substantive_fields(before),
-        _substantive_fields(shift_years(before, years_later(old, new))),
+        _substantive_fields(shift_years(before, period_shift_years(old, new))),
     )
 
 

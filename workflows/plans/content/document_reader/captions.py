@@ -47,8 +47,8 @@ class _CaptionAttacher:
     def __init__(self, blocks: Iterable[Block], paragraphs: Collection[str]) -> None:
         self._remaining = deque(blocks)
         self._done = list[Block]()
-        self._paragraphs = paragraphs
-        self._free_from = 0  # earlier paragraphs belong to another figure
+        self._existing_paragraphs = paragraphs
+        self._first_unclaimed_index = 0  # earlier paragraphs belong to another figure
 
     def attach(self) -> list[Block]:
         while self._remaining:
@@ -58,7 +58,11 @@ class _CaptionAttacher:
                 continue
             if block.table and images([block]):
                 block = replace(block, table=map_cells(block.table, self._attach_in_cell))
-            unit = [self._done.pop()] if len(self._done) > self._free_from and is_unit_line(self._done[-1]) else []
+            unit = (
+                [self._done.pop()]
+                if len(self._done) > self._first_unclaimed_index and is_unit_line(self._done[-1])
+                else []
+            )
             caption = self._pop_caption_above(block)
             source = self._pop_source_line()
             caption = caption or self._pop_caption_below(block)
@@ -70,24 +74,24 @@ class _CaptionAttacher:
             if block == MISSING_FIGURE:
                 self._done += [*caption, *unit, *source]
             # "(continued)" gets no number
-            elif not title or (title.endswith("(ต่อ)") and title not in self._paragraphs):
+            elif not title or (title.endswith("(ต่อ)") and title not in self._existing_paragraphs):
                 self._done += [*caption, *unit, replace(block, source=_source_text(source))]
             else:
                 if block.caption not in title:
                     title += f" ({block.caption})"
                 label = match[0] if match else ""
                 self._done += [*unit, replace(block, id=label, caption=title, source=_source_text(source, caption))]
-            self._free_from = len(self._done)
+            self._first_unclaimed_index = len(self._done)
         return self._done
 
     def _attach_in_cell(self, cell: Cell) -> Cell:
         return replace(
-            cell, blocks=tuple(replace(block, id="") for block in with_captions(cell.blocks, self._paragraphs))
+            cell, blocks=tuple(replace(block, id="") for block in with_captions(cell.blocks, self._existing_paragraphs))
         )
 
     def _candidate_text(self, block: Block) -> str:
         """Return a block's text if it could be a caption or source line, or else an empty string."""
-        is_free = block.id == CAPTION_STYLE or tidy(run_text(block)) not in self._paragraphs
+        is_free = block.id == CAPTION_STYLE or tidy(run_text(block)) not in self._existing_paragraphs
         return tidy(flat_text(block.runs)) if is_free and block.kind is BlockKind.PARAGRAPH else ""
 
     def _is_caption(self, line: Block, figure: Block, *, is_above: bool) -> bool:
@@ -102,14 +106,16 @@ class _CaptionAttacher:
 
     def _pop_caption_above(self, block: Block) -> list[Block]:
         """Remove and return the caption above a block. It may have up to three lines."""
-        for start in reversed(range(max(self._free_from, len(self._done) - 3), len(self._done))):
+        for start in reversed(range(max(self._first_unclaimed_index, len(self._done) - 3), len(self._done))):
             first, *rest = lines = self._done[start:]
-            if self._is_caption(first, block, is_above=True) and all(self._continues(first, line) for line in rest):
+            if self._is_caption(first, block, is_above=True) and all(
+                self._continues_caption(first, line) for line in rest
+            ):
                 del self._done[start:]
                 return lines
         return []
 
-    def _continues(self, first: Block, line: Block) -> bool:
+    def _continues_caption(self, first: Block, line: Block) -> bool:
         if is_unit_line(line):
             return True
         text = self._candidate_text(line)
@@ -125,7 +131,7 @@ class _CaptionAttacher:
         match = CAPTION.match(self._candidate_text(self._remaining[0]))
         ahead = (self._remaining[index] for index in range(1, min(3, len(self._remaining))))
         following = next(
-            (next_block for next_block in ahead if not self._continues(self._remaining[0], next_block)), None
+            (next_block for next_block in ahead if not self._continues_caption(self._remaining[0], next_block)), None
         )
         return [] if match and match["table"] and following and following.table else [self._remaining.popleft()]
 

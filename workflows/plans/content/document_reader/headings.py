@@ -16,7 +16,7 @@ from workflows.core.richtext.blocks import Block
 from workflows.core.thai import tidy
 from workflows.imports.readers.formats.docx.passages import Passage, PassageKind, RawPassage, TextFragment
 from workflows.imports.readers.formats.docx.runs import merge_pieces
-from workflows.imports.readers.formats.docx.styles import LEVELS
+from workflows.imports.readers.formats.docx.styles import WORD_LEVEL_COUNT
 from workflows.plans.content.document_reader.captions import CAPTION
 
 _NUMBER: Final = re.compile(
@@ -27,13 +27,13 @@ _NUMBER: Final = re.compile(
     re.IGNORECASE,
 )
 # A number before one of these units, such as baht or years, is a quantity and not a heading's number.
-_MEASURE: Final = re.compile(r"%|(?:ล้าน|แสน|พัน)?บาท|ล้าน(?!นา)|(?:ไร่|คน|ราย|แห่ง|ตัน|ปี|เท่า|น\.|กม\.|กิโลเมตร)(?: |$)")
+_QUANTITY_UNIT: Final = re.compile(r"%|(?:ล้าน|แสน|พัน)?บาท|ล้าน(?!นา)|(?:ไร่|คน|ราย|แห่ง|ตัน|ปี|เท่า|น\.|กม\.|กิโลเมตร)(?: |$)")
 # Headings that have no number, such as the preface, bibliography and appendices.
 _UNNUMBERED: Final = re.compile(
     r"คำนำ|บทนำ|บทสรุป(?:สำหรับ)?ผู้บริหาร|บรรณานุกรม|เอกสารอ้างอิง|ภาคผนวก(?: (?:[ก-ฮ]|\d{1,2})\.?(?: .*)?)?"
 )
 _LETTER: Final = re.compile(r"(?:\(?[ก-ฮ]\) ?|[ก-ฮ]\. )")
-_JOINING: Final = ("และ", "หรือ", "เพื่อ", " ของ", " and", " of")
+_JOINING_WORDS: Final = ("และ", "หรือ", "เพื่อ", " ของ", " and", " of")
 _MAX_TITLE_LINES: Final = 4
 _MAX_HEADING_LENGTH: Final = 150
 _MAX_PLAIN_HEADING_LENGTH: Final = 80
@@ -52,11 +52,11 @@ class _HeadingNumber:
     brackets: int = 0  # 1 for "1)", 2 for "(1)"
 
 
-def title_of(heading: str) -> str:
+def heading_without_number(heading: str) -> str:
     """Return a heading without its number, unless it consists only of the number."""
     text = tidy(heading)
     match = _NUMBER.match(text) or _LETTER.match(text)
-    if match is None or _MEASURE.match(text, match.end()):
+    if match is None or _QUANTITY_UNIT.match(text, match.end()):
         return text
     return text[match.end() :] or text
 
@@ -121,7 +121,7 @@ def _mark_numbered_headings(
             and (numbering.number or _UNNUMBERED.fullmatch(line))
             and may_be_heading(paragraph)
         ):
-            level = min(_infer_level(numbering, ancestors), LEVELS) if numbering.number else 1
+            level = min(_infer_level(numbering, ancestors), WORD_LEVEL_COUNT) if numbering.number else 1
         if level:
             ancestors = [
                 *(ancestor for ancestor in ancestors if ancestor.level < level),
@@ -207,7 +207,7 @@ def _continues_title(line: RawPassage, following: RawPassage) -> bool:
     """
     is_next = not (following.follows_gap or following.has_page_break or _UNNUMBERED.fullmatch(_line_text(following)))
     is_alike = line.is_centred and following.is_centred and line.size == following.size
-    is_open = _line_text(line).endswith(_JOINING) or _line_text(following).startswith("และ")
+    is_open = _line_text(line).endswith(_JOINING_WORDS) or _line_text(following).startswith("และ")
     return is_next and (is_alike or is_open) and bool(following.passage.level or _is_bold(following.passage))
 
 
@@ -221,7 +221,7 @@ def _mark_headings_by_size(passages: Sequence[RawPassage], body_size: int) -> li
             and not CAPTION.match(line)
         )
 
-    sizes = sorted({paragraph.size for paragraph in passages if is_heading(paragraph)}, reverse=True)[:LEVELS]
+    sizes = sorted({paragraph.size for paragraph in passages if is_heading(paragraph)}, reverse=True)[:WORD_LEVEL_COUNT]
     return [
         _as_heading(paragraph, sizes.index(paragraph.size) + 1)
         if paragraph.size in sizes and is_heading(paragraph)
@@ -252,7 +252,7 @@ def _line_text(paragraph: RawPassage) -> str:
 
 def _parse_numbering(line: str) -> _HeadingNumber:
     match = _NUMBER.match(line)
-    if match is None or (not match["count"] and (_MEASURE.match(line, match.end()) or match.end() == len(line))):
+    if match is None or (not match["count"] and (_QUANTITY_UNIT.match(line, match.end()) or match.end() == len(line))):
         return _HeadingNumber(0)
     if match["bracketed"]:
         return _HeadingNumber(0, (int(match["bracketed"]),), brackets=2 if match["opening"] else 1)

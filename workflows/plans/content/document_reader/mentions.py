@@ -19,7 +19,7 @@ _MENTION: Final = re.compile(
     rf" ?(?:ที่)? ?{_NUMBER}(?! ?(?:ปี|มิติ|ภาพ|รูป|ตาราง|แผ่น|ชุด|ช่อง)(?: |$))",
     re.IGNORECASE,
 )
-_NEXT: Final = re.compile(rf" ?(?:,|และ|ถึง|[-–]) ?{_NUMBER}(?= ?(?:$|[,)]|และ|พบ|แสดง|ตามลำดับ))")
+_NEXT_NUMBER: Final = re.compile(rf" ?(?:,|และ|ถึง|[-–]) ?{_NUMBER}(?= ?(?:$|[,)]|และ|พบ|แสดง|ตามลำดับ))")
 _SYNONYMS: Final = {"รูป": "ภาพ", "รูปภาพ": "ภาพ", "ภาพประกอบ": "ภาพ", "fig.": "figure"}
 
 Label = tuple[str, str]
@@ -43,7 +43,7 @@ def mentions_in(text: str) -> Iterator[Mention]:
         while match:
             label = _SYNONYMS.get(word, word), re.sub("[-–]", ".", canonical(match["number"]))
             yield Mention(label, match.start(0 if match is first else "number"), match.end(), match is first)
-            match = _NEXT.match(text, match.end())
+            match = _NEXT_NUMBER.match(text, match.end())
 
 
 def doubtful_mentions(

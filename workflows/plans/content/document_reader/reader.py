@@ -23,9 +23,9 @@ from workflows.core.richtext.walk import images, texts
 from workflows.core.thai import canonical, shortened, tidy
 from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from workflows.imports.readers.formats.docx.body import DocumentBodyReader, open_body
-from workflows.imports.readers.formats.docx.bookmarks import PART, line_mark, printed_as
+from workflows.imports.readers.formats.docx.bookmarks import PART, line_mark, parse_chapter_mark
 from workflows.imports.readers.formats.docx.drawings import Drawings
-from workflows.imports.readers.formats.docx.linked_parts import asides_of, links_of, page_headers
+from workflows.imports.readers.formats.docx.linked_parts import links_of, page_headers, read_annotations
 from workflows.imports.readers.formats.docx.passages import (
     EMPTY_PASSAGE,
     LOST_PICTURES,
@@ -41,10 +41,10 @@ from workflows.imports.readers.formats.docx.passages import (
     too_long,
 )
 from workflows.imports.readers.formats.docx.runs import RunReader, merge_pieces
-from workflows.imports.readers.formats.format_detection import is_xls, text_of
+from workflows.imports.readers.formats.format_detection import decode_if_text, is_xls
 from workflows.imports.readers.formats.xlsx import related_parts
 from workflows.imports.readers.formats.zip_archives import ZipPackage
-from workflows.imports.readers.personal_numbers import find_number
+from workflows.imports.readers.personal_numbers import find_personal_number
 from workflows.plans.content.document_reader.headings import with_headings, with_styled_headings
 from workflows.plans.content.document_reader.totals import wrong_totals
 from workflows.plans.content.document_reader.typed_contents import with_typed_contents
@@ -53,7 +53,7 @@ _DASHED_PAGE_NUMBER: Final = re.compile(r"[-–—](?:(?:หน้า)?\d{1,3}|[
 _BARE_PAGE_NUMBER: Final = re.compile(r"(?:หน้า(?:ที่)?)?\(?\d{1,3}\)?(?:(?:/|จาก)\d{1,3})?")
 _MAX_PAGE_MARK_LENGTH: Final = 60
 
-_MARKER: Final = re.compile(r"(?:•|(\d{1,5}\.))\s+(?=\S)")
+_LIST_MARKER: Final = re.compile(r"(?:•|(\d{1,5}\.))\s+(?=\S)")
 
 _REPORTED_ONCE: Final = (NoteCode.TRACKED, NoteCode.PAGE_MARK)
 _OTHER_KINDS_BY_FOLDER: Final = {"xl": "spreadsheet", "ppt": "slides", "visio": "picture"}
@@ -70,7 +70,7 @@ def read_text(content: bytes) -> Text:
     package = _open_package(content)
     main = _main_part(package)
     element, styles, numbering = open_body(package, main)
-    new_runs = partial(RunReader, styles, dict(asides_of(package, main, styles)), links_of(package, main))
+    new_runs = partial(RunReader, styles, dict(read_annotations(package, main, styles)), links_of(package, main))
     drawings = Drawings(package, main)
     body = DocumentBodyReader(element, styles, numbering, drawings, new_runs)
     all_paragraphs = list(body.read()) if body.is_book else without_page_marks(body.read())
@@ -116,7 +116,7 @@ def is_document(content: bytes, name: str) -> bool:
 
 def _open_package(content: bytes) -> ZipPackage:
     try:
-        if text_of(content) is None and not is_xls(content):
+        if decode_if_text(content) is None and not is_xls(content):
             return ZipPackage(content)
     except FileUnreadable as error:
         kind = str(error.facts.get("kind", "text"))
@@ -222,7 +222,7 @@ def _check_passages(passages: Sequence[RawPassage], *, is_book: bool) -> Iterato
     tables = 0
     previous_text = ""
     for block, passage in enumerate((paragraph.passage for paragraph in passages), 1):
-        yield from personal_data(passage, block)
+        yield from personal_data_notes(passage, block)
         if 0 < level < passage.level - 1 and not is_book:
             yield PassageNote(code=NoteCode.LEVEL_SKIPPED, block=block, text=passage.text)
         if passage.shape is PassageKind.TABLE:
@@ -246,7 +246,7 @@ def without_generated_text(passages: Iterable[RawPassage]) -> Iterator[RawPassag
     skipped_level = 0  # the heading level of the part being skipped, or 0
     for paragraph in passages:
         passage = paragraph.passage
-        if printed_as(passage.mark) and passage.level:
+        if parse_chapter_mark(passage.mark) and passage.level:
             skipped_level = 0
             yield paragraph
             continue
@@ -270,7 +270,9 @@ def with_lists(passages: Iterable[RawPassage]) -> Iterator[RawPassage]:
     count = 0
     for paragraph in passages:
         passage = paragraph.passage
-        marker = _MARKER.match(passage.text) if paragraph.is_listed and passage.shape is PassageKind.PARAGRAPH else None
+        marker = (
+            _LIST_MARKER.match(passage.text) if paragraph.is_listed and passage.shape is PassageKind.PARAGRAPH else None
+        )
         count = count + 1 if marker and marker[1] else 0
         if marker:
             form = Block(kind=BlockKind.NUMBERED, start=count) if count else Block(kind=BlockKind.BULLET)
@@ -372,11 +374,11 @@ def _is_catchword(text: str, following: str, *, is_placed: bool) -> bool:
     return text.startswith("/") and has_dots and is_placed
 
 
-def personal_data(passage: Passage, block: int) -> Iterator[PassageNote]:
+def personal_data_notes(passage: Passage, block: int) -> Iterator[PassageNote]:
     """Yield one note for each affected column of a table, and one for the other text of a passage."""
     for index, column in enumerate(zip(*passage.cells, strict=True), 1):
         if numbers := _personal_numbers_in(column):
-            heading = tidy(" ".join(cell for cell in column[: passage.header_rows] if not find_number(cell)))
+            heading = tidy(" ".join(cell for cell in column[: passage.header_rows] if not find_personal_number(cell)))
             yield PassageNote(
                 code=NoteCode.PERSONAL_DATA,
                 block=block,
@@ -395,5 +397,5 @@ def personal_data(passage: Passage, block: int) -> Iterator[PassageNote]:
 
 
 def _personal_numbers_in(cells: Sequence[str]) -> list[str]:
-    matches = (next(filter(None, map(find_number, cell.split("\n"))), None) for cell in cells if cell)
+    matches = (next(filter(None, map(find_personal_number, cell.split("\n"))), None) for cell in cells if cell)
     return [match[1] for match in matches if match]

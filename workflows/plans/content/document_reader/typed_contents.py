@@ -17,10 +17,10 @@ from workflows.imports.readers.formats.docx.passages import PassageKind, RawPass
 _TITLE: Final = re.compile(
     r"ส[าำ]รบั[ญน](?:ตาราง|(?:รูป|แผน)?ภาพ|รูป|แผนภูมิ|แผนที่|เรื่อง|เนื้อหา)?(?:\(?ต่อ\)?)?(?:หน้า(?:ที่)?)?|(?:tableof)?contents"
 )
-_COLUMNS: Final = re.compile(r"(?:(?:เรื่อง|หัวข้อ|รายการ|เนื้อหา|ส่วนที่|(?:บท|ตาราง|ภาพ)ที่) ?)*หน้า(?:ที่)?")
+_COLUMN_HEADINGS: Final = re.compile(r"(?:(?:เรื่อง|หัวข้อ|รายการ|เนื้อหา|ส่วนที่|(?:บท|ตาราง|ภาพ)ที่) ?)*หน้า(?:ที่)?")
 _PAGE: Final = r"(?:หน้า ?)?(?:\d{1,3}(?: ?[-–—] ?\d{1,3})?|[ก-ฮ](?: ?[-–] ?(?:\d{1,3}|[ก-ฮ]))?|[ivx]{1,4})"
-_LAST_WORD: Final = re.compile(rf"[ .…]{_PAGE}$")
-_AFTER_DOTS: Final = re.compile(rf"(?:\.{{4}}|……|(?:\. ){{3}}|[-_]{{4}}) ?{_PAGE}$")
+_TRAILING_PAGE: Final = re.compile(rf"[ .…]{_PAGE}$")
+_PAGE_AFTER_DOTS: Final = re.compile(rf"(?:\.{{4}}|……|(?:\. ){{3}}|[-_]{{4}}) ?{_PAGE}$")
 _FIRST_PAGE: Final = re.compile(r"(\d{1,3})(?: ?[-–—] ?\d{1,3})?$")
 _CHAPTER: Final = re.compile("(?:ส่วน|บท|ตอน)ที่")
 _NUMBERED: Final = re.compile(rf"\(?\d|[-•]|[ก-ฮ]\.|{_CHAPTER.pattern}|ภาคผนวก")
@@ -56,25 +56,27 @@ class _ContentsFinder:
     def __init__(self, passages: Sequence[RawPassage]) -> None:
         self._passages = passages
         self._texts = [canonical(paragraph.passage.text).lower() for paragraph in passages]
-        self._filled = [
+        self._non_empty = [
             index for index, paragraph in enumerate(passages) if self._texts[index] or paragraph.passage.cells
         ]
-        self._last: dict[str, int] = {}  # where each short line occurs last, also joined with the line before it
-        self._openings = {index: self._opening(index) for index in self._filled}
+        self._last_occurrence: dict[
+            str, int
+        ] = {}  # where each short line occurs last, also joined with the line before it
+        self._openings = {index: self._opening(index) for index in self._non_empty}
         self._last_opening = {opening: index for index, opening in self._openings.items() if opening}
         previous_key = ""
-        for index in self._filled:
+        for index in self._non_empty:
             if key := self._key(index, self._texts[index]):
-                self._last[key] = self._last[previous_key + key] = index
+                self._last_occurrence[key] = self._last_occurrence[previous_key + key] = index
             previous_key = key
 
     def find(self) -> Iterator[int]:
         position = 0
-        while position < len(self._filled):
-            is_titled = self._is_title(self._filled[position])
+        while position < len(self._non_empty):
+            is_titled = self._is_title(self._non_empty[position])
             if is_titled or self._begins_untitled(position):
                 end = self._find_end(position)
-                yield from self._filled[position:end]
+                yield from self._non_empty[position:end]
                 position = end
             else:
                 position += 1
@@ -86,7 +88,7 @@ class _ContentsFinder:
         number may come between them.
         """
         pages: list[tuple[int, ...]] = []
-        candidates = self._filled[position : position + _MAX_PENDING_LINES] if position < _FRONT_MATTER else ()
+        candidates = self._non_empty[position : position + _MAX_PENDING_LINES] if position < _FRONT_MATTER else ()
         for index in candidates:
             if not self._is_numbered(index):
                 break
@@ -106,11 +108,11 @@ class _ContentsFinder:
         Unrecognised lines stay pending, and become part of the contents if another entry follows them.
         """
         end = start + 1
-        listed_stems = {self._stem(self._filled[start])}
-        openings = {self._openings[self._filled[start]]}
+        listed_stems = {self._stem(self._non_empty[start])}
+        openings = {self._openings[self._non_empty[start]]}
         has_pages = has_pageless_entries = False
-        for position in range(start + 1, len(self._filled)):
-            index = self._filled[position]
+        for position in range(start + 1, len(self._non_empty)):
+            index = self._non_empty[position]
             is_title = self._is_title(index)
             is_entry = self._is_entry(index, is_first=not has_pages and end == position)
             is_listed = self._openings[index] in openings
@@ -123,7 +125,7 @@ class _ContentsFinder:
                 end, position, is_usual=has_pageless_entries and (begins_text or is_title)
             ):
                 end = position
-            pending = self._filled[end:position]
+            pending = self._non_empty[end:position]
             if begins_text or (is_title and pending):
                 break
             if is_title:
@@ -132,11 +134,11 @@ class _ContentsFinder:
             elif is_entry or points_ahead or (not has_pages and self._recurs(index)):
                 has_pageless_entries |= bool(pending)
                 ends_in_page = is_entry or (points_ahead and self._may_have_page(index))
-                has_pages |= ends_in_page and not _COLUMNS.fullmatch(self._texts[index])
+                has_pages |= ends_in_page and not _COLUMN_HEADINGS.fullmatch(self._texts[index])
                 listed_stems.update(map(self._stem, (*pending, index)))
                 openings.update(self._openings[line] for line in (*pending, index))
                 end = position + 1
-            elif not self._may_wait(index, pending):
+            elif not self._may_stay_pending(index, pending):
                 break
         return end
 
@@ -145,7 +147,7 @@ class _ContentsFinder:
 
         They are if a new page follows, or if other entries have no page number either (`is_usual`).
         """
-        lines = self._filled[start:end]
+        lines = self._non_empty[start:end]
         if not lines or self._is_on_new_page(start) or not all(map(self._is_numbered, lines)):
             return False
         return self._is_on_new_page(end) or (
@@ -154,7 +156,7 @@ class _ContentsFinder:
 
     def _begins_text(self, position: int, listed: set[str]) -> bool:
         """Return whether the body text begins here, with a listed heading or a line above a long paragraph."""
-        index, *following = self._filled[position : position + 2]
+        index, *following = self._non_empty[position : position + 2]
         stem = self._stem(index)
         if self._is_title(index) or not stem:
             return False
@@ -162,7 +164,7 @@ class _ContentsFinder:
         return is_listed or any(not self._stem(other) and not self._has_page(other) for other in following)
 
     def _is_on_new_page(self, position: int) -> bool:
-        between = self._passages[self._filled[position - 1] + 1 : self._filled[position] + 1]
+        between = self._passages[self._non_empty[position - 1] + 1 : self._non_empty[position] + 1]
         return any(paragraph.has_page_break for paragraph in between)
 
     def _is_title(self, index: int) -> bool:
@@ -178,18 +180,18 @@ class _ContentsFinder:
             return is_first and 2 * len(pages) > len(cells)
         text = self._texts[index]
         has_page = self._has_page(index) or (
-            _LAST_WORD.search(text[-_TAIL_LENGTH:]) and self._recurs_without_page(index)
+            _TRAILING_PAGE.search(text[-_TAIL_LENGTH:]) and self._recurs_without_page(index)
         )
-        return paragraph.is_contents or bool(has_page or _COLUMNS.fullmatch(text))
+        return paragraph.is_contents or bool(has_page or _COLUMN_HEADINGS.fullmatch(text))
 
     def _has_page(self, index: int) -> bool:
         text = self._texts[index]
-        is_apart = _AFTER_DOTS.search(text[-_TAIL_LENGTH:]) or (
-            self._passages[index].ends_in_tab and _LAST_WORD.search(text[-_TAIL_LENGTH:])
+        is_apart = _PAGE_AFTER_DOTS.search(text[-_TAIL_LENGTH:]) or (
+            self._passages[index].ends_in_tab and _TRAILING_PAGE.search(text[-_TAIL_LENGTH:])
         )
         return bool(is_apart) and len(text.replace(".", "")) <= _MAX_LINE_LENGTH
 
-    def _may_wait(self, index: int, pending: Sequence[int]) -> bool:
+    def _may_stay_pending(self, index: int, pending: Sequence[int]) -> bool:
         """Return whether an unrecognised line could still belong to the contents if an entry follows."""
         if self._passages[index].passage.shape not in {PassageKind.PARAGRAPH, PassageKind.ITEM} or not self._stem(
             index
@@ -202,7 +204,7 @@ class _ContentsFinder:
 
     def _recurs(self, index: int) -> bool:
         """Return whether a line's text, without its page number, occurs again further down."""
-        return self._last.get(self._stem(index), 0) > index + 1
+        return self._last_occurrence.get(self._stem(index), 0) > index + 1
 
     def _points_ahead(self, index: int, *, may_lack_page: bool, follows_entry: bool) -> bool:
         """Return whether a line refers to a later one.
@@ -244,14 +246,14 @@ class _ContentsFinder:
         return tuple(map(int, re.findall(r"\d+", match[0]))) if match else ()
 
     def _recurs_without_page(self, index: int) -> bool:
-        stem = self._key(index, _LAST_WORD.sub("", self._texts[index][: 2 * _MAX_LINE_LENGTH]))
-        return len(stem) > _MAX_LABEL_LENGTH and self._last.get(stem, 0) > index
+        stem = self._key(index, _TRAILING_PAGE.sub("", self._texts[index][: 2 * _MAX_LINE_LENGTH]))
+        return len(stem) > _MAX_LABEL_LENGTH and self._last_occurrence.get(stem, 0) > index
 
     def _stem(self, index: int) -> str:
         """Return the words of a short line without its page."""
         text = self._texts[index]
         is_paged = self._has_page(index) or self._recurs_without_page(index)
-        return self._key(index, _LAST_WORD.sub("", text) if is_paged else text)
+        return self._key(index, _TRAILING_PAGE.sub("", text) if is_paged else text)
 
     def _key(self, index: int, text: str) -> str:
         """Return a line's text without spaces and separators, or an empty string if the line is long."""

@@ -15,7 +15,7 @@ from workflows.plans.content.models import ContentObject
 from workflows.plans.content.objects.kinds import Need
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind, NeedSource
-from workflows.plans.content.storage.working_copy import uid_of, writing
+from workflows.plans.content.storage.working_copy import derive_uid, edit_working_copy
 from workflows.plans.models import DataReturn, Document
 
 if TYPE_CHECKING:
@@ -37,7 +37,7 @@ def agency_needs(session: Session, plan: Document) -> list[AgencyNeed]:
     """Return the needs in the replies to a plan's request for data, agency by agency."""
     replies = select(DataReturn).filter_by(document_id=plan.id).where(DataReturn.needs != "").order_by(DataReturn.id)
     return [
-        AgencyNeed(uid_of("agency need", reply.unit, text), reply.name, text)
+        AgencyNeed(derive_uid("agency need", reply.unit, text), reply.name, text)
         for reply in session.scalars(replies)
         for text in dict.fromkeys(
             _LIST_MARK.sub("", tidy(line)) for line in PUBLIC_ANSWER.mask(reply.needs).splitlines()
@@ -54,7 +54,7 @@ def need_uids(session: Session, plan: Document) -> set[str]:
 
 def adopt_agency_need(uow: UnitOfWork, plan_key: str, uid: str) -> bool:
     """Add a need once, with the agency as its source. Return False if no reply states it."""
-    with writing(uow, plan_key) as copy:
+    with edit_working_copy(uow, plan_key) as copy:
         need = next((need for need in agency_needs(uow.session, copy.document) if need.uid == uid), None)
         if need and copy.find(uid) is None:
             copy.add(Item(uid=uid, body=Need(name=f"{need.text} (ที่มา: {need.office})", source=NeedSource.AGENCY)))

@@ -13,12 +13,12 @@ import orjson
 
 from engine import mended
 from workflows.core.richtext.blocks import Block, Cell, Row, Run
-from workflows.core.richtext.plain_text import as_lines, describe, read_lines
+from workflows.core.richtext.plain_text import blocks_to_lines, describe_block, lines_to_blocks
 from workflows.core.richtext.validation import is_safe_link
 from workflows.core.richtext.walk import once_per_row
 from workflows.plans.content.diff.word_diff import redline
 from workflows.plans.content.errors import ChapterTooLarge, ContentRefused
-from workflows.plans.content.objects.codec import MAX_BYTES, checked_blocks, clean, read, to_json
+from workflows.plans.content.objects.codec import MAX_BYTES, checked_blocks, clean_content_text, from_plain, to_json
 from workflows.plans.content.objects.kinds import Section
 
 # One person's side of an editing conflict: blocks, a field's text, or None if it was removed.
@@ -44,7 +44,7 @@ def from_json(text: str) -> list[Block]:
         raw_blocks = orjson.loads(text)
     except orjson.JSONDecodeError as error:
         raise ContentRefused("Expected paragraphs as JSON, but got another text.", field="blocks") from error
-    return list(checked_blocks(tidied(read(Section, {"blocks": raw_blocks}).blocks)))
+    return list(checked_blocks(tidied(from_plain(Section, {"blocks": raw_blocks}).blocks)))
 
 
 def tidied(blocks: Iterable[Block]) -> list[Block]:
@@ -54,8 +54,10 @@ def tidied(blocks: Iterable[Block]) -> list[Block]:
 
 def from_lines(text: str, base: Sequence[Block]) -> list[Block]:
     """Parse a plain text field that was filled from `base`. Kept and edited blocks retain their IDs."""
-    text = clean(text).rstrip()
-    return tidied(base if text == as_lines(base).rstrip() else read_lines(text.split("\n") if text else [], base))
+    text = clean_content_text(text).rstrip()
+    return tidied(
+        base if text == blocks_to_lines(base).rstrip() else lines_to_blocks(text.split("\n") if text else [], base)
+    )
 
 
 def as_text(version: Version) -> str:
@@ -63,10 +65,10 @@ def as_text(version: Version) -> str:
     if version is None or isinstance(version, str):
         return version or ""
     blocks = version if isinstance(version, tuple) else (version,)
-    return "\n".join(line for block in blocks for line in describe(block))
+    return "\n".join(line for block in blocks for line in describe_block(block))
 
 
-def differences(version: Version, other: Version) -> list[tuple[str, bool]]:
+def diff_segments(version: Version, other: Version) -> list[tuple[str, bool]]:
     """Return a version in pieces, each with whether its words differ from the other."""
     text = as_text(version)
     other_text = as_text(other)

@@ -27,9 +27,9 @@ from workflows.plans.content.models import ContentComment, ContentObject
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
 from workflows.plans.content.ownership.office_shares import OfficeShare
-from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.working_copy import POLICY
-from workflows.plans.editions.lifecycle import drafters_of, ensure_plan_in_progress, get_document
+from workflows.plans.editions.lifecycle import ensure_plan_in_progress, get_document, planner_group_of
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document
 
@@ -87,7 +87,7 @@ def readable_share(read: UnitOfWork, document: Document, content: Content, actor
     try:
         POLICY.check_unit(read.session, "read_working_copy", actor, read.now, unit=document.unit)
     except NotAuthorized:
-        if assignments := assigned_parts(read, document, to=POLICY.positions(read.session, actor, read.now)):
+        if assignments := assigned_parts(read, document, positions=POLICY.positions(read.session, actor, read.now)):
             return OfficeShare.of(read.session, content, assignments)
         raise
     return None
@@ -102,9 +102,9 @@ def owners_for(
     """
     office_positions = POLICY.positions(read.session, office_actor, read.now) if office_actor else None
     assignments = sorted(
-        assigned_parts(read, document, to=office_positions).values(), key=lambda assignment: assignment.position
+        assigned_parts(read, document, positions=office_positions).values(), key=lambda assignment: assignment.position
     )
-    positions = [drafters_of(document)] + [
+    positions = [planner_group_of(document)] + [
         position
         for position, parts in groupby(assignments, lambda assignment: assignment.position)
         if OfficeShare.of(read.session, content, {assignment.uid: assignment for assignment in parts}).has(content, uid)
@@ -130,7 +130,7 @@ def add_comment(
     session = uow.session
     document = get_document(uow.session, plan_key)
     session.refresh(document, with_for_update=True)
-    content = content_of(session, document)
+    content = get_working_content(session, document)
     share = readable_share(uow, document, content, uow.actor)
     if uid not in content.items or (share and not share.has(content, uid)):
         raise PlanNotFound(f"Expected an object {uid!r} in {plan_key}, but there is none.", uid=uid)
@@ -180,7 +180,7 @@ def settle_comment(uow: UnitOfWork, plan_key: str, number: int, answer: str = ""
     """
     session = uow.session
     document = get_document(uow.session, plan_key)
-    content = content_of(session, document)
+    content = get_working_content(session, document)
     positions = POLICY.positions(session, uow.actor, uow.now)
     is_visible = comment_visibility(positions if readable_share(uow, document, content, uow.actor) else None)
     row = session.scalar(select(ContentComment).filter_by(document_id=document.id, id=number).where(is_visible))
@@ -204,7 +204,7 @@ def settle_comment(uow: UnitOfWork, plan_key: str, number: int, answer: str = ""
 
 def may_settle(row: ContentComment, document: Document, person: str, positions: Collection[str]) -> bool:
     """Return whether a person wrote the comment, holds its owner's position, or writes the plan."""
-    return person == row.asked_by or row.owner_position in positions or drafters_of(document) in positions
+    return person == row.asked_by or row.owner_position in positions or planner_group_of(document) in positions
 
 
 def comment_visibility(office_positions: Collection[str] | None) -> ColumnElement[bool]:

@@ -19,18 +19,18 @@ from workflows.core.money import to_baht
 from workflows.core.numbers import format_trimmed
 from workflows.core.thai import tidy
 from workflows.imports.readers.values.amounts import contains_multiplier, is_blank_cell, read_money, read_number
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 from workflows.imports.readers.values.years import read_typed_year
 from workflows.plans.content.imports.lines import TARGETS, VALUES
 from workflows.plans.content.objects.citations import without_source
-from workflows.plans.content.objects.codec import clean, is_figure, plain, read
+from workflows.plans.content.objects.codec import clean_content_text, from_plain, is_storable_number, to_plain
 from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.content.objects.kinds import Body, Indicator, Need
-from workflows.plans.content.objects.name_matching import Surroundings
+from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 from workflows.plans.content.objects.values import YEARS, Baseline, Kind, Link, Party, YearValue
 
 BLOCKS: Final = "blocks"
-BASELINE: Final = ("baseline", "baseline_year", "baseline_provisional")
+BASELINE_FIELDS: Final = ("baseline", "baseline_year", "baseline_provisional")
 FIELDS_BY_KIND: Final[Mapping[Kind, tuple[str, ...]]] = {
     Kind.SECTION: ("name", BLOCKS),
     Kind.NEED: ("name", "place", "urgency", "who_can_act", "source"),
@@ -38,7 +38,7 @@ FIELDS_BY_KIND: Final[Mapping[Kind, tuple[str, ...]]] = {
     Kind.ISSUE: ("name", "objectives"),
     Kind.GUIDELINE: ("name",),
     Kind.PROGRAMME: ("name",),
-    Kind.INDICATOR: ("name", "unit", "direction", *BASELINE, "source", "owner", "place", "formula"),
+    Kind.INDICATOR: ("name", "unit", "direction", *BASELINE_FIELDS, "source", "owner", "place", "formula"),
 }
 """The kinds of object that these forms edit, with their fields other than yearly values and links."""
 LINKS_TO: Final = {Kind.NEED: Kind.ISSUE, Kind.ISSUE: Kind.NEED}
@@ -46,13 +46,13 @@ MULTILINE_FIELDS: Final = frozenset({"objectives", "formula"})
 TICKED: Final = "1"
 
 _YEARLY_FIELD: Final = re.compile(rf"({TARGETS}|{VALUES})\.(19|20|21)[0-9][0-9]")
-_LINK: Final = "link."
-_RANKS: Final = range(1, 10_000)
+_LINK_PREFIX: Final = "link."
+_URGENCY_RANKS: Final = range(1, 10_000)
 
 
 def is_field(body: Body, key: str) -> bool:
     """Return whether an object's form has a field with this key."""
-    if key.startswith(_LINK):
+    if key.startswith(_LINK_PREFIX):
         return body.kind in LINKS_TO
     return key in FIELDS_BY_KIND.get(body.kind, ()) or (
         isinstance(body, Indicator) and _YEARLY_FIELD.fullmatch(key) is not None
@@ -61,17 +61,17 @@ def is_field(body: Body, key: str) -> bool:
 
 def link_key(link: Link) -> str:
     """Return the key of the checkbox that represents a link."""
-    return _LINK + (link.uid or hashlib.sha256(link.typed.encode()).hexdigest()[:16])
+    return _LINK_PREFIX + (link.uid or hashlib.sha256(link.typed.encode()).hexdigest()[:16])
 
 
 def normalize_input(key: str, text: str) -> str:
     """Normalise typed text for display: `๒,๕๐๐` becomes `2,500`, and `-` in a number field becomes empty."""
     if key in MULTILINE_FIELDS:
-        return mended(clean(text)).strip()
-    text = tidy(clean(text))
-    if key.startswith(_LINK) or key == "baseline_provisional":
+        return mended(clean_content_text(text)).strip()
+    text = tidy(clean_content_text(text))
+    if key.startswith(_LINK_PREFIX) or key == "baseline_provisional":
         return TICKED if text else ""
-    if key not in {"urgency", *BASELINE} and not _YEARLY_FIELD.fullmatch(key):
+    if key not in {"urgency", *BASELINE_FIELDS} and not _YEARLY_FIELD.fullmatch(key):
         return text
     if is_blank_cell(text):
         return ""
@@ -82,7 +82,7 @@ def without_unit(key: str, text: str, unit: str) -> str:
     """Return a figure without the unit of its indicator before or behind it: `15000 ไร่`, `ร้อยละ 5`, `2 แสนไร่`."""
     if not unit or not (key == "baseline" or _YEARLY_FIELD.fullmatch(key)):
         return text
-    bare = tidy(clean(text)).removesuffix(unit).removeprefix(unit).strip()
+    bare = tidy(clean_content_text(text)).removesuffix(unit).removeprefix(unit).strip()
     # The money parser is reused to expand words such as "million".
     if (
         contains_multiplier(bare)
@@ -99,46 +99,46 @@ def format_field(body: Body, key: str) -> str:
     typed = next((entry.text for entry in body.typed if entry.field == key and key != "source"), None)
     if typed is not None:
         return typed
-    if key.startswith(_LINK):
+    if key.startswith(_LINK_PREFIX):
         return TICKED if any(link_key(link) == key for link in body.links) else ""
-    if isinstance(body, Indicator) and key in BASELINE:
+    if isinstance(body, Indicator) and key in BASELINE_FIELDS:
         texts = ("", "", "")
         if baseline := body.baseline:
             texts = (figure_text(baseline.value), _year_text(baseline.year), TICKED if baseline.provisional else "")
-        return texts[BASELINE.index(key)]
+        return texts[BASELINE_FIELDS.index(key)]
     if isinstance(body, Indicator) and _YEARLY_FIELD.fullmatch(key):
         row, value = _find_year_value(body, key)
         return figure_text(value.target if row == TARGETS else value.actual)
     field_value: Any = without_number(body.name) if (body.kind, key) == (Kind.ISSUE, "name") else getattr(body, key)
     if field_value is not None and key == "place":
-        return str(field_value.text or full_name(field_value.area or ""))
+        return str(field_value.text or thai_area_name(field_value.area or ""))
     return str(field_value.name or field_value.unit or "") if isinstance(field_value, Party) else str(field_value or "")
 
 
-def apply_field(body: Body, key: str, text: str, load_matcher: Callable[[], Surroundings]) -> Body:
+def apply_field(body: Body, key: str, text: str, load_matcher: Callable[[], OfficeAndAreaMatcher]) -> Body:
     """Return a copy of an object with one field set from normalised text.
 
     Raises:
         ContentRefused: The field is a choice, and the text is none of its values.
     """
-    if key.startswith(_LINK):
-        added = (Link(kind=LINKS_TO[body.kind], uid=key.removeprefix(_LINK)),) if text else ()
+    if key.startswith(_LINK_PREFIX):
+        added = (Link(kind=LINKS_TO[body.kind], uid=key.removeprefix(_LINK_PREFIX)),) if text else ()
         return replace(body, links=(*(link for link in body.links if link_key(link) != key), *added))
-    if isinstance(body, Indicator) and key in BASELINE:
-        return _with_baseline(body, {name: format_field(body, name) for name in BASELINE} | {key: text})
+    if isinstance(body, Indicator) and key in BASELINE_FIELDS:
+        return _with_baseline(body, {name: format_field(body, name) for name in BASELINE_FIELDS} | {key: text})
     if isinstance(body, Indicator) and _YEARLY_FIELD.fullmatch(key):
         return _with_figure(body, key, text)
     if isinstance(body, Need) and key == "urgency":
         figure = _parse_figure(text)
-        rank = int(figure) if figure is not None and figure == int(figure) and int(figure) in _RANKS else None
+        rank = int(figure) if figure is not None and figure == int(figure) and int(figure) in _URGENCY_RANKS else None
         return replace(body, urgency=rank).with_typed_text(key, text if rank is None else "")
     value: object = text
     if text and key == "place":
-        value = load_matcher().sure_place(text)
+        value = load_matcher().place_if_certain(text)
     elif text and key == "owner":
         value = Party(name=text, unit=load_matcher().office(text))
-    others = {name: field_value for name, field_value in plain(body).items() if name != key}
-    return read(type(body), {**others, key: plain(value)} if text else others)
+    others = {name: field_value for name, field_value in to_plain(body).items() if name != key}
+    return from_plain(type(body), {**others, key: to_plain(value)} if text else others)
 
 
 def figure_text(figure: Decimal | None) -> str:
@@ -147,7 +147,7 @@ def figure_text(figure: Decimal | None) -> str:
 
 
 def _with_baseline(body: Indicator, texts: Mapping[str, str]) -> Indicator:
-    value, year, provisional = (texts[name] for name in BASELINE)
+    value, year, provisional = (texts[name] for name in BASELINE_FIELDS)
     figure = _parse_figure(value)
     if body.citation:
         body = without_source(body, body.citation)
@@ -172,7 +172,7 @@ def _find_year_value(body: Indicator, key: str) -> tuple[str, YearValue]:
 
 def _parse_figure(text: str) -> Decimal | None:
     number = read_number(text)
-    return number if number is not None and is_figure(number) else None
+    return number if number is not None and is_storable_number(number) else None
 
 
 def _parse_year(text: str) -> int | None:

@@ -20,10 +20,10 @@ from workflows.plans.content.objects.citations import without_stale_citation
 from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.content.objects.kinds import Body, Indicator, Section
 from workflows.plans.content.objects.merging import Clash, merge
-from workflows.plans.content.objects.name_matching import Surroundings
+from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 from workflows.plans.content.objects.text_merge import merge_text
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.storage.working_copy import WorkingCopy, writing_parts
+from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy_or_share
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -86,7 +86,7 @@ def save(uow: UnitOfWork, plan_key: str, uid: str, form: SubmittedForm) -> SaveO
     Raises:
         ContentRefused: The form has a field or a value that the object cannot have.
     """
-    with writing_parts(uow, plan_key) as copy:
+    with edit_working_copy_or_share(uow, plan_key) as copy:
         item = copy.find(uid)
         if item is None:
             return None
@@ -116,7 +116,7 @@ def _merge_fields(uow: UnitOfWork, copy: WorkingCopy, body: Body, form: Submitte
         base["name"] = without_number(base["name"])
         yours["name"] = without_number(yours["name"])
     merged = merge(base, yours, theirs, form.chosen)
-    load_matcher = cache(lambda: Surroundings.of(uow.session, copy.frame.unit))
+    load_matcher = cache(lambda: OfficeAndAreaMatcher.of(uow.session, copy.frame.unit))
     for key, text in merged.kept.items():
         if text != theirs[key]:
             body = form_fields.apply_field(body, key, text, load_matcher)
@@ -133,9 +133,9 @@ def _merge_chapter_text(body: Section, form: SubmittedForm, outcome: SaveOutcome
     base, yours = (chapter_text.from_json(side[BLOCKS]) for side in (form.base, form.values))
     theirs = tuple(chapter_text.tidied(body.blocks))
     merged = merge_text(base, yours, theirs, form.chosen)
-    shown_json = outcome.values[BLOCKS] = chapter_text.as_json(merged.shown)
-    for side, blocks in ((outcome.base, merged.base), (outcome.behind, merged.behind)):
-        side[BLOCKS] = shown_json if blocks == merged.shown else chapter_text.as_json(blocks)
+    shown_json = outcome.values[BLOCKS] = chapter_text.as_json(merged.to_show)
+    for side, blocks in ((outcome.base, merged.base), (outcome.behind, merged.base_if_not_refreshed)):
+        side[BLOCKS] = shown_json if blocks == merged.to_show else chapter_text.as_json(blocks)
     outcome.clashes += merged.clashes
     return body if merged.kept == theirs else replace(body, blocks=merged.kept)
 

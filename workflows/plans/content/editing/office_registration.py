@@ -10,16 +10,16 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy.orm import Session
 
 from workflows.core.hooks import Hook
-from workflows.organization.geography import provinces_around
+from workflows.organization.geography import provinces_overlapping
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.office_listener import announce_offices
 from workflows.organization.structure.office_names import province_named, read_office
 from workflows.organization.structure.similar_offices import similar_offices
 from workflows.plans.content.editing.name_resolution import find_certain_matches, match_candidates, resolve_names
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.unmatched_names import OFFICE, typed_names
-from workflows.plans.content.storage.cache import content_of
-from workflows.plans.content.storage.working_copy import writable
+from workflows.plans.content.objects.unmatched_names import OFFICE_FIELD, list_unmatched_names
+from workflows.plans.content.storage.cache import get_working_content
+from workflows.plans.content.storage.working_copy import get_writable_plan
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -31,8 +31,8 @@ OFFICE_REGISTRAR: Final = Hook[Callable[["UnitOfWork", str, str, Sequence[str]],
 
 The hook checks the permission, and returns the offices' codes by name.
 """
-_SEVERAL: Final = re.compile(r"[/,;\n]|(?:\s|และ|ร่วมกับ)(?:สำนักงาน|สนง\.|องค์การบริหาร|เทศบาล|อบต\.)")
-_MAX_NAME: Final = 200
+_SEVERAL_OFFICES: Final = re.compile(r"[/,;\n]|(?:\s|และ|ร่วมกับ)(?:สำนักงาน|สนง\.|องค์การบริหาร|เทศบาล|อบต\.)")
+_MAX_NAME_LENGTH: Final = 200
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,25 +41,29 @@ class MissingOffice:
 
     name: str
     province: str
-    similar: str | None  # the code of a registered office that it may be
+    similar_office: str | None  # the code of a registered office that it may be
     is_clear: bool  # its kind is known and it resembles no other office, so it needs no decision of its own
 
 
 def missing_offices(session: Session, content: Content) -> dict[str, MissingOffice]:
     """Return the offices that can be registered, by the key of their typed name."""
-    names = [typed for typed in typed_names(content) if typed.field == OFFICE]
+    names = [typed for typed in list_unmatched_names(content) if typed.field == OFFICE_FIELD]
     if not names:
         return {}
-    provinces = provinces_around(content.frame.unit)
-    registered = match_candidates(session, content, OFFICE)
+    provinces = provinces_overlapping(content.frame.unit)
+    registered = match_candidates(session, content, OFFICE_FIELD)
     known = find_certain_matches(session, content, names)
     missing: dict[str, MissingOffice] = {}
     for typed in names:
         province = content.frame.unit if content.frame.unit in provinces else province_named([typed.text]) or ""
-        if typed.key in known or province not in provinces or len(typed.text) > _MAX_NAME:
+        if typed.key in known or province not in provinces or len(typed.text) > _MAX_NAME_LENGTH:
             continue
         office = read_office(typed.text, province)
-        if office.elsewhere or office.kind in {UnitKind.PROVINCE, UnitKind.CLUSTER} or _SEVERAL.search(office.name):
+        if (
+            office.other_province
+            or office.kind in {UnitKind.PROVINCE, UnitKind.CLUSTER}
+            or _SEVERAL_OFFICES.search(office.name)
+        ):
             continue
         similar = next(iter(similar_offices(office.name, registered, province)), None)
         earlier = {key: other.name for key, other in missing.items()}
@@ -72,8 +76,8 @@ def register_and_match(uow: UnitOfWork, plan_key: str, chosen: Mapping[str, str]
     """Register the offices for which `REGISTER` was chosen, then match all names as `resolve_names` does."""
     if REGISTER not in chosen.values():
         return resolve_names(uow, plan_key, chosen)
-    document = writable(uow, plan_key)
-    missing = missing_offices(uow.session, content_of(uow.session, document))
+    document = get_writable_plan(uow, plan_key)
+    missing = missing_offices(uow.session, get_working_content(uow.session, document))
     to_register = {key: office for key, office in missing.items() if chosen.get(key) == REGISTER}
     provinces = sorted({office.province for office in to_register.values()})
     choices = dict(chosen)

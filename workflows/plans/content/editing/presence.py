@@ -46,7 +46,7 @@ class CommentPreview:
     uid: str
     text: str
     quote: str
-    by: str  # the author's name
+    author_name: str  # the author's name
     # the name of the person who is asked to resolve it
     owner: str
     is_yours: bool
@@ -129,7 +129,7 @@ _COLLABORATION_QUERY: Final = _build_query()
 
 
 def load_collaboration(
-    session: Session, document_id: int, person: str, now: dt.datetime, *, office: Collection[str] | None
+    session: Session, document_id: int, person: str, now: dt.datetime, *, office_positions: Collection[str] | None
 ) -> Collaboration:
     """Return the other current writers and the open comments.
 
@@ -155,13 +155,13 @@ def load_collaboration(
             uid=row["uid"],
             text=row["text"],
             quote=row["spot"],
-            by=row["name"],
+            author_name=row["name"],
             owner=row["owner"],
             is_yours=row["person"] == person,
             at=row["at"],
         )
         for row in rows_by_type["comment"]
-        if office is None or row["owner_position"] in office or row["asked_as"] in office
+        if office_positions is None or row["owner_position"] in office_positions or row["asked_as"] in office_positions
     ]
     return Collaboration(writers, comments)
 

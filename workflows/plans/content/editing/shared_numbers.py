@@ -13,10 +13,10 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from engine import UnitOfWork
-from workflows.plans.content.editing.name_resolution import NEW, resolve_names
+from workflows.plans.content.editing.name_resolution import CREATE_PREFIX, resolve_names
 from workflows.plans.content.editing.office_registration import register_and_match
 from workflows.plans.content.objects.issue_numbers import (
-    at_position,
+    issue_at_position,
     numbered_issues,
     stored_name,
     title_key,
@@ -32,7 +32,7 @@ from workflows.plans.content.objects.unmatched_names import (
 )
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.queries import working_copy
-from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.content.storage.working_copy import edit_working_copy
 
 _SUFFIX: Final = re.compile(r"\s*\([^()]*\)\s*$")
 
@@ -63,14 +63,14 @@ def labels_if_separate(content: Content, chosen: Mapping[str, str]) -> list[str]
     """Return the plan's issues as they are numbered if each added name becomes one."""
     names = [issue.name for issue in numbered_issues(content).values()]
     names += [name.text for name in _additions(content, chosen)]
-    return [at_position(position, name).label for position, name in enumerate(names, 1)]
+    return [issue_at_position(position, name).label for position, name in enumerate(names, 1)]
 
 
 def match_with_answers(
     uow: UnitOfWork, plan_key: str, chosen: Mapping[str, str], answers: Mapping[str, str]
 ) -> tuple[int, int]:
-    """Match names as `resolve_names` does. `answers` holds `NEW` or one of the `others` for each question's name."""
-    merged = {key: answer for key, answer in answers.items() if answer != NEW}
+    """Match names as `resolve_names` does. `answers` holds `CREATE_PREFIX` or one of the `others` for each question's name."""
+    merged = {key: answer for key, answer in answers.items() if answer != CREATE_PREFIX}
     if not merged:
         return register_and_match(uow, plan_key, chosen)
     additions = _additions(working_copy(uow, plan_key), chosen)
@@ -94,13 +94,15 @@ def _drop_suffix(uow: UnitOfWork, plan_key: str, uid: str, names: list[str]) -> 
     """Give a new issue the common part of its merged names, if they differ only in their closing brackets."""
     first, *others = (_SUFFIX.sub("", name) for name in names)
     if title_key(first) in map(title_key, others) and not is_only_issue_number(first):
-        with writing(uow, plan_key) as copy:
+        with edit_working_copy(uow, plan_key) as copy:
             if issue := copy.find(uid):
                 copy.change(uid, replace(issue.body, name=stored_name(first)))
 
 
 def _additions(content: Content, chosen: Mapping[str, str]) -> list[TypedName]:
     names = (
-        name for name in typed_names_in_plan_order(content) if name.field == Kind.ISSUE and chosen.get(name.key) == NEW
+        name
+        for name in typed_names_in_plan_order(content)
+        if name.field == Kind.ISSUE and chosen.get(name.key) == CREATE_PREFIX
     )
     return sorted(names, key=lambda name: issue_number(name.text))

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from typing import Any, Final
 
 from workflows.plans.content.objects.annual_values import Request
-from workflows.plans.content.objects.codec import plain, read
+from workflows.plans.content.objects.codec import from_plain, to_plain
 from workflows.plans.content.objects.kinds import BODIES, Body
 from workflows.plans.content.objects.merging import Clash, merge, merged_order
 from workflows.plans.content.objects.text_merge import merge_candidates
@@ -31,7 +31,7 @@ _IDENTITY_FIELDS: Final = {
     "answers": ("code", "field", "about"),
     "request.evidence": ("topic", "sha256", "note"),
 }
-_REQUEST: Final = "request."
+_REQUEST_PREFIX: Final = "request."
 """The prefix of an annual request's fields.
 
 They are separate pieces, so that undoing an office's answer keeps a planner's ranking.
@@ -42,7 +42,7 @@ def split_into_change_units(fields: Mapping[str, Any]) -> ChangeUnits:
     """Split an object's fields into pieces. Empty fields have no piece."""
     pieces: ChangeUnits = {}
     request = (fields.get("request") or {}).items()
-    nested = {_REQUEST + name: value for name, value in request if (name, value) != ("part", Request().part)}
+    nested = {_REQUEST_PREFIX + name: value for name, value in request if (name, value) != ("part", Request().part)}
     for field, value in {**fields, "request": None, **nested}.items():
         if field not in _IDENTITY_FIELDS:
             if value is not None:
@@ -56,16 +56,16 @@ def split_into_change_units(fields: Mapping[str, Any]) -> ChangeUnits:
     return pieces
 
 
-def body_of(kind: Kind, pieces: Mapping[str, Any]) -> Body:
+def body_from_change_units(kind: Kind, pieces: Mapping[str, Any]) -> Body:
     """Build an object's fields from exactly these pieces."""
     fields: dict[str, Any] = {}
     for key, value in pieces.items():
         field, is_listed, _identity = key.partition("/")
         if value is not None:
             fields[field] = [*fields.get(field, ()), value] if is_listed else value
-    if nested := [field for field in fields if field.startswith(_REQUEST)]:
-        fields["request"] = {field.removeprefix(_REQUEST): fields.pop(field) for field in nested}
-    return read(BODIES[kind], fields)
+    if nested := [field for field in fields if field.startswith(_REQUEST_PREFIX)]:
+        fields["request"] = {field.removeprefix(_REQUEST_PREFIX): fields.pop(field) for field in nested}
+    return from_plain(BODIES[kind], fields)
 
 
 def changed_cells(old: Any, new: Any) -> set[str]:
@@ -96,9 +96,9 @@ def revert_pieces(
     for clash in keeping.clashes:
         versions = new.get(clash.key), clash.yours, clash.theirs
         if clash.key.startswith("blocks/") and all(versions):
-            merged_blocks = merge_candidates(*(read(Block, version) for version in versions))
-            overwriting.kept[clash.key] = plain(merged_blocks.yours)
-            keeping.kept[clash.key] = plain(merged_blocks.theirs)
+            merged_blocks = merge_candidates(*(from_plain(Block, version) for version in versions))
+            overwriting.kept[clash.key] = to_plain(merged_blocks.yours)
+            keeping.kept[clash.key] = to_plain(merged_blocks.theirs)
             if merged_blocks.yours == merged_blocks.theirs:
                 continue
         clashes.append(clash)

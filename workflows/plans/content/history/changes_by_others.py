@@ -17,7 +17,7 @@ from sqlalchemy.orm import Session
 
 from workflows.plans.content.imports.lines import MONEY, TARGETS, VALUES
 from workflows.plans.content.models import ContentChange
-from workflows.plans.content.objects.codec import read
+from workflows.plans.content.objects.codec import from_plain
 from workflows.plans.content.objects.kinds import Indicator, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind
@@ -37,7 +37,7 @@ class ChangesByOthers:
     uid: str
     name: str
     at: dt.datetime  # the time of the latest change
-    by: list[str] = field(default_factory=list)  # names, the latest first
+    editor_names: list[str] = field(default_factory=list)  # names, the latest first
     is_indicator: bool = False
     former_name: str = ""
     # Satang before and after, by year and activity.
@@ -45,7 +45,7 @@ class ChangesByOthers:
     figures: dict[str, tuple[Decimal | None, Decimal | None]] = field(default_factory=dict)  # before and after, by cell
     fields: set[str] = field(default_factory=set)  # changed fields; `activities` covers any activity
     is_removed: bool = False
-    is_anothers: bool = False  # still in the plan, but no longer in the office's share
+    is_reassigned: bool = False  # still in the plan, but no longer in the office's share
 
     @property
     def satang(self) -> int:
@@ -65,8 +65,10 @@ def find_changes_by_others(
     first_edit_id = session.scalar(select(func.min(log.id)).where(in_plan, by_office))
     if first_edit_id is None:
         return []
-    project_of = {item.uid: uid for uid in share.projects for item in content.within(uid)}
-    indicator_names = {item.uid: item.body.called for item in content.every(Indicator) if share.has(content, item.uid)}
+    project_of = {item.uid: uid for uid in share.projects for item in content.subtree(uid)}
+    indicator_names = {
+        item.uid: item.body.display_name for item in content.every(Indicator) if share.has(content, item.uid)
+    }
     project_of |= {uid: uid for uid in indicator_names}
     office_was_named = (log.field == "parties") & log.old.contains(f'"{unit}"')
     change_log = Log(session, document.id)
@@ -78,10 +80,10 @@ def find_changes_by_others(
     names = {item.uid: item.body.name for item in content.every(Project) if item.uid in touched} | indicator_names
     for uid, entry in removed.items():
         if entry["kind"] == Kind.PROJECT:
-            project = Item(uid=uid, parent=entry["parent"], body=read(Project, entry["body"]))
+            project = Item(uid=uid, parent=entry["parent"], body=from_plain(Project, entry["body"]))
             if share.owns(project):
                 names[uid] = project.body.name
-        elif entry["kind"] == Kind.INDICATOR and entry["parent"] in share.within:
+        elif entry["kind"] == Kind.INDICATOR and entry["parent"] in share.subtree_uids:
             names[uid] = entry["body"].get("name", "")
         else:
             project_of[uid] = entry["parent"]
@@ -94,10 +96,10 @@ def find_changes_by_others(
                 uid, ChangesByOthers(uid, names[uid], row.at, is_removed=uid not in content.items)
             )
             summary.is_indicator = uid in indicator_names
-            summary.is_anothers = not summary.is_removed and not share.has(content, uid)
+            summary.is_reassigned = not summary.is_removed and not share.has(content, uid)
             summary.fields.add(row.field if row.uid == uid else "activities")
-            if row.by and row.by not in summary.by:
-                summary.by.append(row.by)
+            if row.by and row.by not in summary.editor_names:
+                summary.editor_names.append(row.by)
             _add_to_summary(summary, row, cells)
     return list(summaries.values())
 

@@ -32,7 +32,7 @@ class TouchedObject:
 
     uid: str
     action: ChangeAction
-    whole: Any = None  # the logged form of an object that was added or removed
+    snapshot: Any = None  # the logged form of an object that was added or removed
     old: ChangeUnits = field(default_factory=dict)  # only the pieces that differ
     new: ChangeUnits = field(default_factory=dict)
     cells: set[str] = field(default_factory=set)  # the changed table cells
@@ -45,14 +45,14 @@ class EditStep:
     first: int
     last: int
     at: dt.datetime
-    objects: int
+    object_count: int
     touched: list[TouchedObject]  # only the first few if there are many
     label: dict[str, Any] | None = None  # set for a bulk change
 
     @property
     def changed_units(self) -> set[tuple[str, str]]:
         """The changed pieces. The set is empty unless the step only changed fields and lists all its objects."""
-        is_plain = len(self.touched) == self.objects and all(
+        is_plain = len(self.touched) == self.object_count and all(
             change.action is ChangeAction.CHANGED for change in self.touched
         )
         return (
@@ -75,7 +75,7 @@ def own_steps(
     document: Document,
     actor: Actor,
     *,
-    about: Collection[str] | None = None,
+    object_uids: Collection[str] | None = None,
     before: int | None = None,
 ) -> tuple[list[EditStep], int | None]:
     """Return a page of an actor's latest steps, and the `before` value for the next page.
@@ -87,8 +87,8 @@ def own_steps(
     first = func.min(log.id)
     objects = func.count(log.uid.distinct()).filter(log.uid != "")
     query = select(first, func.max(log.id), log.at, objects).where(by_actor).group_by(log.at)
-    if about is not None:
-        query = query.having(func.count().filter(log.uid.in_(about)) > 0)
+    if object_uids is not None:
+        query = query.having(func.count().filter(log.uid.in_(object_uids)) > 0)
     if before is not None:
         query = query.where(log.id < before)
     rows = session.execute(query.order_by(first.desc()).limit(_PAGE_SIZE + 1)).all()
@@ -103,7 +103,7 @@ def own_steps(
     for step in steps:
         step.label = labels.get(step.last)
         step.touched = _summarize_entries([entry for entry in entries if step.first <= entry.id <= step.last])
-    merged_steps = list(_merge_autosaves(steps, only_adjacent=about is not None))
+    merged_steps = list(_merge_autosaves(steps, only_adjacent=object_uids is not None))
     next_before = steps[-1].first if len(rows) > _PAGE_SIZE else None
     return merged_steps, next_before
 
@@ -120,7 +120,7 @@ def _summarize_entries(entries: Sequence[Entry]) -> list[TouchedObject]:
             change.new |= {key: new.get(key) for key in differing}
             change.cells.update(*(changed_cells(old.get(key), new.get(key)) for key in differing))
         elif entry.act is not ChangeAction.MOVED:
-            change.whole = entry.old or entry.new
+            change.snapshot = entry.old or entry.new
     return list(changes.values())
 
 

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from workflows.plans.content.models import ContentChange, ContentObject
 from workflows.plans.content.objects.codec import dumps
-from workflows.plans.content.objects.rows import STORED, StoredRow, frame_of, in_order
+from workflows.plans.content.objects.rows import STORED_ROWS_QUERY, StoredRow, in_plan_order, load_plan_frame
 from workflows.plans.content.storage.change_log import Log
 from workflows.plans.content.storage.sealing import draft_file
 from workflows.plans.content.storage.working_copy import ChangeAction
@@ -23,9 +23,11 @@ def content_file_at(session: Session, document: Document, moment: dt.datetime) -
 
     The writers' answers to the findings of automatic checks are not rewound.
     """
-    frame = frame_of(session, document)
+    frame = load_plan_frame(session, document)
     connection = session.connection()
-    copy = _RewindableCopy(in_order(map(StoredRow._make, connection.execute(STORED, {"plan": document.id}))))
+    copy = _RewindableCopy(
+        in_plan_order(map(StoredRow._make, connection.execute(STORED_ROWS_QUERY, {"plan": document.id})))
+    )
     for entry in Log(session, document.id).latest(ContentChange.at > moment, ContentChange.field != "answers"):
         copy.undo_entry(entry.uid, entry.act, entry.field, entry.old)
     return draft_file(session, frame, cast("list[ContentObject]", copy.rows()), moment)
@@ -36,9 +38,9 @@ class _RewindableCopy:
 
     def __init__(self, rows: list[StoredRow]) -> None:
         self._rows = {row.uid: row for row in rows}
-        self._orders: defaultdict[str | None, list[str]] = defaultdict(list)
+        self._children_by_parent: defaultdict[str | None, list[str]] = defaultdict(list)
         for row in rows:
-            self._orders[row.parent].append(row.uid)
+            self._children_by_parent[row.parent].append(row.uid)
 
     def undo_entry(self, uid: str, action: ChangeAction, field: str, old: Any) -> None:
         row = self._rows.get(uid)
@@ -47,20 +49,20 @@ class _RewindableCopy:
             self._rows[uid] = StoredRow(uid, old["kind"], old["parent"], 0, dumps(old["body"]), origin, 0, unseen=False)
             self._place(uid, old)
         elif row is not None and action is ChangeAction.ADDED:
-            self._orders[self._rows.pop(uid).parent].remove(uid)
+            self._children_by_parent[self._rows.pop(uid).parent].remove(uid)
         elif row is not None and action is ChangeAction.CHANGED:
             fields = orjson.loads(row.body) | {field: old}
             self._rows[uid] = row._replace(
                 body=dumps({name: value for name, value in fields.items() if value is not None})
             )
         elif row is not None and action is ChangeAction.MOVED:
-            self._orders[row.parent].remove(uid)
+            self._children_by_parent[row.parent].remove(uid)
             self._place(uid, old)
             self._rows[uid] = row._replace(parent=old["parent"])
 
     def _place(self, uid: str, old: Any) -> None:
         """Put an object back in its logged place. `before` in the log is the ID of its next sibling."""
-        siblings = self._orders[old["parent"]]
+        siblings = self._children_by_parent[old["parent"]]
         if "before" not in old:  # removed with its parent; such entries are read from last to first
             siblings.insert(0, uid)
         else:
@@ -68,6 +70,8 @@ class _RewindableCopy:
 
     def rows(self) -> list[StoredRow]:
         positions = {
-            (parent, uid): position for parent, uids in self._orders.items() for position, uid in enumerate(uids)
+            (parent, uid): position
+            for parent, uids in self._children_by_parent.items()
+            for position, uid in enumerate(uids)
         }
-        return in_order(row._replace(position=positions[row.parent, row.uid]) for row in self._rows.values())
+        return in_plan_order(row._replace(position=positions[row.parent, row.uid]) for row in self._rows.values())

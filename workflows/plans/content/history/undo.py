@@ -16,18 +16,23 @@ from sqlalchemy import select
 
 from engine import Actor
 from workflows.plans.content.history.budgets import budget_of, budgets_before, conflicting_projects, with_budget
-from workflows.plans.content.history.change_units import ChangeUnits, body_of, revert_pieces, split_into_change_units
+from workflows.plans.content.history.change_units import (
+    ChangeUnits,
+    body_from_change_units,
+    revert_pieces,
+    split_into_change_units,
+)
 from workflows.plans.content.history.own_changes import written_by_actor
 from workflows.plans.content.models import ContentChange
-from workflows.plans.content.objects.codec import plain
+from workflows.plans.content.objects.codec import to_plain
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.rows import item_from_entry
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.content.offers.queries import answered_otherwise, offers_to
+from workflows.plans.content.offers.queries import is_removed_copy_obsolete, offers_to
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
 from workflows.plans.content.storage.change_log import Entry, Log, parse_action
-from workflows.plans.content.storage.working_copy import ChangeAction, WorkingCopy, writing_parts
+from workflows.plans.content.storage.working_copy import ChangeAction, WorkingCopy, edit_working_copy_or_share
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -52,7 +57,7 @@ class ConflictKind(StrEnum):
 class UndoConflict:
     """A part of a step that cannot be undone without asking the user."""
 
-    since: ConflictKind
+    kind: ConflictKind
     uid: str
     item: Item[Body] | None = None  # None if the user may not see the object
     # the conflicting values as they are now
@@ -60,7 +65,7 @@ class UndoConflict:
     # the same values if the step is undone
     undone: ChangeUnits = field(default_factory=dict)
     parts: Sequence[Item[Body]] = ()  # descendants that would be removed with the object
-    by: Sequence[str] = ()  # the people who have edited these objects since
+    editors: Sequence[str] = ()  # the people who have edited these objects since
     is_linked: bool = False
     budgets: Sequence[Sequence[Body]] = ()  # of a project and its activities: as saved, and if undone
 
@@ -72,27 +77,27 @@ class UndoQuestion:
     An answer is valid only for exactly these conflicts.
     """
 
-    obstacles: Sequence[UndoConflict]
+    conflicts: Sequence[UndoConflict]
     # whether some of the step can be undone without a conflict
-    has_rest: bool
+    can_undo_rest: bool
 
     @property
     def may_overrule(self) -> bool:
         """Whether any of the conflicts can be overruled."""
-        return any(conflict.since not in (ConflictKind.GONE, ConflictKind.ANSWERED) for conflict in self.obstacles)
+        return any(conflict.kind not in (ConflictKind.GONE, ConflictKind.ANSWERED) for conflict in self.conflicts)
 
     def answer(self, mode: str) -> str:
         """Return the token that undoes only the rest of the step (`KEEP_LATER`), or all it can (`OVERWRITE_LATER`)."""
         state = [
             (
-                conflict.since,
+                conflict.kind,
                 conflict.uid,
                 conflict.present or conflict.item,
                 conflict.undone,
                 conflict.parts,
                 conflict.budgets,
             )
-            for conflict in self.obstacles
+            for conflict in self.conflicts
         ]
         return f"{mode}.{hashlib.sha256(ascii(state).encode()).hexdigest()[:16]}"
 
@@ -101,7 +106,7 @@ class UndoQuestion:
 class PartlyUndone:
     """A step was undone except in some objects."""
 
-    obstacles: Sequence[UndoConflict]
+    conflicts: Sequence[UndoConflict]
 
 
 def undo(
@@ -110,18 +115,18 @@ def undo(
     """Undo the actor's log entries from `first` to `last`, as a new change.
 
     Return a `UndoQuestion` if conflicts need an answer, `PartlyUndone` if some objects were skipped, or else whether
-    anything was left to undo. Raises the same errors as `writing_parts`.
+    anything was left to undo. Raises the same errors as `edit_working_copy_or_share`.
     """
-    with writing_parts(uow, plan_key) as copy:
+    with edit_working_copy_or_share(uow, plan_key) as copy:
         in_step = written_by_actor(copy.document, uow.actor) & ContentChange.id.between(first, last)
         entries = Log(uow.session, copy.document.id).latest(in_step, most=_MAX_ENTRIES)[::-1]
         reversal = Reversal(uow, copy, entries)
-        question = UndoQuestion(reversal.obstacles, reversal.does_anything)
-        skipped = question.obstacles
-        if reversal.obstacles and answer == question.answer(OVERWRITE_LATER):
-            skipped = [conflict for conflict in skipped if conflict.since in (ConflictKind.GONE, ConflictKind.ANSWERED)]
+        question = UndoQuestion(reversal.conflicts, reversal.does_anything)
+        skipped = question.conflicts
+        if reversal.conflicts and answer == question.answer(OVERWRITE_LATER):
+            skipped = [conflict for conflict in skipped if conflict.kind in (ConflictKind.GONE, ConflictKind.ANSWERED)]
             reversal = Reversal(uow, copy, entries, overrules=True)
-        elif reversal.obstacles and answer != question.answer(KEEP_LATER):
+        elif reversal.conflicts and answer != question.answer(KEEP_LATER):
             return question
         reversal.carry_out()
     return PartlyUndone(skipped) if skipped and reversal.does_anything else reversal.does_anything
@@ -139,17 +144,17 @@ class Reversal:
         self._copy = copy
         self._overrules = overrules
         self._content = copy.content()
-        self.obstacles: list[UndoConflict] = []
-        self._later = _load_later_actions(uow, copy, entries)
+        self.conflicts: list[UndoConflict] = []
+        self._later_actions = _load_later_actions(uow, copy, entries)
         self._assignments = (
             assigned_parts(uow, copy.document) if any(entry.act is ChangeAction.ADDED for entry in entries) else {}
         )
         has_copies = any(entry.act is ChangeAction.REMOVED and entry.old.get("derived_from") for entry in entries)
         self._offers = offers_to(uow.session, copy.document) if has_copies else []
-        self._barred: set[str] = set()
+        self._unrestorable_uids: set[str] = set()
         # each object with its former next sibling
         self._to_restore: dict[str, tuple[Item[Body], str | None]] = {}
-        self._bodies: dict[str, Body] = {}
+        self._reverted_bodies: dict[str, Body] = {}
         # the former parent and next sibling
         self._moves: dict[str, tuple[str | None, str | None]] = {}
         for entry in entries:
@@ -173,27 +178,31 @@ class Reversal:
             for uid, affected_uid in conflicting_projects(self._content, entries).items()
             if copy.can_edit(uid) and uid not in added
         }
-        self._in_conflict = {item.uid: item.body for uid in budget_conflicts for item in self._with_activities(uid)}
+        self._bodies_in_budget_conflict = {
+            item.uid: item.body for uid in budget_conflicts for item in self._with_activities(uid)
+        }
         for uid, object_entries in changes.items():
             self._plan_revert(uid, object_entries)
         if budget_conflicts:
-            earlier = budgets_before(Log(uow.session, copy.document.id), entries[0].id, self._in_conflict)
+            earlier = budgets_before(Log(uow.session, copy.document.id), entries[0].id, self._bodies_in_budget_conflict)
             for project, uid in budget_conflicts.items():
                 self._restore_budget(project, uid, earlier)
-            added = {uid: item for uid, item in added.items() if overrules or uid not in self._in_conflict}
+            added = {
+                uid: item for uid, item in added.items() if overrules or uid not in self._bodies_in_budget_conflict
+            }
         self._to_remove = list(self._find_removable(added))
 
     @property
     def does_anything(self) -> bool:
         """Whether anything is left to undo."""
-        return bool(self._to_restore or self._bodies or self._moves or self._to_remove)
+        return bool(self._to_restore or self._reverted_bodies or self._moves or self._to_remove)
 
     def carry_out(self) -> None:
         """Write the earlier state to the working copy."""
         copy = self._copy
         for item, before in self._to_restore.values():
             copy.add(item, before=self._neighbour(item, item.parent, before))
-        for uid, body in self._bodies.items():
+        for uid, body in self._reverted_bodies.items():
             copy.change(uid, body)
         for uid, (parent, before) in self._moves.items():
             copy.move(uid, parent, before=self._neighbour(self._content.items[uid], parent, before))
@@ -202,32 +211,34 @@ class Reversal:
 
     def _plan_restore(self, entry: Entry) -> None:
         item = item_from_entry(entry.old)
-        if item.parent in self._barred or answered_otherwise(self._offers, self._content, item, since=entry.at):
-            if item.parent not in self._barred:
-                self.obstacles.append(UndoConflict(ConflictKind.ANSWERED, item.uid, item))
-            self._barred.add(item.uid)
+        if item.parent in self._unrestorable_uids or is_removed_copy_obsolete(
+            self._offers, self._content, item, since=entry.at
+        ):
+            if item.parent not in self._unrestorable_uids:
+                self.conflicts.append(UndoConflict(ConflictKind.ANSWERED, item.uid, item))
+            self._unrestorable_uids.add(item.uid)
             return
         is_orphan = (
             item.parent is not None and item.parent not in self._to_restore and not self._copy.can_edit(item.parent)
         )
         item = replace(item, parent=None) if is_orphan else item
         if item.parent is None and not self._may_be_top_level(item):
-            self.obstacles.append(UndoConflict(ConflictKind.GONE, item.uid, item))
+            self.conflicts.append(UndoConflict(ConflictKind.GONE, item.uid, item))
         else:
             self._to_restore[item.uid] = item, entry.old.get("before")
 
     def _plan_revert(self, uid: str, entries: Sequence[Entry]) -> None:
         if not self._copy.can_edit(uid):
-            self.obstacles.append(UndoConflict(ConflictKind.GONE, uid))
+            self.conflicts.append(UndoConflict(ConflictKind.GONE, uid))
             return
         item = self._content.items[uid]
-        current = keeping_later = split_into_change_units(plain(item.body))
+        current = keeping_later = split_into_change_units(to_plain(item.body))
         overwriting_later = current
         clashing = set[str]()
         for entry in (logged for logged in entries if logged.act is ChangeAction.CHANGED):
             # `said` is the pair of an entry's old and new field values.
             old, new = map(split_into_change_units, entry.said)
-            if uid in self._in_conflict:  # `_restore_budget` handles the budget
+            if uid in self._bodies_in_budget_conflict:  # `_restore_budget` handles the budget
                 budget = {key for side in entry.said for key in budget_of(side)}
                 old, new = ({key: side[key] for key in side if key not in budget} for side in (old, new))
             keeping_later, _over, clashes = revert_pieces(old, new, keeping_later)
@@ -239,11 +250,13 @@ class Reversal:
             if key in clashing and current.get(key) != overwriting_later.get(key)
         ]:
             present, undone = ({key: side.get(key) for key in differing} for side in (current, overwriting_later))
-            self.obstacles.append(
-                UndoConflict(ConflictKind.CHANGED, uid, item, present, undone, by=self._writers([uid]))
+            self.conflicts.append(
+                UndoConflict(ConflictKind.CHANGED, uid, item, present, undone, editors=self._writers([uid]))
             )
-        if (body := body_of(item.body.kind, overwriting_later if self._overrules else keeping_later)) != item.body:
-            self._bodies[uid] = body
+        if (
+            body := body_from_change_units(item.body.kind, overwriting_later if self._overrules else keeping_later)
+        ) != item.body:
+            self._reverted_bodies[uid] = body
         if moves := [logged for logged in entries if logged.act is ChangeAction.MOVED]:
             self._plan_move_back(item, moves[-1].old["parent"], moves[-1].old["before"])
 
@@ -259,10 +272,14 @@ class Reversal:
         present = [item.body for item in items]
         undone = [*(with_budget(item.body, earlier[item.uid]) for item in items), *(item.body for item in removed)]
         writers = self._writers([item.uid for item in items])
-        self.obstacles.append(UndoConflict(ConflictKind.CHANGED, uid, items[0], by=writers, budgets=(present, undone)))
+        self.conflicts.append(
+            UndoConflict(ConflictKind.CHANGED, uid, items[0], editors=writers, budgets=(present, undone))
+        )
         if self._overrules:
             for item in items:
-                self._bodies[item.uid] = with_budget(self._bodies.get(item.uid, item.body), earlier[item.uid])
+                self._reverted_bodies[item.uid] = with_budget(
+                    self._reverted_bodies.get(item.uid, item.body), earlier[item.uid]
+                )
         else:
             staying_out = {activity.uid for activity in removed}
             self._to_restore = {
@@ -274,13 +291,15 @@ class Reversal:
         next_sibling = [*siblings, None][siblings.index(item.uid) + 1]
         if (item.parent, next_sibling) == (parent, self._neighbour(item, parent, before)):
             return
-        is_inside = parent in {part.uid for part in self._content.within(item.uid)}
+        is_inside = parent in {part.uid for part in self._content.subtree(item.uid)}
         has_place = self._copy.can_edit(parent) if parent is not None else self._copy.share is None
         if is_inside or not has_place or self._is_assigned_to_actor(item.uid):
-            self.obstacles.append(UndoConflict(ConflictKind.GONE, item.uid, item))
+            self.conflicts.append(UndoConflict(ConflictKind.GONE, item.uid, item))
             return
-        if moved_by := [person for person, action in self._later.get(item.uid, ()) if action is ChangeAction.MOVED]:
-            self.obstacles.append(UndoConflict(ConflictKind.MOVED, item.uid, item, by=sorted(set(moved_by))))
+        if moved_by := [
+            person for person, action in self._later_actions.get(item.uid, ()) if action is ChangeAction.MOVED
+        ]:
+            self.conflicts.append(UndoConflict(ConflictKind.MOVED, item.uid, item, editors=sorted(set(moved_by))))
         if self._overrules or not moved_by:
             self._moves[item.uid] = parent, before
 
@@ -291,23 +310,25 @@ class Reversal:
         """
         content = self._content
         retained = set[str]()
-        others = (self._bodies.get(uid, other.body) for uid, other in content.items.items() if uid not in added)
+        others = (
+            self._reverted_bodies.get(uid, other.body) for uid, other in content.items.items() if uid not in added
+        )
         linked = {link.uid for body in others for link in body.links}
         for uid, original in added.items():
             item = content.items[uid]
             if not self._copy.can_edit(uid) or self._is_assigned_to_actor(uid):
-                self.obstacles.append(UndoConflict(ConflictKind.GONE, uid))
+                self.conflicts.append(UndoConflict(ConflictKind.GONE, uid))
                 retained.add(uid)
                 continue
             later_children = (
                 child for child in content.parts(uid, Body) if child.uid not in added and child.uid not in self._moves
             )
-            parts = [part for child in later_children for part in content.within(child.uid)]
-            is_modified = (item.body, item.parent) != (original.body, original.parent) and uid in self._later
+            parts = [part for child in later_children for part in content.subtree(child.uid)]
+            is_modified = (item.body, item.parent) != (original.body, original.parent) and uid in self._later_actions
             if parts or is_modified or uid in linked or uid in self._assignments:
                 writers = self._writers([uid, *(part.uid for part in parts)])
-                self.obstacles.append(
-                    UndoConflict(ConflictKind.USED, uid, item, parts=parts, by=writers, is_linked=uid in linked)
+                self.conflicts.append(
+                    UndoConflict(ConflictKind.USED, uid, item, parts=parts, editors=writers, is_linked=uid in linked)
                 )
                 if not self._overrules:
                     retained.add(uid)
@@ -334,7 +355,7 @@ class Reversal:
         return uid if other and (other.parent, other.body.kind) == (parent, item.body.kind) else None
 
     def _writers(self, uids: Sequence[str]) -> list[str]:
-        return sorted({person for uid in uids for person, _act in self._later.get(uid, ())})
+        return sorted({person for uid in uids for person, _act in self._later_actions.get(uid, ())})
 
 
 def _load_later_actions(

@@ -26,16 +26,21 @@ from workflows.imports.undo import (
     Use,
 )
 from workflows.organization.approvals.differences import ApprovalDifference, text
-from workflows.organization.approvals.undo import UndoImport, label, load_undo_record
+from workflows.organization.approvals.undo import UndoImport, load_undo_record, undo_label_cell
 from workflows.plans.content.history.undo import ConflictKind, Reversal, UndoConflict
 from workflows.plans.content.models import ContentChange, ContentComment, Offer
-from workflows.plans.content.objects.rows import frame_of, item_from_entry
+from workflows.plans.content.objects.rows import item_from_entry, load_plan_frame
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.offers.queries import OfferState
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
-from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.change_log import Entry, Log, has_action
-from workflows.plans.content.storage.working_copy import ChangeAction, WorkingCopy, writable_share, writing_parts
+from workflows.plans.content.storage.working_copy import (
+    ChangeAction,
+    WorkingCopy,
+    edit_working_copy_or_share,
+    get_writable_plan_and_share,
+)
 from workflows.plans.models import Consultation, Document, Edition, Effect, OpinionGroup
 from workflows.plans.states import EditionState
 
@@ -49,7 +54,7 @@ _LABELS: Final = {ChangeAction.ADDED: ("added", "removed"), ChangeAction.REMOVED
 @contextmanager
 def recording_content(uow: UnitOfWork, stored: StoredImport, plan_key: str) -> Iterator[None]:
     """Lock a plan, and store in an import the range of log entries that the `with` block writes."""
-    document = writable_share(uow, plan_key, lock=True)[0]
+    document = get_writable_plan_and_share(uow, plan_key, lock=True)[0]
     newest = select(func.max(ContentChange.id)).where(ContentChange.document_id == document.id)
     after = uow.session.scalar(newest) or 0
     yield
@@ -65,18 +70,18 @@ class UndoContentImport(UndoImport):
 
     @override
     def target_key(self, session: Session, stored: StoredImport, /) -> str:
-        return frame_of(session, session.get_one(Document, int(stored.scope))).plan
+        return load_plan_frame(session, session.get_one(Document, int(stored.scope))).plan
 
     @override
     def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        share = writable_share(uow, self.target_key(uow.session, stored), lock=True)[1]
+        share = get_writable_plan_and_share(uow, self.target_key(uow.session, stored), lock=True)[1]
         if share is not None and stored.person_id != uow.actor.id:
             raise NotAuthorized("Expected the person who imported the file, or a drafter.", act="write_content")
 
     @override
     def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterator[Dependency]:
         entries = _import_entries(uow, stored)
-        document, share = writable_share(uow, self.target_key(uow.session, stored))
+        document, share = get_writable_plan_and_share(uow, self.target_key(uow.session, stored))
         number = uow.session.get_one(ContentChange, entries[0].id).edition
         if (
             uow.session.scalar(select(Edition.state).filter_by(document_id=document.id, number=number))
@@ -89,14 +94,14 @@ class UndoContentImport(UndoImport):
         names = _names(uow, document, entries)
         assigned = assigned_parts(uow, document)
         current_items = copy.content().items
-        for conflict in reversal.obstacles:
+        for conflict in reversal.conflicts:
             is_assigned = (
                 conflict.uid in assigned
-                if conflict.since is ConflictKind.USED
-                else conflict.since is ConflictKind.GONE and conflict.uid in current_items
+                if conflict.kind is ConflictKind.USED
+                else conflict.kind is ConflictKind.GONE and conflict.uid in current_items
             )
             yield Dependency(Use.ASSIGNED if is_assigned else _use_of(conflict), names[conflict.uid])
-        if not reversal.obstacles and not reversal.does_anything:
+        if not reversal.conflicts and not reversal.does_anything:
             raise NothingToUndo
         added = {entry.uid for entry in entries if entry.act is ChangeAction.ADDED}
         parents = {current_items[uid].parent for uid in names if uid in current_items}
@@ -107,18 +112,18 @@ class UndoContentImport(UndoImport):
                 and uid in current_items
                 and (uid in added or (referenced_at is not None and referenced_at >= entries[0].at))
             ):
-                yield Dependency(use, current_items[uid].body.called)
+                yield Dependency(use, current_items[uid].body.display_name)
 
     @override
     def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
-        items = content_of(uow.session, uow.session.get_one(Document, int(stored.scope))).items
+        items = get_working_content(uow.session, uow.session.get_one(Document, int(stored.scope))).items
         written = (items[entry.uid] for entry in _import_entries(uow, stored) if entry.uid in items)
         listed = (items[item.parent] if item.parent and item.body.kind is Kind.ACTIVITY else item for item in written)
-        return {item.uid: item.body.called for item in listed}
+        return {item.uid: item.body.display_name for item in listed}
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
-        stored = self.stored(uow)
+        stored = self.load_import(uow)
         entries = _import_entries(uow, stored)
         actions = {entry.uid: entry.act for entry in reversed(entries)}
         added_or_removed = (entry for entry in entries if entry.act in _LABELS)
@@ -129,7 +134,7 @@ class UndoContentImport(UndoImport):
             and item_from_entry(entry.new or entry.old).body.kind is Kind.ACTIVITY
         }
         return [
-            ApprovalDifference((text(name),), *map(label, _LABELS.get(actions[uid], ("changed", "restored"))))
+            ApprovalDifference((text(name),), *map(undo_label_cell, _LABELS.get(actions[uid], ("changed", "restored"))))
             for uid, name in _names(uow, uow.session.get_one(Document, int(stored.scope)), entries).items()
             if uid not in parts
         ]
@@ -154,9 +159,9 @@ class UndoContentImport(UndoImport):
             for uid, field in uow.session.execute(by_hand.where(ContentChange.id.in_(last)))
             if uid not in added
         }
-        with writing_parts(uow, self.target_key(uow.session, stored)) as copy:
+        with edit_working_copy_or_share(uow, self.target_key(uow.session, stored)) as copy:
             for is_manual in (False, True):
-                copy.by_list = not is_manual
+                copy.is_import = not is_manual
                 batch = [entry for entry in entries if ((entry.uid, entry.field) in manual_fields) is is_manual]
                 Reversal(uow, copy, batch, overrules=True).carry_out()
 
@@ -171,15 +176,20 @@ def _import_entries(uow: UnitOfWork, stored: StoredImport) -> list[Entry]:
 def _names(uow: UnitOfWork, document: Document, entries: Sequence[Entry]) -> dict[str, str]:
     """Return the names of the imported items, including removed ones. An unnamed item has its parent's name."""
     removed = Log(uow.session, document.id).latest(has_action(ChangeAction.REMOVED), ContentChange.id >= entries[0].id)
-    items = {**{entry.uid: item_from_entry(entry.old) for entry in removed}, **content_of(uow.session, document).items}
+    items = {
+        **{entry.uid: item_from_entry(entry.old) for entry in removed},
+        **get_working_content(uow.session, document).items,
+    }
     touched = (items[entry.uid] for entry in entries)
-    return {item.uid: item.body.called or items.get(item.parent or "", item).body.called for item in touched}
+    return {
+        item.uid: item.body.display_name or items.get(item.parent or "", item).body.display_name for item in touched
+    }
 
 
 def _use_of(obstacle: UndoConflict) -> Use:
-    if obstacle.since is ConflictKind.USED and (obstacle.parts or obstacle.is_linked):
+    if obstacle.kind is ConflictKind.USED and (obstacle.parts or obstacle.is_linked):
         return Use.LINKED
-    return {ConflictKind.GONE: Use.REMOVED, ConflictKind.ANSWERED: Use.OFFERED}.get(obstacle.since, Use.EDITED)
+    return {ConflictKind.GONE: Use.REMOVED, ConflictKind.ANSWERED: Use.OFFERED}.get(obstacle.kind, Use.EDITED)
 
 
 def _references(session: Session, document: Document) -> Iterator[tuple[Use, str, dt.datetime | None]]:

@@ -18,9 +18,9 @@ from typing_extensions import override
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import Dependency, NothingToUndo, TreeRecord, Use
 from workflows.organization.approvals.differences import ApprovalDifference, text
-from workflows.organization.approvals.undo import UndoImport, label, load_undo_record
+from workflows.organization.approvals.undo import UndoImport, load_undo_record, undo_label_cell
 from workflows.plans.content.models import ContentObject
-from workflows.plans.content.objects.rows import frame_of
+from workflows.plans.content.objects.rows import load_plan_frame
 from workflows.plans.models import Document
 from workflows.plans.references.importing import current_version, nodes_of, withdraw_version
 from workflows.plans.references.models import TreeVersion
@@ -46,14 +46,14 @@ class UndoTreeImport(UndoImport):
     def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterator[Dependency]:
         session = uow.session
         version = _version(uow, stored)
-        previous = current_version(session, load_tree(stored.content).heading, without=version.id)
+        previous = current_version(session, load_tree(stored.content).heading, excluded_id=version.id)
         added = nodes_of(session, version).keys() - nodes_of(session, previous).keys()
 
         @cache
         def plan_title(document_id: int) -> str | None:
             """Return the title of a plan if the version applies to it."""
             document = session.get_one(Document, document_id)
-            frame = frame_of(session, document)
+            frame = load_plan_frame(session, document)
             versions = trees_for(session, frame.unit, frame.fiscal_year, ()).versions
             return document.title if versions.get(version.code) is version else None
 
@@ -73,7 +73,13 @@ class UndoTreeImport(UndoImport):
 
     @override
     def differences(self, uow: UnitOfWork, /) -> Sequence[ApprovalDifference]:
-        return [ApprovalDifference((text(_version(uow, self.stored(uow)).title),), label("added"), label("restored"))]
+        return [
+            ApprovalDifference(
+                (text(_version(uow, self.load_import(uow)).title),),
+                undo_label_cell("added"),
+                undo_label_cell("restored"),
+            )
+        ]
 
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:

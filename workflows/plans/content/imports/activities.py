@@ -22,13 +22,13 @@ from workflows.plans.content.imports.lines import (
     comparable_text,
 )
 from workflows.plans.content.imports.project_money import EXPENSE, money_cells, with_money
-from workflows.plans.content.imports.projects import ProjectLines, place_name
+from workflows.plans.content.imports.projects import ProjectRowMatcher, place_name
 from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.name_matching import key_of
+from workflows.plans.content.objects.name_matching import matching_key
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Stage
-from workflows.plans.content.projects.amounts import requested, total_of
-from workflows.plans.content.projects.lead_offices import leads_in, office_name
+from workflows.plans.content.projects.amounts import requested_amounts, requested_total
+from workflows.plans.content.projects.lead_offices import lead_offices_in, office_name
 from workflows.plans.content.storage.working_copy import new_uid
 
 PROJECT: Final = "project"
@@ -37,7 +37,7 @@ PROJECT: Final = "project"
 def activity_cells(content: Content, activity: Item[Activity]) -> dict[str, Value]:
     """Return an activity as the cells of its row."""
     body = activity.body
-    expenses = [amount.expense for amount in requested([activity])] or [
+    expenses = [amount.expense for amount in requested_amounts([activity])] or [
         entry.text for entry in body.typed if entry.field == EXPENSE
     ]
     money = money_cells(Project(typed=body.typed), [activity])
@@ -45,18 +45,18 @@ def activity_cells(content: Content, activity: Item[Activity]) -> dict[str, Valu
     return {
         PROJECT: content.items[activity.parent or ""].body.name,
         "name": body.name,
-        "unit": "\n".join(map(office_name, leads_in(body))),
+        "unit": "\n".join(map(office_name, lead_offices_in(body))),
         "place": "\n".join(map(place_name, body.places)),
         EXPENSE: "\n".join(dict.fromkeys(filter(None, expenses))),
         **money,
     }
 
 
-class ActivityLines:
+class ActivityRowMatcher:
     """Compares rows with the activities of a plan."""
 
     def __init__(
-        self, content: Content, projects: ProjectLines, lines: Sequence[ListRow], owners: Sequence[ListRow]
+        self, content: Content, projects: ProjectRowMatcher, lines: Sequence[ListRow], original_rows: Sequence[ListRow]
     ) -> None:
         """Take all `rows` of the file, and the `original_rows` whose ID was not copied from another row."""
         self._content = content
@@ -64,26 +64,30 @@ class ActivityLines:
         self._copied_from = {
             row.at: content.items[row.uid].parent for row in lines if row.uid and row.uid in content.items
         }
-        self._named: defaultdict[str, set[str]] = defaultdict(set)
+        self._projects_by_name: defaultdict[str, set[str]] = defaultdict(set)
         for project in content.every(Project):
-            self._named[key_of(project.body.name)].add(project.uid)
+            self._projects_by_name[matching_key(project.body.name)].add(project.uid)
         uids = {item.uid for item in content.every(Project)}
-        existing_project_rows = {row.at: row for row in owners if row.kind is ListKind.PROJECTS and row.uid in uids}
+        existing_project_rows = {
+            row.at: row for row in original_rows if row.kind is ListKind.PROJECTS and row.uid in uids
+        }
         for row in existing_project_rows.values():  # the file may rename a project
-            self._named[key_of(row.text("name"))].add(row.uid or "")
-        self._new = {
-            key_of(row.text("name"))
+            self._projects_by_name[matching_key(row.text("name"))].add(row.uid or "")
+        self._new_project_names = {
+            matching_key(row.text("name"))
             for row in lines
             if row.kind is ListKind.PROJECTS and row.at not in existing_project_rows
         }
-        self._repeated = self._new & {key_of(row.text("name")) for row in existing_project_rows.values()}
+        self._ambiguous_names = self._new_project_names & {
+            matching_key(row.text("name")) for row in existing_project_rows.values()
+        }
 
     def is_of_new_project(self, row: ListRow) -> bool:
         """Return whether a row names a project that the same file adds."""
-        key = key_of(row.text(PROJECT))
-        return key in self._new and not self._named[key]
+        key = matching_key(row.text(PROJECT))
+        return key in self._new_project_names and not self._projects_by_name[key]
 
-    def matching_projects(self, row: ListRow) -> list[Item[Activity]]:
+    def matching_items(self, row: ListRow) -> list[Item[Activity]]:
         """Return the activities that have the row's project and name."""
         siblings = self._content.parts(self._project_of(row) or "", Activity)
         return [
@@ -92,51 +96,53 @@ class ActivityLines:
             if comparable_text(activity.body.name) == comparable_text(row.text("name"))
         ]
 
-    def outcome(self, line: ListRow, existing: Item[Activity] | None) -> RowOutcome:
+    def outcome(self, row: ListRow, existing: Item[Activity] | None) -> RowOutcome:
         """Return a row's changes to an existing activity, or the new activity that it adds."""
         item = existing or Item(uid=new_uid(), body=Activity())
         outcome = RowOutcome(item.uid, activity_cells(self._content, existing) if existing else {})
-        if (parent := self._project_of(line)) is None:
+        if (parent := self._project_of(row)) is None:
             return RowOutcome(
                 existing.uid if existing else "", outcome.before, doubts={PROJECT: (Doubt.NO_PROJECT, "")}
             )
         if parent != item.parent:
             outcome.changed.add(PROJECT)
-        body = self._projects.with_office_and_place(line, item.body, outcome)
-        if line.text("name") and comparable_text(line.text("name")) != comparable_text(body.name):
-            body = replace(body, name=line.text("name"))
+        body = self._projects.with_office_and_place(row, item.body, outcome)
+        if row.text("name") and comparable_text(row.text("name")) != comparable_text(body.name):
+            body = replace(body, name=row.text("name"))
             outcome.changed.add("name")
         # The money import works on projects, so a temporary project carries the unparsed amounts.
-        temporary_project, body = with_money(line, Project(typed=body.typed), [replace(item, body=body)], outcome)
-        body = _with_expense(line, replace(body, typed=temporary_project.typed), outcome)
+        temporary_project, body = with_money(row, Project(typed=body.typed), [replace(item, body=body)], outcome)
+        body = _with_expense(row, replace(body, typed=temporary_project.typed), outcome)
         outcome.items.append(replace(item, body=body, parent=parent))
         return outcome
 
     def _project_of(self, row: ListRow) -> str | None:
-        key = key_of(row.text(PROJECT))
+        key = matching_key(row.text(PROJECT))
         original_parent = self._copied_from.get(row.at)
-        named = self._named[key]
+        named = self._projects_by_name[key]
         if original_parent in named or (row.uid and not key):
             return original_parent
-        return next(iter(named)) if key and len(named) == 1 and key not in self._repeated else None
+        return next(iter(named)) if key and len(named) == 1 and key not in self._ambiguous_names else None
 
 
-def other_lines(rows: Sequence[ListRow]) -> Iterator[ListRow]:
+def non_activity_rows(rows: Sequence[ListRow]) -> Iterator[ListRow]:
     """Yield all rows except activity rows. A new project's amounts may come from its activity rows."""
-    detailed = {key_of(row.text(PROJECT)) for row in rows if row.kind is ListKind.ACTIVITIES}
+    detailed = {matching_key(row.text(PROJECT)) for row in rows if row.kind is ListKind.ACTIVITIES}
     for row in rows:
-        if row.kind is ListKind.PROJECTS and not row.uid and key_of(row.text("name")) in detailed:
+        if row.kind is ListKind.PROJECTS and not row.uid and matching_key(row.text("name")) in detailed:
             cells = {name: cell for name, cell in row.cells.items() if cell is not None or not name.startswith(MONEY)}
             yield replace(row, cells=cells)
         elif row.kind is not ListKind.ACTIVITIES:
             yield row
 
 
-def remainders(budgets: Collection[Item[Activity]], content: Content) -> Iterator[Item[Activity]]:
+def unallocated_budgets(budgets: Collection[Item[Activity]], content: Content) -> Iterator[Item[Activity]]:
     """Yield new projects' budgets minus their listed activities, so that no amount counts twice."""
     for budget in budgets:
         listed = content.parts(budget.parent, Activity)
-        left = (replace(amount, satang=amount.satang - total_of(listed, amount.year)) for amount in budget.body.money)
+        left = (
+            replace(amount, satang=amount.satang - requested_total(listed, amount.year)) for amount in budget.body.money
+        )
         if money := tuple(amount for amount in left if amount.satang > 0 or not listed):
             yield replace(budget, body=replace(budget.body, money=money))
 

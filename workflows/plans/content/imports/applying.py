@@ -17,20 +17,24 @@ from workflows.plans.content.imports.chapters import TextImportChoices, TextProp
 from workflows.plans.content.imports.edited_book import text_as_printed
 from workflows.plans.content.imports.edits import ManualEdits
 from workflows.plans.content.imports.lines import ParsedList
-from workflows.plans.content.imports.preview import ListImportProposal, propose
-from workflows.plans.content.objects.name_matching import Surroundings
-from workflows.plans.content.objects.rows import frame_of
-from workflows.plans.content.objects.tree import Frame
-from workflows.plans.content.storage.cache import content_of
-from workflows.plans.content.storage.working_copy import writable, writable_share, writing_parts
+from workflows.plans.content.imports.preview import ListImportProposal, propose_list_import
+from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
+from workflows.plans.content.objects.rows import load_plan_frame
+from workflows.plans.content.objects.tree import PlanFrame
+from workflows.plans.content.storage.cache import get_working_content
+from workflows.plans.content.storage.working_copy import (
+    edit_working_copy_or_share,
+    get_writable_plan,
+    get_writable_plan_and_share,
+)
 
 if TYPE_CHECKING:
     from engine import Actor, UnitOfWork
 
 
-def frame_for_list(read: UnitOfWork, plan_key: str) -> Frame:
-    """Return the plan's frame, which `read_list` needs. Raises the same errors as `writable`."""
-    return frame_of(read.session, writable(read, plan_key))
+def frame_for_list(read: UnitOfWork, plan_key: str) -> PlanFrame:
+    """Return the plan's frame, which `read_list` needs. Raises the same errors as `get_writable_plan`."""
+    return load_plan_frame(read.session, get_writable_plan(read, plan_key))
 
 
 def preview_list_import(
@@ -43,13 +47,13 @@ def preview_list_import(
 ) -> ListImportProposal:
     """Return the changes that a list would make if `actor`, by default the current user, imported it.
 
-    Raises the same errors as `writable`.
+    Raises the same errors as `get_writable_plan`.
     """
-    document, share = writable_share(read, plan_key, actor=actor)
-    content = content_of(read.session, document)
-    matcher = Surroundings.of(read.session, document.unit)
+    document, share = get_writable_plan_and_share(read, plan_key, actor=actor)
+    content = get_working_content(read.session, document)
+    matcher = OfficeAndAreaMatcher.of(read.session, document.unit)
     edits = ManualEdits(read.session, document.id, content)
-    return propose(content, parsed_list, matcher, share=share, edits=edits, overriding=overriding)
+    return propose_list_import(content, parsed_list, matcher, share=share, edits=edits, overriding=overriding)
 
 
 def apply_list_import(
@@ -62,22 +66,22 @@ def apply_list_import(
 ) -> ListImportProposal:
     """Import a list, except for the rows in `without`, and return the changes.
 
-    The errors of `writable` are raised too.
+    The errors of `get_writable_plan` are raised too.
 
     Raises:
         ContentTooLarge: The plan would have too many objects.
         QuestionsOpen: The reader has a question about the file.
     """
     require_answered(parsed_list.interpretation)
-    with writing_parts(uow, plan_key) as copy:
+    with edit_working_copy_or_share(uow, plan_key) as copy:
         before = copy.content()
-        matcher = Surroundings.of(uow.session, copy.frame.unit)
+        matcher = OfficeAndAreaMatcher.of(uow.session, copy.frame.unit)
         edits = ManualEdits(uow.session, copy.document.id, before)
-        proposal = propose(
+        proposal = propose_list_import(
             before, parsed_list, matcher, without=without, share=copy.share, edits=edits, overriding=overriding
         )
         # changes in an exported workbook count as manual edits
-        copy.by_list = not any(line.uid for line in parsed_list.lines)
+        copy.is_import = not any(line.uid for line in parsed_list.lines)
         for item in proposal.items:
             if item.uid not in before.items:
                 copy.add(item)
@@ -95,16 +99,16 @@ def preview_text(
 ) -> TextProposal:
     """Return the changes that a document would make if `actor`, by default the current user, imported it.
 
-    Raises the same errors as `writable`.
+    Raises the same errors as `get_writable_plan`.
     """
-    document, share = writable_share(read, plan_key, actor=actor)
+    document, share = get_writable_plan_and_share(read, plan_key, actor=actor)
     as_printed = partial(text_as_printed, read.session, document.id)
-    return propose_text(content_of(read.session, document), text, choices, share=share, as_printed=as_printed)
+    return propose_text(get_working_content(read.session, document), text, choices, share=share, as_printed=as_printed)
 
 
 def apply_text_import(uow: UnitOfWork, plan_key: str, text: Text, choices: TextImportChoices) -> TextProposal:
     """Import a document and return the changes. Raises the same errors as `apply_list_import`."""
-    with writing_parts(uow, plan_key) as copy:
+    with edit_working_copy_or_share(uow, plan_key) as copy:
         as_printed = partial(text_as_printed, uow.session, copy.document.id)
         proposal = propose_text(copy.content(), text, choices, share=copy.share, as_printed=as_printed)
         for chapter in proposal.changes:

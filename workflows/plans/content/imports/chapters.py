@@ -19,22 +19,22 @@ from typing import Final
 from workflows.core.richtext.blocks import Block, BlockKind
 from workflows.core.richtext.numbering import Caption, number_book
 from workflows.core.richtext.walk import has_content
-from workflows.imports.readers.formats.docx.bookmarks import DEEPEST_CHAPTER, PrintedChapter, digest, printed_as
+from workflows.imports.readers.formats.docx.bookmarks import DEEPEST_CHAPTER, PrintedChapter, digest, parse_chapter_mark
 from workflows.imports.readers.formats.docx.passages import EMPTY_PASSAGE, LOSSES, Passage, Text, TextFragment
 from workflows.plans.content.document_reader.blocks import chapter_blocks
-from workflows.plans.content.document_reader.headings import title_of
+from workflows.plans.content.document_reader.headings import heading_without_number
 from workflows.plans.content.document_reader.mentions import Label, mentions_in
 from workflows.plans.content.errors import ContentRefused
 from workflows.plans.content.imports.edited_book import blocks_of_book, make_chapter_bookmark, merge_book_edits
 from workflows.plans.content.imports.lines import ImportOutcomeState
 from workflows.plans.content.imports.near_headings import NearHeadings, heading_key
-from workflows.plans.content.imports.paragraphs import RewrittenText, blocks_of, merge_paragraphs
+from workflows.plans.content.imports.paragraphs import RewrittenText, blocks_from_passages, merge_paragraphs
 from workflows.plans.content.new_plan.default_chapters import chapters_for, numbered_chapters
-from workflows.plans.content.objects.codec import clean, validated_body
+from workflows.plans.content.objects.codec import clean_content_text, validated_body
 from workflows.plans.content.objects.kinds import Section
 from workflows.plans.content.objects.tree import Content, Item, by_parent, walk
 from workflows.plans.content.ownership.office_shares import OfficeShare
-from workflows.plans.content.storage.working_copy import uid_of
+from workflows.plans.content.storage.working_copy import derive_uid
 
 NEW_CHAPTER: Final = "new"
 _MAX_NEW_CHAPTER_DEPTH: Final = 2
@@ -97,7 +97,7 @@ class TextProposal:
     chapters: Sequence[ImportedChapter]
     opening: Sequence[Passage]  # passages before the first heading, which belong to no chapter
     # the chapters that could receive the whole document, with their numbers
-    homes: Sequence[tuple[str, Item[Section]]]
+    destinations: Sequence[tuple[str, Item[Section]]]
     # the uid of the chosen destination
     into: str | None
 
@@ -111,9 +111,9 @@ class TextProposal:
         ]
 
     @property
-    def needs_home(self) -> bool:
+    def needs_destination(self) -> bool:
         """Whether no text matched a chapter, although the user could choose one for the whole document."""
-        return bool(self.homes and (self.chapters or self.opening)) and all(
+        return bool(self.destinations and (self.chapters or self.opening)) and all(
             chapter.item is None for chapter in self.chapters
         )
 
@@ -163,7 +163,7 @@ def propose_text(
 
 def _sections_within(content: Content, uids: Collection[str] | None) -> dict[str, Item[Section]]:
     """Return the chapters among the given objects and their descendants, or all chapters for None."""
-    included_uids = {item.uid for uid in uids or () if uid in content.items for item in content.within(uid)}
+    included_uids = {item.uid for uid in uids or () if uid in content.items for item in content.subtree(uid)}
     return {section.uid: section for section in content.every(Section) if uids is None or section.uid in included_uids}
 
 
@@ -178,21 +178,21 @@ class _ChapterMatcher:
         self._is_office = is_office
         self._is_book = text.is_book
         self._depths = {section.uid: number.count(".") + 1 for number, section in numbered_chapters(content)}
-        bookmarked = {bookmark.uid for passage in text.passages if (bookmark := printed_as(passage.mark))}
-        self._printed = {
+        bookmarked = {bookmark.uid for passage in text.passages if (bookmark := parse_chapter_mark(passage.mark))}
+        self._sections_by_bookmark = {
             digest(uid): section for uid, section in writable_sections.items() if digest(uid) in bookmarked
         }
-        self._named: defaultdict[str, list[Item[Section]]] = defaultdict(list)
+        self._sections_by_title: defaultdict[str, list[Item[Section]]] = defaultdict(list)
         for section in self._writable.values():
-            self._named[heading_key(section.body.name)].append(section)
-        self._standard = set(map(heading_key, chapters_for(content.frame).values()))
-        self._headings = Counter(
+            self._sections_by_title[heading_key(section.body.name)].append(section)
+        self._standard_titles = set(map(heading_key, chapters_for(content.frame).values()))
+        self._heading_counts = Counter(
             heading_key(passage.text) for passage in text.passages if self.may_start_chapter(passage)
         )
         self._occurrences: Counter[tuple[str | None, str]] = Counter()
-        self._claimed = {section.uid for section in self._printed.values()}
-        self._uid = cache(partial(uid_of, content.frame.plan))
-        self._near = NearHeadings(content.frame, self._headings)
+        self._claimed = {section.uid for section in self._sections_by_bookmark.values()}
+        self._derive_uid = cache(partial(derive_uid, content.frame.plan))
+        self._near = NearHeadings(content.frame, self._heading_counts)
         self._targets: dict[int, str] = {}
 
     def reserve(self, targets: Mapping[int, str]) -> None:
@@ -210,13 +210,13 @@ class _ChapterMatcher:
 
     def claim_chapter(self, position: int, heading: Passage, parent: str | None) -> Item[Section] | None:
         """Return the chapter for a heading, or None if it does not become one. A new chapter has revision 0."""
-        if (bookmark := printed_as(heading.mark)) and bookmark.uid in self._printed:
-            return self._printed.pop(bookmark.uid)
+        if (bookmark := parse_chapter_mark(heading.mark)) and bookmark.uid in self._sections_by_bookmark:
+            return self._sections_by_bookmark.pop(bookmark.uid)
         key = heading_key(heading.text)
         self._occurrences[parent, key] += 1
         if chosen := self._writable.get(self._targets.get(position, "")):
             return chosen
-        uids = (self._uid(parent, key, occurrence) for occurrence in count(self._occurrences[parent, key]))
+        uids = (self._derive_uid(parent, key, occurrence) for occurrence in count(self._occurrences[parent, key]))
         uid = next(
             new_uid
             for new_uid in uids
@@ -235,7 +235,7 @@ class _ChapterMatcher:
         ):
             return None
         self._depths[uid] = depth
-        return Item(uid=uid, parent=parent, body=Section(name=clean(title_of(heading.text))))
+        return Item(uid=uid, parent=parent, body=Section(name=clean_content_text(heading_without_number(heading.text))))
 
     def _candidates(self, key: str, parent: str | None) -> Iterator[Item[Section]]:
         """Yield the chapters that a heading may refer to, the best first.
@@ -243,27 +243,31 @@ class _ChapterMatcher:
         These are chapters with the same name and parent, then the only chapter with that name, then standard chapters
         with a similar name.
         """
-        if siblings := [section for section in self._named[key] if section.parent == parent]:
+        if siblings := [section for section in self._sections_by_title[key] if section.parent == parent]:
             occurrence = self._occurrences[parent, key]
-            later_uids = {self._uid(parent, key, later) for later in range(occurrence + 1, self._headings[key] + 1)}
+            later_uids = {
+                self._derive_uid(parent, key, later) for later in range(occurrence + 1, self._heading_counts[key] + 1)
+            }
             yield from (section for section in siblings if section.uid not in later_uids)
-        if self._headings[key] > 1:
+        if self._heading_counts[key] > 1:
             return
-        if len(self._named[key]) == 1 and (parent is None or key in self._standard):
-            yield from self._named[key]
+        if len(self._sections_by_title[key]) == 1 and (parent is None or key in self._standard_titles):
+            yield from self._sections_by_title[key]
         if numbering := _NUMBERING_PREFIX.match(key):
             title = key[numbering.end() :]
-            if title in self._standard - self._headings.keys():
-                yield from self._named[title]
-        for name in sorted(self._standard - self._headings.keys() if len(key) >= _MIN_PREFIX_LENGTH else ()):
+            if title in self._standard_titles - self._heading_counts.keys():
+                yield from self._sections_by_title[title]
+        for name in sorted(
+            self._standard_titles - self._heading_counts.keys() if len(key) >= _MIN_PREFIX_LENGTH else ()
+        ):
             if name.startswith(key) or (key.startswith(name) and not any(map(str.isdecimal, key[len(name) :]))):
                 yield from (
                     section
-                    for section in self._named[name]
+                    for section in self._sections_by_title[name]
                     if section.parent == parent or (section.parent and not parent)
                 )
         for name in () if self._is_book else self._near.titles(key):
-            yield from (chapter for chapter in self._named[name] if parent in {None, chapter.parent})
+            yield from (chapter for chapter in self._sections_by_title[name] if parent in {None, chapter.parent})
 
 
 def _split_into_chapters(text: Text, matcher: _ChapterMatcher, into: Item[Section] | None) -> Iterator[ImportedChapter]:
@@ -315,14 +319,14 @@ def _fill_chapter(
     """Set an imported chapter's resulting name, text and state, unless the user excluded it."""
     if chapter.at in choices.without:
         return
-    bookmark = printed_as(chapter.mark)
+    bookmark = parse_chapter_mark(chapter.mark)
     name = item.body.name
     if (
         bookmark
         and bookmark.uid == digest(item.uid)
         and bookmark.title != make_chapter_bookmark(item, chapter.heading).title
     ):
-        name = clean(title_of(chapter.heading))
+        name = clean_content_text(heading_without_number(chapter.heading))
     printed_blocks = as_printed(item, bookmark) if bookmark and item.revision else None
     text = _merge_imported_text(chapter, item.body.blocks, printed_blocks, overrides=chapter.at in choices.overriding)
     try:
@@ -347,7 +351,11 @@ def _merge_imported_text(
     """Return a chapter's text after the import. A heading without text empties it only in a plan book."""
     if printed_blocks is not None:
         return merge_book_edits(printed_blocks, present, chapter.passages, overrides=overrides)
-    new = blocks_of_book(chapter.passages, present) if chapter.mark else blocks_of(chapter.passages, chapter.captions)
+    new = (
+        blocks_of_book(chapter.passages, present)
+        if chapter.mark
+        else blocks_from_passages(chapter.passages, chapter.captions)
+    )
     return merge_paragraphs(present, new, overrides=overrides) if new else RewrittenText(present)
 
 

@@ -22,13 +22,13 @@ from workflows.core.richtext.grid import fit_table, iter_placed_cells
 from workflows.core.richtext.walk import all_blocks, full_text, has_content, run_text
 from workflows.core.thai import canonical, tidy
 from workflows.imports.readers.formats.docx.bookmarks import DEEPEST_CHAPTER, PrintedChapter, digest, live_block_mark
-from workflows.imports.readers.formats.docx.grid import line_of
+from workflows.imports.readers.formats.docx.grid import row_as_text
 from workflows.imports.readers.formats.docx.passages import MISSING_FIGURE, Passage, TextFragment
 from workflows.imports.readers.formats.docx.runs import merge_pieces
 from workflows.plans.content.document_reader.blocks import chapter_blocks
-from workflows.plans.content.document_reader.headings import title_of
-from workflows.plans.content.imports.paragraphs import RewrittenText, non_empty_blocks, with_blocks, with_ids
-from workflows.plans.content.objects.codec import dumps, plain, read
+from workflows.plans.content.document_reader.headings import heading_without_number
+from workflows.plans.content.imports.paragraphs import RewrittenText, describe_rewrite, non_empty_blocks, with_ids
+from workflows.plans.content.objects.codec import dumps, from_plain, to_plain
 from workflows.plans.content.objects.kinds import Section
 from workflows.plans.content.objects.merging import by_id, merge, merged_order
 from workflows.plans.content.objects.text_merge import merge_candidates
@@ -41,7 +41,7 @@ _LOOK_AHEAD: Final = 20
 
 def make_chapter_bookmark(item: Item[Section], heading: str) -> PrintedChapter:
     """Return the digests that a book stores in the bookmark of a chapter's heading."""
-    return PrintedChapter(digest(item.uid), digest(title_of(heading)), _digest(item.body.blocks))
+    return PrintedChapter(digest(item.uid), digest(heading_without_number(heading)), _digest(item.body.blocks))
 
 
 def text_as_printed(
@@ -53,7 +53,7 @@ def text_as_printed(
             return blocks
     texts = (old for _entry_id, old, _new in text_changes(session, document_id, item.uid))
     match = next((text for text in texts if text and _digest_of_json(text) == bookmark.text), None)
-    return None if match is None else read(Section, {"blocks": match}).blocks
+    return None if match is None else from_plain(Section, {"blocks": match}).blocks
 
 
 def merge_book_edits(
@@ -67,10 +67,12 @@ def merge_book_edits(
     base = non_empty_blocks(before)
     theirs = non_empty_blocks(present)
     changed_in_plan = {key: block for key, block in theirs.items() if base.get(key) != block}
-    yours = _with_unprinted(base, by_id(_as_edited(base, changed_in_plan, blocks_of_book(passages, before))), passages)
+    yours = _with_uneditable_blocks(
+        base, by_id(_as_edited(base, changed_in_plan, blocks_of_book(passages, before))), passages
+    )
     plan_edits = [block for key, block in changed_in_plan.items() if yours.get(key) != block]
     if overrides:
-        return with_blocks(present, tuple(yours.values()), plan_edits)
+        return describe_rewrite(present, tuple(yours.values()), plan_edits)
     merged = merge(base, yours, theirs)
     blocks = merged.kept
     book_version_keys = dict[str, list[str]]()
@@ -87,7 +89,7 @@ def merge_book_edits(
             book_version_keys[clash.key] = [key]
     book_order = dict.fromkeys(block_key for key in yours for block_key in (key, *book_version_keys.get(key, ())))
     order = merged_order(list(base), list(book_order), list(theirs))
-    return with_blocks(present, tuple(blocks[key] for key in order if key in blocks), plan_edits)
+    return describe_rewrite(present, tuple(blocks[key] for key in order if key in blocks), plan_edits)
 
 
 def blocks_of_book(passages: Sequence[Passage], before: Sequence[Block]) -> list[Block]:
@@ -108,40 +110,40 @@ def _with_text_rows(passages: Sequence[Passage], before: Sequence[Block]) -> lis
 
     Earlier releases split a wide table, so its parts are joined again.
     """
-    known_keys = set(map(printed_form, before))
+    known_keys = set(map(block_comparison_key, before))
     converted = list[Passage]()
-    tables = {printed_form(Block(kind=block.kind, table=block.table)) for block in before if block.table}
+    tables = {block_comparison_key(Block(kind=block.kind, table=block.table)) for block in before if block.table}
     starts = {f"{form}|" for form in known_keys if isinstance(form, str)}
     for passage in passages:
         previous_cells = converted[-1].cells if converted and not converted[-1].form.table else ()
-        if not (starts and passage.cells) or printed_form(passage.form) in tables:
+        if not (starts and passage.cells) or block_comparison_key(passage.form) in tables:
             converted.append(passage)
         # The same first column as in the previous table means that this is the next part of a split table.
-        elif [row[0] for row in passage.cells] == [row[0] for row in previous_cells] and row_form(
+        elif [row[0] for row in passage.cells] == [row[0] for row in previous_cells] and row_comparison_key(
             passage.lines[0]
         ) not in known_keys:
             cells = [[*left, *right[1:]] for left, right in zip(previous_cells, passage.cells, strict=True)]
-            converted[-1] = replace(passage, cells=cells, lines=list(map(line_of, cells)), form=Block())
+            converted[-1] = replace(passage, cells=cells, lines=list(map(row_as_text, cells)), form=Block())
         else:
-            ends = (f"{row_form(passage.lines[0])}|", f"{row_form(passage.lines[-1])}|")
+            ends = (f"{row_comparison_key(passage.lines[0])}|", f"{row_comparison_key(passage.lines[-1])}|")
             converted.append(
                 replace(passage, form=Block()) if any(line.startswith(ends) for line in starts) else passage
             )
     return converted
 
 
-def _is_unprinted(block: Block) -> bool:
+def _is_uneditable(block: Block) -> bool:
     """Return whether Word cannot edit a block. Such a block is kept even if the book lacks it."""
     return block.live is not None or block.kind is BlockKind.SECTION_BREAK
 
 
-def _with_unprinted(
+def _with_uneditable_blocks(
     base: Mapping[str, Block], yours: Mapping[str, Block], passages: Sequence[Passage]
 ) -> dict[str, Block]:
     # An image that could not be read must not count as deleted.
     has_unreadable_image = any(MISSING_FIGURE in passage.attached for passage in passages)
     preserved = {
-        key: block for key, block in base.items() if _is_unprinted(block) or (has_unreadable_image and block.image)
+        key: block for key, block in base.items() if _is_uneditable(block) or (has_unreadable_image and block.image)
     }
     blocks = preserved | dict(yours)
     return {key: blocks[key] for key in merged_order((), [key for key in base if key in blocks], list(yours))}
@@ -177,8 +179,8 @@ def _match_unchanged(base: Sequence[Block], changed_in_plan: Sequence[Block], ne
 
     Blocks are first matched in order, because lines can repeat. Moved blocks are matched afterwards.
     """
-    plan_keys = list(map(printed_form, (*base, *changed_in_plan)))
-    keys = list(map(printed_form, new))
+    plan_keys = list(map(block_comparison_key, (*base, *changed_in_plan)))
+    keys = list(map(block_comparison_key, new))
     stretches = SequenceMatcher(None, plan_keys[: len(base)], keys).get_matching_blocks()
     matches = {
         new[new_start + offset].id: base[start + offset]
@@ -204,7 +206,7 @@ def _group_missing_blocks(base: Mapping[str, Block], used: Collection[str]) -> d
     for key, block in base.items():
         if key in used:
             previous_id = key
-        elif not _is_unprinted(block):
+        elif not _is_uneditable(block):
             missing[previous_id, _family(block)].append(block)
     return missing
 
@@ -215,7 +217,7 @@ def _family(block: Block) -> BlockKind:
 
 
 def _digest(blocks: Sequence[Block]) -> str:
-    return _digest_of_json(plain(blocks))
+    return _digest_of_json(to_plain(blocks))
 
 
 def _digest_of_json(blocks: Sequence[Mapping[str, Any]]) -> str:
@@ -223,7 +225,7 @@ def _digest_of_json(blocks: Sequence[Mapping[str, Any]]) -> str:
     return digest(dumps([block["id"] if block.get("live") else block for block in blocks]))
 
 
-def printed_form(block: Block) -> Hashable:
+def block_comparison_key(block: Block) -> Hashable:
     """Return a comparison key made of the parts of a block that survive printing and reading.
 
     Widths, list numbers and digit styles are ignored, because the layout sets them.
@@ -235,7 +237,7 @@ def printed_form(block: Block) -> Hashable:
     titles = canonical(block.caption), canonical(block.source).removeprefix("ที่มา").lstrip(" :")
     if block.table:
         cells = (
-            (placement.row, placement.column, _cell_form(placement.cell), placement.cell.colspan)
+            (placement.row, placement.column, _cell_comparison_key(placement.cell), placement.cell.colspan)
             for placement in iter_placed_cells(block.table)
         )
         return block.kind, titles, tuple(cells)
@@ -243,7 +245,7 @@ def printed_form(block: Block) -> Hashable:
         return block.kind, titles, block.image.sha256, tidy(block.image.alt)
     text = run_text(block)
     if block.kind is BlockKind.PARAGRAPH and " | " in text:
-        return row_form(text)
+        return row_comparison_key(text)
     pieces = [TextFragment(**asdict(run)) for run in block.runs]
     level = block.level
     if block.kind is BlockKind.HEADING:
@@ -254,7 +256,7 @@ def printed_form(block: Block) -> Hashable:
     return block.kind, level, _alignment(block), _comparable_numbering(block), canonical(text), *formatting
 
 
-def row_form(line: str) -> Hashable:
+def row_comparison_key(line: str) -> Hashable:
     """Return the comparison key of a table row that is stored as a line of text."""
     return "|".join(canonical(cell) or "-" for cell in line.split("|"))
 
@@ -294,14 +296,14 @@ def _comparable_numbering(block: Block) -> NumberFormat | None:
     return None if is_digits or block.kind is not BlockKind.NUMBERED else block.number_format
 
 
-def _cell_form(cell: Cell) -> Hashable:
-    return tuple(printed_form(block) for block in cell.blocks if has_content(block))
+def _cell_comparison_key(cell: Cell) -> Hashable:
+    return tuple(block_comparison_key(block) for block in cell.blocks if has_content(block))
 
 
 def _edited_table(old: Table, new: Table) -> Table:
     """Return the edited table with the IDs, column widths and unchanged cells of the old one."""
-    old_keys = _forms(old)
-    new_keys = _forms(new)
+    old_keys = _cell_keys_by_row(old)
+    new_keys = _cell_keys_by_row(new)
     columns = _match_indexes(list(zip(*old_keys, strict=True)), list(zip(*new_keys, strict=True)))
     rows = _match_indexes(
         [tuple(row[index] for index in columns.values()) for row in old_keys],
@@ -332,8 +334,8 @@ def _edited_table(old: Table, new: Table) -> Table:
     )
 
 
-def _forms(table: Table) -> list[tuple[Hashable, ...]]:
-    cells = ({cell.column: _cell_form(cell) for cell in row.cells} for row in table.rows)
+def _cell_keys_by_row(table: Table) -> list[tuple[Hashable, ...]]:
+    cells = ({cell.column: _cell_comparison_key(cell) for cell in row.cells} for row in table.rows)
     return [tuple(row.get(column.id, ()) for column in table.columns) for row in cells]
 
 

@@ -25,7 +25,7 @@ from workflows.plans.content.imports.lines import (
     comparable_text,
 )
 from workflows.plans.content.models import ContentChange
-from workflows.plans.content.objects.codec import read
+from workflows.plans.content.objects.codec import from_plain
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
 from workflows.plans.content.objects.name_matching import is_link_target
 from workflows.plans.content.objects.tree import Content, Item
@@ -45,7 +45,7 @@ class ManualEdits:
         self._log = Log(session, document_id)
         self._content = content
 
-    def of(self, uid: str) -> dict[str, str]:
+    def editors_by_cell(self, uid: str) -> dict[str, str]:
         """Return the cells of a project or indicator that were last edited by hand, with each editor's name."""
         return {cell: entry.by for cell, entry in self._last_writes(uid).items() if not entry.by_list}
 
@@ -89,10 +89,10 @@ class ManualEdits:
         return next((entry.by for entry in self._removed if entry.uid == uid), None)
 
     @cached_property
-    def former(self) -> Content:
+    def former_content(self) -> Content:
         """Renamed, moved or removed projects and renamed indicators, with their earlier names and places."""
         items: dict[str, Item[Body]] = {
-            entry.uid: Item(uid=entry.uid, body=read(Project, entry.old["body"]))
+            entry.uid: Item(uid=entry.uid, body=from_plain(Project, entry.old["body"]))
             for entry in self._removed
             if entry.old["kind"] == Kind.PROJECT and entry.uid not in self._content.items
         }
@@ -106,7 +106,7 @@ class ManualEdits:
                 isinstance(item.body, Indicator) and (item.parent is None or is_link_target(self._content, item))
             ):
                 old_value: Any = (
-                    entry.old if entry.field == "name" else tuple(read(Place, place) for place in entry.old)
+                    entry.old if entry.field == "name" else tuple(from_plain(Place, place) for place in entry.old)
                 )
                 items[entry.uid] = Item(uid=entry.uid, body=replace(item.body, **{entry.field: old_value}))
         return Content(self._content.frame, items.values())
@@ -127,7 +127,7 @@ def keep_manual_edits(
     if not protected:
         return outcome
     dropped = set(protected)
-    years = row.of_years(MONEY).values()
+    years = row.cells_by_year(MONEY).values()
     is_sum = row.cells.get(TOTAL) == sum(amount for amount in years if isinstance(amount, int))
     if (is_sum or TOTAL in edited) and any(name.startswith(f"{MONEY}.") for name in protected):
         dropped.add(TOTAL)

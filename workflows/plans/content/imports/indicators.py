@@ -26,9 +26,9 @@ from workflows.plans.content.imports.lines import (
 )
 from workflows.plans.content.imports.projects import place_name
 from workflows.plans.content.linking.issues import find_issue, placed_under_issue
-from workflows.plans.content.objects.codec import is_figure
+from workflows.plans.content.objects.codec import is_storable_number
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
-from workflows.plans.content.objects.name_matching import Surroundings, key_of
+from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher, matching_key
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Baseline, Kind, Link, Place, YearValue
 from workflows.plans.content.storage.working_copy import new_uid
@@ -48,53 +48,55 @@ def indicator_cells(indicator: Item[Indicator]) -> dict[str, Value]:
     }
 
 
-class IndicatorLines:
+class IndicatorRowMatcher:
     """Compares rows with a plan's indicators. An unknown indicator is added as background data."""
 
-    def __init__(self, content: Content, surroundings: Surroundings, confirmed: Collection[str] = ()) -> None:
+    def __init__(self, content: Content, area_matcher: OfficeAndAreaMatcher, confirmed: Collection[str] = ()) -> None:
         self._confirmed = confirmed
         self._frame = content.frame
-        self._surroundings = surroundings
+        self._area_matcher = area_matcher
         self._content = content
-        self._named: defaultdict[tuple[str, str], list[Item[Indicator]]] = defaultdict(list)
+        self._by_name_and_area: defaultdict[tuple[str, str], list[Item[Indicator]]] = defaultdict(list)
         for indicator in content.every(Indicator):
-            parent = content.above(indicator)
+            parent = content.parent_of(indicator)
             if parent is None or not isinstance(parent.body, Project | Activity):
-                self._named[key_of(indicator.body.name), self._place_key(indicator.body.place)].append(indicator)
+                self._by_name_and_area[matching_key(indicator.body.name), self._place_key(indicator.body.place)].append(
+                    indicator
+                )
 
-    def matching_projects(self, row: ListRow) -> list[Item[Indicator]]:
+    def matching_items(self, row: ListRow) -> list[Item[Indicator]]:
         """Return the indicators that have a row's name and area, unless their unit of measure differs."""
-        unit = key_of(row.text("unit"))
+        unit = matching_key(row.text("unit"))
         place, guess = self._place(row)
         confirmed_areas = [guess.meant] if guess and guess.key in self._confirmed else []
         named = (
             indicator
             for area in (*confirmed_areas, self._place_key(place))
-            for indicator in self._named[key_of(row.text("measure")), area]
+            for indicator in self._by_name_and_area[matching_key(row.text("measure")), area]
         )
         return [
             indicator
             for indicator in named
-            if not (unit and indicator.body.unit) or key_of(indicator.body.unit) == unit
+            if not (unit and indicator.body.unit) or matching_key(indicator.body.unit) == unit
         ]
 
-    def outcome(self, line: ListRow, existing: Item[Indicator] | None) -> RowOutcome:
+    def outcome(self, row: ListRow, existing: Item[Indicator] | None) -> RowOutcome:
         """Return a row's changes to an existing indicator, or the new indicator that it adds."""
         indicator = existing or Item(uid=new_uid(), body=Indicator())
         outcome = RowOutcome(indicator.uid, indicator_cells(existing) if existing else {})
         body = indicator.body
         for name in ("measure", "unit"):
-            if (text := line.text(name)) and comparable_text(text) != comparable_text(outcome.before.get(name)):
+            if (text := row.text(name)) and comparable_text(text) != comparable_text(outcome.before.get(name)):
                 body = replace(body, name=text) if name == "measure" else replace(body, unit=text)
                 outcome.changed.add(name)
-        if line.text("place"):
-            body = self._with_place(line, body, outcome)
+        if row.text("place"):
+            body = self._with_place(row, body, outcome)
         if body.place is not None and body.place.area is None:
             outcome.doubts.setdefault("place", (Doubt.KEPT_AS_TYPED, ""))
-        body = _with_values(line, body, outcome)
+        body = _with_values(row, body, outcome)
         if body.values != indicator.body.values:
             body = self._with_baseline(body, indicator.body)
-        outcome.items.append(self._with_issue(line, replace(indicator, body=body), outcome))
+        outcome.items.append(self._with_issue(row, replace(indicator, body=body), outcome))
         return outcome
 
     def _with_issue(self, row: ListRow, indicator: Item[Indicator], outcome: RowOutcome) -> Item[Body]:
@@ -125,19 +127,21 @@ class IndicatorLines:
         text = row.text("place")
         if not text or text == self._frame.unit:
             return None, None
-        if _AREA.fullmatch(text) and self._surroundings.areas.is_own(text if text.startswith("TH") else text[:2]):
+        if _AREA.fullmatch(text) and self._area_matcher.areas.covers_province(
+            text if text.startswith("TH") else text[:2]
+        ):
             return Place(area=text), None
         # Only the list reader sets `provisional`, and it leaves a place as text only if it is unsure.
         is_from_reader = row.provisional is not None
         place, doubt = (
-            (Place(text=text, area=row.area), Code.AREA_GUESSED) if is_from_reader else self._surroundings.place(text)
+            (Place(text=text, area=row.area), Code.AREA_GUESSED) if is_from_reader else self._area_matcher.place(text)
         )
         if doubt is Code.AREA_GUESSED and place.area:
             return Place(text=text), Guess("place", text, place.area, place.area)
         return place, None
 
     def _place_key(self, place: Place | None) -> str:
-        return self._frame.unit if place is None else place.area or key_of(place.text)
+        return self._frame.unit if place is None else place.area or matching_key(place.text)
 
     def _with_baseline(self, body: Indicator, before: Indicator) -> Indicator:
         """Use the last value before the plan's period as the baseline, unless somebody has set another."""
@@ -156,10 +160,10 @@ def _with_values(row: ListRow, body: Indicator, outcome: RowOutcome) -> Indicato
     years = {yearly.year: yearly for yearly in body.values}
     typed = body.typed
     for prefix in (VALUES, TARGETS):
-        for year, value in row.of_years(prefix).items():
+        for year, value in row.cells_by_year(prefix).items():
             name = f"{prefix}.{year}"
             old = years.get(year, YearValue(year=year))
-            figure = value.normalize() if isinstance(value, Decimal) and is_figure(value) else None
+            figure = value.normalize() if isinstance(value, Decimal) and is_storable_number(value) else None
             is_unreadable = figure is None and value is not None
             typed = outcome.keep_typed(typed, name, str(value) if is_unreadable else None)
             if is_unreadable:

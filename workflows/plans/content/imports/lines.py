@@ -17,9 +17,9 @@ from workflows.core.thai import canonical
 from workflows.imports.readers.findings import ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.model import Interpretation
 from workflows.imports.readers.sheets import normalize_full_width
-from workflows.plans.content.objects.codec import clean, plain
+from workflows.plans.content.objects.codec import clean_content_text, to_plain
 from workflows.plans.content.objects.kinds import Body
-from workflows.plans.content.objects.name_matching import key_of
+from workflows.plans.content.objects.name_matching import matching_key
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Typed
 
@@ -120,14 +120,14 @@ class ListRow:
 
     def text(self, name: str) -> str:
         """Return a cell as text, or an empty string if the row lacks it."""
-        return clean(str(self.cells.get(name) or "")).strip()
+        return clean_content_text(str(self.cells.get(name) or "")).strip()
 
     @property
-    def is_struck(self) -> bool:
+    def requests_removal(self) -> bool:
         """Whether the row asks for its object to be removed."""
         return self.text(REMOVE).casefold() in REMOVAL_WORDS
 
-    def of_years(self, name: str) -> dict[int, Value]:
+    def cells_by_year(self, name: str) -> dict[int, Value]:
         """Return the cells of a yearly field, by year."""
         return {int(key.partition(".")[2]): value for key, value in self.cells.items() if key.startswith(f"{name}.")}
 
@@ -154,7 +154,7 @@ class Guess:
     @property
     def key(self) -> str:
         """The guess's identifier in forms and commands. It ignores the name's spacing and numbering."""
-        return hashlib.sha256(f"{self.field} {key_of(self.typed)} {self.meant}".encode()).hexdigest()[:10]
+        return hashlib.sha256(f"{self.field} {matching_key(self.typed)} {self.meant}".encode()).hexdigest()[:10]
 
 
 @dataclass(slots=True)
@@ -180,7 +180,7 @@ class RowOutcome:
 
     def keep_typed(self, typed: tuple[Typed, ...], name: str, text: str | None) -> tuple[Typed, ...]:
         """Return an object's unparsed texts with one field's text replaced, or removed if `text` is empty."""
-        replacement = [Typed(field=name, text=clean(text))] if text else []
+        replacement = [Typed(field=name, text=clean_content_text(text))] if text else []
         if [entry for entry in typed if entry.field == name] == replacement:
             return typed
         self.changed.add(name)
@@ -189,4 +189,4 @@ class RowOutcome:
 
 def comparable_text(value: Value) -> str:
     """Normalise a cell's value so that a round trip through a spreadsheet does not change it."""
-    return "" if value is None else canonical(normalize_full_width(clean(str(plain(value)))))
+    return "" if value is None else canonical(normalize_full_width(clean_content_text(str(to_plain(value)))))

@@ -8,9 +8,9 @@ from difflib import SequenceMatcher
 from typing import Final
 
 from engine import fold
-from workflows.plans.content.document_reader.headings import title_of
-from workflows.plans.content.new_plan.dated_tables import rows_for
-from workflows.plans.content.objects.tree import Frame
+from workflows.plans.content.document_reader.headings import heading_without_number
+from workflows.plans.content.new_plan.dated_tables import read_applicable_rows
+from workflows.plans.content.objects.tree import PlanFrame
 
 _MIN_SIMILARITY: Final = 0.85
 _GENERIC_SUFFIX: Final = re.compile(
@@ -22,7 +22,7 @@ _SERIES_NUMBER: Final = re.compile(r"ที่\d|\D\d\d?$")
 
 def heading_key(heading: str) -> str:
     """Return a heading without its number, spaces and final punctuation."""
-    return fold(title_of(heading)).replace(" ", "").rstrip(".:")
+    return fold(heading_without_number(heading)).replace(" ", "").rstrip(".:")
 
 
 class NearHeadings:
@@ -31,9 +31,9 @@ class NearHeadings:
     All headings and titles here are in the form that `heading_key` returns.
     """
 
-    def __init__(self, frame: Frame, headings: Collection[str]) -> None:
+    def __init__(self, frame: PlanFrame, headings: Collection[str]) -> None:
         self._wordings: dict[str, list[str]] = {}
-        for row in rows_for("chapters.csv", frame, level=frame.level):
+        for row in read_applicable_rows("chapters.csv", frame, level=frame.level):
             title = heading_key(row["title"])
             if not any(heading.startswith(title) and not _SERIES_NUMBER.search(heading) for heading in headings):
                 # The column `also` lists alternative wordings.

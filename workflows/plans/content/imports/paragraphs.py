@@ -21,7 +21,7 @@ from workflows.core.thai import canonical
 from workflows.imports.readers.formats.docx.passages import Passage
 from workflows.plans.content.document_reader.blocks import chapter_blocks
 from workflows.plans.content.document_reader.mentions import Label, renumbered
-from workflows.plans.content.objects.codec import encoded, plain, read
+from workflows.plans.content.objects.codec import dump_bytes, from_plain, to_plain
 from workflows.plans.content.objects.merging import by_id, merged_order
 
 
@@ -32,10 +32,10 @@ class RewrittenText:
     blocks: tuple[Block, ...]
     added: Sequence[Block] = ()
     replaced: Sequence[Block] = ()
-    typed: Sequence[Block] = ()  # manual edits that the document lacks; replaced only on request
+    manual_edits: Sequence[Block] = ()  # manual edits that the document lacks; replaced only on request
 
 
-def blocks_of(passages: Sequence[Passage], captions: Mapping[Label, Caption] | None = None) -> list[Block]:
+def blocks_from_passages(passages: Sequence[Passage], captions: Mapping[Label, Caption] | None = None) -> list[Block]:
     """Convert passages to chapter blocks. Mentions of the labels in `captions` get the plan's numbers."""
     blocks = (block for block in chapter_blocks(passages) if block.kind is not BlockKind.LIVE)
     return with_ids(
@@ -47,7 +47,7 @@ def with_ids(blocks: Iterable[Block]) -> list[Block]:
     """Give imported blocks IDs derived from their content, so that later edits can be detected."""
     identified: list[Block] = []
     occurrences: Counter[str] = Counter()
-    for block in (read(Block, plain(original)) for original in blocks):
+    for block in (from_plain(Block, to_plain(original)) for original in blocks):
         content_hash = _content_hash(block)
         occurrences[content_hash] += 1
         identified.append(block if block.live else replace(block, id=f"{content_hash}-{occurrences[content_hash]}"))
@@ -73,10 +73,12 @@ def merge_paragraphs(present: Sequence[Block], new: Sequence[Block], *, override
             imported.setdefault(block.id, block)
     merged = imported if overrides else imported | manual_edits
     order = merged_order((), [key for key in existing if key in merged], list(imported))
-    return with_blocks(present, tuple(merged[key] for key in order), list(manual_edits.values()))
+    return describe_rewrite(present, tuple(merged[key] for key in order), list(manual_edits.values()))
 
 
-def with_blocks(present: Sequence[Block], blocks: tuple[Block, ...], manual_edits: Sequence[Block]) -> RewrittenText:
+def describe_rewrite(
+    present: Sequence[Block], blocks: tuple[Block, ...], manual_edits: Sequence[Block]
+) -> RewrittenText:
     """Describe the change from `present` to `blocks`. If nothing else differs, empty paragraphs are kept."""
     old_blocks = non_empty_blocks(present)
     new_blocks = by_id(blocks)
@@ -84,7 +86,7 @@ def with_blocks(present: Sequence[Block], blocks: tuple[Block, ...], manual_edit
         tuple(present) if blocks == tuple(old_blocks.values()) else blocks,
         added=[block for block in blocks if old_blocks.get(block.id) != block],
         replaced=[block for key, block in old_blocks.items() if new_blocks.get(key) != block],
-        typed=manual_edits,
+        manual_edits=manual_edits,
     )
 
 
@@ -111,5 +113,5 @@ def _content_hash(block: Block) -> str:
     if block == Block(id=block.id, kind=block.kind, runs=runs):
         serialized = orjson.dumps((str(block.kind), [(run.text, run.bold, run.italic) for run in runs]))
     else:
-        serialized = encoded(plain(replace(block, id="")))
+        serialized = dump_bytes(to_plain(replace(block, id="")))
     return hashlib.sha256(serialized).hexdigest()[:12]

@@ -17,9 +17,14 @@ from itertools import islice
 from typing import Any, Final, Protocol, cast
 
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
-from workflows.plans.content.imports.activities import ActivityLines, activity_cells, other_lines, remainders
+from workflows.plans.content.imports.activities import (
+    ActivityRowMatcher,
+    activity_cells,
+    non_activity_rows,
+    unallocated_budgets,
+)
 from workflows.plans.content.imports.edits import ManualEdits, keep_manual_edits
-from workflows.plans.content.imports.indicators import IndicatorLines, indicator_cells
+from workflows.plans.content.imports.indicators import IndicatorRowMatcher, indicator_cells
 from workflows.plans.content.imports.lines import (
     REMOVE,
     SKIPPING_DOUBTS,
@@ -34,15 +39,15 @@ from workflows.plans.content.imports.lines import (
     Value,
     comparable_text,
 )
-from workflows.plans.content.imports.projects import ProjectLines, place_name, project_cells
+from workflows.plans.content.imports.projects import ProjectRowMatcher, place_name, project_cells
 from workflows.plans.content.imports.row_stamps import (
     changed_since,
     conflicting_years,
-    is_as_stamped,
+    matches_stamp,
     refresh_unedited_cells,
 )
 from workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
-from workflows.plans.content.objects.name_matching import Surroundings
+from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.ownership.office_shares import OfficeShare
@@ -74,7 +79,7 @@ class ProposedCell:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class ProposedLine:
+class ProposedRow:
     """The proposed result for one row. `uid` is None if the row is skipped."""
 
     kind: ListKind
@@ -94,7 +99,7 @@ class ProposedLine:
 class ListImportProposal:
     """The changes that importing a list would make. Objects that the list does not name are unchanged."""
 
-    lines: Sequence[ProposedLine]
+    lines: Sequence[ProposedRow]
     findings: Sequence[ReaderFinding]  # reported by the list reader
     items: Sequence[Item[Body]]  # new and changed objects, parents first
     after: Content
@@ -104,9 +109,9 @@ class ListImportProposal:
     # the keys of the guessed matches that the user confirmed
     confirmed: Collection[str] = ()
 
-    def guesses(self) -> list[tuple[Guess, list[ProposedLine]]]:
+    def guesses(self) -> list[tuple[Guess, list[ProposedRow]]]:
         """Return each guess once with its rows, the most frequent guess first."""
-        rows_by_guess: dict[str, tuple[Guess, list[ProposedLine]]] = {}
+        rows_by_guess: dict[str, tuple[Guess, list[ProposedRow]]] = {}
         for row in self.lines:
             for key, guess in {row_guess.key: row_guess for row_guess in row.guesses}.items():
                 rows_by_guess.setdefault(key, (guess, []))[1].append(row)
@@ -119,17 +124,17 @@ class ListImportProposal:
 
 
 class _RowMatcher(Protocol):
-    """Matches rows of one kind to objects (`matching_projects`) and calculates their changes (`outcome`)."""
+    """Matches rows of one kind to objects (`matching_items`) and calculates their changes (`outcome`)."""
 
-    def matching_projects(self, row: ListRow) -> Sequence[Item[Any]]: ...
+    def matching_items(self, row: ListRow) -> Sequence[Item[Any]]: ...
 
-    def outcome(self, line: ListRow, existing: Item[Any] | None) -> RowOutcome: ...
+    def outcome(self, row: ListRow, existing: Item[Any] | None) -> RowOutcome: ...
 
 
-def propose(
+def propose_list_import(
     content: Content,
-    listed: ParsedList,
-    around: Surroundings,
+    parsed_list: ParsedList,
+    office_and_area_matcher: OfficeAndAreaMatcher,
     *,
     without: Collection[RowLocation] = (),
     share: OfficeShare | None = None,
@@ -141,29 +146,35 @@ def propose(
     Rows in `without` are skipped, but no other row can match their objects. Manual edits and conflicting cells are
     kept, except in the rows in `overriding`.
     """
-    content = share.to_choose_from(content) if share else content
+    content = share.visible_content(content) if share else content
     propose_other_rows = partial(
         _propose_projects_and_indicators,
-        around=around,
+        office_and_area_matcher=office_and_area_matcher,
         without=without,
         share=share,
         edits=edits,
         overriding=overriding,
     )
-    if all(row.kind is not ListKind.ACTIVITIES for row in listed.lines):
-        return propose_other_rows(content, listed)
+    if all(row.kind is not ListKind.ACTIVITIES for row in parsed_list.lines):
+        return propose_other_rows(content, parsed_list)
     # Activities come first, so that project rows are compared with the new sums. Those of new projects come last.
     propose_activities = partial(
-        _propose_activities, listed=listed, around=around, without=without, overriding=overriding
+        _propose_activities,
+        parsed_list=parsed_list,
+        office_and_area_matcher=office_and_area_matcher,
+        without=without,
+        overriding=overriding,
     )
     first_pass = propose_activities(content, None)
-    main_pass = propose_other_rows(first_pass.after, replace(listed, lines=list(other_lines(listed.lines))))
+    main_pass = propose_other_rows(
+        first_pass.after, replace(parsed_list, lines=list(non_activity_rows(parsed_list.lines)))
+    )
     # A new project's row puts its whole budget into one activity. The listed activities are deducted from it.
     budgets = {
         activity.uid: activity for activity in main_pass.after.every(Activity) if activity.parent not in content.items
     }
     last_pass = propose_activities(_content_after(main_pass.after, (), budgets), {row.at for row in first_pass.lines})
-    remaining_budgets = list(remainders(budgets.values(), last_pass.after))
+    remaining_budgets = list(unallocated_budgets(budgets.values(), last_pass.after))
     items = {
         item.uid: item for step in (first_pass, main_pass, last_pass) for item in step.items if item.uid not in budgets
     }
@@ -171,7 +182,7 @@ def propose(
     lines |= {row.at: _explain_activity_conflicts(row, content) for row in main_pass.lines}
     return replace(
         main_pass,
-        lines=[lines[row.at] for row in listed.lines if row.at in lines],
+        lines=[lines[row.at] for row in parsed_list.lines if row.at in lines],
         items=[*items.values(), *remaining_budgets],
         after=_content_after(last_pass.after, remaining_budgets, ()),
         removed=[*first_pass.removed, *main_pass.removed, *last_pass.removed],
@@ -182,21 +193,24 @@ def _propose_activities(
     content: Content,
     done: Collection[RowLocation] | None,
     *,
-    listed: ParsedList,
-    around: Surroundings,
+    parsed_list: ParsedList,
+    office_and_area_matcher: OfficeAndAreaMatcher,
     without: Collection[RowLocation],
     overriding: Collection[RowLocation],
 ) -> ListImportProposal:
     """Propose the activity rows of existing projects or, once some are `done`, all the others."""
-    rows_by_uid = _rows_by_uid(content, listed.lines)
+    rows_by_uid = _rows_by_uid(content, parsed_list.lines)
     claimed = set[str]()
-    matcher = ActivityLines(
-        content, ProjectLines(content, around, listed.confirmed), listed.lines, [*rows_by_uid.values()]
+    matcher = ActivityRowMatcher(
+        content,
+        ProjectRowMatcher(content, office_and_area_matcher, parsed_list.confirmed),
+        parsed_list.lines,
+        [*rows_by_uid.values()],
     )
     lines = []
     items = list[Item[Body]]()
     removed = []
-    for source_row in (row for row in listed.lines if row.kind is ListKind.ACTIVITIES and row.at not in without):
+    for source_row in (row for row in parsed_list.lines if row.kind is ListKind.ACTIVITIES and row.at not in without):
         is_for_other_pass = matcher.is_of_new_project(source_row) if done is None else source_row.at in done
         if is_for_other_pass:
             continue
@@ -209,14 +223,14 @@ def _propose_activities(
         items += [item for item in outcome.items if item != content.items.get(item.uid)]
         if outcome.removes:
             removed.append(outcome.uid)
-        lines.append(_build_proposed_line(row, outcome, (), is_new=outcome.uid not in content.items))
+        lines.append(_build_proposed_row(row, outcome, (), is_new=outcome.uid not in content.items))
     after = _content_after(content, items, removed)
     return ListImportProposal(
         lines=lines, findings=(), items=items, after=after, meant=(), missing_kinds=(), removed=removed
     )
 
 
-def _explain_activity_conflicts(row: ProposedLine, before: Content) -> ProposedLine:
+def _explain_activity_conflicts(row: ProposedRow, before: Content) -> ProposedRow:
     """Name the activity sheet as the cause where it, and not a colleague, has changed a conflicting cell."""
     if row.kind is not ListKind.PROJECTS or row.state is not ImportOutcomeState.CONFLICT:
         return row
@@ -228,7 +242,7 @@ def _explain_activity_conflicts(row: ProposedLine, before: Content) -> ProposedL
 
 
 def _content_after(content: Content, items: Iterable[Item[Body]], removed: Iterable[str]) -> Content:
-    removed_uids = {item.uid for uid in removed for item in content.within(uid)}
+    removed_uids = {item.uid for uid in removed for item in content.subtree(uid)}
     merged = {**content.items, **{item.uid: item for item in items}}
     return Content(content.frame, (item for uid, item in merged.items() if uid not in removed_uids))
 
@@ -237,24 +251,24 @@ def _propose_projects_and_indicators(
     content: Content,
     parsed_list: ParsedList,
     *,
-    around: Surroundings,
+    office_and_area_matcher: OfficeAndAreaMatcher,
     without: Collection[RowLocation],
     share: OfficeShare | None,
     edits: ManualEdits | None,
     overriding: Collection[RowLocation],
 ) -> ListImportProposal:
-    projects = ProjectLines(content, around, parsed_list.confirmed)
+    projects = ProjectRowMatcher(content, office_and_area_matcher, parsed_list.confirmed)
     former_name_matchers: dict[ListKind, _RowMatcher] = (
         {
-            ListKind.PROJECTS: ProjectLines(edits.former, around),
-            ListKind.INDICATORS: IndicatorLines(edits.former, around),
+            ListKind.PROJECTS: ProjectRowMatcher(edits.former_content, office_and_area_matcher),
+            ListKind.INDICATORS: IndicatorRowMatcher(edits.former_content, office_and_area_matcher),
         }
         if edits
         else {}
     )
     matchers: dict[ListKind, _RowMatcher] = {
         ListKind.PROJECTS: projects,
-        ListKind.INDICATORS: IndicatorLines(content, around, parsed_list.confirmed),
+        ListKind.INDICATORS: IndicatorRowMatcher(content, office_and_area_matcher, parsed_list.confirmed),
     }
     findings_by_row: defaultdict[RowLocation | None, list[ReaderFinding]] = defaultdict(list)
     for finding in parsed_list.findings:
@@ -262,7 +276,7 @@ def _propose_projects_and_indicators(
     rows_by_uid = _rows_by_uid(content, parsed_list.lines)
     claimed: set[str] = set()
     referenced_uids: set[str] = set()
-    lines: list[ProposedLine] = []
+    lines: list[ProposedRow] = []
     items: dict[str, Item[Body]] = {}
     outcomes: list[tuple[ListRow, RowOutcome]] = []
 
@@ -272,7 +286,7 @@ def _propose_projects_and_indicators(
             shifted = edits.shifted_years(row, outcome)
             if row.at not in overriding:
                 recalculate = partial(matchers[row.kind].outcome, existing=content.items[outcome.uid])
-                outcome = keep_manual_edits(row, outcome, edits.of(outcome.uid), recalculate)
+                outcome = keep_manual_edits(row, outcome, edits.editors_by_cell(outcome.uid), recalculate)
             outcome.doubts |= dict.fromkeys(shifted, (Doubt.OTHER_YEAR, ""))
         return restrict_to_share(outcome, share, content, name=NAME_CELLS[row.kind]) if share else outcome
 
@@ -287,7 +301,7 @@ def _propose_projects_and_indicators(
         if edits and not row.uid and _adds_object(outcome, content):
             former_uids = [
                 item.uid
-                for item in former_name_matchers[row.kind].matching_projects(row)
+                for item in former_name_matchers[row.kind].matching_items(row)
                 if item.uid not in claimed and item.uid not in rows_by_uid
             ]
             outcome = (
@@ -303,7 +317,7 @@ def _propose_projects_and_indicators(
         candidates = (
             [item for item in projects.namesakes(row) if item.uid not in claimed][:_MAX_CANDIDATES] if is_new else []
         )
-        renamed = list(islice(projects.renamed(row, claimed), _MAX_RENAME_SUGGESTIONS)) if is_new else []
+        renamed = list(islice(projects.rename_candidates(row, claimed), _MAX_RENAME_SUGGESTIONS)) if is_new else []
         candidates = [*renamed, *(item for item in candidates if item not in renamed)]
         outcome, same_as = _resolve_namesakes(candidates, row, first_outcome, projects, is_renamed=bool(renamed))
         outcome = restrict_outcome(row, outcome) if same_as else outcome
@@ -311,7 +325,7 @@ def _propose_projects_and_indicators(
         if row.at in without:
             continue
         items |= {item.uid: item for item in outcome.items if item != content.items.get(item.uid)}
-        proposed = _build_proposed_line(row, outcome, findings_by_row[row.at], is_new=outcome.uid not in content.items)
+        proposed = _build_proposed_row(row, outcome, findings_by_row[row.at], is_new=outcome.uid not in content.items)
         lines.append(
             replace(proposed, namesakes=candidates, is_renamed=bool(renamed), same_as=same_as)
             if candidates
@@ -319,7 +333,7 @@ def _propose_projects_and_indicators(
         )
     removed = [outcome.uid for row, outcome in outcomes if outcome.removes and row.at not in without]
     after = _content_after(content, items.values(), removed)
-    lacking = [kind for kind in projects.lacking if any(row.text(kind) for row, _outcome in outcomes)]
+    lacking = [kind for kind in projects.missing_kinds if any(row.text(kind) for row, _outcome in outcomes)]
     return ListImportProposal(
         lines=lines,
         findings=parsed_list.findings,
@@ -332,7 +346,7 @@ def _propose_projects_and_indicators(
     )
 
 
-def field_of(finding: ReaderFinding, kind: ListKind) -> str:
+def cell_of_finding(finding: ReaderFinding, kind: ListKind) -> str:
     """Return the cell that a finding of the reader is about."""
     return finding.field or (TOTAL if finding.code in _CODES_ABOUT_TOTAL else NAME_CELLS[kind])
 
@@ -362,7 +376,7 @@ def _outcome_by_name(
     if row.text(REMOVE):
         return RowOutcome("", doubts={REMOVE: (Doubt.NO_REMOVAL, "")})
     candidates = [
-        item for item in matcher.matching_projects(row) if item.uid not in claimed and item.uid not in owned_uids
+        item for item in matcher.matching_items(row) if item.uid not in claimed and item.uid not in owned_uids
     ]
     outcomes = []
     for existing in candidates[:_MAX_CANDIDATES]:
@@ -394,7 +408,12 @@ def _outcome_by_former_name(
 
 
 def _resolve_namesakes(
-    namesakes: Sequence[Item[Project]], row: ListRow, as_new: RowOutcome, projects: ProjectLines, *, is_renamed: bool
+    namesakes: Sequence[Item[Project]],
+    row: ListRow,
+    as_new: RowOutcome,
+    projects: ProjectRowMatcher,
+    *,
+    is_renamed: bool,
 ) -> tuple[RowOutcome, str | None]:
     """Return the outcome of a row that seems new, and the namesake that the user matched it to.
 
@@ -419,7 +438,7 @@ def _outcome_by_uid(
     If the plan has changed one of those cells too, the row is skipped and both values are reported.
     """
     existing: Item[Any] | None = content.items.get(row.uid or "")
-    if existing is None and row.is_struck:
+    if existing is None and row.requests_removal:
         return row, RowOutcome("")
     if existing is None or existing.body.kind is not _KINDS[row.kind]:
         return row, RowOutcome("", doubts={NAME_CELLS[row.kind]: (Doubt.GONE, "")})
@@ -432,12 +451,12 @@ def _outcome_by_uid(
     row = replace(row, cells={**row.cells, **{entry.field: entry.text for entry in unchanged_texts}})
     cells_of = project_cells if row.kind is ListKind.PROJECTS else activity_cells
     current_cells = indicator_cells(existing) if row.kind is ListKind.INDICATORS else cells_of(content, existing)
-    if is_as_stamped(row.cells, row.stamp):
+    if matches_stamp(row.cells, row.stamp):
         return row, RowOutcome(existing.uid, current_cells)
     if row.text(REMOVE):
-        may_remove = overrides or is_as_stamped(current_cells, row.stamp)
+        may_remove = overrides or matches_stamp(current_cells, row.stamp)
         doubt: Doubt | None = None
-        if not row.is_struck:
+        if not row.requests_removal:
             doubt = Doubt.NO_REMOVAL
         elif not may_remove:
             doubt = Doubt.CONFLICT
@@ -458,11 +477,11 @@ def _outcome_by_uid(
     return row, RowOutcome(existing.uid, outcome.before, doubts=dict.fromkeys(sorted(differing), (Doubt.CONFLICT, "")))
 
 
-def _build_proposed_line(
+def _build_proposed_row(
     row: ListRow, outcome: RowOutcome, findings: Sequence[ReaderFinding], *, is_new: bool
-) -> ProposedLine:
+) -> ProposedRow:
     name = NAME_CELLS[row.kind]
-    flagged_fields = {field_of(finding, row.kind) for finding in findings if finding.code is not Code.JOINED}
+    flagged_fields = {cell_of_finding(finding, row.kind) for finding in findings if finding.code is not Code.JOINED}
     is_skipped = not outcome.items and bool(outcome.doubts)
     cells = []
     for field in dict.fromkeys((*row.cells, *outcome.doubts)):
@@ -479,7 +498,7 @@ def _build_proposed_line(
             state = ImportOutcomeState.UNCHANGED
         if comparable_text(old) or comparable_text(new) or doubt or field in flagged_fields:
             cells.append(ProposedCell(field=field, state=state, old=old, new=new, doubt=doubt, taken_for=doubt_detail))
-    return ProposedLine(
+    return ProposedRow(
         kind=row.kind,
         at=row.at,
         name=row.text(name),
@@ -487,7 +506,7 @@ def _build_proposed_line(
         state=_row_state(outcome, cells, is_new=is_new, is_skipped=is_skipped),
         cells=cells,
         guesses=outcome.guesses,
-        is_struck=row.is_struck,
+        is_struck=row.requests_removal,
     )
 
 
@@ -522,15 +541,15 @@ def restrict_to_share(outcome: RowOutcome, share: OfficeShare, content: Content,
     if project is None:
         if existing is not None or not outcome.items:
             return outcome
-        if share.home is None:
+        if share.default_parent is None:
             return refused
-        return replace(outcome, items=[replace(item, parent=share.home.uid) for item in outcome.items])
-    if "set" in outcome.changed and project.parent not in share.within:
+        return replace(outcome, items=[replace(item, parent=share.default_parent.uid) for item in outcome.items])
+    if "set" in outcome.changed and project.parent not in share.subtree_uids:
         project = replace(project, parent=existing.parent if existing else None)
         outcome.items = [item for item in outcome.items if not isinstance(item.body, ProjectSet)]
         outcome.changed.remove("set")
         outcome.doubts["set"] = (Doubt.OTHER_SET, "")
-    if share.is_of_another(project):
+    if share.belongs_to_other_office(project):
         return RowOutcome("", doubts={"unit": (Doubt.NOT_YOURS, "")})
     outcome.items = [project if item.uid == project.uid else item for item in outcome.items]
     return outcome

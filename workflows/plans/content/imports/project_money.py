@@ -52,7 +52,7 @@ def with_money(
     requests = _requested_amounts(*(activity_item.body for activity_item in activities))
     source = row.text(SOURCE) or str(outcome.before.get(SOURCE) or "")
     expense = next((request.expense for request in requests), "")
-    for year, value in row.of_years(MONEY).items():
+    for year, value in row.cells_by_year(MONEY).items():
         cell_name = f"{MONEY}.{year}"
         year_requests = [request for request in requests if request.year == year]
         project = replace(
@@ -99,7 +99,7 @@ def _with_total(row: ListRow, project: Project, requests: Sequence[Money], outco
     typed = outcome.keep_typed(project.typed, TOTAL, _flag_invalid_amount(total, TOTAL, outcome))
     if not isinstance(total, int) or TOTAL in outcome.doubts:
         return replace(project, typed=typed)
-    row_sum = sum(value for value in row.of_years(MONEY).values() if isinstance(value, int))
+    row_sum = sum(value for value in row.cells_by_year(MONEY).values() if isinstance(value, int))
     stated = None if total != project.stated_total and total in (row_sum, _sum_satang(requests)) else total
     if stated != project.stated_total or (outcome.changed and total != outcome.before.get(TOTAL)):
         outcome.changed.add(TOTAL)

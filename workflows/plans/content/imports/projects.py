@@ -19,12 +19,12 @@ from workflows.imports.readers.findings import Code
 from workflows.plans.content.imports.lines import MONEY, Doubt, Guess, ListRow, RowOutcome, Value, comparable_text
 from workflows.plans.content.imports.project_money import money_cells, with_money
 from workflows.plans.content.objects.kinds import BODIES, Activity, Project, ProjectSet
-from workflows.plans.content.objects.name_matching import NameIndex, Surroundings, is_link_target, key_of
+from workflows.plans.content.objects.name_matching import NameIndex, OfficeAndAreaMatcher, is_link_target, matching_key
 from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.unmatched_names import objects_for
+from workflows.plans.content.objects.unmatched_names import link_targets_for
 from workflows.plans.content.objects.values import Kind, Link, Part, Party, Place
-from workflows.plans.content.project_reader.duplicates import asked_by_year
-from workflows.plans.content.project_reader.headings import BRIEF, POINT
+from workflows.plans.content.project_reader.duplicates import comparable_yearly_amounts
+from workflows.plans.content.project_reader.headings import BRIEF_FIELDS, POINT
 from workflows.plans.content.projects.coordinates import format_coordinates, read_point
 from workflows.plans.content.similarity.similar_names import (
     extract_trigrams,
@@ -49,7 +49,7 @@ _MAX_CELL_LENGTH: Final = 32_000
 def project_cells(content: Content, project: Item[Project]) -> dict[str, Value]:
     """Return the cells of a project's row. Several names in one cell are separated by line breaks."""
     body = project.body
-    parent = content.above(project)
+    parent = content.parent_of(project)
     links = {
         str(kind): "\n".join(_link_name(content, link) for link in body.links if link.kind is kind)
         for kind in _LINK_KINDS
@@ -60,7 +60,7 @@ def project_cells(content: Content, project: Item[Project]) -> dict[str, Value]:
         **links,
         "unit": "\n".join(_party_name(party) for party in body.parties if party.part is Part.LEADS),
         "place": "\n".join(map(place_name, body.places)),
-        **{name: text for name in BRIEF if len(text := getattr(body, name)) <= _MAX_CELL_LENGTH},
+        **{name: text for name in BRIEF_FIELDS if len(text := getattr(body, name)) <= _MAX_CELL_LENGTH},
         **money_cells(body, content.parts(project.uid, Activity)),
     }
 
@@ -70,17 +70,21 @@ def place_name(place: Place) -> str:
     return place.text or place.area or ""
 
 
-class ProjectLines:
+class ProjectRowMatcher:
     """Matches imported rows to the projects of a plan and calculates what each row changes."""
 
-    def __init__(self, content: Content, surroundings: Surroundings, confirmed: Collection[str] = ()) -> None:
+    def __init__(
+        self, content: Content, office_and_area_matcher: OfficeAndAreaMatcher, confirmed: Collection[str] = ()
+    ) -> None:
         self._content = content
         self._confirmed = confirmed
-        self._surroundings = surroundings
-        self._sets = {key_of(project_set.body.name): project_set for project_set in reversed(content.every(ProjectSet))}
+        self._offices_and_areas = office_and_area_matcher
+        self._sets = {
+            matching_key(project_set.body.name): project_set for project_set in reversed(content.every(ProjectSet))
+        }
         self._projects_by_name: defaultdict[str, list[Item[Project]]] = defaultdict(list)
         for project in content.every(Project):
-            self._projects_by_name[key_of(project.body.name)].append(project)
+            self._projects_by_name[matching_key(project.body.name)].append(project)
         self._names = {
             kind: NameIndex(
                 [
@@ -91,10 +95,12 @@ class ProjectLines:
             )
             for kind in _LINK_KINDS
         }
-        self.lacking = [kind for kind in _LINK_KINDS if kind is not Kind.INDICATOR and not objects_for(content, kind)]
+        self.missing_kinds = [
+            kind for kind in _LINK_KINDS if kind is not Kind.INDICATOR and not link_targets_for(content, kind)
+        ]
         """The kinds of object that the plan lacks. No name of such a kind can match, so rows are not flagged for it."""
         links = (link for project in content.every(Project) for link in project.body.links)
-        self._guidelines = {key_of(link.typed) for link in links if link.kind is Kind.GUIDELINE and link.uid}
+        self._guidelines = {matching_key(link.typed) for link in links if link.kind is Kind.GUIDELINE and link.uid}
 
     def reclassify_programme(self, row: ListRow) -> ListRow:
         """Return the row with its programme cell moved to the guideline cell if it names a guideline.
@@ -105,12 +111,12 @@ class ProjectLines:
         if not text or Kind.GUIDELINE in row.cells or self._names[Kind.PROGRAMME].find(text)[0] is not None:
             return row
         guideline, is_guessed = self._names[Kind.GUIDELINE].find(text)
-        if key_of(text) not in self._guidelines and (guideline is None or is_guessed):
+        if matching_key(text) not in self._guidelines and (guideline is None or is_guessed):
             return row
         cells = {str(Kind.GUIDELINE) if name == Kind.PROGRAMME else name: value for name, value in row.cells.items()}
         return replace(row, cells=cells)
 
-    def matching_projects(self, row: ListRow) -> list[Item[Project]]:
+    def matching_items(self, row: ListRow) -> list[Item[Project]]:
         """Return the projects with a row's name and place.
 
         The same name in another place is a different project. If no place matches, a project matches when it or the row
@@ -118,14 +124,16 @@ class ProjectLines:
         """
         place = row.text("place")
         spellings = self._spellings(row)
-        candidates = [(project, _place_key(project)) for project in self._projects_by_name[key_of(row.text("name"))]]
+        candidates = [
+            (project, _place_key(project)) for project in self._projects_by_name[matching_key(row.text("name"))]
+        ]
         in_same_place = [project for project, place_key in candidates if place_key in spellings]
         return in_same_place or [project for project, place_key in candidates if not (place_key and place)]
 
     def namesakes(self, row: ListRow) -> list[Item[Project]]:
         """Return the projects with a row's name in any place, unless a different office leads them."""
-        projects = self._projects_by_name[key_of(row.text("name"))]
-        office = self._surroundings.office(row.text("unit")) if projects and row.text("unit") else None
+        projects = self._projects_by_name[matching_key(row.text("name"))]
+        office = self._offices_and_areas.office(row.text("unit")) if projects and row.text("unit") else None
         leads = (
             {party.unit for party in project.body.parties if party.part is Part.LEADS and party.unit}
             for project in projects
@@ -136,14 +144,14 @@ class ProjectLines:
             if not (office and lead_offices) or office in lead_offices
         ]
 
-    def renamed(self, row: ListRow, excluded_uids: Collection[str]) -> Iterator[Item[Project]]:
+    def rename_candidates(self, row: ListRow, excluded_uids: Collection[str]) -> Iterator[Item[Project]]:
         """Yield the projects that a row may have renamed.
 
         These have the row's place and office, and either a similar name or the same amounts in several years.
 
         Without a place, a similar name counts only together with the same money.
         """
-        money = asked_by_year(row.of_years(MONEY))
+        money = comparable_yearly_amounts(row.cells_by_year(MONEY))
         name = row.text("name")
         for place in sorted(spelling for spelling in self._spellings(row) if spelling in self._traits_by_place):
             name_bits = trigram_bitmap(extract_trigrams(name))
@@ -172,7 +180,7 @@ class ProjectLines:
         index: dict[Hashable, list[_Traits]] = {}
         for project in self._content.every(Project):
             area = next((location.area for location in project.body.places), None)
-            money = asked_by_year(self._content.money(project.uid))
+            money = comparable_yearly_amounts(self._content.money(project.uid))
             place = _place_key(project)
             traits = (project, area, money, trigram_bitmap(extract_trigrams(project.body.name)))
             for key in (place, (place, money)):
@@ -181,31 +189,38 @@ class ProjectLines:
 
     def _spellings(self, row: ListRow) -> set[str]:
         """Return the matching keys of a row's place, as typed and as the register spells it."""
-        return {key_of(row.text("place")), key_of(self._surroundings.spelt(row.text("place")))}
+        return {
+            matching_key(row.text("place")),
+            matching_key(self._offices_and_areas.correct_spelling(row.text("place"))),
+        }
 
-    def outcome(self, line: ListRow, existing: Item[Project] | None) -> RowOutcome:
+    def outcome(self, row: ListRow, existing: Item[Project] | None) -> RowOutcome:
         """Return the changes that a row makes to an existing project, or the new project that it creates."""
         project = existing or Item(uid=new_uid(), body=Project())
         outcome = RowOutcome(project.uid, project_cells(self._content, existing) if existing else {})
         body = project.body
         parent = project.parent
-        if (set_name := line.text("set")) and key_of(set_name) != key_of(str(outcome.before.get("set") or "")):
-            project_set = self._sets.setdefault(key_of(set_name), Item(uid=new_uid(), body=ProjectSet(name=set_name)))
+        if (set_name := row.text("set")) and matching_key(set_name) != matching_key(
+            str(outcome.before.get("set") or "")
+        ):
+            project_set = self._sets.setdefault(
+                matching_key(set_name), Item(uid=new_uid(), body=ProjectSet(name=set_name))
+            )
             parent = project_set.uid
             outcome.items.append(project_set)
             outcome.changed.add("set")
-        for field_name in ("name", *BRIEF):
-            if line.text(field_name) and comparable_text(line.text(field_name)) != comparable_text(
+        for field_name in ("name", *BRIEF_FIELDS):
+            if row.text(field_name) and comparable_text(row.text(field_name)) != comparable_text(
                 getattr(body, field_name)
             ):
-                changes: dict[str, Any] = {field_name: line.text(field_name)}
+                changes: dict[str, Any] = {field_name: row.text(field_name)}
                 body = replace(body, **changes)
                 outcome.changed.add(field_name)
         for kind in _LINK_KINDS:
-            body = self._with_links(line, kind, body, outcome)
-        body = _with_point(line, self.with_office_and_place(line, body, outcome), outcome)
+            body = self._with_links(row, kind, body, outcome)
+        body = _with_point(row, self.with_office_and_place(row, body, outcome), outcome)
         activities = self._content.parts(project.uid, Activity)
-        body, activity = with_money(line, body, activities, outcome)
+        body, activity = with_money(row, body, activities, outcome)
         outcome.items.append(replace(project, body=body, parent=parent))
         if len(activities) == 1:
             outcome.items.append(replace(activities[0], body=activity))
@@ -229,7 +244,7 @@ class ProjectLines:
                 target, is_guessed = self._names[Kind.GUIDELINE].find(typed)
             if target is None:
                 # an unmatched indicator belongs to the project
-                if kind is not Kind.INDICATOR and kind not in self.lacking:
+                if kind is not Kind.INDICATOR and kind not in self.missing_kinds:
                     outcome.doubts[kind] = (Doubt.KEPT_AS_TYPED, "")
                 return existing or Link(kind=kind, typed=typed)
             same_link = next((link for link in old_links if link.uid == target.uid), None)
@@ -259,7 +274,9 @@ class ProjectLines:
 
         def resolve_party(typed: str, existing: Party | None) -> Party:
             resolved = (
-                existing if existing and existing.unit else Party(name=typed, unit=self._surroundings.office(typed))
+                existing
+                if existing and existing.unit
+                else Party(name=typed, unit=self._offices_and_areas.office(typed))
             )
             if resolved.unit is None:
                 outcome.doubts["unit"] = (Doubt.KEPT_AS_TYPED, "")
@@ -277,8 +294,8 @@ class ProjectLines:
         def resolve_place(typed: str, existing: Place | None) -> Place:
             if existing is not None and existing.area:
                 return existing
-            resolved, doubt = self._surroundings.place(typed)
-            resolved = replace(resolved, text=self._surroundings.spelt(typed))
+            resolved, doubt = self._offices_and_areas.place(typed)
+            resolved = replace(resolved, text=self._offices_and_areas.correct_spelling(typed))
             same_place = next(
                 (
                     old_place
@@ -295,7 +312,7 @@ class ProjectLines:
             if doubt is Code.UNKNOWN_AREA:
                 outcome.doubts["place"] = (Doubt.KEPT_AS_TYPED, "")
             elif guess and not outcome.accepts(guess, self._confirmed):
-                return existing or self._surroundings.sure_place(typed)
+                return existing or self._offices_and_areas.place_if_certain(typed)
             return (
                 replace(existing, text=resolved.text, area=resolved.area)
                 if existing is not None
@@ -312,7 +329,7 @@ class ProjectLines:
 
 
 def _place_key(project: Item[Project]) -> str:
-    return key_of(" ".join(place.text for place in project.body.places))
+    return matching_key(" ".join(place.text for place in project.body.places))
 
 
 def _with_point(row: ListRow, body: Project, outcome: RowOutcome) -> Project:
@@ -348,13 +365,15 @@ def _resolve_cell_names(
     text = row.text(name)
     if not text:
         return list(old_entries)
-    entries_by_name = {key_of(typed): entry for entry in old_entries for typed in names_of(entry) if typed}
-    has_no_new_name = row.uid is None and all(key_of(typed) in entries_by_name for typed in text.split("\n"))
+    entries_by_name = {matching_key(typed): entry for entry in old_entries for typed in names_of(entry) if typed}
+    has_no_new_name = row.uid is None and all(matching_key(typed) in entries_by_name for typed in text.split("\n"))
     if has_no_new_name or comparable_text(text) == comparable_text(outcome.before.get(name)):
         entries = [resolve(names_of(entry)[0], entry) if names_of(entry)[0] else entry for entry in old_entries]
     else:
         entries = [
-            resolve(typed, entries_by_name.get(key_of(typed))) for typed in map(str.strip, text.split("\n")) if typed
+            resolve(typed, entries_by_name.get(matching_key(typed)))
+            for typed in map(str.strip, text.split("\n"))
+            if typed
         ]
     if entries != list(old_entries):
         outcome.changed.add(name)

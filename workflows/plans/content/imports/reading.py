@@ -22,9 +22,9 @@ from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.readers.interpretation.choices import Choices
 from workflows.imports.readers.sheets import OpenedFile, format_cell_value, join_truncated
 from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, would_lose_digits
-from workflows.imports.readers.values.areas import Areas, full_name
+from workflows.imports.readers.values.areas import AreaLookup, thai_area_name
 from workflows.imports.readers.vocabulary.budget_headings import is_budget_extract
-from workflows.organization.geography import provinces_around
+from workflows.organization.geography import provinces_overlapping
 from workflows.organization.staff_import.reader import read_staff
 from workflows.plans.content.imports.lines import (
     FILE_KINDS,
@@ -38,7 +38,7 @@ from workflows.plans.content.imports.lines import (
     Value,
 )
 from workflows.plans.content.imports.workbook import is_exported_workbook, read_workbook
-from workflows.plans.content.objects.tree import Frame
+from workflows.plans.content.objects.tree import PlanFrame
 from workflows.plans.content.project_reader import read_projects
 from workflows.plans.states import is_action_key
 
@@ -49,7 +49,7 @@ _PLACE_CODES = (Code.UNKNOWN_AREA, Code.AREA_GUESSED)
 
 def read_list(
     file: bytes | OpenedFile,
-    frame: Frame,
+    frame: PlanFrame,
     kind: ListKind | None = None,
     column_fields: Mapping[ListKind, ColumnFields] | None = None,
     *,
@@ -78,19 +78,19 @@ def read_list(
 
 
 def read_as(
-    opened: OpenedFile, frame: Frame, kind: ListKind, choices: Choices, column_fields: ColumnFields | None = None
+    opened: OpenedFile, frame: PlanFrame, kind: ListKind, choices: Choices, column_fields: ColumnFields | None = None
 ) -> ParsedList:
     """Read an office's file as one kind of list, or raise `FileUnreadable`."""
     if not choices and not column_fields and is_budget_extract(opened):
         raise no_table(kind, (), looks_like="budget")
     reader = _read_project_list if kind is ListKind.PROJECTS else _read_indicator_list
     return _check_province(
-        opened, reader(opened, frame, provinces_around(frame.unit), column_fields or {}, choices), frame
+        opened, reader(opened, frame, provinces_overlapping(frame.unit), column_fields or {}, choices), frame
     )
 
 
 def unreadable_list_error(
-    opened: OpenedFile, frame: Frame, kind: ListKind | None, errors: Sequence[FileUnreadable]
+    opened: OpenedFile, frame: PlanFrame, kind: ListKind | None, errors: Sequence[FileUnreadable]
 ) -> FileUnreadable:
     """Combine the errors of the readers that were tried, and name the kind of list that the file may be."""
     causes = list(dict.fromkeys(cause for error in errors for cause in error.causes))
@@ -100,17 +100,17 @@ def unreadable_list_error(
     return combined_error
 
 
-def _check_province(opened: OpenedFile, parsed_list: ParsedList, frame: Frame) -> ParsedList:
+def _check_province(opened: OpenedFile, parsed_list: ParsedList, frame: PlanFrame) -> ParsedList:
     return replace(
         parsed_list, findings=[*_other_province_findings(opened, parsed_list.lines, frame), *parsed_list.findings]
     )
 
 
-def _other_province_findings(opened: OpenedFile, lines: Sequence[ListRow], frame: Frame) -> list[ReaderFinding]:
+def _other_province_findings(opened: OpenedFile, lines: Sequence[ListRow], frame: PlanFrame) -> list[ReaderFinding]:
     """Return the finding that most places of a list, or else its title, belong to another province."""
-    areas = Areas(frame.unit, provinces_around(frame.unit))
+    areas = AreaLookup(frame.unit, provinces_overlapping(frame.unit))
     if other_province := areas.other_province([place for line in lines if (place := line.text("place"))]):
-        return [ReaderFinding(code=Code.OTHER_PROVINCE, text=full_name(other_province))]
+        return [ReaderFinding(code=Code.OTHER_PROVINCE, text=thai_area_name(other_province))]
     sheet_names = {line.at.sheet for line in lines}
     titles = []
     for sheet in (candidate for candidate in opened.sheets if candidate.name in sheet_names):
@@ -118,17 +118,17 @@ def _other_province_findings(opened: OpenedFile, lines: Sequence[ListRow], frame
         titles += [text for texts in takewhile(lambda texts: len(texts) <= 1, rows) for text in texts]
     other_province = areas.other_province([" ".join(titles)], may_be_bare=False) if titles else None
     return (
-        [ReaderFinding(code=Code.OTHER_PROVINCE, kind="title", text=full_name(other_province))]
+        [ReaderFinding(code=Code.OTHER_PROVINCE, kind="title", text=thai_area_name(other_province))]
         if other_province
         else []
     )
 
 
-def detect_other_list_kind(opened: OpenedFile, frame: Frame, *, instead_of: ListKind | None) -> str | None:
+def detect_other_list_kind(opened: OpenedFile, frame: PlanFrame, *, instead_of: ListKind | None) -> str | None:
     """Return which other kind of list a file plainly is: `budget`, `staff`, `projects` or `indicators`."""
     if is_budget_extract(opened):
         return "budget"
-    members = provinces_around(frame.unit)
+    members = provinces_overlapping(frame.unit)
     with suppress(FileUnreadable):
         people = read_staff(opened, province=frame.unit).lines
         if 2 * sum(bool(person.position and (person.title or person.email)) for person in people) > len(people):
@@ -143,7 +143,7 @@ def detect_other_list_kind(opened: OpenedFile, frame: Frame, *, instead_of: List
 
 
 def _read_project_list(
-    file: OpenedFile, frame: Frame, members: Collection[str], column_fields: ColumnFields, choices: Choices
+    file: OpenedFile, frame: PlanFrame, members: Collection[str], column_fields: ColumnFields, choices: Choices
 ) -> ParsedList:
     project_list = read_projects(file, province=frame.unit, members=members, said=column_fields, choices=choices)
     undated_columns = [
@@ -223,7 +223,7 @@ def _with_continuation_amount(amount: Value, text: str) -> Value:
 
 
 def _read_indicator_list(
-    file: OpenedFile, frame: Frame, members: Collection[str], column_fields: ColumnFields, choices: Choices
+    file: OpenedFile, frame: PlanFrame, members: Collection[str], column_fields: ColumnFields, choices: Choices
 ) -> ParsedList:
     """Read a list of indicators. Values for the cycle's fiscal year and later years become targets."""
     indicator_list = read_indicators(

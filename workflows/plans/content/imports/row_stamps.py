@@ -20,7 +20,7 @@ _VALUE_HASH_LENGTH = 6
 _CELL_HASH_LENGTH: Final = _NAME_HASH_LENGTH + _VALUE_HASH_LENGTH
 
 
-def stamp_of(cells: Mapping[str, Value]) -> str:
+def row_stamp(cells: Mapping[str, Value]) -> str:
     """Return a row's stamp, which is the hash of the whole row, a full stop and the hashes of its cells."""
     texts = {name: text for name, value in cells.items() if (text := comparable_text(value))}
     cell_hashes = sorted(
@@ -29,9 +29,9 @@ def stamp_of(cells: Mapping[str, Value]) -> str:
     return f"v{_short_hash(dumps(texts), _ROW_HASH_LENGTH)}.{''.join(cell_hashes)}"
 
 
-def is_as_stamped(cells: Mapping[str, Value], stamp: str) -> bool:
+def matches_stamp(cells: Mapping[str, Value], stamp: str) -> bool:
     """Return whether a row is unchanged since it was exported."""
-    return stamp_of(cells).partition(".")[0] == stamp.partition(".")[0]
+    return row_stamp(cells).partition(".")[0] == stamp.partition(".")[0]
 
 
 def changed_since(cells: Mapping[str, Value], stamp: str, names: Mapping[str, object]) -> set[str]:
@@ -40,7 +40,7 @@ def changed_since(cells: Mapping[str, Value], stamp: str, names: Mapping[str, ob
     If the stamp has only the hash of the whole row, any change counts as a change to all of them.
     """
     if "." not in stamp:
-        return set() if is_as_stamped(cells, stamp) else set(names)
+        return set() if matches_stamp(cells, stamp) else set(names)
     exported_hashes = _parse_cell_hashes(stamp)
     texts = {name: comparable_text(cells.get(name)) for name in names}
     return {

@@ -37,7 +37,7 @@ from workflows.plans.content.imports.lines import (
     Value,
 )
 from workflows.plans.content.imports.projects import project_cells
-from workflows.plans.content.imports.row_stamps import is_as_stamped, stamp_of
+from workflows.plans.content.imports.row_stamps import matches_stamp, row_stamp
 from workflows.plans.content.objects.kinds import (
     Activity,
     Body,
@@ -117,10 +117,10 @@ class WorkbookSheet:
     headings: Sequence[str]
     rows: Sequence[Sequence[Value]]
     locked: Collection[int] = ()  # zero-based indexes of the read-only columns
-    offered: Mapping[int, str] = field(default_factory=dict)  # the formula of each column's drop-down list
+    dropdowns: Mapping[int, str] = field(default_factory=dict)  # the formula of each column's drop-down list
 
 
-def tables_of(
+def build_export_sheets(
     content: Content, *, only: Collection[str] | None = None, offices: Sequence[str] = ()
 ) -> list[WorkbookSheet]:
     """Return the sheets for a plan's projects, indicators, activities and drop-down choices.
@@ -161,7 +161,7 @@ def tables_of(
     ]
 
 
-def returned_tables(rejected_rows: Sequence[tuple[ListRow, str]], *, heading: str) -> list[WorkbookSheet]:
+def build_rejected_row_sheets(rejected_rows: Sequence[tuple[ListRow, str]], *, heading: str) -> list[WorkbookSheet]:
     """Return sheets with the rejected rows as they were submitted, and the reasons under `heading`.
 
     The sender can fix the rows and import the workbook again.
@@ -190,7 +190,7 @@ def read_workbook(opened: OpenedFile) -> ParsedList:
     lines = [line for sheet, kind in kinds if kind for line in _read_sheet_rows(sheet, kind, findings)]
     activity_counts = Counter(line.uid for line in lines if line.uid and line.kind is ListKind.ACTIVITIES)
     return ParsedList(
-        [line for line in lines if activity_counts[line.uid or ""] != 1 or not is_as_stamped(line.cells, line.stamp)],
+        [line for line in lines if activity_counts[line.uid or ""] != 1 or not matches_stamp(line.cells, line.stamp)],
         findings,
     )
 
@@ -201,7 +201,7 @@ def _build_sheet(
     used_fields = {name for cells in lines.values() for name in cells}
     used_fields |= {f"{name}.{year}" for name in (MONEY, TARGETS) for year in content.frame.years}
     columns = _column_headings(kind, used_fields)
-    stamped_rows = ({**cells, _UID: uid, _STAMP: stamp_of(cells)} for uid, cells in lines.items())
+    stamped_rows = ({**cells, _UID: uid, _STAMP: row_stamp(cells)} for uid, cells in lines.items())
     rows = [[_export_value(cells.get(name)) for name in columns] for cells in stamped_rows]
     dropdowns = {**dropdowns, REMOVE: f'"{REMOVAL_WORDS[0]}"'}
     locked = [column for column, name in enumerate(columns) if name in (_UID, _STAMP)]

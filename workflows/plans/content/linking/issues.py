@@ -14,7 +14,7 @@ from typing import Final
 
 from workflows.plans.content.objects.issue_numbers import (
     ISSUE_WORD,
-    listed_uid,
+    listed_issue_uid,
     numbered_issues,
     split_number,
     title_key,
@@ -37,7 +37,7 @@ def find_issue(content: Content, name: str) -> Item[Issue] | None:
     return matches[0] if len(matches) == 1 else None
 
 
-def with_issues(content: Content) -> Content:
+def with_derived_issues(content: Content) -> Content:
     """Return the content with an issue for each typed name, unless it has issues of its own. Nothing is stored.
 
     The uids follow from the names, so every reading of a read-only edition gives the same ones.
@@ -73,7 +73,7 @@ def _with_named_issues(content: Content) -> Content:
     for name in sorted(names, key=lambda name: (issue_number(name), is_only_issue_number(name))):
         same_number = [uid for uid, issue in issues.items() if issue_number(issue.body.name) == issue_number(name)]
         is_reference = is_only_issue_number(name) and len(same_number) == 1
-        uid = same_number[0] if is_reference else listed_uid(content.frame.unit, name)
+        uid = same_number[0] if is_reference else listed_issue_uid(content.frame.unit, name)
         issues.setdefault(uid, Item(uid=uid, body=Issue(name=name)))
         uids[name] = uid
     items = [*issues.values(), *(_with_issue_links(item, uids) for item in content.items.values())]

@@ -8,24 +8,24 @@ from dataclasses import replace
 from sqlalchemy import select
 from sqlalchemy.orm import Session, aliased
 
-from workflows.organization.geography import provinces_around
+from workflows.organization.geography import provinces_overlapping
 from workflows.organization.models import Unit
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Party
 
 
-def merges_around(session: Session, unit: str) -> list[tuple[Unit, Unit]]:
+def find_office_merges(session: Session, unit: str) -> list[tuple[Unit, Unit]]:
     """Return each merged duplicate in a unit's provinces, with the office that replaced it."""
     remaining = aliased(Unit)
     merges = select(Unit, remaining).join(remaining, remaining.code == Unit.merged_into)
-    merges = merges.where(Unit.parent.in_(provinces_around(unit))).order_by(Unit.code)
+    merges = merges.where(Unit.parent.in_(provinces_overlapping(unit))).order_by(Unit.code)
     return [(duplicate, remaining_office) for duplicate, remaining_office in session.execute(merges)]
 
 
 def with_merged_offices(session: Session, content: Content) -> Content:
     """Return the content with the name and code of the remaining office wherever it names a duplicate."""
-    for duplicate, remaining_office in merges_around(session, content.frame.unit):
+    for duplicate, remaining_office in find_office_merges(session, content.frame.unit):
         if changed := {item.uid: item for item in merged_items(content, duplicate, remaining_office)}:
             content = content.with_replaced(changed)
     return content

@@ -12,10 +12,10 @@ from workflows.organization.geography import province_of, provinces
 from workflows.organization.models import RegisterCorrection, Unit
 from workflows.organization.structure.office_names import unique_office_key
 from workflows.organization.structure.undone_imports import is_undone_office
-from workflows.plans.content.objects.name_matching import Surroundings
+from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 
 
-def changed_codes(session: Session, unit: str, links: Collection[tuple[str, str]]) -> dict[tuple[str, str], str]:
+def changed_office_codes(session: Session, unit: str, links: Collection[tuple[str, str]]) -> dict[tuple[str, str], str]:
     """Return the new code for each pair of name and code that needs one. An empty code means no office.
 
     A renamed office keeps its links, unless the rename was undone or another office has the former name now.
@@ -25,7 +25,7 @@ def changed_codes(session: Session, unit: str, links: Collection[tuple[str, str]
     doubtful = [(name, code) for name, code in links if name and (not code or code in undone or code in histories)]
     if not doubtful:
         return changed
-    register = Surroundings.of(session, unit)
+    register = OfficeAndAreaMatcher.of(session, unit)
     for name, code in doubtful:
         current = register.office(name) or ""
         if current == code:
@@ -70,4 +70,4 @@ def _has_lost_name(code: str, history: Sequence[str], name: str, *, is_taken: bo
     # If the office returned to an earlier name, the names in between were undone.
     lost = keys if is_taken else keys[keys.index(keys[-1]) :]
     former_names = {key: code for key in lost if key != keys[-1]}
-    return Surroundings(province, {province: former_names}).office(name) == code
+    return OfficeAndAreaMatcher(province, {province: former_names}).office(name) == code

@@ -16,12 +16,12 @@ from sqlalchemy.orm import Session
 from workflows.core.database.command_context import Context
 from workflows.core.hooks import Hook
 from workflows.organization.geography import cluster_of
-from workflows.plans.content.linking.merged_offices import merges_around, with_merged_offices
-from workflows.plans.content.linking.office_codes import changed_codes
+from workflows.plans.content.linking.merged_offices import find_office_merges, with_merged_offices
+from workflows.plans.content.linking.office_codes import changed_office_codes
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Part, Party
-from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.working_copy import WorkingCopy
 from workflows.plans.models import Document, Edition
 from workflows.plans.states import FINAL_STATES, EditionState
@@ -33,7 +33,7 @@ LEDGER_LINKER: Final = Hook[Callable[[Context, Collection[str], Collection[int]]
 """Links the budget years of some units. It also takes the fiscal years whose plan has just been superseded."""
 
 
-def with_offices(session: Session, content: Content) -> Content:
+def with_linked_offices(session: Session, content: Content) -> Content:
     """Return the content with the codes of the offices that the register has today. Nothing is stored."""
     changed = _linked_items(session, content)
     return content.with_replaced(changed) if changed else content
@@ -43,8 +43,8 @@ def link_offices(uow: UnitOfWork, province: str) -> None:
     """Link the drafts and budget years of a province and its cluster to the province's offices."""
     session = uow.session
     with uow.as_system():
-        for document in drafts_of(session, province):
-            if _draft_changes(session, content_of(session, document)):
+        for document in find_draft_plans(session, province):
+            if _draft_changes(session, get_working_content(session, document)):
                 session.flush()
                 session.refresh(document, with_for_update=True)
                 _link_draft(uow, document)
@@ -53,12 +53,12 @@ def link_offices(uow: UnitOfWork, province: str) -> None:
 
 def apply_merges(uow: UnitOfWork, document: Document) -> None:
     """Replace the offices that were merged while a plan had no draft. The caller has locked the plan."""
-    if merges_around(uow.session, document.unit):
+    if find_office_merges(uow.session, document.unit):
         with uow.as_system():
             _link_draft(uow, document)
 
 
-def drafts_of(session: Session, province: str) -> list[Document]:
+def find_draft_plans(session: Session, province: str) -> list[Document]:
     """Return the plans of a province and its cluster whose latest edition is a draft."""
     plans = select(Document).where(
         Document.unit.in_(_province_and_cluster(province)), Document.state.not_in(FINAL_STATES)
@@ -80,21 +80,21 @@ def _link_draft(uow: UnitOfWork, document: Document) -> None:
     """Link a locked plan. It is read again, because a writer may have changed or sealed it before the lock."""
     if _is_draft(uow.session, document):
         copy = WorkingCopy(uow, document)
-        copy.by_list = True  # A later import must not take the link for a writer's edit.
+        copy.is_import = True  # A later import must not take the link for a writer's edit.
         copy.is_structure_locked = False  # An action plan's copied indicators follow a merge too.
         for item in _draft_changes(uow.session, copy.content()):
-            copy.change(item.uid, item.body, seen=not item.unseen)
+            copy.change(item.uid, item.body, reviewed=not item.unseen)
         copy.save()
 
 
 def _draft_changes(session: Session, content: Content) -> list[Item[Body]]:
-    linked = with_offices(session, with_merged_offices(session, content))
+    linked = with_linked_offices(session, with_merged_offices(session, content))
     return [item for uid, item in linked.items.items() if item != content.items[uid]]
 
 
 def _linked_items(session: Session, content: Content) -> dict[str, Item[Body]]:
     items: list[Item[Project | Activity]] = [*content.every(Project), *content.every(Activity)]
-    codes = changed_codes(
+    codes = changed_office_codes(
         session, content.frame.unit, {_name_and_code(party) for item in items for party in item.body.parties}
     )
     changed: dict[str, Item[Body]] = {}

@@ -8,9 +8,9 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.linking.issues import with_issues
-from workflows.plans.content.linking.offices import with_offices
-from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.linking.issues import with_derived_issues
+from workflows.plans.content.linking.offices import with_linked_offices
+from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
@@ -30,7 +30,7 @@ class SourceEdition:
 
     def content(self, session: Session) -> Content:
         """Return the edition's content, with the offices and issues linked that it knows only by name."""
-        return with_offices(session, with_issues(from_file(sealed_bytes(session, self.sha256))))
+        return with_linked_offices(session, with_derived_issues(content_from_file(sealed_bytes(session, self.sha256))))
 
 
 def source_for_year(session: Session, unit: str, year: int) -> SourceEdition | None:

@@ -11,7 +11,7 @@ from typing import Final, NamedTuple
 
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.richtext.blocks import Align, Block, Cell, Live, Parameter, Run, Table
-from workflows.core.richtext.grid import cell_of, table_of
+from workflows.core.richtext.grid import build_cell, build_table
 from workflows.core.thai import SHORT_MONTHS
 from workflows.data.periods import is_fiscal
 
@@ -39,7 +39,7 @@ class LiveResult(NamedTuple):
 
 
 # The notice that replaces data which is not public or no longer exists.
-UNAVAILABLE: Final = LiveResult("ข้อมูลที่ยังแสดงไม่ได้", table=table_of([["ข้อมูลนี้ยังไม่ได้เผยแพร่หรือไม่มีในระบบแล้ว"]]))
+UNAVAILABLE: Final = LiveResult("ข้อมูลที่ยังแสดงไม่ได้", table=build_table([["ข้อมูลนี้ยังไม่ได้เผยแพร่หรือไม่มีในระบบแล้ว"]]))
 
 
 def build_live_query(query: str, view: str, **parameters: object) -> Live:
@@ -62,7 +62,7 @@ def id_parameter(live: Live, name: str) -> int:
 def text_cell(text: str, align: Align = Align.LEFT, *, bold: bool = False, rowspan: int = 1, colspan: int = 1) -> Cell:
     """Return a cell with one paragraph."""
     blocks = [Block(runs=(Run(text=text, bold=bold),), align=align)] if text else []
-    return cell_of(blocks, rowspan=rowspan, colspan=colspan)
+    return build_cell(blocks, rowspan=rowspan, colspan=colspan)
 
 
 def number_row(labels: Sequence[str], numbers: Sequence[str], *, bold: bool = False) -> list[Cell]:
@@ -77,7 +77,7 @@ def number_table(labels: Sequence[str], group: str, columns: Sequence[str], rows
     """Return a table whose number columns share the heading `group`."""
     top = [text_cell(label, Align.CENTER, rowspan=2) for label in labels]
     top.append(text_cell(group, Align.CENTER, colspan=len(columns)))
-    return table_of([top, [text_cell(heading, Align.CENTER) for heading in columns], *rows], header_rows=2)
+    return build_table([top, [text_cell(heading, Align.CENTER) for heading in columns], *rows], header_rows=2)
 
 
 def period_text(period: str) -> str:

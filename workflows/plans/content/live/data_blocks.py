@@ -15,7 +15,7 @@ from typing import Final
 from workflows.core.charts import Area, AreaMap, Bar, BarChart, Break, Chart, Line, LineChart, Point, to_json
 from workflows.core.numbers import format_trimmed
 from workflows.core.richtext.blocks import Live, Table
-from workflows.data.imports.conversion import REPEAT
+from workflows.data.imports.conversion import REPEAT_DIMENSION
 from workflows.data.periods import first_day, last_day
 from workflows.data.releases.models import ReleasedSeries
 from workflows.data.releases.queries import PublicValue
@@ -71,7 +71,7 @@ def data_result(dataset: Dataset, plan_unit: str, live: Live) -> LiveResult:
     visible_values = {(value.series, value.period): value for value in values if value.period in periods}
     selection = _Selection(
         query=live.query,
-        home=plan_unit,
+        plan_unit=plan_unit,
         unit=dataset.description.unit,
         main=main,
         series=series,
@@ -104,7 +104,7 @@ class _Selection:
     """The series, periods and values that one live block draws."""
 
     query: str
-    home: str  # the code of the plan's province or cluster
+    plan_unit: str  # the code of the plan's province or cluster
     unit: str  # the unit of measurement
     main: ReleasedSeries
     series: Sequence[ReleasedSeries]
@@ -114,8 +114,8 @@ class _Selection:
     def scope(self) -> str:
         """Return the part of the caption that names the areas or categories."""
         if self.query == "groups":
-            # `REPEAT` is an artificial dimension that only separates imported rows with the same labels.
-            columns = (name for series in self.series for name in sorted({*series.dimensions} - {REPEAT}))
+            # `REPEAT_DIMENSION` is an artificial dimension that only separates imported rows with the same labels.
+            columns = (name for series in self.series for name in sorted({*series.dimensions} - {REPEAT_DIMENSION}))
             # A column code such as "Attribute" does not belong in a Thai caption.
             names = "และ".join(dict.fromkeys("รายการ" if name.isascii() else name for name in columns))
             return f"{self.main.area_name} จำแนกตาม{names or 'รายการ'}"
@@ -149,7 +149,7 @@ class _Selection:
             number, note = self._number_and_note(series, self.periods[-1])
             areas.append(Area(series.area, self._label(series), number, self._is_highlighted(series), note))
         if view == View.MAP:
-            return AreaMap(title, tuple(areas), self.unit, self.home if self.query == "districts" else "")
+            return AreaMap(title, tuple(areas), self.unit, self.plan_unit if self.query == "districts" else "")
         if self.query == "districts":
             areas.sort(key=lambda area: (area.value is None, -(area.value or 0)))
         bars = tuple(Bar(area.label, area.value, area.highlighted, area.note) for area in areas)
@@ -176,7 +176,7 @@ class _Selection:
     def _is_highlighted(self, series: ReleasedSeries) -> bool:
         if self.query == "groups":
             return series.is_total or not series.dimensions
-        return self.query != "trend" and series.area == self.home
+        return self.query != "trend" and series.area == self.plan_unit
 
     def _number_and_note(self, series: ReleasedSeries, period: str) -> tuple[Decimal | None, str]:
         value = self.values.get((series, period))

@@ -41,7 +41,7 @@ class CitedMeasure(NamedTuple):
     @property
     def is_current(self) -> bool:
         """Whether the release reflects the current state of the measure."""
-        return self.release is not None and not self.release.is_behind(self.measure)
+        return self.release is not None and not self.release.is_outdated(self.measure)
 
 
 def usable_by(unit: str) -> ColumnElement[bool]:

@@ -15,22 +15,22 @@ from sqlalchemy import ColumnElement, func, select
 from workflows.core.richtext.blocks import Block, BlockKind
 from workflows.data.models import Measure, Series, SeriesValue, is_current
 from workflows.imports.readers.values.areas import PROVINCE
-from workflows.organization.geography import provinces_around
+from workflows.organization.geography import provinces_overlapping
 from workflows.plans.content.live.building import View, build_live_query
 from workflows.plans.content.live.datasets import Dataset, cited_measures, current_dataset, list_measures
-from workflows.plans.content.live.resolving import measure_of
+from workflows.plans.content.live.resolving import queried_measure_id
 from workflows.plans.content.live.series import available_queries, main_series
-from workflows.plans.content.live.task_answers import waiting_answers
-from workflows.plans.content.new_plan.dated_tables import rows_for
+from workflows.plans.content.live.task_answers import unused_answer_blocks
+from workflows.plans.content.new_plan.dated_tables import read_applicable_rows
 from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.tree import Content, Frame, Item
-from workflows.plans.content.storage.working_copy import WorkingCopy, uid_of, writing
+from workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from workflows.plans.content.storage.working_copy import WorkingCopy, derive_uid, edit_working_copy
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 MAX_MEASURES: Final = 40
-_TREND_POINTS: Final = 3
+_MIN_TREND_POINTS: Final = 3
 
 
 class DraftedChapters(NamedTuple):
@@ -42,7 +42,7 @@ class DraftedChapters(NamedTuple):
 
 def draft_data_chapter(uow: UnitOfWork, plan_key: str) -> DraftedChapters:
     """Add live blocks for up to `MAX_MEASURES` measures that the plan does not show yet, released ones first."""
-    with writing(uow, plan_key) as copy:
+    with edit_working_copy(uow, plan_key) as copy:
         session = uow.session
         unit = copy.frame.unit
         measures = list_measures(session, unused_measure_condition(copy.content()), limit=MAX_MEASURES + 1)
@@ -57,15 +57,17 @@ def draft_data_chapter(uow: UnitOfWork, plan_key: str) -> DraftedChapters:
 
 def add_task_answers(uow: UnitOfWork, plan_key: str) -> dict[str, str]:
     """Copy the analysis and the survey into their chapters as ordinary text. Return the changed chapters."""
-    with writing(uow, plan_key) as copy:
-        return _append_blocks(copy, waiting_answers(uow, copy.document, copy.content()))
+    with edit_working_copy(uow, plan_key) as copy:
+        return _append_blocks(copy, unused_answer_blocks(uow, copy.document, copy.content()))
 
 
 def unused_measure_condition(content: Content) -> ColumnElement[bool]:
     """Return the condition that a measure of the unit describes its area, has several numbers and is in no block."""
-    shown_measure_ids = {measure_of(block.live) for chapter in content.every(Section) for block in chapter.body.blocks}
+    shown_measure_ids = {
+        queried_measure_id(block.live) for chapter in content.every(Section) for block in chapter.body.blocks
+    }
     unit = content.frame.unit
-    areas = [unit, *provinces_around(unit)]
+    areas = [unit, *provinces_overlapping(unit)]
     # The first `PROVINCE` digits of a district's code identify its province.
     in_district = func.substr(Series.within, 1, PROVINCE).in_([area.removeprefix("TH-") for area in areas])
     series = select(Series.id).where(Series.measure_id == Measure.id, Series.latest_period.is_not(None))
@@ -82,9 +84,9 @@ def unused_measure_condition(content: Content) -> ColumnElement[bool]:
     )
 
 
-def purpose_of(frame: Frame, chapter: Section) -> str:
+def chapter_purpose(frame: PlanFrame, chapter: Section) -> str:
     """Return the purpose of a standard chapter (the `holds` column of `chapters.csv`), or an empty string."""
-    rows = rows_for("chapters.csv", frame, level=frame.level)
+    rows = read_applicable_rows("chapters.csv", frame, level=frame.level)
     return next((row["holds"] for row in rows if row["holds"] and row["title"] in chapter.name), "")
 
 
@@ -93,7 +95,7 @@ def _blocks_for_measure(measure_id: int, dataset: Dataset, unit: str) -> Iterato
     main = main_series(dataset, unit)
     assert main is not None
     views = {query: views[0] for query, views in available_queries(dataset, unit, main).items() if query != "provinces"}
-    if (points := sum(value.number is not None for value in dataset.values([main]))) < _TREND_POINTS:
+    if (points := sum(value.number is not None for value in dataset.values([main]))) < _MIN_TREND_POINTS:
         views["trend"] = View.TABLE
     if main.area != unit and views.keys() & {"districts", "nearby"}:
         views = {query: view for query, view in views.items() if query in {"districts", "nearby"}}
@@ -108,10 +110,10 @@ def _append_blocks(copy: WorkingCopy, blocks: Mapping[str, Sequence[Block]]) -> 
     """Append blocks to the standard chapter for each purpose. Return the changed chapters' titles by uid."""
     changed = {}
     for purpose in filter(blocks.get, blocks):
-        number = rows_for("chapters.csv", copy.frame, level=copy.frame.level, holds=purpose)[0]["number"]
+        number = read_applicable_rows("chapters.csv", copy.frame, level=copy.frame.level, holds=purpose)[0]["number"]
         chapter = _find_or_add_chapter(copy, copy.content(), number)
-        key = uid_of(chapter.uid, *(block.id for block in chapter.body.blocks))
-        added = (replace(block, id=block.id or uid_of(key, index)) for index, block in enumerate(blocks[purpose]))
+        key = derive_uid(chapter.uid, *(block.id for block in chapter.body.blocks))
+        added = (replace(block, id=block.id or derive_uid(key, index)) for index, block in enumerate(blocks[purpose]))
         copy.change(chapter.uid, replace(chapter.body, blocks=(*chapter.body.blocks, *added)))
         changed[chapter.uid] = chapter.body.name
     return changed
@@ -119,8 +121,8 @@ def _append_blocks(copy: WorkingCopy, blocks: Mapping[str, Sequence[Block]]) -> 
 
 def _find_or_add_chapter(copy: WorkingCopy, content: Content, number: str) -> Item[Section]:
     """Find a standard chapter by its title or its original id, or else add it."""
-    title = rows_for("chapters.csv", copy.frame, level=copy.frame.level, number=number)[0]["title"]
-    uid = uid_of(copy.frame.plan, number)
+    title = read_applicable_rows("chapters.csv", copy.frame, level=copy.frame.level, number=number)[0]["title"]
+    uid = derive_uid(copy.frame.plan, number)
     parent_number = number.rpartition(".")[0]
     if matches := [chapter for chapter in content.every(Section) if title in chapter.body.name or chapter.uid == uid]:
         return min(matches, key=lambda chapter: (title not in chapter.body.name, len(chapter.body.name)))

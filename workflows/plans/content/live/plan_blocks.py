@@ -16,8 +16,8 @@ from workflows.core.charts import Area, AreaMap, Bar, BarChart, to_json
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.money import format_baht, to_baht
 from workflows.core.richtext.blocks import Align, Live, Table
-from workflows.core.richtext.grid import table_of
-from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, full_name
+from workflows.core.richtext.grid import build_table
+from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, thai_area_name
 from workflows.organization.geography import provinces
 from workflows.plans.content.live.building import (
     MAX_BARS,
@@ -31,7 +31,7 @@ from workflows.plans.content.live.building import (
     span_text,
     text_cell,
 )
-from workflows.plans.content.objects.issue_numbers import label_of
+from workflows.plans.content.objects.issue_numbers import item_label
 from workflows.plans.content.objects.kinds import Activity, Issue, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Part, Stage
@@ -93,7 +93,7 @@ def plan_result(content: Content, live: Live) -> LiveResult:
     total = _merge_groups(_TOTAL, groups)
     years = sorted({*frame.years, *total.money})
     subject = f"งบประมาณที่เสนอขอ จำแนกตาม{heading}" if heading else "บัญชีโครงการและงบประมาณ"
-    scope = f" ({label_of(content, content.items[issue])})" if issue else ""
+    scope = f" ({item_label(content, content.items[issue])})" if issue else ""
     caption = f"{subject}{scope} {span_text([str(year) for year in years if year != _UNDATED], 'year')}"
     source = "; ".join((_SOURCE, *_notes(content, projects, total.money)))
     if live.view == View.TABLE or live.view not in plan_views(live.query, frame.unit):
@@ -147,7 +147,7 @@ def _group_projects(content: Content, projects: Sequence[Item[Project]], query: 
         return _group_by_year(content, projects)
     groups: defaultdict[str, _BudgetGroup] = defaultdict(_BudgetGroup)
     for project in projects:
-        for names, money in _shares(content, project, query):
+        for names, money in _activity_labels_and_money(content, project, query):
             # Money with several names, or with none, goes into a group "several ..." or "unspecified ...".
             fallback_label = ("หลาย" if names else "ไม่ระบุ") + _HEADINGS[query]
             key, label = names.popitem() if len(names) == 1 else (fallback_label, fallback_label)
@@ -156,11 +156,13 @@ def _group_projects(content: Content, projects: Sequence[Item[Project]], query: 
             group.area = key if f"TH-{key[:PROVINCE]}" == content.frame.unit else ""
             group.projects.add(project.uid)
             group.money.update(money)
-    order = sorted(groups, key=lambda key: (content.places.get(key, len(content.items)), -groups[key].baht))
+    order = sorted(groups, key=lambda key: (content.index_by_uid.get(key, len(content.items)), -groups[key].baht))
     return [groups[key] for key in order]
 
 
-def _shares(content: Content, project: Item[Project], query: str) -> Iterator[tuple[dict[str, str], Counter[int]]]:
+def _activity_labels_and_money(
+    content: Content, project: Item[Project], query: str
+) -> Iterator[tuple[dict[str, str], Counter[int]]]:
     """Yield the names and money of each activity. A total without a year belongs to all activities together."""
     activities = [part.body for part in content.parts(project.uid, Activity)] or [Activity()]
     if _UNDATED in (project_money := _project_money(content, project)):
@@ -195,7 +197,7 @@ def _group_labels(content: Content, project: Item[Project], activity: Activity, 
     """Return by key the issues, leading offices or districts of an activity, which default to its project's."""
     if query == "money_by_issue":
         issues = dict(
-            (issue, issue) if isinstance(issue, str) else (issue.uid, label_of(content, issue))
+            (issue, issue) if isinstance(issue, str) else (issue.uid, item_label(content, issue))
             for issue in issues_of(content, project)
         )
         return {" ".join(sorted(issues)): " + ".join(sorted(issues.values()))} if issues else {}
@@ -205,7 +207,7 @@ def _group_labels(content: Content, project: Item[Project], activity: Activity, 
         )
         return {party.unit or party.name: party.name or party.unit or "" for party in activity_leads or project_leads}
     codes = {(place.area or "")[:DISTRICT] for place in activity.places or project.body.places}
-    return {code: full_name(code) for code in codes} if any(map(str.isdecimal, codes)) else {}
+    return {code: thai_area_name(code) for code in codes} if any(map(str.isdecimal, codes)) else {}
 
 
 def _districts(unit: str, groups: Iterable[_BudgetGroup]) -> tuple[Area, ...]:
@@ -213,7 +215,7 @@ def _districts(unit: str, groups: Iterable[_BudgetGroup]) -> tuple[Area, ...]:
 
     money = {group.area: group.baht for group in groups}
     codes = sorted(district.code for district in districts(unit.removeprefix("TH-")))
-    return tuple(Area(code, full_name(code), money.get(code, Decimal(0))) for code in codes)
+    return tuple(Area(code, thai_area_name(code), money.get(code, Decimal(0))) for code in codes)
 
 
 def _merge_groups(label: str, groups: Iterable[_BudgetGroup]) -> _BudgetGroup:
@@ -251,7 +253,7 @@ def _yearly_table(groups: Sequence[_BudgetGroup]) -> Table:
         )
         for group in groups
     )
-    return table_of([header, *rows], header_rows=1)
+    return build_table([header, *rows], header_rows=1)
 
 
 def _year_text(year: int, prefix: str = "") -> str:

@@ -24,10 +24,10 @@ from workflows.plans.content.live.datasets import CitedMeasure, cited_measures, 
 from workflows.plans.content.live.plan_blocks import PLAN_QUERIES, plan_result
 from workflows.plans.content.live.series import DATA_QUERIES
 from workflows.plans.content.models import ContentObject
-from workflows.plans.content.objects.codec import dumps, plain, read
+from workflows.plans.content.objects.codec import dumps, from_plain, to_plain
 from workflows.plans.content.objects.kinds import Body, Section
-from workflows.plans.content.objects.rows import StoredRow, item_of
-from workflows.plans.content.objects.tree import Content, Frame, Item
+from workflows.plans.content.objects.rows import StoredRow, item_from_row
+from workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.storage.sealing import has_live_blocks
 
@@ -35,29 +35,32 @@ from workflows.plans.content.storage.sealing import has_live_blocks
 _result_cache: Final = Cache[tuple[str, str, Live], LiveResult](
     5_000, weigh=lambda result: len(result.table.rows) if result.table else 10
 )
-_block_json_cache: Final = Cache[tuple[str, Frame, Block], str](4_000_000, weigh=len)
+_block_json_cache: Final = Cache[tuple[str, PlanFrame, Block], str](4_000_000, weigh=len)
 _item_cache: Final = Cache[tuple[str, str | None, str], tuple[int, Item[Body]]](4_000_000, weigh=lambda entry: entry[0])
 
 
-def measure_of(live: Live | None) -> int:
+def queried_measure_id(live: Live | None) -> int:
     """Return the id of the measure that a query reads, or 0."""
     return id_parameter(live, "measure") if live and live.query in DATA_QUERIES else 0
 
 
-def resolve(session: Session, content: Content, blocks: Iterable[Block]) -> tuple[Block, ...]:
+def resolve_live_blocks(session: Session, content: Content, blocks: Iterable[Block]) -> tuple[Block, ...]:
     """Return blocks of a working copy with their live results filled in, as sealing would store them."""
     blocks = tuple(blocks)
     unit = content.frame.unit
-    cited = cited_measures(session, unit, {measure_of(block.live) for block in blocks})
+    cited = cited_measures(session, unit, {queried_measure_id(block.live) for block in blocks})
     return tuple(
-        _resolve_block(session, unit, block, cited.get(measure_of(block.live)), lambda: content) for block in blocks
+        _resolve_block(session, unit, block, cited.get(queried_measure_id(block.live)), lambda: content)
+        for block in blocks
     )
 
 
 def resolve_content(session: Session, content: Content) -> Content:
     """Fill in all live blocks of a working copy, so that it can be compared with a sealed edition."""
     chapters = {
-        chapter.uid: replace(chapter, body=replace(chapter.body, blocks=resolve(session, content, chapter.body.blocks)))
+        chapter.uid: replace(
+            chapter, body=replace(chapter.body, blocks=resolve_live_blocks(session, content, chapter.body.blocks))
+        )
         for chapter in content.every(Section)
         if any(block.live for block in chapter.body.blocks)
     }
@@ -65,17 +68,17 @@ def resolve_content(session: Session, content: Content) -> Content:
 
 
 def resolve_rows(
-    session: Session, frame: Frame, rows: Sequence[ContentObject], at: dt.datetime | None
+    session: Session, frame: PlanFrame, rows: Sequence[ContentObject], at: dt.datetime | None
 ) -> list[ContentObject]:
     """Fill in the live blocks in the rows of a canonical file, using the current releases or those of the time `at`."""
     bodies = {row.uid: orjson.loads(row.body) for row in rows if has_live_blocks(row)}
     live_blocks = [
-        (body["blocks"], index, read(Block, block_data))
+        (body["blocks"], index, from_plain(Block, block_data))
         for body in bodies.values()
         for index, block_data in enumerate(body["blocks"])
         if "live" in block_data
     ]
-    cited = cited_measures(session, frame.unit, {measure_of(block.live) for *_, block in live_blocks}, at)
+    cited = cited_measures(session, frame.unit, {queried_measure_id(block.live) for *_, block in live_blocks}, at)
     non_chapter_rows = [row for row in rows if row.kind != Kind.SECTION]
     content = cache(lambda: Content(frame, map(_cached_item, non_chapter_rows)))
     plan_hash = cache(
@@ -83,10 +86,10 @@ def resolve_rows(
     )
 
     def resolved_json(block: Block) -> str:
-        cited_measure = cited.get(measure_of(block.live))
+        cited_measure = cited.get(queried_measure_id(block.live))
         key = (cited_measure.release.sha256 if cited_measure and cited_measure.release else plan_hash(), frame, block)
         return _block_json_cache.get_or_load(
-            key, lambda: dumps(plain(_resolve_block(session, frame.unit, block, cited_measure, content)))
+            key, lambda: dumps(to_plain(_resolve_block(session, frame.unit, block, cited_measure, content)))
         )
 
     for blocks, index, block in live_blocks:
@@ -123,7 +126,9 @@ def _resolve_block(
 
 
 def _cached_item(row: ContentObject) -> Item[Body]:
-    return _item_cache.get_or_load((row.uid, row.parent, row.kind + row.body), lambda: (len(row.body), item_of(row)))[1]
+    return _item_cache.get_or_load(
+        (row.uid, row.parent, row.kind + row.body), lambda: (len(row.body), item_from_row(row))
+    )[1]
 
 
 def _with_body(row: ContentObject, body: str) -> ContentObject:

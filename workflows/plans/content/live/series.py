@@ -9,11 +9,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from workflows.data.imports.conversion import REPEAT
+from workflows.data.imports.conversion import REPEAT_DIMENSION
 from workflows.data.queries.series import wider_areas
 from workflows.data.releases.models import ReleasedSeries
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE
-from workflows.organization.geography import CAPITAL, cluster_of, provinces, provinces_around
+from workflows.organization.geography import CAPITAL, cluster_of, provinces, provinces_overlapping
 from workflows.plans.content.live.building import MAX_BARS, View
 from workflows.plans.content.live.datasets import Dataset
 
@@ -29,9 +29,9 @@ DATA_QUERIES: Final[Mapping[str, tuple[View, ...]]] = {
 
 def series_by_relevance(dataset: Dataset, unit: str) -> list[ReleasedSeries]:
     """Return all series, beginning with those of the unit and then those inside it."""
-    inside = tuple(code.removeprefix("TH-") for code in provinces_around(unit))
+    inside = tuple(code.removeprefix("TH-") for code in provinces_overlapping(unit))
     # Series from imported rows that repeat the labels of another row come last.
-    series = sorted(dataset.series, key=lambda candidate: REPEAT in candidate.dimensions)
+    series = sorted(dataset.series, key=lambda candidate: REPEAT_DIMENSION in candidate.dimensions)
     return sorted(
         series,
         key=lambda candidate: (candidate.area != unit, not candidate.area.removeprefix("TH-").startswith(inside)),
@@ -51,10 +51,10 @@ def series_to_compare(dataset: Dataset, unit: str, main: ReleasedSeries, query: 
         return sorted(groups, key=lambda series: series.is_total or not series.dimensions)
     peers = {series.area: series for series in comparable if series.area and series.dimensions == main.dimensions}
     if query == "districts":
-        province_codes = provinces_around(unit)
+        province_codes = provinces_overlapping(unit)
         codes = sorted(code for code in peers if len(code) == DISTRICT and f"TH-{code[:PROVINCE]}" in province_codes)
     elif query == "nearby":
-        codes = [*provinces_around(cluster_of(unit) or unit), unit, *wider_areas(unit)]
+        codes = [*provinces_overlapping(cluster_of(unit) or unit), unit, *wider_areas(unit)]
     elif query == "provinces":
         codes = sorted({*provinces(), CAPITAL})
     else:

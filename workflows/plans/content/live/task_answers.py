@@ -7,12 +7,12 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
-from workflows.core.form_values import lines, mapping, number, text, without_marker
+from workflows.core.form_values import mapping, number, split_into_points, text, without_marker
 from workflows.core.richtext.blocks import Align, Block, BlockKind, Cell, Run
-from workflows.core.richtext.grid import cell_of, table_of
+from workflows.core.richtext.grid import build_cell, build_table
 from workflows.plans.content.objects.kinds import Section
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.storage.working_copy import uid_of
+from workflows.plans.content.storage.working_copy import derive_uid
 from workflows.plans.models import Document
 
 if TYPE_CHECKING:
@@ -23,7 +23,7 @@ _MAX_AUDIT_ENTRIES: Final = 1_000
 _BULLET: Final = re.compile(r"[-•*]\s+")
 
 
-def waiting_answers(read: UnitOfWork, document: Document, content: Content) -> dict[str, list[Block]]:
+def unused_answer_blocks(read: UnitOfWork, document: Document, content: Content) -> dict[str, list[Block]]:
     """Return by task the blocks of answers that no chapter has yet. Edited blocks are recognised by their ids."""
     if document.process_instance_id is None:
         return {}
@@ -36,8 +36,8 @@ def waiting_answers(read: UnitOfWork, document: Document, content: Content) -> d
         answers = mapping(
             next((entry.details.get("variables") for entry in completions if entry.element_id == task), None)
         )
-        key = uid_of(task, number(answers, "respondents"), *(text(answers, name) for name in ("summary", *SWOT)))
-        blocks = [replace(block, id=uid_of(key, index)) for index, block in enumerate(build(answers))]
+        key = derive_uid(task, number(answers, "respondents"), *(text(answers, name) for name in ("summary", *SWOT)))
+        blocks = [replace(block, id=derive_uid(key, index)) for index, block in enumerate(build(answers))]
         if blocks and existing_ids.isdisjoint(block.id for block in blocks):
             blocks_by_task[task] = blocks
     return blocks_by_task
@@ -45,18 +45,18 @@ def waiting_answers(read: UnitOfWork, document: Document, content: Content) -> d
 
 def _analysis_blocks(answers: Mapping[str, object]) -> Iterator[Block]:
     yield from _paragraphs(text(answers, "summary"))
-    points = [[without_marker(line) for line in lines(text(answers, name))] for name in SWOT]
+    points = [[without_marker(line) for line in split_into_points(text(answers, name))] for name in SWOT]
     if any(points):
         titles = [Run(text=f"{title} ({name.title()})", bold=True) for name, title in SWOT.items()]
         cells = [_swot_cell(title, cell_points) for title, cell_points in zip(titles, points, strict=True)]
-        table = table_of([cells[:2], cells[2:]], widths=(300, 300))
+        table = build_table([cells[:2], cells[2:]], widths=(300, 300))
         yield Block(kind=BlockKind.TABLE, caption="ผลการวิเคราะห์สภาพแวดล้อม (SWOT)", table=table)
 
 
 def _swot_cell(title: Run, points: list[str]) -> Cell:
     """Return a heading with its list, as in the editor's SWOT table. An empty item gives the cursor a place."""
     items = [_block(point, BlockKind.NUMBERED) for point in points] or [Block(kind=BlockKind.NUMBERED)]
-    return cell_of([Block(runs=(title,), align=Align.CENTER), *items])
+    return build_cell([Block(runs=(title,), align=Align.CENTER), *items])
 
 
 def _survey_blocks(answers: Mapping[str, object]) -> Iterator[Block]:

@@ -16,7 +16,7 @@ from engine import Cache
 from workflows.core.richtext.blocks import Block
 from workflows.data.releases.models import Release
 from workflows.plans.content.live.building import UNAVAILABLE
-from workflows.plans.content.live.resolving import fill_block, measure_of
+from workflows.plans.content.live.resolving import fill_block, queried_measure_id
 from workflows.plans.content.objects.kinds import Body, Section
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.models import Edition, PlanFile
@@ -27,7 +27,7 @@ _masked_content_cache: Final = Cache[tuple[str, frozenset[int]], Content](8)
 def measures_in(items: Iterable[Item[Body]]) -> set[int]:
     """Return the ids of the measures that the chapters among some objects show."""
     chapters = (item.body for item in items if isinstance(item.body, Section))
-    return {measure_of(block.live) for chapter in chapters for block in chapter.blocks if block.live} - {0}
+    return {queried_measure_id(block.live) for chapter in chapters for block in chapter.blocks if block.live} - {0}
 
 
 def without_withdrawn(session: Session, file: PlanFile, content: Content) -> Content:
@@ -46,7 +46,7 @@ def without_withdrawn(session: Session, file: PlanFile, content: Content) -> Con
 
 def _mask(content: Content, measures: frozenset[int]) -> Content:
     def mask_block(block: Block) -> Block:
-        if block.live is None or measure_of(block.live) not in measures:
+        if block.live is None or queried_measure_id(block.live) not in measures:
             return block
         return fill_block(replace(block, caption="") if block.live.automatic_caption else block, UNAVAILABLE)
 

@@ -52,7 +52,7 @@ def calculated_dataset(dataset: Dataset, main: ReleasedSeries, code: str) -> Dat
                 yield figure._replace(series=series)
 
     name = f"{dataset.description.name} ({formula.thai_name})"
-    description = replace(dataset.description, name=name, unit=formula.unit_from(dataset.description.unit))
+    description = replace(dataset.description, name=name, unit=formula.result_unit(dataset.description.unit))
     return Dataset(description, list(originals), values)
 
 

@@ -18,24 +18,24 @@ from workflows.core.calendar import day_of
 from workflows.core.richtext.walk import images
 from workflows.plans.content.baselines.commands import with_latest_baselines
 from workflows.plans.content.errors import ContentBegun
-from workflows.plans.content.linking.issues import find_issue, with_issues
+from workflows.plans.content.linking.issues import find_issue, with_derived_issues
 from workflows.plans.content.linking.merged_offices import with_merged_offices
-from workflows.plans.content.linking.offices import with_offices
+from workflows.plans.content.linking.offices import with_linked_offices
 from workflows.plans.content.models import ContentObject
 from workflows.plans.content.new_plan.default_chapters import add_chapters
 from workflows.plans.content.new_plan.previous_results import RESULT_SOURCE, add_results
 from workflows.plans.content.objects.issue_numbers import title_key, without_number
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Issue, Project, Section
-from workflows.plans.content.objects.name_matching import key_of
-from workflows.plans.content.objects.rows import frame_of
+from workflows.plans.content.objects.name_matching import matching_key
+from workflows.plans.content.objects.rows import load_plan_frame
 from workflows.plans.content.objects.tree import Content, Item, ObjectOrigin
 from workflows.plans.content.objects.values import Kind, Link, Stage, YearValue
 from workflows.plans.content.queries import edition_content
 from workflows.plans.content.storage.image_uses import inherit_uses
-from workflows.plans.content.storage.sealing import file_of
-from workflows.plans.content.storage.working_copy import WorkingCopy, new_uid, writing
+from workflows.plans.content.storage.sealing import find_content_file
+from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy, new_uid
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.handover.file_copies import announced_last
+from workflows.plans.handover.file_copies import last_announced_edition
 from workflows.plans.models import Document
 
 if TYPE_CHECKING:
@@ -44,8 +44,8 @@ if TYPE_CHECKING:
 
 def can_carry_over(session: Session, document: Document) -> bool:
     """Return whether the plan's unit has announced an earlier plan with content."""
-    last_edition = announced_last(session, document)
-    if last_edition is None or file_of(session, last_edition) is None:
+    last_edition = last_announced_edition(session, document)
+    if last_edition is None or find_content_file(session, last_edition) is None:
         return False
     if not session.get_one(Document, last_edition.document_id).is_registered:
         return True
@@ -56,17 +56,17 @@ def can_carry_over(session: Session, document: Document) -> bool:
 
 def follows_earlier_period(session: Session, document: Document) -> bool:
     """Return whether the unit's last announced plan covers other years, so that this plan does not revise it."""
-    if (last_edition := announced_last(session, document)) is None:
+    if (last_edition := last_announced_edition(session, document)) is None:
         return False
     previous = session.get_one(Document, last_edition.document_id)
-    return frame_of(session, previous).first_year != frame_of(session, document).first_year
+    return load_plan_frame(session, previous).first_year != load_plan_frame(session, document).first_year
 
 
 def previous_content(read: UnitOfWork, document: Document) -> Content:
     """Return the plan that the unit announced last, with its offices and issues linked, or raise `PlanNotFound`."""
     previous, number = _previous_edition(read.session, document)
     content = edition_content(read, previous.plan_key, number).content
-    return with_offices(read.session, with_merged_offices(read.session, with_issues(content)))
+    return with_linked_offices(read.session, with_merged_offices(read.session, with_derived_issues(content)))
 
 
 def carry_over(uow: UnitOfWork, plan_key: str) -> int:
@@ -80,7 +80,7 @@ def carry_over(uow: UnitOfWork, plan_key: str) -> int:
         PlanNotFound: No plan of the unit was announced with content.
         ContentBegun: The plan has content already.
     """
-    with writing(uow, plan_key) as copy:
+    with edit_working_copy(uow, plan_key) as copy:
         if copy.has_parts(None):
             raise ContentBegun(plan=plan_key)
         source = previous_content(uow, copy.document)
@@ -92,7 +92,7 @@ def carry_over(uow: UnitOfWork, plan_key: str) -> int:
 
 def carry_projects(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> None:
     """Copy the chosen projects of the previous plan that a plan lacks. An empty plan begins as in `carry_over`."""
-    with writing(uow, plan_key) as copy:
+    with edit_working_copy(uow, plan_key) as copy:
         source = previous_content(uow, copy.document)
         if not copy.has_parts(None):
             _fill_empty_plan(uow, copy, source, set(uids))
@@ -108,12 +108,14 @@ def carry_projects(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> Non
 
 def projects_to_carry(source: Content, draft: Content) -> set[str]:
     """Return the uids of the previous plan's projects that a draft has neither copied nor added under the same name."""
-    added_names = {key_of(project.body.name) for project in draft.every(Project) if project.uid not in source.items}
+    added_names = {
+        matching_key(project.body.name) for project in draft.every(Project) if project.uid not in source.items
+    }
     added_names.discard("")
     return {
         project.uid
         for project in source.every(Project)
-        if project.uid not in draft.items and key_of(project.body.name) not in added_names
+        if project.uid not in draft.items and matching_key(project.body.name) not in added_names
     }
 
 
@@ -129,7 +131,7 @@ def _with_known_issue(link: Link, draft: Content) -> Link:
 
 
 def _previous_edition(session: Session, document: Document) -> tuple[Document, int]:
-    if (last_edition := announced_last(session, document)) is None:
+    if (last_edition := last_announced_edition(session, document)) is None:
         key = document.plan_key
         raise PlanNotFound(f"Expected an announced plan before {key}, but there is none.", plan=key)
     return session.get_one(Document, last_edition.document_id), last_edition.number
@@ -156,7 +158,12 @@ def _fill_empty_plan(uow: UnitOfWork, copy: WorkingCopy, source: Content, projec
 
 
 def _with_parts_and_sets(source: Content, uids: Collection[str]) -> set[str]:
-    return {item.uid for project in source.every(Project) if project.uid in uids for item in source.around(project)}
+    return {
+        item.uid
+        for project in source.every(Project)
+        if project.uid in uids
+        for item in source.with_parts_and_set(project)
+    }
 
 
 def _carried_link(link: Link, source: Content, copy: WorkingCopy, copied_uids: Collection[str]) -> Link:
@@ -182,7 +189,7 @@ def detach_with_parts(source: Content, uid: str) -> list[Item[Body]]:
     Links to other objects of the source plan keep only the name. Codes, answers to findings and all amounts except
     requests are dropped.
     """
-    items = source.within(uid)
+    items = source.subtree(uid)
     copied_uids = {item.uid for item in items}
     copies = []
     for item in items:
@@ -207,7 +214,7 @@ def add_detached(
     the current version of their origin.
     """
     root, *parts = items
-    existing_items = copy.part(into).items.values() if into is not None else ()
+    existing_items = copy.subtree_content(into).items.values() if into is not None else ()
     copy_uids = {
         existing.derived_from.uid: existing.uid for existing in existing_items if existing.derived_from is not None
     }
@@ -222,7 +229,7 @@ def add_detached(
     return uids[root.uid]
 
 
-def copies_in(content: Content) -> dict[tuple[str, str], Item[Body]]:
+def copies_by_origin(content: Content) -> dict[tuple[str, str], Item[Body]]:
     """Return the objects that were copied from other plans, in whichever year, by the unit and uid of their origin."""
     copies = ((item.derived_from, item) for item in content.items.values() if item.derived_from is not None)
     return {(origin.unit, origin.uid): item for origin, item in copies}

@@ -6,10 +6,10 @@ import csv
 from pathlib import Path
 
 from workflows.core.fiscal_years import to_buddhist_year
-from workflows.plans.content.objects.tree import Frame
+from workflows.plans.content.objects.tree import PlanFrame
 
 
-def rows_for(name: str, frame: Frame, **criteria: str) -> list[dict[str, str]]:
+def read_applicable_rows(name: str, frame: PlanFrame, **criteria: str) -> list[dict[str, str]]:
     """Return the matching rows that apply in a plan's fiscal year, or the earliest ones if none applies yet."""
     table = Path(__file__).with_name(name).read_text("utf-8").splitlines()
     rows = [row for row in csv.DictReader(table) if criteria.items() <= row.items()]

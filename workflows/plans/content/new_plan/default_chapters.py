@@ -6,19 +6,19 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from workflows.plans.content.errors import ContentBegun
-from workflows.plans.content.new_plan.dated_tables import rows_for
+from workflows.plans.content.new_plan.dated_tables import read_applicable_rows
 from workflows.plans.content.new_plan.previous_results import add_results
 from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.tree import Content, Frame, Item
-from workflows.plans.content.storage.working_copy import WorkingCopy, uid_of, writing
+from workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from workflows.plans.content.storage.working_copy import WorkingCopy, derive_uid, edit_working_copy
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 
-def chapters_for(frame: Frame) -> dict[str, str]:
+def chapters_for(frame: PlanFrame) -> dict[str, str]:
     """Return the chapter titles, by number, that apply in a plan's fiscal year, or else the earliest ones."""
-    return {row["number"]: row["title"] for row in rows_for("chapters.csv", frame, level=frame.level)}
+    return {row["number"]: row["title"] for row in read_applicable_rows("chapters.csv", frame, level=frame.level)}
 
 
 def numbered_chapters(content: Content) -> Iterator[tuple[str, Item[Section]]]:
@@ -37,7 +37,7 @@ def begin_with_chapters(uow: UnitOfWork, plan_key: str) -> int:
     Raises:
         ContentBegun: The plan has chapters already.
     """
-    with writing(uow, plan_key) as copy:
+    with edit_working_copy(uow, plan_key) as copy:
         if copy.content().every(Section):
             raise ContentBegun(plan=plan_key)
         count = add_chapters(copy)
@@ -49,7 +49,7 @@ def add_chapters(copy: WorkingCopy) -> int:
     """Add the standard chapters as not reviewed, and return their number."""
     uids: dict[str, str] = {}
     for number, title in chapters_for(copy.frame).items():
-        uids[number] = uid_of(copy.document.plan_key, number)
+        uids[number] = derive_uid(copy.document.plan_key, number)
         parent_uid = uids.get(number.rpartition(".")[0])
         copy.add(Item(uid=uids[number], body=Section(name=title), parent=parent_uid, unseen=True))
     return len(uids)

@@ -12,11 +12,11 @@ from sqlalchemy.orm import Session
 from workflows.core.calendar import day_of
 from workflows.core.hooks import Hook
 from workflows.plans.content.baselines.commands import LatestValue
-from workflows.plans.content.new_plan.dated_tables import rows_for
+from workflows.plans.content.new_plan.dated_tables import read_applicable_rows
 from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.tree import Content, Frame, Item
+from workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from workflows.plans.content.objects.values import Block, BlockKind, Run
-from workflows.plans.content.storage.working_copy import WorkingCopy, new_uid, uid_of, writing
+from workflows.plans.content.storage.working_copy import WorkingCopy, derive_uid, edit_working_copy, new_uid
 from workflows.plans.models import Document
 
 if TYPE_CHECKING:
@@ -46,9 +46,9 @@ def open_lessons(session: Session, plan_key: str) -> int:
     return source.open_lessons(session, plan_key) if source else 0
 
 
-def results_title(frame: Frame) -> str:
+def results_title(frame: PlanFrame) -> str:
     """Return the title of the chapter that holds the results so far."""
-    return rows_for("chapters.csv", frame, level=frame.level, holds="results")[0]["title"]
+    return read_applicable_rows("chapters.csv", frame, level=frame.level, holds="results")[0]["title"]
 
 
 def results_chapter(content: Content) -> Item[Section] | None:
@@ -59,7 +59,7 @@ def results_chapter(content: Content) -> Item[Section] | None:
 
 def refresh_results(uow: UnitOfWork, plan_key: str) -> str | None:
     """Run `add_results` on a plan that the actor may write."""
-    with writing(uow, plan_key) as copy:
+    with edit_working_copy(uow, plan_key) as copy:
         return add_results(uow, copy)
 
 
@@ -73,7 +73,7 @@ def add_results(uow: UnitOfWork, copy: WorkingCopy) -> str | None:
     if not paragraphs:
         return None
     # Block IDs share a prefix that is derived from the heading, so that a later call can find and replace them.
-    prefix = uid_of(paragraphs[0][1])[:-6]
+    prefix = derive_uid(paragraphs[0][1])[:-6]
     blocks = tuple(
         Block(id=f"{prefix}{index:06x}", kind=kind, runs=(Run(text=text),))
         for index, (kind, text) in enumerate(paragraphs)
@@ -86,5 +86,5 @@ def add_results(uow: UnitOfWork, copy: WorkingCopy) -> str | None:
         old_blocks = chapter.body.blocks
         start = next((index for index, block in enumerate(old_blocks) if block.id.startswith(prefix)), len(old_blocks))
         rest = (block for block in old_blocks[start:] if not block.id.startswith(prefix))
-        copy.change(chapter.uid, replace(chapter.body, blocks=(*old_blocks[:start], *blocks, *rest)), seen=False)
+        copy.change(chapter.uid, replace(chapter.body, blocks=(*old_blocks[:start], *blocks, *rest)), reviewed=False)
     return chapter.uid

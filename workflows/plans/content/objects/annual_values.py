@@ -8,7 +8,7 @@ from typing import Annotated, Final
 from workflows.plans.content.objects.rule_facts import Facts
 
 # the numbered parts of the budget request
-PARTS: Final = range(1, 3)
+REQUEST_PARTS: Final = range(1, 3)
 ORDER_KEYS: Final = range(-(2**53), 2**53)
 # the object that holds the plan-level fields
 BASIS_UID: Final = "annual-basis"
@@ -31,7 +31,7 @@ class Evidence:
 class Request:
     """A project's request for one year's budget."""
 
-    part: Annotated[int, PARTS] = 2
+    part: Annotated[int, REQUEST_PARTS] = 2
     flagship: bool = False
     ministry: str = ""  # if named, this ministry is asked to pay, outside the unit's own budget
     administration: bool = False  # the administration budget, which has no rank

@@ -13,7 +13,7 @@ from workflows.core.thai import tidy
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.plans.content.objects.values import Baseline, Citation
 
-FIELD: Final = "measure"
+CITATION_FIELD: Final = "measure"
 """The field of the findings about a cited baseline."""
 
 
@@ -46,4 +46,4 @@ def without_source(body: Indicator, cited: Citation) -> Indicator:
 
 def without_reasons(body: Indicator) -> Indicator:
     """Return an indicator without the reasons that were given for keeping its cited baseline."""
-    return replace(body, answers=tuple(answer for answer in body.answers if answer.field != FIELD))
+    return replace(body, answers=tuple(answer for answer in body.answers if answer.field != CITATION_FIELD))

@@ -49,22 +49,22 @@ class _Unfit(Exception):
 
 def dumps(value: object) -> str:
     """Return plain values as canonical JSON."""
-    return encoded(value).decode()
+    return dump_bytes(value).decode()
 
 
-def encoded(value: object) -> bytes:
+def dump_bytes(value: object) -> bytes:
     """Return plain values as canonical JSON bytes."""
     return orjson.dumps(value, option=orjson.OPT_SORT_KEYS)
 
 
-def plain(value: Any) -> Any:
+def to_plain(value: Any) -> Any:
     """Convert an object or one of its values to types that JSON can hold."""
     return _plain(value, None)
 
 
 def to_json(value: object) -> bytes:
     """Return an object as canonical JSON bytes, without encoding any table row a second time."""
-    return encoded(_plain(value, lambda row: orjson.Fragment(_row_json(row) or encoded(plain(row)))))
+    return dump_bytes(_plain(value, lambda row: orjson.Fragment(_row_json(row) or dump_bytes(to_plain(row)))))
 
 
 def _plain(value: Any, convert_row: Callable[[Row], object] | None) -> Any:
@@ -74,7 +74,7 @@ def _plain(value: Any, convert_row: Callable[[Row], object] | None) -> Any:
         return [_plain(element, convert_row) for element in value]
     if isinstance(value, Decimal):
         # Adding 0 turns a negative zero into 0.
-        return f"{value.normalize() + 0:f}" if is_figure(value) else str(value)
+        return f"{value.normalize() + 0:f}" if is_storable_number(value) else str(value)
     if convert_row and type(value) is Row:
         return convert_row(value)
     if not is_dataclass(value):
@@ -89,17 +89,17 @@ def _plain(value: Any, convert_row: Callable[[Row], object] | None) -> Any:
 
 @once_per_row
 def _row_json(row: Row) -> bytes:
-    return _encoded_or_empty(plain(row))
+    return _encoded_or_empty(to_plain(row))
 
 
 def _encoded_or_empty(value: object) -> bytes:
     try:
-        return encoded(value)
+        return dump_bytes(value)
     except orjson.JSONEncodeError:  # such as a lone surrogate, which reading removes
         return b""
 
 
-def read(kind: type[T], value: object) -> T:
+def from_plain(kind: type[T], value: object) -> T:
     """Convert parsed JSON to an object or value of the type `kind`.
 
     Raises:
@@ -122,9 +122,9 @@ def validated_body(body: B) -> B:
     data = _plain(body, lambda row: row)
     if isinstance(body, Indicator) and isinstance(data.get("values"), list):
         # Validate first, so that every entry has a year to sort by.
-        read(Indicator, data)
+        from_plain(Indicator, data)
         data["values"].sort(key=lambda year_value: year_value["year"])
-    cleaned = read(type(body), data)
+    cleaned = from_plain(type(body), data)
     if isinstance(cleaned, Indicator) and len({year_value.year for year_value in cleaned.values}) < len(cleaned.values):
         raise _field_error("values", "each year once", "one twice")
     if isinstance(cleaned, Section):
@@ -160,12 +160,12 @@ def checked_blocks(blocks: Iterable[Block]) -> tuple[Block, ...]:
     return stored_blocks
 
 
-def is_figure(number: Decimal) -> bool:
+def is_storable_number(number: Decimal) -> bool:
     """Return whether a number is finite and of a magnitude that a plan can store."""
     return number.is_finite() and abs(number.adjusted()) < _MAX_DIGITS
 
 
-def clean(text: str) -> str:
+def clean_content_text(text: str) -> str:
     """Return a text with normalised line ends, and without the characters that files cannot hold."""
     return _INVALID_CHARACTERS.sub("", _LINE_END.sub("\n", text))
 
@@ -240,7 +240,7 @@ def _read_cached_row(reader: _Reader, value: object) -> object:
     key = _row_json(value) if isinstance(value, Row) else _encoded_or_empty(value)
     if cached := _row_cache.get(key):
         return cached[0]
-    row = reader(plain(value))
+    row = reader(to_plain(value))
     if key:
         _row_cache.put(key, (row, len(key)))
     return row
@@ -271,7 +271,7 @@ def _read_integer(allowed: range, value: object) -> int:
 
 
 def _read_text(value: object) -> str:
-    return value if type(value) is str and value.isprintable() else clean(_require_type(str, value))
+    return value if type(value) is str and value.isprintable() else clean_content_text(_require_type(str, value))
 
 
 def _parse_text(kind: Any, raw_value: object) -> object:
@@ -281,7 +281,7 @@ def _parse_text(kind: Any, raw_value: object) -> object:
     except (ValueError, ArithmeticError) as error:
         expected = f"one of {', '.join(kind)}" if issubclass(kind, StrEnum) else f"a {kind.__name__.lower()}"
         raise _Unfit(expected, repr(text[:60])) from error
-    if isinstance(value, Decimal) and not is_figure(value):
+    if isinstance(value, Decimal) and not is_storable_number(value):
         raise _Unfit(f"a number of at most {_MAX_DIGITS} digits", repr(text[:60]))
     return value
 

@@ -15,8 +15,8 @@ from typing import Final
 from weakref import WeakKeyDictionary
 
 from workflows.plans.content.objects.kinds import Body, Issue
-from workflows.plans.content.objects.name_matching import key_of
-from workflows.plans.content.objects.tree import Content, Frame, Item
+from workflows.plans.content.objects.name_matching import matching_key
+from workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from workflows.plans.content.objects.unmatched_names import is_only_issue_number, issue_number
 from workflows.plans.states import is_action_key, is_registered_key
 
@@ -51,24 +51,24 @@ def numbered_issues(content: Content) -> Mapping[str, NumberedIssue]:
         issues = content.every(Issue)
         is_listed = _keeps_listed_numbers(content.frame, issues)
         _numbered_issue_cache[content] = {
-            issue.uid: _as_listed(issue.body.name) if is_listed else at_position(position, issue.body.name)
+            issue.uid: _as_listed(issue.body.name) if is_listed else issue_at_position(position, issue.body.name)
             for position, issue in enumerate(issues, 1)
         }
     return _numbered_issue_cache[content]
 
 
-def at_position(position: int, typed: str) -> NumberedIssue:
+def issue_at_position(position: int, typed: str) -> NumberedIssue:
     """Return an issue that is numbered by its position."""
     name = without_number(typed).strip()
     return NumberedIssue(position, name, f"{position}. {name}" if name else "")
 
 
-def label_of(content: Content, item: Item[Body] | str) -> str:
+def item_label(content: Content, item: Item[Body] | str) -> str:
     """Return the name that readers see for any item. An issue has its number, and a typed name stays as it is."""
     if isinstance(item, str):
         return item
     issue = numbered_issues(content).get(item.uid) if isinstance(item.body, Issue) else None
-    return issue.label if issue else item.body.called
+    return issue.label if issue else item.body.display_name
 
 
 def without_number(name: str) -> str:
@@ -79,7 +79,7 @@ def without_number(name: str) -> str:
 def stored_name(imported: str) -> str:
     """Return an imported name without its number, unless the next import of the list would then miss the issue."""
     name = without_number(imported)
-    return name if key_of(name) == key_of(imported) else imported
+    return name if matching_key(name) == matching_key(imported) else imported
 
 
 def typed_number(name: str) -> int | None:
@@ -97,16 +97,16 @@ def split_number(name: str) -> tuple[int | None, str]:
 
 def title_key(name: str) -> str:
     """Return a matching key that is the same for all spellings of an issue's name."""
-    return key_of(split_number(name)[1] or name)
+    return matching_key(split_number(name)[1] or name)
 
 
-def listed_uid(unit: str, name: str) -> str:
+def listed_issue_uid(unit: str, name: str) -> str:
     """Return the uid of an issue that only a plan's lists name. Budget records store it, so it must not change."""
     return str(uuid.uuid5(uuid.NAMESPACE_OID, repr((unit, title_key(name)))))
 
 
-def _keeps_listed_numbers(frame: Frame, issues: Sequence[Item[Issue]]) -> bool:
-    if any(issue.uid != listed_uid(frame.unit, issue.body.name) for issue in issues):
+def _keeps_listed_numbers(frame: PlanFrame, issues: Sequence[Item[Issue]]) -> bool:
+    if any(issue.uid != listed_issue_uid(frame.unit, issue.body.name) for issue in issues):
         return False
     is_fixed = not frame.plan or is_registered_key(frame.plan) or is_action_key(frame.plan)
     return is_fixed or any(typed_number(issue.body.name) for issue in issues)

@@ -9,7 +9,7 @@ from typing import ClassVar, Final, Self
 from typing_extensions import override
 
 from workflows.core.richtext.walk import has_content
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 from workflows.plans.content.objects.annual_values import Request
 from workflows.plans.content.objects.values import (
     Alignment,
@@ -54,7 +54,7 @@ class Body:
     answers: tuple[Answer, ...] = ()  # the writers' answers to findings
 
     @property
-    def called(self) -> str:
+    def display_name(self) -> str:
         """The name that readers see."""
         return self.name
 
@@ -156,9 +156,9 @@ class Indicator(Body):
 
     @property
     @override
-    def called(self) -> str:
+    def display_name(self) -> str:
         """The name with the area, which distinguishes the same indicator in different districts."""
-        area = self.place and (self.place.text.strip() or full_name(self.place.area or ""))
+        area = self.place and (self.place.text.strip() or thai_area_name(self.place.area or ""))
         return f"{self.name.strip()} ({area})" if area and self.name.strip() else self.name
 
 

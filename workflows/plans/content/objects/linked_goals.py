@@ -7,7 +7,7 @@ from typing import Final
 from workflows.plans.content.objects.kinds import Activity, Body, Project, Section
 from workflows.plans.content.objects.tree import Content, Item
 
-_CHAPTER: Final = "ความเชื่อมโยง"  # "Linkage", as in book.txt
+_CHAPTER_TITLE_PREFIX: Final = "ความเชื่อมโยง"  # "Linkage", as in book.txt
 
 
 def linked_items(content: Content) -> list[Item[Body]]:
@@ -15,7 +15,9 @@ def linked_items(content: Content) -> list[Item[Body]]:
     return [item for item in content.aligned if not isinstance(item.body, Project | Activity)]
 
 
-def links_chapter(content: Content) -> str | None:
+def find_alignment_chapter(content: Content) -> str | None:
     """Return the uid of the chapter that the table fills, if the plan has both links and such a chapter."""
-    chapters = (chapter.uid for chapter in content.every(Section) if chapter.body.name.strip().startswith(_CHAPTER))
+    chapters = (
+        chapter.uid for chapter in content.every(Section) if chapter.body.name.strip().startswith(_CHAPTER_TITLE_PREFIX)
+    )
     return next(chapters, None) if linked_items(content) else None

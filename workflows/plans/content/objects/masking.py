@@ -18,16 +18,18 @@ _IDENTIFIERS: Final = frozenset({"id", "uid", "column", "sha256", "source_sha256
 """Fields that are never printed, and whose digits can look like a phone number by chance."""
 
 
-def masked(value: Any, field: str = "") -> Any:
+def mask_content(value: Any, field: str = "") -> Any:
     """Return a text, an object or a sequence of them with placeholders instead of personal data."""
     if not value or field in _IDENTIFIERS:
         return value
     if isinstance(value, str):
         return _masked_text(value, field)
     if isinstance(value, list | tuple):
-        return tuple(map(masked, _joined_runs(value) if field == "runs" else value))
+        return tuple(map(mask_content, _joined_runs(value) if field == "runs" else value))
     if is_dataclass(value) and not isinstance(value, type):
-        return replace(value, **{part.name: masked(getattr(value, part.name), part.name) for part in fields(value)})
+        return replace(
+            value, **{part.name: mask_content(getattr(value, part.name), part.name) for part in fields(value)}
+        )
     return value
 
 

@@ -12,8 +12,8 @@ from sqlalchemy.orm import Session
 
 from engine import fold
 from workflows.imports.readers.findings import Code
-from workflows.imports.readers.values.areas import AREA_PREFIX, Areas, full_name
-from workflows.organization.geography import provinces, provinces_around
+from workflows.imports.readers.values.areas import AREA_PREFIX, AreaLookup, thai_area_name
+from workflows.organization.geography import provinces, provinces_overlapping
 from workflows.organization.structure.office_names import read_office, unique_office_key
 from workflows.organization.structure.offices import offices_by_name
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
@@ -30,7 +30,7 @@ _MIN_LEAD: Final = 0.05
 """The margin by which the best match must beat the second best."""
 
 
-def key_of(name: str) -> str:
+def matching_key(name: str) -> str:
     """Return a name's matching key, without spaces, commas, its leading number and the word for its kind."""
     text = fold(name)
     return (_NAME_PREFIX.sub("", text) or text).replace(" ", "").replace(",", "")
@@ -38,7 +38,7 @@ def key_of(name: str) -> str:
 
 def is_link_target(content: Content, item: Item[Body]) -> bool:
     """Return whether projects can link to an object. Indicators of one district or project are excluded."""
-    parent = content.above(item)
+    parent = content.parent_of(item)
     if not isinstance(item.body, Indicator):
         return True
     return item.body.place is None if parent is None else not isinstance(parent.body, Project | Activity)
@@ -48,7 +48,7 @@ class NameIndex:
     """Looks up objects of a plan by exact or similar name."""
 
     def __init__(self, items: Sequence[Item[Body]]) -> None:
-        self._entries = [(key, _NUMBER.findall(key), item) for item in items if (key := key_of(item.body.name))]
+        self._entries = [(key, _NUMBER.findall(key), item) for item in items if (key := matching_key(item.body.name))]
         self.find = cache(self._find)
 
     def _find(self, typed: str) -> tuple[Item[Body] | None, bool]:
@@ -56,7 +56,7 @@ class NameIndex:
 
         Names that contain different numbers never match.
         """
-        typed_key = key_of(typed)
+        typed_key = matching_key(typed)
         exact_matches = [item for key, _numbers, item in self._entries if key == typed_key]
         if exact_matches:
             return (exact_matches[0] if len(exact_matches) == 1 else None), False
@@ -69,18 +69,20 @@ class NameIndex:
         return (scored[0][1], True) if best >= _MIN_SIMILARITY and best - second >= _MIN_LEAD else (None, False)
 
 
-class Surroundings:
+class OfficeAndAreaMatcher:
     """The offices and areas of a province, or of the provinces of a cluster."""
 
     def __init__(self, unit: str, offices: Mapping[str, Mapping[str, str]]) -> None:
-        self.areas = Areas(unit, provinces_around(unit))
+        self.areas = AreaLookup(unit, provinces_overlapping(unit))
         self._offices = offices
 
     @classmethod
-    def of(cls, session: Session, unit: str) -> Surroundings:
+    def of(cls, session: Session, unit: str) -> OfficeAndAreaMatcher:
         """Load a unit's offices from the register."""
         # Offices from imports that were undone are left out.
-        offices_by_province = {code: offices_by_name(session, code, undone=False) for code in provinces_around(unit)}
+        offices_by_province = {
+            code: offices_by_name(session, code, include_undone=False) for code in provinces_overlapping(unit)
+        }
         return cls(
             unit,
             {
@@ -95,7 +97,9 @@ class Surroundings:
         for code, offices in self._offices.items():
             province_name = provinces()[code].name_th
             parsed = read_office(typed, code)
-            parent_office = offices.get(unique_office_key(parsed.name, province=province_name)) if parsed.part else None
+            parent_office = (
+                offices.get(unique_office_key(parsed.name, province=province_name)) if parsed.subdivision else None
+            )
             office_codes.add(offices.get(unique_office_key(typed, province=province_name), parent_office))
         office_codes.discard(None)
         return office_codes.pop() if len(office_codes) == 1 else None
@@ -105,16 +109,18 @@ class Surroundings:
         area_match = self.areas.in_text(typed)
         return Place(text=typed, area=area_match.area), area_match.doubt
 
-    def sure_place(self, typed: str) -> Place:
+    def place_if_certain(self, typed: str) -> Place:
         """Return a typed place, with its area only if that is certain. The user chooses an uncertain area."""
         return Place(text=typed, area=self.areas.certain_area(typed))
 
-    def spelt(self, typed: str) -> str:
+    def correct_spelling(self, typed: str) -> str:
         """Return a place's text with any guessed tambon and district corrected to the register's spelling."""
         area_match = self.areas.in_text(typed)
         if area_match.doubt is not Code.AREA_GUESSED or area_match.area is None:
             return typed
-        official_names = {prefix.lastindex: name for prefix, name in _prefixed_area_names(full_name(area_match.area))}
+        official_names = {
+            prefix.lastindex: name for prefix, name in _prefixed_area_names(thai_area_name(area_match.area))
+        }
         for prefix, name in reversed(_prefixed_area_names(typed)):
             official_name = official_names.get(prefix.lastindex, name)
             if official_name not in name and _similarity(name, official_name) >= _MIN_SIMILARITY - _MIN_LEAD:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.plans.content.objects.name_matching import key_of
+from workflows.plans.content.objects.name_matching import matching_key
 from workflows.plans.content.objects.rule_facts import Works
 
 _ADMINISTRATION: Final = re.compile("ค่าใช้จ่ายในการบริหารงาน(?:กลุ่ม)?จังหวัด|งบบริหารจัดการ$")
@@ -21,9 +21,9 @@ _OPENINGS: Final = {
 }
 
 
-def works_named(name: str) -> Works | None:
+def infer_kind_of_work(name: str) -> Works | None:
     """Return the kind of work with which a name begins, or None if its opening words leave that open."""
-    key = key_of(name)
+    key = matching_key(name)
     return next((works for works, opening in _OPENINGS.items() if opening.match(key)), None)
 
 
@@ -32,6 +32,6 @@ def administration_name(level: str) -> str:
     return f"ค่าใช้จ่ายในการบริหารงาน{'กลุ่ม' if level == 'cluster' else ''}จังหวัดแบบบูรณาการ"
 
 
-def names_administration(name: str) -> bool:
+def is_administration_name(name: str) -> bool:
     """Return whether a name is a usual one for the administration budget."""
-    return _ADMINISTRATION.match(key_of(name)) is not None
+    return _ADMINISTRATION.match(matching_key(name)) is not None

@@ -21,9 +21,9 @@ from engine import Cache, Prepared
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.fiscal_years import to_common_year
 from workflows.plans.content.models import ContentObject
-from workflows.plans.content.objects.codec import dumps, encoded, plain, read
+from workflows.plans.content.objects.codec import dump_bytes, dumps, from_plain, to_plain
 from workflows.plans.content.objects.kinds import BODIES, Body
-from workflows.plans.content.objects.tree import Content, ContentNode, Frame, Item, ObjectOrigin, by_parent, walk
+from workflows.plans.content.objects.tree import Content, ContentNode, Item, ObjectOrigin, PlanFrame, by_parent, walk
 from workflows.plans.content.objects.values import Block, Kind, Run
 from workflows.plans.models import Cycle, Document
 
@@ -32,7 +32,7 @@ SCHEMA: Final = 2
 
 Sealed files are never migrated. A field may be added, but any other change needs a new version.
 """
-_ADDED_FIELDS: Final = {field.name for field in (*fields(Block), *fields(Run))} - {
+_SCHEMA_2_FIELDS: Final = {field.name for field in (*fields(Block), *fields(Run))} - {
     "id",
     "kind",
     "runs",
@@ -40,7 +40,7 @@ _ADDED_FIELDS: Final = {field.name for field in (*fields(Block), *fields(Run))} 
     "bold",
     "italic",
 }
-_NEEDS_SCHEMA_2: Final = re.compile(f'"(?:(?:{"|".join(sorted(_ADDED_FIELDS))})":|kind":"section_break")')
+_NEEDS_SCHEMA_2: Final = re.compile(f'"(?:(?:{"|".join(sorted(_SCHEMA_2_FIELDS))})":|kind":"section_break")')
 MAX_OBJECTS: Final = 20_000
 _MAX_CACHED_BYTES: Final = 3_000_000
 _ENTRY_START: Final = b'{"body":'
@@ -48,11 +48,11 @@ _ENTRY_START: Final = b'{"body":'
 
 They occur nowhere else, because keys are sorted, no value has a `body` field, and quotes in texts are escaped.
 """
-_ORDER: Final = {str(kind): index for index, kind in enumerate(Kind)}
-_YEARS: Final = Prepared(
+_KIND_ORDER: Final = {str(kind): index for index, kind in enumerate(Kind)}
+_CYCLE_YEARS_QUERY: Final = Prepared(
     select(Cycle.plan_from, Cycle.plan_to, Cycle.fiscal_year).where(Cycle.id == bindparam("cycle"))
 )
-_previous: Final = Cache[Frame, tuple[Content, dict[bytes, Item[Body]]]](2)
+_last_file_by_plan: Final = Cache[PlanFrame, tuple[Content, dict[bytes, Item[Body]]]](2)
 """The file that was read last for a plan, and its objects by the hash of their JSON."""
 
 
@@ -70,7 +70,7 @@ class StoredRow(NamedTuple):
     unseen: bool
 
 
-STORED: Final = select(*(ContentObject.__table__.c[name] for name in StoredRow._fields)).where(
+STORED_ROWS_QUERY: Final = select(*(ContentObject.__table__.c[name] for name in StoredRow._fields)).where(
     ContentObject.document_id == bindparam("plan")
 )
 
@@ -93,12 +93,12 @@ P = TypeVar("P", bound=PositionedRow)
 
 
 @once_per_reading
-def frame_of(session: Session, document: Document) -> Frame:
+def load_plan_frame(session: Session, document: Document) -> PlanFrame:
     """Return a plan's key, unit, level and years."""
     session.flush()
-    (years,) = _YEARS.rows(session.connection(), {"cycle": document.cycle_id})
+    (years,) = _CYCLE_YEARS_QUERY.rows(session.connection(), {"cycle": document.cycle_id})
     first, last, fiscal = (to_common_year(year) for year in years.values())
-    return Frame(
+    return PlanFrame(
         plan=document.plan_key,
         unit=document.unit,
         level=document.level,
@@ -108,37 +108,37 @@ def frame_of(session: Session, document: Document) -> Frame:
     )
 
 
-def rows_of(session: Session, document: Document, *conditions: ColumnElement[bool]) -> list[ContentObject]:
+def load_content_rows(session: Session, document: Document, *conditions: ColumnElement[bool]) -> list[ContentObject]:
     """Return the matching rows of a working copy, parents first. A plan has at most `MAX_OBJECTS` rows."""
     query = select(ContentObject).where(ContentObject.document_id == document.id, *conditions)
-    return in_order(session.scalars(query.execution_options(populate_existing=True)))
+    return in_plan_order(session.scalars(query.execution_options(populate_existing=True)))
 
 
 def stored_rows(session: Session, document: Document) -> list[ContentObject]:
-    """Return the whole working copy like `rows_of`, but faster, as plain rows that cannot be changed."""
+    """Return the whole working copy like `load_content_rows`, but faster, as plain rows that cannot be changed."""
     session.flush()
-    rows = session.connection().execute(STORED, {"plan": document.id}).all()
-    return cast("list[ContentObject]", in_order(map(StoredRow._make, rows)))
+    rows = session.connection().execute(STORED_ROWS_QUERY, {"plan": document.id}).all()
+    return cast("list[ContentObject]", in_plan_order(map(StoredRow._make, rows)))
 
 
-def in_order(rows: Iterable[P]) -> list[P]:
+def in_plan_order(rows: Iterable[P]) -> list[P]:
     """Return rows in plan order, in which each is followed by its children, sorted by kind and position."""
-    return list(walk(by_parent(sorted(rows, key=lambda row: (_ORDER[row.kind], row.position))), None))
+    return list(walk(by_parent(sorted(rows, key=lambda row: (_KIND_ORDER[row.kind], row.position))), None))
 
 
-def item_of(row: ContentObject | StoredRow) -> Item[Body]:
+def item_from_row(row: ContentObject | StoredRow) -> Item[Body]:
     """Return the object of a row."""
     return Item(
         uid=row.uid,
         parent=row.parent,
-        body=read(BODIES[Kind(row.kind)], orjson.loads(row.body)),
-        derived_from=read(ObjectOrigin, orjson.loads(row.derived_from)) if row.derived_from else None,
+        body=from_plain(BODIES[Kind(row.kind)], orjson.loads(row.body)),
+        derived_from=from_plain(ObjectOrigin, orjson.loads(row.derived_from)) if row.derived_from else None,
         revision=row.revision,
         unseen=row.unseen,
     )
 
 
-def entry_of(row: ContentObject) -> dict[str, object]:
+def entry_from_row(row: ContentObject) -> dict[str, object]:
     """Return a row's entry for the canonical file. The body is already canonical JSON and is not parsed."""
     return {
         "uid": row.uid,
@@ -154,23 +154,23 @@ def schema_of(chapters: Iterable[str]) -> int:
     return SCHEMA if any(map(_NEEDS_SCHEMA_2.search, chapters)) else 1
 
 
-def as_file(frame: Frame, rows: Iterable[ContentObject], checks: object = None) -> bytes:
+def file_from_rows(frame: PlanFrame, rows: Iterable[ContentObject], checks: object = None) -> bytes:
     """Return ordered rows as the canonical file. The same content gives the same bytes in every edition."""
     rows = list(rows)
     schema = schema_of(row.body for row in rows if row.kind == Kind.SECTION)
-    file = {"schema": schema, "frame": plain(frame), "objects": [entry_of(row) for row in rows]}
-    return encoded({**file, "checks": checks} if checks else file)
+    file = {"schema": schema, "frame": to_plain(frame), "objects": [entry_from_row(row) for row in rows]}
+    return dump_bytes({**file, "checks": checks} if checks else file)
 
 
-def file_of_items(frame: Frame, items: Iterable[Item[Body]]) -> bytes:
+def file_of_items(frame: PlanFrame, items: Iterable[Item[Body]]) -> bytes:
     """Return the canonical file for objects that are not database rows."""
     entries = [
         {"uid": item.uid, "kind": item.body.kind, "parent": item.parent}
-        | {"derived_from": plain(item.derived_from), "body": plain(item.body)}
+        | {"derived_from": to_plain(item.derived_from), "body": to_plain(item.body)}
         for item in items
     ]
     schema = schema_of(dumps(entry["body"]) for entry in entries if entry["kind"] == Kind.SECTION)
-    return encoded({"schema": schema, "frame": plain(frame), "objects": entries})
+    return dump_bytes({"schema": schema, "frame": to_plain(frame), "objects": entries})
 
 
 class RawEntry(NamedTuple):
@@ -179,14 +179,14 @@ class RawEntry(NamedTuple):
     uid: str
     kind: str
     parent: str | None
-    rest: bytes  # the bytes after `_ENTRY_START`, with a trailing comma
+    raw_json: bytes  # the bytes after `_ENTRY_START`, with a trailing comma
 
     def entry(self) -> Mapping[str, Any]:
         """Parse the whole entry."""
-        return cast("Mapping[str, Any]", orjson.loads(_ENTRY_START + self.rest[:-1]))
+        return cast("Mapping[str, Any]", orjson.loads(_ENTRY_START + self.raw_json[:-1]))
 
 
-def split_entries(file: bytes) -> tuple[Frame, dict[str, RawEntry]]:
+def split_entries(file: bytes) -> tuple[PlanFrame, dict[str, RawEntry]]:
     """Return a canonical file's frame and its entries by uid, parsing only their uid, kind and parent."""
     head, *chunks = file.split(_ENTRY_START)
     if chunks:
@@ -198,10 +198,10 @@ def split_entries(file: bytes) -> tuple[Frame, dict[str, RawEntry]]:
         node["uid"]: RawEntry(node["uid"], node["kind"], node["parent"], chunk)
         for node, chunk in zip(nodes, chunks, strict=True)
     }
-    return read(Frame, orjson.loads(head.rpartition(b',"objects":')[0] + b"}")["frame"]), entries
+    return from_plain(PlanFrame, orjson.loads(head.rpartition(b',"objects":')[0] + b"}")["frame"]), entries
 
 
-def from_file(file: bytes) -> Content:
+def content_from_file(file: bytes) -> Content:
     """Return the content of a canonical file. The last few files of ordinary size are cached."""
     return _read_file_cached(file) if len(file) <= _MAX_CACHED_BYTES else read_file(file)
 
@@ -209,7 +209,7 @@ def from_file(file: bytes) -> Content:
 def read_file(file: bytes) -> Content:
     """Return the content of a canonical file without caching it, so that no edition is evicted."""
     data = orjson.loads(file)
-    return Content(read(Frame, data["frame"]), map(item_from_entry, data["objects"]))
+    return Content(from_plain(PlanFrame, data["frame"]), map(item_from_entry, data["objects"]))
 
 
 def item_from_entry(entry: Mapping[str, Any]) -> Item[Body]:
@@ -217,8 +217,8 @@ def item_from_entry(entry: Mapping[str, Any]) -> Item[Body]:
     return Item(
         uid=entry["uid"],
         parent=entry["parent"],
-        body=read(BODIES[Kind(entry["kind"])], entry["body"]),
-        derived_from=read(ObjectOrigin, entry["derived_from"]) if entry["derived_from"] else None,
+        body=from_plain(BODIES[Kind(entry["kind"])], entry["body"]),
+        derived_from=from_plain(ObjectOrigin, entry["derived_from"]) if entry["derived_from"] else None,
     )
 
 
@@ -226,14 +226,14 @@ def item_from_entry(entry: Mapping[str, Any]) -> Item[Body]:
 def _read_file_cached(file: bytes) -> Content:
     """Read a file, and reuse the objects and project checks that it shares with the plan's previously read file."""
     data = orjson.loads(file)
-    frame = read(Frame, data["frame"])
+    frame = from_plain(PlanFrame, data["frame"])
     entries = data["objects"]
-    previous, previous_items = _previous.get(frame) or (None, {})
+    previous, previous_items = _last_file_by_plan.get(frame) or (None, {})
     items = {}
     for entry in entries:
         digest = hashlib.sha256(orjson.dumps(entry)).digest()
         items[digest] = previous_items.get(digest) or item_from_entry(entry)
     same_order = previous is not None and list(previous.items) == [entry["uid"] for entry in entries]
-    content = Content(frame, items.values(), after=previous if same_order else None)
-    _previous.put(frame, (content, items))
+    content = Content(frame, items.values(), previous=previous if same_order else None)
+    _last_file_by_plan.put(frame, (content, items))
     return content

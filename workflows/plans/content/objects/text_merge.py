@@ -12,8 +12,15 @@ from typing import Any, NamedTuple
 
 from workflows.core.richtext.blocks import TEXT_KINDS, Block, Run
 from workflows.core.richtext.grid import cell_key
-from workflows.core.richtext.plain_text import describe
-from workflows.core.richtext.table_merge import Blocks, TableMerge, layout, merged_by_row, prefer, with_content
+from workflows.core.richtext.plain_text import describe_block
+from workflows.core.richtext.table_merge import (
+    Blocks,
+    TableMerge,
+    merged_by_row,
+    pick_changed,
+    table_layout,
+    with_content,
+)
 from workflows.plans.content.objects.merging import Clash, by_id, merge, merged_order
 
 
@@ -27,12 +34,12 @@ class TableClash(Clash[Blocks]):
 
 
 class MergedText(NamedTuple):
-    """The result of a merge. `kept`, `shown` and `base` differ only at the open conflicts."""
+    """The result of a merge. `kept`, `to_show` and `base` differ only at the open conflicts."""
 
     kept: Blocks  # the blocks to store, with their version of each conflict
-    shown: Blocks  # the blocks for the editor, with your version of each conflict
+    to_show: Blocks  # the blocks for the editor, with your version of each conflict
     base: Blocks  # the editor's next base, which keeps the old base at each conflict so that it stays open
-    behind: Blocks  # for an editor that keeps the text that it sent
+    base_if_not_refreshed: Blocks  # for an editor that keeps the text that it sent
     clashes: list[Clash[Any]]
 
 
@@ -66,9 +73,11 @@ def merge_text(
 
     return MergedText(
         kept=assemble(lambda text: text.kept, merged.kept, order),
-        shown=assemble(lambda text: text.shown, merged.kept, order),
+        to_show=assemble(lambda text: text.to_show, merged.kept, order),
         base=assemble(lambda text: text.base, merged.kept, order),
-        behind=assemble(lambda text: text.behind, your_blocks, [*dict.fromkeys((*your_blocks, *contested))]),
+        base_if_not_refreshed=assemble(
+            lambda text: text.base_if_not_refreshed, your_blocks, [*dict.fromkeys((*your_blocks, *contested))]
+        ),
         clashes=[clash for block_merge in contested.values() for clash in block_merge.clashes],
     )
 
@@ -94,7 +103,7 @@ def merge_candidates(base: Block, yours: Block, theirs: Block) -> Candidates:
     is_by_cell = (
         not tables.layout_conflicts
         and replace(your_block, table=None) == replace(their_block, table=None)
-        and layout(your_table) == layout(their_table)
+        and table_layout(your_table) == table_layout(their_table)
     )
     return Candidates(
         replace(your_block, table=your_table), replace(their_block, table=their_table), tables if is_by_cell else None
@@ -109,8 +118,8 @@ def _merge_block(base: Block | None, clash: Clash[Any], chosen: Collection[str])
         if versions.cells:
             return _merge_by_cell(versions.theirs, yours, versions.cells, chosen)
         if base.table and versions.yours != versions.theirs:
-            your_lines = describe(versions.yours)
-            their_lines = describe(versions.theirs)
+            your_lines = describe_block(versions.yours)
+            their_lines = describe_block(versions.theirs)
             clash = TableClash(
                 clash.key,
                 _lines_only_in(your_lines, their_lines),
@@ -119,12 +128,14 @@ def _merge_block(base: Block | None, clash: Clash[Any], chosen: Collection[str])
             )
         for name, block in (("yours", versions.yours), ("theirs", versions.theirs)):
             if versions.yours == versions.theirs or clash.choice(name) in chosen:
-                return MergedText(kept=(block,), shown=(block,), base=(block,), behind=(yours,), clashes=[])
+                return MergedText(
+                    kept=(block,), to_show=(block,), base=(block,), base_if_not_refreshed=(yours,), clashes=[]
+                )
     return MergedText(
         kept=_as_blocks(theirs),
-        shown=_as_blocks(yours),
+        to_show=_as_blocks(yours),
         base=_as_blocks(base),
-        behind=_as_blocks(base),
+        base_if_not_refreshed=_as_blocks(base),
         clashes=[clash],
     )
 
@@ -146,15 +157,17 @@ def _merge_by_cell(merged: Block, yours: Block, tables: TableMerge, chosen: Coll
     stored_table = with_content(merged.table, tables.yours, your_cells)
     return MergedText(
         kept=(replace(merged, table=stored_table),),
-        shown=(replace(merged, table=with_content(stored_table, tables.yours, undecided)),),
+        to_show=(replace(merged, table=with_content(stored_table, tables.yours, undecided)),),
         base=(replace(merged, table=with_content(stored_table, tables.base, undecided)),),
-        behind=(replace(yours, table=with_content(yours.table, tables.base, undecided)),),
+        base_if_not_refreshed=(replace(yours, table=with_content(yours.table, tables.base, undecided)),),
         clashes=list(undecided.values()),
     )
 
 
 def _merge_by_field(*versions: Block) -> Block:
-    return Block(**{field.name: prefer(*(getattr(block, field.name) for block in versions)) for field in fields(Block)})
+    return Block(
+        **{field.name: pick_changed(*(getattr(block, field.name) for block in versions)) for field in fields(Block)}
+    )
 
 
 def _lines_only_in(lines: Sequence[str], others: Sequence[str]) -> Blocks:

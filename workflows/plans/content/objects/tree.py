@@ -49,7 +49,7 @@ class Item(Generic[B_co]):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Frame:
+class PlanFrame:
     """The plan, unit and years to which content belongs."""
 
     plan: str
@@ -77,7 +77,7 @@ class _InheritedResults(NamedTuple):
 class Content:
     """All objects of a plan, parents before their parts. The content is immutable, so it caches derived results."""
 
-    def __init__(self, frame: Frame, items: Iterable[Item[Body]], *, after: Content | None = None) -> None:
+    def __init__(self, frame: PlanFrame, items: Iterable[Item[Body]], *, previous: Content | None = None) -> None:
         """Build the tree. `previous` is an earlier state of the plan, whose per-project results are reused."""
         self.frame = frame
         self._items = {item.uid: item for item in items}
@@ -86,7 +86,9 @@ class Content:
         self._kinds: dict[type[Body], list[Any]] = {}
         self._project_results: dict[object, dict[str, Any]] = {}
         self._inherited_results = (
-            self._inherit_results(after, _changed_uids(after, self)) if after and after.frame == frame else {}
+            self._inherit_results(previous, _changed_uids(previous, self))
+            if previous and previous.frame == frame
+            else {}
         )
 
     def with_replaced(self, changed: Mapping[str, Item[Body]]) -> Content:
@@ -103,11 +105,11 @@ class Content:
         for kind, items in updated._kinds.items():
             if any(isinstance(item.body, kind) for item in changed.values()):
                 updated._kinds[kind] = [changed.get(item.uid, item) for item in items]
-        updated.places = self.places
+        updated.index_by_uid = self.index_by_uid
         if not any(item.body.alignments or self.items[uid].body.alignments for uid, item in changed.items()):
             updated.aligned = self.aligned
         if not any(item.body.typed or self.items[uid].body.typed for uid, item in changed.items()):
-            updated.with_typed = self.with_typed
+            updated.items_with_unparsed_text = self.items_with_unparsed_text
         updated._inherited_results = updated._inherit_results(self, changed, is_in_order=True)
         return updated
 
@@ -121,7 +123,7 @@ class Content:
     def non_project_objects(self) -> Sequence[Item[Body]]:
         """The objects that are neither projects nor project sets, nor part of one."""
         roots = (item for item in self._parts.get(None, ()) if not isinstance(item.body, (Project, ProjectSet)))
-        return [item for root in roots for item in self.within(root.uid)]
+        return [item for root in roots for item in self.subtree(root.uid)]
 
     @cached_property
     def aligned(self) -> Sequence[Item[Body]]:
@@ -129,16 +131,16 @@ class Content:
         return [item for item in self.items.values() if item.body.alignments]
 
     @cached_property
-    def with_typed(self) -> Sequence[Item[Body]]:
+    def items_with_unparsed_text(self) -> Sequence[Item[Body]]:
         """The objects that keep some input as text, because it could not be parsed."""
         return [item for item in self.items.values() if item.body.typed]
 
     @cached_property
-    def places(self) -> Mapping[str, int]:
+    def index_by_uid(self) -> Mapping[str, int]:
         """The index of each object in plan order, by uid."""
         return dict(zip(self.items, count()))
 
-    def of_projects(self, calculate: Callable[[Content, Item[Project]], T]) -> Mapping[str, T]:
+    def map_projects(self, calculate: Callable[[Content, Item[Project]], T]) -> Mapping[str, T]:
         """Return the cached result of `calculate` for each project, by uid and in plan order.
 
         The function may depend on the project, its parts, its set and the positions of the objects outside projects. It
@@ -162,29 +164,29 @@ class Content:
         """Return an object's children of one kind, or the top-level objects of that kind if `parent` is None."""
         return _of_kind(self._parts.get(parent, ()), kind)
 
-    def within(self, uid: str | None) -> list[Item[Body]]:
+    def subtree(self, uid: str | None) -> list[Item[Body]]:
         """Return an object with all its descendants, or all objects if `uid` is None."""
         return [*([self.items[uid]] if uid is not None else []), *walk(self._parts, uid)]
 
-    def above(self, item: Item[Body]) -> Item[Body] | None:
+    def parent_of(self, item: Item[Body]) -> Item[Body] | None:
         """Return the parent of an object."""
         return self.items[item.parent] if item.parent is not None else None
 
-    def around(self, project: Item[Body]) -> list[Item[Body]]:
+    def with_parts_and_set(self, project: Item[Body]) -> list[Item[Body]]:
         """Return a project with its parts and its set. The links of all of them count as the project's links."""
-        project_set = self.above(project)
-        return [*self.within(project.uid), *([project_set] if project_set is not None else [])]
+        project_set = self.parent_of(project)
+        return [*self.subtree(project.uid), *([project_set] if project_set is not None else [])]
 
-    def around_project(self, uid: str) -> Content:
+    def narrowed_to_project(self, uid: str) -> Content:
         """Return the content without chapters, and with only the project that is or contains the object `uid`."""
         projects = _projects_at(self, uid)[:1] if uid in self.items else ()
         other_objects = (item for item in self.non_project_objects if not isinstance(item.body, Section))
         selected = [
             *other_objects,
             *self.every(ProjectSet),
-            *(item for project in projects for item in self.within(project.uid)),
+            *(item for project in projects for item in self.subtree(project.uid)),
         ]
-        return Content(self.frame, sorted(selected, key=lambda item: self.places[item.uid]))
+        return Content(self.frame, sorted(selected, key=lambda item: self.index_by_uid[item.uid]))
 
     def linked(self, link: Link) -> Item[Body] | None:
         """Return a link's target, or None if the link is not matched yet or its target was removed."""
@@ -194,11 +196,11 @@ class Content:
         """Return the satang of an activity, a project, a set or the whole plan, by year."""
         sums: defaultdict[int, int] = defaultdict(int)
         if uid is None and stage is Stage.ASKED:
-            for money in self.of_projects(_requested_by_year).values():
+            for money in self.map_projects(_requested_by_year).values():
                 for year, satang in money.items():
                     sums[year] += satang
         else:
-            for activity in _of_kind(self.within(uid), Activity):
+            for activity in _of_kind(self.subtree(uid), Activity):
                 for amount in activity.body.money:
                     if amount.stage is stage:
                         sums[amount.year] += amount.satang

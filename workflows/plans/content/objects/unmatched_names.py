@@ -16,25 +16,25 @@ from difflib import SequenceMatcher
 from typing import Any, Final
 
 from workflows.plans.content.objects.kinds import BODIES, Activity, Body, Indicator, Need, Project
-from workflows.plans.content.objects.name_matching import NameIndex, is_link_target, key_of
+from workflows.plans.content.objects.name_matching import NameIndex, is_link_target, matching_key
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, Link, Place
 
-OFFICE = "unit"
-PLACE = "place"
+OFFICE_FIELD = "unit"
+PLACE_FIELD = "place"
 TARGET_KINDS: Final[Mapping[str, tuple[Kind, ...]]] = {
     Kind.ISSUE: (Kind.ISSUE,),
     Kind.PROGRAMME: (Kind.PROGRAMME, Kind.GUIDELINE),  # offices write either in this column
     Kind.GUIDELINE: (Kind.GUIDELINE,),
-    OFFICE: (),
-    PLACE: (),
+    OFFICE_FIELD: (),
+    PLACE_FIELD: (),
     Kind.INDICATOR: (Kind.INDICATOR,),
 }
 """The fields in which names are typed, with the kinds of object that they may refer to."""
 _FIGURE: Final = re.compile(r"(?: ?(?:ไม่น้อยกว่า|ไม่เกิน|อย่างน้อย))?(?: ?ร้อยละ ?| )\d[\d,.]*\D{0,20}$")
 _UNFINISHED: Final = re.compile(r"\([^)]*$|ร้อยละ ?\d|(?:ในปี| ปี|พ\.ศ\.)$")
 """After an open bracket, a percentage or the word for a year, the last number is not the indicator's figure."""
-_NUMBER: Final = re.compile(r"\s*(?:(?:ประเด็น|ยุทธศาสตร์)\D{0,30})?\(?(\d{1,2})(?!\d)")
+_ISSUE_NUMBER: Final = re.compile(r"\s*(?:(?:ประเด็น|ยุทธศาสตร์)\D{0,30})?\(?(\d{1,2})(?!\d)")
 _MIN_SIMILARITY: Final = 0.75
 
 
@@ -52,7 +52,7 @@ class TypedName:
     uids: list[str]  # the objects that use the name
 
 
-def typed_names(content: Content) -> list[TypedName]:
+def list_unmatched_names(content: Content) -> list[TypedName]:
     """Return a plan's unmatched names, sorted by field and then with the most used first."""
     return sorted(
         typed_names_in_plan_order(content),
@@ -76,7 +76,7 @@ def typed_names_in_plan_order(content: Content) -> list[TypedName]:
                 typed_name.uids.append(item.uid)
     for typed_name in names_by_key.values():
         if typed_name.field == Kind.INDICATOR:
-            keys = [key_of(text) for text in wordings[typed_name.key]]
+            keys = [matching_key(text) for text in wordings[typed_name.key]]
             commonest, count = Counter(keys).most_common(1)[0]
             typed_name.text = (
                 wordings[typed_name.key][keys.index(commonest)] if count > len(keys) / 2 else typed_name.stem
@@ -86,13 +86,13 @@ def typed_names_in_plan_order(content: Content) -> list[TypedName]:
 
 def issue_number(name: str) -> float:
     """Return the number with which an issue's name begins, for sorting. Names without one come last."""
-    match = _NUMBER.match(name)
+    match = _ISSUE_NUMBER.match(name)
     return int(match[1]) if match else math.inf
 
 
 def is_only_issue_number(name: str) -> bool:
     """Return whether a name gives an issue's number and no title."""
-    return _NUMBER.fullmatch(name.rstrip(" .)")) is not None
+    return _ISSUE_NUMBER.fullmatch(name.rstrip(" .)")) is not None
 
 
 def count_without_issue(names: Sequence[TypedName]) -> int:
@@ -100,7 +100,7 @@ def count_without_issue(names: Sequence[TypedName]) -> int:
     return len({uid for typed_name in names if typed_name.field == Kind.ISSUE for uid in typed_name.uids})
 
 
-def objects_for(content: Content, field_name: str) -> list[Item[Body]]:
+def link_targets_for(content: Content, field_name: str) -> list[Item[Body]]:
     """Return the objects of a plan that a name in a field may mean."""
     return [
         item
@@ -112,11 +112,11 @@ def objects_for(content: Content, field_name: str) -> list[Item[Body]]:
 
 def best_guess(typed: TypedName, names: Mapping[str, str]) -> str | None:
     """Return the key of the name that is most similar to a typed one, or None if none is similar enough."""
-    matcher = SequenceMatcher(None, b=key_of(typed.stem), autojunk=False)
+    matcher = SequenceMatcher(None, b=matching_key(typed.stem), autojunk=False)
     best_similarity = _MIN_SIMILARITY
     best_key = None
     for key, name in names.items():
-        matcher.set_seq1(key_of(_stem(typed.field, name)))
+        matcher.set_seq1(matching_key(_stem(typed.field, name)))
         if matcher.quick_ratio() > best_similarity and (similarity := matcher.ratio()) > best_similarity:
             best_similarity = similarity
             best_key = key
@@ -134,7 +134,7 @@ def with_object(body: Body, typed: TypedName, target: Item[Body]) -> Body:
             links.append(link)
             continue
         has_figure = link.kind is Kind.INDICATOR and _FIGURE.search(link.typed) is not None
-        keeps_own_figure = has_figure and key_of(link.typed) != key_of(target.body.name)
+        keeps_own_figure = has_figure and matching_key(link.typed) != matching_key(target.body.name)
         if keeps_own_figure:
             links.append(link)
         if all(other_link.uid != target.uid for other_link in (*body.links, *links)):
@@ -149,7 +149,9 @@ def with_office(body: Body, typed: TypedName, code: str, name: str) -> Body:
     if not isinstance(body, Project | Activity):
         return body
     parties = (
-        replace(party, unit=code, name=name) if party.unit is None and _matches(typed, OFFICE, party.name) else party
+        replace(party, unit=code, name=name)
+        if party.unit is None and _matches(typed, OFFICE_FIELD, party.name)
+        else party
         for party in body.parties
     )
     return replace(body, parties=tuple(dict.fromkeys(parties)))
@@ -159,7 +161,7 @@ def with_area(body: Body, typed: TypedName, area: str) -> Body:
     """Return the body with an area set on a typed place. The text of the place is kept."""
 
     def set_area(place: Place) -> Place:
-        return replace(place, area=area) if place.area is None and _matches(typed, PLACE, place.text) else place
+        return replace(place, area=area) if place.area is None and _matches(typed, PLACE_FIELD, place.text) else place
 
     if isinstance(body, Project | Activity):
         return replace(body, places=tuple(map(set_area, body.places)))
@@ -168,15 +170,15 @@ def with_area(body: Body, typed: TypedName, area: str) -> Body:
 
 def has_unmatched_link(body_json: Mapping[str, Any], keys: set[str]) -> bool:
     """Return whether an object's stored JSON has an unmatched link whose matching key is in `keys`."""
-    return any("uid" not in link and key_of(link.get("typed", "")) in keys for link in body_json.get("links", ()))
+    return any("uid" not in link and matching_key(link.get("typed", "")) in keys for link in body_json.get("links", ()))
 
 
-def matched_exactly(content: Content, uids: Sequence[str], target_uids: set[str]) -> Iterator[tuple[str, Body]]:
+def resolve_exact_links(content: Content, uids: Sequence[str], target_uids: set[str]) -> Iterator[tuple[str, Body]]:
     """Yield the uid and body of each object, with typed links resolved where they name one of `target_uids`.
 
     Only exact and unambiguous matches count.
     """
-    names = {name: NameIndex(objects_for(content, name)) for name, kinds in TARGET_KINDS.items() if kinds}
+    names = {name: NameIndex(link_targets_for(content, name)) for name, kinds in TARGET_KINDS.items() if kinds}
     for uid in uids:
         body = content.items[uid].body
         for link in (existing for existing in body.links if existing.uid is None and existing.kind in names):
@@ -208,10 +210,10 @@ def _unmatched_texts(body: Body) -> Iterator[tuple[str, str]]:
         ):
             yield link.kind, link.typed
     if isinstance(body, Project | Activity):
-        yield from ((OFFICE, party.name) for party in body.parties if party.unit is None and party.name)
-        yield from ((PLACE, place.text) for place in body.places if place.area is None and place.text)
+        yield from ((OFFICE_FIELD, party.name) for party in body.parties if party.unit is None and party.name)
+        yield from ((PLACE_FIELD, place.text) for place in body.places if place.area is None and place.text)
     elif isinstance(body, Need | Indicator) and body.place and body.place.area is None and body.place.text:
-        yield PLACE, body.place.text
+        yield PLACE_FIELD, body.place.text
 
 
 def _stem(field_name: str, text: str) -> str:
@@ -221,7 +223,7 @@ def _stem(field_name: str, text: str) -> str:
 
 
 def _key(field_name: str, text: str) -> str:
-    return hashlib.sha256(f"{field_name} {key_of(_stem(field_name, text))}".encode()).hexdigest()[:20]
+    return hashlib.sha256(f"{field_name} {matching_key(_stem(field_name, text))}".encode()).hexdigest()[:20]
 
 
 def _matches(typed: TypedName, field_name: str, text: str) -> bool:

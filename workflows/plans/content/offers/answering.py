@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING
 
 from workflows.plans.access.edition_access import Reader, find_readable_editions
 from workflows.plans.content.models import Offer
-from workflows.plans.content.new_plan.copying import add_detached, copies_in
+from workflows.plans.content.new_plan.copying import add_detached, copies_by_origin
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content, ObjectOrigin
 from workflows.plans.content.offers.errors import (
@@ -26,31 +26,31 @@ from workflows.plans.content.offers.errors import (
     OfferNotAdmitted,
 )
 from workflows.plans.content.offers.merged import (
-    parts_from,
+    parts_from_offers,
     remnants_of_offer,
     source_province,
-    strays_of,
+    stray_parts_by_project,
     undo_merge,
     with_project_defaults,
 )
 from workflows.plans.content.offers.queries import (
-    ANSWERS,
-    IN_THE_PLAN,
-    VOID,
-    Offered,
+    ACCEPTED_OFFER_STATES,
+    ANSWERED_OFFER_STATES,
+    VOID_OFFER_STATES,
     OfferState,
+    OfferWithState,
     cluster_project_uids,
     filter_current_offers,
     get_offer_with_history,
     offered_content,
-    offers_of,
+    offers_of_project,
     offers_to,
 )
 from workflows.plans.content.offers.received_editions import received_edition
-from workflows.plans.content.offers.sending import clean_offer_text, sealed_offer
+from workflows.plans.content.offers.sending import clean_offer_text, create_offer
 from workflows.plans.content.queries import edition_content
-from workflows.plans.content.storage.offer_notifications import find_source_plan, notify_of_offers, source_key
-from workflows.plans.content.storage.working_copy import WorkingCopy, writing
+from workflows.plans.content.storage.offer_notifications import find_source_plan, notify_of_offers, source_plan_key
+from workflows.plans.content.storage.working_copy import WorkingCopy, edit_working_copy
 from workflows.plans.data_requests.inputs import find_cluster, is_signed
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.errors import InputTooLate, PlanNotFound, ReasonRequired
@@ -65,7 +65,7 @@ if TYPE_CHECKING:
 class OfferReply:
     """A cluster's answer to an offer."""
 
-    outcome: str  # one of `ANSWERS`
+    outcome: str  # one of `ANSWERED_OFFER_STATES`
     reason: str
     turn: int = 0  # the offer's change counter when it was shown, which detects concurrent changes
     into: str = ""  # the uid of the project into which the offer is merged
@@ -83,28 +83,28 @@ def record_offer_answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Of
         NotAuthorized: The actor is not a writer of the cluster's plan.
         PlanNotFound: The plan has no such offer.
         OfferChanged: The offer was answered, withdrawn or sent again since it was shown.
-        NoAnswerChosen: The outcome is not in `ANSWERS`.
+        NoAnswerChosen: The outcome is not in `ANSWERED_OFFER_STATES`.
         ReasonRequired: The reason is empty.
         InputTooLate: The offer is to be taken or merged, but the plan is signed.
         OfferNotAdmitted: The offer is to be taken or merged, but its addendum has not been accepted.
         OfferInThePlan: The offer is to be merged, or declined after being taken, but its copy is still in the plan.
         NothingToMergeInto: The plan has no such project.
     """
-    with writing(uow, plan_key) as copy:
+    with edit_working_copy(uow, plan_key) as copy:
         offered, project_offers = get_offer_with_history(uow.session, copy.document, offer_id)
         row = offered.row
         content = copy.content()
         if (
-            offered.state in VOID
+            offered.state in VOID_OFFER_STATES
             or filter_current_offers(project_offers)[offered.key] is not offered
             or row.turn != reply.turn
         ):
             raise OfferChanged(state=row.state)
-        if reply.outcome not in ANSWERS:
+        if reply.outcome not in ANSWERED_OFFER_STATES:
             raise NoAnswerChosen(field="outcome")
         if not (reason := clean_offer_text(reply.reason, field="reason")):
             raise ReasonRequired
-        copied_project = copies_in(content).get(offered.key)
+        copied_project = copies_by_origin(content).get(offered.key)
         project_by_outcome = {
             OfferState.TAKEN: copied_project.uid if copied_project else None,
             OfferState.MERGED: reply.into,
@@ -116,7 +116,9 @@ def record_offer_answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Of
             and (reply.outcome == OfferState.MERGED or offered.state is OfferState.TAKEN)
         ):
             raise OfferInThePlan(uid=copied_project.uid)
-        accepted_row = next((offer.row for offer in reversed(project_offers) if offer.state in IN_THE_PLAN), None)
+        accepted_row = next(
+            (offer.row for offer in reversed(project_offers) if offer.state in ACCEPTED_OFFER_STATES), None
+        )
         with_parts = reply.with_parts or reply.outcome == OfferState.TAKEN
         is_repeat = False
         # The project that received the offer earlier, if the new answer no longer puts the offer's parts there.
@@ -143,13 +145,13 @@ def record_offer_answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Of
             undo_merge(uow.session, copy, accepted_row, related_offers)
         if reply.outcome != OfferState.DECLINED and not is_repeat:
             origin = ObjectOrigin(
-                plan=source_key(copy.document, row), edition=row.edition, uid=row.uid, offer=row.sha256
+                plan=source_plan_key(copy.document, row), edition=row.edition, uid=row.uid, offer=row.sha256
             )
             into = _add_offer_to_plan(uow, copy, row, origin, project_offers, into=into, with_parts=with_parts)
         merged_without_parts = (
             into is not None
             and reply.outcome == OfferState.MERGED
-            and not parts_from(copy.part(into), into, row, project_offers)
+            and not parts_from_offers(copy.subtree_content(into), into, row, project_offers)
         )
         _record_answer(
             uow,
@@ -158,26 +160,30 @@ def record_offer_answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Of
             OfferState(reply.outcome),
             reason=reason,
             into=into,
-            is_bare=merged_without_parts,
-            repeats=is_repeat,
+            merged_without_parts=merged_without_parts,
+            is_repeat=is_repeat,
         )
         has_remnants = former_project and any(
-            remnants_of_offer(copy.part(former_project), former_project, row, related_offers)
+            remnants_of_offer(copy.subtree_content(former_project), former_project, row, related_offers)
         )
         return former_project if has_remnants else ""
 
 
 def _repeats_answer(
-    uow: UnitOfWork, content: Content, offered: Offered, project_offers: Sequence[Offered], reply: OfferReply
+    uow: UnitOfWork,
+    content: Content,
+    offered: OfferWithState,
+    project_offers: Sequence[OfferWithState],
+    reply: OfferReply,
 ) -> bool:
     """Return whether the plan already contains an offer as the reply would add it, ignoring later edits."""
     row = offered.row
     if (offered.state, row.into) != (reply.outcome, reply.into):
         return False
-    strays = strays_of(uow.session, content, project_offers).get(row.into, [])
-    parts = (part for part in parts_from(content, row.into, row, project_offers) if part not in strays)
+    strays = stray_parts_by_project(uow.session, content, project_offers).get(row.into, [])
+    parts = (part for part in parts_from_offers(content, row.into, row, project_offers) if part not in strays)
     present_uids = {part.derived_from.uid for part in parts if part.derived_from}
-    expected_uids = {part.uid for part in offered_content(uow.session, row).within(row.uid)[1:] if reply.with_parts}
+    expected_uids = {part.uid for part in offered_content(uow.session, row).subtree(row.uid)[1:] if reply.with_parts}
     return offered.state is OfferState.TAKEN or present_uids == expected_uids
 
 
@@ -190,14 +196,16 @@ def take_from_edition(uow: UnitOfWork, plan_key: str, origin: ObjectOrigin) -> s
         PlanNotFound: The plan does not belong to the province's cluster, the cluster may not read the edition, or the
             edition has no such project.
     """
-    with writing(uow, plan_key) as copy:
+    with edit_working_copy(uow, plan_key) as copy:
         source = _source_content(uow, copy.document, origin)
         key = source.frame.unit, origin.uid
-        earlier_offers = offers_of(uow.session, copy.document, key)
+        earlier_offers = offers_of_project(uow.session, copy.document, key)
         if (existing_uid := cluster_project_uids(copy.content(), earlier_offers).get(key)) is not None:
             return existing_uid
         previous_offer = filter_current_offers(earlier_offers).get(key)
-        row = sealed_offer(uow, copy.document, source, origin.uid, before=previous_offer, edition=origin.edition)
+        row = create_offer(
+            uow, copy.document, source, origin.uid, previous_offer=previous_offer, edition=origin.edition
+        )
         row.provinces = previous_offer.row.provinces if previous_offer is not None else row.provinces
         uow.session.add(row)
         into = _add_offer_to_plan(uow, copy, row, origin, earlier_offers, into=None, with_parts=True)
@@ -210,7 +218,7 @@ def _add_offer_to_plan(
     copy: WorkingCopy,
     row: Offer,
     origin: ObjectOrigin,
-    project_offers: Sequence[Offered],
+    project_offers: Sequence[OfferWithState],
     *,
     into: str | None,
     with_parts: bool,
@@ -221,24 +229,24 @@ def _add_offer_to_plan(
     """
     if into is not None and not isinstance(getattr(copy.find(into), "body", None), Project):
         raise NothingToMergeInto(field="into")
-    project, *parts = offered_content(uow.session, row).within(row.uid)
+    project, *parts = offered_content(uow.session, row).subtree(row.uid)
     if into is None:
         into = add_detached(copy, [project, *parts], origin)
     elif with_parts:
         add_detached(copy, [project, *(with_project_defaults(project.body, part) for part in parts)], origin, into=into)
         _drop_outdated(copy, row, project_offers, into, current_uids={part.uid for part in parts})
-    body = copy.part(into).items[into].body
+    body = copy.subtree_content(into).items[into].body
     assert isinstance(body, Project)
     copy.change(into, replace(body, provinces=tuple(sorted({*body.provinces, *row.provinces.split()}))))
     return into
 
 
 def _drop_outdated(
-    copy: WorkingCopy, row: Offer, project_offers: Sequence[Offered], into: str, *, current_uids: Collection[str]
+    copy: WorkingCopy, row: Offer, project_offers: Sequence[OfferWithState], into: str, *, current_uids: Collection[str]
 ) -> None:
     """Remove the parts of earlier offers that the offered project no longer has, because they would count twice."""
     hashes = {offer.row.sha256 for offer in project_offers}
-    project, *parts = copy.part(into).within(into)
+    project, *parts = copy.subtree_content(into).subtree(into)
     for part in reversed(parts):
         origin = part.derived_from
         is_from_same_project = origin is not None and (
@@ -256,8 +264,8 @@ def _record_answer(
     *,
     reason: str,
     into: str | None,
-    is_bare: bool = False,
-    repeats: bool = False,
+    merged_without_parts: bool = False,
+    is_repeat: bool = False,
 ) -> None:
     """Store the answer and notify the province."""
     project = copy.find(into) if into is not None else None
@@ -266,7 +274,7 @@ def _record_answer(
     row.turn += 1
     row.into = project.uid if project else ""
     row.into_name = " ".join(project.body.name.split()) if project else ""
-    if not repeats:  # The original time identifies what the answer added, and to which edition.
+    if not is_repeat:  # The original time identifies what the answer added, and to which edition.
         row.answered_at = uow.now
         row.answered_by = uow.actor.id
     uow.session.flush()
@@ -274,7 +282,14 @@ def _record_answer(
     if (province_plan := find_source_plan(uow.session, copy.document, row)) is None:
         return
     target_province = source_province(project, copy.document) if project and outcome is OfferState.MERGED else ""
-    notify_of_offers(uow.session, province_plan, [row], now=uow.now, is_bare=is_bare, into_from=target_province)
+    notify_of_offers(
+        uow.session,
+        province_plan,
+        [row],
+        now=uow.now,
+        merged_without_parts=merged_without_parts,
+        into_from=target_province,
+    )
 
 
 def _source_content(uow: UnitOfWork, cluster: Document, origin: ObjectOrigin) -> Content:

@@ -17,7 +17,14 @@ from sqlalchemy.orm import Session
 from workflows.plans.content.models import ContentChange, Offer
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.offers.queries import ANSWERS, IN_THE_PLAN, Offered, OfferState, offered_content, offers_to
+from workflows.plans.content.offers.queries import (
+    ACCEPTED_OFFER_STATES,
+    ANSWERED_OFFER_STATES,
+    OfferState,
+    OfferWithState,
+    offered_content,
+    offers_to,
+)
 from workflows.plans.content.storage.working_copy import ChangeAction, WorkingCopy
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Document
@@ -33,10 +40,10 @@ def with_project_defaults(project: Body, part: Item[Body]) -> Item[Body]:
     return replace(part, body=replace(body, places=places, parties=parties))
 
 
-def parts_from(content: Content, into: str, row: Offer, offers: Sequence[Offered]) -> list[Item[Body]]:
+def parts_from_offers(content: Content, into: str, row: Offer, offers: Sequence[OfferWithState]) -> list[Item[Body]]:
     """Return the parts of a cluster's project that came from any offer of the same provincial project."""
     hashes = {offer.row.sha256 for offer in offers if offer.key == (row.province, row.uid)}
-    return [part for part in content.within(into)[1:] if part.derived_from and part.derived_from.offer in hashes]
+    return [part for part in content.subtree(into)[1:] if part.derived_from and part.derived_from.offer in hashes]
 
 
 def source_province(project: Item[Body], cluster: Document) -> str:
@@ -46,17 +53,17 @@ def source_province(project: Item[Body], cluster: Document) -> str:
 
 
 def remnants_of_offer(
-    content: Content, into: str, row: Offer, offers: Sequence[Offered]
+    content: Content, into: str, row: Offer, offers: Sequence[OfferWithState]
 ) -> tuple[list[Item[Body]], set[str]]:
     """Return the parts and provinces that a project still has from an offer.
 
     For the project that currently holds the offer, only the parts are returned.
     """
     provinces = _provinces_from(content, into, row, offers) if into != row.into else set()
-    return parts_from(content, into, row, offers), provinces
+    return parts_from_offers(content, into, row, offers), provinces
 
 
-def strays_in(session: Session, content: Content, *, sealed_at: dt.datetime | None = None) -> set[str]:
+def find_stray_offer_parts(session: Session, content: Content, *, sealed_at: dt.datetime | None = None) -> set[str]:
     """Return the uids of stray parts, which remain in a cluster's plan although their offer's answer excludes them.
 
     `sealed_at` is when the edition was submitted. A project whose offer was answered later is ignored, because the
@@ -65,7 +72,7 @@ def strays_in(session: Session, content: Content, *, sealed_at: dt.datetime | No
     items = content.items.values() if content.frame.level == PlanLevel.CLUSTER else ()
     if not any(item.derived_from and item.derived_from.offer for item in items):
         return set()
-    by_project: dict[tuple[str, str], list[Offered]] = {}
+    by_project: dict[tuple[str, str], list[OfferWithState]] = {}
     for offer in offers_to(session, get_document(session, content.frame.plan)):
         by_project.setdefault(offer.key, []).append(offer)
     applicable = [
@@ -80,27 +87,29 @@ def strays_in(session: Session, content: Content, *, sealed_at: dt.datetime | No
     }
 
 
-def strays_of(session: Session, content: Content, project_offers: Sequence[Offered]) -> dict[str, list[Item[Body]]]:
+def stray_parts_by_project(
+    session: Session, content: Content, project_offers: Sequence[OfferWithState]
+) -> dict[str, list[Item[Body]]]:
     """Return the stray parts from the offers of one project, by the uid of the cluster's project that has them."""
     return next(_find_strays(session, content, [project_offers]))
 
 
 def _find_strays(
-    session: Session, content: Content, offers_by_project: Sequence[Sequence[Offered]]
+    session: Session, content: Content, offers_by_project: Sequence[Sequence[OfferWithState]]
 ) -> Iterator[dict[str, list[Item[Body]]]]:
     """Yield the stray parts for each offered project, by the uid of the cluster's project that has them."""
     projects_by_offer_hash: dict[str, list[str]] = {}
-    for uid, hashes in content.of_projects(_offer_hashes_within).items():
+    for uid, hashes in content.map_projects(_offer_hashes_within).items():
         for sha256 in hashes:
             projects_by_offer_hash.setdefault(sha256, []).append(uid)
     change_times = _load_change_times(
         session, content, [offer for project_offers in offers_by_project for offer in project_offers]
     )
     for project_offers in offers_by_project:
-        answered = [offer.row for offer in project_offers if offer.row.state in ANSWERS]
-        row = next((offer for offer in reversed(answered) if offer.state in IN_THE_PLAN), None)
+        answered = [offer.row for offer in project_offers if offer.row.state in ANSWERED_OFFER_STATES]
+        row = next((offer for offer in reversed(answered) if offer.state in ACCEPTED_OFFER_STATES), None)
         uids = (uid for offer in project_offers if answered for uid in projects_by_offer_hash.get(offer.row.sha256, ()))
-        strays = {uid: parts_from(content, uid, answered[0], project_offers) for uid in uids}
+        strays = {uid: parts_from_offers(content, uid, answered[0], project_offers) for uid in uids}
         if row is not None and row.into in strays:
             parts = strays[row.into] if row.state == OfferState.MERGED else []
             strays[row.into] = _parts_left_by_merge(session, row, parts, answered, change_times)
@@ -108,15 +117,17 @@ def _find_strays(
 
 
 def _offer_hashes_within(content: Content, project: Item[Project]) -> set[str]:
-    return {part.derived_from.offer for part in content.within(project.uid)[1:] if part.derived_from}
+    return {part.derived_from.offer for part in content.subtree(project.uid)[1:] if part.derived_from}
 
 
-def _load_change_times(session: Session, content: Content, offers: Sequence[Offered]) -> dict[str, list[dt.datetime]]:
+def _load_change_times(
+    session: Session, content: Content, offers: Sequence[OfferWithState]
+) -> dict[str, list[dt.datetime]]:
     """Return when the parts of merged offers were changed, up to the latest merge, using one query."""
     merged = [offer for offer in offers if offer.row.state == OfferState.MERGED and offer.row.into in content.items]
     if not (last_merge := max((offer.row.answered_at for offer in merged if offer.row.answered_at), default=None)):
         return {}
-    uids = {part.uid for into in {offer.row.into for offer in merged} for part in content.within(into)[1:]}
+    uids = {part.uid for into in {offer.row.into for offer in merged} for part in content.subtree(into)[1:]}
     conditions = ContentChange.document_id == merged[0].row.document_id, ContentChange.uid.in_(uids)
     query = select(ContentChange.uid, ContentChange.at).where(*conditions, ContentChange.at <= last_merge)
     change_times: dict[str, list[dt.datetime]] = {}
@@ -149,7 +160,7 @@ def _parts_left_by_merge(
 
 def _offered_parts(session: Session, row: Offer) -> dict[str, Body]:
     """Return the bodies of an offer's parts as a merge adds them, by uid and without link targets."""
-    project, *parts = offered_content(session, row).within(row.uid)
+    project, *parts = offered_content(session, row).subtree(row.uid)
     return {part.uid: _unlinked(with_project_defaults(project.body, part).body) for part in parts}
 
 
@@ -157,24 +168,24 @@ def _is_unchanged(part: Item[Body], offered_parts: Mapping[str, Body]) -> bool:
     return part.derived_from is not None and offered_parts.get(part.derived_from.uid) == _unlinked(part.body)
 
 
-def _provinces_from(content: Content, into: str, row: Offer, offers: Sequence[Offered]) -> set[str]:
+def _provinces_from(content: Content, into: str, row: Offer, offers: Sequence[OfferWithState]) -> set[str]:
     """Return the provinces of an offer that a cluster's project serves, and that no other offer in it names."""
     body = content.items[into].body
-    accepted = (offer for offer in offers if offer.state in IN_THE_PLAN and offer.row.into == into)
+    accepted = (offer for offer in offers if offer.state in ACCEPTED_OFFER_STATES and offer.row.into == into)
     other_provinces = {
         code for offer in accepted if offer.key != (row.province, row.uid) for code in offer.row.provinces.split()
     }
     return set(body.provinces if isinstance(body, Project) else ()) & set(row.provinces.split()) - other_provinces
 
 
-def undo_merge(session: Session, copy: WorkingCopy, row: Offer, offers: Sequence[Offered]) -> None:
+def undo_merge(session: Session, copy: WorkingCopy, row: Offer, offers: Sequence[OfferWithState]) -> None:
     """Remove what a merged offer added to a cluster's project, except what has been edited since.
 
     `offers` must contain the offers of the same provincial project, and those that went into the same cluster project.
     """
-    content = copy.part(row.into)
+    content = copy.subtree_content(row.into)
     offered_parts = _offered_parts(session, row)
-    for part in reversed(parts_from(content, row.into, row, offers)):
+    for part in reversed(parts_from_offers(content, row.into, row, offers)):
         if _is_unchanged(part, offered_parts) and not copy.has_parts(part.uid):
             copy.remove(part.uid)
     offer_rows = [offer.row for offer in offers if offer.key == (row.province, row.uid)]

@@ -17,7 +17,7 @@ from sqlalchemy import ColumnElement, exists, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.content.models import ContentObject, Offer, SealedProject
-from workflows.plans.content.new_plan.copying import copies_in
+from workflows.plans.content.new_plan.copying import copies_by_origin
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.rows import read_file
 from workflows.plans.content.objects.tree import Content, Item
@@ -43,13 +43,13 @@ class OfferState(StrEnum):
     GONE = "gone"  # stored only on import; the offer was taken or merged, but the cluster removed that project
 
 
-IN_THE_PLAN: Final = frozenset({OfferState.TAKEN, OfferState.MERGED})
-ANSWERS: Final = (OfferState.TAKEN, OfferState.MERGED, OfferState.DECLINED)
-VOID: Final = frozenset({OfferState.WITHDRAWN, OfferState.REPLACED})
+ACCEPTED_OFFER_STATES: Final = frozenset({OfferState.TAKEN, OfferState.MERGED})
+ANSWERED_OFFER_STATES: Final = (OfferState.TAKEN, OfferState.MERGED, OfferState.DECLINED)
+VOID_OFFER_STATES: Final = frozenset({OfferState.WITHDRAWN, OfferState.REPLACED})
 
 
 @dataclass(frozen=True, slots=True)
-class Offered:
+class OfferWithState:
     """An offer with its current state and, if it was late, its addendum."""
 
     row: Offer
@@ -69,7 +69,7 @@ class Offered:
         return self.addendum.comment if self.addendum and self.state is OfferState.KEPT else self.row.reason
 
     @property
-    def waits(self) -> bool:
+    def awaits_answer(self) -> bool:
         """Whether the cluster still has to answer, which includes an offer whose project it has removed."""
         return self.state in {OfferState.OPEN, OfferState.LATE, OfferState.GONE}
 
@@ -99,30 +99,34 @@ def get_offer_holder(session: Session, province: Document, now: dt.datetime) -> 
     return holder
 
 
-def offers_to(session: Session, cluster: Document, *conditions: ColumnElement[bool]) -> list[Offered]:
+def offers_to(session: Session, cluster: Document, *conditions: ColumnElement[bool]) -> list[OfferWithState]:
     """Return all offers ever made to a cluster's plan that meet the conditions, the earliest first."""
     project_exists = exists().where(ContentObject.document_id == Offer.document_id, ContentObject.uid == Offer.into)
     query = select(Offer, ClusterInput, project_exists).outerjoin(ClusterInput, ClusterInput.id == Offer.input_id)
     rows = session.execute(query.where(Offer.document_id == cluster.id, *conditions).order_by(Offer.id))
     return [
-        Offered(row, _current_state(cluster, row, addendum, has_project=has_project), addendum)
+        OfferWithState(row, _current_state(cluster, row, addendum, has_project=has_project), addendum)
         for row, addendum, has_project in rows
     ]
 
 
-def filter_current_offers(offers: Iterable[Offered]) -> dict[tuple[str, str], Offered]:
+def filter_current_offers(offers: Iterable[OfferWithState]) -> dict[tuple[str, str], OfferWithState]:
     """Return each project's current offer, which is the latest one that is not void, or else the latest one."""
-    by_project: dict[tuple[str, str], Offered] = {}
+    by_project: dict[tuple[str, str], OfferWithState] = {}
     for offer in offers:
-        if offer.state not in VOID or offer.key not in by_project or by_project[offer.key].state in VOID:
+        if (
+            offer.state not in VOID_OFFER_STATES
+            or offer.key not in by_project
+            or by_project[offer.key].state in VOID_OFFER_STATES
+        ):
             by_project[offer.key] = offer
     return by_project
 
 
-def sent_by(session: Session, cluster: Document, province: str, *conditions: ColumnElement[bool]) -> list[Offer]:
+def offers_sent_by(session: Session, cluster: Document, province: str, *conditions: ColumnElement[bool]) -> list[Offer]:
     """Return the current offers that a province has sent itself, without void ones."""
     offers = offers_to(session, cluster, Offer.province == province, Offer.sent_by.is_not(None), *conditions)
-    return [offer.row for offer in filter_current_offers(offers).values() if offer.state not in VOID]
+    return [offer.row for offer in filter_current_offers(offers).values() if offer.state not in VOID_OFFER_STATES]
 
 
 def input_texts(offers: Sequence[Offer]) -> dict[str, str]:
@@ -131,14 +135,14 @@ def input_texts(offers: Sequence[Offer]) -> dict[str, str]:
     return {"projects": "\n".join(offer.name for offer in offers), "summary": "\n".join(notes)}
 
 
-def offers_of(session: Session, cluster: Document, key: tuple[str, str]) -> list[Offered]:
+def offers_of_project(session: Session, cluster: Document, key: tuple[str, str]) -> list[OfferWithState]:
     """Return all offers of one project of a province."""
     return offers_to(session, cluster, Offer.province == key[0], Offer.uid == key[1])
 
 
 def get_offer_with_history(
     session: Session, cluster: Document, offer_id: int, *conditions: ColumnElement[bool]
-) -> tuple[Offered, list[Offered]]:
+) -> tuple[OfferWithState, list[OfferWithState]]:
     """Return an offer, and all offers of its project.
 
     Raises:
@@ -147,18 +151,20 @@ def get_offer_with_history(
     row = session.scalar(select(Offer).where(Offer.id == offer_id, Offer.document_id == cluster.id, *conditions))
     if row is None:
         raise PlanNotFound(f"Expected an offer {offer_id} to {cluster.plan_key}, but there is none.")
-    project_offers = offers_of(session, cluster, (row.province, row.uid))
+    project_offers = offers_of_project(session, cluster, (row.province, row.uid))
     return next(offer for offer in project_offers if offer.row is row), project_offers
 
 
-def cluster_project_uids(content: Content, offers: Iterable[Offered]) -> dict[tuple[str, str], str]:
+def cluster_project_uids(content: Content, offers: Iterable[OfferWithState]) -> dict[tuple[str, str], str]:
     """Map each provincial project to the uid of the cluster's project that copies it or has it merged in."""
-    copies = {key: item.uid for key, item in copies_in(content).items() if isinstance(item.body, Project)}
-    accepted = (offer for offer in offers if offer.state in IN_THE_PLAN and offer.row.into in content.items)
+    copies = {key: item.uid for key, item in copies_by_origin(content).items() if isinstance(item.body, Project)}
+    accepted = (offer for offer in offers if offer.state in ACCEPTED_OFFER_STATES and offer.row.into in content.items)
     return copies | {offer.key: offer.row.into for offer in accepted}
 
 
-def answered_otherwise(offers: Sequence[Offered], content: Content, item: Item[Body], *, since: dt.datetime) -> bool:
+def is_removed_copy_obsolete(
+    offers: Sequence[OfferWithState], content: Content, item: Item[Body], *, since: dt.datetime
+) -> bool:
     """Return whether a removed copy is obsolete, because its offer has since been declined or added again."""
     if (origin := item.derived_from) is None or not isinstance(item.body, Project | Activity):
         return False
@@ -167,7 +173,7 @@ def answered_otherwise(offers: Sequence[Offered], content: Content, item: Item[B
     if not any(row.answered_at is not None and row.answered_at >= since for row in offer_rows):
         return False
     holder_uid = next((row.into for row in reversed(offer_rows) if row.into), "")
-    return holder_uid not in (item.uid, item.parent) or (origin.unit, origin.uid) in copies_in(content)
+    return holder_uid not in (item.uid, item.parent) or (origin.unit, origin.uid) in copies_by_origin(content)
 
 
 def last_sealed_edition(session: Session, cluster: Document) -> Edition | None:
@@ -178,13 +184,13 @@ def last_sealed_edition(session: Session, cluster: Document) -> Edition | None:
     return find_edition(session, cluster, last.number - 1) if last.number > 1 else None
 
 
-def offers_in_projects(session: Session, cluster: Document, items: Iterable[Item[Body]]) -> list[Offered]:
+def offers_in_projects(session: Session, cluster: Document, items: Iterable[Item[Body]]) -> list[OfferWithState]:
     """Return the current offers that were taken as, or merged into, the projects among `items`."""
     uids = [item.uid for item in items if isinstance(item.body, Project)] if cluster.level == PlanLevel.CLUSTER else []
     return list(filter_current_offers(offers_to(session, cluster, Offer.into.in_(uids))).values()) if uids else []
 
 
-def indexed_projects(session: Session, offers: Sequence[Offered]) -> dict[str, SealedProject]:
+def indexed_projects(session: Session, offers: Sequence[OfferWithState]) -> dict[str, SealedProject]:
     """Return the search index entries of offered projects, by hash."""
     query = select(SealedProject).where(SealedProject.sha256.in_({offer.row.sha256 for offer in offers}))
     return {project.sha256: project for project in session.scalars(query)} if offers else {}
@@ -198,7 +204,7 @@ def offered_content(session: Session, offer: Offer) -> Content:
 def _current_state(cluster: Document, row: Offer, addendum: ClusterInput | None, *, has_project: bool) -> OfferState:
     if cluster.level != PlanLevel.CLUSTER:  # An external cluster states in its file what has become of the offer.
         return OfferState(row.state)
-    if row.state in IN_THE_PLAN and not has_project:
+    if row.state in ACCEPTED_OFFER_STATES and not has_project:
         return OfferState.GONE
     addendum_state = addendum.state if addendum is not None else None
     if row.state == OfferState.OPEN and (addendum_state == InputState.CARRIED_OVER or cluster.state in FINAL_STATES):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.errors import PlanNotFound
@@ -18,4 +18,4 @@ def received_edition(session: Session, document: Document, sender: str) -> tuple
     file = session.scalar(editions.order_by(ReceivedFile.id.desc()).limit(1))
     if file is None:
         raise PlanNotFound(f"Expected an edition that {sender!r} has sent, but there is none.")
-    return file, from_file(sealed_bytes(session, file.content_sha256))
+    return file, content_from_file(sealed_bytes(session, file.content_sha256))

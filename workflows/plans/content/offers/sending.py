@@ -10,38 +10,38 @@ import hashlib
 from collections.abc import Collection, Sequence
 from typing import TYPE_CHECKING, Final
 
-from workflows.organization.geography import cluster_of, provinces_around
+from workflows.organization.geography import cluster_of, provinces_overlapping
 from workflows.plans.content.errors import ContentRefused
 from workflows.plans.content.models import Offer
 from workflows.plans.content.new_plan.copying import detach_with_parts
-from workflows.plans.content.objects.codec import clean
+from workflows.plans.content.objects.codec import clean_content_text
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.rows import file_of_items
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.offers.errors import GainUntold, NothingOffered, OfferChanged, OfferNameless, TooManyOffers
 from workflows.plans.content.offers.queries import (
-    IN_THE_PLAN,
-    Offered,
+    ACCEPTED_OFFER_STATES,
     OfferState,
+    OfferWithState,
     filter_current_offers,
     get_offer_holder,
     get_offer_with_history,
     input_texts,
+    offers_sent_by,
     offers_to,
-    sent_by,
 )
 from workflows.plans.content.projects.project_index import index_once
-from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.offer_notifications import notify_of_offers
 from workflows.plans.content.storage.sealing import store_sealed
-from workflows.plans.content.storage.working_copy import writable
+from workflows.plans.content.storage.working_copy import get_writable_plan
 from workflows.plans.data_requests.inputs import (
     ADDENDUM_MESSAGE,
     add_addendum,
     save_offers_as_input,
     takes_only_addenda,
 )
-from workflows.plans.editions.lifecycle import last_number
+from workflows.plans.editions.lifecycle import latest_edition_status
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document
 
@@ -70,24 +70,24 @@ def offer_projects(
         TooManyOffers: The province would exceed `MAX_OFFERS`.
     """
     session = uow.session
-    province = writable(uow, plan_key)
+    province = get_writable_plan(uow, plan_key)
     cluster = _locked_holder(uow, province)
-    content = content_of(session, province)
+    content = get_working_content(session, province)
     _ensure_projects(content, uids)
     if not (note := clean_offer_text(note, field="note")):
         raise GainUntold(field="note")
     served_provinces = " ".join(sorted({province.unit} | (set(provinces) & set(member_provinces(cluster)))))
     earlier_offers = offers_to(session, cluster, Offer.province == province.unit)
     offers_by_project = filter_current_offers(earlier_offers)
-    latest_number, is_draft = last_number(session, province)
+    latest_number, is_draft = latest_edition_status(session, province)
     edition = latest_number if is_draft else latest_number + 1
     new_offers = []
     for uid in dict.fromkeys(uids):
         previous_offer = offers_by_project.get((province.unit, uid))
         if previous_offer is None or not _is_already_offered(
-            previous_offer, hash_of(content, uid), note, served_provinces
+            previous_offer, offer_hash(content, uid), note, served_provinces
         ):
-            row = sealed_offer(uow, cluster, content, uid, before=previous_offer, edition=edition)
+            row = create_offer(uow, cluster, content, uid, previous_offer=previous_offer, edition=edition)
             row.note = note
             row.provinces = served_provinces
             row.sent_by = uow.actor.id
@@ -114,7 +114,7 @@ def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int) -> None:
         PlanNotFound: The province has made no such offer.
         OfferChanged: The offer has been answered or sent again.
     """
-    province = writable(uow, plan_key)
+    province = get_writable_plan(uow, plan_key)
     cluster = _locked_holder(uow, province)
     offered, _project_offers = get_offer_with_history(uow.session, cluster, offer_id, Offer.province == province.unit)
     row = offered.row
@@ -126,7 +126,7 @@ def withdraw(uow: UnitOfWork, plan_key: str, offer_id: int) -> None:
     if cluster is province:
         return
     if offered.addendum is not None:
-        remaining_offers = sent_by(uow.session, cluster, province.unit, Offer.input_id == row.input_id)
+        remaining_offers = offers_sent_by(uow.session, cluster, province.unit, Offer.input_id == row.input_id)
         offered.addendum.projects = input_texts(remaining_offers)["projects"]
     else:
         _update_cluster_input(uow, province, cluster)
@@ -139,14 +139,20 @@ def mark_withdrawn(offer: Offer) -> None:
     offer.turn += 1
 
 
-def sealed_offer(
-    uow: UnitOfWork, cluster: Document, source: Content, uid: str, *, before: Offered | None, edition: int
+def create_offer(
+    uow: UnitOfWork,
+    cluster: Document,
+    source: Content,
+    uid: str,
+    *,
+    previous_offer: OfferWithState | None,
+    edition: int,
 ) -> Offer:
     """Seal a province's project and return a new open offer, which replaces an open `previous_offer`."""
     sha256 = store_sealed(uow.session, _offer_file(source, uid))
     index_once(uow.session, sha256)
-    if before is not None and before.row.state == OfferState.OPEN:
-        before.row.state = OfferState.REPLACED
+    if previous_offer is not None and previous_offer.row.state == OfferState.OPEN:
+        previous_offer.row.state = OfferState.REPLACED
     return Offer(
         document_id=cluster.id,
         province=source.frame.unit,
@@ -165,21 +171,21 @@ def sealed_offer(
     )
 
 
-def hash_of(content: Content, uid: str) -> str:
+def offer_hash(content: Content, uid: str) -> str:
     """Return the hash with which a project would be offered now."""
     return hashlib.sha256(_offer_file(content, uid)).hexdigest()
 
 
 def clean_offer_text(typed: str, *, field: str) -> str:
     """Return a cleaned note or reason. Raise `ContentRefused` if it is too long."""
-    if len(text := clean(typed).strip()) > MAX_TEXT_LENGTH:
+    if len(text := clean_content_text(typed).strip()) > MAX_TEXT_LENGTH:
         raise ContentRefused(f"Expected at most {MAX_TEXT_LENGTH} letters, but got {len(text)}.", field=field)
     return text
 
 
 def member_provinces(holder: Document) -> list[str]:
     """Return the provinces that the offers in a plan can serve."""
-    return provinces_around(cluster_of(holder.unit) or holder.unit)
+    return provinces_overlapping(cluster_of(holder.unit) or holder.unit)
 
 
 def _locked_holder(uow: UnitOfWork, province: Document) -> Document:
@@ -199,15 +205,15 @@ def _ensure_projects(content: Content, uids: Sequence[str]) -> None:
             raise OfferNameless(uid=uid)
 
 
-def _is_already_offered(previous_offer: Offered, sha256: str, note: str, served_provinces: str) -> bool:
+def _is_already_offered(previous_offer: OfferWithState, sha256: str, note: str, served_provinces: str) -> bool:
     row = previous_offer.row
     is_unanswered = previous_offer.state in {OfferState.OPEN, OfferState.LATE}
     is_pending = is_unanswered and (row.note, row.provinces) == (note, served_provinces)
-    return row.sha256 == sha256 and (is_pending or row.state in IN_THE_PLAN)
+    return row.sha256 == sha256 and (is_pending or row.state in ACCEPTED_OFFER_STATES)
 
 
 def _update_cluster_input(uow: UnitOfWork, province: Document, cluster: Document) -> None:
-    offers = sent_by(uow.session, cluster, province.unit)
+    offers = offers_sent_by(uow.session, cluster, province.unit)
     save_offers_as_input(uow.session, province, **input_texts(offers), actor=uow.actor, now=uow.now)
 
 

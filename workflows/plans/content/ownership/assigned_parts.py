@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 MAX_ASSIGNED: Final = 200
 PROPOSE: Final = "propose"
 """The step of an action plan in which an office may write the projects that it leads."""
-_MAX_ASKED: Final = 1000
+_MAX_PROPOSAL_TASKS: Final = 1000
 NO_POSITION: Final = ""
 """The position of a part whose process instance, or whose plan's, was stopped. The worker later withdraws the part."""
 
@@ -34,19 +34,21 @@ class AssignedPart:
 
     uid: str
     position: str
-    run: str
+    instance_id: str
     task: Task | None  # None once the office has submitted the part
 
 
 def assigned_parts(
-    read: UnitOfWork, document: Document, *, to: Collection[str] | None = None
+    read: UnitOfWork, document: Document, *, positions: Collection[str] | None = None
 ) -> dict[str, AssignedPart]:
     """Return the assigned parts by uid, optionally only those assigned to the given positions."""
     query = select(ContentAssignment).where(ContentAssignment.document_id == document.id).limit(MAX_ASSIGNED)
-    position_condition = ContentAssignment.position != NO_POSITION if to is None else ContentAssignment.position.in_(to)
+    position_condition = (
+        ContentAssignment.position != NO_POSITION if positions is None else ContentAssignment.position.in_(positions)
+    )
     rows = read.session.scalars(query.where(position_condition)).all()
     parts = {row.uid: AssignedPart(row.uid, row.position, row.run, _open_task(read, row)) for row in rows}
-    return parts | _asked_for_proposals(read, document, to) if document.is_action_plan else parts
+    return parts | _asked_for_proposals(read, document, positions) if document.is_action_plan else parts
 
 
 def _asked_for_proposals(
@@ -56,13 +58,15 @@ def _asked_for_proposals(
 
     The part has the position's open task, if there is one.
     """
-    steps = select(PlanStep.groups).filter_by(document_id=document.id, element_id=PROPOSE).limit(_MAX_ASKED)
+    steps = select(PlanStep.groups).filter_by(document_id=document.id, element_id=PROPOSE).limit(_MAX_PROPOSAL_TASKS)
     tasks_by_position: dict[str, Task | None] = {
         position: None for groups in read.session.scalars(steps) for position in groups.split(",")
     }
     task_filter = TaskFilter(business_key=document.plan_key, element_id=PROPOSE, candidate_groups=positions)
     tasks_by_position |= {
-        position: task for task in read.tasks.find(task_filter, limit=_MAX_ASKED) for position in task.candidate_groups
+        position: task
+        for task in read.tasks.find(task_filter, limit=_MAX_PROPOSAL_TASKS)
+        for position in task.candidate_groups
     }
     parts = (
         AssignedPart(f"{PROPOSE}:{position}", position, task.instance_id if task else "", task)

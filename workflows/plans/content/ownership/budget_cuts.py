@@ -16,8 +16,8 @@ from workflows.notifications.messages import Notice, notify
 from workflows.organization.positions.capacities import holders_of_any
 from workflows.organization.roles import split_group
 from workflows.plans.content.models import ContentAssignment, ContentObject
-from workflows.plans.content.objects.rows import item_of
-from workflows.plans.content.objects.tree import Content, Frame, Item
+from workflows.plans.content.objects.rows import item_from_row
+from workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from workflows.plans.content.objects.values import Kind, Stage
 from workflows.plans.content.ownership.assigned_parts import MAX_ASSIGNED, NO_POSITION, AssignedPart
 from workflows.plans.content.ownership.office_shares import OfficeShare
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
 _MAX_NAME_LENGTH: Final = 120
 # The kinds of object that are not needed to decide which office owns a project.
-_NOT_SERVED: Final = frozenset({Kind.SECTION, Kind.NEED, Kind.PROJECT, Kind.ACTIVITY})
+_NON_LINK_TARGET_KINDS: Final = frozenset({Kind.SECTION, Kind.NEED, Kind.PROJECT, Kind.ACTIVITY})
 
 
 def asked_by_year(money: Iterable[Mapping[str, Any]] | None) -> Counter[int]:
@@ -47,7 +47,7 @@ class BudgetCuts:
         self._reductions: Counter[str | None] = Counter()  # satang, by project
         self._removed_projects: dict[str, ContentObject] = {}
 
-    def note(self, row: ContentObject, field: str, old: Any, new: Any) -> None:
+    def record_change(self, row: ContentObject, field: str, old: Any, new: Any) -> None:
         """Record how a change log entry affects a project's money. An empty `field` means the whole object."""
         if row.kind == Kind.ACTIVITY and field == "money":
             self._reductions[row.parent] += asked_by_year(old).total() - asked_by_year(new).total()
@@ -58,7 +58,7 @@ class BudgetCuts:
             self._removed_projects[row.uid] = row
 
     def notify_offices(
-        self, uow: UnitOfWork, document_id: int, frame: Frame, rows: Mapping[str, ContentObject]
+        self, uow: UnitOfWork, document_id: int, frame: PlanFrame, rows: Mapping[str, ContentObject]
     ) -> None:
         """Notify each affected office, once a day for a project.
 
@@ -70,8 +70,8 @@ class BudgetCuts:
         ]
         if not reduced_rows or not (offices := _other_offices(uow, document_id)):
             return
-        projects = [cast("Item[Project]", item_of(row)) for row in reduced_rows]
-        link_targets = [item_of(row) for row in rows.values() if row.kind not in _NOT_SERVED]
+        projects = [cast("Item[Project]", item_from_row(row)) for row in reduced_rows]
+        link_targets = [item_from_row(row) for row in rows.values() if row.kind not in _NON_LINK_TARGET_KINDS]
         plan = Content(frame, (*link_targets, *(project for project in projects if project.uid in rows)))
         for position, parts in offices.items():
             share = OfficeShare.of(uow.session, plan, parts)

@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import Final
 
 from workflows.organization.assignees import PART_OF_A_PLAN
-from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task
+from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task_contract
 
 SUBMIT_PART: Final = Action("part.hand_in", "write_part")
 _WRITING: Final = Reason(
@@ -21,4 +21,4 @@ _OFFICE: Final = Reason(
     "Only the office that was given the part may read and write it in the unpublished draft.",
     "เฉพาะหน่วยงานที่ได้รับมอบหมายเท่านั้นที่อ่านและเขียนส่วนนั้นในร่างที่ยังไม่เผยแพร่ได้",
 )
-CONTRACT: Final = single_task(PART_OF_A_PLAN, SUBMIT_PART, _WRITING, FixedRole(SUBMIT_PART, _OFFICE))
+CONTRACT: Final = single_task_contract(PART_OF_A_PLAN, SUBMIT_PART, _WRITING, FixedRole(SUBMIT_PART, _OFFICE))

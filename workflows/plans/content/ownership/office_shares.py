@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 
 _LINK_TARGET_KINDS: Final = (Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE, Kind.PROGRAMME, Kind.INDICATOR)
-_HOME_KINDS: Final = (Kind.ISSUE, Kind.GUIDELINE)
+_DEFAULT_PARENT_KINDS: Final = (Kind.ISSUE, Kind.GUIDELINE)
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,10 +34,10 @@ class OfficeShare:
 
     office: Party
     parts: frozenset[str]  # the uids of the assigned parts
-    within: frozenset[str]  # the assigned parts and their descendants
+    subtree_uids: frozenset[str]  # the assigned parts and their descendants
     projects: frozenset[str] = frozenset()
     # the office's only issue or guideline, to which its new indicators and projects go
-    home: Link | None = None
+    default_parent: Link | None = None
     submitted_uids: frozenset[str] = frozenset()  # the submitted parts, and the projects owned through them
 
     @classmethod
@@ -52,11 +52,18 @@ class OfficeShare:
         unit = get_unit(session, split_group(min(part.position for part in assigned.values()))[1])
         within = _with_descendants(plan, assigned)
         roots = (plan.items[uid] for uid in assigned if uid in plan.items and plan.items[uid].parent not in within)
-        default_parents = [Link(kind=root.body.kind, uid=root.uid) for root in roots if root.body.kind in _HOME_KINDS]
+        default_parents = [
+            Link(kind=root.body.kind, uid=root.uid) for root in roots if root.body.kind in _DEFAULT_PARENT_KINDS
+        ]
         office = Party(name=unit.name_th, unit=unit.code)
-        share = cls(office, frozenset(assigned), within, home=default_parents[0] if len(default_parents) == 1 else None)
+        share = cls(
+            office,
+            frozenset(assigned),
+            within,
+            default_parent=default_parents[0] if len(default_parents) == 1 else None,
+        )
         if submitted_parts:
-            submitted_share = replace(share, within=_with_descendants(plan, submitted_parts))
+            submitted_share = replace(share, subtree_uids=_with_descendants(plan, submitted_parts))
             share = replace(share, submitted_uids=submitted_share.projects_in(plan) | {*submitted_parts})
         return replace(share, projects=share.projects_in(plan))
 
@@ -66,11 +73,13 @@ class OfficeShare:
 
     def owns(self, project: Item[Project]) -> bool:
         """Return whether the office owns a project, which may be stored or only proposed."""
-        if not self.within.isdisjoint((project.uid, project.parent)) or self.office.unit in _lead_offices(project.body):
+        if not self.subtree_uids.isdisjoint((project.uid, project.parent)) or self.office.unit in _lead_offices(
+            project.body
+        ):
             return True
-        return not _lead_offices(project.body) and any(link.uid in self.within for link in project.body.links)
+        return not _lead_offices(project.body) and any(link.uid in self.subtree_uids for link in project.body.links)
 
-    def is_of_another(self, project: Item[Project]) -> bool:
+    def belongs_to_other_office(self, project: Item[Project]) -> bool:
         """Return whether a project has another lead office and is not owned by this one."""
         return bool(_lead_offices(project.body)) and not self.owns(project)
 
@@ -83,8 +92,8 @@ class OfficeShare:
         if not isinstance(body, Project):
             return body
         is_placed = any(link.kind is Kind.ISSUE or (link.uid and link.kind is Kind.GUIDELINE) for link in body.links)
-        if is_new and self.home is not None and item.parent is None and not is_placed:
-            body = replace(body, links=(*body.links, self.home))
+        if is_new and self.default_parent is not None and item.parent is None and not is_placed:
+            body = replace(body, links=(*body.links, self.default_parent))
         is_unled = is_new and all(party.part is not Part.LEADS for party in body.parties)
         if self.owns(cast("Item[Project]", item)) and not is_unled:
             return body
@@ -93,16 +102,16 @@ class OfficeShare:
     def has(self, plan: Content, uid: str) -> bool:
         """Return whether an object or one of its ancestors belongs to the office."""
         item = plan.items.get(uid)
-        while item is not None and item.uid not in self.within and item.uid not in self.projects:
-            item = plan.above(item)
+        while item is not None and item.uid not in self.subtree_uids and item.uid not in self.projects:
+            item = plan.parent_of(item)
         return item is not None
 
-    def to_choose_from(self, plan: Content) -> Content:
+    def visible_content(self, plan: Content) -> Content:
         """Return the office's own objects, their project sets, and every object to which a project can link."""
         sets = {plan.items[uid].parent for uid in self.projects if uid in plan.items}
         visible: dict[str | None, Item[Body]] = {}
         for item in plan.items.values():
-            parent = plan.above(item)
+            parent = plan.parent_of(item)
             is_link_target = item.body.kind in _LINK_TARGET_KINDS and not (
                 parent and isinstance(parent.body, Project | Activity)
             )
@@ -112,7 +121,7 @@ class OfficeShare:
 
 
 def _with_descendants(plan: Content, uids: Collection[str]) -> frozenset[str]:
-    return frozenset(item.uid for uid in uids if uid in plan.items for item in plan.within(uid))
+    return frozenset(item.uid for uid in uids if uid in plan.items for item in plan.subtree(uid))
 
 
 def _lead_offices(project: Project) -> set[str]:

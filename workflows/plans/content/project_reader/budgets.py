@@ -59,7 +59,7 @@ class RowMoney:
         self.unreadable |= other.unreadable
 
 
-def sum_of(parts: Iterable[RowMoney]) -> RowMoney:
+def sum_row_money(parts: Iterable[RowMoney]) -> RowMoney:
     """Return the money of several rows together."""
     money = RowMoney()
     for part in parts:
@@ -118,7 +118,7 @@ def _add_optional(first: int | None, second: int | None) -> int | None:
     return second if first is None else first + (second or 0)
 
 
-def sums_of(money: RowMoney) -> Mapping[int | str, int]:
+def contribution_to_totals(money: RowMoney) -> Mapping[int | str, int]:
     """Return a row's contribution to totals, keyed by each year, `total` and `years` (the sum of the years)."""
     years: dict[int | str, int] = {year: amount or 0 for year, amount in money.years.items()}
     return {**years, "total": money.amount, "years": money.sum_of_years}

@@ -6,11 +6,13 @@ import re
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.imports.readers.values.areas import DISTRICT, Areas
+from workflows.imports.readers.values.areas import DISTRICT, AreaLookup
 from workflows.imports.readers.values.office_headings import is_office
 from workflows.imports.readers.values.years import split_years
 
-_DATED: Final = re.compile(r"(?:วันที่|ข้อมูล ?ณ|ครั้งที่|ฉบับที่ ?\d+ ?/|ระเบียบ|พระราช)(?:(?!ปี).){0,80}?25\d\d")
+_REPORT_OR_REGULATION_DATE: Final = re.compile(
+    r"(?:วันที่|ข้อมูล ?ณ|ครั้งที่|ฉบับที่ ?\d+ ?/|ระเบียบ|พระราช)(?:(?!ปี).){0,80}?25\d\d"
+)
 _FISCAL: Final = re.compile(r"(?:ประจำปี|ปีงบ)[^\d]{0,20}\d{2,4}(?: ?(?:[-–—]|ถึง)[^\d]{0,8}\d{2,4})?")
 _MENTIONS_YEAR: Final = re.compile(r"ปี|พ\.? ?ศ|งบ|fy|year|^25\d\d$", re.IGNORECASE)
 _SHORT_YEAR: Final = re.compile(r"งบ(?:ประมาณ)? ?(?=[6-9]\d$)")
@@ -22,7 +24,7 @@ _AFTER_OFFICE: Final = re.compile(r" (?:อำเภอ|อ\.|จังหวั
 
 def year_in(title: str) -> int | None:
     """Return the one fiscal year that a title names. The date of a report or a regulation is not one."""
-    text = _SHORT_YEAR.sub("ปี ", _DATED.sub("", canonical(title)))
+    text = _SHORT_YEAR.sub("ปี ", _REPORT_OR_REGULATION_DATE.sub("", canonical(title)))
     if not _MENTIONS_YEAR.search(text):
         return None
     candidates = (split_years(part)[0] for part in (" ".join(_FISCAL.findall(text)), text))
@@ -36,7 +38,7 @@ def office_in(title: str) -> str | None:
     return _AFTER_OFFICE.sub("", title) if is_office(title) and not _NO_OFFICE.match(title) else None
 
 
-def district_in(title: str, areas: Areas) -> str | None:
+def district_in(title: str, areas: AreaLookup) -> str | None:
     """Return the code of the district or tambon that a title names without doubt."""
     candidates = [areas.certain_area(title, may_be_bare=False)]
     if not title.isdecimal() and not (name_match := areas.by_name(title, (DISTRICT,))).doubt:

@@ -14,11 +14,11 @@ from workflows.imports.readers.figures import PLACE
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.choices import CellRef
 from workflows.imports.readers.interpretation.model import Check
-from workflows.imports.readers.values.areas import AREA_PREFIX, Areas, full_name
+from workflows.imports.readers.values.areas import AREA_PREFIX, AreaLookup, thai_area_name
 from workflows.imports.readers.values.outliers import find_outliers
 from workflows.organization.structure.abbreviations import expand_abbreviations
 from workflows.plans.content.project_reader import headings
-from workflows.plans.content.project_reader.budgets import RowMoney, sum_of
+from workflows.plans.content.project_reader.budgets import RowMoney, sum_row_money
 from workflows.plans.content.project_reader.record_starts import CONTINUED, is_sub_item
 from workflows.plans.content.project_reader.records import ProjectLine
 from workflows.plans.content.project_reader.row_kinds import ClassifiedRow
@@ -66,9 +66,9 @@ class ProjectDraft:
         lines = [head, *rest[:first_part]]
         parts = rest[first_part:]
         self.texts = {**self.groups, **_join_texts(lines, parts)}
-        self.money = sum_of(entry.money for entry in lines)
+        self.money = sum_row_money(entry.money for entry in lines)
         amounts = _without_breakdowns([entry for entry in parts if entry.money.has_amount or entry.money.unreadable])
-        parts_money = sum_of(amounts)
+        parts_money = sum_row_money(amounts)
         is_marked = bool(parts) and is_sub_item(parts[0], head)
         is_sum = self.money.amount == parts_money.amount and (
             len(amounts) > 1 or any(entry.activity for entry in parts)
@@ -83,7 +83,7 @@ class ProjectDraft:
         project_total = Total(source=source, text=name, money=self.money, scale=head.scale, spans=[(0, len(amounts))])
         return RunningSums(amounts, is_partial=True).verify([project_total])
 
-    def line(self, areas: Areas, findings: list[ReaderFinding]) -> ProjectLine:
+    def to_project_line(self, areas: AreaLookup, findings: list[ReaderFinding]) -> ProjectLine:
         """Return the finished project, and append its problems to `findings`."""
         position = self.at
         texts = self.texts
@@ -94,7 +94,7 @@ class ProjectDraft:
         place = _place_text(texts)
         area_match = areas.in_text(place or texts.get(headings.NAME, ""), may_be_bare=place is not None)
         if self.district and (area_match.area is None or area_match.doubt):
-            completed = f"{place or ''} {full_name(self.district)}".strip()
+            completed = f"{place or ''} {thai_area_name(self.district)}".strip()
             district_match = areas.in_text(completed)
             if not district_match.doubt or (area_match.area is None and areas.certain_area(completed)):
                 place = completed
@@ -108,15 +108,19 @@ class ProjectDraft:
             programme=texts.get(headings.PROGRAMME),
             issue=texts.get(headings.ISSUE),
             indicator=texts.get(headings.INDICATOR),
-            unit=texts.get(headings.UNIT),
+            unit=texts.get(headings.OFFICE),
             place=place,
             area=area_match.area
             if place
-            else _implied_area(texts.get(headings.NAME, ""), texts.get(headings.UNIT, ""), areas),
+            else _implied_area(texts.get(headings.NAME, ""), texts.get(headings.OFFICE, ""), areas),
             money=self.money.years,
             total=self.money.total,
             source=texts.get(headings.SOURCE),
-            more={name: texts[name] for name in (headings.GUIDELINE, headings.POINT, *headings.BRIEF) if name in texts},
+            more={
+                name: texts[name]
+                for name in (headings.GUIDELINE, headings.POINT, *headings.BRIEF_FIELDS)
+                if name in texts
+            },
         )
 
 
@@ -158,12 +162,14 @@ def _join_texts(lines: Sequence[ClassifiedRow], parts: Sequence[ClassifiedRow]) 
         is_unbroken = is_unbroken and entry.is_wrapped
         for name, text in entry.own_texts.items():
             field_pieces = pieces.setdefault(name, [text])
-            if (name in headings.BRIEF or (is_unbroken and name != headings.NAME)) and text not in (
+            if (name in headings.BRIEF_FIELDS or (is_unbroken and name != headings.NAME)) and text not in (
                 *field_pieces[:1],
                 *field_pieces[-1:],
             ):
                 field_pieces.append(text)
-    return {name: ("\n" if name in headings.BRIEF else " ").join(texts) for name, texts in pieces.items() if texts}
+    return {
+        name: ("\n" if name in headings.BRIEF_FIELDS else " ").join(texts) for name, texts in pieces.items() if texts
+    }
 
 
 def _money_findings(at: RowLocation, money: RowMoney) -> Iterator[ReaderFinding]:
@@ -192,9 +198,9 @@ def _place_text(texts: Mapping[str, str]) -> str | None:
     return " ".join(parts) or None
 
 
-def _implied_area(name: str, office: str, areas: Areas) -> str | None:
+def _implied_area(name: str, office: str, areas: AreaLookup) -> str | None:
     """Return the area that a project's name states, or else the district of the local government that runs it."""
     area = areas.certain_area(name, may_be_bare=False)
-    if area not in {None, areas.whole} or any(level[2] for level in AREA_PREFIX.finditer(name)):
+    if area not in {None, areas.unit_code} or any(level[2] for level in AREA_PREFIX.finditer(name)):
         return area
     return areas.district_of_local_government(expand_abbreviations(office)) or area

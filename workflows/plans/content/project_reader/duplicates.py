@@ -12,14 +12,14 @@ from typing import Final, NamedTuple
 from workflows.core.thai import canonical
 from workflows.imports.readers.findings import Code, ReaderFinding
 from workflows.imports.readers.tables import plain_heading
-from workflows.imports.readers.values.areas import AREA_PREFIX, Areas
+from workflows.imports.readers.values.areas import AREA_PREFIX, AreaLookup
 from workflows.plans.content.project_reader.records import ProjectLine
 
 _VILLAGE: Final = re.compile(r"(?:หมู่(?:ที่)?|(?<![ก-๙.])ม\.) ?(\d+(?: ?, ?\d+)*)")
 _AREA: Final = re.compile(rf"(?:{AREA_PREFIX.pattern}) ?[ก-๙]+")
 _NAME_PREFIX: Final = re.compile(r"^(?:\d[\d.]*[.)] ?|\d+\.\d+ )?(?:โครงการ)?(?:การ)?")
 _SPELT_OUT: Final = {"คสล": "คอนกรีตเสริมเหล็ก", "รพสต": "โรงพยาบาลส่งเสริมสุขภาพตำบล", "และ": "", "ฯ": ""}
-STRETCH: Final = re.compile(r"(?:ระยะ|ช่วง|ตอน|เฟส|แห่ง|จุด)(?:ที่)?\d+")
+NUMBERED_PHASE: Final = re.compile(r"(?:ระยะ|ช่วง|ตอน|เฟส|แห่ง|จุด)(?:ที่)?\d+")
 """Matches a numbered phase or section in a project's name."""
 _MAX_COMPARED: Final = 30  # the number of projects in one place that are checked for typos
 _MIN_TYPO_LENGTH: Final = 15  # shorter names must match exactly
@@ -39,7 +39,7 @@ _MoneyAt = Callable[[int], Mapping[int, int | None]]
 class ProjectIdentity(NamedTuple):
     """The normalised attributes that distinguish a project from others."""
 
-    where: tuple[Hashable, ...]  # area, villages, then the numbers in its works
+    location: tuple[Hashable, ...]  # area, villages, then the numbers in its works
     # what is to be done: the project's name without villages and areas
     works: str
     # the place, normally without village numbers and area names
@@ -53,14 +53,16 @@ class ProjectIdentity(NamedTuple):
         return self.institution[0] == other.institution[0] and self.institution != other.institution
 
 
-def duplicate_findings(lines: Sequence[ProjectLine], areas: Areas) -> Iterator[ReaderFinding]:
+def duplicate_findings(lines: Sequence[ProjectLine], areas: AreaLookup) -> Iterator[ReaderFinding]:
     """Yield a finding for each project that repeats an earlier one. The same works in another village do not count."""
-    identities = [identity_of(line.name, line.place or "", line.area, areas, line.unit or "") for line in lines]
+    identities = [project_identity(line.name, line.place or "", line.area, areas, line.unit or "") for line in lines]
     for first, repeat in find_duplicates(identities, lambda index: lines[index].money):
         yield ReaderFinding(code=Code.DUPLICATE, at=lines[first].at, other=lines[repeat].at, kind="project")
 
 
-def identity_of(name: str, place: str, project_area: str | None, areas: Areas, office: str = "") -> ProjectIdentity:
+def project_identity(
+    name: str, place: str, project_area: str | None, areas: AreaLookup, office: str = ""
+) -> ProjectIdentity:
     """Return a project's identity, which does not depend on spelling."""
     name = _NAME_PREFIX.sub("", canonical(name))
     place = canonical(place)
@@ -113,25 +115,25 @@ def _duplicates_except_for_phase(projects: Sequence[ProjectIdentity], money_at: 
     numbered = {
         index: base_name
         for index, project in enumerate(projects)
-        if (base_name := STRETCH.sub("", project.works)) != project.works
+        if (base_name := NUMBERED_PHASE.sub("", project.works)) != project.works
     }
     base_names = set(numbered.values())
     seen: dict[tuple[Hashable, bool], int] = {}
     for index, (location, works, site, _) in enumerate(projects):
         base_name = numbered.get(index, works)
-        if base_name in base_names and (money := asked_by_year(money_at(index))):
+        if base_name in base_names and (money := comparable_yearly_amounts(money_at(index))):
             key = location[:2], base_name, site, money
             if (first := seen.get((key, index not in numbered))) is not None:
                 yield index, first
             seen.setdefault((key, index in numbered), index)
 
 
-def asked_by_year(money: Mapping[int, object]) -> frozenset[tuple[int, object]]:
+def comparable_yearly_amounts(money: Mapping[int, object]) -> frozenset[tuple[int, object]]:
     """Return yearly amounts in a comparable form, in which a year with 0 equals a missing year."""
     return frozenset((year, amount) for year, amount in money.items() if amount)
 
 
-def works_of(name: str) -> str:
+def name_without_places(name: str) -> str:
     """Return a project's normalised name without its village and areas."""
     return _normalise_text(_NAME_PREFIX.sub("", canonical(name)), keeps_areas=False)
 

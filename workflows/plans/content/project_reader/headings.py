@@ -12,7 +12,7 @@ from typing import Final
 
 from workflows.core.thai import canonical
 from workflows.imports.readers.figures import (
-    COMMON_WORDS,
+    COMMON_HEADING_PATTERNS,
     OF_DISTRICT,
     OF_PROVINCE,
     OF_TAMBON,
@@ -30,7 +30,7 @@ PROGRAMME = "programme"
 ISSUE = "issue"
 INDICATOR = "indicator"
 # the responsible office
-UNIT = "unit"
+OFFICE = "unit"
 # the source of funding
 SOURCE = "source"
 VILLAGE = "village"
@@ -40,12 +40,12 @@ ACTIVITY = "activity"
 GUIDELINE = "guideline"
 # coordinates
 POINT = "point"
-BRIEF: Final = ("reason", "objectives", "output", "outcome", "target_group")
+BRIEF_FIELDS: Final = ("reason", "objectives", "output", "outcome", "target_group")
 """The descriptive texts of a project brief, which is the official form จ.1-1."""
 GROUPS: Final = (ISSUE, PROGRAMME, SET)
 """The levels by which projects are grouped, from the largest to the smallest."""
 PARTS_OF_PLACE: Final = {PLACE: "", VILLAGE: "หมู่ที่ ", OF_TAMBON: "ตำบล", OF_DISTRICT: "อำเภอ", OF_PROVINCE: "จังหวัด"}
-TEXTS: Final = (NAME, *GROUPS, INDICATOR, UNIT, SOURCE, *PARTS_OF_PLACE, GUIDELINE, POINT, *BRIEF)
+TEXTS: Final = (NAME, *GROUPS, INDICATOR, OFFICE, SOURCE, *PARTS_OF_PLACE, GUIDELINE, POINT, *BRIEF_FIELDS)
 LABELS: Final = (*TEXTS, ACTIVITY)
 
 _CURRENCY_UNIT: Final = r"(?:หน่วย)?(?:ล้าน|แสน|หมื่น|พัน|1000|million|thousand)*(?:บาท|ลบ|baht|thb)?"
@@ -60,9 +60,9 @@ _YEAR_RANGE: Final = r"(?:ปี|พศ|งบประมาณ)*\d{4}(?:ถึ
 _OF_THE_PROJECT: Final = r"(?:(?:ของ)?โครงการ)?"
 _RELATED_TO: Final = r"(?:ที่|ความ)?(?:สอดคล้อง|เกี่ยวข้อง)?(?:กับ)?"
 
-field_of: Final = field_finder(
+field_for_heading: Final = field_finder(
     (
-        *COMMON_WORDS,
+        *COMMON_HEADING_PATTERNS,
         (SET, r"(?:ชื่อ)?(?:ชุด|กลุ่ม)โครงการ(?:สำคัญ|หลัก)?(?:flagship\w*)?|(?:project)?set|flagship(?:project|set)?"),
         (
             NAME,
@@ -100,10 +100,10 @@ field_of: Final = field_finder(
             r"(?:ตัวชี้วัด|kpi|indicators?)(?:ของ|ความสำเร็จ|โครงการ|และ|ค่า|เป้าหมาย|ผลผลิต|ผลลัพธ์|kpi|ตาม|แผน|พัฒนา|จังหวัด|หลัก)*",
         ),
         (
-            UNIT,
+            OFFICE,
             r"(?:หน่วย(?:งาน)?|ส่วนราชการ|ผู้(?=รับ|ดำ)|(?=เจ้า))(?:ที่|ผู้|รับผิดชอบ|ดำเนิน(?:การ|งาน)|เจ้าของ|เจ้าภาพ|เสนอ|โครงการ|หลัก|ขอ|รับ|งบประมาณ|เงิน|การสนับสนุน)+",
         ),
-        (UNIT, r"หน่วยงาน|ส่วนราชการ|(?:responsible|implementing|requesting)?(?:agency|unit|office)"),
+        (OFFICE, r"หน่วยงาน|ส่วนราชการ|(?:responsible|implementing|requesting)?(?:agency|unit|office)"),
         (
             SOURCE,
             r"(?:แหล่ง|ที่มา|แหล่งที่มา)(?:ของ)?(?:งบประมาณ|งปม|งบ|เงิน|ทุน|เงินทุน|เงินงบประมาณ)|แหล่งที่มา|(?:funding|budget)?source",
@@ -136,11 +136,11 @@ def is_project_header(fields: Collection[str]) -> bool:
     """Return whether columns form a list of projects, which needs names and either money or two other fields."""
     has_money = any(field in (MONEY, TOTAL) or field.startswith(YEAR_FIELD_PREFIX) for field in fields)
     if NAME in fields:
-        return has_money or len({*fields} & {*TEXTS, YEAR} - {*BRIEF}) > 2  # noqa: PLR2004
-    return ACTIVITY in fields and has_money and not {UNIT, PLACE, SOURCE}.isdisjoint(fields)
+        return has_money or len({*fields} & {*TEXTS, YEAR} - {*BRIEF_FIELDS}) > 2  # noqa: PLR2004
+    return ACTIVITY in fields and has_money and not {OFFICE, PLACE, SOURCE}.isdisjoint(fields)
 
 
-def group_of(text: str) -> tuple[str, str] | None:
+def parse_group_heading(text: str) -> tuple[str, str] | None:
     """Return the level and typed name of the group that a heading begins, or None if it begins none.
 
     The level is `set`, `programme`, `issue`, `unit` or `other`.
@@ -148,5 +148,5 @@ def group_of(text: str) -> tuple[str, str] | None:
     match = _GROUP_HEADING.match(canonical(text))
     if match is None:
         return None
-    field = next(field for field in (*GROUPS, UNIT, "other") if match[field])
+    field = next(field for field in (*GROUPS, OFFICE, "other") if match[field])
     return field, text.partition(":")[2].strip() if match["colon"] else text

@@ -12,9 +12,9 @@ from collections.abc import Mapping, Sequence
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.imports.readers.cells.ticks import are_marks, several_answers, ticked
+from workflows.imports.readers.cells.ticks import are_marks, several_answers, ticked_headings
 from workflows.imports.readers.columns import IGNORE
-from workflows.imports.readers.figures import NUMBER, OF_PROVINCE, YEAR, RowCells, RowReader
+from workflows.imports.readers.figures import OF_PROVINCE, ROW_NUMBER, YEAR, RowCells, RowReader
 from workflows.imports.readers.findings import ReaderFinding
 from workflows.imports.readers.interpretation.choices import Aspect
 from workflows.imports.readers.sheets import column_to_letters, format_cell_value
@@ -30,7 +30,7 @@ from workflows.plans.content.project_reader.suggested_choices import KEEP, Propo
 _NUMBER: Final = re.compile(r"(?:โครงการที่ ?)?\(?(\d{1,6}(?:[.\-/]\d{1,4}){0,5})[.)]?(?: ?\(ต่อ\)|\*+)?")
 _NUMBER_IN_NAME: Final = re.compile(r"(?:โครงการที่ ?)?(\d{1,4}(?:\.\d{1,3}){0,5})(?:[.)](?!\d)|(?<=\.\d) | (?=โครงการ))")
 _WITHOUT_BUDGET: Final = re.compile(r"\(?ไม่(?:ใช้|มี|ได้ใช้) ?งบ(?:ประมาณ|ฯ)?\)?|\(?บาท\)?|\((?:งบ|เงิน|อบ[ตจ]|อุดหนุน)\D*\)")
-_TICKED: Final = (headings.SOURCE, headings.ISSUE, headings.PROGRAMME, headings.UNIT)
+_TICKABLE_FIELDS: Final = (headings.SOURCE, headings.ISSUE, headings.PROGRAMME, headings.OFFICE)
 
 
 class Layout:
@@ -41,22 +41,24 @@ class Layout:
         self._rows = rows
         self.money = select_money_columns(proposals)
         self.money_columns = [column for columns in self.money.amounts.values() for column in columns]
-        self.year_at = {column.at: year for year, columns in self.money.amounts.items() for column in columns}
+        self.year_by_money_column = {
+            column.at: year for year, columns in self.money.amounts.items() for column in columns
+        }
         """The year of each money column by its index, or None for a total or an amount without a year."""
         self._ticks = self._tick_columns()
         marks = {column.at for columns in self._ticks.values() for column in columns}
-        figures = {*self.year_at, *self.money.ticks, *marks}
+        figures = {*self.year_by_money_column, *self.money.ticks, *marks}
         visible = [column for column in proposals.table.columns if not column.is_hidden and column.at not in figures]
-        fields = (*headings.LABELS, NUMBER, YEAR)
+        fields = (*headings.LABELS, ROW_NUMBER, YEAR)
         self.columns = {
             column.field: column.at for column in reversed(visible) if column.field and column.field in fields
         }
         self._find_name(visible)
         self.name = self.columns.get(headings.NAME, -1)
-        self.province = self.columns.get(OF_PROVINCE, self._column_of_provinces(visible))
-        self.texts = {field: index for field, index in self.columns.items() if field in headings.TEXTS}
+        self.province_column = self.columns.get(OF_PROVINCE, self._column_of_provinces(visible))
+        self.text_columns = {field: index for field, index in self.columns.items() if field in headings.TEXTS}
         used = {index: field for field, index in self.columns.items() if field != headings.ACTIVITY}
-        self.taken = {*used, *figures, *(column.at for column in self.money.schedule)}
+        self.used_columns = {*used, *figures, *(column.at for column in self.money.schedule)}
         self._record_meanings(used, marks)
 
     @property
@@ -68,7 +70,7 @@ class Layout:
     def _record_meanings(self, used: Mapping[int, str], marks: set[int]) -> None:
         meanings = {ignored.at: IGNORE for ignored in self.money.ignored if ignored.at not in marks} | dict(used)
         for column in self.money_columns:
-            year = self.year_at[column.at]
+            year = self.year_by_money_column[column.at]
             undated = headings.TOTAL if column.field == headings.TOTAL else headings.MONEY
             meanings[column.at] = f"{YEAR_FIELD_PREFIX}{year}" if year else undated
         self.proposals.refine(meanings)
@@ -77,8 +79,8 @@ class Layout:
         """Return the columns whose own heading is the answer, such as each funder below แหล่งงบประมาณ."""
         by_field: defaultdict[str, list[SheetColumn]] = defaultdict(list)
         for column in self.proposals.table.columns:
-            field = headings.field_of(plain_heading(column.levels[0])) if len(column.levels) > 1 else None
-            if field and field in _TICKED and not column.is_hidden and not column.is_chosen:
+            field = headings.field_for_heading(plain_heading(column.levels[0])) if len(column.levels) > 1 else None
+            if field and field in _TICKABLE_FIELDS and not column.is_hidden and not column.is_chosen:
                 by_field[field].append(column)
         return {
             field: columns
@@ -118,7 +120,7 @@ class Layout:
         return 0 < 3 * len({*names}) <= 2 * min(len(names), len({*details})) and not name.is_chosen
 
     def _column_of_provinces(self, visible: Sequence[SheetColumn]) -> int:
-        for column in (candidate for candidate in visible if candidate.field in (None, headings.UNIT)):
+        for column in (candidate for candidate in visible if candidate.field in (None, headings.OFFICE)):
             cells = self.proposals.sample(column.at)
             if 2 * sum(is_province(cell.removeprefix("จังหวัด")) for cell in cells) > len(cells):
                 return column.at
@@ -126,9 +128,9 @@ class Layout:
 
     def number(self, cells: RowCells) -> str | None:
         """Return a row's running number, such as `2` or `2.1`. Without a column for it, it may begin the name."""
-        if NUMBER not in self.columns:
+        if ROW_NUMBER not in self.columns:
             return self.number_in_name(cells)
-        text = cells.texts.get(self.columns[NUMBER])
+        text = cells.texts.get(self.columns[ROW_NUMBER])
         match = _NUMBER.fullmatch(canonical(text)) if text else None
         return match[1].removesuffix(".00").removesuffix(".0") if match else None
 
@@ -140,16 +142,16 @@ class Layout:
     def read_texts(self, cells: RowCells, findings: list[ReaderFinding]) -> dict[str, str]:
         """Return the texts of a data row by field, including those of merged cells and tick columns."""
         texts = {
-            name: self._rows.text(cells, index, name, in_lines=name in headings.BRIEF)
-            for name, index in self.texts.items()
+            name: self._rows.text(cells, index, name, keep_line_breaks=name in headings.BRIEF_FIELDS)
+            for name, index in self.text_columns.items()
         }
         for field, columns in self._ticks.items():
-            answers = ticked({column.levels[-1]: cells.texts.get(column.at, "") for column in columns})
+            answers = ticked_headings({column.levels[-1]: cells.texts.get(column.at, "") for column in columns})
             if len(answers) > 1:
                 if answer := self.proposals.correction(cells.at.row, columns[0].at, (*answers, KEEP)):
                     texts[field] = answer
                 else:
-                    self.proposals.doubt("several_ticks", cells, columns[0].at, (*answers, KEEP))
+                    self.proposals.flag_cell("several_ticks", cells, columns[0].at, (*answers, KEEP))
                     findings.append(several_answers(cells.at, field, answers))
             elif answers:
                 texts[field] = answers[0]
@@ -158,7 +160,7 @@ class Layout:
     def read_money(self, cells: RowCells, scales: Mapping[int, int]) -> RowMoney:
         """Return the amounts in a row's own cells, so that a merged amount counts once."""
         money = RowMoney(dict.fromkeys(year for year in self.money.amounts if year is not None))
-        for index, year in self.year_at.items():
+        for index, year in self.year_by_money_column.items():
             value = cells.values.get(index)
             if is_blank_cell(value):
                 continue
@@ -187,4 +189,4 @@ class Layout:
                 money.unreadable[YEAR] = text
             return years
         marks = {str(year): cells.texts[index] for index, year in self.money.ticks.items() if index in cells.texts}
-        return [int(year) for year in ticked(marks)] if marks else []
+        return [int(year) for year in ticked_headings(marks)] if marks else []

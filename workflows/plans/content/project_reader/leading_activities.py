@@ -12,7 +12,7 @@ from itertools import groupby
 
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.subtotals.wording import Rank, rank_of
-from workflows.plans.content.project_reader.row_kinds import CALLED_PROJECT, ClassifiedRow
+from workflows.plans.content.project_reader.row_kinds import PROJECT_PREFIX, ClassifiedRow
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 
 
@@ -30,7 +30,7 @@ class _ActivityGroup:
             return False
         if self.below.number:
             return self.below.number.isdecimal()
-        return bool(CALLED_PROJECT.match(self.below.name)) or (may_be_unmarked and not self.activities[-1].number)
+        return bool(PROJECT_PREFIX.match(self.below.name)) or (may_be_unmarked and not self.activities[-1].number)
 
     def adds_up_to(self, project: ClassifiedRow | None) -> bool:
         """Return whether the activities of the highest rank add up to a project's amount."""

@@ -100,10 +100,10 @@ def _may_be_money(column: SheetColumn, proposals: Proposals) -> bool:
         undated_heading = plain_heading(split_years(column.heading)[1])
         is_headed = (
             bool(year_of(column) and named_scale(column.heading))
-            or known_headings.field_of(undated_heading) == known_headings.MONEY
+            or known_headings.field_for_heading(undated_heading) == known_headings.MONEY
         )
     else:  # A funder's name below the heading of the money.
-        parent_fields = {known_headings.field_of(plain_heading(level)) for level in column.levels[:-1]}
+        parent_fields = {known_headings.field_for_heading(plain_heading(level)) for level in column.levels[:-1]}
         is_headed = not parent_fields.isdisjoint((known_headings.MONEY, known_headings.SOURCE))
     cells = proposals.sample(column.at) if is_headed else []
     return not are_marks(cells) and 2 * sum(read_money(cell) is not None for cell in cells) > len(cells)
@@ -121,7 +121,8 @@ def _is_budget(column: SheetColumn) -> bool:
     """Return whether a column holds a budget, and not a quantity, payment or balance."""
     lowest_heading = column.levels[-1] if column.levels else ""
     is_called_money = (
-        named_scale(lowest_heading) or known_headings.field_of(plain_heading(lowest_heading)) == known_headings.MONEY
+        named_scale(lowest_heading)
+        or known_headings.field_for_heading(plain_heading(lowest_heading)) == known_headings.MONEY
     )
     if not is_called_money and _NO_MONEY.search(lowest_heading if named_scale(column.heading) else column.heading):
         return False

@@ -14,28 +14,30 @@ from workflows.core.thai import canonical
 from workflows.imports.readers.figures import OF_DISTRICT, YEAR
 from workflows.imports.readers.interpretation.choices import CellRef
 from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, read_number
-from workflows.imports.readers.values.areas import Areas
+from workflows.imports.readers.values.areas import AreaLookup
 from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.context import district_in, office_in, year_in
 from workflows.plans.content.project_reader.drafts import ProjectDraft, TitleValue
 from workflows.plans.content.project_reader.record_starts import CONTINUED
-from workflows.plans.content.project_reader.row_kinds import CARRIED, ClassifiedRow
+from workflows.plans.content.project_reader.row_kinds import CARRIED_FORWARD, ClassifiedRow
 from workflows.plans.content.project_reader.scope import AREA, SHEET_YEAR
-from workflows.plans.content.project_reader.stated_totals import statement_in
+from workflows.plans.content.project_reader.stated_totals import parse_stated_figures
 from workflows.plans.content.project_reader.totals import Span, Total
 
 _ALL: Final = "all"
 # The levels of grouping, from the outermost to the innermost.
-_LEVELS: Final = (_ALL, OF_DISTRICT, headings.UNIT, headings.ISSUE, "other", headings.PROGRAMME, headings.SET)
-_COUNTS: Final = re.compile(r"(?:รวม|จำนวน|ทั้งสิ้น|ทั้งหมด|[ (])*(?:โครงการ|รายการ|จำนวน)(?:รวม|ทั้งสิ้น|ทั้งหมด|โครงการ|[ ()])*")
-_COUNTED: Final = re.compile(r" ?(?:โครงการ|รายการ)$")
+_LEVELS: Final = (_ALL, OF_DISTRICT, headings.OFFICE, headings.ISSUE, "other", headings.PROGRAMME, headings.SET)
+_COUNT_LABEL: Final = re.compile(
+    r"(?:รวม|จำนวน|ทั้งสิ้น|ทั้งหมด|[ (])*(?:โครงการ|รายการ|จำนวน)(?:รวม|ทั้งสิ้น|ทั้งหมด|โครงการ|[ ()])*"
+)
+_COUNT_SUFFIX: Final = re.compile(r" ?(?:โครงการ|รายการ)$")
 _TRAILING_FIGURES: Final = re.compile(r"(?: ?\((?:จำนวน|รวม)?| จำนวน| รวม) ?\d+ ?โครงการ.*")
 
 
 class ProjectSheetOutline:
     """The state of one sheet. Projects and totals are appended to the lists of the whole file."""
 
-    def __init__(self, sheet: str | None, areas: Areas, drafts: list[ProjectDraft], totals: list[Total]) -> None:
+    def __init__(self, sheet: str | None, areas: AreaLookup, drafts: list[ProjectDraft], totals: list[Total]) -> None:
         self._areas = areas
         self._drafts = drafts
         self._totals = totals
@@ -43,16 +45,16 @@ class ProjectSheetOutline:
         self._group_starts = {"file": 0, _ALL: len(drafts)}  # the first project of each open group
         self._pending: list[tuple[str, Total, int]] = []  # totals above their rows: level, total, first project
         self._running_sums = {len(drafts): 0}  # the sum of the projects before each index
-        self._seen: set[str] = set()
+        self._seen_total_labels: set[str] = set()
         self._context: dict[str, TitleValue] = {}
         if sheet:
             self._update_context(sheet, CellRef(sheet), SHEET_YEAR)
-            if (group := headings.group_of(sheet)) and group[0] == headings.ISSUE:
+            if (group := headings.parse_group_heading(sheet)) and group[0] == headings.ISSUE:
                 self._context[headings.ISSUE] = (group[1], CellRef(sheet))
 
     def _update_context(self, text: str, source: CellRef, year_key: str = YEAR) -> None:
         """Record the year, office and district that a title gives for the projects below it."""
-        detected = {year_key: year_in(text), headings.UNIT: office_in(text), AREA: district_in(text, self._areas)}
+        detected = {year_key: year_in(text), headings.OFFICE: office_in(text), AREA: district_in(text, self._areas)}
         current = {key: value for key, (value, _source) in self._context.items()}
         changed = {
             key: (str(value), source) for key, value in detected.items() if value and str(value) != current.get(key)
@@ -65,7 +67,7 @@ class ProjectSheetOutline:
         """Note that the header rows were repeated."""
         self._group_starts["page"] = len(self._drafts)
 
-    def heading(self, entry: ClassifiedRow) -> None:
+    def add_heading(self, entry: ClassifiedRow) -> None:
         """Apply a title or the heading of a group. Its figures describe the rows below it."""
         if entry.is_subtotal:  # Arithmetic has already found and checked its rows.
             self._group_starts["subtotal"] = len(self._drafts)
@@ -74,13 +76,13 @@ class ProjectSheetOutline:
         level = _ALL
         texts = {} if entry.group else entry.cells.texts
         for column, text in texts.items():
-            if not headings.group_of(text):
+            if not headings.parse_group_heading(text):
                 self._update_context(text, CellRef(position.sheet, position.row, column))
-        for level, name in filter(None, (entry.group, *map(headings.group_of, texts.values()))):
+        for level, name in filter(None, (entry.group, *map(headings.parse_group_heading, texts.values()))):
             self._begin_group(level, _TRAILING_FIGURES.sub("", name.removesuffix(CONTINUED).strip()))
         total = self._read_total(entry)
-        if total.money.has_amount or (total.statement and total.text not in self._seen):
-            self._seen.add(total.text)
+        if total.money.has_amount or (total.statement and total.text not in self._seen_total_labels):
+            self._seen_total_labels.add(total.text)
             self._add_pending_total(level, total)
 
     def _add_pending_total(self, level: str, total: Total) -> None:
@@ -101,7 +103,7 @@ class ProjectSheetOutline:
         for inner_level in _LEVELS[_LEVELS.index(level) + 1 :]:
             inner_start = self._group_starts.get(inner_level, 0)
             # Offices and districts are listed within the other groups as often as around them.
-            is_within = level not in (OF_DISTRICT, headings.UNIT) or self._is_inside(inner_level, level)
+            is_within = level not in (OF_DISTRICT, headings.OFFICE) or self._is_inside(inner_level, level)
             if previous_start is not None and inner_start < count and is_within:
                 self._groups.pop(inner_level, None)
         self._groups[level] = name
@@ -114,9 +116,9 @@ class ProjectSheetOutline:
     def close(self, level: str = _ALL) -> None:
         """End a group and the groups within it, and set the range of rows for the totals above them."""
         ended = set(_LEVELS[_LEVELS.index(level) :])
-        if level in (OF_DISTRICT, headings.UNIT):
+        if level in (OF_DISTRICT, headings.OFFICE):
             ended = {candidate for candidate in ended if self._is_inside(candidate, level)}
-        ended |= {candidate for candidate in (OF_DISTRICT, headings.UNIT) if self._is_inside(candidate, level)}
+        ended |= {candidate for candidate in (OF_DISTRICT, headings.OFFICE) if self._is_inside(candidate, level)}
         while self._pending and self._pending[-1][0] in ended:
             _level, total, first = self._pending.pop()
             total.spans.append((first, len(self._drafts)))
@@ -131,7 +133,7 @@ class ProjectSheetOutline:
         total = self._read_total(entry)
         count = len(self._drafts)
         level = next((candidate for candidate in reversed(_LEVELS) if self._group_starts.get(candidate) == count), None)
-        if level and not CARRIED.match(total.text):
+        if level and not CARRIED_FORWARD.match(total.text):
             self._add_pending_total(level, total)
             total.may_cover_file = count == self._group_starts[_ALL]
         else:
@@ -147,7 +149,7 @@ class ProjectSheetOutline:
             self._group_starts["total"] = count
         return total
 
-    def note(self, entry: ClassifiedRow) -> None:
+    def add_note(self, entry: ClassifiedRow) -> None:
         """Record the figures of a note."""
         total = self._read_total(entry, is_note=True)
         if total.statement:
@@ -190,25 +192,27 @@ class ProjectSheetOutline:
     def _read_total(self, entry: ClassifiedRow, *, is_note: bool = False) -> Total:
         """Return the amounts, counts and sentences of a row that is not a project."""
         cells = entry.cells
-        year_at = entry.layout.year_at
+        year_at = entry.layout.year_by_money_column
         label = next((text for text in cells.texts.values() if any(map(str.isalpha, text))), "")
         numbers = {
             column: number
             for column, text in cells.texts.items()
-            if column in year_at and (number := read_number(_COUNTED.sub("", text))) is not None
+            if column in year_at and (number := read_number(_COUNT_SUFFIX.sub("", text))) is not None
         }
         sentence = " ".join(
             text for column, text in cells.texts.items() if column not in numbers or not entry.money.has_amount
         )
         source = CellRef(cells.at.sheet, cells.at.row, max(numbers, default=next(iter(cells.texts))))
-        total = Total(source=source, text=label, scale=entry.scale, statement=statement_in(sentence, is_note=is_note))
+        total = Total(
+            source=source, text=label, scale=entry.scale, statement=parse_stated_figures(sentence, is_note=is_note)
+        )
         if is_note:
             return total
         total.year_columns = {year_at[column]: column for column in numbers}
         # Numbers in money columns may count projects. A number above this generous limit must be money.
         max_count = (len(self._drafts) + len(entry.layout.proposals.table.rows)) * len(year_at) * 10
-        is_count = _COUNTS.fullmatch(canonical(label[:60])) or any(
-            _COUNTED.search(cells.texts[column]) for column in numbers
+        is_count = _COUNT_LABEL.fullmatch(canonical(label[:60])) or any(
+            _COUNT_SUFFIX.search(cells.texts[column]) for column in numbers
         )
         is_tiny = 0 < entry.money.amount < MIN_PROJECT_SATANG <= self._running_sums[len(self._drafts)] // 10
         is_count = is_count or (is_tiny and not label)

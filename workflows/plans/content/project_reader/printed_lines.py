@@ -14,14 +14,14 @@ from itertools import zip_longest
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.imports.readers.figures import NUMBER
+from workflows.imports.readers.figures import ROW_NUMBER
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.non_data_rows import is_note, is_signature
 from workflows.plans.content.project_reader import headings as known_headings
 from workflows.plans.content.project_reader.record_starts import CONTINUED
 from workflows.plans.content.project_reader.row_kinds import (
-    ACTIVITY,
-    CARRIED,
+    ACTIVITY_PREFIX,
+    CARRIED_FORWARD,
     ClassifiedRow,
     is_page_title,
     is_total_label,
@@ -49,7 +49,7 @@ def mark_printed_lines(entries: Sequence[ClassifiedRow], merges: Merges) -> None
     pages = _page_numbers(entries)
     wrapped_rows = set(_wrapped_lines(entries, pages, merges))
     names = (entry.cells.texts.get(entry.layout.name, "") for entry in entries if entry.cells.at.row in wrapped_rows)
-    if sum(not ACTIVITY.match(name) for name in names) < max(_MIN_WRAPPED_LINES, len(entries) // 10):
+    if sum(not ACTIVITY_PREFIX.match(name) for name in names) < max(_MIN_WRAPPED_LINES, len(entries) // 10):
         wrapped_rows = set()
     # Rows below a line that was mistaken for a note may have become notes too, and are turned back into data.
     follows_false_note = False
@@ -63,7 +63,11 @@ def mark_printed_lines(entries: Sequence[ClassifiedRow], merges: Merges) -> None
             entry.is_page_number = True
             follows_false_note = was_note and bool(wrapped_rows)
         elif cells.at.row in wrapped_rows:
-            values = {column: value for column, value in cells.values.items() if column not in entry.layout.year_at}
+            values = {
+                column: value
+                for column, value in cells.values.items()
+                if column not in entry.layout.year_by_money_column
+            }
             entry.cells = replace(cells, values=values)  # A note below an amount is not money.
             entry.role = RowRole.DATA
             entry.is_wrapped = True
@@ -75,7 +79,7 @@ def mark_printed_lines(entries: Sequence[ClassifiedRow], merges: Merges) -> None
 
 
 def _begins_note(texts: Sequence[str]) -> bool:
-    return is_note(texts) or is_signature(texts, is_signed=False)
+    return is_note(texts) or is_signature(texts, in_signature_block=False)
 
 
 def _page_numbers(entries: Sequence[ClassifiedRow]) -> set[int]:
@@ -113,10 +117,12 @@ def _wrapped_lines(entries: Sequence[ClassifiedRow], pages: set[int], merges: Me
             next_row = None
         if row in pages or (len(texts) == 1 and first.removesuffix(CONTINUED).strip() in headings):
             continue
-        has_money = any(column in texts and not _FUNDING.fullmatch(texts[column]) for column in layout.year_at)
+        has_money = any(
+            column in texts and not _FUNDING.fullmatch(texts[column]) for column in layout.year_by_money_column
+        )
         if has_money or layout.number(entry.cells):
-            if layout.columns.get(NUMBER) not in texts and is_total_label(first):
-                next_row = next_row if CARRIED.match(first) else row  # A project can continue on the next page.
+            if layout.columns.get(ROW_NUMBER) not in texts and is_total_label(first):
+                next_row = next_row if CARRIED_FORWARD.match(first) else row  # A project can continue on the next page.
                 continue
             above = entry if len(texts) > 1 else None
             next_row = row + 1
@@ -132,7 +138,7 @@ def _wrapped_lines(entries: Sequence[ClassifiedRow], pages: set[int], merges: Me
             above = entry
             next_row = row + 1
             yield row
-        elif group := known_headings.group_of(first):
+        elif group := known_headings.parse_group_heading(first):
             above = None
             headings.add(first)
             if not _ORDINAL.match(first):
@@ -145,7 +151,7 @@ def _is_below(entry: ClassifiedRow, above: ClassifiedRow, merges: Merges) -> boo
     cells_above = above.cells
     return (
         cells.texts.keys() <= cells_above.texts.keys()
-        and entry.layout.columns.get(NUMBER) not in cells.texts
+        and entry.layout.columns.get(ROW_NUMBER) not in cells.texts
         and {*merges.get(cells.at.row, ())} <= {*merges.get(cells_above.at.row, ())}
     )
 
@@ -157,6 +163,8 @@ def _is_label(entry: ClassifiedRow, following: ClassifiedRow | None, plain_level
         return True
     if column > entry.layout.name:
         return False
-    if (group := known_headings.group_of(text)) and (_ORDINAL.match(text) or (group[0] in plain_levels and not others)):
+    if (group := known_headings.parse_group_heading(text)) and (
+        _ORDINAL.match(text) or (group[0] in plain_levels and not others)
+    ):
         return True
     return not others and following is not None and entry.layout.number(following.cells) == "1"

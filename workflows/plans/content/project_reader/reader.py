@@ -20,7 +20,7 @@ from workflows.core.thai import tidy
 from workflows.data.imports.garbage_collection import collector_paused
 from workflows.imports.readers.columns import ColumnFields
 from workflows.imports.readers.errors import no_table
-from workflows.imports.readers.figures import NUMBER, YEAR, figures_kind, read_figures
+from workflows.imports.readers.figures import ROW_NUMBER, YEAR, figures_table_kind, read_figures
 from workflows.imports.readers.findings import ReaderFinding
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.readers.interpretation.choices import (
@@ -40,7 +40,7 @@ from workflows.imports.readers.pipeline.validation import ALLOWED_VALUES
 from workflows.imports.readers.sheets import OpenedFile, Sheet, SheetRow, format_cell_value
 from workflows.imports.readers.tables import YEAR_FIELD_PREFIX, SheetColumn, SheetTable, plain_heading
 from workflows.imports.readers.values.amounts import declared_scale, is_blank_cell, named_scale, read_number
-from workflows.imports.readers.values.areas import Areas
+from workflows.imports.readers.values.areas import AreaLookup
 from workflows.imports.readers.vocabulary.budget_headings import is_budget_extract
 from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.drafts import ProjectDraft
@@ -59,8 +59,10 @@ _MIN_SHARED_PROJECTS: Final = 3
 BySheet = Mapping[str, Sequence[ProjectLine]]
 
 _YEAR: Final = re.compile(r"\d{4}|ปี")
-_FIELDS: Final = (*headings.LABELS, NUMBER, YEAR, headings.MONEY, headings.TOTAL)
-_FIGURES: Final = figures_kind(headings.field_of, headings.is_project_header, headings.LABELS, _FIELDS, headings.NAME)
+_FIELDS: Final = (*headings.LABELS, ROW_NUMBER, YEAR, headings.MONEY, headings.TOTAL)
+_BASE_TABLE_KIND: Final = figures_table_kind(
+    headings.field_for_heading, headings.is_project_header, headings.LABELS, _FIELDS, headings.NAME
+)
 
 
 def sheets_to_skip(lines: Sequence[ProjectLine], interpreter: Interpreter) -> set[str]:
@@ -156,7 +158,7 @@ def read_projects(
     Raises:
         FileUnreadable: The file is not a list of projects. The error's `reason` says why.
     """
-    areas = Areas(province, members)
+    areas = AreaLookup(province, members)
     with collector_paused():
         opened = open_file(content) if isinstance(content, bytes) else content
         if not choices and not said and is_budget_extract(opened):
@@ -175,7 +177,7 @@ def _are_numbered_across_sheets(drafts: Sequence[ProjectDraft]) -> bool:
     return len({draft.at.sheet for draft in drafts}) > 1 and numbers == {str(index + 1) for index in range(len(drafts))}
 
 
-def _read(opened: OpenedFile, interpreter: Interpreter, *, areas: Areas) -> Reading[ProjectLine]:
+def _read(opened: OpenedFile, interpreter: Interpreter, *, areas: AreaLookup) -> Reading[ProjectLine]:
     """Read all sheets once. Totals are checked last, because a total can cover several sheets."""
     drafts: list[ProjectDraft] = []
     totals: list[Total] = []
@@ -208,7 +210,7 @@ def _detect_tables(sheet: Sheet) -> list[SheetTable]:
     """Return the tables. Wrapped lines that resemble headings stay rows of their table."""
     rows = {row.number: row for row in sheet.rows}
     pages: list[SheetTable] = []
-    for table in map(_with_whole_headings, _without_false_headers(_FIGURES.detect(sheet), rows)):
+    for table in map(_with_whole_headings, _without_false_headers(_BASE_TABLE_KIND.detect(sheet), rows)):
         previous_table = pages[-1] if pages else table
         pages.append(table)
         if table.span or table.columns == previous_table.columns:
@@ -225,7 +227,7 @@ def _detect_tables(sheet: Sheet) -> list[SheetTable]:
     return pages
 
 
-TABLE_KIND: Final = replace(_FIGURES, detect=_detect_tables, text_fields=(headings.UNIT,))
+TABLE_KIND: Final = replace(_BASE_TABLE_KIND, detect=_detect_tables, text_fields=(headings.OFFICE,))
 
 
 def _without_false_headers(tables: Sequence[SheetTable], rows: Mapping[int, SheetRow]) -> list[SheetTable]:
@@ -262,10 +264,10 @@ def _has_false_header(table: SheetTable, previous_table: SheetTable) -> bool:
 
     A real header also covers the column of running numbers, or has its own amounts below it.
     """
-    numbers = previous_table.of_field(NUMBER)
-    if not numbers or table.columns[0].at <= numbers[0] or table.of_field(NUMBER):
+    numbers = previous_table.columns_with_field(ROW_NUMBER)
+    if not numbers or table.columns[0].at <= numbers[0] or table.columns_with_field(ROW_NUMBER):
         return False
-    if {column.field for column in previous_table.columns} - {NUMBER} <= {column.field for column in table.columns}:
+    if {column.field for column in previous_table.columns} - {ROW_NUMBER} <= {column.field for column in table.columns}:
         return False
     shared = (
         {column.at for column in _money_columns(previous_table)} if _column_texts(table.rows, numbers[0]) else set()
@@ -310,7 +312,7 @@ def _with_whole_headings(table: SheetTable) -> SheetTable:
             for index, column in extended.items()
         )
         is_plain = all(not any(map(str.isdigit, text)) and not text.isascii() for text in texts.values())
-        if not is_plain or 2 * fitting < len(texts) or texts.keys() & {*table.of_field(headings.NAME)}:
+        if not is_plain or 2 * fitting < len(texts) or texts.keys() & {*table.columns_with_field(headings.NAME)}:
             break
         table = replace(
             table,
@@ -327,4 +329,4 @@ def _extend_heading(column: SheetColumn, text: str) -> SheetColumn:
 
 
 def _field(heading: str) -> str | None:
-    return headings.field_of(plain_heading(heading))
+    return headings.field_for_heading(plain_heading(heading))

@@ -14,7 +14,7 @@ from workflows.imports.readers.figures import OF_DISTRICT, PLACE, YEAR
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.plans.content.project_reader import headings
-from workflows.plans.content.project_reader.row_kinds import ACTIVITY, CALLED_PROJECT, ClassifiedRow
+from workflows.plans.content.project_reader.row_kinds import ACTIVITY_PREFIX, PROJECT_PREFIX, ClassifiedRow
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 
 # The possible rules: a project begins in every named row, at each running number, or also at each amount.
@@ -24,10 +24,10 @@ AMOUNT = "amount"
 # the Thai mark for a text that continues an earlier one
 CONTINUED: Final = "(ต่อ)"
 _OPTIONS: Final = (ROW, NUMBER, AMOUNT)
-_ONCE_PER_PROJECT: Final = frozenset({headings.UNIT, PLACE, OF_DISTRICT, headings.SOURCE})
+_ONCE_PER_PROJECT: Final = frozenset({headings.OFFICE, PLACE, OF_DISTRICT, headings.SOURCE})
 
 
-def mark_starts(entries: Sequence[ClassifiedRow], proposals: Proposals) -> bool:
+def mark_project_starts(entries: Sequence[ClassifiedRow], proposals: Proposals) -> bool:
     """Set `starts_project` on the data rows of a table. Return whether running numbers should match the projects."""
     data_rows = [entry for entry in entries if entry.role is RowRole.DATA]
     candidates = list(_candidates(entries))
@@ -66,14 +66,14 @@ def is_sub_item(entry: ClassifiedRow, project: ClassifiedRow) -> bool:
     if entry.number and project.number and entry.number.startswith(f"{project.number}."):
         return True
     name = entry.name
-    is_marked = ACTIVITY.match(name) is not None
+    is_marked = ACTIVITY_PREFIX.match(name) is not None
     if project.number and not entry.number and is_marked:
         return True
     if name.startswith("กิจกรรม") and not entry.number and entry.money.has_amount:
         return not project.name.startswith("กิจกรรม") and bool(
-            project.number or CALLED_PROJECT.match(project.name) or is_marked
+            project.number or PROJECT_PREFIX.match(project.name) or is_marked
         )
-    return is_marked and ACTIVITY.match(project.name) is None
+    return is_marked and ACTIVITY_PREFIX.match(project.name) is None
 
 
 def mark_breakdowns(data_rows: Sequence[ClassifiedRow]) -> None:
@@ -169,10 +169,10 @@ def _unexplained(block: Sequence[ClassifiedRow], amounts: dict[int, int]) -> lis
     head_amount = amounts.get(head.cells.at.row, head.money.amount)
     if len(rows_with_money) > 1 and head_amount == sum(entry.money.amount for entry in rows_with_money):
         return []
-    if not head_amount and len(rows_with_money) == 1 and not CALLED_PROJECT.match(rows_with_money[0].name):
+    if not head_amount and len(rows_with_money) == 1 and not PROJECT_PREFIX.match(rows_with_money[0].name):
         return []
     named = (
-        entry for entry in rest if CALLED_PROJECT.match(entry.name) and not (entry.money.amount or entry.is_wrapped)
+        entry for entry in rest if PROJECT_PREFIX.match(entry.name) and not (entry.money.amount or entry.is_wrapped)
     )
     return [
         *rows_with_money,
@@ -185,21 +185,21 @@ def _in_gaps(blocks: Sequence[Sequence[ClassifiedRow]]) -> Iterator[ClassifiedRo
     for (head, *rest), (next_head, *_others) in pairwise(blocks):
         if rest and head.number and next_head.number and f"{head.number}{next_head.number}".isdecimal():
             rows = [entry for entry in rest if entry.money.amount] or [
-                entry for entry in rest if CALLED_PROJECT.match(entry.name)
+                entry for entry in rest if PROJECT_PREFIX.match(entry.name)
             ]
             if int(next_head.number) - int(head.number) == len(rows) + 1:
                 yield from rows
 
 
 def _has_money_cell(entry: ClassifiedRow) -> bool:
-    return not entry.layout.year_at.keys().isdisjoint(entry.cells.values) or entry.shares_amount
+    return not entry.layout.year_by_money_column.keys().isdisjoint(entry.cells.values) or entry.shares_amount
 
 
 def _starts_by_amount(candidates: Sequence[ClassifiedRow]) -> Iterator[ClassifiedRow]:
     """Yield the rows with an amount. A name that begins with โครงการ starts a project whose amount may follow later."""
     awaits_amount = False
     for entry in candidates:
-        if CALLED_PROJECT.match(entry.name):
+        if PROJECT_PREFIX.match(entry.name):
             awaits_amount = not _has_money_cell(entry)
             yield entry
         elif _has_money_cell(entry):
@@ -222,7 +222,7 @@ def _guess_without_numbers(
     common_fields = _ONCE_PER_PROJECT.intersection(*(entry.texts for entry in starts))
     incomplete = [entry for entry in others if not common_fields <= entry.texts.keys()]
     known_values = {(field, entry.texts[field]) for entry in starts for field in common_fields}
-    are_named_projects = all(CALLED_PROJECT.match(entry.name) for entry in starts)
+    are_named_projects = all(PROJECT_PREFIX.match(entry.name) for entry in starts)
     are_many = 2 * len(others) >= len(starts) > 1
     if common_fields and not incomplete:
         repeats_value = any((field, entry.texts[field]) in known_values for entry in others for field in common_fields)

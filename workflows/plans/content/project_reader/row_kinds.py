@@ -13,7 +13,7 @@ from itertools import pairwise, zip_longest
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.imports.readers.figures import NUMBER, OF_DISTRICT, RowCells, RowReader, unused_row
+from workflows.imports.readers.figures import OF_DISTRICT, ROW_NUMBER, RowCells, RowReader, unused_row
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.non_data_rows import TOTAL
@@ -23,11 +23,13 @@ from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.budgets import RowMoney
 from workflows.plans.content.project_reader.context import office_in, year_in
 from workflows.plans.content.project_reader.layout import Layout
-from workflows.plans.content.project_reader.stated_totals import statement_in
+from workflows.plans.content.project_reader.stated_totals import parse_stated_figures
 
-CARRIED: Final = re.compile(r"(?:รวม|ยอด| )*ยก(?:ยอด)?(?:ไป|มา)(?:$|[ (]|จาก|หน้า)")
-ACTIVITY: Final = re.compile(r"(?:\d[\d.]*\)? ?)?กิจกรรม(?:(?:ที่)? ?[\d๐-๙:]|หลัก|ย่อย)|[-•] ?[^\d]|งบ(?:ลงทุน|ดำเนินงาน)$")
-CALLED_PROJECT: Final = re.compile(r"[\d๐-๙.) ]*โครงการ.")
+CARRIED_FORWARD: Final = re.compile(r"(?:รวม|ยอด| )*ยก(?:ยอด)?(?:ไป|มา)(?:$|[ (]|จาก|หน้า)")
+ACTIVITY_PREFIX: Final = re.compile(
+    r"(?:\d[\d.]*\)? ?)?กิจกรรม(?:(?:ที่)? ?[\d๐-๙:]|หลัก|ย่อย)|[-•] ?[^\d]|งบ(?:ลงทุน|ดำเนินงาน)$"
+)
+PROJECT_PREFIX: Final = re.compile(r"[\d๐-๙.) ]*โครงการ.")
 _TOTAL_SCOPE: Final = re.compile(r"$|[\s\d:(]|ทั้ง|ทุก|งบ|เงิน|เป็นเงิน|วงเงิน|ย่อย|หน้า|ชุด|ประเด็น|ยุทธ|แผนงาน|โครงการ|จำนวน|ยอด")
 _TOTAL_LABEL: Final = re.compile(
     r"(?:งบประมาณ|วงเงิน|จำนวนเงิน|เป็นเงิน|ยอดเงิน) ?(?:รวม|ทั้งสิ้น|ทั้งหมด)|จำนวนโครงการ|จำนวน ?\d+ ?โครงการ|\(?ตัวอักษร"
@@ -37,9 +39,9 @@ _DERIVED: Final = re.compile(r"(?:คิดเป็น)?ร้อยละ|(?:�
 _TITLE: Final = re.compile(r"บัญชี|\(?แบบ ?[ก-ฮ]{1,2}\.|รายละเอียดโครงการ|แผน(?:พัฒนา|การดำเนิน|ปฏิบัติ)|\(ต่อ\)$")
 _YEAR_HEADING: Final = re.compile(r"(?:โครงการ ?)?(?:ประจำ)?ปี|พ\.ศ")
 _PAGE_NUMBER: Final = re.compile(r"\d{1,3}")
-_OWNER: Final = re.compile(r"[\d.) ]*(?:อำเภอ|สำนักงาน|ที่ทำการ|เทศบาล|องค์การ) ?\S+")
-_COUNTED_GROUP: Final = re.compile(r"\S+ ?(?:ที่ ?\d|:)")
-_OWNER_PREFIX: Final = 3  # letters that offices of one kind share
+_OFFICE_OR_DISTRICT_NAME: Final = re.compile(r"[\d.) ]*(?:อำเภอ|สำนักงาน|ที่ทำการ|เทศบาล|องค์การ) ?\S+")
+_NUMBERED_GROUP: Final = re.compile(r"\S+ ?(?:ที่ ?\d|:)")
+_OFFICE_PREFIX_LENGTH: Final = 3  # letters that offices of one kind share
 _MAX_DECLARATION_LENGTH: Final = 40
 
 
@@ -87,7 +89,7 @@ class ClassifiedRow:
     @property
     def own_texts(self) -> dict[str, str]:
         """The texts without those of merged cells that begin further up."""
-        columns = self.layout.texts
+        columns = self.layout.text_columns
         return {key: text for key, text in self.texts.items() if key not in columns or columns[key] in self.cells.texts}
 
 
@@ -95,7 +97,7 @@ def unit_declared_by(cells: RowCells) -> int | None:
     """Return the scale of a row that only declares a currency unit, such as `หน่วย : ล้านบาท`."""
     texts = {*cells.texts.values()}
     text = texts.pop() if len(texts) == 1 else ""
-    is_short = 0 < len(text) <= _MAX_DECLARATION_LENGTH and not CALLED_PROJECT.match(text) and text != "บาท"
+    is_short = 0 < len(text) <= _MAX_DECLARATION_LENGTH and not PROJECT_PREFIX.match(text) and text != "บาท"
     return declared_scale(text) if is_short else None
 
 
@@ -106,7 +108,7 @@ def is_page_title(text: str) -> bool:
 
 def is_total_label(text: str) -> bool:
     """Return whether a text begins like the label of a total."""
-    return bool(TOTAL.match(text) or CARRIED.match(text) or _TOTAL_LABEL.match(text))
+    return bool(TOTAL.match(text) or CARRIED_FORWARD.match(text) or _TOTAL_LABEL.match(text))
 
 
 class RowClassifier:
@@ -127,8 +129,8 @@ class RowClassifier:
         self._is_numbered = self._has_umbrellas = False
         self._first_child: dict[RowLocation, str] = {}  # the name of row 2.1, by the place of row 2
         self._next: ClassifiedRow | None = None  # the row below the current one, on the same page
-        self._project: str | None = None  # the number of the last project
-        self._owners: set[str] = set()  # the first letters of the office headings seen so far
+        self._project_number: str | None = None  # the number of the last project
+        self._office_prefixes: set[str] = set()  # the first letters of the office headings seen so far
         self._open_row = -1  # the last row that a project's text can continue from
 
     def classify(self, entries: Sequence[ClassifiedRow]) -> None:
@@ -142,7 +144,7 @@ class RowClassifier:
             for entry, next_entry in pairwise(numbered)
             if next_entry.number == f"{entry.number}.1"
         }
-        project_count = sum(bool(CALLED_PROJECT.match(name)) for name in self._first_child.values())
+        project_count = sum(bool(PROJECT_PREFIX.match(name)) for name in self._first_child.values())
         self._has_umbrellas = 4 * project_count >= len(self._first_child)
         page_starts = self._layout.proposals.page_starts
         resumed = page_starts | {
@@ -157,7 +159,7 @@ class RowClassifier:
             if entry.role is RowRole.DATA:
                 self._read_data_row(entry)
             if entry.group or (entry.number and not self._is_activity(entry)):
-                self._project = entry.number if entry.role is RowRole.DATA else None
+                self._project_number = entry.number if entry.role is RowRole.DATA else None
             if entry.role is RowRole.DATA or self._open_row == row - 1:
                 self._open_row = -1 if entry.group and "(ต่อ)" not in entry.group[1] else row
 
@@ -172,7 +174,7 @@ class RowClassifier:
                 entry.number = number if number and number.startswith(f"{last_number}.") else None
 
     def _is_activity(self, entry: ClassifiedRow) -> bool:
-        return bool(self._project and entry.number and entry.number.startswith(f"{self._project}."))
+        return bool(self._project_number and entry.number and entry.number.startswith(f"{self._project_number}."))
 
     def _begins_group(self, entry: ClassifiedRow) -> bool:
         """Recognise a heading that is directly above a numbered project, even if it looks like data."""
@@ -180,11 +182,13 @@ class RowClassifier:
         if entry.number or not name or self._next is None or not self._next.number:
             return False
         if len(entry.cells.texts) > 1:
-            group = None if entry.is_wrapped else headings.group_of(name)
-            entry.group = group if group and _COUNTED_GROUP.match(name) else None
-        elif (self._project is None or name[:_OWNER_PREFIX] in self._owners) and office_in(name) == name:
-            self._owners.add(name[:_OWNER_PREFIX])
-            entry.group = headings.UNIT, name
+            group = None if entry.is_wrapped else headings.parse_group_heading(name)
+            entry.group = group if group and _NUMBERED_GROUP.match(name) else None
+        elif (self._project_number is None or name[:_OFFICE_PREFIX_LENGTH] in self._office_prefixes) and office_in(
+            name
+        ) == name:
+            self._office_prefixes.add(name[:_OFFICE_PREFIX_LENGTH])
+            entry.group = headings.OFFICE, name
         return entry.group is not None
 
     def _read_data_row(self, entry: ClassifiedRow) -> None:
@@ -193,13 +197,17 @@ class RowClassifier:
         layout = self._layout
         entry.texts = layout.read_texts(cells, self._findings)
         entry.shares_amount = not money.has_amount and any(
-            self._rows.is_merged(cells, column) for column in layout.year_at
+            self._rows.is_merged(cells, column) for column in layout.year_by_money_column
         )
         entry.years = layout.read_years(cells, money)
         if len(entry.years) == 1 and not money.years:
             money.years[entry.years[0]] = money.total
         for first, last in self._merged_spans.get(cells.at.row, ()):
-            years = [*dict.fromkeys(year for column in range(first, last + 1) if (year := layout.year_at.get(column)))]
+            years = [
+                *dict.fromkeys(
+                    year for column in range(first, last + 1) if (year := layout.year_by_money_column.get(column))
+                )
+            ]
             if len(years) > 1 and money.years[years[0]] == money.amount > 0:  # one amount, merged over several years
                 money.total = money.amount
                 money.years[years[0]] = None
@@ -212,7 +220,7 @@ class RowClassifier:
         """
         is_alone = len({*cells.texts.values()}) == 1
         for column, text in cells.texts.items():
-            if (is_alone or column not in self._layout.year_at) and any(map(str.isalpha, text)):
+            if (is_alone or column not in self._layout.year_by_money_column) and any(map(str.isalpha, text)):
                 yield column, text
 
     def _role(self, entry: ClassifiedRow) -> RowRole:
@@ -236,11 +244,16 @@ class RowClassifier:
             return self._report_unused(cells)
         name = cells.texts.get(self._layout.name, "")
         child = self._first_child.get(cells.at, "")
-        if name and not is_alone and self._has_umbrellas and CALLED_PROJECT.match(child):
-            entry.group = headings.group_of(name) or (headings.SET, name)
+        if name and not is_alone and self._has_umbrellas and PROJECT_PREFIX.match(child):
+            entry.group = headings.parse_group_heading(name) or (headings.SET, name)
             return RowRole.HEADING
         has_activities = child.lstrip("0123456789.) ").startswith(("กิจกรรม", "ค่า"))
-        if not is_alone or has_activities or self._rows.is_merged(cells, self._layout.name) or ACTIVITY.match(text):
+        if (
+            not is_alone
+            or has_activities
+            or self._rows.is_merged(cells, self._layout.name)
+            or ACTIVITY_PREFIX.match(text)
+        ):
             return RowRole.DATA
         return self._role_of_lone_text(entry, column, text)
 
@@ -249,7 +262,7 @@ class RowClassifier:
         spans = (
             range(first + 1, last + 1) for first, last in self._merged_spans.get(cells.at.row, ()) if first == column
         )
-        return any(not self._layout.taken.isdisjoint(span) for span in spans)
+        return any(not self._layout.used_columns.isdisjoint(span) for span in spans)
 
     def _is_total(self, entry: ClassifiedRow, labels: Mapping[int, str]) -> bool:
         """Return whether a row is a total.
@@ -259,7 +272,7 @@ class RowClassifier:
         column, text = next(iter(labels.items()))
         text = canonical(text)
         name_column = self._layout.name
-        if CARRIED.match(text) or (len(labels) == 1 and SPELLED_AMOUNT.fullmatch(text.strip("()- "))):
+        if CARRIED_FORWARD.match(text) or (len(labels) == 1 and SPELLED_AMOUNT.fullmatch(text.strip("()- "))):
             return True
         total = TOTAL.fullmatch(text)
         if not total and not _TOTAL_LABEL.match(text):
@@ -268,8 +281,8 @@ class RowClassifier:
             is_label = re.fullmatch(r"(?:ยอด|รวม|ทั้งสิ้น|ทั้งหมด|งบประมาณ|จำนวน|โครงการ| )+", text)
             if is_label or column < name_column:
                 return True
-            statement = statement_in(" ".join(entry.cells.texts.values()))
-            return statement is not None and (column == name_column or column not in self._layout.texts.values())
+            statement = parse_stated_figures(" ".join(entry.cells.texts.values()))
+            return statement is not None and (column == name_column or column not in self._layout.text_columns.values())
         if total is None or total["of"] is None or _TOTAL_SCOPE.match(total["of"]):
             return True
         return len(labels) == 1 and (column != name_column or self._is_numbered or self._is_wide(entry.cells, column))
@@ -281,7 +294,9 @@ class RowClassifier:
         is_wide = self._is_wide(cells, column)
         is_parent = cells.at in self._first_child
         follows_data = self._open_row == cells.at.row - 1
-        is_in_margin = is_wide or (column < layout.name and not (follows_data and column in layout.texts.values()))
+        is_in_margin = is_wide or (
+            column < layout.name and not (follows_data and column in layout.text_columns.values())
+        )
         if not entry.number and (is_in_margin or not follows_data or text.startswith("แบบ ")):
             is_project = entry.money.has_amount and not _YEAR_HEADING.match(text)
             if is_page_title(text) and not is_project:
@@ -296,7 +311,7 @@ class RowClassifier:
         group = group or office_or_district(text)
         if group is None and (headings.SET in layout.columns or cells.at.row >= layout.proposals.last_row):
             return self._report_unused(cells)
-        is_counted = column == layout.name and entry.number and NUMBER in layout.columns
+        is_counted = column == layout.name and entry.number and ROW_NUMBER in layout.columns
         if (group is None or is_counted) and not is_parent:
             self._findings.append(unused_row(cells.at, [text], Code.HEADING_GUESSED))
         entry.group = group or (headings.SET, text)
@@ -305,7 +320,7 @@ class RowClassifier:
     def _group(self, entry: ClassifiedRow, column: int, text: str, *, may_continue: bool) -> tuple[str, str] | None:
         """Return the group that a lone text names. A wrapped line can begin with the same words as a heading."""
         layout = self._layout
-        group = headings.group_of(text)
+        group = headings.parse_group_heading(text)
         following = self._next
         level = next(
             (candidate for candidate in (*headings.GROUPS, OF_DISTRICT) if layout.columns.get(candidate) == column),
@@ -320,7 +335,7 @@ class RowClassifier:
             following is not None and following.money.has_amount and not (entry.number and following.number)
         )
         if not group and column == layout.name and is_above_projects and (entry.money.has_amount or not may_continue):
-            return office_or_district(text) if _OWNER.fullmatch(text) else None
+            return office_or_district(text) if _OFFICE_OR_DISTRICT_NAME.fullmatch(text) else None
         return group
 
     def _report_unused(self, cells: RowCells) -> RowRole:
@@ -333,4 +348,4 @@ def office_or_district(heading: str) -> tuple[str, str] | None:
     text = heading.lstrip("0123456789๐๑๒๓๔๕๖๗๘๙.) ")
     if text.startswith(("อำเภอ", "อ.")):
         return OF_DISTRICT, text
-    return (headings.UNIT, office) if (office := office_in(text)) else None
+    return (headings.OFFICE, office) if (office := office_in(text)) else None

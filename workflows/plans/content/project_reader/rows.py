@@ -16,27 +16,27 @@ from typing import Final
 from workflows.core.money import SATANG_PER_BAHT, format_whole_baht
 from workflows.core.thai import tidy
 from workflows.imports.readers.columns import IGNORE
-from workflows.imports.readers.figures import NUMBER, RowCells, RowReader, unused_row
+from workflows.imports.readers.figures import ROW_NUMBER, RowCells, RowReader, unused_row
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.merged_cells import horizontal_merges
-from workflows.imports.readers.pipeline.counts import check_numbers
+from workflows.imports.readers.pipeline.counts import check_running_numbers
 from workflows.imports.readers.sheets import Sheet, SheetRow, format_cell_value
 from workflows.imports.readers.tables import SheetTable, plain_heading
 from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, declared_scale, named_scale, read_money
-from workflows.imports.readers.values.areas import Areas
+from workflows.imports.readers.values.areas import AreaLookup
 from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.drafts import ProjectDraft
 from workflows.plans.content.project_reader.layout import Layout
 from workflows.plans.content.project_reader.leading_activities import with_projects_first
 from workflows.plans.content.project_reader.outline import ProjectSheetOutline
 from workflows.plans.content.project_reader.printed_lines import mark_printed_lines
-from workflows.plans.content.project_reader.record_starts import mark_starts
+from workflows.plans.content.project_reader.record_starts import mark_project_starts
 from workflows.plans.content.project_reader.records import ProjectLine
 from workflows.plans.content.project_reader.row_kinds import (
-    CALLED_PROJECT,
+    PROJECT_PREFIX,
     ClassifiedRow,
     RowClassifier,
     is_page_title,
@@ -62,7 +62,7 @@ class ProjectSheetReader:
         self,
         sheet: Sheet,
         outline: ProjectSheetOutline,
-        areas: Areas,
+        areas: AreaLookup,
         interpreter: Interpreter,
         findings: list[ReaderFinding],
     ) -> None:
@@ -74,13 +74,13 @@ class ProjectSheetReader:
         self._rows = RowReader(sheet, findings, interpreter)
         self._merged_spans = horizontal_merges(sheet)
         scale = declared_scale(sheet.name or "")
-        self._unit: DeclaredUnit | None = (scale, CellRef(sheet.name)) if scale else None
+        self._currency_unit: DeclaredUnit | None = (scale, CellRef(sheet.name)) if scale else None
         self._title_texts: set[str] = set()
         self._titles: list[SheetRow] = []  # the title rows that are still to be read, from the bottom up
 
     def lines(self, tables: Sequence[SheetTable]) -> list[ProjectLine]:
         """Return the projects in the sheet's tables."""
-        titles = self._title_texts = {text for table in tables for text in table.above}
+        titles = self._title_texts = {text for table in tables for text in table.title_texts}
         in_tables = {row.number for table in tables for row in table.rows}
         others = (row for row in reversed(self._sheet.rows) if row.number not in in_tables)
         self._titles = [row for row in others if titles.issuperset(self._cells(row).texts.values())]
@@ -124,12 +124,15 @@ class ProjectSheetReader:
         """Return the rows of a table in order, with its titles and notes."""
         entries = []
         for page in pages:
-            cells_by_row = {cells.at.row: cells for cells in self._rows.read_rows(page, layout.taken, layout.year_at)}
+            cells_by_row = {
+                cells.at.row: cells
+                for cells in self._rows.read_rows(page, layout.used_columns, layout.year_by_money_column)
+            }
             for row in page.rows:
                 while self._titles and self._titles[-1].number < row.number:
                     entries.append(ClassifiedRow(self._cells(self._titles.pop()), layout, role=RowRole.HEADING))
                 if cells := cells_by_row.get(row.number):
-                    cells = layout.proposals.corrected(cells, (layout.name, *layout.year_at))
+                    cells = layout.proposals.corrected(cells, (layout.name, *layout.year_by_money_column))
                     entries.append(
                         ClassifiedRow(cells, layout, role=RowRole.HEADING if unit_declared_by(cells) else RowRole.DATA)
                     )
@@ -143,7 +146,7 @@ class ProjectSheetReader:
         """Classify a non-data row. The titles of the next page can follow a note or a signature directly."""
         text = " ".join(cells.texts.values())
         is_title = text in self._title_texts and (
-            headings.group_of(text) or unit_declared_by(cells) or is_page_title(text)
+            headings.parse_group_heading(text) or unit_declared_by(cells) or is_page_title(text)
         )
         return ClassifiedRow(cells, layout, role=RowRole.HEADING if is_title else RowRole.NOTE)
 
@@ -178,17 +181,20 @@ class ProjectSheetReader:
         ask_about_rows(entries)
         entries = with_projects_first(entries, layout.proposals)
         self._findings += mark_subtotals(entries, layout, self._interpreter.checks)
-        is_numbered = mark_starts(entries, layout.proposals)
+        is_numbered = mark_project_starts(entries, layout.proposals)
         drafts = self._collect(entries, layout)
         for draft in drafts:
             checks, findings = draft.combine()
             self._interpreter.checks += checks
             self._findings += findings
-        if is_numbered and NUMBER in layout.columns:
-            check_numbers(
-                self._interpreter, layout.proposals.table, layout.columns[NUMBER], [draft.at.row for draft in drafts]
+        if is_numbered and ROW_NUMBER in layout.columns:
+            check_running_numbers(
+                self._interpreter,
+                layout.proposals.table,
+                layout.columns[ROW_NUMBER],
+                [draft.at.row for draft in drafts],
             )
-        self._findings += doubt_cells(drafts, layout)
+        self._findings += flag_doubtful_cells(drafts, layout)
         return drafts
 
     def _complete(
@@ -203,7 +209,7 @@ class ProjectSheetReader:
                 self._findings.append(unused_row(draft.at, [foreign[draft.at], draft.texts.get(headings.NAME, "")]))
                 self._interpreter.roles |= {entry.cells.at: RowRole.REJECTED for entry in draft.entries}
             else:
-                yield draft.line(self._areas, self._findings)
+                yield draft.to_project_line(self._areas, self._findings)
 
     def _by_unit(self, entries: Sequence[ClassifiedRow]) -> Iterator[tuple[DeclaredUnit | None, list[ClassifiedRow]]]:
         """Yield the groups of rows that share a currency unit.
@@ -214,13 +220,15 @@ class ProjectSheetReader:
         for entry in entries:
             if entry.role is RowRole.DATA:
                 body.append(entry)
-            elif (unit := _declared_in(entry.cells)) and (self._unit is None or unit[0] != self._unit[0]):
+            elif (unit := _declared_in(entry.cells)) and (
+                self._currency_unit is None or unit[0] != self._currency_unit[0]
+            ):
                 if body and entry.role is RowRole.HEADING and entry.cells.at.row < self._sheet.rows[-1].number:
-                    yield self._unit, body
+                    yield self._currency_unit, body
                     body = []
-                self._unit = (self._unit or unit) if body else unit
+                self._currency_unit = (self._currency_unit or unit) if body else unit
         if body:
-            yield self._unit, body
+            yield self._currency_unit, body
 
     def _collect(self, entries: Sequence[ClassifiedRow], layout: Layout) -> list[ProjectDraft]:
         """Give each row to its project, or to the outline."""
@@ -238,12 +246,12 @@ class ProjectSheetReader:
                 )
             unreadable = entry.money.unreadable if entry.role is RowRole.DATA else {}
             if entry.role is RowRole.HEADING or entry.is_subtotal:
-                outline.heading(entry)
+                outline.add_heading(entry)
             elif entry.role is RowRole.TOTAL:
                 total = outline.total(entry)
                 unreadable = {} if total.counts or total.statement else entry.money.unreadable
             elif entry.role is not RowRole.DATA:
-                outline.note(entry)
+                outline.add_note(entry)
             elif entry.starts_project or not drafts:
                 drafts.append(outline.project(entry, written_once))
             else:
@@ -287,7 +295,7 @@ class ProjectSheetReader:
         if not drafts or self._outline.is_sum(entry.money.amount):
             return RowRole.TOTAL
         is_last = following is None or following.role in (RowRole.HEADING, RowRole.NOTE)
-        is_bare = entry.cells.texts.keys() <= entry.layout.year_at.keys()
+        is_bare = entry.cells.texts.keys() <= entry.layout.year_by_money_column.keys()
         has_money = any(project_row.money.amount for project_row in drafts[-1].entries)
         if not (has_money and is_bare and is_last):
             return RowRole.DATA
@@ -324,7 +332,7 @@ def skip_summary(entries: Sequence[ClassifiedRow]) -> list[ReaderFinding]:
     for block in (blocks[0], blocks[-1]):
         if not 1 < len(block) <= count // 3 or 2 * sum(entry.money.amount for entry in block) != grand_total:
             continue
-        if any(entry.texts.keys() != {headings.NAME} or CALLED_PROJECT.match(entry.name) for entry in block):
+        if any(entry.texts.keys() != {headings.NAME} or PROJECT_PREFIX.match(entry.name) for entry in block):
             continue
         position = block[0].cells.at
         answer = block[0].layout.proposals.ask(
@@ -346,7 +354,7 @@ def skip_summary(entries: Sequence[ClassifiedRow]) -> list[ReaderFinding]:
 def ask_for_money_column(layout: Layout) -> None:
     """If no heading names money, ask about each unknown column of large numbers, or else about one of smaller ones."""
     proposals = layout.proposals
-    if any(not column.is_chosen for column in proposals.table.columns if column.at in layout.year_at):
+    if any(not column.is_chosen for column in proposals.table.columns if column.at in layout.year_by_money_column):
         return
     large = []
     small = []
@@ -360,7 +368,7 @@ def ask_for_money_column(layout: Layout) -> None:
             amount % SATANG_PER_BAHT or amount >= MIN_PROJECT_SATANG // 10 for amount in amounts
         ):
             small.append(column)  # These may be thousands or millions.
-    for column in (large if layout.year_at else large or small)[:1]:
+    for column in (large if layout.year_by_money_column else large or small)[:1]:
         proposals.ask(
             "unknown_money_column",
             Aspect.COLUMN,
@@ -401,21 +409,21 @@ def _ask_role(entry: ClassifiedRow, reason: str, alternative: RowRole) -> None:
     )
 
 
-def doubt_cells(drafts: Sequence[ProjectDraft], layout: Layout) -> list[ReaderFinding]:
+def flag_doubtful_cells(drafts: Sequence[ProjectDraft], layout: Layout) -> list[ReaderFinding]:
     """Record missing names and tiny or unreadable amounts. If most are tiny, the unit is in doubt instead."""
     proposals = layout.proposals
     tiny = [draft for draft in drafts if 0 < draft.money.amount < MIN_PROJECT_SATANG // 10]
     if 2 * len(tiny) > sum(bool(draft.money.amount) for draft in drafts):
         tiny = []
     for entry in (entry for draft in tiny for entry in draft.entries if entry.money.amount):
-        for column, year in layout.year_at.items():
+        for column, year in layout.year_by_money_column.items():
             if column in entry.cells.texts and (entry.money.years[year] if year else entry.money.total):
-                proposals.doubt("tiny_amount", entry.cells, column)
+                proposals.flag_cell("tiny_amount", entry.cells, column)
     for draft in drafts:
         if headings.NAME not in draft.texts and draft.entries[0].number and draft.money.amount:
             proposals.offer_correction(draft.entries[0].cells, layout.name)
         for entry in (row for row in draft.entries if row.money.unreadable and row.money.total is None):
-            for column in layout.year_at:
+            for column in layout.year_by_money_column:
                 text = entry.cells.texts.get(column, "")
                 is_amount = _MEANT_AS_AMOUNT.search(text) or proposals.correction(entry.cells.at.row, column)
                 if is_amount and text in entry.money.unreadable.values():

@@ -15,7 +15,7 @@ from workflows.imports.readers.figures import OF_PROVINCE, YEAR
 from workflows.imports.readers.findings import RowLocation
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef, ChoiceOrigin
 from workflows.imports.readers.pipeline.validation import NONE
-from workflows.imports.readers.values.areas import PROVINCE, Areas
+from workflows.imports.readers.values.areas import PROVINCE, AreaLookup
 from workflows.imports.readers.values.years import read_typed_year, split_years
 from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.context import year_in
@@ -122,13 +122,13 @@ def _divide_among_years(drafts: Sequence[ProjectDraft], layout: Layout) -> None:
 
 
 def _money_cell(draft: ProjectDraft, layout: Layout) -> CellRef:
-    filled = (column for column in layout.year_at if column in draft.entries[0].cells.texts)
+    filled = (column for column in layout.year_by_money_column if column in draft.entries[0].cells.texts)
     return CellRef(draft.at.sheet, draft.at.row, next(filled, None))
 
 
 def assign_context(drafts: Sequence[ProjectDraft], layout: Layout) -> None:
     """Apply the office, issue and district that only a title or the sheet's name states."""
-    for field in (headings.UNIT, headings.ISSUE, AREA):
+    for field in (headings.OFFICE, headings.ISSUE, AREA):
         by_title: defaultdict[TitleValue | None, list[ProjectDraft]] = defaultdict(list)
         for draft in (draft for draft in drafts if field not in draft.texts and field not in layout.columns):
             by_title[draft.context.get(field)].append(draft)
@@ -144,12 +144,13 @@ def assign_context(drafts: Sequence[ProjectDraft], layout: Layout) -> None:
                     draft.texts[field] = value
 
 
-def other_provinces(drafts: Sequence[ProjectDraft], layout: Layout, areas: Areas) -> Mapping[RowLocation, str]:
+def other_provinces(drafts: Sequence[ProjectDraft], layout: Layout, areas: AreaLookup) -> Mapping[RowLocation, str]:
     """Return the projects to skip because a column assigns them to another province or cluster, with its name."""
-    if layout.province < 0:
+    if layout.province_column < 0:
         return {}
     owners = {
-        draft.at: draft.texts.get(OF_PROVINCE) or draft.entries[0].cells.texts.get(layout.province) for draft in drafts
+        draft.at: draft.texts.get(OF_PROVINCE) or draft.entries[0].cells.texts.get(layout.province_column)
+        for draft in drafts
     }
     foreign = {position: name for position, name in owners.items() if name and _is_foreign(name, areas)}
     if not foreign:
@@ -159,7 +160,7 @@ def other_provinces(drafts: Sequence[ProjectDraft], layout: Layout, areas: Areas
         "other_provinces",
         Aspect.OTHER_PROVINCES,
         _SKIP if len(foreign) < len(drafts) else "read",
-        CellRef(position.sheet, position.row, layout.province),
+        CellRef(position.sheet, position.row, layout.province_column),
         options=(_SKIP, "read"),
         text=name,
         count=f"{len(foreign):,}",
@@ -167,9 +168,9 @@ def other_provinces(drafts: Sequence[ProjectDraft], layout: Layout, areas: Areas
     return foreign if answer == _SKIP else {}
 
 
-def _is_foreign(name: str, areas: Areas) -> bool:
+def _is_foreign(name: str, areas: AreaLookup) -> bool:
     if name.startswith("กลุ่มจังหวัด"):
         # A cluster's project is foreign in the list of a province, whose code begins with "TH-".
-        return areas.whole.startswith("TH-")
+        return areas.unit_code.startswith("TH-")
     area = areas.by_name(name, (PROVINCE,)).area
-    return area is not None and area.startswith("TH-") and not areas.is_own(area)
+    return area is not None and area.startswith("TH-") and not areas.covers_province(area)

@@ -37,7 +37,7 @@ class StatedFigures:
     """Whether the sentence clearly describes the list. Others, such as a budget ceiling, can only confirm a result."""
 
 
-def statement_in(text: str, *, is_note: bool = False) -> StatedFigures | None:
+def parse_stated_figures(text: str, *, is_note: bool = False) -> StatedFigures | None:
     """Return the count and the total that a text states, in figures and in words."""
     text = canonical(text)[:_MAX_TEXT_LENGTH]
     count_match = _COUNT.search(text)

@@ -21,10 +21,10 @@ from workflows.imports.readers.subtotals.wording import Rank, rank_of
 from workflows.plans.content.project_reader import headings
 from workflows.plans.content.project_reader.layout import Layout
 from workflows.plans.content.project_reader.record_starts import is_sub_item, mark_breakdowns
-from workflows.plans.content.project_reader.row_kinds import CALLED_PROJECT, ClassifiedRow, office_or_district
+from workflows.plans.content.project_reader.row_kinds import PROJECT_PREFIX, ClassifiedRow, office_or_district
 
-_DETAILS: Final = frozenset(
-    {headings.UNIT, PLACE, OF_DISTRICT, OF_TAMBON, headings.SOURCE, headings.INDICATOR, *headings.BRIEF}
+_DETAIL_FIELDS: Final = frozenset(
+    {headings.OFFICE, PLACE, OF_DISTRICT, OF_TAMBON, headings.SOURCE, headings.INDICATOR, *headings.BRIEF_FIELDS}
 )
 
 RecordsByRow = Mapping[int, Sequence[ClassifiedRow]]
@@ -86,8 +86,8 @@ def _continues(entry: ClassifiedRow, head: ClassifiedRow, *, has_amount: bool) -
     if entry.number:
         return False
     if not entry.money.amount:
-        return entry.is_wrapped or not (has_amount and CALLED_PROJECT.match(entry.name))
-    return not has_amount and not CALLED_PROJECT.match(entry.name) and bool(head.number or not entry.name)
+        return entry.is_wrapped or not (has_amount and PROJECT_PREFIX.match(entry.name))
+    return not has_amount and not PROJECT_PREFIX.match(entry.name) and bool(head.number or not entry.name)
 
 
 def _money_rows(record: Sequence[ClassifiedRow]) -> Sequence[ClassifiedRow]:
@@ -115,16 +115,16 @@ def _to_search_row(record: Sequence[ClassifiedRow], layout: Layout) -> AmountRow
     return AmountRow(
         row=row_number,
         amount=_amount(record),
-        others=[
+        other_amounts=[
             sum(entry.money.years.get(year) or 0 for entry in rows_with_money) or None
-            for year in layout.year_at.values()
+            for year in layout.year_by_money_column.values()
             if year
         ],
         name=head.name,
         number=head.number or "",
         is_bold=row_number in layout.proposals.table.sheet.bold_rows,
         indent=(len(name) - len(name.lstrip())) // 2,
-        details=_DETAILS.intersection(field for entry in record for field in entry.texts),
+        details=_DETAIL_FIELDS.intersection(field for entry in record for field in entry.texts),
         may_be_subtotal=bool(head.name)
         and sum(bool(entry.money.amount) for entry in record) == 1
         and not layout.proposals.chosen_role(row_number),
@@ -145,7 +145,7 @@ def _is_project(subtotal: SubtotalNode, records_by_row: RecordsByRow) -> bool:
         return True
     if any(part.number for part in parts):
         return False
-    if not row.details and all(CALLED_PROJECT.match(records_by_row[part.row][0].name) for part in parts):
+    if not row.details and all(PROJECT_PREFIX.match(records_by_row[part.row][0].name) for part in parts):
         return False
     return bool(row.number) or all(row.details > part.details for part in parts)
 
@@ -155,14 +155,14 @@ def _mark_total_or_heading(
 ) -> list[ReaderFinding]:
     """Mark a row, with the continuation lines of its name, as a total or as the heading of its parts."""
     head, *rest = records_by_row[subtotal.head.row]
-    subtotal_rows = [head, *(entry for entry in rest if entry.is_wrapped or not CALLED_PROJECT.match(entry.name))]
+    subtotal_rows = [head, *(entry for entry in rest if entry.is_wrapped or not PROJECT_PREFIX.match(entry.name))]
     name = " ".join(filter(None, (entry.name for entry in subtotal_rows)))
     for entry in subtotal_rows:
         entry.role = RowRole.TOTAL if is_total else RowRole.HEADING
         entry.is_subtotal = True
     if is_total:
         return []
-    head.group = office_or_district(name) or headings.group_of(name) or (headings.SET, name)
+    head.group = office_or_district(name) or headings.parse_group_heading(name) or (headings.SET, name)
     for item in subtotal.items():
         records_by_row[item.row][0].subtotal_groups[head.group[0]] = head.group[1]
     return [unused_row(head.cells.at, [name], Code.HEADING_GUESSED)]
@@ -173,10 +173,12 @@ def _check(subtotal: SubtotalNode, head: ClassifiedRow, *, is_partial: bool) -> 
     return Check(
         kind=CheckKind.MONEY,
         source=CellRef(
-            position.sheet, position.row, max(head.layout.year_at.keys() & head.cells.texts.keys(), default=None)
+            position.sheet,
+            position.row,
+            max(head.layout.year_by_money_column.keys() & head.cells.texts.keys(), default=None),
         ),
         stated=to_baht(subtotal.head.amount),
         read=to_baht(sum(part.head.amount for part in subtotal.parts)),
-        tolerance=to_baht(subtotal.rounding),
+        tolerance=to_baht(subtotal.rounding_difference),
         is_partial=is_partial,
     )

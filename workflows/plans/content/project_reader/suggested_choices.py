@@ -48,8 +48,8 @@ class Proposals:
         self.last_row = self.table.sheet.rows[-1].number
         self._sheet = self.table.sheet.name
         self._has_corrections = any(key.startswith(f"{Aspect.CELL}:") for key in interpreter.user_choices)
-        self._is_unit_open = False
-        self._offers = 0
+        self._is_currency_unit_undecided = False
+        self._offered_corrections = 0
         self._corrected: set[CellRef] = set()
         self._samples: dict[int, list[str]] = {}
         # reason, cell, proposed value and options
@@ -96,7 +96,7 @@ class Proposals:
         self._corrected.update(CellRef(self._sheet, cells.at.row, column) for column in corrections)
         return RowCells(cells.at, {**cells.values, **corrections}, dict(sorted({**cells.texts, **corrections}.items())))
 
-    def doubt(self, reason: str, cells: RowCells, column: int, options: Sequence[str] = ()) -> None:
+    def flag_cell(self, reason: str, cells: RowCells, column: int, options: Sequence[str] = ()) -> None:
         """Record a cell that the user should confirm or correct."""
         value = KEEP if options else _proposed_text(cells, column)
         self._doubts.append((reason, CellRef(self._sheet, cells.at.row, column), value, options))
@@ -110,13 +110,13 @@ class Proposals:
                 aspect=Aspect.CELL, value=text, sheet=self._sheet, subject=cell.address, source=cell
             )
             self._interpreter.add_question(InterpretationQuestion(choice=choice, reason="unreadable_amount"))
-        elif self._offers < _MAX_CELL_QUESTIONS:
-            self._offers += 1
+        elif self._offered_corrections < _MAX_CELL_QUESTIONS:
+            self._offered_corrections += 1
             self.decide(Aspect.CELL, text, cell, subject=cell.address)
 
     def ask_about_cells(self, skipped_rows: Collection[int]) -> None:
         """Ask about each doubtful cell. Many are easier to correct in the file, so they share one question."""
-        if self._is_unit_open:  # The answer about the currency unit changes which amounts are doubtful.
+        if self._is_currency_unit_undecided:  # The answer about the currency unit changes which amounts are doubtful.
             return
         doubts = [doubt for doubt in self._doubts if doubt[1].row not in skipped_rows]
         if len(doubts) > _MAX_CELL_QUESTIONS:
@@ -131,7 +131,7 @@ class Proposals:
 
     def are_subtotals(self, rows: Sequence[int]) -> bool:
         """Ask whether some rows add up their neighbours, and propose that they do."""
-        return ask_about_subtotals(self._interpreter, self._sheet, rows, "subtotals", proposes=True)
+        return ask_about_subtotals(self._interpreter, self._sheet, rows, "subtotals", propose_subtotal=True)
 
     def refine(self, meanings: Mapping[int, str]) -> None:
         """Record the meanings that the columns have after their cells were considered."""
@@ -181,7 +181,7 @@ class Proposals:
             options=tuple(options),
             origin=origin,
         )
-        self._is_unit_open |= aspect is Aspect.MONEY_UNIT and not self.is_chosen_by_user(aspect, subject)
+        self._is_currency_unit_undecided |= aspect is Aspect.MONEY_UNIT and not self.is_chosen_by_user(aspect, subject)
         return _usable_value(self._interpreter.ask(proposal, reason, **facts), value)
 
 

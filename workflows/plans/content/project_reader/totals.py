@@ -13,7 +13,7 @@ from workflows.imports.readers.figures import YEAR
 from workflows.imports.readers.findings import Code, ReaderFinding, RowLocation
 from workflows.imports.readers.interpretation.choices import CellRef
 from workflows.imports.readers.interpretation.model import Check, CheckKind
-from workflows.plans.content.project_reader.budgets import RowMoney, sums_of
+from workflows.plans.content.project_reader.budgets import RowMoney, contribution_to_totals
 from workflows.plans.content.project_reader.stated_totals import StatedFigures
 
 Span = tuple[int, int]
@@ -67,7 +67,7 @@ class RunningSums:
                 continue
             sums = self._sums[-1].copy()
             sums["count"] += 1
-            sums.update(sums_of(money))
+            sums.update(contribution_to_totals(money))
             sums.update(f"count {year}" for year, amount in money.years.items() if amount)
             sums["unreadable"] += any(name != YEAR for name in money.unreadable)
             self._sums.append(sums)

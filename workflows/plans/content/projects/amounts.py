@@ -13,14 +13,14 @@ from workflows.plans.content.objects.values import Money, Stage
 Activities = Sequence[Item[Activity]]
 
 
-def requested(activities: Activities, year: int | None = None) -> list[Money]:
+def requested_amounts(activities: Activities, year: int | None = None) -> list[Money]:
     """Return the requested amounts of one year, or of all years."""
     return [amount for activity in activities for amount in activity.body.money if _is_requested(amount, year)]
 
 
-def total_of(activities: Activities, year: int | None = None) -> int:
+def requested_total(activities: Activities, year: int | None = None) -> int:
     """Return the sum of the requested amounts."""
-    return sum(amount.satang for amount in requested(activities, year))
+    return sum(amount.satang for amount in requested_amounts(activities, year))
 
 
 def rounded(satang: Fraction, step: int) -> int:
@@ -42,7 +42,7 @@ def apportion(total: int, weights: Sequence[int], step: int = 1) -> list[int]:
 def with_totals(activities: Activities, totals: Mapping[int, int | None], step: int = 1) -> list[Item[Activity]]:
     """Scale the existing amounts of some years so that they add up to each year's total. None removes them."""
     shares = {
-        year: iter(apportion(total or 0, [amount.satang for amount in requested(activities, year)], step))
+        year: iter(apportion(total or 0, [amount.satang for amount in requested_amounts(activities, year)], step))
         for year, total in totals.items()
     }
     changed = []
@@ -59,7 +59,11 @@ def with_totals(activities: Activities, totals: Mapping[int, int | None], step: 
 
 def with_stated_total(project: Project, before: Activities, after: Activities) -> Project:
     """Update a project's stated total if it agreed with its activities. A total that differed is kept."""
-    return replace(project, stated_total=total_of(after)) if project.stated_total == total_of(before) else project
+    return (
+        replace(project, stated_total=requested_total(after))
+        if project.stated_total == requested_total(before)
+        else project
+    )
 
 
 def _is_requested(amount: Money, year: int | None) -> bool:

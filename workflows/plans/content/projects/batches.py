@@ -10,9 +10,9 @@ from sqlalchemy import func, select
 from workflows.plans.content.models import ContentChange
 from workflows.plans.content.objects.kinds import Body
 from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.cache import get_working_content
 from workflows.plans.content.storage.change_log import Log
-from workflows.plans.content.storage.working_copy import WorkingCopy, writable_share
+from workflows.plans.content.storage.working_copy import WorkingCopy, get_writable_plan_and_share
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -30,9 +30,9 @@ class ProjectBatch:
 
     def __init__(self, uow: UnitOfWork, plan_key: str) -> None:
         self._uow = uow
-        self._document, self.share = writable_share(uow, plan_key, lock=True)
-        full_content = content_of(uow.session, self._document)
-        self.content = self.share.to_choose_from(full_content) if self.share else full_content
+        self._document, self.share = get_writable_plan_and_share(uow, plan_key, lock=True)
+        full_content = get_working_content(uow.session, self._document)
+        self.content = self.share.visible_content(full_content) if self.share else full_content
 
     def write(self, items: Iterable[Item[Body]], label: Mapping[str, object] | None = None) -> SavedStep | None:
         """Add, change and move objects, with a label for the undo list. Return None if nothing differs."""

@@ -19,21 +19,21 @@ from engine import Cache
 from workflows.core.richtext.blocks import Block
 from workflows.core.richtext.walk import has_content
 from workflows.plans.content.errors import SealBroken
-from workflows.plans.content.objects.codec import read
-from workflows.plans.content.objects.issue_numbers import label_of, numbered_issues
+from workflows.plans.content.objects.codec import from_plain
+from workflows.plans.content.objects.issue_numbers import item_label, numbered_issues
 from workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
-from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.rows import content_from_file
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, Stage
 from workflows.plans.content.projects.project_issues import issues_of
-from workflows.plans.content.storage.sealing import bytes_of
+from workflows.plans.content.storage.sealing import read_content_bytes
 from workflows.plans.models import PlanFile
 
 _MAX_CACHED_TOTALS: Final = 2_000
 _YEAR_FIELD_PREFIX: Final = "money."
 _TOTAL_FIELD: Final = "total"
 _STATED_TOTAL_KEY: Final = '"stated_total":'
-UNREAD_MARKERS: Final = (f'"field":"{_YEAR_FIELD_PREFIX}', f'"field":"{_TOTAL_FIELD}"', _STATED_TOTAL_KEY)
+OMITTED_AMOUNT_MARKERS: Final = (f'"field":"{_YEAR_FIELD_PREFIX}', f'"field":"{_TOTAL_FIELD}"', _STATED_TOTAL_KEY)
 """If a canonical file contains none of these strings, its sums include every amount."""
 
 
@@ -44,17 +44,17 @@ class Totals:
     projects: int
     satang: int
     chapters: int
-    unread: int  # the number of amounts that `satang` omits
+    unreadable_count: int  # the number of amounts that `satang` omits
 
 
 _totals_cache: Final = Cache[str, Totals](_MAX_CACHED_TOTALS)
 
 
 def _is_written(chapter: Mapping[str, Any]) -> bool:
-    return any(has_content(read(Block, block)) for block in chapter.get("blocks", ()))
+    return any(has_content(from_plain(Block, block)) for block in chapter.get("blocks", ()))
 
 
-def totals_of(session: Session, file_id: int, sha256: str) -> Totals | None:
+def load_file_totals(session: Session, file_id: int, sha256: str) -> Totals | None:
     """Return the totals of a content file, cached by its hash, or None if the file cannot be read."""
     if (totals := _totals_cache.get(sha256)) is not None:
         return totals
@@ -62,7 +62,7 @@ def totals_of(session: Session, file_id: int, sha256: str) -> Totals | None:
     if file is None:
         return None
     try:
-        file_bytes = bytes_of(session, file)
+        file_bytes = read_content_bytes(session, file)
     except SealBroken:
         return None
     # Use the raw JSON instead of building objects, because an agenda lists a hundred plans.
@@ -71,7 +71,7 @@ def totals_of(session: Session, file_id: int, sha256: str) -> Totals | None:
         projects=sum(entry["kind"] == Kind.PROJECT for entry in objects),
         satang=requested_in_entries(objects).total(),
         chapters=sum(_is_written(entry["body"]) for entry in objects if entry["kind"] == Kind.SECTION),
-        unread=unread_in_file(file_bytes).total(),
+        unreadable_count=omitted_amounts_in_file(file_bytes).total(),
     )
     _totals_cache.put(hashlib.sha256(file_bytes).hexdigest(), totals)  # a draft may have changed since it was listed
     return totals
@@ -95,22 +95,22 @@ def project_budget(content: Content, uid: str) -> int:
     return sum(content.money(uid).values()) or stated_total or 0
 
 
-def unread_in_budget(content: Content, uid: str) -> int:
+def count_omitted_from_budget(content: Content, uid: str) -> int:
     """Count the amounts that `project_budget` leaves out."""
     return unread_amounts(content, uid) if project_budget(content, uid) == sum(content.money(uid).values()) else 0
 
 
 def unread_amounts(content: Content, uid: str | None = None) -> int:
     """Count the amounts of an object or the plan that no sum includes, because they are unreadable or have no year."""
-    return unread_by_project(content, uid).total()
+    return omitted_amounts_by_project(content, uid).total()
 
 
-def unread_by_project(content: Content, uid: str | None = None) -> Counter[str]:
+def omitted_amounts_by_project(content: Content, uid: str | None = None) -> Counter[str]:
     """Count by project the amounts that no sum includes. A stated total counts only if there is no other amount."""
     yearly_counts: Counter[str] = Counter()
-    items: Iterable[Item[Body]] = content.within(uid) if uid else content.every(Project)
+    items: Iterable[Item[Body]] = content.subtree(uid) if uid else content.every(Project)
     stated = {item.uid for item in items if isinstance(item.body, Project) and item.body.stated_total}
-    for item in [part for part in content.within(uid) if part.body.typed] if uid else content.with_typed:
+    for item in [part for part in content.subtree(uid) if part.body.typed] if uid else content.items_with_unparsed_text:
         project = item.parent if isinstance(item.body, Activity) and item.parent else item.uid
         yearly_counts.update(
             project for typed_value in item.body.typed if typed_value.field.startswith(_YEAR_FIELD_PREFIX)
@@ -121,16 +121,18 @@ def unread_by_project(content: Content, uid: str | None = None) -> Counter[str]:
     )
 
 
-def unread_in_file(file_bytes: bytes) -> Counter[str]:
-    """Return `unread_by_project` for a canonical file, which is parsed only if it may have such amounts."""
-    return unread_by_project(from_file(file_bytes)) if may_have_unread(file_bytes) else Counter()
+def omitted_amounts_in_file(file_bytes: bytes) -> Counter[str]:
+    """Return `omitted_amounts_by_project` for a canonical file, which is parsed only if it may have such amounts."""
+    return (
+        omitted_amounts_by_project(content_from_file(file_bytes)) if may_have_omitted_amounts(file_bytes) else Counter()
+    )
 
 
-def may_have_unread(file_bytes: bytes) -> bool:
+def may_have_omitted_amounts(file_bytes: bytes) -> bool:
     """Return whether a canonical file, or a part of one, may have an amount that no sum includes."""
     if _STATED_TOTAL_KEY.encode() in file_bytes:
         return True
-    return b'"typed":[' in file_bytes and any(marker.encode() in file_bytes for marker in UNREAD_MARKERS)
+    return b'"typed":[' in file_bytes and any(marker.encode() in file_bytes for marker in OMITTED_AMOUNT_MARKERS)
 
 
 def money_by_set(content: Content) -> list[tuple[str | None, int]]:
@@ -151,7 +153,7 @@ def money_by_issues(content: Content, label_unmatched: Callable[[str], str]) -> 
     sums: Counter[str] = Counter()
     for project in content.every(Project):
         names = {
-            label_unmatched(issue) if isinstance(issue, str) else label_of(content, issue)
+            label_unmatched(issue) if isinstance(issue, str) else item_label(content, issue)
             for issue in issues_of(content, project)
         }
         sums[" + ".join(sorted(names - {""}))] += sum(content.money(project.uid).values())

@@ -22,14 +22,14 @@ from workflows.plans.content.objects.values import Kind, Link, Party, Stage
 from workflows.plans.content.ownership.office_shares import OfficeShare
 from workflows.plans.content.projects.amounts import (
     Activities,
-    requested,
+    requested_amounts,
+    requested_total,
     rounded,
-    total_of,
     with_stated_total,
     with_totals,
 )
 from workflows.plans.content.projects.batches import ProjectBatch, SavedStep
-from workflows.plans.content.projects.lead_offices import reassigned
+from workflows.plans.content.projects.lead_offices import reassign_lead_offices
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -121,7 +121,7 @@ def preview(content: Content, share: OfficeShare | None, uids: Collection[str], 
     after = Content(content.frame, items.values())
     selected = [project.uid for project in projects]
     start_hash = _hash(
-        change, [(part.uid, part.parent, part.revision) for uid in selected for part in content.within(uid)]
+        change, [(part.uid, part.parent, part.revision) for uid in selected for part in content.subtree(uid)]
     )
     return BulkChangePreview(content, after, selected, changed, f"{start_hash}.{_hash_projects(after, selected)}")
 
@@ -131,7 +131,7 @@ def apply(uow: UnitOfWork, plan_key: str, uids: Collection[str], change: Change,
     batch = ProjectBatch(uow, plan_key)
     current = preview(batch.content, batch.share, uids, change)
     if current.token == token:
-        changed_objects = (part for uid in current.changed for part in current.after.within(uid))
+        changed_objects = (part for uid in current.changed for part in current.after.subtree(uid))
         return (
             batch.write(changed_objects, {**_describe_change(change), "projects": len(current.changed)})
             or NotApplied.ALREADY_DONE
@@ -179,14 +179,14 @@ def _apply_to_project(
         case MoveToSet(parent):
             project = replace(project, parent=parent)
         case Reassign(office):
-            body, activities = reassigned(body, activities, [office])
+            body, activities = reassign_lead_offices(body, activities, [office])
     return replace(project, body=body), activities
 
 
 def _scale_activities(activities: Activities, change: ScaleAmounts) -> Activities:
     factor = 1 + Fraction(change.percent) / 100
-    years = {amount.year for amount in requested(activities, change.year)}
-    totals = {year: rounded(total_of(activities, year) * factor, change.step) for year in years}
+    years = {amount.year for amount in requested_amounts(activities, change.year)}
+    totals = {year: rounded(requested_total(activities, year) * factor, change.step) for year in years}
     return with_totals(activities, totals, change.step)
 
 
@@ -208,7 +208,7 @@ def _shift_unreadable_amounts(body: B, years: int) -> B:
 
 
 def _hash_projects(content: Content, uids: Sequence[str]) -> str:
-    return _hash([(part.uid, part.parent, part.body) for uid in sorted(uids) for part in content.within(uid)])
+    return _hash([(part.uid, part.parent, part.body) for uid in sorted(uids) for part in content.subtree(uid)])
 
 
 def _hash(*values: object) -> str:

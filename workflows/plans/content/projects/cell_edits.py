@@ -11,15 +11,21 @@ from typing import TYPE_CHECKING, Final, cast
 
 from workflows.core.money import SATANG_PER_BAHT, is_implausible
 from workflows.imports.readers.values.amounts import is_blank_cell, read_money
-from workflows.plans.content.objects.codec import clean
+from workflows.plans.content.objects.codec import clean_content_text
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.merging import years_conflict
-from workflows.plans.content.objects.name_matching import Surroundings
+from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import AMOUNTS, YEARS, Money, Party
-from workflows.plans.content.projects.amounts import Activities, requested, total_of, with_stated_total, with_totals
+from workflows.plans.content.projects.amounts import (
+    Activities,
+    requested_amounts,
+    requested_total,
+    with_stated_total,
+    with_totals,
+)
 from workflows.plans.content.projects.batches import ProjectBatch, SavedStep
-from workflows.plans.content.projects.lead_offices import leads_of, office_name, reassigned
+from workflows.plans.content.projects.lead_offices import office_name, project_lead_offices, reassign_lead_offices
 from workflows.plans.content.storage.working_copy import new_uid
 
 if TYPE_CHECKING:
@@ -50,7 +56,7 @@ class CellEdit:
     text: str
 
 
-def cells_of(content: Content, item: Item[Body]) -> dict[str, int | str]:
+def grid_cells(content: Content, item: Item[Body]) -> dict[str, int | str]:
     """Return the filled cells of a project or an activity. A year without an amount shows its unreadable text."""
     is_project = isinstance(item.body, Project)
     activities = content.parts(item.uid, Activity) if is_project else [cast("Item[Activity]", item)]
@@ -62,7 +68,7 @@ def cells_of(content: Content, item: Item[Body]) -> dict[str, int | str]:
             cells[column] = " ".join(entry.text.split())
     cells.update((str(year), satang) for year, satang in content.money(item.uid).items())
     if isinstance(item.body, Project):
-        cells[OFFICE] = "\n".join(map(office_name, leads_of(item.body, activities)))
+        cells[OFFICE] = "\n".join(map(office_name, project_lead_offices(item.body, activities)))
     return cells
 
 
@@ -95,12 +101,12 @@ def save_cells(
         if (project := _find_editable_project(batch, edit)) is None:
             problems[edit] = CellProblem.UNAVAILABLE
             continue
-        stored = _parse_cell(edit.column, cells_of(content, content.items[edit.uid]).get(edit.column, ""))
+        stored = _parse_cell(edit.column, grid_cells(content, content.items[edit.uid]).get(edit.column, ""))
         if stored == base:
             by_project[project].append(edit)
         elif stored != edited:
             problems[edit] = CellProblem.CONFLICT
-    load_matcher = cache(lambda: Surroundings.of(uow.session, content.frame.unit))
+    load_matcher = cache(lambda: OfficeAndAreaMatcher.of(uow.session, content.frame.unit))
     items: list[Item[Body]] = []
     for uid, project_edits in by_project.items():
         draft = _ProjectDraft(cast("Item[Project]", content.items[uid]), content.parts(uid, Activity))
@@ -120,7 +126,7 @@ def _find_year_conflicts(batch: ProjectBatch, edits: Sequence[CellEdit]) -> Iter
         if edit.column in _YEARS and _find_editable_project(batch, edit):
             rows[edit.uid][edit.column] = edit
     for uid, row in rows.items():
-        stored = cells_of(batch.content, batch.content.items[uid])
+        stored = grid_cells(batch.content, batch.content.items[uid])
         theirs = {year: _parse_cell(year, cell) for year, cell in stored.items() if year in _YEARS}
         yours = {year: _parse_cell(year, edit.text) for year, edit in row.items()}
         if years_conflict({year: _parse_cell(year, edit.base) for year, edit in row.items()}, yours, theirs):
@@ -142,7 +148,7 @@ def _parse_cell(column: str, cell: int | str) -> int | str | None:
     """Return a cell's amount in satang, its cleaned text if it is no amount, or None if it is empty."""
     if isinstance(cell, int):
         return cell
-    text = "\n".join(" ".join(line.split()) for line in clean(cell).splitlines() if line.strip())
+    text = "\n".join(" ".join(line.split()) for line in clean_content_text(cell).splitlines() if line.strip())
     if not text or is_blank_cell(text):
         return None
     satang = None if column == OFFICE else read_money(text)
@@ -163,13 +169,13 @@ class _ProjectDraft:
         activities = list(self._activities.values())
         return [replace(self._project, body=with_stated_total(self._body, self._before, activities)), *activities]
 
-    def set_office(self, edit: CellEdit, load_matcher: Callable[[], Surroundings]) -> CellProblem | None:
+    def set_office(self, edit: CellEdit, load_matcher: Callable[[], OfficeAndAreaMatcher]) -> CellProblem | None:
         names = dict.fromkeys(str(_parse_cell(OFFICE, edit.text) or "").splitlines())
         if any(read_money(name) is not None for name in names):
             return CellProblem.NOT_AN_OFFICE
-        leads_by_name = {office_name(lead): lead for lead in leads_of(self._body, self._before)}
+        leads_by_name = {office_name(lead): lead for lead in project_lead_offices(self._body, self._before)}
         leads = [leads_by_name.get(name) or Party(name=name, unit=load_matcher().office(name)) for name in names]
-        self._body, activities = reassigned(self._body, list(self._activities.values()), leads)
+        self._body, activities = reassign_lead_offices(self._body, list(self._activities.values()), leads)
         self._activities = {activity.uid: activity for activity in activities}
         return None
 
@@ -181,10 +187,10 @@ class _ProjectDraft:
         is_project = edit.uid == self._project.uid
         targets = list(self._activities.values()) if is_project else [self._activities[edit.uid]]
         if is_project and year in self._edited_years:
-            return None if total_of(targets, year) == (total or 0) else CellProblem.SUM_DIFFERS
-        if total and len(targets) > 1 and not total_of(targets, year):
+            return None if requested_total(targets, year) == (total or 0) else CellProblem.SUM_DIFFERS
+        if total and len(targets) > 1 and not requested_total(targets, year):
             return CellProblem.WHICH_ACTIVITY
-        amounts = requested(targets, year)
+        amounts = requested_amounts(targets, year)
         field = f"money.{year}"
         if not amounts or len(targets) == 1:  # the new amount replaces any unreadable text
             targets = [replace(activity, body=activity.body.with_typed_text(field, "")) for activity in targets]
@@ -207,7 +213,7 @@ class _ProjectDraft:
         # Until there is an amount, the source and expense category are kept as typed text.
         typed = {entry.field: entry.text for entry in (*self._body.typed, *activity.body.typed)}
         body = activity.body
-        if other_amounts := requested(
+        if other_amounts := requested_amounts(
             [activity, *(original for original in self._before if original.uid == activity.uid)]
         ):
             new_amount = replace(other_amounts[0], year=year, satang=0)

@@ -7,7 +7,7 @@ from decimal import Decimal
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.plans.content.objects.codec import plain
+from workflows.plans.content.objects.codec import to_plain
 from workflows.plans.content.objects.values import Place
 
 _DEGREES: Final = r"(-?[0-9]{1,3}(?:\.[0-9]{1,20})?)°? ?"
@@ -29,7 +29,7 @@ def format_coordinates(place: Place) -> str:
     """Return the coordinates of a place as text, or an empty string if it has none."""
     if place.latitude is None or place.longitude is None:
         return ""
-    return f"{plain(place.latitude)}, {plain(place.longitude)}"
+    return f"{to_plain(place.latitude)}, {to_plain(place.longitude)}"
 
 
 def is_swapped(place: Place) -> bool:

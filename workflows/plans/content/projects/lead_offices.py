@@ -21,21 +21,23 @@ def office_name(party: Party) -> str:
     return " ".join((party.name or party.unit or "").split())
 
 
-def leads_in(*bodies: Project | Activity) -> list[Party]:
+def lead_offices_in(*bodies: Project | Activity) -> list[Party]:
     """Return the offices in charge, each once."""
     leads = [party for body in bodies for party in body.parties if party.part is Part.LEADS]
     linked = {party.name for party in leads if party.unit}
     return list({office_key(party): party for party in leads if party.unit or party.name not in linked}.values())
 
 
-def leads_of(project: Project, activities: Activities) -> list[Party]:
+def project_lead_offices(project: Project, activities: Activities) -> list[Party]:
     """Return a project's offices in charge, or those of its activities if it names none."""
-    return leads_in(project) or leads_in(*(activity.body for activity in activities))
+    return lead_offices_in(project) or lead_offices_in(*(activity.body for activity in activities))
 
 
-def reassigned(project: Project, activities: Activities, leads: Sequence[Party]) -> tuple[Project, Activities]:
+def reassign_lead_offices(
+    project: Project, activities: Activities, leads: Sequence[Party]
+) -> tuple[Project, Activities]:
     """Put other offices in charge of a project, and of the activities that its former offices led."""
-    old_keys = set(map(office_key, leads_of(project, activities)))
+    old_keys = set(map(office_key, project_lead_offices(project, activities)))
     new_keys = set(map(office_key, leads))
 
     def reassign_activity(activity: Item[Activity]) -> Item[Activity]:

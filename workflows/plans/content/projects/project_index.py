@@ -54,7 +54,7 @@ def _index_file(session: Session, sha256: str) -> int:
             "leads": summary.leads,
             "places": summary.places,
             "satang": min(summary.satang, 2**63 - 1),
-            "words": summary.words,
+            "words": summary.search_text,
             "offices": _join_codes(summary.offices),
             "areas": _join_codes(area.removeprefix("TH-") for area in summary.areas),
             "points": " ".join(map(",".join, summary.points)),

@@ -12,7 +12,7 @@ def issues_of(content: Content, project: Item[Body]) -> list[Item[Body] | str]:
 
     Projects of different issues share guidelines and indicators, so these count only if no issue is named.
     """
-    links = [link for item in content.around(project) for link in item.body.links]
+    links = [link for item in content.with_parts_and_set(project) for link in item.body.links]
     for candidates in (
         (link for link in project.body.links if link.kind is Kind.ISSUE),
         (link for link in links if link.kind is Kind.ISSUE),
@@ -37,5 +37,5 @@ def _resolve_issue(content: Content, link: Link) -> Item[Body] | str | None:
     if item is None and link.kind is Kind.ISSUE:
         return link.typed
     while item is not None and not isinstance(item.body, Issue):
-        item = content.above(item)
+        item = content.parent_of(item)
     return item

@@ -18,13 +18,17 @@ from sqlalchemy.orm import Session, aliased
 
 from engine import Cache, sought_words
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE
-from workflows.organization.geography import province_of, provinces_around
-from workflows.plans.access.edition_access import READERS_BY_STAGE, PlanMilestones, reader_of
+from workflows.organization.geography import province_of, provinces_overlapping
+from workflows.plans.access.edition_access import READERS_BY_STAGE, PlanMilestones, classify_reader
 from workflows.plans.access.visibility import Sight
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.models import ContentFile, SealedProject
-from workflows.plans.content.objects.name_matching import Surroundings
-from workflows.plans.content.projects.budget_totals import UNREAD_MARKERS, totals_of, unread_in_file
+from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
+from workflows.plans.content.projects.budget_totals import (
+    OMITTED_AMOUNT_MARKERS,
+    load_file_totals,
+    omitted_amounts_in_file,
+)
 from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
@@ -55,7 +59,7 @@ class ProjectFilter:
     area: str = ""  # the digits of a province, district or tambon
     office: str = ""
     # The minimum requested amount, in satang.
-    least: int | None = None
+    min_amount: int | None = None
     # The maximum requested amount, in satang.
     max_amount: int | None = None
 
@@ -66,7 +70,7 @@ class ProjectTally:
 
     projects: int
     satang: int
-    unread: int = 0  # The number of unreadable amounts, which `satang` omits.
+    unreadable_count: int = 0  # The number of unreadable amounts, which `satang` omits.
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,7 +120,7 @@ def get_search_scope(session: Session, visibility: Sight, capacity: str, *, cycl
     cycles: dict[str, str] = {}
     for document, edition, file_id, sha256, first_consulted, code, name, is_development in session.execute(query):
         if (
-            reader_of(capacity, document)
+            classify_reader(capacity, document)
             in READERS_BY_STAGE[PlanMilestones(first_consulted, document.submitted_at).stage_of(edition)]
         ):
             cycles[code] = name
@@ -130,7 +134,9 @@ def find_unindexed_editions(session: Session, sources: Mapping[str, SearchSource
     indexed_hashes = set(
         session.scalars(select(SealedProject.sha256).where(SealedProject.sha256.in_(sources)).distinct())
     )
-    totals = {sha256: totals_of(session, sources[sha256].file_id, sha256) for sha256 in sources.keys() - indexed_hashes}
+    totals = {
+        sha256: load_file_totals(session, sources[sha256].file_id, sha256) for sha256 in sources.keys() - indexed_hashes
+    }
     return [sources[sha256] for sha256, file_totals in totals.items() if file_totals is None or file_totals.projects]
 
 
@@ -156,7 +162,7 @@ class ProjectSearch:
             ):
                 self._unreadable_by_group[sha256, areas] += self._unreadable_by_file[sha256][uid]
 
-    def unread(self, project: SealedProject) -> int:
+    def count_unreadable(self, project: SealedProject) -> int:
         """Count the amounts of a project that could not be parsed as numbers."""
         return self._unreadable_by_file[project.sha256][project.uid]
 
@@ -212,12 +218,12 @@ def _count_unreadable_amounts(session: Session, hashes: Collection[str]) -> dict
         sha256: cached_counts for sha256 in hashes if (cached_counts := _unreadable_cache.get(sha256)) is not None
     }
     if uncached := {sha256: Counter[str]() for sha256 in hashes if sha256 not in cached}:
-        has_marker = or_(*(ContentFile.body.contains(marker) for marker in UNREAD_MARKERS))
+        has_marker = or_(*(ContentFile.body.contains(marker) for marker in OMITTED_AMOUNT_MARKERS))
         for sha256 in session.scalars(
             select(ContentFile.sha256).where(ContentFile.sha256.in_(uncached), has_marker)
         ).all():
             with suppress(SealBroken):
-                uncached[sha256] = unread_in_file(sealed_bytes(session, sha256))
+                uncached[sha256] = omitted_amounts_in_file(sealed_bytes(session, sha256))
         for sha256, counts in uncached.items():
             _unreadable_cache.put(sha256, counts)
     return cached | uncached
@@ -227,8 +233,8 @@ def _office_condition(session: Session, sources: Mapping[str, SearchSource], off
     """Match an office's code, or its name in an edition that was sealed before the register had the office."""
     matches: list[ColumnElement[bool]] = [SealedProject.offices.contains(f" {office} ", autoescape=True)]
     for sha256, source in sources.items():
-        if province_of(office) in provinces_around(source.document.unit):
-            code_of = cache(Surroundings.of(session, source.document.unit).office)
+        if province_of(office) in provinces_overlapping(source.document.unit):
+            code_of = cache(OfficeAndAreaMatcher.of(session, source.document.unit).office)
             texts = session.scalars(select(SealedProject.leads).filter_by(sha256=sha256).distinct())
             matching_texts = [text for text in texts if text and office in map(code_of, text.split(" · "))]
             matches.append((SealedProject.sha256 == sha256) & SealedProject.leads.in_(matching_texts))
@@ -245,8 +251,8 @@ def _filter_conditions(criteria: ProjectFilter) -> list[ColumnElement[bool]]:
         province_files = province_files.where(Document.unit == f"TH-{criteria.area}", PlanFile.role == FileRole.CONTENT)
         # A project without areas counts as lying in the province whose plan contains it.
         conditions.append(in_area | ((func.trim(SealedProject.areas) == "") & SealedProject.sha256.in_(province_files)))
-    if criteria.least is not None:
-        conditions.append(SealedProject.satang >= criteria.least)
+    if criteria.min_amount is not None:
+        conditions.append(SealedProject.satang >= criteria.min_amount)
     if criteria.max_amount is not None:
         conditions.append(SealedProject.satang <= criteria.max_amount)
     return conditions

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from functools import lru_cache
 
 from workflows.imports.readers.values.areas import PROVINCE
-from workflows.organization.geography import provinces_around
+from workflows.organization.geography import provinces_overlapping
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.states import PlanLevel
@@ -16,13 +16,13 @@ def provinces_served(content: Content, uid: str) -> list[str]:
     """Return the codes of the provinces that a project serves. The list is empty in a province's plan."""
     if content.frame.level != PlanLevel.CLUSTER:
         return []
-    bodies = [part.body for part in content.within(uid)]
+    bodies = [part.body for part in content.subtree(uid)]
     named = (code for body in bodies if isinstance(body, Project) for code in body.provinces)
     places = (place for body in bodies if isinstance(body, Project | Activity) for place in body.places)
     return provinces_in((*named, *(place.area for place in places if place.area)))
 
 
-def offered_by(content: Content, uid: str) -> dict[str, str]:
+def source_province_by_activity(content: Content, uid: str) -> dict[str, str]:
     """Return the source province of each activity, if the project merges the work of several plans."""
     items = (content.items[uid], *content.parts(uid, Activity))
     units = {part.uid: part.derived_from.unit if part.derived_from else "" for part in items}
@@ -44,4 +44,4 @@ def provinces_in(areas: Iterable[str]) -> list[str]:
 
 @lru_cache(maxsize=128)
 def _cached_provinces_around(code: str) -> list[str]:
-    return provinces_around(code)
+    return provinces_overlapping(code)

@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from typing import Any, Final
 
 from engine import fold
-from workflows.imports.readers.values.areas import full_name
-from workflows.plans.content.objects.codec import plain
+from workflows.imports.readers.values.areas import thai_area_name
+from workflows.plans.content.objects.codec import to_plain
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind, Part, Stage
@@ -35,7 +35,7 @@ class ProjectSummary:
     offices: frozenset[str]  # The codes of the offices in the staff register, including participating offices.
     areas: frozenset[str]  # The codes of the project's places and of the provinces that it serves.
     points: Sequence[tuple[str, str]]  # latitude and longitude
-    words: str  # The name, places and offices, normalised for searching.
+    search_text: str  # The name, places and offices, normalised for searching.
     ministries: str  # The funding sources of the request that are ministries, as typed.
 
     @property
@@ -60,8 +60,8 @@ def summarise_projects(objects: Sequence[_JsonObject]) -> list[ProjectSummary]:
 
 def summary_of(content: Content, project: Item[Project]) -> ProjectSummary:
     """Summarise a project of a working copy. The position is 0, because only a file provides it."""
-    activities = [plain(activity.body) for activity in content.parts(project.uid, Activity)]
-    return _build_summary({"uid": project.uid, "parent": project.parent, "body": plain(project.body)}, 0, activities)
+    activities = [to_plain(activity.body) for activity in content.parts(project.uid, Activity)]
+    return _build_summary({"uid": project.uid, "parent": project.parent, "body": to_plain(project.body)}, 0, activities)
 
 
 def _build_summary(project: _JsonObject, position: int, activities: Sequence[_JsonObject]) -> ProjectSummary:
@@ -77,7 +77,7 @@ def _build_summary(project: _JsonObject, position: int, activities: Sequence[_Js
     name = project["body"].get("name", "")
     areas = frozenset(place["area"] for place in places if place.get("area"))
     areas = areas.union(project["body"].get("provinces", ()))
-    place_names = _join_unique(place.get("text") or full_name(place.get("area") or "") for place in places)
+    place_names = _join_unique(place.get("text") or thai_area_name(place.get("area") or "") for place in places)
     return ProjectSummary(
         uid=project["uid"],
         position=position,
@@ -96,8 +96,10 @@ def _build_summary(project: _JsonObject, position: int, activities: Sequence[_Js
         points=[
             (place["latitude"], place["longitude"]) for place in places if "latitude" in place and "longitude" in place
         ],
-        words=fold(
-            " ".join((name, place_names, *map(full_name, sorted(areas)), *(party.get("name", "") for party in parties)))
+        search_text=fold(
+            " ".join(
+                (name, place_names, *map(thai_area_name, sorted(areas)), *(party.get("name", "") for party in parties))
+            )
         ),
     )
 

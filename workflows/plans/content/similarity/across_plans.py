@@ -20,7 +20,7 @@ from workflows.plans.content.models import SealedProject
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Place
-from workflows.plans.content.project_reader.duplicates import ProjectIdentity, find_duplicates, identity_of
+from workflows.plans.content.project_reader.duplicates import ProjectIdentity, find_duplicates, project_identity
 from workflows.plans.content.projects.summaries import ProjectSummary
 from workflows.plans.content.similarity.similar_names import extract_trigrams, trigram_bitmap
 from workflows.plans.content.similarity.similar_pairs import areas_of, classify_by_location, work_description
@@ -74,7 +74,7 @@ class LocatedProject:
     @cached_property
     def identity(self) -> ProjectIdentity:
         """The features that distinguish this project from others."""
-        return identity_of(self.name, self.places, next(iter(self.areas), None), areas_of(self.unit))
+        return project_identity(self.name, self.places, next(iter(self.areas), None), areas_of(self.unit))
 
     @cached_property
     def sites(self) -> list[Place]:

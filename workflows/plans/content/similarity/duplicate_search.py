@@ -1,7 +1,7 @@
 """Searches for likely duplicates in a background job.
 
 A request contains all the compared data, and its hash identifies the result. The job's row stores the request in the
-column `asked` and the result in `found`, both as JSON.
+column `payload` and the result in `found`, both as JSON.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ class DuplicateQuery:
     """A plan's projects and the projects to compare them with, serialised as JSON."""
 
     document_id: int
-    asked: str
+    payload: str
     sha256: str
 
     @classmethod
@@ -63,7 +63,7 @@ class DuplicateQuery:
         return cls(document_id, payload.decode(), hashlib.sha256(payload).hexdigest())
 
 
-def progress_of(session: Session, document_id: int, sha256: str) -> SearchProgress:
+def get_search_progress(session: Session, document_id: int, sha256: str) -> SearchProgress:
     """Return the state of the plan's search that has this hash."""
     query = select(DuplicateSearch.due_at, DuplicateSearch.found.is_not(None).label("is_found"))
     conditions = DuplicateSearch.document_id == document_id, DuplicateSearch.sha256 == sha256
@@ -96,10 +96,10 @@ def request_search(uow: UnitOfWork, query: DuplicateQuery) -> None:
     """
     # The lock serialises concurrent requests.
     uow.session.get(Document, query.document_id, with_for_update=True)
-    if progress_of(uow.session, query.document_id, query.sha256) in {SearchProgress.NEW, SearchProgress.FAILED}:
+    if get_search_progress(uow.session, query.document_id, query.sha256) in {SearchProgress.NEW, SearchProgress.FAILED}:
         search_key = {"document_id": query.document_id, "sha256": query.sha256}
         search = uow.session.scalar(select(DuplicateSearch).filter_by(**search_key)) or DuplicateSearch(**search_key)
-        search.asked = query.asked
+        search.asked = query.payload
         search.attempts = 0
         search.due_at = uow.now
         search.changed_at = uow.now
@@ -113,7 +113,7 @@ class DuplicateSearchRunner(LeasedRunner):
     failure_event = "duplicates_failed"
     offline_event = "duplicates_without_database"
 
-    def seek_due(self, only: int | None = None) -> int:
+    def run_due_searches(self, only: int | None = None) -> int:
         """Run the due searches and return their number. `only` limits them to the plan with that id."""
         return self.run_due() if only is None else self.run_due(DuplicateSearch.document_id == only)
 

@@ -20,7 +20,7 @@ from engine import Cache
 from workflows.plans.content.models import SealedProject
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.project_reader.duplicates import works_of
+from workflows.plans.content.project_reader.duplicates import name_without_places
 
 T = TypeVar("T")
 
@@ -37,14 +37,15 @@ _VILLAGE: Final = re.compile(r"(?<![ก-๙])(?:บ้าน|ตำบล|ต\.)
 _bitmap_cache: Final = Cache[str, tuple[list[str], list[int]]](_MAX_CACHED_FILES)
 
 
-def find_similar_in_plan(content: Content, typed: str, *, but: str = "") -> list[Item[Project]]:
+def find_similar_in_plan(content: Content, typed: str, *, excluded_uid: str = "") -> list[Item[Project]]:
     """Return the plan's projects with the most similar names, except the one with `excluded_uid`."""
     if len(trigrams := extract_trigrams(typed)) < _MIN_TRIGRAMS:
         return []
     projects = content.every(Project)
-    candidates = _find_candidates(trigrams, list(content.of_projects(_project_bitmap).values()))
+    candidates = _find_candidates(trigrams, list(content.map_projects(_project_bitmap).values()))
     return _best_matches(
-        trigrams, ((projects[index].body.name, projects[index]) for index in candidates if projects[index].uid != but)
+        trigrams,
+        ((projects[index].body.name, projects[index]) for index in candidates if projects[index].uid != excluded_uid),
     )
 
 
@@ -128,7 +129,9 @@ def _project_bitmap(_content: Content, project: Item[Project]) -> int:
 
 def extract_trigrams(name: str) -> set[bytes]:
     """Return the character trigrams of the part of a project name that describes the work."""
-    works = works_of(name[:_MAX_NAME_LENGTH]).encode("cp874", "replace")  # This encoding has one byte per character.
+    works = name_without_places(name[:_MAX_NAME_LENGTH]).encode(
+        "cp874", "replace"
+    )  # This encoding has one byte per character.
     return {works[start : start + 3] for start in range(len(works) - 2)}
 
 

@@ -13,23 +13,23 @@ from functools import lru_cache
 from itertools import compress
 from typing import Final, cast
 
-from workflows.imports.readers.values.areas import DISTRICT, Areas
-from workflows.organization.geography import provinces_around
+from workflows.imports.readers.values.areas import DISTRICT, AreaLookup
+from workflows.organization.geography import provinces_overlapping
 from workflows.plans.content.objects.kinds import Activity, Project
-from workflows.plans.content.objects.name_matching import key_of
+from workflows.plans.content.objects.name_matching import matching_key
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Likeness, Part, Place
 from workflows.plans.content.project_reader.duplicates import (
-    STRETCH,
+    NUMBERED_PHASE,
     ProjectIdentity,
     find_duplicates,
-    identity_of,
-    works_of,
+    name_without_places,
+    project_identity,
 )
 
 _MAX_NEIGHBOUR_DISTANCE: Final = 0.01  # degrees, about a kilometre
 _MAX_COMPARED: Final = 30
-_SECTION_DETAILS: Final = re.compile(rf"{STRETCH.pattern}|\d+|(?<=.{{8}})(?<!หมู่)(?<!แม่)(?<!พื้น)บ้าน.+$")
+_SECTION_DETAILS: Final = re.compile(rf"{NUMBERED_PHASE.pattern}|\d+|(?<=.{{8}})(?<!หมู่)(?<!แม่)(?<!พื้น)บ้าน.+$")
 """Matches what distinguishes sections of the same work: a road section, a number or a village name."""
 
 
@@ -37,9 +37,9 @@ _SECTION_DETAILS: Final = re.compile(rf"{STRETCH.pattern}|\d+|(?<=.{{8}})(?<!ห
 class SimilarPair:
     """A project, an earlier project that it resembles, and their likely relation."""
 
-    again: Item[Project]
+    later: Item[Project]
     first: Item[Project]
-    likely: Likeness
+    likely_relation: Likeness
 
 
 def find_similar_pairs(content: Content, project_uids: Collection[str] | None = None) -> Iterator[SimilarPair]:
@@ -48,19 +48,19 @@ def find_similar_pairs(content: Content, project_uids: Collection[str] | None = 
     If `project_uids` is given, the search is limited to the kinds of work that those projects describe.
     """
     projects = content.every(Project)
-    works_by_uid = content.of_projects(_project_work)
-    identities = content.of_projects(_project_identity)
+    works_by_uid = content.map_projects(_project_work)
+    identities = content.map_projects(_project_identity)
     if project_uids is not None:
         selected_works = {works_by_uid[uid] for uid in project_uids}
         projects = list(compress(projects, map(selected_works.__contains__, works_by_uid.values())))
-        locations = {identities[project.uid].where for project in projects}
-        identities = {uid: identity for uid, identity in identities.items() if identity.where in locations}
+        locations = {identities[project.uid].location for project in projects}
+        identities = {uid: identity for uid, identity in identities.items() if identity.location in locations}
     repeated = set()
     for pair in _find_repeated(content, identities):
-        repeated.add(pair.again.uid)
+        repeated.add(pair.later.uid)
         yield pair
-    places = content.of_projects(_first_place)
-    names = content.of_projects(project_name_key)
+    places = content.map_projects(_first_place)
+    names = content.map_projects(project_name_key)
     projects_by_works: dict[str, list[tuple[Item[Project], Place]]] = {}
     first_by_name: dict[str, Item[Project]] = {}
     for project in projects:
@@ -73,7 +73,9 @@ def find_similar_pairs(content: Content, project_uids: Collection[str] | None = 
                 for other, other_place in earlier[-_MAX_COMPARED:]
                 if (likeness := classify_by_location(place, other_place))
             ]
-            closest = min(nearby_pairs, key=lambda candidate: candidate.likely is not Likeness.SERIES, default=None)
+            closest = min(
+                nearby_pairs, key=lambda candidate: candidate.likely_relation is not Likeness.SERIES, default=None
+            )
             first = first_by_name.setdefault(names[project.uid], project)
             is_apart = identities[project.uid].is_at_other_institution(identities[first.uid])
             # An identical name matches at any distance.
@@ -86,12 +88,12 @@ def find_similar_pairs(content: Content, project_uids: Collection[str] | None = 
 
 def work_description(name: str) -> str:
     """Return the work that a project name describes, without road sections, numbers and village names."""
-    return _SECTION_DETAILS.sub("", works_of(name))
+    return _SECTION_DETAILS.sub("", name_without_places(name))
 
 
 def project_name_key(_content: Content, project: Item[Project]) -> str:
-    """Return a project's normalised name. Pass this function to `Content.of_projects`."""
-    return key_of(project.body.name)
+    """Return a project's normalised name. Pass this function to `Content.map_projects`."""
+    return matching_key(project.body.name)
 
 
 def _project_work(_content: Content, project: Item[Project]) -> str:
@@ -115,22 +117,22 @@ def _find_repeated(content: Content, identities: Mapping[str, ProjectIdentity]) 
 def _project_identity(content: Content, project: Item[Project]) -> ProjectIdentity:
     places = project.body.places
     area = next((place.area for place in places), None)
-    bodies = (part.body for part in content.within(project.uid))
+    bodies = (part.body for part in content.subtree(project.uid))
     parties = (party for body in bodies if isinstance(body, Project | Activity) for party in body.parties)
     office = next((party.name for party in parties if party.part is Part.LEADS), "")
-    return identity_of(
+    return project_identity(
         project.body.name, " ".join(place.text for place in places), area, areas_of(content.frame.unit), office
     )
 
 
 @lru_cache(maxsize=4)
-def areas_of(unit: str) -> Areas:
+def areas_of(unit: str) -> AreaLookup:
     """Return the administrative areas of a province, or of all provinces of a cluster."""
-    return Areas(unit, provinces_around(unit))
+    return AreaLookup(unit, provinces_overlapping(unit))
 
 
 def _first_place(content: Content, project: Item[Project]) -> Place:
-    bodies = (part.body for part in content.within(project.uid))
+    bodies = (part.body for part in content.subtree(project.uid))
     return next((place for body in bodies if isinstance(body, Project | Activity) for place in body.places), Place())
 
 

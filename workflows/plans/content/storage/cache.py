@@ -14,9 +14,15 @@ from sqlalchemy.orm import Session
 from engine import Cache, Prepared, PreparedOfSome
 from workflows.plans.content.models import ContentChange, ContentObject
 from workflows.plans.content.objects.kinds import Body
-from workflows.plans.content.objects.rows import STORED, StoredRow, frame_of, in_order, item_of
-from workflows.plans.content.objects.tree import Content, Frame, Item
-from workflows.plans.content.storage.working_copy import WRITES, ChangeAction
+from workflows.plans.content.objects.rows import (
+    STORED_ROWS_QUERY,
+    StoredRow,
+    in_plan_order,
+    item_from_row,
+    load_plan_frame,
+)
+from workflows.plans.content.objects.tree import Content, Item, PlanFrame
+from workflows.plans.content.storage.working_copy import WRITES_CONTENT_KEY, ChangeAction
 from workflows.plans.models import Document
 
 _MAX_CHARACTERS: Final = 6_000_000
@@ -37,7 +43,7 @@ _CHANGES_SINCE_QUERY: Final = Prepared(
     .where(_CHANGES_OF_PLAN, ContentChange.id > bindparam("after"))
     .limit(_MAX_CHANGES)
 )
-_OBJECTS_BY_UID_QUERY: Final = PreparedOfSome(lambda uids: STORED.where(ContentObject.uid.in_(uids)))
+_OBJECTS_BY_UID_QUERY: Final = PreparedOfSome(lambda uids: STORED_ROWS_QUERY.where(ContentObject.uid.in_(uids)))
 
 
 class _CachedRow(NamedTuple):
@@ -57,7 +63,7 @@ class _CachedCopy:
     content: Content
     # The object count, the sum of revisions and the count of unseen objects. They reveal the changes that are not
     # logged: viewing a part and erasing a name.
-    sums: tuple[int, ...]
+    checksums: tuple[int, ...]
     characters: int
 
 
@@ -65,11 +71,11 @@ _copies: WeakKeyDictionary[Engine, Cache[int, _CachedCopy]] = WeakKeyDictionary(
 _lock: Final = threading.Lock()
 
 
-def content_of(session: Session, document: Document) -> Content:
+def get_working_content(session: Session, document: Document) -> Content:
     """Return the current working copy of a plan. The same object is returned until the content changes."""
     session.flush()
     connection = session.connection()
-    frame = frame_of(session, document)
+    frame = load_plan_frame(session, document)
     last_change_id, *sums = _STATE_QUERY.rows(connection, {"plan": document.id})[0].values()
     with _lock:
         if (copies := _copies.get(connection.engine)) is None:
@@ -84,12 +90,12 @@ def content_of(session: Session, document: Document) -> Content:
     )
     if copy is not None and copy.last_change_id < last_change_id:
         copy = _apply_logged_changes(session, document, copy, last_change_id)
-    if copy is None or copy.sums != tuple(sums):
-        stored = map(StoredRow._make, connection.execute(STORED, {"plan": document.id}))
+    if copy is None or copy.checksums != tuple(sums):
+        stored = map(StoredRow._make, connection.execute(STORED_ROWS_QUERY, {"plan": document.id}))
         copy = _build_copy(
             frame, last_change_id, _parse_rows(stored, cached.rows if cached is not None else {}), cached
         )
-    if not session.info.get(WRITES):  # A writing transaction may roll back, so its copy is not cached.
+    if not session.info.get(WRITES_CONTENT_KEY):  # A writing transaction may roll back, so its copy is not cached.
         copies.put(document.id, copy)
     return copy.content
 
@@ -116,7 +122,8 @@ def _apply_logged_changes(
             return None
         old_sums, new_sums = (_calculate_sums(side) for side in zip(*pairs, strict=True))
         sums = tuple(
-            total - old_sum + new_sum for total, old_sum, new_sum in zip(cached.sums, old_sums, new_sums, strict=True)
+            total - old_sum + new_sum
+            for total, old_sum, new_sum in zip(cached.checksums, old_sums, new_sums, strict=True)
         )
         content = cached.content.with_replaced({new.uid: new.item for _old, new in pairs})
         return _CachedCopy(
@@ -143,16 +150,16 @@ def _parse_rows(stored: Iterable[StoredRow], cached_rows: Mapping[str, _CachedRo
     for row in stored:
         fingerprint = hash((row.kind, row.parent, row.body, row.derived_from, row.revision, row.unseen))
         cached = cached_rows.get(row.uid)
-        item = cached.item if cached is not None and cached.fingerprint == fingerprint else item_of(row)
+        item = cached.item if cached is not None and cached.fingerprint == fingerprint else item_from_row(row)
         rows[row.uid] = _CachedRow(row.uid, row.kind, row.parent, row.position, len(row.body), fingerprint, item)
     return rows
 
 
 def _build_copy(
-    frame: Frame, last_change_id: int, rows: dict[str, _CachedRow], previous: _CachedCopy | None
+    frame: PlanFrame, last_change_id: int, rows: dict[str, _CachedRow], previous: _CachedCopy | None
 ) -> _CachedCopy:
-    items = (row.item for row in in_order(rows.values()))
-    content = Content(frame, items, after=previous.content if previous is not None else None)
+    items = (row.item for row in in_plan_order(rows.values()))
+    content = Content(frame, items, previous=previous.content if previous is not None else None)
     return _CachedCopy(
         last_change_id, rows, content, _calculate_sums(rows.values()), sum(row.characters for row in rows.values())
     )

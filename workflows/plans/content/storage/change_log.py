@@ -12,12 +12,12 @@ from sqlalchemy import ColumnElement, exists, false, func, insert, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from engine import SYSTEM
-from workflows.core.personal_data.masking import NO_NAME
+from workflows.core.personal_data.masking import NAME_PLACEHOLDER
 from workflows.organization.models import Person
 from workflows.plans.content.models import ContentChange, ContentObject
 from workflows.plans.content.objects.codec import dumps
 from workflows.plans.content.storage.chapter_log import is_shortened, text_changes
-from workflows.plans.content.storage.working_copy import BY_LIST, ChangeAction
+from workflows.plans.content.storage.working_copy import IMPORT_SUFFIX, ChangeAction
 
 _ERASED: Final = "erased"
 """The action of an entry without an object. In earlier entries, readers replace its `old` with its `new`."""
@@ -50,12 +50,12 @@ class Entry(NamedTuple):
 
 def has_action(action: ChangeAction) -> ColumnElement[bool]:
     """Return an SQL condition for the entries of an action, whether manual or from a list import."""
-    return _Change.act.in_((str(action), f"{action}{BY_LIST}"))
+    return _Change.act.in_((str(action), f"{action}{IMPORT_SUFFIX}"))
 
 
 def parse_action(logged: str) -> ChangeAction:
     """Return the action that a value of the `act` column records."""
-    return ChangeAction(logged.removesuffix(BY_LIST))
+    return ChangeAction(logged.removesuffix(IMPORT_SUFFIX))
 
 
 class Log:
@@ -78,7 +78,7 @@ class Log:
                 id=entry_id,
                 uid=uid,
                 act=parse_action(action),
-                by_list=action.endswith(BY_LIST),
+                by_list=action.endswith(IMPORT_SUFFIX),
                 field=field,
                 old=self._parse_value(entry_id, old),
                 new=self._parse_value(entry_id, new),
@@ -150,7 +150,7 @@ def note_erasure(session: Session, name: str, reference: str, *, now: dt.datetim
     replaced = _plans_containing(session, reference, [document_id for document_id, _edition in logs])
     for document_id, edition in logs:
         entry = {"document_id": document_id, "edition": edition, "uid": "", "revision": 0, "act": _ERASED, "field": ""}
-        replacement = {"old": dumps(name), "new": dumps(reference if document_id in replaced else NO_NAME)}
+        replacement = {"old": dumps(name), "new": dumps(reference if document_id in replaced else NAME_PLACEHOLDER)}
         session.execute(
             insert(_Change).values(**entry, **replacement, actor=SYSTEM.id, capacity=SYSTEM.capacity, at=now)
         )

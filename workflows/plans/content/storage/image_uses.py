@@ -19,12 +19,12 @@ from workflows.plans.content.models import ContentImage
 _HASH: Final = re.compile(r'"sha256":"([0-9a-f]{64})"')  # typed text cannot match, because JSON escapes its quotes
 
 
-def hashes_in(canonical_json: str) -> frozenset[str]:
+def image_hashes_in(canonical_json: str) -> frozenset[str]:
     """Return the hashes of the images in a stored object or a content file."""
     return frozenset(_HASH.findall(canonical_json))
 
 
-def holders_of(session: Session, document_id: int, hashes: Collection[str]) -> defaultdict[str, set[str]]:
+def image_holders(session: Session, document_id: int, hashes: Collection[str]) -> defaultdict[str, set[str]]:
     """Return, by hash, the positions that uploaded an image to a plan and the chapters that have held it."""
     query = select(ContentImage.sha256, ContentImage.holder).filter_by(document_id=document_id)
     holders: defaultdict[str, set[str]] = defaultdict(set)
@@ -41,7 +41,7 @@ def record_uses(
     Raises:
         ImageUnavailable: The plan has no holder of an image from which the writer may take it.
     """
-    holders = holders_of(session, document_id, hashes)
+    holders = image_holders(session, document_id, hashes)
     for sha256 in sorted(hashes):
         if uid not in holders[sha256]:
             if not any(map(may_use, holders[sha256])):

@@ -17,7 +17,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, Cache
 from workflows.core.files.errors import FileGone, ImageRefused
-from workflows.core.files.integrity import Damage, damage_of, is_intact
+from workflows.core.files.integrity import Damage, find_damage, is_intact
 from workflows.core.files.kinds import PHOTOGRAPHS, chosen_kinds
 from workflows.core.files.limits import MEGABYTE
 from workflows.core.files.reencoding import EncodedImage
@@ -25,9 +25,9 @@ from workflows.core.files.store import FileStore
 from workflows.core.richtext.blocks import Image
 from workflows.plans.content.errors import ImageUnavailable, SealBroken
 from workflows.plans.content.models import ContentImage
-from workflows.plans.content.storage.image_uses import hashes_in, holders_of
+from workflows.plans.content.storage.image_uses import image_hashes_in, image_holders
 from workflows.plans.content.storage.sealing import damage_of_sealed, intact_files, sealed_bytes
-from workflows.plans.content.storage.working_copy import writable_share
+from workflows.plans.content.storage.working_copy import get_writable_plan_and_share
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.states import EditionState
 
@@ -48,7 +48,7 @@ def add_image(uow: UnitOfWork, store: FileStore, plan_key: str, encoded: Encoded
         ImageRefused: The plan has reached its upload limit.
         FileRefused: The file store does not accept the image.
     """
-    document, _share = writable_share(uow, plan_key, lock=True)
+    document, _share = get_writable_plan_and_share(uow, plan_key, lock=True)
     key = {"document_id": document.id, "sha256": encoded.sha256, "holder": uow.actor.capacity}
     size_query = select(func.sum(ContentImage.size)).filter_by(document_id=document.id)
     uploaded = uow.session.scalar(size_query.where(ContentImage.sha256 != encoded.sha256)) or 0
@@ -79,7 +79,7 @@ def image_bytes(store: FileStore, sha256: str) -> bytes:
 def sealed_images(session: Session, content_hash: str) -> frozenset[str]:
     """Return the hashes of the images in sealed content; raises SealBroken if that content is damaged."""
     return _sealed_images_cache.get_or_load(
-        content_hash, lambda: hashes_in(sealed_bytes(session, content_hash).decode())
+        content_hash, lambda: image_hashes_in(sealed_bytes(session, content_hash).decode())
     )
 
 
@@ -87,7 +87,7 @@ def is_in_working_copy(
     session: Session, document: Document, sha256: str, actor: Actor, parts: Collection[str] | None
 ) -> bool:
     """Return whether a working copy or its history has an image. An office sees only its `parts` and its uploads."""
-    holders = holders_of(session, document.id, [sha256])[sha256]
+    holders = image_holders(session, document.id, [sha256])[sha256]
     return any(parts is None or holder in parts or holder == actor.capacity for holder in holders)
 
 
@@ -97,17 +97,17 @@ def is_in_editions(session: Session, editions: Iterable[tuple[Edition, PlanFile]
     return any(sha256 in sealed_images(session, file.sha256) for file in files)
 
 
-def damage_with_images(session: Session, store: FileStore | None, content_hash: str) -> Damage | None:
+def find_content_or_image_damage(session: Session, store: FileStore | None, content_hash: str) -> Damage | None:
     """Return what is wrong with sealed content or, given a store, with one of its images."""
     if (damage := damage_of_sealed(session, content_hash)) or store is None:
         return damage
     damaged = (sha256 for sha256 in sorted(sealed_images(session, content_hash)) if not is_intact(store, sha256))
-    return next((damage_of(store, sha256) for sha256 in damaged), None)
+    return next((find_damage(store, sha256) for sha256 in damaged), None)
 
 
-def damaged_among(session: Session, store: FileStore, content_hashes: Collection[str]) -> set[str]:
-    """Return the content hashes that `damage_with_images` would report, using a single query."""
-    images = {sha256: hashes_in(body) for sha256, body in intact_files(session, content_hashes)}
+def filter_damaged_content(session: Session, store: FileStore, content_hashes: Collection[str]) -> set[str]:
+    """Return the content hashes that `find_content_or_image_damage` would report, using a single query."""
+    images = {sha256: image_hashes_in(body) for sha256, body in intact_files(session, content_hashes)}
     intact = {sha256 for sha256, used in images.items() if all(is_intact(store, image) for image in used)}
     return set(content_hashes) - intact
 
@@ -125,8 +125,8 @@ def ensure_images_intact(session: Session, file: PlanFile, content_bytes: bytes)
         SealBroken: An image of a sealed edition is missing or altered.
     """
     for store in filter(None, (find() for find in _store_finders)):
-        for sha256 in sorted(hashes_in(content_bytes.decode())):
+        for sha256 in sorted(image_hashes_in(content_bytes.decode())):
             if not is_intact(store, sha256):
                 if session.get_one(Edition, file.edition_id).state == EditionState.DRAFT:
                     raise ImageUnavailable(sha256=sha256)
-                raise SealBroken(sha256=file.sha256, damage=damage_of(store, sha256))
+                raise SealBroken(sha256=file.sha256, damage=find_damage(store, sha256))

@@ -11,18 +11,18 @@ from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
 from workflows.organization.positions.capacities import holders_of_any
 from workflows.plans.content.models import Offer
-from workflows.plans.editions.lifecycle import drafters_of, find_document
+from workflows.plans.editions.lifecycle import find_document, planner_group_of
 from workflows.plans.models import Document
 
 
-def source_key(cluster: Document, offer: Offer) -> str:
+def source_plan_key(cluster: Document, offer: Offer) -> str:
     """Return the key of the plan from which an offer came."""
     return f"{cluster.plan_key.partition('/')[0]}/{offer.province}"
 
 
 def find_source_plan(session: Session, cluster: Document, offer: Offer) -> Document | None:
     """Return the plan from which an offer came, or None if that plan is in another installation."""
-    return find_document(session, source_key(cluster, offer))
+    return find_document(session, source_plan_key(cluster, offer))
 
 
 def notify_of_offers(
@@ -31,7 +31,7 @@ def notify_of_offers(
     offers: Sequence[Offer],
     *,
     now: dt.datetime,
-    is_bare: bool = False,
+    merged_without_parts: bool = False,
     fate: str = "",
     into_from: str = "",
 ) -> None:
@@ -41,7 +41,7 @@ def notify_of_offers(
     to that and is omitted. `into_from` is the source province of the project into which the offer was merged.
     """
     first = offers[0]
-    position = drafters_of(document)
+    position = planner_group_of(document)
     facts = {
         "business_key": document.plan_key,
         "group": position,
@@ -53,7 +53,7 @@ def notify_of_offers(
         "how": fate or first.state,
         "into": first.into_name,
         "reason": "" if fate else first.reason,
-        "bare": is_bare,
+        "bare": merged_without_parts,
         "into_from": into_from,
     }
     # `turn` counts the offer's answers and withdrawals, so each of them is notified once.

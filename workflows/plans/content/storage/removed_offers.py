@@ -37,7 +37,7 @@ class OfferRemovalTracker:
     def __init__(self) -> None:
         self._rows: list[ContentObject] = []
 
-    def note(self, row: ContentObject) -> None:
+    def record_change(self, row: ContentObject) -> None:
         """Record an object that was added or removed."""
         if row.kind == Kind.PROJECT or (row.kind == Kind.ACTIVITY and row.derived_from):
             self._rows.append(row)

@@ -18,7 +18,7 @@ from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
 from workflows.organization.approvals.notices import approvers
 from workflows.organization.roles import ADMIN
-from workflows.plans.content.storage.images import damage_with_images
+from workflows.plans.content.storage.images import find_content_or_image_damage
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.states import FINAL_STATES, EditionState, FileRole
 
@@ -74,7 +74,11 @@ class SealWatch:
         )
         with self._engine.reading() as read:
             files = read.session.execute(query.order_by(PlanFile.id).limit(_BATCH_SIZE)).all()
-            broken = [file for file in files if damage_with_images(read.session, self._store, file.sha256) is not None]
+            broken = [
+                file
+                for file in files
+                if find_content_or_image_damage(read.session, self._store, file.sha256) is not None
+            ]
         for file in broken:
             log.error("seal_broken", extra={"sha256": file.sha256})
             with self._engine.unit_of_work() as uow:

@@ -20,10 +20,10 @@ from workflows.core.files.integrity import Damage
 from workflows.core.hooks import Hook
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.models import ContentFile, ContentObject
-from workflows.plans.content.objects.rows import as_file, frame_of, stored_rows
-from workflows.plans.content.objects.tree import Frame
+from workflows.plans.content.objects.rows import file_from_rows, load_plan_frame, stored_rows
+from workflows.plans.content.objects.tree import PlanFrame
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.editions.lifecycle import files_changed, files_of, find_documents
+from workflows.plans.editions.lifecycle import files_of, find_documents, update_draft_hash
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.records import EDITIONS, FILES
 from workflows.plans.states import EditionState, FileRole, is_action_key
@@ -33,10 +33,10 @@ MEDIA_TYPE: Final = "application/json"
 LIVE_MARK: Final = '"live":{'
 """Occurs in a stored chapter only as the field of a live block, because texts escape their quotes."""
 
-Resolver = Callable[[Session, Frame, Sequence[ContentObject], dt.datetime | None], Sequence[ContentObject]]
+Resolver = Callable[[Session, PlanFrame, Sequence[ContentObject], dt.datetime | None], Sequence[ContentObject]]
 LIVE_BLOCK_RESOLVER: Final = Hook[Resolver]("live block resolver")
 """Fills the live blocks of a draft. It depends on modules above this one."""
-Checker = Callable[[Session, Frame, Sequence[ContentObject]], object]
+Checker = Callable[[Session, PlanFrame, Sequence[ContentObject]], object]
 ACTION_PLAN_CHECKER: Final = Hook[Checker]("action plan checker")
 """Evaluates an action plan's decision tables for its content file."""
 
@@ -44,7 +44,7 @@ ACTION_PLAN_CHECKER: Final = Hook[Checker]("action plan checker")
 _OF_HASH: Final = ContentFile.sha256 == bindparam("sha256")
 _SEALED_TEXT: Final = Prepared(select(ContentFile.body).where(_OF_HASH))
 _SEALED_BYTES: Final = Prepared(select(cast(ContentFile.body, LargeBinary).label("body")).where(_OF_HASH))
-_FILES_PER_READING: Final = 4  # A page compares a few editions, but an agenda goes through many plans.
+_MAX_FILES_IN_MEMORY: Final = 4  # A page compares a few editions, but an agenda goes through many plans.
 
 
 def has_live_blocks(row: ContentObject) -> bool:
@@ -52,19 +52,21 @@ def has_live_blocks(row: ContentObject) -> bool:
     return row.kind == Kind.SECTION and LIVE_MARK in row.body
 
 
-def draft_file(session: Session, frame: Frame, rows: Sequence[ContentObject], at: dt.datetime | None = None) -> bytes:
+def draft_file(
+    session: Session, frame: PlanFrame, rows: Sequence[ContentObject], at: dt.datetime | None = None
+) -> bytes:
     """Serialise ordered rows as sealing would, with their live blocks filled as of now or of `at`."""
     filled = LIVE_BLOCK_RESOLVER.get()(session, frame, rows, at) if any(map(has_live_blocks, rows)) else rows
     check_results = ACTION_PLAN_CHECKER.get()(session, frame, rows) if is_action_key(frame.plan) else None
-    return as_file(frame, filled, check_results)
+    return file_from_rows(frame, filled, check_results)
 
 
-def file_of(session: Session, edition: Edition) -> PlanFile | None:
+def find_content_file(session: Session, edition: Edition) -> PlanFile | None:
     """Return the content file of an edition, or None if it has none."""
     return next((file for file in files_of(session, edition) if file.role == FileRole.CONTENT), None)
 
 
-def files_of_content(session: Session, editions: Mapping[str, int]) -> dict[str, PlanFile]:
+def content_files_by_plan(session: Session, editions: Mapping[str, int]) -> dict[str, PlanFile]:
     """Return the content file of the given edition of each plan, by plan key, omitting those without one."""
     documents = find_documents(session, sorted(editions))
     plan_ids = [document.id for document in documents.values()]
@@ -78,7 +80,7 @@ def files_of_content(session: Session, editions: Mapping[str, int]) -> dict[str,
     }
 
 
-def contents_of(session: Session, document: Document) -> list[tuple[Edition, PlanFile]]:
+def editions_with_content(session: Session, document: Document) -> list[tuple[Edition, PlanFile]]:
     """Return the editions of a plan that have content, each with its content file, the oldest first."""
     return _with_content(EDITIONS.of(session, document.id), FILES.of(session, document.id))
 
@@ -95,7 +97,7 @@ def update_draft_content_file(
 
     If `content_bytes` is None, the draft's content file is removed.
     """
-    file = file_of(session, draft)
+    file = find_content_file(session, draft)
     if content_bytes is not None:
         file = file or PlanFile(
             document_id=draft.document_id, edition_id=draft.id, role=FileRole.CONTENT, name=NAME, media_type=MEDIA_TYPE
@@ -110,7 +112,7 @@ def update_draft_content_file(
     elif file is not None:
         session.delete(file)
     session.flush()
-    files_changed(session, draft, now=now)
+    update_draft_hash(session, draft, now=now)
 
 
 def seal_content(session: Session, file: PlanFile) -> None:
@@ -130,7 +132,7 @@ def store_sealed(session: Session, content_bytes: bytes) -> str:
     return sha256
 
 
-def bytes_of(session: Session, file: PlanFile) -> bytes:
+def read_content_bytes(session: Session, file: PlanFile) -> bytes:
     """Return the bytes of a content file: the sealed bytes or, for a draft, the current working copy.
 
     Raises:
@@ -158,13 +160,13 @@ def sealed_bytes(session: Session, sha256: str) -> bytes:
 @once_per_reading
 def _checked_files(_session: Session) -> Cache[str, bytes]:
     """Return the files whose hash this transaction has checked. Every other transaction checks them again."""
-    return Cache(_FILES_PER_READING)
+    return Cache(_MAX_FILES_IN_MEMORY)
 
 
 def intact_files(session: Session, hashes: Collection[str]) -> Iterator[tuple[str, str]]:
     """Yield the hash and text of each given sealed file that is intact, loading only a few at a time."""
     query = select(ContentFile.sha256, ContentFile.body).where(ContentFile.sha256.in_(hashes))
-    for sha256, body in session.execute(query, execution_options={"yield_per": _FILES_PER_READING}):
+    for sha256, body in session.execute(query, execution_options={"yield_per": _MAX_FILES_IN_MEMORY}):
         if hashlib.sha256(body.encode()).hexdigest() == sha256:
             yield sha256, body
 
@@ -183,4 +185,4 @@ def _read_sealed(session: Session, sha256: str) -> bytes:
 @last_per_reading
 def _working_file(session: Session, file: PlanFile) -> bytes:
     document = session.get_one(Document, file.document_id)
-    return draft_file(session, frame_of(session, document), stored_rows(session, document))
+    return draft_file(session, load_plan_frame(session, document), stored_rows(session, document))

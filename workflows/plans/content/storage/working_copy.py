@@ -29,33 +29,33 @@ from workflows.plans.content.errors import (
 )
 from workflows.plans.content.models import ContentChange, ContentObject
 from workflows.plans.content.objects.annual_values import BASIS_UID, Request
-from workflows.plans.content.objects.codec import dumps, plain, to_json, validated_body
+from workflows.plans.content.objects.codec import dumps, to_json, to_plain, validated_body
 from workflows.plans.content.objects.kinds import BODIES, Body, Project
-from workflows.plans.content.objects.name_matching import key_of
-from workflows.plans.content.objects.project_names import names_administration
+from workflows.plans.content.objects.name_matching import matching_key
+from workflows.plans.content.objects.project_names import is_administration_name
 from workflows.plans.content.objects.rows import (
     MAX_OBJECTS,
-    STORED,
+    STORED_ROWS_QUERY,
     StoredRow,
-    entry_of,
-    frame_of,
-    in_order,
-    item_of,
-    rows_of,
+    entry_from_row,
+    in_plan_order,
+    item_from_row,
+    load_content_rows,
+    load_plan_frame,
 )
 from workflows.plans.content.objects.tree import Content, Item, by_parent, walk
-from workflows.plans.content.objects.unmatched_names import TARGET_KINDS, has_unmatched_link, matched_exactly
+from workflows.plans.content.objects.unmatched_names import TARGET_KINDS, has_unmatched_link, resolve_exact_links
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.ownership.assigned_parts import assigned_parts, withdraw_parts
 from workflows.plans.content.ownership.budget_cuts import BudgetCuts
 from workflows.plans.content.ownership.office_shares import OfficeShare
 from workflows.plans.content.storage.chapter_log import shorten_blocks
-from workflows.plans.content.storage.image_uses import hashes_in, record_uses
+from workflows.plans.content.storage.image_uses import image_hashes_in, record_uses
 from workflows.plans.content.storage.removed_offers import OfferRemovalTracker
 from workflows.plans.content.storage.sealing import draft_file, update_draft_content_file
-from workflows.plans.editions.lifecycle import committee_of, drafters_of, ensure_plan_in_progress, get_document
+from workflows.plans.editions.lifecycle import committee_of, ensure_plan_in_progress, get_document, planner_group_of
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.handover.file_copies import DRAFT_LISTENER, existing_draft, working_edition
+from workflows.plans.handover.file_copies import DRAFT_LISTENER, existing_draft, get_or_start_draft
 from workflows.plans.handover.ranked_list_sealing import is_in_meeting
 from workflows.plans.models import Document
 
@@ -63,11 +63,11 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 POLICY: Final = Authority(Directory())
-WRITES: Final = "writes_content"
+WRITES_CONTENT_KEY: Final = "writes_content"
 """Marks a session in which a working copy was opened."""
-BY_LIST: Final = " by list"
+IMPORT_SUFFIX: Final = " by list"
 """The suffix of a logged action that came from importing an office's project list."""
-_STRUCTURE: Final = (Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE, Kind.PROGRAMME, Kind.INDICATOR)
+_STRUCTURE_KINDS: Final = (Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE, Kind.PROGRAMME, Kind.INDICATOR)
 _REMOVAL_REASON: Final = "ส่วนนี้ถูกลบออกจากแผน"
 
 
@@ -85,12 +85,12 @@ def new_uid() -> str:
     return str(uuid.uuid4())
 
 
-def uid_of(*facts: object) -> str:
+def derive_uid(*facts: object) -> str:
     """Derive an id from the facts, so that repeating an action creates the object only once."""
     return str(uuid.uuid5(uuid.NAMESPACE_OID, repr(facts)))
 
 
-def writable(uow: UnitOfWork, plan_key: str, *, lock: bool = False, actor: Actor | None = None) -> Document:
+def get_writable_plan(uow: UnitOfWork, plan_key: str, *, lock: bool = False, actor: Actor | None = None) -> Document:
     """Return a plan after checking that `actor`, by default the current actor, may write it.
 
     With `lock`, other writers wait until the transaction ends.
@@ -107,50 +107,50 @@ def writable(uow: UnitOfWork, plan_key: str, *, lock: bool = False, actor: Actor
         uow.session.refresh(document, with_for_update=True)
     # While the plan is before its committee, the committee's secretary may edit it too.
     if not (is_in_meeting(uow.session, document) and secretary in POLICY.positions(uow.session, actor, uow.now)):
-        POLICY.check_position(uow.session, "write_content", actor, uow.now, position=drafters_of(document))
+        POLICY.check_position(uow.session, "write_content", actor, uow.now, position=planner_group_of(document))
     ensure_plan_in_progress(document)
     return document
 
 
-def writable_share(
+def get_writable_plan_and_share(
     uow: UnitOfWork, plan_key: str, *, lock: bool = False, actor: Actor | None = None
 ) -> tuple[Document, OfficeShare | None]:
-    """Return a plan as `writable` does, but also admit an office that has unsubmitted parts.
+    """Return a plan as `get_writable_plan` does, but also admit an office that has unsubmitted parts.
 
     The share describes what that office may change. It is None for the plan's own writers.
     """
     try:
-        return writable(uow, plan_key, lock=lock, actor=actor), None
+        return get_writable_plan(uow, plan_key, lock=lock, actor=actor), None
     except NotAuthorized:
         document = get_document(uow.session, plan_key)
         if lock:
             uow.session.refresh(document, with_for_update=True)
-        assigned = assigned_parts(uow, document, to=POLICY.positions(uow.session, actor or uow.actor, uow.now))
+        assigned = assigned_parts(uow, document, positions=POLICY.positions(uow.session, actor or uow.actor, uow.now))
         if not (open_parts := {uid: part for uid, part in assigned.items() if part.task is not None}):
             if assigned:
                 raise PartHandedIn("Expected a part to write, but all are handed in.", act="write_content") from None
             raise
     ensure_plan_in_progress(document)
-    rows = rows_of(uow.session, document, ContentObject.kind.not_in((Kind.SECTION, Kind.ACTIVITY)))
-    plan = Content(frame_of(uow.session, document), map(item_of, rows))
+    rows = load_content_rows(uow.session, document, ContentObject.kind.not_in((Kind.SECTION, Kind.ACTIVITY)))
+    plan = Content(load_plan_frame(uow.session, document), map(item_from_row, rows))
     return document, OfficeShare.of(uow.session, plan, open_parts, assigned.keys() - open_parts.keys())
 
 
 @contextmanager
-def writing(uow: UnitOfWork, plan_key: str) -> Iterator[WorkingCopy]:
-    """Open the working copy of a plan for writing. This raises the same errors as `writable`.
+def edit_working_copy(uow: UnitOfWork, plan_key: str) -> Iterator[WorkingCopy]:
+    """Open the working copy of a plan for writing. This raises the same errors as `get_writable_plan`.
 
     On exit, the changes are saved to the draft. If the last edition was submitted, that starts a new edition.
     """
-    copy = WorkingCopy(uow, writable(uow, plan_key, lock=True))
+    copy = WorkingCopy(uow, get_writable_plan(uow, plan_key, lock=True))
     yield copy
     copy.save()
 
 
 @contextmanager
-def writing_parts(uow: UnitOfWork, plan_key: str) -> Iterator[WorkingCopy]:
-    """Open the working copy as `writing` does. An office may edit its projects and unsubmitted parts."""
-    document, share = writable_share(uow, plan_key, lock=True)
+def edit_working_copy_or_share(uow: UnitOfWork, plan_key: str) -> Iterator[WorkingCopy]:
+    """Open the working copy as `edit_working_copy` does. An office may edit its projects and unsubmitted parts."""
+    document, share = get_writable_plan_and_share(uow, plan_key, lock=True)
     copy = WorkingCopy(uow, document, share=share)
     yield copy
     copy.save()
@@ -164,12 +164,14 @@ class WorkingCopy:
         self.document = document
         self.share = share
         self._allowed_uids = {*share.parts, *share.projects} if share else None
-        self.frame = frame_of(uow.session, document)
+        self.frame = load_plan_frame(uow.session, document)
         self._uow = uow
-        uow.session.info[WRITES] = True
+        uow.session.info[WRITES_CONTENT_KEY] = True
         uow.session.flush()
-        stored_rows = map(StoredRow._make, uow.session.connection().execute(STORED, {"plan": document.id}).all())
-        self._rows = {row.uid: row for row in in_order(cast("Iterator[ContentObject]", stored_rows))}
+        stored_rows = map(
+            StoredRow._make, uow.session.connection().execute(STORED_ROWS_QUERY, {"plan": document.id}).all()
+        )
+        self._rows = {row.uid: row for row in in_plan_order(cast("Iterator[ContentObject]", stored_rows))}
         self._children = by_parent(self._rows.values())
         self._log: list[dict[str, object]] = []
         # Objects that were just added or renamed, and to which typed links may refer.
@@ -177,21 +179,21 @@ class WorkingCopy:
         self._cuts = BudgetCuts()
         self.offer_removals = OfferRemovalTracker()
         # Callers set this to log their changes as imported rather than as manual edits.
-        self.by_list = False
+        self.is_import = False
         # An annual action plan cannot change the goals and issues that it copied from its development plan.
         self.is_structure_locked = BASIS_UID in self._rows and '"source_plan":' in self._rows[BASIS_UID].body
 
     def content(self) -> Content:
         """Return the whole current content."""
-        return Content(self.frame, map(item_of, in_order(self._rows.values())))
+        return Content(self.frame, map(item_from_row, in_plan_order(self._rows.values())))
 
-    def part(self, uid: str) -> Content:
+    def subtree_content(self, uid: str) -> Content:
         """Return one object with all its descendants."""
-        return Content(self.frame, map(item_of, (self._get_editable_row(uid), *walk(self._children, uid))))
+        return Content(self.frame, map(item_from_row, (self._get_editable_row(uid), *walk(self._children, uid))))
 
     def find(self, uid: str) -> Item[Body] | None:
         """Return an object, or None if the plan has no object with this id."""
-        return item_of(self._get_editable_row(uid)) if uid in self._rows else None
+        return item_from_row(self._get_editable_row(uid)) if uid in self._rows else None
 
     def revision(self, uid: str) -> int:
         """Return an object's revision without reading the object."""
@@ -221,7 +223,7 @@ class WorkingCopy:
             and item.body.request is None
             and self.share is None
             and self.document.is_action_plan
-            and names_administration(item.body.name)
+            and is_administration_name(item.body.name)
         ):
             item = replace(item, body=replace(item.body, request=Request(administration=True)))
         row = ContentObject(
@@ -231,16 +233,16 @@ class WorkingCopy:
             revision=1,
             unseen=item.unseen,
             body=to_json(validated_body(item.body)).decode(),
-            derived_from=dumps(plain(item.derived_from)) if item.derived_from else None,
+            derived_from=dumps(to_plain(item.derived_from)) if item.derived_from else None,
         )
         self._validate_placement(row, item.parent, before)
-        self._record_images(row, hashes_in(row.body))
+        self._record_images(row, image_hashes_in(row.body))
         self._place(row, item.parent, before)
         self._rows[row.uid] = row
         self._uow.session.add(row)
-        self._record_change(row, ChangeAction.ADDED, new=entry_of(row))
+        self._record_change(row, ChangeAction.ADDED, new=entry_from_row(row))
 
-    def change(self, uid: str, body: Body, *, seen: bool = True) -> None:
+    def change(self, uid: str, body: Body, *, reviewed: bool = True) -> None:
         """Replace an object's body, and record whether it now counts as reviewed.
 
         An identical body changes nothing.
@@ -253,13 +255,13 @@ class WorkingCopy:
         body_json = to_json(validated_body(body)).decode()
         if body_json == row.body:
             return
-        self._record_images(row, hashes_in(body_json) - hashes_in(row.body))
+        self._record_images(row, image_hashes_in(body_json) - image_hashes_in(row.body))
         old = orjson.loads(row.body)
         new = orjson.loads(body_json)
         row = self._attach_to_session(row)
         row.body = body_json
         row.revision += 1
-        row.unseen = not seen
+        row.unseen = not reviewed
         for field in sorted(old.keys() | new.keys()):
             if old.get(field) != new.get(field):
                 self._record_change(row, ChangeAction.CHANGED, field=field, old=old.get(field), new=new.get(field))
@@ -280,7 +282,7 @@ class WorkingCopy:
     def descendants_to_remove(self, uid: str) -> list[Item[Body]]:
         """Return the descendants that would be removed with an object. Access is checked as in `remove`."""
         self._ensure_may_detach(self._get_editable_row(uid))
-        return [item_of(row) for row in walk(self._children, uid)]
+        return [item_from_row(row) for row in walk(self._children, uid)]
 
     def remove(self, uid: str) -> None:
         """Remove an object with its descendants. The log keeps their content and the object's position."""
@@ -292,7 +294,7 @@ class WorkingCopy:
         withdraw_parts(self._uow, self.document, {part.uid for part in removed_rows}, reason=_REMOVAL_REASON)
         for removed_row in removed_rows:
             self._record_change(
-                removed_row, ChangeAction.REMOVED, old={**entry_of(removed_row), **place.get(removed_row.uid, {})}
+                removed_row, ChangeAction.REMOVED, old={**entry_from_row(removed_row), **place.get(removed_row.uid, {})}
             )
             self._uow.session.delete(self._rows.pop(removed_row.uid))
 
@@ -310,13 +312,13 @@ class WorkingCopy:
         if not self._log:
             return
         existing = existing_draft(session, self.document)
-        draft = existing or working_edition(session, self.document, actor=actor, now=now)
+        draft = existing or get_or_start_draft(session, self.document, actor=actor, now=now)
         author_columns = {"actor": actor.id, "capacity": actor.capacity, "at": now}
         edition_columns = {"document_id": self.document.id, "edition": draft.number}
         session.connection().execute(
             insert(ContentChange), [{**entry, **edition_columns, **author_columns} for entry in self._log]
         )
-        content_bytes = draft_file(session, self.frame, in_order(self._rows.values())) if self._rows else None
+        content_bytes = draft_file(session, self.frame, in_plan_order(self._rows.values())) if self._rows else None
         update_draft_content_file(session, draft, content_bytes, actor=actor, now=now)
         self._cuts.notify_offices(self._uow, self.document.id, self.frame, self._rows)
         self.offer_removals.notify_provinces(self._uow, self.document, self._rows)
@@ -336,13 +338,13 @@ class WorkingCopy:
         For an office, only the links of its own projects are resolved.
         """
         named = self._newly_named & self._rows.keys()
-        if not (keys := {key_of(orjson.loads(self._rows[uid].body).get("name", "")) for uid in named} - {""}):
+        if not (keys := {matching_key(orjson.loads(self._rows[uid].body).get("name", "")) for uid in named} - {""}):
             return
         rows = (row for row in self._rows.values() if '"typed":"' in row.body)
         editable_rows = (row for row in rows if self._allowed_uids is None or row.uid in self._allowed_uids)
         if waiting := [row.uid for row in editable_rows if has_unmatched_link(orjson.loads(row.body), keys)]:
-            for uid, body in matched_exactly(self.content(), waiting, named):
-                self.change(uid, body, seen=not self._rows[uid].unseen)
+            for uid, body in resolve_exact_links(self.content(), waiting, named):
+                self.change(uid, body, reviewed=not self._rows[uid].unseen)
 
     def _get_editable_row(self, uid: str) -> ContentObject:
         if uid not in self._rows:
@@ -382,7 +384,7 @@ class WorkingCopy:
     def _ensure_unlocked(self, row: ContentObject, action: ChangeAction) -> None:
         """Refuse to remove an action plan's basis or to change the structure copied from the development plan."""
         owner = self._rows.get(row.parent or "") if row.kind == Kind.INDICATOR and row.parent else row
-        is_locked = self.is_structure_locked and owner is not None and owner.kind in _STRUCTURE
+        is_locked = self.is_structure_locked and owner is not None and owner.kind in _STRUCTURE_KINDS
         if is_locked or (row.uid == BASIS_UID and action is ChangeAction.REMOVED):
             raise StructureReadOnly(uid=row.uid)
 
@@ -433,7 +435,7 @@ class WorkingCopy:
         if row.kind in TARGET_KINDS and (action is ChangeAction.ADDED or field == "name"):
             self._newly_named.add(row.uid)
         if action in (ChangeAction.ADDED, ChangeAction.REMOVED):
-            self.offer_removals.note(row)
-        self._cuts.note(row, field, old, new)
-        logged_action = f"{action}{BY_LIST}" if self.by_list else str(action)
+            self.offer_removals.record_change(row)
+        self._cuts.record_change(row, field, old, new)
+        logged_action = f"{action}{IMPORT_SUFFIX}" if self.is_import else str(action)
         self._log.append({"uid": row.uid, "revision": row.revision, "act": logged_action, "field": field, **values})

@@ -15,19 +15,19 @@ from workflows.organization.positions.signature_blocks import signature_block_li
 from workflows.plans.consultation import consultations
 from workflows.plans.documents.rendering.letter_kinds import INVITATION_ATTACHMENTS, FieldValues, LetterKind
 from workflows.plans.documents.rendering.style import Digits, DocumentStyle
-from workflows.plans.editions.required_files import INVITING, SIGNINGS
+from workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGNING_STEP_IDS
 from workflows.plans.editions.task_edition import editions_for_task, last_submitted_edition_at
 from workflows.plans.models import Decision, Document
-from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT
-from workflows.plans.states import NATIONAL, PlanLevel
+from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
+from workflows.plans.states import NATIONAL_BODIES, PlanLevel
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
 BLANK: Final = "." * 20
 """The placeholder for a value that is not known yet or is filled in by hand."""
-PLAIN: Final = DocumentStyle(digits=Digits.ARABIC)
-BODIES: Final[Mapping[str, str]] = {
+ARABIC_DIGITS_STYLE: Final = DocumentStyle(digits=Digits.ARABIC)
+BODY_NAMES: Final[Mapping[str, str]] = {
     DecisionBody.PROVINCE_COMMITTEE: "คณะกรรมการบริหารงานจังหวัดแบบบูรณาการ",
     DecisionBody.CLUSTER_COMMITTEE: "คณะกรรมการบริหารงานกลุ่มจังหวัดแบบบูรณาการ",
     DecisionBody.CENTRAL_TEAM: "ทีมบูรณาการกลาง",
@@ -82,7 +82,11 @@ class LetterContext:
     @property
     def is_signed_online(self) -> bool:
         """Whether the letter's signer completed the task in the system."""
-        return not self.is_draft and self.by is not None and self.task.element_id in {INVITING, *SIGNINGS}
+        return (
+            not self.is_draft
+            and self.by is not None
+            and self.task.element_id in {SIGN_INVITATION_STEP, *SIGNING_STEP_IDS}
+        )
 
     @property
     def takes_seal(self) -> bool:
@@ -103,7 +107,7 @@ class LetterContext:
     @property
     def is_national(self) -> bool:
         """Whether the letter is the resolution slip of a national body."""
-        return self.decision is not None and self.decision.body in NATIONAL
+        return self.decision is not None and self.decision.body in NATIONAL_BODIES
 
 
 FieldsAndRows = tuple[FieldValues, Sequence[FieldValues]]
@@ -122,14 +126,14 @@ def committee_of(document: Document) -> DecisionBody:
     return DecisionBody.PROVINCE_COMMITTEE if document.level == PlanLevel.PROVINCE else DecisionBody.CLUSTER_COMMITTEE
 
 
-def edition_of(read: UnitOfWork, context: LetterContext) -> int | None:
+def letter_edition_number(read: UnitOfWork, context: LetterContext) -> int | None:
     """Return the number of the edition that a letter is about."""
     if context.decision is not None and context.is_national:
         return context.decision.edition_number
     if context.kind in {LetterKind.MINUTES, LetterKind.OPINIONS}:
         return consultations.find_consulted_edition(read.session, context.task.instance_id)
     chosen = number(context.form_values, "edition")
-    if chosen or (context.kind is LetterKind.ANSWERS and context.task.element_id != ANSWERS_POSTPONEMENT):
+    if chosen or (context.kind is LetterKind.ANSWERS and context.task.element_id != ANSWER_POSTPONEMENT_STEP):
         return chosen
     task_edition = editions_for_task(read.session, context.task).get(context.document.plan_key)
     return task_edition or last_submitted_edition_at(read.session, context.document, context.at)
@@ -137,7 +141,7 @@ def edition_of(read: UnitOfWork, context: LetterContext) -> int | None:
 
 def format_date_or_blank(day: dt.date | None) -> str:
     """Return a formatted date, or a blank to fill in by hand."""
-    return PLAIN.day(day) if day else BLANK
+    return ARABIC_DIGITS_STYLE.day(day) if day else BLANK
 
 
 def format_time_or_blank(time_of_day: dt.time | None) -> str:

@@ -13,32 +13,41 @@ from sqlalchemy import select
 
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.form_values import day, lines, number, points_of, rows, text, time_of_day, without_marker
+from workflows.core.form_values import (
+    day,
+    number,
+    rows,
+    split_into_points,
+    split_stored_points,
+    text,
+    time_of_day,
+    without_marker,
+)
 from workflows.core.thai import MONTHS
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.organization.models import Unit
 from workflows.plans.documents.official_letters.context import (
     BLANK,
-    BODIES,
+    BODY_NAMES,
     OUTCOME_LABELS,
     FieldsAndRows,
     LetterContext,
     committee_of,
-    edition_of,
     format_date_or_blank,
     format_meeting_time,
     format_time_or_blank,
+    letter_edition_number,
 )
 from workflows.plans.documents.rendering.letter_kinds import REVIEWING, LetterKind
 from workflows.plans.editions.generated_minutes import generated_minutes
 from workflows.plans.editions.lifecycle import find_edition
-from workflows.plans.editions.printed_documents import find_substituted_roles, roles_among
-from workflows.plans.editions.submission_package import package_of, package_role_names
+from workflows.plans.editions.printed_documents import find_substituted_roles, fulfilled_roles
+from workflows.plans.editions.submission_package import build_submission_package, package_role_names
 from workflows.plans.models import Consultation, Decision, Observation, Sending
 from workflows.plans.models.decision import IS_CURRENT_DECISION
 from workflows.plans.rules.meeting_numbers import meeting_number
-from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT
-from workflows.plans.states import NATIONAL, DecisionSubject, FileRole, PlanLevel
+from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
+from workflows.plans.states import NATIONAL_BODIES, DecisionSubject, FileRole, PlanLevel
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -66,25 +75,23 @@ def resolution_facts(read: UnitOfWork, context: LetterContext) -> FieldsAndRows:
         "สังกัด": "" if context.is_national else read.session.get_one(Unit, context.document.unit).name_th,
         "มติ": BLANK,
         "เหตุผล": text(context.form_values, "comment"),
-        "ข้อสังเกต": tuple(lines(context.form_values.get("observations"))),
+        "ข้อสังเกต": tuple(split_into_points(context.form_values.get("observations"))),
     }
     if decision is not None:
         fields |= {
             **_decision_fields(decision),
-            "ข้อสังเกต": tuple(points_of(decision.remarks)),
+            "ข้อสังเกต": tuple(split_stored_points(decision.remarks)),
             "เหตุที่แก้ไข": decision.correction,
         }
         fields |= {
-            "คณะกรรมการ": BODIES[decision.body],
+            "คณะกรรมการ": BODY_NAMES[decision.body],
             "กำหนดแก้ไข": format_date_or_blank(decision.fix_by) if decision.fix_by else "",
         }
         if decision.body == DecisionBody.CENTRAL_TEAM:  # The central team screens plans without a meeting.
             fields |= {"ครั้งที่": "", "วันประชุม": ""}
     if context.task.element_id == REVIEWING:
         return {**fields, "เรื่อง": f"การพิจารณาทบทวน{context.document.title}"}, ()
-    agenda_item = (
-        f"{'' if context.is_national else 'ร่าง'}{context.document.title} ฉบับที่ {edition_of(read, context) or BLANK}"
-    )
+    agenda_item = f"{'' if context.is_national else 'ร่าง'}{context.document.title} ฉบับที่ {letter_edition_number(read, context) or BLANK}"
     return {
         **fields,
         "เรื่อง": agenda_item,
@@ -117,7 +124,7 @@ def _previous_meeting_fields(read: UnitOfWork, context: LetterContext) -> dict[s
     if last_decision.outcome == DecisionOutcome.RETURN:
         fields |= {
             "การประชุมที่ส่งกลับ": _describe_meeting(last_decision),
-            "จำนวนข้อสังเกต": str(len(points_of(last_decision.remarks)) or ""),
+            "จำนวนข้อสังเกต": str(len(split_stored_points(last_decision.remarks)) or ""),
         }
     return fields
 
@@ -127,14 +134,14 @@ def submission_facts(read: UnitOfWork, context: LetterContext) -> FieldsAndRows:
     session = read.session
     document = context.document
     fields, _rows = follow_up_facts(read, context)
-    edition_number = edition_of(read, context)
+    edition_number = letter_edition_number(read, context)
     edition = find_edition(session, document, edition_number) if edition_number else None
     files = (
-        [file for file in package_of(session, document, edition).files if file.uploaded_at <= context.at]
+        [file for file in build_submission_package(session, document, edition).files if file.uploaded_at <= context.at]
         if edition
         else []
     )
-    present_roles = {FileRole.PLAN, *roles_among(files, find_substituted_roles(session, files))}
+    present_roles = {FileRole.PLAN, *fulfilled_roles(files, find_substituted_roles(session, files))}
     if generated_minutes(session, document.id).are_final(document.id, edition_number):
         present_roles.add(FileRole.MINUTES)
     waived = _waived_file_roles(read, context)
@@ -198,7 +205,7 @@ def _describe_meeting(decision: Decision) -> str:
 
 
 def _cite_resolution(decision: Decision) -> str:
-    return f"มติ{BODIES.get(decision.body, '')} {_describe_meeting(decision)}"
+    return f"มติ{BODY_NAMES.get(decision.body, '')} {_describe_meeting(decision)}"
 
 
 def _last_consultation_date(read: UnitOfWork, context: LetterContext) -> str:
@@ -221,18 +228,18 @@ def remark_answer_facts(read: UnitOfWork, context: LetterContext) -> FieldsAndRo
     }
     remark_query = select(Observation).where(Observation.id.in_(answers), Observation.unit == context.document.unit)
     remarks = read.session.scalars(remark_query.order_by(Observation.id)).all()
-    is_postponed = context.task.element_id == ANSWERS_POSTPONEMENT
-    is_for_national_body = is_postponed or any(remark.body in NATIONAL for remark in remarks)
+    is_postponed = context.task.element_id == ANSWER_POSTPONEMENT_STEP
+    is_for_national_body = is_postponed or any(remark.body in NATIONAL_BODIES for remark in remarks)
     decision_query = (
         select(Decision).where(Decision.id.in_({remark.decision_id for remark in remarks})).order_by(Decision.id)
     )
     return {
         "มติที่อ้างถึง": tuple(dict.fromkeys(map(_cite_resolution, read.session.scalars(decision_query)))),
-        "ผู้รับ": _NATIONAL_RECIPIENT if is_for_national_body else f"ประธาน{BODIES[committee_of(context.document)]}",
+        "ผู้รับ": _NATIONAL_RECIPIENT if is_for_national_body else f"ประธาน{BODY_NAMES[committee_of(context.document)]}",
         "เหตุผล": text(context.form_values, "comment") if is_postponed else "",
     }, [
         {
-            "ชื่อ": BODIES.get(remark.body, "การรับฟังความคิดเห็น"),
+            "ชื่อ": BODY_NAMES.get(remark.body, "การรับฟังความคิดเห็น"),
             "ความเห็น": without_marker(remark.text),
             "ผล": OUTCOME_LABELS.get(text(answers[remark.id], "how"), ""),
             "คำชี้แจง": text(answers[remark.id], "proof"),

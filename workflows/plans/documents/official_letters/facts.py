@@ -15,7 +15,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of
-from workflows.core.form_values import day, lines, text
+from workflows.core.form_values import day, split_into_points, text
 from workflows.core.thai import canonical
 from workflows.organization.bodies import DecisionBody
 from workflows.organization.models import Unit
@@ -24,20 +24,20 @@ from workflows.organization.positions.capacities import holders_of
 from workflows.organization.positions.titles import position_title, position_titles
 from workflows.plans.consultation.organization_parties import KnownParties
 from workflows.plans.content.annual.ranked_list import ranked_list
-from workflows.plans.content.objects.rows import from_file
-from workflows.plans.content.projects.budget_totals import totals_of
-from workflows.plans.content.storage.sealing import file_of, sealed_bytes
+from workflows.plans.content.objects.rows import content_from_file
+from workflows.plans.content.projects.budget_totals import load_file_totals
+from workflows.plans.content.storage.sealing import find_content_file, sealed_bytes
 from workflows.plans.data_requests.selection import VARIABLE, requested_names
 from workflows.plans.documents.models import Letterhead
 from workflows.plans.documents.official_letters.context import (
+    ARABIC_DIGITS_STYLE,
     BLANK,
-    BODIES,
-    PLAIN,
+    BODY_NAMES,
     FieldsAndRows,
     LetterContext,
     committee_of,
-    edition_of,
     format_date_or_blank,
+    letter_edition_number,
     signature_lines,
 )
 from workflows.plans.documents.official_letters.decision_facts import (
@@ -56,9 +56,9 @@ from workflows.plans.documents.print_orders import CODE_LENGTH
 from workflows.plans.documents.rendering.letter_kinds import FieldValues, LetterKind
 from workflows.plans.documents.rendering.letter_layout import LetterFacts
 from workflows.plans.editions.lifecycle import find_edition
-from workflows.plans.editions.required_files import INVITING, SIGNINGS
+from workflows.plans.editions.required_files import SIGN_INVITATION_STEP, SIGNING_STEP_IDS
 from workflows.plans.models import Cycle, Document, Edition, PlanStep
-from workflows.plans.schedule.cycles import due_row
+from workflows.plans.schedule.cycles import find_cycle_due
 from workflows.plans.states import EditionState, PlanLevel
 
 if TYPE_CHECKING:
@@ -71,7 +71,7 @@ _MINISTRY: Final = "กระทรวงมหาดไทย"  # The Ministry 
 _CIRCULARS: Final = frozenset({LetterKind.DATA_REQUEST, LetterKind.INVITATION, LetterKind.INVITED})
 
 
-def facts_of(read: UnitOfWork, context: LetterContext, letterhead: Letterhead, site: str) -> LetterFacts:
+def collect_letter_facts(read: UnitOfWork, context: LetterContext, letterhead: Letterhead, site: str) -> LetterFacts:
     """Return all the facts that a letter's layout may use.
 
     The number keeps the prefix that was valid on the letter's date, whichever saved letterhead is passed.
@@ -83,7 +83,7 @@ def facts_of(read: UnitOfWork, context: LetterContext, letterhead: Letterhead, s
     dated = typed_day or day_of(context.at)
     is_open = context.is_draft and context.task.ended_at is None
     writer = signature_lines(read, context.by, context.at)
-    is_signed_in_task = context.by is not None and context.task.element_id in {INVITING, *SIGNINGS}
+    is_signed_in_task = context.by is not None and context.task.element_id in {SIGN_INVITATION_STEP, *SIGNING_STEP_IDS}
     head_role = DecisionBody.GOVERNOR if document.level == PlanLevel.PROVINCE else DecisionBody.CLUSTER_HEAD
     head_position = f"{head_role}@{document.unit}"
     signer = writer if is_signed_in_task else signatory(read, head_position, letterhead, context.at)
@@ -97,7 +97,7 @@ def facts_of(read: UnitOfWork, context: LetterContext, letterhead: Letterhead, s
         "เจ้าของแผน": session.get_one(Unit, document.unit).name_th,
         "แผน": document.title,
         "ปีงบประมาณ": str(cycle.fiscal_year),
-        "คณะกรรมการ": BODIES[committee_of(document)],
+        "คณะกรรมการ": BODY_NAMES[committee_of(document)],
         "เลขที่": format_letter_number(
             text(context.form_values, "document_number"), prefix, is_circular=context.kind in _CIRCULARS
         ),
@@ -169,27 +169,29 @@ def signatory(read: UnitOfWork, position: str, letterhead: Letterhead, at: dt.da
 
 def code_on_letters(session: Session, edition: Edition) -> str:
     """Return the verification code that letters print: that of the edition's forms, or else of the edition itself."""
-    file = file_of(session, edition)
-    totals = totals_of(session, file.id, file.sha256) if file is not None else None
+    file = find_content_file(session, edition)
+    totals = load_file_totals(session, file.id, file.sha256) if file is not None else None
     return (file.sha256 if file is not None and totals is not None and totals.projects else edition.hash)[:CODE_LENGTH]
 
 
 def _edition_fields(read: UnitOfWork, context: LetterContext) -> FieldValues:
     """Return the edition's number and, once it is submitted, its verification code and project totals."""
-    edition_number = edition_of(read, context)
+    edition_number = letter_edition_number(read, context)
     edition = find_edition(read.session, context.document, edition_number) if edition_number else None
     if edition is None or edition.state == EditionState.DRAFT:
         return {"ฉบับที่": str(edition_number or BLANK)}
     fields = {"ฉบับที่": str(edition_number), "รหัสตรวจสอบ": code_on_letters(read.session, edition)}
-    file = file_of(read.session, edition)
-    if file is None or (totals := totals_of(read.session, file.id, file.sha256)) is None or not totals.projects:
+    file = find_content_file(read.session, edition)
+    if file is None or (totals := load_file_totals(read.session, file.id, file.sha256)) is None or not totals.projects:
         return fields
     if context.document.is_action_plan:  # requests to ministries and other funders' shares are not part of the request
-        ranked = ranked_list(from_file(sealed_bytes(read.session, file.sha256)))
-        requested = f"{PLAIN.number(PLAIN.amount(ranked.total))} บาท"
+        ranked = ranked_list(content_from_file(sealed_bytes(read.session, file.sha256)))
+        requested = f"{ARABIC_DIGITS_STYLE.number(ARABIC_DIGITS_STYLE.amount(ranked.total))} บาท"
         return {**fields, "จำนวนโครงการ": f"{len(ranked.rows):,}", "งบรวม": requested}
-    unreadable_note = f" (ไม่รวมจำนวนเงินที่ตัวเลข หน่วยนับ หรือปีไม่ชัดเจน {totals.unread} รายการ)" if totals.unread else ""
-    money = f"{PLAIN.number(PLAIN.amount(totals.satang))} บาท{unreadable_note}"
+    unreadable_note = (
+        f" (ไม่รวมจำนวนเงินที่ตัวเลข หน่วยนับ หรือปีไม่ชัดเจน {totals.unreadable_count} รายการ)" if totals.unreadable_count else ""
+    )
+    money = f"{ARABIC_DIGITS_STYLE.number(ARABIC_DIGITS_STYLE.amount(totals.satang))} บาท{unreadable_note}"
     return {**fields, "จำนวนโครงการ": f"{totals.projects:,}", "งบรวม": money}
 
 
@@ -220,12 +222,12 @@ def _data_request_facts(read: UnitOfWork, context: LetterContext) -> FieldsAndRo
             if context.is_draft
             else set()
         )
-        row = due_row(session, session.get_one(Cycle, context.document.cycle_id), "data_returns", unit)
+        row = find_cycle_due(session, session.get_one(Cycle, context.document.cycle_id), "data_returns", unit)
         due = day_of(row.due) if row is not None else None
     return {
         "วันครบกำหนด": format_date_or_blank(due),
         "ข้อมูลที่ขอ": (
-            *lines(context.form_values.get("questions")),
+            *split_into_points(context.form_values.get("questions")),
             *requested_names(session, unit, context.form_values.get(VARIABLE)),
         ),
         "หน่วยงานที่ขอข้อมูล": tuple(sorted(names, key=name_order)),

@@ -11,7 +11,7 @@ from sqlalchemy import case, select
 from sqlalchemy.orm import Session
 
 from workflows.core.database.read_cache import once_per_reading, shared_row
-from workflows.core.files.image_size import size_of
+from workflows.core.files.image_size import read_image_size
 from workflows.organization.models import Unit
 from workflows.organization.positions.titles import position_title
 from workflows.organization.structure.installation_scope import planner_of
@@ -22,7 +22,7 @@ from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.documents.rendering.letter_layout import build_letter, sample_facts
 from workflows.plans.documents.rendering.pdf import as_pdf_letter
 from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.editions.lifecycle import planner_group_of
 from workflows.plans.models import Document
 from workflows.plans.states import PlanLevel
 
@@ -67,7 +67,7 @@ def check_emblem(picture: bytes, day: dt.date) -> None:
     Raises:
         EmblemRefused: The picture is not a printable PNG or JPEG, or is too large.
     """
-    pixels = size_of(picture)
+    pixels = read_image_size(picture)
     if len(picture) > MAX_EMBLEM_BYTES or pixels is None or any(side not in _ALLOWED_PIXELS for side in pixels):
         raise EmblemRefused
     facts = replace(sample_facts(LetterKind.ANNOUNCEMENT, day), emblem=picture)
@@ -92,7 +92,7 @@ def change_letterhead(
     Raises:
         NotAuthorized: The actor is not a writer of the unit's plans.
     """
-    POLICY.check_position(uow.session, "change_letterhead", uow.actor, uow.now, position=drafters_of(document))
+    POLICY.check_position(uow.session, "change_letterhead", uow.actor, uow.now, position=planner_group_of(document))
     before = locked_letterhead(uow, document)
     values = {"book_digits": before.book_digits, **settings, "emblem": before.emblem if emblem is None else emblem}
     if any(getattr(before, name) != value for name, value in values.items()):

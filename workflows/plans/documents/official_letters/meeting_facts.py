@@ -14,7 +14,7 @@ from sqlalchemy import func, select
 
 from workflows.core.calendar import moment_of
 from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.form_values import day, number, rows, text, time_of_day, unless_dash
+from workflows.core.form_values import blank_if_dash, day, number, rows, text, time_of_day
 from workflows.core.personal_data.masking import STAFF
 from workflows.plans.consultation import consultations
 from workflows.plans.documents.form_versions import styles_for
@@ -28,7 +28,7 @@ from workflows.plans.documents.official_letters.context import (
     format_time_or_blank,
 )
 from workflows.plans.documents.rendering.letter_kinds import FieldValues
-from workflows.plans.editions.required_files import MEETING
+from workflows.plans.editions.required_files import PLAN_MEETING_STEP
 from workflows.plans.models import IS_ADMITTED, IS_COUNTED, Consultation, Opinion, OpinionGroup
 from workflows.plans.queries.consultation_opinions import FROM_TASKS
 from workflows.plans.queries.letters import read_invitation_details
@@ -53,10 +53,10 @@ _CHANNELS: Final = {"online": "โดยประชุมผ่านสื่�
 def invitation_facts(read: UnitOfWork, context: LetterContext) -> FieldsAndRows:
     """Return the fields for a meeting's time and place, and a row for each invitee."""
     planned = context.form_values
-    if context.task.element_id != MEETING.element_id:
+    if context.task.element_id != PLAN_MEETING_STEP.element_id:
         planned = read_invitation_details(
             read, context.task.instance_id, until=context.task.id if context.task.completed_by else None
-        ).planned
+        ).meeting_answers
     invited: dict[str, str] = {}
     for row in rows(planned.get("invitations")):
         invited.setdefault(text(row, "name"), text(row, "sector"))
@@ -108,7 +108,7 @@ def minutes_facts(read: UnitOfWork, context: LetterContext) -> FieldsAndRows:
     ]
     written = (
         opinion
-        for opinion in consultations.opinions_of(read.session, consultation)
+        for opinion in consultations.list_task_opinions(read.session, consultation)
         if opinion.channel == consultations.BEFORE
     )
     spoken = (
@@ -162,7 +162,7 @@ def _attendee(name: str, row: Mapping[str, object]) -> str:
 
 def _speaker_name(speaker: str, sector: str) -> str:
     """Return the speaker's name, or the name of the sector if no speaker is named."""
-    return unless_dash(speaker) or _SECTORS.get(sector, "")
+    return blank_if_dash(speaker) or _SECTORS.get(sector, "")
 
 
 def _format_opinion(speaker: str, topic: str, opinion_text: str) -> str:
@@ -189,7 +189,7 @@ def opinion_answer_facts(read: UnitOfWork, context: LetterContext) -> FieldsAndR
 
     return meeting_fields, STAFF.mask_all(
         [
-            *map(opinion_row, consultations.opinions_of(read.session, consultation)),
+            *map(opinion_row, consultations.list_task_opinions(read.session, consultation)),
             *_other_opinions_by_topic(read, consultation),
         ]
     )

@@ -10,9 +10,9 @@ from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.content.storage.working_copy import POLICY
 from workflows.plans.documents.errors import LetterNumberChanged, LetterNumberRefused
 from workflows.plans.documents.official_letters.context import LetterContext
-from workflows.plans.documents.official_letters.printing import letters_in
+from workflows.plans.documents.official_letters.printing import list_plan_letters
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
-from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.editions.lifecycle import planner_group_of
 from workflows.plans.models import Consultation, Document, PlanStep
 from workflows.plans.rules.registry_numbers import LETTER_NUMBERED
 from workflows.plans.states import StepState
@@ -28,12 +28,12 @@ def number_letter(uow: UnitOfWork, letter: LetterContext, number: str, *, previo
     """
     session = uow.session
     task = letter.task
-    POLICY.check_position(session, "number_letter", uow.actor, uow.now, position=drafters_of(letter.document))
+    POLICY.check_position(session, "number_letter", uow.actor, uow.now, position=planner_group_of(letter.document))
     if not any(character.isdigit() for character in number) or not number.isprintable():
         raise LetterNumberRefused(field="number")
     uow.instances.hold(task.instance_id)
     document = session.get_one(Document, letter.document.id, with_for_update=True)
-    current = next((other for other in letters_in(uow, document, letter.kind) if other.task.id == task.id), None)
+    current = next((other for other in list_plan_letters(uow, document, letter.kind) if other.task.id == task.id), None)
     if current is None or not current.takes_number or current.number not in {previous, number}:
         raise LetterNumberChanged(field="number")
     if current.number == number:

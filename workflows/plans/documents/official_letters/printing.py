@@ -24,11 +24,11 @@ from workflows.core.form_values import mapping, rows, text
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.access.edition_access import Reader
 from workflows.plans.content.errors import SealBroken
-from workflows.plans.documents.form_versions import style_of, styles_for
+from workflows.plans.documents.form_versions import load_style, styles_for
 from workflows.plans.documents.forms import render_letter
 from workflows.plans.documents.models import Letterhead, StoredLetter, Template
-from workflows.plans.documents.official_letters.context import LetterContext, edition_of
-from workflows.plans.documents.official_letters.facts import facts_of
+from workflows.plans.documents.official_letters.context import LetterContext, letter_edition_number
+from workflows.plans.documents.official_letters.facts import collect_letter_facts
 from workflows.plans.documents.official_letters.letterheads import default_letterhead, letterhead_of
 from workflows.plans.documents.print_data import render_with_fallback
 from workflows.plans.documents.rendering.letter_kinds import (
@@ -38,24 +38,24 @@ from workflows.plans.documents.rendering.letter_kinds import (
     Audience,
     FieldValues,
     LetterKind,
-    kinds_at,
+    letter_kinds_at_step,
 )
 from workflows.plans.documents.rendering.letter_layout import LetterBlock, LetterFacts, build_letter
 from workflows.plans.documents.rendering.style import Digits, DocumentStyle
-from workflows.plans.documents.signatures import statement_of
+from workflows.plans.documents.signatures import build_seal_statement
 from workflows.plans.editions.lifecycle import find_edition
-from workflows.plans.editions.required_files import INVITING, MEETING, SIGNING
+from workflows.plans.editions.required_files import PLAN_MEETING_STEP, SIGN_INVITATION_STEP, SIGN_SUBMISSION_STEP
 from workflows.plans.models import Decision, Document, PaperRecordKind, PlanStep
 from workflows.plans.models.decision import IS_CURRENT_DECISION
 from workflows.plans.review.remark_answers import remarks_to_answer
 from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER
 from workflows.plans.rules.registry_numbers import NUMBERED_IN, numbered_completions
-from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT
+from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
 from workflows.plans.seals.sealing import Sealer
 from workflows.plans.seals.statement import SealStatement
 from workflows.plans.signing.document_evidence import LETTER_STORED, PRINTED
-from workflows.plans.states import NATIONAL, StepState
-from workflows.plans.tracking.waiting_for import REVIEW
+from workflows.plans.states import NATIONAL_BODIES, StepState
+from workflows.plans.tracking.waiting_for import NATIONAL_REVIEW_PROCESS
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -76,7 +76,7 @@ class LetterOrder:
 
     facts: LetterFacts
     styles: Sequence[DocumentStyle]
-    letterhead: int
+    letterhead_id: int
     statement: SealStatement | None = None  # only if it was signed online
 
     def print(self, *suffixes: str, sealer: Sealer | None = None) -> tuple[dict[str, bytes], DocumentStyle]:
@@ -97,7 +97,7 @@ class LetterOrder:
         return render_with_fallback(self.styles, lambda style: {suffix: render(suffix, style) for suffix in suffixes})
 
 
-def letters_in(read: UnitOfWork, document: Document, kind: LetterKind | None = None) -> list[LetterContext]:
+def list_plan_letters(read: UnitOfWork, document: Document, kind: LetterKind | None = None) -> list[LetterContext]:
     """Return the letters of a plan, optionally of one kind, the oldest first. Open tasks give drafts."""
     steps = STEPS if kind is None else LETTER_DEFINITIONS[kind].steps
     query = select(PlanStep.task_id).where(
@@ -122,15 +122,15 @@ def letters_in(read: UnitOfWork, document: Document, kind: LetterKind | None = N
     return letters
 
 
-def slips_of(read: UnitOfWork, task: Task) -> list[LetterContext]:
+def resolution_slips_of_task(read: UnitOfWork, task: Task) -> list[LetterContext]:
     """Return the resolution slips of a completed national review task, one for each plan."""
-    is_finished = task.process_id == REVIEW and task.state is TaskState.COMPLETED
+    is_finished = task.process_id == NATIONAL_REVIEW_PROCESS and task.state is TaskState.COMPLETED
     return _find_resolution_slips(read, Decision.task_id == task.id) if is_finished else []
 
 
 def _find_resolution_slips(read: UnitOfWork, condition: ColumnElement[bool]) -> list[LetterContext]:
     resolved = (
-        Decision.body.in_(NATIONAL),
+        Decision.body.in_(NATIONAL_BODIES),
         Decision.outcome.not_in(_NO_RESOLUTIONS),
         Decision.paper_id.is_(None),
         IS_CURRENT_DECISION,
@@ -165,7 +165,7 @@ def letters_of_task(
 
     `completions` caches the audit entries of completed tasks by process instance.
     """
-    kinds = kinds_at(task.process_id, task.element_id)
+    kinds = letter_kinds_at_step(task.process_id, task.element_id)
     if task.ended_at is None:
         if kinds != [LetterKind.ANSWERS] or _needs_answer_letter(read.session, document, task):
             yield from (
@@ -173,7 +173,7 @@ def letters_of_task(
                 for kind in kinds
             )
         return
-    if not kinds or task.state is not TaskState.COMPLETED or task.element_id == MEETING.element_id:
+    if not kinds or task.state is not TaskState.COMPLETED or task.element_id == PLAN_MEETING_STEP.element_id:
         return
     completions = {} if completions is None else completions
     if task.instance_id not in completions:
@@ -217,16 +217,16 @@ def letters_of_task(
 
 
 def _needs_answer_letter(session: Session, document: Document, task: Task) -> bool:
-    return task.element_id == ANSWERS_POSTPONEMENT or bool(remarks_to_answer(session, document.plan_key))
+    return task.element_id == ANSWER_POSTPONEMENT_STEP or bool(remarks_to_answer(session, document.plan_key))
 
 
 def _produces_letter(task: Task, kind: LetterKind, details: Mapping[str, object]) -> bool:
     """Return whether a completed task has a letter. A returned plan or an empty answer has none."""
     form_values = mapping(details.get("variables"))
-    if task.element_id in {INVITING, SIGNING}:
+    if task.element_id in {SIGN_INVITATION_STEP, SIGN_SUBMISSION_STEP}:
         return DecisionOutcome.RETURN not in {details.get("outcome"), form_values.get("outcome")}
     is_answered = any(text(row, "how") for row in rows(form_values.get("remark_answers")))
-    return kind is not LetterKind.ANSWERS or is_answered or task.element_id == ANSWERS_POSTPONEMENT
+    return kind is not LetterKind.ANSWERS or is_answered or task.element_id == ANSWER_POSTPONEMENT_STEP
 
 
 def may_read_letter(reader: Reader, context: LetterContext) -> bool:
@@ -239,20 +239,24 @@ def may_read_letter(reader: Reader, context: LetterContext) -> bool:
     if reader is Reader.WATCHER or audience is Audience.ALL:
         return True
     is_for_reviewers = (
-        audience is Audience.ABOVE or context.is_national or context.task.element_id == ANSWERS_POSTPONEMENT
+        audience is Audience.ABOVE or context.is_national or context.task.element_id == ANSWER_POSTPONEMENT_STEP
     )
     return reader is Reader.REVIEWER and (is_for_reviewers or (submitted_at is not None and context.at <= submitted_at))
 
 
-def build_letter_order(read: UnitOfWork, context: LetterContext, *, anew: bool = False, site: str = "") -> LetterOrder:
+def build_letter_order(
+    read: UnitOfWork, context: LetterContext, *, use_current_style: bool = False, site: str = ""
+) -> LetterOrder:
     """Return the data for rendering a letter, with the version and letterhead of the letter's date.
 
-    With `anew`, the current version and letterhead are used instead.
+    With `use_current_style`, the current version and letterhead are used instead.
     """
-    at = read.now if anew else context.at
+    at = read.now if use_current_style else context.at
     letterhead = letterhead_of(read.session, context.document, at)
     styles = styles_for(read.session, context.document, at=at)
-    return LetterOrder(facts_of(read, context, letterhead, site), styles, letterhead.id, _statement(read, context))
+    return LetterOrder(
+        collect_letter_facts(read, context, letterhead, site), styles, letterhead.id, _statement(read, context)
+    )
 
 
 def resealing_order(read: UnitOfWork, letter: LetterContext, *, site: str) -> LetterOrder:
@@ -262,24 +266,26 @@ def resealing_order(read: UnitOfWork, letter: LetterContext, *, site: str) -> Le
         return build_letter_order(read, letter, site=site)
     letterhead = session.get(Letterhead, stored.letterhead) or default_letterhead(session, letter.document.unit)
     style = (
-        style_of(session, session.get_one(Template, int(stored.version)))
+        load_style(session, session.get_one(Template, int(stored.version)))
         if stored.version.isdigit()
         else DocumentStyle()
     )
-    return LetterOrder(facts_of(read, letter, letterhead, site), [style], letterhead.id, _statement(read, letter))
+    return LetterOrder(
+        collect_letter_facts(read, letter, letterhead, site), [style], letterhead.id, _statement(read, letter)
+    )
 
 
 def _statement(read: UnitOfWork, letter: LetterContext) -> SealStatement | None:
     """Return the statement for the office seal, or None if the letter gets no seal."""
     if letter.by is None or not letter.takes_seal:
         return None
-    number = edition_of(read, letter)
+    number = letter_edition_number(read, letter)
     edition = find_edition(read.session, letter.document, number) if number else None
-    statement = statement_of(read.session, letter.document, edition, letter.by, letter.at)
+    statement = build_seal_statement(read.session, letter.document, edition, letter.by, letter.at)
     return replace(statement, title=f"{LETTER_DEFINITIONS[letter.kind].name} {statement.title}")
 
 
-def wording_of(read: UnitOfWork, context: LetterContext) -> tuple[FieldValues, list[LetterBlock]]:
+def preview_letter(read: UnitOfWork, context: LetterContext) -> tuple[FieldValues, list[LetterBlock]]:
     """Return the facts of a letter and its lines as a page shows them, in Arabic digits."""
     order = build_letter_order(read, context)
     letter, _style = render_with_fallback(

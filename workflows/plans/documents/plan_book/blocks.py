@@ -19,7 +19,7 @@ from typing import Final, NamedTuple, cast
 from workflows.core.richtext import blocks
 from workflows.core.richtext.blocks import TEXT_KINDS, Align, Block, BlockKind, Run
 from workflows.core.richtext.digits import block_in_digits
-from workflows.core.richtext.grid import PlacedCell, iter_placed_cells, table_of
+from workflows.core.richtext.grid import PlacedCell, build_table, iter_placed_cells
 from workflows.core.richtext.numbering import BookNumbering, Caption, number_book
 from workflows.core.richtext.walk import cell_text, run_text
 from workflows.imports.readers.formats.docx.bookmarks import live_block_mark
@@ -60,8 +60,8 @@ class _MeasuredCell(NamedTuple):
 
     place: PlacedCell
     paragraphs: Sequence[Paragraph]
-    word: float
-    line: float
+    longest_word: float
+    longest_line: float
 
 
 def lay_out_table(table: blocks.Table, *, wide: bool) -> Table:
@@ -70,9 +70,11 @@ def lay_out_table(table: blocks.Table, *, wide: bool) -> Table:
     column_count = len(table.columns)
     header_count = table.header_rows
     body = [measured for measured in cells if measured.place.row >= header_count]
-    word_widths = _required_widths([_MIN_WIDTH] * column_count, ((measured.place, measured.word) for measured in cells))
+    word_widths = _required_widths(
+        [_MIN_WIDTH] * column_count, ((measured.place, measured.longest_word) for measured in cells)
+    )
     readable_widths = _required_widths(
-        word_widths, ((measured.place, min(measured.line, _READABLE_WIDTH)) for measured in body)
+        word_widths, ((measured.place, min(measured.longest_line, _READABLE_WIDTH)) for measured in body)
     )
     turns_landscape = not wide and fitting_scale(readable_widths, TEXT_WIDTH[False]) < SMALL_TEXT_SCALE
     page_width = TEXT_WIDTH[wide or turns_landscape]
@@ -84,11 +86,11 @@ def lay_out_table(table: blocks.Table, *, wide: bool) -> Table:
         shares = [column.width or fmean(explicit_widths) for column in table.columns]
     else:
         shares = _required_widths(
-            readable_widths, ((measured.place, min(measured.line, _LONG_LINE)) for measured in cells)
+            readable_widths, ((measured.place, min(measured.longest_line, _LONG_LINE)) for measured in cells)
         )
     amounts = [measured for measured in body if _NUMBER.fullmatch(cell_text(measured.place.cell).strip())]
     choices = (
-        _required_widths(readable_widths, ((measured.place, measured.word * factor) for measured in amounts))
+        _required_widths(readable_widths, ((measured.place, measured.longest_word * factor) for measured in amounts))
         for factor in _HEADROOM
     )
     minimum_widths = next((choice for choice in choices if fitting_scale(choice, page_width) >= scale), word_widths)
@@ -161,7 +163,7 @@ def _estimate_height(part: Paragraph, width: float) -> float:
     return _LINE_HEIGHT * sum(math.ceil(text_width(line) / width) or 1 for line in part.text.split("\n"))
 
 
-def passages_of(
+def chapter_passages(
     blocks: Sequence[Block], style: DocumentStyle, numbers: BookNumbering | None = None, uid: str = ""
 ) -> list[Passage]:
     """Return the passages of the chapter `uid`, whose captions have the `numbers` of the whole book."""
@@ -275,7 +277,7 @@ def _with_typed_tables(blocks: Sequence[Block]) -> Iterator[Block]:
     for columns, group in groupby(blocks, lambda block: len(_typed_cells(block))):
         lines = list(group)
         if columns > 1 and len(lines) > 1:
-            yield Block(kind=BlockKind.TABLE, table=table_of([*map(_typed_cells, lines)], header_rows=1))
+            yield Block(kind=BlockKind.TABLE, table=build_table([*map(_typed_cells, lines)], header_rows=1))
         else:
             yield from lines
 

@@ -16,7 +16,7 @@ _MIN_SCALE: Final = 8 / 10.5  # 8 pt, as a share of the usual size
 _MAX_REPORTED: Final = 20
 
 
-def warnings_of(book: Book) -> Iterator[NotPrinted]:
+def find_book_warnings(book: Book) -> Iterator[NotPrinted]:
     """Yield one warning for each kind of problem, with its places."""
     for problem, occurrences in (
         (PrintProblem.SMALL_TABLE, _small_tables(book)),

@@ -15,23 +15,23 @@ from typing import Final
 from workflows.core.richtext.numbering import BookNumbering, number_book
 from workflows.imports.readers.formats.docx import bookmarks
 from workflows.plans.content.imports.edited_book import make_chapter_bookmark
-from workflows.plans.content.objects.issue_numbers import label_of, without_number
+from workflows.plans.content.objects.issue_numbers import item_label, without_number
 from workflows.plans.content.objects.kinds import Body, Indicator, Need, ProjectSet, Section, Target
-from workflows.plans.content.objects.linked_goals import linked_items, links_chapter
+from workflows.plans.content.objects.linked_goals import find_alignment_chapter, linked_items
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Run
 from workflows.plans.documents.form_pages import group_projects_by_issue, numbered_subjects, unreadable_amount_notes
 from workflows.plans.documents.form_tables import build_table
-from workflows.plans.documents.plan_book.blocks import is_plain, passages_of, without_stranded_lines
+from workflows.plans.documents.plan_book.blocks import chapter_passages, is_plain, without_stranded_lines
 from workflows.plans.documents.plan_book.text import numbered_list
 from workflows.plans.documents.rendering import layout as layout_keys
 from workflows.plans.documents.rendering.fields import FieldSubject, fill_text, fill_text_or_dash, is_yearly
-from workflows.plans.documents.rendering.filled_forms import NOTHING, SMALL_TEXT_SCALE, Forms, Sheet, Table
+from workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, SMALL_TEXT_SCALE, Forms, Sheet, Table
 from workflows.plans.documents.rendering.layout import Layout, parse_layout
 from workflows.plans.documents.rendering.paragraphs import CAPTION_LABELS, Paragraph
 from workflows.plans.documents.rendering.passages import Appendix, Book, Passage, heading
 from workflows.plans.documents.rendering.style import DocumentStyle, shipped_layout
-from workflows.plans.documents.rendering.wording import ContentFormatter, target_of
+from workflows.plans.documents.rendering.wording import ContentFormatter, target_for_year
 
 # The layout adds its own chapter number.
 _TYPED_NUMBER: Final = re.compile(r"^\s*บทที่\s*\d+[\s.:]+(?=[^\s\d.:])")
@@ -46,7 +46,7 @@ _OTHER_PROJECTS_TEXT: Final = "มีโครงการ {จำนวนโ�
 class _Chapter:
     name: str
     passages: list[Passage]
-    parts: list[_Chapter] = field(default_factory=list)
+    subchapters: list[_Chapter] = field(default_factory=list)
     has_number: bool = True  # False if the name has its own number, as an issue's name does.
     # The section that the planners wrote. None for a generated chapter.
     written: Item[Section] | None = None
@@ -62,12 +62,14 @@ def build_book(formatter: ContentFormatter, layout: Layout, forms: Forms) -> Boo
     written_chapters = list(_walk(chapters))
     for part, name, host_name in _generated_parts(formatter, page):
         generated = _CHAPTER_BUILDERS[part](formatter, layout)
-        if generated.passages or generated.parts:
+        if generated.passages or generated.subchapters:
             generated.name = fill_text(name, plan)
             host_prefix = fill_text(host_name, plan)
             host = next((chapter for chapter in written_chapters if is_host(chapter.name, host_prefix)), None)
-            (host.parts if host else chapters).append(generated)
-    if formatter.style.sets_rich_books or not formatter.style.sets_books:  # an older template cannot list captions
+            (host.subchapters if host else chapters).append(generated)
+    if (
+        formatter.style.supports_rich_books or not formatter.style.supports_books
+    ):  # an older template cannot list captions
         numbers = count(1)
         for chapter in _walk(chapters):
             if chapter.written is None:
@@ -107,7 +109,7 @@ def with_annex(book: Book, answers: Sequence[Sheet]) -> Book:
 def _generated_parts(formatter: ContentFormatter, page: layout_keys.Section) -> list[Sequence[str]]:
     """Return the layout's generated parts, plus the table of links if the plan has a chapter for it."""
     parts = list(page[layout_keys.PART])
-    if links_chapter(formatter.content) and all(part[0] != layout_keys.BOOK_LINKS for part in parts):
+    if find_alignment_chapter(formatter.content) and all(part[0] != layout_keys.BOOK_LINKS for part in parts):
         parts += [
             part
             for part in parse_layout(shipped_layout())[layout_keys.BOOK][layout_keys.PART]
@@ -126,7 +128,7 @@ def _build_written_chapters(formatter: ContentFormatter, parent: str | None, num
     return [
         _Chapter(
             _TYPED_NUMBER.sub("", section.body.name),
-            passages_of(section.body.blocks, formatter.style, numbers, section.uid),
+            chapter_passages(section.body.blocks, formatter.style, numbers, section.uid),
             _build_written_chapters(formatter, section.uid, numbers),
             written=section,
         )
@@ -137,7 +139,7 @@ def _build_written_chapters(formatter: ContentFormatter, parent: str | None, num
 def _walk(chapters: Sequence[_Chapter]) -> Iterator[_Chapter]:
     for chapter in chapters:
         yield chapter
-        yield from _walk(chapter.parts)
+        yield from _walk(chapter.subchapters)
 
 
 def _with_captions(chapter: _Chapter, numbers: Iterator[int], style: DocumentStyle) -> list[Passage]:
@@ -161,10 +163,10 @@ def _flatten_chapters(
     """Yield the numbered heading and the passages of each chapter and its subchapters."""
     for position, chapter in enumerate(chapters, 1):
         path = (*parent_path, position)
-        number = plan.words.style.number(".".join(map(str, path))) if chapter.has_number else ""
-        subject = FieldSubject(plan.words, chapter.name, number)
+        number = plan.formatter.style.number(".".join(map(str, path))) if chapter.has_number else ""
+        subject = FieldSubject(plan.formatter, chapter.name, number)
         # The bookmarks identify the title as it is printed, so its digits are converted here.
-        title = plan.words.style.text(
+        title = plan.formatter.style.text(
             f"{subject.number} {subject.name}" if parent_path else fill_text(page[layout_keys.CHAPTER][0][0], subject)
         )
         yield replace(
@@ -172,9 +174,9 @@ def _flatten_chapters(
             mark=make_chapter_bookmark(chapter.written, title).mark if chapter.written else bookmarks.PART,
         )
         yield from chapter.passages
-        yield from _flatten_chapters(chapter.parts, page, plan, path)
-        if not chapter.passages and not chapter.parts:
-            notes = (plan.words.style.text(fill_text(text, plan)) for (text,) in page[layout_keys.EMPTY])
+        yield from _flatten_chapters(chapter.subchapters, page, plan, path)
+        if not chapter.passages and not chapter.subchapters:
+            notes = (plan.formatter.style.text(fill_text(text, plan)) for (text,) in page[layout_keys.EMPTY])
             yield from (Paragraph([Run(text=note)], mark=bookmarks.line_mark(note)) for note in notes if note.strip())
 
 
@@ -193,7 +195,7 @@ def _links_chapter(formatter: ContentFormatter, layout: Layout) -> _Chapter:
     rows = [
         FieldSubject(
             formatter,
-            " ".join(label_of(formatter.content, item).split()),
+            " ".join(item_label(formatter.content, item).split()),
             formatter.style.number(row),
             item=item,
             link=link,
@@ -217,13 +219,13 @@ def _issues_chapter(formatter: ContentFormatter, layout: Layout) -> _Chapter:
         layout, layout[layout_keys.BOOK_ISSUES], [issue for issue, _projects in issues if issue.item.uid]
     )
     others = [project for issue, projects in issues if not issue.item.uid for project in projects]
-    if chapter.parts and others:
+    if chapter.subchapters and others:
         rest = FieldSubject(formatter, projects=[project.item for project in others])
         names = numbered_list([[Run(text=project.name)] for project in others], formatter.style)
         total = _plain_paragraphs(
             [fill_text_or_dash(_OTHER_PROJECTS_TEXT, rest).replace("\n", " "), *unreadable_amount_notes(rest)]
         )
-        chapter.parts.append(_Chapter(_WITHOUT_ISSUE, [*total, *names], has_number=False))
+        chapter.subchapters.append(_Chapter(_WITHOUT_ISSUE, [*total, *names], has_number=False))
     return chapter
 
 
@@ -236,15 +238,15 @@ def _chapter_with_subchapters(
         passages: list[Passage] = []
         for key in (layout_keys.LINE, layout_keys.LIST):
             for label, text in section[key]:
-                if (filled_text := fill_text_or_dash(text, subject)) != NOTHING:
+                if (filled_text := fill_text_or_dash(text, subject)) != EMPTY_DASH:
                     lines = filled_text.split("\n")
                     if label:
                         passages.append(heading(fill_text(label, subject)))
                     list_paragraphs = numbered_list(
-                        [[Run(text=without_number(line))] for line in lines], subject.words.style
+                        [[Run(text=without_number(line))] for line in lines], subject.formatter.style
                     )
                     passages += list_paragraphs if key == layout_keys.LIST else _plain_paragraphs(lines)
-        passages += _indicator_passages(subject.words, layout, subject.words.content.within(subject.item.uid))
+        passages += _indicator_passages(subject.formatter, layout, subject.formatter.content.subtree(subject.item.uid))
         if subject.projects:
             passages += [
                 heading(layout_keys.PROJECTS),
@@ -283,7 +285,7 @@ def _indicator_passages(formatter: ContentFormatter, layout: Layout, items: Sequ
         all_actual_years |= actual_years
         if actual_years:
             with_actuals.append(indicator)
-        has_target = any(target_of(body, year) is not None for year in years)
+        has_target = any(target_for_year(body, year) is not None for year in years)
         if has_target or (indicator.parent is not None and (not actual_years or body.baseline)):
             with_targets.append(indicator)
         elif not actual_years or not _has_measured_baseline(body):
@@ -312,7 +314,7 @@ def _baseline_source(body: Body) -> str:
     if not isinstance(body, Indicator) or not body.citation or not body.citation.source:
         return ""
     measure = f"{body.measure.name} จาก " if body.measure and body.measure.name else ""
-    return f"ที่มาของค่าฐาน “{body.called}”: {measure}{body.citation.source}"
+    return f"ที่มาของค่าฐาน “{body.display_name}”: {measure}{body.citation.source}"
 
 
 def _has_measured_baseline(body: Indicator) -> bool:
@@ -329,7 +331,7 @@ def _tables_by_years(section: layout_keys.Section, rows: Sequence[FieldSubject],
     for max_years in _YEARS_PER_TABLE:
         year_groups = (years[first : first + max_years] for first in range(0, len(years), max_years))
         tables = [
-            build_table(section, FieldSubject(rows[0].words), rows, year_group).fitted(wide=False)
+            build_table(section, FieldSubject(rows[0].formatter), rows, year_group).fitted(wide=False)
             for year_group in year_groups
         ]
         if all(table.scale >= SMALL_TEXT_SCALE for table in tables):
@@ -343,7 +345,7 @@ def _projects_chapter(formatter: ContentFormatter, layout: Layout) -> _Chapter:
     Sets without projects are named at the end.
     """
     rows = [project for _issue, projects in group_projects_by_issue(formatter, layout) for project in projects]
-    rows.sort(key=lambda project: formatter.content.places.get(project.item.parent or "", 0))
+    rows.sort(key=lambda project: formatter.content.index_by_uid.get(project.item.parent or "", 0))
     whole = FieldSubject(formatter, projects=[project.item for project in rows])
     table = build_table(layout[layout_keys.BOOK_PROJECTS], whole, rows).fitted(wide=False)
     used_set_uids = {project.item.parent for project in rows}

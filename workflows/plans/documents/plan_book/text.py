@@ -9,7 +9,7 @@ from typing import Final
 
 from workflows.core.charts import from_json, standalone_svg
 from workflows.core.richtext.blocks import Block, BlockKind, NumberFormat, Run
-from workflows.core.richtext.numbering import list_items, pattern_of
+from workflows.core.richtext.numbering import label_pattern, list_items
 from workflows.plans.documents.rendering.paragraphs import ListPosition, Paragraph, Picture
 from workflows.plans.documents.rendering.passages import DEEPEST_HEADING, MAX_TOC_LEVEL
 from workflows.plans.documents.rendering.style import Digits, DocumentStyle
@@ -40,7 +40,7 @@ def paragraphs_of(blocks: Sequence[Block], *, in_cell: bool = False) -> Iterator
             # Every digit is measured as the same Thai digit, so that labels of equal length line up.
             hanging = max(step, round(text_width(re.sub(r"\d", "๓", item.label))) + _LABEL_GAP)
             indents[depth] = min(indents.get(depth - 1, margin + step * depth), _MAX_INDENT) + hanging
-            position = ListPosition(depth, pattern_of(block), item.numbers, formats if item.numbers else ())
+            position = ListPosition(depth, label_pattern(block), item.numbers, formats if item.numbers else ())
             paragraph = replace(paragraph, marker=item.label, position=position, indent=indents[depth], hanging=hanging)
         yield paragraph
 

@@ -19,7 +19,7 @@ from workflows.plans.documents.rendering.paragraphs import CAPTION_LABELS, Parag
 from workflows.plans.documents.rendering.passages import CAPTION_LISTS, DEEPEST_HEADING, MAX_TOC_LEVEL, Book, Passage
 from workflows.plans.documents.rendering.pdf import as_pngs
 from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.documents.rendering.word import ALIGNED, LINE_HEIGHT, paragraph, spacing, text_run_xml
+from workflows.plans.documents.rendering.word import ALIGNMENT_XML, LINE_HEIGHT, paragraph, spacing, text_run_xml
 
 _INDENT_STEP: Final = 567  # One centimetre, in twips.
 _ACCENT: Final = "1F3864"
@@ -58,7 +58,7 @@ class _Writer:
         }
         self._sections = count()
         self._wide = False
-        self._is_automatic = False
+        self._is_auto_landscape = False
 
     def body(self, pages: Sequence[int]) -> Iterator[str]:
         yield from self._cover()
@@ -68,7 +68,7 @@ class _Writer:
             if wide != self._wide:
                 yield self._end_section()
             self._wide = wide
-            self._is_automatic = all(passage.landscape == "automatic" for passage in passages)
+            self._is_auto_landscape = all(passage.landscape == "automatic" for passage in passages)
             for live, group in groupby(passages, lambda passage: passage.live):
                 yield from self._passages(group, live)
         for appendix in self._book.appendices:
@@ -82,8 +82,8 @@ class _Writer:
 
     def _end_section(self, *, is_last: bool = False) -> str:
         wide = self._wide
-        properties = '<w:pStyle w:val="AutoLandscape"/>' if self._is_automatic else ""
-        self._wide = self._is_automatic = False
+        properties = '<w:pStyle w:val="AutoLandscape"/>' if self._is_auto_landscape else ""
+        self._wide = self._is_auto_landscape = False
         return word.section_end(
             self._style, wide=wide, has_cover=not next(self._sections), is_last=is_last, properties=properties
         )
@@ -95,7 +95,7 @@ class _Writer:
         )
         for index, line in enumerate(self._book.cover):
             runs = text_run_xml(line, round(self._size * (1.125 if index else 1.5)), bold=not index)
-            yield paragraph(self._wrap_in_bookmark(runs, line_mark(line)), spacing(1.5) + ALIGNED["center"])
+            yield paragraph(self._wrap_in_bookmark(runs, line_mark(line)), spacing(1.5) + ALIGNMENT_XML["center"])
 
     def _lists(self, pages: Sequence[int]) -> Iterator[str]:
         """Yield the table of contents and the lists of captions."""
@@ -191,7 +191,7 @@ def book_styles(size: int) -> str:
         chapter_start = centred = ""
         if level == 1:
             chapter_start = "<w:pageBreakBefore/>" + borders(4, 8, "bottom")
-            centred = ALIGNED["center"]
+            centred = ALIGNMENT_XML["center"]
         heading_spacing = (
             f'<w:spacing w:before="{above}" w:after="{below}"'
             f' w:line="{round(LINE_HEIGHT * share)}" w:lineRule="exact"/>'
@@ -209,17 +209,17 @@ def book_styles(size: int) -> str:
             style("List", f'<w:widowControl/><w:ind w:left="{2 * _INDENT_STEP}" w:hanging="{_INDENT_STEP}"/>'),
             style(
                 "Cover Title",
-                borders(24, 16, "top", "bottom") + cover_spacing + ALIGNED["center"],
+                borders(24, 16, "top", "bottom") + cover_spacing + ALIGNMENT_XML["center"],
                 2,
                 bold=True,
                 colour=_ACCENT,
             ),
             style("caption", '<w:keepLines/><w:spacing w:before="100"/>', bold=True),
             style("Source", '<w:spacing w:after="120" w:line="340" w:lineRule="exact"/>', 0.85),
-            style("Figure", f'<w:spacing w:before="120" w:line="240" w:lineRule="auto"/>{ALIGNED["center"]}'),
+            style("Figure", f'<w:spacing w:before="120" w:line="240" w:lineRule="auto"/>{ALIGNMENT_XML["center"]}'),
             style("Table Text", ""),
-            style("Table Number", ALIGNED["right"]),
-            style("Table Heading", "<w:keepNext/>" + ALIGNED["center"], bold=True),
+            style("Table Number", ALIGNMENT_XML["right"]),
+            style("Table Heading", "<w:keepNext/>" + ALIGNMENT_XML["center"], bold=True),
             style("Auto Landscape", ""),
             style("table of figures", dotted_tab),
             style("footnote text", spacing(0.7), 0.8),

@@ -166,7 +166,7 @@ class WordText:
             )
         elif name == "BodyText" and paragraph.align in {"center", "right"}:
             indent = '<w:ind w:firstLine="0"/>'
-        align = word.ALIGNED["center" if paragraph.role in {"figure", "caption"} else paragraph.align]
+        align = word.ALIGNMENT_XML["center" if paragraph.role in {"figure", "caption"} else paragraph.align]
         keep_next = "<w:keepNext/>" if paragraph.stays else ""
         return f'<w:pStyle w:val="{name}"/>{keep_next}{numbering}{spacing}{indent}{align}'
 

@@ -13,14 +13,20 @@ from decimal import Decimal
 from functools import lru_cache
 from typing import Any, Final
 
-from workflows.imports.readers.values.areas import full_name
-from workflows.plans.content.objects.issue_numbers import label_of
+from workflows.imports.readers.values.areas import thai_area_name
+from workflows.plans.content.objects.issue_numbers import item_label
 from workflows.plans.content.objects.kinds import Body, Guideline, Programme, Project
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Alignment, Horizon, Kind, Part
 from workflows.plans.content.projects.served_provinces import provinces_served
-from workflows.plans.documents.rendering.filled_forms import NOTHING, Cell
-from workflows.plans.documents.rendering.wording import ContentFormatter, join_distinct, name_of, place_of, target_of
+from workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, Cell
+from workflows.plans.documents.rendering.wording import (
+    ContentFormatter,
+    describe_place,
+    join_distinct,
+    name_of,
+    target_for_year,
+)
 
 FIELD: Final = re.compile(r"\{([^{}\n]*)\}")
 _NO_ITEM: Final = Item(uid="", body=Body())
@@ -31,10 +37,10 @@ _NO_LINK: Final = Alignment(tree="", node="")
 class FieldSubject:
     """The source of field values: the plan, an issue, a group, a project or an indicator.
 
-    A subject can be limited to one year. `words` supplies the plan's content and its formatting.
+    A subject can be limited to one year. `formatter` supplies the plan's content and its formatting.
     """
 
-    words: ContentFormatter
+    formatter: ContentFormatter
     name: str = ""
     number: str = ""
     projects: Sequence[Item[Project]] = ()  # The projects whose amounts are summed.
@@ -50,20 +56,20 @@ def _sum_requested(subject: FieldSubject, includes_year: Callable[[int], bool]) 
     amounts = [
         satang
         for project in subject.projects
-        for year, satang in subject.words.asked(project.uid).items()
+        for year, satang in subject.formatter.requested_amounts(project.uid).items()
         if includes_year(year)
     ]
-    return subject.words.style.amount(sum(amounts)) if amounts else None
+    return subject.formatter.style.amount(sum(amounts)) if amounts else None
 
 
 def _linked_names_field(kind: Kind) -> Callable[[FieldSubject], str]:
     """Return a field that lists the objects of a kind that a project serves."""
-    return lambda subject: join_distinct(map(name_of, subject.words.served(subject.item, kind)))
+    return lambda subject: join_distinct(map(name_of, subject.formatter.served_objects(subject.item, kind)))
 
 
 def _issue_labels(subject: FieldSubject) -> str:
-    formatter = subject.words
-    labels = (label_of(formatter.content, issue) for issue in formatter.served(subject.item, Kind.ISSUE))
+    formatter = subject.formatter
+    labels = (item_label(formatter.content, issue) for issue in formatter.served_objects(subject.item, Kind.ISSUE))
     return join_distinct(
         re.sub(r"^\d+(?=\. )", lambda match: formatter.style.number(match[0]), label) for label in labels
     )
@@ -71,39 +77,41 @@ def _issue_labels(subject: FieldSubject) -> str:
 
 def _linked_goal(subject: FieldSubject) -> str:
     link = subject.link
-    return join_distinct((link.node, link.name or subject.words.references.name(link.tree, link.node)), " ")
+    return join_distinct((link.node, link.name or subject.formatter.references.name(link.tree, link.node)), " ")
 
 
 def _child_names_field(kind: type[Body]) -> Callable[[FieldSubject], str]:
     return lambda subject: join_distinct(
-        " ".join(child.body.name.split()) for child in subject.words.content.parts(subject.item.uid, kind)
+        " ".join(child.body.name.split()) for child in subject.formatter.content.parts(subject.item.uid, kind)
     )
 
 
 PLAN: Final[Fields] = {
     # the prefix of the form's name, for a province or a cluster
-    "จ": lambda subject: subject.words.letter,
+    "จ": lambda subject: subject.formatter.form_prefix,
     # the word "province" or "cluster"
-    "จังหวัด": lambda subject: subject.words.area,
+    "จังหวัด": lambda subject: subject.formatter.area,
     # the name of the province or cluster
-    "เจ้าของแผน": lambda subject: subject.words.unit,
+    "เจ้าของแผน": lambda subject: subject.formatter.unit,
     # the plan's range of years
-    "ช่วงปี": lambda subject: subject.words.span,
-    "ปีงบประมาณ": lambda subject: subject.words.style.year(subject.words.content.frame.fiscal_year),
-    "ฉบับแผนชาติ": lambda subject: subject.words.national_plan,
-    "บาท": lambda subject: subject.words.style.money_word,
-    "เป้าหมาย": lambda subject: join_distinct(map(name_of, subject.words.targets)),
+    "ช่วงปี": lambda subject: subject.formatter.year_range,
+    "ปีงบประมาณ": lambda subject: subject.formatter.style.year(subject.formatter.content.frame.fiscal_year),
+    "ฉบับแผนชาติ": lambda subject: subject.formatter.national_plan,
+    "บาท": lambda subject: subject.formatter.style.money_unit_name,
+    "เป้าหมาย": lambda subject: join_distinct(map(name_of, subject.formatter.targets)),
 }
-HEADING: Final[Fields] = PLAN | {"ปี": lambda subject: subject.words.style.year(subject.year)}
-OUTSIDE: Final = "งบนอกช่วงแผน"
+HEADING: Final[Fields] = PLAN | {"ปี": lambda subject: subject.formatter.style.year(subject.year)}
+BUDGET_OUTSIDE_PERIOD: Final = "งบนอกช่วงแผน"
 SUMS: Final[Fields] = {
     "จำนวนโครงการ": lambda subject: Decimal(len(subject.projects)),
     "งบรวม": lambda subject: _sum_requested(subject, lambda _year: True),
-    OUTSIDE: lambda subject: _sum_requested(subject, lambda year: year not in subject.words.content.frame.years),
+    BUDGET_OUTSIDE_PERIOD: lambda subject: _sum_requested(
+        subject, lambda year: year not in subject.formatter.content.frame.years
+    ),
 }
 MONEY_OF_YEAR: Final[Fields] = {"งบรายปี": lambda subject: _sum_requested(subject, lambda year: year == subject.year)}
 FIGURES_OF_YEAR: Final[Fields] = {
-    "ค่าเป้าหมายรายปี": lambda subject: target_of(subject.item.body, subject.year),
+    "ค่าเป้าหมายรายปี": lambda subject: target_for_year(subject.item.body, subject.year),
     "ผลรายปี": lambda subject: next(
         (yearly.actual for yearly in subject.item.body.values if yearly.year == subject.year), None
     ),
@@ -113,8 +121,8 @@ GROUP: Final[Fields] = NAMED | SUMS
 ISSUE: Final[Fields] = GROUP | {"ที่": lambda subject: subject.number and f"ที่ {subject.number}"}
 INDICATOR: Final[Fields] = NAMED | {
     "หน่วยวัด": lambda subject: subject.item.body.unit,
-    "ค่าฐาน": lambda subject: subject.words.baseline(subject.item.body),
-    "ค่าเป้าหมายสิ้นแผน": lambda subject: target_of(subject.item.body, subject.words.content.frame.last_year),
+    "ค่าฐาน": lambda subject: subject.formatter.baseline(subject.item.body),
+    "ค่าเป้าหมายสิ้นแผน": lambda subject: target_for_year(subject.item.body, subject.formatter.content.frame.last_year),
     "สูตร": lambda subject: subject.item.body.formula,
     "แหล่งข้อมูล": lambda subject: subject.item.body.source,
     "ผู้รับผิดชอบ": lambda subject: subject.item.body.owner and subject.item.body.owner.name,
@@ -123,46 +131,46 @@ PROJECT: Final[Fields] = GROUP | {
     "ประเด็น": _issue_labels,
     "แนวทาง": _linked_names_field(Kind.GUIDELINE),
     "แผนงาน": _linked_names_field(Kind.PROGRAMME),
-    "แผนงานหลัก": lambda subject: join_distinct(main for main, _sub in subject.words.programmes(subject.item)),
-    "แผนงานย่อย": lambda subject: join_distinct(sub for _main, sub in subject.words.programmes(subject.item)),
-    "เป้าหมายระยะยาว": lambda subject: join_distinct(subject.words.long_targets(subject.item), ", "),
-    "ชุดโครงการ": lambda subject: name_of(subject.words.content.above(subject.item) or ""),
+    "แผนงานหลัก": lambda subject: join_distinct(main for main, _sub in subject.formatter.programmes(subject.item)),
+    "แผนงานย่อย": lambda subject: join_distinct(sub for _main, sub in subject.formatter.programmes(subject.item)),
+    "เป้าหมายระยะยาว": lambda subject: join_distinct(subject.formatter.twenty_year_targets(subject.item), ", "),
+    "ชุดโครงการ": lambda subject: name_of(subject.formatter.content.parent_of(subject.item) or ""),
     # the indicators of the project's issues, and the project's own
-    "ตัวชี้วัดของประเด็น": lambda subject: subject.words.measures_of_issues(subject.item),
-    "ตัวชี้วัด": lambda subject: subject.words.measures(subject.item),
+    "ตัวชี้วัดของประเด็น": lambda subject: subject.formatter.describe_issue_indicators(subject.item),
+    "ตัวชี้วัด": lambda subject: subject.formatter.describe_indicators(subject.item),
     # links to the national strategy, the national development plan and the regional targets
-    "ยุทธศาสตร์": lambda subject: subject.words.aligned(subject.item, ""),
-    "แผนชาติ": lambda subject: subject.words.aligned(subject.item, "nesd"),
-    "เป้าหมายภาค": lambda subject: subject.words.aligned(subject.item, "region"),
+    "ยุทธศาสตร์": lambda subject: subject.formatter.describe_alignments(subject.item, ""),
+    "แผนชาติ": lambda subject: subject.formatter.describe_alignments(subject.item, "nesd"),
+    "เป้าหมายภาค": lambda subject: subject.formatter.describe_alignments(subject.item, "region"),
     "หลักการและเหตุผล": lambda subject: subject.item.body.reason,
     "วัตถุประสงค์": lambda subject: subject.item.body.objectives,
     "กลุ่มเป้าหมาย": lambda subject: subject.item.body.target_group,
     "ผลผลิต": lambda subject: subject.item.body.output,
     "ผลลัพธ์": lambda subject: subject.item.body.outcome,
-    "พื้นที่": lambda subject: join_distinct(subject.words.places(subject.item)),
+    "พื้นที่": lambda subject: join_distinct(subject.formatter.places(subject.item)),
     "จังหวัดที่ได้รับประโยชน์": lambda subject: join_distinct(
-        map(full_name, provinces_served(subject.words.content, subject.item.uid)), " "
+        map(thai_area_name, provinces_served(subject.formatter.content, subject.item.uid)), " "
     ),
-    "กิจกรรม": lambda subject: "\n".join(subject.words.activities(subject.item)),
-    "หน่วยงานหลัก": lambda subject: join_distinct(subject.words.offices(subject.item, Part.LEADS), ", "),
-    "หน่วยงานที่เกี่ยวข้อง": lambda subject: join_distinct(subject.words.offices(subject.item, Part.TAKES_PART), ", "),
-    "ระยะเวลา": lambda subject: subject.words.period(subject.item),
-    "แหล่งงบ": lambda subject: join_distinct(subject.words.sources(subject.item), ", "),
-    "งบประมาณของ": lambda subject: subject.words.budgets(subject.item),
-    "งบแยกปี": lambda subject: subject.words.by_year(subject.item.uid),
+    "กิจกรรม": lambda subject: "\n".join(subject.formatter.activities(subject.item)),
+    "หน่วยงานหลัก": lambda subject: join_distinct(subject.formatter.offices(subject.item, Part.LEADS), ", "),
+    "หน่วยงานที่เกี่ยวข้อง": lambda subject: join_distinct(subject.formatter.offices(subject.item, Part.TAKES_PART), ", "),
+    "ระยะเวลา": lambda subject: subject.formatter.period(subject.item),
+    "แหล่งงบ": lambda subject: join_distinct(subject.formatter.sources(subject.item), ", "),
+    "งบประมาณของ": lambda subject: subject.formatter.budgets(subject.item),
+    "งบแยกปี": lambda subject: subject.formatter.describe_yearly_amounts(subject.item.uid),
     "รหัส": lambda subject: join_distinct(f"{code.scheme} {code.value}" for code in subject.item.body.codes),
 }
 NEED: Final[Fields] = NAMED | {
-    "พื้นที่ของปัญหา": lambda subject: subject.item.body.place and place_of(subject.item.body.place),
-    "ความเร่งด่วน": lambda subject: subject.words.style.number(subject.item.body.urgency or ""),
+    "พื้นที่ของปัญหา": lambda subject: subject.item.body.place and describe_place(subject.item.body.place),
+    "ความเร่งด่วน": lambda subject: subject.formatter.style.number(subject.item.body.urgency or ""),
     "ผู้ที่ดำเนินการได้": lambda subject: subject.item.body.who_can_act,
     "ประเด็น": PROJECT["ประเด็น"],
 }
 TARGET: Final[Fields] = NAMED | {
     "ระยะของเป้าหมาย": lambda subject: (
-        subject.words.style.number("20 ปี")
+        subject.formatter.style.number("20 ปี")
         if subject.item.body.horizon is Horizon.TWENTY_YEARS
-        else f"พ.ศ. {subject.words.span}"
+        else f"พ.ศ. {subject.formatter.year_range}"
     ),
     "แผนงานของเป้าหมาย": _child_names_field(Programme),
 }
@@ -172,7 +180,7 @@ ISSUE_IN_BOOK: Final[Fields] = NAMED | {
     "แนวทางของประเด็น": _child_names_field(Guideline),
 }
 LINK: Final[Fields] = NAMED | {
-    "แผนที่เชื่อมโยง": lambda subject: subject.words.references.title(subject.link.tree),
+    "แผนที่เชื่อมโยง": lambda subject: subject.formatter.references.title(subject.link.tree),
     "เป้าหมายที่เชื่อมโยง": _linked_goal,
     "ความสอดคล้อง": lambda subject: subject.link.judgement,
     "เหตุผลที่เชื่อมโยง": lambda subject: subject.link.reason,
@@ -215,16 +223,16 @@ def fill_text_or_dash(text: str, subject: FieldSubject) -> str:
     lines = (_fill_fields(line, subject) for line in text.split("\n"))
     filled = "\n".join(line for line, has_content in lines if has_content)
     if text and not filled:
-        return NOTHING
+        return EMPTY_DASH
     return filled
 
 
-def cell_of(text: str, subject: FieldSubject) -> Cell:
+def build_cell(text: str, subject: FieldSubject) -> Cell:
     """Return a subject's cell in a column. A cell that consists of one figure keeps its numeric value."""
     if text in _FIGURES:
         value = _ALL_FIELDS[text[1:-1]](subject)
         return Cell(
-            _format_value(value, subject) or NOTHING, value if isinstance(value, Decimal) else None, align="right"
+            _format_value(value, subject) or EMPTY_DASH, value if isinstance(value, Decimal) else None, align="right"
         )
     return Cell(
         fill_text_or_dash(text, subject), align="center" if text in _CENTRED else "left", places=has_place_fields(text)
@@ -246,7 +254,7 @@ def _fill_fields(text: str, subject: FieldSubject) -> tuple[str, bool]:
     # Splitting puts the field names at the odd indexes.
     for index, part in enumerate(parts):
         parts[index] = (
-            _format_value(_ALL_FIELDS[part](subject), subject) if index % 2 else subject.words.style.number(part)
+            _format_value(_ALL_FIELDS[part](subject), subject) if index % 2 else subject.formatter.style.number(part)
         )
         if index % 2 and part not in PLAN:
             subject_values.append(parts[index])
@@ -255,4 +263,4 @@ def _fill_fields(text: str, subject: FieldSubject) -> tuple[str, bool]:
 
 
 def _format_value(value: str | Decimal | None, subject: FieldSubject) -> str:
-    return subject.words.style.number(value) if isinstance(value, Decimal) else (value or "").strip()
+    return subject.formatter.style.number(value) if isinstance(value, Decimal) else (value or "").strip()

@@ -12,7 +12,7 @@ from workflows.plans.documents.rendering.paragraphs import Paragraph
 from workflows.plans.documents.rendering.text_widths import INSETS, column_widths, fitting_scale, text_width, word_width
 
 DRAFT: Final = "ร่าง"
-NOTHING: Final = "-"
+EMPTY_DASH: Final = "-"
 SMALL_TEXT_SCALE: Final = 0.8
 """The size of text in a table of more than two columns, as a share of the usual one."""
 TEXT_WIDTH: Final = {True: 774, False: 482}  # The points between the margins, by whether the page is landscape.

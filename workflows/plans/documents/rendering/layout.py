@@ -66,7 +66,7 @@ Section = Mapping[str, Sequence[Sequence[str]]]
 """Maps each key to its lines in source order. A line is a sequence of parts."""
 Layout = Mapping[str, Section]
 
-CONTROL: Final = re.compile(r"[\x00-\x08\x0b-\x1f\ufffe\uffff]")
+CONTROL_CHARACTERS: Final = re.compile(r"[\x00-\x08\x0b-\x1f\ufffe\uffff]")
 _MAX_FIELDS: Final = 400
 _MAX_SUGGESTIONS: Final = 3  # How many alternatives an error suggests for an unknown word.
 
@@ -203,7 +203,7 @@ def _parse_line(
     rule = rules[_require_one_of(key, rules, line_number)]
     parts = [part.strip().replace("\\n", "\n") for part in text.split("|")]
     syntax_error = NotPrinted(PrintProblem.SHAPE, f"{key} = {rule.example}", line_number)
-    if len(parts) != len(rule.parts) or not text or CONTROL.search(text):
+    if len(parts) != len(rule.parts) or not text or CONTROL_CHARACTERS.search(text):
         raise syntax_error
     if len(section[key]) == rule.max_count:
         raise NotPrinted(PrintProblem.TOO_OFTEN, f"{key} × {rule.max_count}", line_number)

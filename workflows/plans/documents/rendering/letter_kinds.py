@@ -11,13 +11,19 @@ from dataclasses import dataclass
 from enum import Enum, StrEnum
 from typing import Final
 
-from workflows.plans.editions.required_files import COMMITTEE, INVITING, MEETING, MINUTES, SIGNING
-from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT
+from workflows.plans.editions.required_files import (
+    COMMITTEE_STEP,
+    HOLD_MEETING_STEP,
+    PLAN_MEETING_STEP,
+    SIGN_INVITATION_STEP,
+    SIGN_SUBMISSION_STEP,
+)
+from workflows.plans.rules.steps import ANSWER_POSTPONEMENT_STEP
 
 FieldValues = Mapping[str, str | tuple[str, ...]]
 """The value of each field, which is a text or the items of a list."""
 
-PROCESSES: Final = ("provincial-plan", "cluster-plan", "action-plan", MEETING.process_id)
+PROCESSES: Final = ("provincial-plan", "cluster-plan", "action-plan", PLAN_MEETING_STEP.process_id)
 # the step in which a committee decides whether to revise its plan
 REVIEWING: Final = "decide_review"
 
@@ -204,8 +210,8 @@ _NOTICE_FIELDS: Final[FieldValues] = {
     "วันประชุมเดิม": "9 มีนาคม 2569",
     "เหตุผล": "เหตุผลตัวอย่าง",
 }
-_INVITATION_STEPS: Final = (MEETING.element_id, INVITING)
-_DECISION_STEPS: Final = (REVIEWING, COMMITTEE)
+_INVITATION_STEPS: Final = (PLAN_MEETING_STEP.element_id, SIGN_INVITATION_STEP)
+_DECISION_STEPS: Final = (REVIEWING, COMMITTEE_STEP)
 
 LETTER_DEFINITIONS: Final[Mapping[LetterKind, LetterDefinition]] = {
     LetterKind.DATA_REQUEST: LetterDefinition("หนังสือขอข้อมูล", ("work_plan",), Audience.ALL, _DATA_REQUEST_FIELDS),
@@ -220,7 +226,9 @@ LETTER_DEFINITIONS: Final[Mapping[LetterKind, LetterDefinition]] = {
     LetterKind.AGENDA: LetterDefinition(
         "ระเบียบวาระการประชุมปรึกษาหารือ", _INVITATION_STEPS, Audience.ALL, _INVITATION_FIELDS
     ),
-    LetterKind.MINUTES: LetterDefinition("รายงานการประชุม", (MINUTES[1],), Audience.WITH_THE_PLAN, _MINUTES_FIELDS),
+    LetterKind.MINUTES: LetterDefinition(
+        "รายงานการประชุม", (HOLD_MEETING_STEP[1],), Audience.WITH_THE_PLAN, _MINUTES_FIELDS
+    ),
     LetterKind.OPINIONS: LetterDefinition(
         "คำตอบต่อความเห็น", ("answer",), Audience.WITH_THE_PLAN, _MEETING_FIELDS, _ANSWER_COLUMNS
     ),
@@ -230,7 +238,7 @@ LETTER_DEFINITIONS: Final[Mapping[LetterKind, LetterDefinition]] = {
     LetterKind.RESOLUTION: LetterDefinition("ใบแจ้งมติ", _DECISION_STEPS, Audience.WITH_THE_PLAN, _RESOLUTION_FIELDS),
     LetterKind.SUBMISSION: LetterDefinition(
         "หนังสือนำส่งแผน",
-        (SIGNING,),
+        (SIGN_SUBMISSION_STEP,),
         Audience.ABOVE,
         {
             **_DECISION_FIELDS,
@@ -243,7 +251,7 @@ LETTER_DEFINITIONS: Final[Mapping[LetterKind, LetterDefinition]] = {
     ),
     LetterKind.ANSWERS: LetterDefinition(
         "หนังสือชี้แจงข้อสังเกต",
-        ("draft", "amend", "correct", ANSWERS_POSTPONEMENT),
+        ("draft", "amend", "correct", ANSWER_POSTPONEMENT_STEP),
         Audience.WITH_THE_PLAN,
         {"ผู้รับ": "เลขาธิการสภาพัฒนาการเศรษฐกิจและสังคมแห่งชาติ", "เหตุผล": "", "มติที่อ้างถึง": ("มติตัวอย่าง",)},
         _ANSWER_COLUMNS,
@@ -264,7 +272,7 @@ LETTER_DEFINITIONS: Final[Mapping[LetterKind, LetterDefinition]] = {
 STEPS: Final = frozenset(step for definition in LETTER_DEFINITIONS.values() for step in definition.steps)
 
 
-def kinds_at(process_id: str, element_id: str) -> list[LetterKind]:
+def letter_kinds_at_step(process_id: str, element_id: str) -> list[LetterKind]:
     """Return the kinds of letters that a step can produce, in any version of its diagram."""
     if (process_id, element_id) == ("action-plan", "correct"):  # its form has no answers to print
         return []

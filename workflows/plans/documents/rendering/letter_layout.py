@@ -11,12 +11,12 @@ from itertools import groupby, pairwise
 from typing import Final
 
 from workflows.core.form_values import has_marker
-from workflows.core.thai import arabic
+from workflows.core.thai import to_arabic_digits
 from workflows.plans.documents.rendering.fields import FIELD, extract_field_names
-from workflows.plans.documents.rendering.filled_forms import NOTHING, Cell, Forms, Imprint, Table
+from workflows.plans.documents.rendering.filled_forms import EMPTY_DASH, Cell, Forms, Imprint, Table
 from workflows.plans.documents.rendering.layout import (
     COLUMN,
-    CONTROL,
+    CONTROL_CHARACTERS,
     IN_ORDER,
     LINE,
     LIST,
@@ -217,7 +217,7 @@ def _build_blocks(
 
 def _table(columns: Sequence[Sequence[str]], facts: LetterFacts, style: DocumentStyle) -> Table:
     def cell(text: str, row: FieldValues) -> Cell:
-        return Cell(_fill_fields(text, row, style) or NOTHING, align="center" if text == "{ลำดับ}" else "left")
+        return Cell(_fill_fields(text, row, style) or EMPTY_DASH, align="center" if text == "{ลำดับ}" else "left")
 
     head = [Cell(_fill_fields(heading, facts.said, style)) for heading, _width, _text in columns]
     rows = [[cell(text, row) for _heading, _width, text in columns] for row in facts.rows]
@@ -255,8 +255,8 @@ def _fill_fields(text: str, field_values: Mapping[str, object], style: DocumentS
 def _in_digits(text: str, style: DocumentStyle) -> str:
     """Convert all digits to those of the template, except in email addresses and URLs."""
     parts = enumerate(_ADDRESS.split(text))
-    return "".join(part if index % 2 else style.number(arabic(part)) for index, part in parts)
+    return "".join(part if index % 2 else style.number(to_arabic_digits(part)) for index, part in parts)
 
 
 def _strip_control_characters(typed: str) -> str:
-    return CONTROL.sub("", typed).replace("\t", " ")
+    return CONTROL_CHARACTERS.sub("", typed).replace("\t", " ")

@@ -11,7 +11,7 @@ from workflows.organization.geography import provinces
 from workflows.plans.content.diff.word_diff import split_into_tokens
 
 # a zero-width space
-EDGE: Final = "\u200b"
+WORD_BOUNDARY: Final = "\u200b"
 _THAI: Final = "[ก-\u0e3aเ-\u0e4e]"
 _THAI_TEXT: Final = re.compile(f"{_THAI}+")
 _PLACE: Final = rf"(?:ตำบล|อำเภอ|(?<!{_THAI})(?:จังหวัด|[ตอจ]\.)){_THAI}{{2,18}}(?!{_THAI})|หมู่ที่ \d+"
@@ -31,17 +31,17 @@ _TRAILING_MARKS: Final = frozenset("ๆฯ")
 
 
 def mark_word_boundaries(text: str, *, places: bool = False) -> str:
-    """Return the text with `EDGE` before and after each Thai word.
+    """Return the text with `WORD_BOUNDARY` before and after each Thai word.
 
     With `places`, each place name and each year counts as one word.
     """
-    text = _OVERLONG_TOKEN.sub(lambda match: match[0] + 2 * EDGE, text.replace(EDGE, ""))
+    text = _OVERLONG_TOKEN.sub(lambda match: match[0] + 2 * WORD_BOUNDARY, text.replace(WORD_BOUNDARY, ""))
     return (_WITH_PLACES if places else _THAI_TEXT).sub(_mark, text)
 
 
 def _mark(match: re.Match[str]) -> str:
     return (
-        f"{EDGE}{match[0]}{EDGE}"
+        f"{WORD_BOUNDARY}{match[0]}{WORD_BOUNDARY}"
         if match.lastindex or len(match[0]) <= _MAX_ABBREVIATION_LENGTH
         else _mark_words(match[0])
     )
@@ -61,4 +61,4 @@ def _mark_words(thai_text: str) -> str:
         else:
             words.append(word)
         offset += len(word)
-    return "".join(f"{EDGE}{word}{EDGE}" for word in words)
+    return "".join(f"{WORD_BOUNDARY}{word}{WORD_BOUNDARY}" for word in words)

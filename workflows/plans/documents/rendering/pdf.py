@@ -72,8 +72,8 @@ Warn = Callable[[NotPrinted], None]
 
 class _Output(NamedTuple):
     files: list[bytes]
-    missing: frozenset[str]  # the characters that no font has
-    not_archival: str  # why the file is not PDF/A
+    missing_characters: frozenset[str]  # the characters that no font has
+    pdfa_error: str  # why the file is not PDF/A
 
 
 def as_pdf(forms: Forms, style: DocumentStyle, content: bytes) -> bytes:
@@ -108,8 +108,8 @@ def as_pdf_book(
         ],
     }
     is_plain = book.is_plain and not any(passage.landscape for passage in book.passages)
-    if not (style.sets_books if is_plain else style.sets_rich_books):
-        if style.sets_books:
+    if not (style.supports_books if is_plain else style.supports_rich_books):
+        if style.supports_books:
             warn(NotPrinted(PrintProblem.OLD_TEMPLATE, style.version))
         style = replace(style, source=shipped_source())
     images = svg_images(book)
@@ -147,7 +147,7 @@ def as_pdf_letter(letter: Letter, style: DocumentStyle) -> bytes:
         NotPrinted: The template fails, or needs too much time or memory.
     """
     blocks = letter_blocks(letter)
-    style = style if style.sets_letters else replace(style, source=shipped_source())
+    style = style if style.supports_letters else replace(style, source=shipped_source())
     return _render_template(
         letter.forms, style, b"{}", {"letter": {"blocks": blocks, "emblem": list(letter.emblem)}}, CPU_SECONDS
     ).files[0]
@@ -260,7 +260,7 @@ def _render_files(
     return _Output(files, frozenset(report["missing"]), report.get("not_archival", ""))
 
 
-def family_of(font: bytes) -> str:
+def read_font_family(font: bytes) -> str:
     """Return the name of the font in a file.
 
     Raises:
@@ -328,7 +328,7 @@ def _mark_sheet(sheet: Sheet) -> Sheet:
     )
 
 
-def _packages() -> str:
+def _typst_install_folder() -> str:
     """Return the folder that Typst is installed in, without loading it."""
     spec = find_spec("typst")
     return str(Path(spec.origin).parents[1]) if spec is not None and spec.origin else ""
@@ -367,7 +367,15 @@ def _run_typesetter(folder: Path, seconds: int) -> subprocess.CompletedProcess[b
 
     deadline = time.monotonic() + seconds * _WALL_CLOCK_FACTOR
     with subprocess.Popen(  # noqa: S603 (our own file; what people wrote is in the folder)
-        [sys.executable, "-IS", _HERE / "typesetter.py", folder, str(seconds), str(MAX_MEMORY), _packages()],
+        [
+            sys.executable,
+            "-IS",
+            _HERE / "typesetter.py",
+            folder,
+            str(seconds),
+            str(MAX_MEMORY),
+            _typst_install_folder(),
+        ],
         # The typesetter must not inherit the installation's secrets.
         env={"RAYON_NUM_THREADS": "1", "MALLOC_ARENA_MAX": "1"},
         cwd=folder,

@@ -19,7 +19,7 @@ from workflows.core.numbers import format_number
 from workflows.core.richtext.digits import text_in_digits
 from workflows.core.thai import MONTHS
 
-SHIPPED: Final = "2571.12"
+BUILTIN_FORMS_VERSION: Final = "2571.12"
 """The built-in version. It must change whenever the layouts, `forms.typ` or the forms' wording change."""
 BUNDLED_FONT: Final = "Sarabun"
 _TO_THAI_DIGITS: Final = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
@@ -63,7 +63,7 @@ def shipped_letters() -> str:
 class DocumentStyle:
     """The layouts, template and formatting options of one version of the forms."""
 
-    version: str = SHIPPED
+    version: str = BUILTIN_FORMS_VERSION
     layout: str = field(default_factory=shipped_layout, repr=False)
     # The layout of letters and minutes.
     letters: str = field(default_factory=shipped_letters, repr=False)
@@ -75,22 +75,22 @@ class DocumentStyle:
     font_files: tuple[bytes, ...] = field(default=(), repr=False)
 
     @property
-    def sets_books(self) -> bool:
+    def supports_books(self) -> bool:
         """Whether the template can typeset the plan book. If not, the built-in template is used for the book."""
         return "forms.book" in self.source
 
     @property
-    def sets_rich_books(self) -> bool:
+    def supports_rich_books(self) -> bool:
         """Whether the template also prints the tables, figures and footnotes of content schema 2."""
-        return self.sets_books and "book.lists" in self.source
+        return self.supports_books and "book.lists" in self.source
 
     @property
-    def sets_letters(self) -> bool:
+    def supports_letters(self) -> bool:
         """Whether the template can typeset letters. If not, the built-in template is used for letters."""
         return "forms.letter" in self.source
 
     @property
-    def money_word(self) -> str:
+    def money_unit_name(self) -> str:
         """The name of the unit that is printed after an amount."""
         return "บาท" if self.money is MoneyUnit.BAHT else "ล้านบาท"
 

@@ -8,7 +8,7 @@ from functools import cache, lru_cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from workflows.plans.documents.rendering.line_breaks import EDGE, mark_word_boundaries
+from workflows.plans.documents.rendering.line_breaks import WORD_BOUNDARY, mark_word_boundaries
 
 if TYPE_CHECKING:
     from PIL.ImageFont import FreeTypeFont
@@ -17,7 +17,7 @@ INSETS: Final = 7
 """The padding on both sides of a cell, with one point for rounding."""
 _FONT_SIZE: Final = 10.5
 _MEASURING_SIZE: Final = 1000
-_UNBREAKABLE_TEXT: Final = re.compile(rf"[^\s/{EDGE}]+/?")
+_UNBREAKABLE_TEXT: Final = re.compile(rf"[^\s/{WORD_BOUNDARY}]+/?")
 
 
 def text_width(text: str) -> float:

@@ -20,7 +20,7 @@ _EVERY_FONT: Final = """#for (font, style, weight) in json(bytes(sys.inputs.font
   text(font: font, style: style, weight: weight)[ก a]
 }""".encode()
 _EVERY_CHARACTER: Final = b"#for one in sys.inputs.text.codepoints() { par(one) }"
-_STANDARD: Final = ["a-2b"]
+_PDFA_STANDARDS: Final = ["a-2b"]
 _UNUSUAL: Final = re.compile(
     r"\\u[0-9a-f]{4}|\\.|[^ -~ก-\u0e3a฿-๛\u200b\n]"
 )  # in JSON: an escape, or neither ASCII nor Thai
@@ -85,12 +85,12 @@ def _compile_document(
     )
     missing = set(_PRIVATE_USE.findall(unusual))
     try:  # this is much quicker than failing at the end of a long book
-        compiler.compile(_EVERY_CHARACTER, sys_inputs={"text": unusual}, timestamp=0, pdf_standards=_STANDARD)
+        compiler.compile(_EVERY_CHARACTER, sys_inputs={"text": unusual}, timestamp=0, pdf_standards=_PDFA_STANDARDS)
     except typst.TypstError as error:
         missing |= _characters_without_glyph(error.diagnostic)
     while True:
         try:
-            return attempt(_STANDARD)
+            return attempt(_PDFA_STANDARDS)
         except typst.TypstError as error:
             if "PDF/A" not in error.message:
                 raise

@@ -21,7 +21,7 @@ from workflows.plans.documents.rendering.pdf import qr_code
 from workflows.plans.documents.rendering.style import BUNDLED_FONT, Digits, DocumentStyle, font_size_in_points
 from workflows.plans.documents.rendering.word_fonts import FONT_TARGETS, font_entry, font_file
 
-USUAL_FONT: Final = "TH SarabunPSK"
+OFFICIAL_FONT: Final = "TH SarabunPSK"
 """The font of official letters, which is installed on government computers."""
 
 _OPEN_XML: Final = "http://schemas.openxmlformats.org"
@@ -46,7 +46,7 @@ LINE_HEIGHT: Final = 426  # 21.3 points, regardless of the font
 _MAX_UNSPLIT_CELL_LENGTH: Final = 300  # a row stays on one page if no cell has more characters
 # The left and right margin, by whether the page is landscape.
 _MARGINS: Final = {True: 680, False: 1134}
-ALIGNED: Final = {
+ALIGNMENT_XML: Final = {
     "left": "",
     "center": '<w:jc w:val="center"/>',
     "right": '<w:jc w:val="right"/>',
@@ -78,7 +78,7 @@ def escaped(text: str) -> str:
 
 def named_font(style: DocumentStyle) -> str:
     """Return the font for letters and Excel files, which name a font without embedding it."""
-    return USUAL_FONT if style.font == BUNDLED_FONT else style.font
+    return OFFICIAL_FONT if style.font == BUNDLED_FONT else style.font
 
 
 def body_text_size(style: DocumentStyle) -> int:
@@ -213,10 +213,11 @@ def section_end(
 
 def _render_sheet(sheet: Sheet, size: int, *, starts_page: bool) -> Iterator[str]:
     yield paragraph(
-        text_run_xml(sheet.form, size, bold=True), ("<w:pageBreakBefore/>" if starts_page else "") + ALIGNED["right"]
+        text_run_xml(sheet.form, size, bold=True),
+        ("<w:pageBreakBefore/>" if starts_page else "") + ALIGNMENT_XML["right"],
     )
     for title in sheet.title:
-        yield paragraph(text_run_xml(title, round(size * 1.125), bold=True), ALIGNED["center"])
+        yield paragraph(text_run_xml(title, round(size * 1.125), bold=True), ALIGNMENT_XML["center"])
     for label, text in sheet.lines:
         yield paragraph(
             text_run_xml(f"{label}: ", size, bold=True) + text_run_xml(text, size),
@@ -254,7 +255,7 @@ def render_table(table: Table, table_width: int, size: int, write_cell: CellWrit
         content = (
             write_cell(cell, size, line_spacing, is_header)
             if write_cell and cell.parts
-            else _cell_paragraphs(cell, size, keep_with_next + line_spacing, head=is_header)
+            else _cell_paragraphs(cell, size, keep_with_next + line_spacing, is_header=is_header)
         )
         merged = '<w:vMerge w:val="restart"/>' if cell.down > 1 else ""
         shaded = '<w:shd w:val="clear" w:fill="EBEBEB"/><w:vAlign w:val="center"/>' if is_header else ""
@@ -273,7 +274,7 @@ def render_table(table: Table, table_width: int, size: int, write_cell: CellWrit
     yield "</w:tbl>"
 
 
-def _cell_paragraphs(cell: Cell, size: int, properties: str, *, head: bool) -> str:
+def _cell_paragraphs(cell: Cell, size: int, properties: str, *, is_header: bool) -> str:
     """Return one paragraph for each line of a cell's text.
 
     Lines that begin with a tab are indented. In an `outlined` cell, the other lines are bold.
@@ -282,9 +283,11 @@ def _cell_paragraphs(cell: Cell, size: int, properties: str, *, head: bool) -> s
     return "".join(
         paragraph(
             text_run_xml(
-                line.lstrip("\t"), size, bold=head or cell.bold or (cell.outlined and not line.startswith("\t"))
+                line.lstrip("\t"), size, bold=is_header or cell.bold or (cell.outlined and not line.startswith("\t"))
             ),
-            properties + _indent(400 if line.startswith("\t") else indent) + ALIGNED["center" if head else cell.align],
+            properties
+            + _indent(400 if line.startswith("\t") else indent)
+            + ALIGNMENT_XML["center" if is_header else cell.align],
         )
         for line in cell.text.split("\n")
     )
@@ -355,7 +358,7 @@ def _header(forms: Forms, font: str, page: str) -> str:
         f'mso-position-vertical-relative:margin"><v:fill opacity=".5"/><v:textpath style="font-family:&quot;{font}'
         f'&quot;;font-size:1pt" string="{DRAFT}"/></v:shape></w:pict></w:r>'
     )
-    return f"<w:hdr {NAMESPACES}>{paragraph(page + (watermark if forms.is_draft else ''), ALIGNED['center'])}</w:hdr>"
+    return f"<w:hdr {NAMESPACES}>{paragraph(page + (watermark if forms.is_draft else ''), ALIGNMENT_XML['center'])}</w:hdr>"
 
 
 def _footer(forms: Forms, size: int) -> str:

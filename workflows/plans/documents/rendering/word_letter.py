@@ -11,12 +11,12 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Final
 
-from workflows.core.files.image_size import size_of
+from workflows.core.files.image_size import read_image_size
 from workflows.plans.documents.rendering import word
 from workflows.plans.documents.rendering.filled_forms import Table
 from workflows.plans.documents.rendering.letter_layout import Letter, LetterBlock
 from workflows.plans.documents.rendering.style import DocumentStyle
-from workflows.plans.documents.rendering.word import ALIGNED, paragraph, spacing, text_run_xml
+from workflows.plans.documents.rendering.word import ALIGNMENT_XML, paragraph, spacing, text_run_xml
 
 # One centimetre in twentieths of a point, the unit of all lengths in this module.
 _CM: Final = 567
@@ -45,7 +45,7 @@ def _render_block(block: LetterBlock | Table, emblem: bytes, size: int) -> Itera
     elif block.shape == "head":
         yield _letterhead(block, emblem)
     elif block.shape == "sign":
-        alignment = f'<w:ind w:left="{_CM * 33 // 10}"/>{ALIGNED["center"]}'
+        alignment = f'<w:ind w:left="{_CM * 33 // 10}"/>{ALIGNMENT_XML["center"]}'
         if block.label:
             yield paragraph(text_run_xml(block.label, 0), _KEEP_WITH_NEXT + _space_above(240) + alignment)
         keep_with_next = _KEEP_WITH_NEXT if block.stays else ""
@@ -70,8 +70,8 @@ def _text_paragraph(block: LetterBlock) -> str:
         "heading": _space_above(200),
         "text": _space_above(200),
         "foot": "<w:keepLines/>" + _space_above(600),
-        "page": "<w:pageBreakBefore/>" + ALIGNED["center"],
-    }.get(block.shape, _space_above(120) + ALIGNED["center"])
+        "page": "<w:pageBreakBefore/>" + ALIGNMENT_XML["center"],
+    }.get(block.shape, _space_above(120) + ALIGNMENT_XML["center"])
     label_runs = text_run_xml(block.label, 0) + _TAB if block.label else ""
     if block.stays or block.shape == "heading":
         properties = _KEEP_WITH_NEXT + properties
@@ -101,8 +101,8 @@ def _letterhead(block: LetterBlock, emblem: bytes) -> str:
 
 def _emblem_paragraph(emblem: bytes) -> str:
     """Return the paragraph with the emblem. Without an emblem, leave space for preprinted letterhead."""
-    properties = f'<w:spacing w:line="{_MAX_EMBLEM_SIZE[1]}" w:lineRule="atLeast"/>{ALIGNED["center"]}'
-    if (pixels := size_of(emblem)) is None:
+    properties = f'<w:spacing w:line="{_MAX_EMBLEM_SIZE[1]}" w:lineRule="atLeast"/>{ALIGNMENT_XML["center"]}'
+    if (pixels := read_image_size(emblem)) is None:
         return paragraph("", properties)
     scale = min(limit / count for limit, count in zip(_MAX_EMBLEM_SIZE, pixels, strict=True))
     return paragraph(word.drawing("image", 1, pixels[0] * scale, pixels[1] * scale, "ตรา"), properties)

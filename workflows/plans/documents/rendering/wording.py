@@ -16,20 +16,20 @@ from typing import Final
 
 from workflows.core.thai import MONTHS
 from workflows.data.periods import is_fiscal
-from workflows.imports.readers.values.areas import PROVINCE, full_name
-from workflows.plans.content.checks.findings import Gap, gap_of
+from workflows.imports.readers.values.areas import PROVINCE, thai_area_name
+from workflows.plans.content.checks.findings import Gap, classify_unparsed_text
 from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Programme, Project, Target
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Alignment, Baseline, Horizon, Kind, Part, Place, Stage, Typed
 from workflows.plans.content.projects.project_issues import issues_of
-from workflows.plans.content.projects.served_provinces import offered_by
-from workflows.plans.documents.rendering.filled_forms import NOTHING
+from workflows.plans.content.projects.served_provinces import source_province_by_activity
+from workflows.plans.documents.rendering.filled_forms import EMPTY_DASH
 from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.references.names import ReferenceNames
 from workflows.plans.states import PlanLevel
 
-_SPELT_OUT: Final = {"ต": "ตำบล", "อ": "อำเภอ", "จ": "จังหวัด"}
+_AREA_WORD_BY_ABBREVIATION: Final = {"ต": "ตำบล", "อ": "อำเภอ", "จ": "จังหวัด"}
 # The national economic and social development plan, and the regional plan.
 _TREES_WITH_OWN_COLUMN: Final = ("nesd", "region")
 _TREE_LABELS: Final = {"strategy": "ยุทธศาสตร์ชาติ", "master": "แผนแม่บทฯ"}
@@ -53,8 +53,8 @@ class ContentFormatter:
     # The name of the province or cluster.
     unit: str
     references: ReferenceNames = field(default_factory=ReferenceNames)
-    _asked: dict[str, Mapping[int, int]] = field(default_factory=dict)
-    _served: dict[tuple[str, Kind], list[Item[Body] | str]] = field(default_factory=dict)
+    _amounts_cache: dict[str, Mapping[int, int]] = field(default_factory=dict)
+    _served_objects_cache: dict[tuple[str, Kind], list[Item[Body] | str]] = field(default_factory=dict)
 
     @property
     def area(self) -> str:
@@ -62,12 +62,12 @@ class ContentFormatter:
         return "กลุ่มจังหวัด" if self.content.frame.level == PlanLevel.CLUSTER else "จังหวัด"
 
     @property
-    def letter(self) -> str:
+    def form_prefix(self) -> str:
         """The abbreviation with which the names of the plan's forms begin."""
         return "กจ" if self.content.frame.level == PlanLevel.CLUSTER else "จ"
 
     @property
-    def span(self) -> str:
+    def year_range(self) -> str:
         """The years of the plan."""
         return f"{self.style.year(self.content.frame.first_year)}–{self.style.year(self.content.frame.last_year)}"
 
@@ -87,46 +87,46 @@ class ContentFormatter:
         """Whether money is requested for a year outside the plan's period."""
         return any(year not in self.content.frame.years for year in self.content.money())
 
-    def asked(self, uid: str) -> Mapping[int, int]:
+    def requested_amounts(self, uid: str) -> Mapping[int, int]:
         """Return the amount that an object requests, in satang by year."""
-        if uid not in self._asked:
-            self._asked[uid] = self.content.money(uid)
-        return self._asked[uid]
+        if uid not in self._amounts_cache:
+            self._amounts_cache[uid] = self.content.money(uid)
+        return self._amounts_cache[uid]
 
-    def served(self, project: Item[Project], kind: Kind) -> list[Item[Body] | str]:
+    def served_objects(self, project: Item[Project], kind: Kind) -> list[Item[Body] | str]:
         """Return the objects of one kind that a project links to, directly or through one of their descendants.
 
         A link that matches no object is returned as the text that was typed.
         """
         if kind is Kind.ISSUE:
             return issues_of(self.content, project)
-        if (project.uid, kind) not in self._served:
-            served_objects = self._served[project.uid, kind] = []
-            for link in (link for source in self.content.around(project) for link in source.body.links):
+        if (project.uid, kind) not in self._served_objects_cache:
+            served_objects = self._served_objects_cache[project.uid, kind] = []
+            for link in (link for source in self.content.with_parts_and_set(project) for link in source.body.links):
                 linked_object = self.content.linked(link)
                 if linked_object is None and link.kind is kind:
                     served_objects.append(link.typed)
                 while linked_object is not None and linked_object.body.kind is not kind:
-                    linked_object = self.content.above(linked_object)
+                    linked_object = self.content.parent_of(linked_object)
                 if linked_object is not None:
                     served_objects.append(linked_object)
-        return self._served[project.uid, kind]
+        return self._served_objects_cache[project.uid, kind]
 
     def programmes(self, project: Item[Project]) -> Iterator[tuple[str, str]]:
         """Yield the name of each main programme that a project serves, with that of the subprogramme, if any."""
-        for programme in self.served(project, Kind.PROGRAMME):
-            parent = None if isinstance(programme, str) else self.content.above(programme)
+        for programme in self.served_objects(project, Kind.PROGRAMME):
+            parent = None if isinstance(programme, str) else self.content.parent_of(programme)
             if parent and isinstance(parent.body, Programme):
                 yield parent.body.name, name_of(programme)
             else:
                 yield name_of(programme), ""
 
-    def long_targets(self, project: Item[Project]) -> Iterator[str]:
+    def twenty_year_targets(self, project: Item[Project]) -> Iterator[str]:
         """Yield the names of the twenty-year targets to which a project's programmes belong."""
-        for programme in self.served(project, Kind.PROGRAMME):
+        for programme in self.served_objects(project, Kind.PROGRAMME):
             ancestor = None if isinstance(programme, str) else programme
             while ancestor is not None and not isinstance(ancestor.body, Target):
-                ancestor = self.content.above(ancestor)
+                ancestor = self.content.parent_of(ancestor)
             if (
                 ancestor is not None
                 and isinstance(ancestor.body, Target)
@@ -134,14 +134,14 @@ class ContentFormatter:
             ):
                 yield ancestor.body.name
 
-    def aligned(self, project: Item[Project], tree_keyword: str) -> str:
+    def describe_alignments(self, project: Item[Project], tree_keyword: str) -> str:
         """Return the nodes of higher-level plans with which a project is aligned.
 
         Only reference trees whose code contains `tree_keyword` count. An empty keyword selects the trees that match
         none of `_TREES_WITH_OWN_COLUMN`.
         """
         nodes: list[str] = []
-        for source in (*self.content.around(project), *self._issues(project)):
+        for source in (*self.content.with_parts_and_set(project), *self._issues(project)):
             for alignment in source.body.alignments:
                 matched_keyword = next((keyword for keyword in _TREES_WITH_OWN_COLUMN if keyword in alignment.tree), "")
                 if matched_keyword == tree_keyword:
@@ -150,7 +150,7 @@ class ContentFormatter:
 
     def offices(self, item: Item[Body], part: Part) -> Iterator[str]:
         """Yield the offices that lead or take part in an activity, or in a project and its activities."""
-        for content_object in self.content.within(item.uid):
+        for content_object in self.content.subtree(item.uid):
             if isinstance(content_object.body, Project | Activity):
                 yield from (
                     party.name or party.unit or "" for party in content_object.body.parties if party.part is part
@@ -158,9 +158,9 @@ class ContentFormatter:
 
     def places(self, project: Item[Project]) -> Iterator[str]:
         """Yield the locations of a project and its activities."""
-        for content_object in self.content.within(project.uid):
+        for content_object in self.content.subtree(project.uid):
             if isinstance(content_object.body, Project | Activity):
-                yield from map(place_of, content_object.body.places)
+                yield from map(describe_place, content_object.body.places)
 
     def sources(self, project: Item[Project]) -> Iterator[str]:
         """Yield the funding sources from which a project requests money."""
@@ -183,23 +183,23 @@ class ContentFormatter:
 
     def activities(self, project: Item[Project]) -> Iterator[str]:
         """Yield the lines that describe a project's activities. An activity without offices shows the project's."""
-        offering_provinces = offered_by(self.content, project.uid)
+        offering_provinces = source_province_by_activity(self.content, project.uid)
         for number, activity in enumerate(self.content.parts(project.uid, Activity), 1):
-            amounts = self.asked(activity.uid)
-            yield f"{self.style.number(f'กิจกรรมที่ {number}')}: {without_number(activity.body.name).strip() or NOTHING}"
+            amounts = self.requested_amounts(activity.uid)
+            yield f"{self.style.number(f'กิจกรรมที่ {number}')}: {without_number(activity.body.name).strip() or EMPTY_DASH}"
             if activity.uid in offering_provinces:
-                yield f"\tเสนอโดย: {full_name(offering_provinces[activity.uid])}"
-            yield f"\tงบประมาณ: {self._format_amount(sum(amounts.values())) if amounts else NOTHING}"
+                yield f"\tเสนอโดย: {thai_area_name(offering_provinces[activity.uid])}"
+            yield f"\tงบประมาณ: {self._format_amount(sum(amounts.values())) if amounts else EMPTY_DASH}"
             for title, part in (("หน่วยงานผู้รับผิดชอบ", Part.LEADS), ("หน่วยงานที่เกี่ยวข้อง", Part.TAKES_PART)):
                 offices = [*self.offices(activity, part)] or [
                     party.name for party in project.body.parties if party.part is part
                 ]
-                yield f"\t{title}: {join_distinct(offices, ', ') or NOTHING}"
+                yield f"\t{title}: {join_distinct(offices, ', ') or EMPTY_DASH}"
 
     def period(self, project: Item[Project]) -> str:
         """Return a project's period. If a year is missing, it is taken from the years of the requested money."""
         style = self.style
-        amounts = self.asked(project.uid)
+        amounts = self.requested_amounts(project.uid)
         first_year = project.body.first_year or min(amounts, default=0)
         last_year = project.body.last_year or max(amounts, default=0)
         years = [year for year in (first_year, last_year) if year]
@@ -208,20 +208,21 @@ class ContentFormatter:
         duration = f" (รวม {style.number(years[-1] - years[0] + 1)} ปี)" if years[-1] > years[0] else ""
         return f"ปีงบประมาณ พ.ศ. {join_distinct(map(style.year, years), '–')}{duration}"
 
-    def by_year(self, uid: str) -> str:
+    def describe_yearly_amounts(self, uid: str) -> str:
         """Return the amounts that an object requests, one line for each year."""
         return "\n".join(
-            f"พ.ศ. {self.style.year(year)}: {self._format_amount(satang)}" for year, satang in self.asked(uid).items()
+            f"พ.ศ. {self.style.year(year)}: {self._format_amount(satang)}"
+            for year, satang in self.requested_amounts(uid).items()
         )
 
-    def measures(self, project: Item[Project]) -> str:
+    def describe_indicators(self, project: Item[Project]) -> str:
         """Return a project's own indicators and the indicators that it serves, with their targets."""
-        project_indicators = (part for part in self.content.within(project.uid) if isinstance(part.body, Indicator))
+        project_indicators = (part for part in self.content.subtree(project.uid) if isinstance(part.body, Indicator))
         return join_distinct(
-            map(self._describe_indicator, (*project_indicators, *self.served(project, Kind.INDICATOR)))
+            map(self._describe_indicator, (*project_indicators, *self.served_objects(project, Kind.INDICATOR)))
         )
 
-    def measures_of_issues(self, project: Item[Project]) -> str:
+    def describe_issue_indicators(self, project: Item[Project]) -> str:
         """Return the indicators of the development issues that a project serves, with their targets."""
         indicators = (
             indicator for issue in self._issues(project) for indicator in self.content.parts(issue.uid, Indicator)
@@ -259,31 +260,31 @@ class ContentFormatter:
         return f"{_TREE_LABELS.get(alignment.tree, '')} {node}"
 
     def _issues(self, project: Item[Project]) -> list[Item[Body]]:
-        return [issue for issue in self.served(project, Kind.ISSUE) if not isinstance(issue, str)]
+        return [issue for issue in self.served_objects(project, Kind.ISSUE) if not isinstance(issue, str)]
 
     def _describe_indicator(self, indicator: Item[Body] | str) -> str:
         if isinstance(indicator, str) or not isinstance(body := indicator.body, Indicator):
             return name_of(indicator)
         style = self.style
         years = sorted({*self.content.frame.years, *(yearly_value.year for yearly_value in body.values)})
-        targets = ((year, target) for year in years if (target := target_of(body, year)) is not None)
+        targets = ((year, target) for year in years if (target := target_for_year(body, year)) is not None)
         targets_text = ", ".join(
             f"ปี\u00a0{style.year(year)}:\u00a0{target if isinstance(target, str) else style.number(target)}"
             for year, target in targets
         )
         unit = f"({body.unit})" if body.unit else ""
-        return " ".join(filter(None, (body.called, unit, targets_text)))
+        return " ".join(filter(None, (body.display_name, unit, targets_text)))
 
     def _format_amount(self, satang: int) -> str:
-        return f"{self.style.number(self.style.amount(satang))} {self.style.money_word}"
+        return f"{self.style.number(self.style.amount(satang))} {self.style.money_unit_name}"
 
 
 def name_of(content_object: Item[Body] | str) -> str:
     """Return an object's name, or the text that was typed instead of choosing an object."""
-    return content_object if isinstance(content_object, str) else content_object.body.called
+    return content_object if isinstance(content_object, str) else content_object.body.display_name
 
 
-def target_of(indicator: Indicator, year: int) -> Decimal | str | None:
+def target_for_year(indicator: Indicator, year: int) -> Decimal | str | None:
     """Return an indicator's target for a year. An unparsed target is returned as typed, with a note."""
     target = next((yearly_value.target for yearly_value in indicator.values if yearly_value.year == year), None)
     return _describe_unparsed(indicator, f"targets.{year}") if target is None else target
@@ -295,15 +296,15 @@ def _describe_unparsed(body: Body, name: str) -> str | None:
 
 
 def _unparsed_reason(typed: Typed) -> str:
-    return "ไม่ระบุหน่วยนับ" if gap_of(typed) is Gap.SMALL_AMOUNT else "อ่านเป็นตัวเลขไม่ได้"
+    return "ไม่ระบุหน่วยนับ" if classify_unparsed_text(typed) is Gap.SMALL_AMOUNT else "อ่านเป็นตัวเลขไม่ได้"
 
 
-def place_of(place: Place) -> str:
+def describe_place(place: Place) -> str:
     """Return a place as it was typed, adding the subdistrict, district and province if the text omits them."""
     code = (place.area or "").removeprefix("TH-")
-    parts = dict.fromkeys(f"{full_name(code)} {full_name(code[:PROVINCE])}".split())
+    parts = dict.fromkeys(f"{thai_area_name(code)} {thai_area_name(code[:PROVINCE])}".split())
     omitted_names = (
-        _SPELT_OUT.get(abbreviation, "") + name
+        _AREA_WORD_BY_ABBREVIATION.get(abbreviation, "") + name
         for abbreviation, _dot, name in (part.rpartition(".") for part in parts)
         if name not in place.text.replace(f"เมือง{name}", "")  # the capital district does not name its province
     )

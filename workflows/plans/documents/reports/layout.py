@@ -12,7 +12,14 @@ from typing import Final
 from workflows.core.charts.specs import to_json
 from workflows.core.richtext.blocks import Block, BlockKind, Run
 from workflows.plans.documents.plan_book.text import picture_of
-from workflows.plans.documents.rendering.filled_forms import NOTHING, SMALL_TEXT_SCALE, TEXT_WIDTH, Cell, Sheet, Table
+from workflows.plans.documents.rendering.filled_forms import (
+    EMPTY_DASH,
+    SMALL_TEXT_SCALE,
+    TEXT_WIDTH,
+    Cell,
+    Sheet,
+    Table,
+)
 from workflows.plans.documents.rendering.paragraphs import Paragraph
 from workflows.plans.documents.rendering.passages import Passage, heading
 from workflows.plans.documents.rendering.style import DocumentStyle
@@ -62,7 +69,7 @@ def worksheets_of(report: PrintableReport, style: DocumentStyle) -> list[Sheet]:
 
 def _tab_name(name: str) -> str:
     """Return a name that Excel accepts for a worksheet."""
-    return _NOT_IN_TAB.sub(" ", name).strip()[:_MAX_TAB_NAME_LENGTH] or NOTHING
+    return _NOT_IN_TAB.sub(" ", name).strip()[:_MAX_TAB_NAME_LENGTH] or EMPTY_DASH
 
 
 def _table(grid: ReportTable, style: DocumentStyle, *, wide: bool) -> Table:
@@ -78,7 +85,7 @@ def _table(grid: ReportTable, style: DocumentStyle, *, wide: bool) -> Table:
 
 def _cell(value: Value, style: DocumentStyle) -> Cell:
     if value is None:
-        return Cell(NOTHING, align="center")
+        return Cell(EMPTY_DASH, align="center")
     if isinstance(value, str):
         return Cell(value)
     if isinstance(value, dt.date):

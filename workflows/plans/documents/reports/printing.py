@@ -11,7 +11,7 @@ from workflows.plans.documents.plan_book.word import book_styles
 from workflows.plans.documents.plan_book.word_text import WordText
 from workflows.plans.documents.rendering import word
 from workflows.plans.documents.rendering.excel import as_excel
-from workflows.plans.documents.rendering.filled_forms import DRAFT, NOTHING, SMALL_TEXT_SCALE, Forms, Imprint, Table
+from workflows.plans.documents.rendering.filled_forms import DRAFT, EMPTY_DASH, SMALL_TEXT_SCALE, Forms, Imprint, Table
 from workflows.plans.documents.rendering.line_breaks import mark_word_boundaries
 from workflows.plans.documents.rendering.paragraphs import Paragraph
 from workflows.plans.documents.rendering.passages import Passage
@@ -35,7 +35,9 @@ def print_report(
     style = style or DocumentStyle(digits=Digits.ARABIC)
     if forms is None:
         # An imprint identifies the printed edition. An empty verification code marks a draft.
-        imprint = Imprint(title=report.title, unit="", edition=0, day=report.day, code="" if report.draft else NOTHING)
+        imprint = Imprint(
+            title=report.title, unit="", edition=0, day=report.day, code="" if report.draft else EMPTY_DASH
+        )
         draft_mark = DRAFT if report.draft else ""
         foot = f"{draft_mark} {report.title} · พิมพ์เมื่อ {style.day(report.day)}".strip()
         forms = Forms(imprint=imprint, foot=[foot], summary=[], briefs=[])
@@ -71,7 +73,7 @@ def _as_word(report: PrintableReport, passages: Sequence[Passage], forms: Forms,
     scale = SMALL_TEXT_SCALE if report.compact else 1
     body = [
         word.paragraph(
-            word.text_run_xml(line, round(size * (1 if index else 1.25)), bold=not index), word.ALIGNED["center"]
+            word.text_run_xml(line, round(size * (1 if index else 1.25)), bold=not index), word.ALIGNMENT_XML["center"]
         )
         for index, line in enumerate(chain([report.title], report.subtitle.splitlines()))
     ]

@@ -23,7 +23,7 @@ from workflows.organization.approvals.requests import AlreadyRequested
 from workflows.plans.content.offers.queries import input_texts, offers_to
 from workflows.plans.content.storage.sealing import store_sealed
 from workflows.plans.data_requests.inputs import save_external_input
-from workflows.plans.editions.lifecycle import drafters_of, get_document
+from workflows.plans.editions.lifecycle import get_document, planner_group_of
 from workflows.plans.models import ClusterInput, Document, PackageKind, PaperRecord, PaperRecordKind, ReceivedFile
 from workflows.plans.paper_records import recording
 from workflows.plans.paper_records.exchange import errors
@@ -31,7 +31,7 @@ from workflows.plans.paper_records.exchange.answers import import_answers
 from workflows.plans.paper_records.exchange.offers import import_offers, offer_changes
 from workflows.plans.paper_records.exchange.package import ExchangePackage
 from workflows.plans.paper_records.exchange.parsing import read_package
-from workflows.plans.paper_records.exchange.queries import is_newest, partners_of
+from workflows.plans.paper_records.exchange.queries import exchange_partners, is_newest_package
 from workflows.plans.paper_records.task_letters import waiting_letter_task
 from workflows.plans.seals.later_changes import LaterChanges
 from workflows.plans.seals.verification import ensure_key_accepted, verify_for_import
@@ -100,7 +100,7 @@ class ImportSealedFile(Command):
     @override
     def lock(self, uow: UnitOfWork, /) -> None:
         if task := self.waiting_task(uow):
-            recording.open_task(uow, task.id)  # Completing a task also locks its process before its plan.
+            recording.lock_open_task(uow, task.id)  # Completing a task also locks its process before its plan.
         uow.session.refresh(get_document(uow.session, self.plan_key), with_for_update=True)
 
     @override
@@ -116,13 +116,15 @@ class ImportSealedFile(Command):
     def check(self, uow: UnitOfWork) -> ApprovalTarget:
         document = get_document(uow.session, self.plan_key)
         package = self.package
-        recording.ensure_position(uow, drafters_of(document))
+        recording.ensure_position(uow, planner_group_of(document))
         ensure_key_accepted(uow.session, self.fingerprint, package.sender, uow.now)
         _ensure_importable(uow, document, self.data.encode())
-        recording.ensure_date(uow, package.letter_date, earliest=None, field=recording.DATE)
+        recording.ensure_date(uow, package.letter_date, earliest=None, field=recording.LETTER_DATE_FIELD)
         if is_blank_letter_number(package.letter_number):
             raise errors.PackageMalformed(part="letter_number")
-        return ApprovalTarget(document.unit, subject_of(document, package.kind, package.sender), document.title)
+        return ApprovalTarget(
+            document.unit, import_request_subject(document, package.kind, package.sender), document.title
+        )
 
     @override
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
@@ -164,7 +166,7 @@ class ImportSealedFile(Command):
         """
         package = self.package
         document = get_document(read.session, self.plan_key)
-        request = waiting_request_about(read.session, subject_of(document, package.kind, package.sender))
+        request = waiting_request_about(read.session, import_request_subject(document, package.kind, package.sender))
         if request is None:
             return None
         command = command_of(request)
@@ -205,7 +207,7 @@ class ImportSealedFile(Command):
         )
 
 
-def subject_of(document: Document, kind: PackageKind, sender: str) -> str:
+def import_request_subject(document: Document, kind: PackageKind, sender: str) -> str:
     """Return the subject of the approval requests for one kind of file from one sender."""
     return f"sealed-file:{document.plan_key}:{sender}:{kind}"
 
@@ -217,7 +219,7 @@ def _ensure_importable(read: UnitOfWork, document: Document, data: bytes) -> Non
         raise errors.WrongRecipient(recipient=package.recipient)
     if package.cycle != document.plan_key.partition("/")[0]:
         raise errors.WrongCycle(cycle=package.cycle)
-    if package.sender not in partners_of(read.session, document, read.now):
+    if package.sender not in exchange_partners(read.session, document, read.now):
         raise errors.WrongSender
     expected = PackageKind.OFFERS if document.level == PlanLevel.CLUSTER else PackageKind.ANSWERS
     if package.kind is not PackageKind.EDITION and (package.kind is not expected or document.is_action_plan):
@@ -227,7 +229,7 @@ def _ensure_importable(read: UnitOfWork, document: Document, data: bytes) -> Non
     same_data = select(ReceivedFile.id).filter_by(document_id=document.id, sha256=hashlib.sha256(data).hexdigest())
     if read.session.scalar(same_data) is not None:
         raise errors.AlreadyImported
-    if not is_newest(read.session, document, package):
+    if not is_newest_package(read.session, document, package):
         raise errors.NewerFileImported
 
 
@@ -237,7 +239,10 @@ def _record_input(
     """Complete the waiting task, and pass the input to the cluster's process as a paper letter does."""
     if task is not None:
         recording.complete(
-            uow, task, paper, {**answers, recording.NUMBER: paper.reference, recording.DATE: paper.dated}
+            uow,
+            task,
+            paper,
+            {**answers, recording.LETTER_NUMBER_FIELD: paper.reference, recording.LETTER_DATE_FIELD: paper.dated},
         )
     if message := save_external_input(uow.session, cluster, paper, answers):
         with uow.as_system():

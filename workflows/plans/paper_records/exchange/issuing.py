@@ -25,10 +25,10 @@ from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.access.edition_access import Reader, find_readable_editions
 from workflows.plans.content.models import Offer
 from workflows.plans.content.objects.rows import read_file
-from workflows.plans.content.storage.sealing import contents_of
+from workflows.plans.content.storage.sealing import editions_with_content
 from workflows.plans.documents.official_letters.context import signature_lines
 from workflows.plans.documents.signatures import online_signature
-from workflows.plans.editions.lifecycle import drafters_of, get_document
+from workflows.plans.editions.lifecycle import get_document, planner_group_of
 from workflows.plans.models import Document, Edition, IssuedFile, PackageKind, PlanFile
 from workflows.plans.paper_records import recording
 from workflows.plans.paper_records.errors import PaperIncomplete, PlanMovedOn
@@ -36,7 +36,7 @@ from workflows.plans.paper_records.exchange.answers import answer_entries
 from workflows.plans.paper_records.exchange.errors import NoOfficeKey, NothingToIssue
 from workflows.plans.paper_records.exchange.offers import offer_entries
 from workflows.plans.paper_records.exchange.package import (
-    MAX_LETTER_NUMBER,
+    MAX_LETTER_NUMBER_LENGTH,
     EditionEntry,
     ExchangePackage,
     Official,
@@ -44,7 +44,7 @@ from workflows.plans.paper_records.exchange.package import (
 )
 from workflows.plans.paper_records.exchange.parsing import decode_package
 from workflows.plans.paper_records.exchange.print_job import ExchangePrinter, PrintOrder
-from workflows.plans.paper_records.exchange.queries import partners_of
+from workflows.plans.paper_records.exchange.queries import exchange_partners
 from workflows.plans.paper_records.task_letters import RecordClusterLetter, waiting_letter_task
 from workflows.plans.seals.register import own_certificate
 from workflows.plans.states import PlanLevel
@@ -64,7 +64,7 @@ class Dispatch:
 
 def possible_dispatches(session: Session, document: Document, now: dt.datetime) -> list[Dispatch]:
     """Return the offers, the answers, and for each recipient the newest edition that it could read online."""
-    partners = partners_of(session, document, now)
+    partners = exchange_partners(session, document, now)
     offers = select(Offer.province).where(Offer.document_id == document.id).distinct()
     if document.level == PlanLevel.CLUSTER:
         offering_provinces = set(session.scalars(offers))
@@ -93,15 +93,15 @@ def issue_file(uow: UnitOfWork, plan_key: str, dispatch: Dispatch, *, number: st
         NoOfficeKey: The installation has no usable key for the office seal.
     """
     document = get_document(uow.session, plan_key)
-    recording.ensure_position(uow, drafters_of(document))
+    recording.ensure_position(uow, planner_group_of(document))
     uow.session.refresh(document, with_for_update=True)
     if dispatch not in possible_dispatches(uow.session, document, uow.now):
         raise NothingToIssue
     if own_certificate(uow.session, uow.now) is None:
         raise NoOfficeKey
-    if is_blank_letter_number(number) or len(number) > MAX_LETTER_NUMBER:
-        raise PaperIncomplete(field=recording.NUMBER)
-    recording.ensure_date(uow, dated, earliest=None, field=recording.DATE)
+    if is_blank_letter_number(number) or len(number) > MAX_LETTER_NUMBER_LENGTH:
+        raise PaperIncomplete(field=recording.LETTER_NUMBER_FIELD)
+    recording.ensure_date(uow, dated, earliest=None, field=recording.LETTER_DATE_FIELD)
     issued = IssuedFile(
         document_id=document.id,
         kind=dispatch.kind,
@@ -128,7 +128,9 @@ def file_name(document: Document, issued: IssuedFile) -> str:
     return f"{document.plan_key.replace('/', '_')}_{issued.kind}_to_{issued.recipient}_{issued.id}.pdf"
 
 
-def sent_letter(read: UnitOfWork, files: FileStore, document: Document, issued: IssuedFile) -> RecordClusterLetter:
+def build_sent_letter_command(
+    read: UnitOfWork, files: FileStore, document: Document, issued: IssuedFile
+) -> RecordClusterLetter:
     """Return the command that records a file of offers as the letter to the cluster, or raise `PlanMovedOn`."""
     task = waiting_letter_task(read, document, issued.recipient)
     if task is None or issued.kind != PackageKind.OFFERS:
@@ -172,7 +174,11 @@ def _build_package(uow: UnitOfWork, document: Document, issued: IssuedFile) -> E
 
 def _content_files_by_edition(session: Session, document: Document) -> dict[int, tuple[Edition, PlanFile]]:
     """Return each edition with its content file, by edition number. Withheld content is skipped."""
-    return {edition.number: (edition, file) for edition, file in contents_of(session, document) if not file.withheld}
+    return {
+        edition.number: (edition, file)
+        for edition, file in editions_with_content(session, document)
+        if not file.withheld
+    }
 
 
 def _official(read: UnitOfWork, actor: Actor, at: dt.datetime) -> Official:

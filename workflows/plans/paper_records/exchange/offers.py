@@ -15,21 +15,21 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.plans.content.models import Offer
-from workflows.plans.content.objects.masking import masked
+from workflows.plans.content.objects.masking import mask_content
 from workflows.plans.content.objects.rows import read_file
 from workflows.plans.content.offers.errors import TooManyOffers
 from workflows.plans.content.offers.queries import (
     OfferState,
     filter_current_offers,
     offered_content,
+    offers_sent_by,
     offers_to,
-    sent_by,
 )
-from workflows.plans.content.offers.sending import MAX_OFFERS, mark_withdrawn, sealed_offer
+from workflows.plans.content.offers.sending import MAX_OFFERS, create_offer, mark_withdrawn
 from workflows.plans.content.storage.offer_notifications import notify_of_offers
 from workflows.plans.models import ClusterInput, Document, PackageKind, ReceivedFile
 from workflows.plans.paper_records.exchange.package import ExchangePackage, OfferEntry
-from workflows.plans.paper_records.exchange.reduction import reduced_file
+from workflows.plans.paper_records.exchange.reduction import shareable_content_json
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -43,7 +43,7 @@ class OfferChanges:
     withdrawn: list[Offer]
 
 
-def reference_of(offer: Offer) -> str:
+def offer_reference(offer: Offer) -> str:
     """Return the reference that identifies a province's offer in exchange files.
 
     The ID alone is not enough, because it could be reused after a backup is restored.
@@ -55,14 +55,14 @@ def offer_entries(session: Session, province: Document) -> tuple[OfferEntry, ...
     """Return all current offers of a province, so that a later file makes up for one that was lost."""
     return tuple(
         OfferEntry(
-            reference=reference_of(offer),
+            reference=offer_reference(offer),
             uid=offer.uid,
             edition=offer.edition,
-            note=masked(offer.note),
+            note=mask_content(offer.note),
             provinces=tuple(offer.provinces.split()),
-            content=reduced_file(session, offered_content(session, offer)),
+            content=shareable_content_json(session, offered_content(session, offer)),
         )
-        for offer in sent_by(session, province, province.unit)
+        for offer in offers_sent_by(session, province, province.unit)
     )
 
 
@@ -92,7 +92,7 @@ def import_offers(uow: UnitOfWork, cluster: Document, package: ExchangePackage) 
     for entry in changes.new:
         content = read_file(entry.content.encode())
         previous_offer = current_offers.get((package.sender, entry.uid))
-        offer = sealed_offer(uow, cluster, content, entry.uid, before=previous_offer, edition=entry.edition)
+        offer = create_offer(uow, cluster, content, entry.uid, previous_offer=previous_offer, edition=entry.edition)
         offer.reference = entry.reference
         offer.note = entry.note
         offer.provinces = " ".join(sorted({package.sender, *entry.provinces}))
@@ -112,7 +112,7 @@ def _remove_from_inputs(session: Session, cluster: Document, province: str) -> N
 
     Each earlier file of offers has a `ClusterInput` with such a list.
     """
-    names = {offer.name for offer in sent_by(session, cluster, province)}
+    names = {offer.name for offer in offers_sent_by(session, cluster, province)}
     paper_ids = select(ReceivedFile.paper_id).filter_by(
         document_id=cluster.id, sender=province, kind=PackageKind.OFFERS
     )

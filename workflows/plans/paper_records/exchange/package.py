@@ -13,14 +13,14 @@ from typing import Annotated, Final
 
 import orjson
 
-from workflows.plans.content.objects.codec import encoded, plain
+from workflows.plans.content.objects.codec import dump_bytes, to_plain
 from workflows.plans.models import PackageKind
 from workflows.plans.paper_records.exchange.errors import PackageTooLarge
 
 FORMAT: Final = "saanphaen-exchange"
 VERSION: Final = 1
 MAX_MEGABYTES: Final = 10
-MAX_LETTER_NUMBER: Final = 80
+MAX_LETTER_NUMBER_LENGTH: Final = 80
 POSITIVE: Final = range(1, 2**31)
 Positive = Annotated[int, POSITIVE]
 
@@ -118,11 +118,11 @@ class ExchangePackage:
 
 def write_package(package: ExchangePackage) -> bytes:
     """Return the JSON that a file embeds, or raise `PackageTooLarge`."""
-    fields = plain(package)
+    fields = to_plain(package)
     for entry in (*fields.get("offers", ()), fields.get("edition", {})):
         if "content" in entry:
             entry["content"] = orjson.Fragment(entry["content"])
-    data = encoded({"format": FORMAT, "version": VERSION, **fields})
+    data = dump_bytes({"format": FORMAT, "version": VERSION, **fields})
     ensure_size(data)
     return data
 

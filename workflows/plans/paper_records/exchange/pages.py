@@ -43,14 +43,14 @@ _HOW_TO_IMPORT: Final = (
     "ไฟล์นี้มีข้อมูลแนบสำหรับนำเข้าระบบ โดยตัดข้อมูลส่วนบุคคล บันทึกภายใน และตัวเลขที่ยังไม่เผยแพร่ออกแล้ว "
     "โปรดใช้ไฟล์ต้นฉบับ เพราะไฟล์ที่สแกนหรือบันทึกใหม่จะนำเข้าไม่ได้"
 )
-_DETAILS: Final = (ReportColumn("หัวข้อ", 28), ReportColumn("รายละเอียด", 72))
-_NUMBER: Final = ReportColumn("ที่", 6)
+_DETAIL_COLUMNS: Final = (ReportColumn("หัวข้อ", 28), ReportColumn("รายละเอียด", 72))
+_NUMBER_COLUMN: Final = ReportColumn("ที่", 6)
 
 
-def report_of(package: ExchangePackage) -> PrintableReport:
+def build_package_report(package: ExchangePackage) -> PrintableReport:
     """Return the pages of offers or answers, or the covering page of an edition."""
     blocks: list[Block] = [
-        ReportTable(_DETAILS, list(_cover_rows(package))),
+        ReportTable(_DETAIL_COLUMNS, list(_cover_rows(package))),
         f"{seal_note(is_sealed=True)} {_HOW_TO_IMPORT}",
     ]
     if package.kind is PackageKind.OFFERS:
@@ -95,9 +95,9 @@ def _offer_blocks(package: ExchangePackage) -> Iterator[Block]:
         brief = build_brief_sheet(layout, FieldSubject(wording, project.body.name, str(number), [project], project))
         rows = [[topic.text, detail.text] for topic, detail in brief.tables[0].rows]
         briefs.append(Heading(f"{number}. {project.body.name}"))
-        briefs.append(ReportTable(_DETAILS, [["ประโยชน์ร่วมของจังหวัด", offer.note], *rows]))
+        briefs.append(ReportTable(_DETAIL_COLUMNS, [["ประโยชน์ร่วมของจังหวัด", offer.note], *rows]))
     columns = [
-        _NUMBER,
+        _NUMBER_COLUMN,
         ReportColumn("โครงการ", 48),
         ReportColumn("จังหวัดที่ได้รับประโยชน์", 24),
         ReportColumn("งบประมาณ (บาท)", 22),
@@ -113,7 +113,7 @@ def _answer_blocks(package: ExchangePackage) -> Iterator[Block]:
     ]
     yield Heading("ผลการพิจารณา")
     yield ReportTable(
-        [_NUMBER, ReportColumn("โครงการ", 32), ReportColumn("ผลการพิจารณา", 32), ReportColumn("เหตุผล", 30)], rows
+        [_NUMBER_COLUMN, ReportColumn("โครงการ", 32), ReportColumn("ผลการพิจารณา", 32), ReportColumn("เหตุผล", 30)], rows
     )
 
 

@@ -19,17 +19,17 @@ from engine import Cache
 from workflows.core.letter_numbers import is_blank_letter_number
 from workflows.organization.geography import NATION, clusters, provinces
 from workflows.plans.content.errors import ChapterTooLarge, ContentRefused
-from workflows.plans.content.objects.codec import dumps, read, validated_body
+from workflows.plans.content.objects.codec import dumps, from_plain, validated_body
 from workflows.plans.content.objects.kinds import Body, Indicator, Project, Section
 from workflows.plans.content.objects.rows import MAX_OBJECTS, SCHEMA, file_of_items, item_from_entry
-from workflows.plans.content.objects.tree import Content, Frame, Item
+from workflows.plans.content.objects.tree import Content, Item, PlanFrame
 from workflows.plans.content.objects.values import YEARS
 from workflows.plans.content.offers.sending import MAX_OFFERS, MAX_TEXT_LENGTH
 from workflows.plans.models import PackageKind
 from workflows.plans.paper_records.exchange.errors import PackageMalformed, PackageTooNew
 from workflows.plans.paper_records.exchange.package import (
     FORMAT,
-    MAX_LETTER_NUMBER,
+    MAX_LETTER_NUMBER_LENGTH,
     VERSION,
     EditionEntry,
     ExchangePackage,
@@ -68,7 +68,7 @@ def decode_package(data: bytes) -> ExchangePackage:
         for entry in (*fields.get("offers", ()), fields.get("edition") or {}):
             if "content" in entry:
                 entry["content"] = dumps(entry["content"])
-        return read(ExchangePackage, fields)
+        return from_plain(ExchangePackage, fields)
 
 
 def _validated(package: ExchangePackage) -> ExchangePackage:
@@ -77,7 +77,7 @@ def _validated(package: ExchangePackage) -> ExchangePackage:
     _require(package.recipient in {*units, NATION}, "recipient")
     _require(_IDENTIFIER.fullmatch(package.cycle), "cycle")
     _require(0 < len(package.title) <= _MAX_TEXT, "title")
-    _require(len(package.letter_number) <= MAX_LETTER_NUMBER, "letter_number")
+    _require(len(package.letter_number) <= MAX_LETTER_NUMBER_LENGTH, "letter_number")
     _require(not is_blank_letter_number(package.letter_number), "letter_number")
     _require(package.letter_date.year in YEARS, "letter_date")
     _check_official(package.issuer, "issuer")
@@ -123,7 +123,7 @@ def _parse_content(package: ExchangePackage, file: str) -> Content:
     with _report_as_malformed("content"):
         fields = orjson.loads(file)
         _ensure_known_version(fields["schema"], SCHEMA)
-        frame = read(Frame, fields["frame"])
+        frame = from_plain(PlanFrame, fields["frame"])
         _require((frame.plan, frame.unit) == (plan_key(package.cycle, package.sender), package.sender), "frame")
         _require(frame.first_year in YEARS and 0 < len(frame.years) <= _MAX_PLAN_YEARS, "frame")
         _require(len(fields["objects"]) <= MAX_OBJECTS, "objects")
@@ -149,7 +149,7 @@ def _validated_body(body: Body) -> Body:
 
 
 def _as_file(content: Content) -> str:
-    return file_of_items(content.frame, content.within(None)).decode()
+    return file_of_items(content.frame, content.subtree(None)).decode()
 
 
 def _ensure_known_version(version: Any, newest: int) -> None:

@@ -19,8 +19,8 @@ from workflows.core.jobs.leases import Save
 from workflows.core.jobs.queue import Progress, QueueRunner
 from workflows.core.richtext.walk import images
 from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.rows import from_file
-from workflows.plans.content.public_editions import find_sealed, sealed_files
+from workflows.plans.content.objects.rows import content_from_file
+from workflows.plans.content.public_editions import find_public_content, public_edition_files
 from workflows.plans.content.storage.images import image_bytes
 from workflows.plans.documents.annual_editions import AnnualDocument
 from workflows.plans.documents.book_jobs import book_manuscript
@@ -32,9 +32,9 @@ from workflows.plans.documents.reports.printing import print_report
 from workflows.plans.models import Document, IssuedFile
 from workflows.plans.paper_records.exchange.errors import NoOfficeKey, NothingToIssue
 from workflows.plans.paper_records.exchange.package import ExchangePackage, write_package
-from workflows.plans.paper_records.exchange.pages import report_of
+from workflows.plans.paper_records.exchange.pages import build_package_report
 from workflows.plans.paper_records.exchange.parsing import decode_package
-from workflows.plans.paper_records.exchange.reduction import reduced_file
+from workflows.plans.paper_records.exchange.reduction import shareable_content_json
 from workflows.plans.seals.sealing import OfficeSeal
 from workflows.plans.seals.statement import EmbeddedData, SealStatement
 from workflows.plans.states import FileRole
@@ -78,7 +78,7 @@ class ExchangePrinter(QueueRunner[PrintOrder]):
                 package = replace(package, edition=replace(package.edition, content=manuscript.file.decode()))
         data = EmbeddedData(DATA_NAME, write_package(package), description=package.title)
         progress.report(1, _PROGRESS_STEPS)
-        report = report_of(package)
+        report = build_package_report(package)
         pdf = print_report(report, "pdf")
         progress.report(2, _PROGRESS_STEPS)
         if manuscript is not None:
@@ -96,11 +96,11 @@ class ExchangePrinter(QueueRunner[PrintOrder]):
     def _reduced_manuscript(self, read: UnitOfWork, issued: IssuedFile) -> Manuscript:
         """Return the data for the plan book, without private content and without the annex of opinions."""
         document = read.session.get_one(Document, issued.document_id)
-        if (content := find_sealed(read.session, document, issued.edition)) is None:
+        if (content := find_public_content(read.session, document, issued.edition)) is None:
             raise NothingToIssue
-        source = sealed_files(read.session, document, issued.edition, FileRole.CONTENT)[0]
+        source = public_edition_files(read.session, document, issued.edition, FileRole.CONTENT)[0]
         manuscript = book_manuscript(read.session, source, site=self._site, now=read.now)
-        file = reduced_file(read.session, content).encode()
+        file = shareable_content_json(read.session, content).encode()
         # `annual` is set only for an annual action plan, which has a book layout of its own.
         annual = manuscript.annual.reduced_to(file) if manuscript.annual else None
         return replace(manuscript, file=file, annex=(), annual=annual)
@@ -108,7 +108,7 @@ class ExchangePrinter(QueueRunner[PrintOrder]):
     def _print_book(self, manuscript: Manuscript, style: DocumentStyle) -> bytes:
         if manuscript.annual:
             return manuscript.annual.printer(manuscript.imprint, style).print(AnnualDocument.BOOK, "pdf")
-        chapters = from_file(manuscript.file).every(Section)
+        chapters = content_from_file(manuscript.file).every(Section)
         hashes = {image.sha256 for chapter in chapters for image in images(chapter.body.blocks)}
         pictures = {sha256: image_bytes(self._files, sha256) for sha256 in hashes}
         book = lay_out_book(manuscript.file, manuscript.imprint, style, pictures, references=manuscript.references)

@@ -15,7 +15,7 @@ from workflows.plans.paper_records.exchange.package import POSITIVE, ExchangePac
 from workflows.plans.states import PlanLevel
 
 
-def partners_of(session: Session, document: Document, now: dt.datetime) -> list[str]:
+def exchange_partners(session: Session, document: Document, now: dt.datetime) -> list[str]:
     """Return the codes of a province's cluster, or of a cluster's members, that work outside this installation."""
     # A plan that was only recorded from its approval letter exchanges nothing.
     if document.is_registered:
@@ -60,7 +60,7 @@ def latest_received(session: Session, document: Document) -> dict[tuple[str, str
     return {(file.kind, file.sender): file for file in files}
 
 
-def is_newest(session: Session, document: Document, package: ExchangePackage) -> bool:
+def is_newest_package(session: Session, document: Document, package: ExchangePackage) -> bool:
     """Return whether a package is newer than every package of its kind already imported from its sender."""
     latest = latest_received(session, document).get((package.kind, package.sender))
     order = (package.edition_number, package.issuer.time, package.serial)

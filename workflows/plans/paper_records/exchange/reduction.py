@@ -8,19 +8,19 @@ from sqlalchemy.orm import Session
 
 from workflows.plans.content.baselines.public import without_unreleased_baselines
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project, Section
-from workflows.plans.content.objects.masking import masked
+from workflows.plans.content.objects.masking import mask_content
 from workflows.plans.content.objects.rows import file_of_items
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Block, Party
 
 
-def reduced_file(session: Session, content: Content) -> str:
+def shareable_content_json(session: Session, content: Content) -> str:
     """Return content as JSON, without personal data, working notes, local identifiers and unpublished baselines.
 
     A baseline is an indicator's starting value, which may come from the installation's catalogue of statistics.
     """
     items = (
-        Item(uid=item.uid, parent=item.parent, body=masked(without_local_fields(item.body)))
+        Item(uid=item.uid, parent=item.parent, body=mask_content(without_local_fields(item.body)))
         for item in without_unreleased_baselines(session, content).items.values()
     )
     return file_of_items(content.frame, items).decode()

@@ -15,13 +15,13 @@ from workflows.core.database.read_cache import once_per_reading
 from workflows.organization.geography import NATION
 from workflows.organization.structure.installation_scope import served_unit_code
 from workflows.plans.content.models import Offer
-from workflows.plans.content.offers.queries import OfferState, offers_to, sent_by
+from workflows.plans.content.offers.queries import OfferState, offers_sent_by, offers_to
 from workflows.plans.models import Document, IssuedFile, PackageKind
 from workflows.plans.paper_records.exchange.answers import answer_entries
-from workflows.plans.paper_records.exchange.offers import reference_of
+from workflows.plans.paper_records.exchange.offers import offer_reference
 from workflows.plans.paper_records.exchange.package import AnswerOutcome, ExchangePackage
 from workflows.plans.paper_records.exchange.parsing import decode_package
-from workflows.plans.paper_records.exchange.queries import partners_of
+from workflows.plans.paper_records.exchange.queries import exchange_partners
 from workflows.plans.states import PlanLevel
 
 
@@ -41,7 +41,7 @@ def unsent_offers(session: Session, document_id: int, now: dt.datetime) -> set[i
     document = session.get_one(Document, document_id)
     files = select(IssuedFile).where(IssuedFile.document_id == document_id, IssuedFile.kind != PackageKind.EDITION)
     unsent: set[int] = set()
-    for partner in partners_of(session, document, now):
+    for partner in exchange_partners(session, document, now):
         latest = session.scalar(files.filter_by(recipient=partner).order_by(IssuedFile.id.desc()).limit(1))
         unsent |= _changed_since(session, document, partner, latest)
     return unsent
@@ -56,10 +56,10 @@ def _changed_since(session: Session, document: Document, recipient: str, issued:
 
 def _changed_offers(session: Session, province: Document, package: ExchangePackage | None) -> set[int]:
     listed_references = {entry.reference for entry in package.offers} if package else set()
-    unanswered = (offer for offer in sent_by(session, province, province.unit) if offer.state == OfferState.OPEN)
+    unanswered = (offer for offer in offers_sent_by(session, province, province.unit) if offer.state == OfferState.OPEN)
     void_offers = offers_to(session, province, Offer.state.in_([OfferState.WITHDRAWN, OfferState.REPLACED]))
-    added = {offer.id for offer in unanswered if reference_of(offer) not in listed_references}
-    return added | {offered.row.id for offered in void_offers if reference_of(offered.row) in listed_references}
+    added = {offer.id for offer in unanswered if offer_reference(offer) not in listed_references}
+    return added | {offered.row.id for offered in void_offers if offer_reference(offered.row) in listed_references}
 
 
 def _changed_answers(session: Session, cluster: Document, province: str, package: ExchangePackage | None) -> set[int]:

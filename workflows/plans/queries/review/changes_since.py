@@ -19,12 +19,12 @@ from workflows.plans.queries.registers import DecisionView
 
 @dataclass(frozen=True, slots=True)
 class LaterFile:
-    """A plan-level file that some bodies have not seen. `seen` is the version that they saw, if any."""
+    """A plan-level file that some bodies have not seen. `seen_upload` is the version that they saw, if any."""
 
     role: str
-    new: Upload
+    current_upload: Upload
     bodies: tuple[str, ...]
-    seen: Upload | None
+    seen_upload: Upload | None
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Final
 from workflows.core.form_values import mapping, text
 from workflows.organization.bodies import DecisionBody
 from workflows.plans.queries.registers import DecisionView
-from workflows.plans.states import FORWARD
+from workflows.plans.states import ADVANCING_OUTCOMES
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -44,7 +44,7 @@ def circulars_to(read: UnitOfWork, instance_id: str | None) -> tuple[Circular, .
     return tuple(circulars)
 
 
-def circular_of(decision: DecisionView, circulars: Sequence[Circular]) -> str:
+def circular_number_for_decision(decision: DecisionView, circulars: Sequence[Circular]) -> str:
     """Return the number of the circular that reported a Cabinet resolution, or "" if there is none.
 
     A resolution that holds a plan back has no circular, except in earlier versions of the review process.
@@ -55,4 +55,4 @@ def circular_of(decision: DecisionView, circulars: Sequence[Circular]) -> str:
         return ""
     # A correction may have swapped one favourable outcome for another.
     outcomes = {next_circular.outcome, decision.outcome}
-    return next_circular.number if len(outcomes) == 1 or outcomes <= FORWARD else ""
+    return next_circular.number if len(outcomes) == 1 or outcomes <= ADVANCING_OUTCOMES else ""

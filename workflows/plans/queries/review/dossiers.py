@@ -19,14 +19,14 @@ from sqlalchemy.orm import Session
 
 from workflows.core.personal_data.masking import STAFF
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
-from workflows.plans.access.edition_access import SPEAKER_NAME_READERS, filter_readable_files, reader_of
+from workflows.plans.access.edition_access import SPEAKER_NAME_READERS, classify_reader, filter_readable_files
 from workflows.plans.access.partner_masking import load_partner_mask
 from workflows.plans.editions.duplicate_files import multiple_book_names
 from workflows.plans.editions.files import Upload, upload_of, with_successors
 from workflows.plans.editions.generated_minutes import generated_minutes
 from workflows.plans.editions.lifecycle import find_documents, signer_of
 from workflows.plans.editions.printed_documents import find_substituted_roles
-from workflows.plans.editions.required_files import COMMITTEE, INVITING
+from workflows.plans.editions.required_files import COMMITTEE_STEP, SIGN_INVITATION_STEP
 from workflows.plans.editions.submission_package import find_missing_roles, required_package_roles
 from workflows.plans.models import (
     Cycle,
@@ -35,7 +35,7 @@ from workflows.plans.models import (
     PlanFile,
     Sending,
 )
-from workflows.plans.queries.notice_period import MeetingNotice, notices_of
+from workflows.plans.queries.notice_period import MeetingNotice, meeting_notices_by_round
 from workflows.plans.queries.omissions import Unconsulted, why_unconsulted
 from workflows.plans.queries.registers import DecisionView, decision_views, latest_valid_decision
 from workflows.plans.queries.review.changes_since import LaterFile, SubmissionNote, later_files, submission_notes_since
@@ -59,7 +59,7 @@ _SINGLE_FILE_ROLES: Final = (FileRole.PLAN, FileRole.FORMS, FileRole.MINUTES, Fi
 
 
 @dataclass(frozen=True, slots=True)
-class NamedFile:
+class DossierFile:
     """A file as a dossier lists it."""
 
     id: int
@@ -67,7 +67,7 @@ class NamedFile:
     name: str
     sha256: str
     is_pdf: bool
-    after_signature: bool
+    uploaded_after_signature: bool
     superseded_by: tuple[Upload, ...]
 
 
@@ -80,7 +80,7 @@ class EditionFileChanges:
     edition: int
     added: tuple[str, ...]
     # Files with the same name but different content.
-    exchanged: tuple[str, ...]
+    modified: tuple[str, ...]
     removed: tuple[str, ...]
     replaced: tuple[tuple[str, str], ...] = ()  # the old name and the new one
     by_invitation: bool = False  # the earlier edition is the one for which a consultation invitation was signed
@@ -124,17 +124,17 @@ class Dossier:
     level: str
     instance_id: int | None
     edition: int
-    files: tuple[NamedFile, ...]
+    files: tuple[DossierFile, ...]
     decisions: tuple[DecisionView, ...]  # neither corrected nor withdrawn, oldest first
-    checks: tuple[CustomStepResult, ...]  # Oldest first.
+    custom_step_results: tuple[CustomStepResult, ...]  # Oldest first.
     changes: EditionFileChanges | None  # None if all earlier decisions were on this edition
-    later: tuple[LaterFile, ...]  # plan-level files that some bodies have not seen
+    unseen_files: tuple[LaterFile, ...]  # plan-level files that some bodies have not seen
     edition_notes: tuple[SubmissionNote, ...]  # notes on this edition and on others since the body last decided
     consultation_results: tuple[ConsultationResult, ...]
-    unheard: tuple[LeftOutView, ...]  # consultations that were skipped before any round had begun
-    rival_books: tuple[str, ...]  # names of plan books of which one may have been meant to replace another
+    skipped_consultations: tuple[LeftOutView, ...]  # consultations that were skipped before any round had begun
+    competing_book_names: tuple[str, ...]  # names of plan books of which one may have been meant to replace another
     find_missing: Callable[[], tuple[FileRole, ...]] = field(compare=False)
-    unconsulted: Unconsulted  # meaningful only if the plan has no consultation round
+    no_consultation_reason: Unconsulted  # meaningful only if the plan has no consultation round
 
     @property
     def missing(self) -> tuple[FileRole, ...]:
@@ -142,9 +142,9 @@ class Dossier:
         return self.find_missing()
 
     @property
-    def course(self) -> list[DecisionView | CustomStepResult]:
+    def timeline(self) -> list[DecisionView | CustomStepResult]:
         """The decisions and the results of custom steps in chronological order."""
-        checks = list(self.checks)
+        checks = list(self.custom_step_results)
         timeline: list[DecisionView | CustomStepResult] = []
         for decision in self.decisions:
             while checks and checks[0].at <= decision.at:
@@ -153,7 +153,7 @@ class Dossier:
         return [*timeline, *checks]
 
     @property
-    def skipped(self) -> tuple[DecisionView, ...]:
+    def skipped_decisions(self) -> tuple[DecisionView, ...]:
         """The skips that no later decision of the same body has made up for."""
         latest_by_body = {decision.body: decision for decision in self.decisions}
         return tuple(
@@ -163,7 +163,7 @@ class Dossier:
         )
 
     @property
-    def is_objected(self) -> bool:
+    def is_resubmitted_after_rejection(self) -> bool:
         """Whether this edition was rejected and has been submitted again."""
         return any(
             decision.outcome == DecisionOutcome.REJECT and decision.edition == self.edition
@@ -180,7 +180,7 @@ class CabinetResolution:
     decision: DecisionView | None
 
 
-def resolutions_on(session: Session, plan_keys: Collection[str]) -> list[CabinetResolution]:
+def latest_cabinet_resolutions(session: Session, plan_keys: Collection[str]) -> list[CabinetResolution]:
     """Return the plans with the Cabinet's latest decision on each."""
     documents = session.scalars(select(Document).where(Document.plan_key.in_(plan_keys)).order_by(Document.unit)).all()
     decisions = _decisions_by_plan(session, [document.id for document in documents])
@@ -194,7 +194,7 @@ def resolutions_on(session: Session, plan_keys: Collection[str]) -> list[Cabinet
     ]
 
 
-def dossiers_of(
+def build_dossiers(
     session: Session,
     editions: Mapping[str, int],
     body: str,
@@ -269,22 +269,22 @@ def dossiers_of(
                     for file, successors in with_successors([*readable_files[number], *readable_files[None]])
                 ),
                 decisions=decisions,
-                checks=step_results,
+                custom_step_results=step_results,
                 changes=_compare_with_reviewed_edition(
                     readable_files, number, decisions, [*invitation_reviews.get(document.id, ()), *step_reviews], body
                 ),
-                later=later_files(readable_files[None], decisions, decisions_by_plan[document.id], body),
+                unseen_files=later_files(readable_files[None], decisions, decisions_by_plan[document.id], body),
                 edition_notes=submission_notes_since(
                     list(filter(_has_note, sendings[document.id])), decisions, number, body
                 ),
                 consultation_results=tuple(consultations[document.id]),
-                unheard=skipped_consultations.get(document.plan_key, ()),
-                rival_books=multiple_book_names(files_by_edition[number]),
+                skipped_consultations=skipped_consultations.get(document.plan_key, ()),
+                competing_book_names=multiple_book_names(files_by_edition[number]),
                 find_missing=cache(partial(missing_in, document)),
-                unconsulted=unconsulted.get(document.id, Unconsulted.NOT_YET),
+                no_consultation_reason=unconsulted.get(document.id, Unconsulted.NOT_YET),
             )
         )
-        if capacity is not None and reader_of(capacity, document) not in SPEAKER_NAME_READERS:
+        if capacity is not None and classify_reader(capacity, document) not in SPEAKER_NAME_READERS:
             dossiers[-1] = load_partner_mask(session, document.id).mask_view(dossiers[-1])
     return dossiers
 
@@ -302,15 +302,15 @@ def plan_in_force(session: Session, document: Document) -> Document | None:
     return session.scalar(query.order_by(Cycle.fiscal_year.desc(), Document.id.desc()).limit(1))
 
 
-def _describe_file(file: PlanFile, document: Document, superseded_by: tuple[Upload, ...]) -> NamedFile:
+def _describe_file(file: PlanFile, document: Document, superseded_by: tuple[Upload, ...]) -> DossierFile:
     late = file.edition_id is None and upload_of(file).came_after(document.submitted_at)
-    return NamedFile(
+    return DossierFile(
         id=file.id,
         role=file.role,
         name=file.name,
         sha256=file.sha256,
         is_pdf=file.media_type == "application/pdf",
-        after_signature=late,
+        uploaded_after_signature=late,
         superseded_by=superseded_by,
     )
 
@@ -320,7 +320,7 @@ def _has_note(sending: Sending) -> bool:
 
     The committee's reason for missing files does not count, because it is shown with those files.
     """
-    return bool(sending.reason) and not (sending.element_id == COMMITTEE and sending.missing)
+    return bool(sending.reason) and not (sending.element_id == COMMITTEE_STEP and sending.missing)
 
 
 def _files_by_plan(session: Session, ids: Sequence[int]) -> dict[int, dict[int | None, list[PlanFile]]]:
@@ -368,7 +368,7 @@ def _skips_by_plan(
 def _consultation_results(session: Session, ids: Sequence[int]) -> dict[int, list[ConsultationResult]]:
     records = [record for records in ROUNDS.of_each(session, ids).values() for record in records]
     counts = ANSWER_COUNTS.of_each(session, [record.consultation.id for record in records if record.has_opinions])
-    notices = notices_of(session, ids)
+    notices = meeting_notices_by_round(session, ids)
     results: dict[int, list[ConsultationResult]] = defaultdict(list)
     skips_by_round = skips_of_rounds(session, [record.consultation for record in records])
     for record in records:
@@ -407,7 +407,7 @@ def _invitation_reviews(session: Session, documents: Sequence[Document], body: s
     for plan_id, records in ROUNDS.of_each(session, [document.id for document in documents]).items():
         skips_by_round = skips_of_rounds(session, [record.consultation for record in records])
         for round_, invited_at, *_figures in records:
-            is_signed = all(skip.element_id != INVITING for skip in skips_by_round[round_.id].steps)
+            is_signed = all(skip.element_id != SIGN_INVITATION_STEP for skip in skips_by_round[round_.id].steps)
             if is_signed and invited_at is not None and round_.edition_number is not None:
                 reviews[plan_id].append(_EditionReview(invited_at, body, round_.edition_number, by_invitation=True))
     return reviews
@@ -457,7 +457,7 @@ def _compare_with_reviewed_edition(
         baseline.body,
         baseline.edition,
         added=tuple(key[1] for key in added_keys if key not in replaced.values()),
-        exchanged=tuple(key[1] for key in new_hashes if key in old_hashes and old_hashes[key] != new_hashes[key]),
+        modified=tuple(key[1] for key in new_hashes if key in old_hashes and old_hashes[key] != new_hashes[key]),
         removed=tuple(key[1] for key in removed_keys if key not in replaced),
         replaced=tuple((old[1], new[1]) for old, new in replaced.items()),
         by_invitation=baseline.by_invitation,

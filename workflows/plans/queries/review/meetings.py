@@ -30,11 +30,11 @@ _JOINS_PLAN_UNIT: Final = (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit
 
 @dataclass(frozen=True, slots=True)
 class Meeting:
-    """A meeting of a body. `can_be_it` is true if the plans in question may have been decided there."""
+    """A meeting of a body. `is_candidate` is true if the plans in question may have been decided there."""
 
     number: str
     day: dt.date
-    can_be_it: bool
+    is_candidate: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,7 +69,7 @@ def last_meeting(session: Session, position: str, plan_keys: Collection[str]) ->
     conflicting = plan_decisions.where(
         Document.plan_key.in_(plan_keys), or_(at_same_meeting, Decision.meeting_date > latest.meeting_date)
     )
-    return Meeting(latest.meeting_no, latest.meeting_date, can_be_it=session.scalar(conflicting.limit(1)) is None)
+    return Meeting(latest.meeting_no, latest.meeting_date, is_candidate=session.scalar(conflicting.limit(1)) is None)
 
 
 def plan_titles_by_meeting(session: Session, position: str, plan_keys: Collection[str]) -> dict[str, list[str]]:

@@ -19,7 +19,9 @@ from workflows.plans.rules.plan_types import remarks_in_family
 from workflows.plans.states import CarriedBy, ObservationState
 
 
-def with_open_remarks(session: Session, cycle: Cycle, visibility: Sight, *, after: str, limit: int) -> list[Document]:
+def plans_with_open_remarks(
+    session: Session, cycle: Cycle, visibility: Sight, *, after: str, limit: int
+) -> list[Document]:
     """Return a page of the visible plans with an open remark that was made on them or is due in them."""
     concerns_plan = or_(
         Observation.document_id == Document.id,

@@ -13,7 +13,7 @@ from workflows.participation.committees import agenda, meetings
 from workflows.participation.committees.errors import NotWaiting
 from workflows.participation.committees.models import Committee, Meeting
 from workflows.participation.committees.pending_items import list_pending_items, pending_items_of
-from workflows.participation.committees.permissions import head_of, secretary_of
+from workflows.participation.committees.permissions import chair_position, secretary_position
 from workflows.participation.committees.process import MEETING, SIGN
 from workflows.participation.committees.quorum_and_votes import Rules
 from workflows.participation.committees.resolutions import Attendance, record_attendance, resolve
@@ -87,21 +87,21 @@ def hold_meeting(
         task = MEETING.open_task(uow, uow.session.get_one(Meeting, meeting_id), SIGN)
     assert task is not None
     pause()
-    signer = chair if head_of(unit) in task.candidate_groups else secretary
+    signer = chair if chair_position(unit) in task.candidate_groups else secretary
     engine.complete(task.id, {"outcome": "sign"}, signer, outcome="sign")
     return meeting_id
 
 
 def add_meeting(engine: ProcessEngine, unit: str, now: dt.datetime) -> None:
     """Give the demo a committee and a signed meeting. Waiting tasks are left to its visitors."""
-    secretary = office_holder(engine, secretary_of(unit), now).actor
-    chair = office_holder(engine, head_of(unit), now).actor
+    secretary = office_holder(engine, secretary_position(unit), now).actor
+    chair = office_holder(engine, chair_position(unit), now).actor
     hold_meeting(engine, unit, secretary, chair, {})
 
 
 def add_planned_meeting(engine: ProcessEngine, unit: str, now: dt.datetime) -> None:
     """Give the demo a meeting in three weeks on everything that waits for a unit's committee."""
-    with engine.unit_of_work(office_holder(engine, secretary_of(unit), now).actor) as uow:
+    with engine.unit_of_work(office_holder(engine, secretary_position(unit), now).actor) as uow:
         day = read_calendar(uow.session, areas_or_nation(unit)).non_working_days.shift(day_of(now), 15)
         agenda.add_pending_items(
             uow, _plan_meeting(uow, unit, day).id, [pending_item.key for pending_item in list_pending_items(uow, unit)]

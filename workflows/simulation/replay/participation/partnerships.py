@@ -12,7 +12,7 @@ from engine import SYSTEM, Actor, Task, UnitOfWork
 from workflows.core.calendar import day_of, read_calendar
 from workflows.organization.geography import areas_or_nation
 from workflows.participation.partnerships import commands, deliveries
-from workflows.participation.partnerships.choices import targets_of
+from workflows.participation.partnerships.choices import commitment_targets
 from workflows.participation.partnerships.command_support import Proof
 from workflows.participation.partnerships.models import Partnership
 from workflows.participation.partnerships.process import AGREEMENT
@@ -61,7 +61,9 @@ def deliver_and_close(engine: ProcessEngine, partnership_id: int, planner: Actor
 
 def _terms(uow: UnitOfWork, unit: str, about: str) -> AgreementTerms:
     """Return invented terms for the project with the uid `about`, by default the unit's first project."""
-    about = about or next((uid for uid, target in targets_of(uow.session, unit).items() if not target.is_issue), "")
+    about = about or next(
+        (uid for uid, target in commitment_targets(uow.session, unit).items() if not target.is_issue), ""
+    )
     due = read_calendar(uow.session, areas_or_nation(unit)).non_working_days.next_working(
         day_of(uow.now) + dt.timedelta(60)
     )

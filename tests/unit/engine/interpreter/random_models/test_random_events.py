@@ -26,7 +26,7 @@ from engine.interpreter.contract import (
     WaitOpened,
 )
 from engine.interpreter.process import LoadedProcess
-from engine.interpreter.spiffworkflow import AT_A_JOIN, LIVE
+from engine.interpreter.spiffworkflow import AT_A_JOIN, STARTED
 from engine.ports import BpmnError
 from tests.support.speedups.sampling import rounds
 from tests.unit.engine.interpreter.driver import Driver
@@ -258,7 +258,7 @@ def _sound(process: LoadedProcess, run: Driver) -> None:
     for key, token in tokens.items():
         assert token.alive
         assert token.id == key
-        assert token.state in (LIVE, AT_A_JOIN)
+        assert token.state in (STARTED, AT_A_JOIN)
         if token.entered:
             standing[token.task_spec.element.id] += 1
         if not token.wait:

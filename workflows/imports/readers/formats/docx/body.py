@@ -1,7 +1,7 @@
 """Reads the body of a Word document in order: paragraphs with their styles, drawings and tables.
 
 Each paragraph or table becomes a passage, whose `form` holds its layout as a rich-text block. Notes report content that
-was changed or lost. Names such as `pPr` are WordprocessingML elements, and `NONE` stands for a missing element.
+was changed or lost. Names such as `pPr` are WordprocessingML elements, and `MISSING_ELEMENT` stands for a missing element.
 
 The document may be a plan book, which is a plan that Saanphaen exported to Word. Its live blocks (charts and tables
 generated from data) are bookmarked, and must not come back as ordinary tables and images.
@@ -15,9 +15,9 @@ from dataclasses import replace
 from typing import Final
 
 from workflows.core.richtext.blocks import CELL_KINDS, MAX_CELLS, MAX_COLUMNS, MAX_ROWS, Align, Block, BlockKind
-from workflows.imports.readers.formats.docx.bookmarks import is_live, mark_in, printed_as
+from workflows.imports.readers.formats.docx.bookmarks import is_live, mark_in_bookmark, parse_chapter_mark
 from workflows.imports.readers.formats.docx.drawings import Drawings
-from workflows.imports.readers.formats.docx.elements import NONE, XmlElement, cells_of, tree_of
+from workflows.imports.readers.formats.docx.elements import MISSING_ELEMENT, XmlElement, cells_of, parse_xml_part
 from workflows.imports.readers.formats.docx.grid import TableGridBuilder, WordCell, as_paragraphs
 from workflows.imports.readers.formats.docx.list_items import Labelled, with_automatic_numbering
 from workflows.imports.readers.formats.docx.numbering import Nesting, Numbering
@@ -39,12 +39,12 @@ from workflows.imports.readers.formats.docx.runs import (
     RunReader,
     merge_pieces,
 )
-from workflows.imports.readers.formats.docx.styles import LEVELS, Styles, settings
+from workflows.imports.readers.formats.docx.styles import WORD_LEVEL_COUNT, Styles, properties_by_name
 from workflows.imports.readers.formats.xlsx import related_parts
 from workflows.imports.readers.formats.zip_archives import ZipPackage, broken_workbook
 from workflows.imports.readers.sheets import MAX_FILE_BYTES
 
-_BLOCKS: Final = ("p", "tbl", "sdt", "altChunk", "live", *DELETION_TAGS)
+_BLOCK_TAGS: Final = ("p", "tbl", "sdt", "altChunk", "live", *DELETION_TAGS)
 _AFTER_TAB: Final = re.compile(r"(?:\t|   ) *(?:หน้า ?)?[^\s]{1,8}(?: ?[-–—] ?\d{1,3})?\s*$")
 _LONG_INDENT: Final = re.compile(r"(?: *\t){4}|\s{30}")
 _TYPED_LABEL: Final = re.compile(r"^(?:\S{0,12}ที่ ?[\d.-]+|\(?[\d.]+\)?|\(?\w[.)]|\S) *\t\s*")
@@ -69,11 +69,11 @@ def open_body(package: ZipPackage, main: str) -> tuple[XmlElement, Styles, Numbe
     parts = dict(related_parts(package, main, optional=True).values())
     if package.size_of(main) > MAX_FILE_BYTES:
         raise too_long()
-    body = tree_of(package, main)["body"]
+    body = parse_xml_part(package, main)["body"]
     if not body:
         raise broken_workbook("its text is missing")
-    styles = Styles(tree_of(package, parts.get("styles")))
-    return body, styles, Numbering(tree_of(package, parts.get("numbering")), styles)
+    styles = Styles(parse_xml_part(package, parts.get("styles")))
+    return body, styles, Numbering(parse_xml_part(package, parts.get("numbering")), styles)
 
 
 class DocumentBodyReader:
@@ -88,24 +88,24 @@ class DocumentBodyReader:
         styles: Styles,
         numbering: Numbering,
         drawings: Drawings,
-        new_runs: Callable[[], RunReader],
+        new_run_reader: Callable[[], RunReader],
     ) -> None:
         self._body = body
         self._styles = styles
         self._numbering = numbering
         self._drawings = drawings
-        self._new_runs = new_runs
-        markers = list(body.within(("sectPr", "bookmarkStart")))
+        self._new_run_reader = new_run_reader
+        markers = list(body.find_descendants(("sectPr", "bookmarkStart")))
         sections = [marker for marker in markers if marker.name == "sectPr"]
         # Word stores a section at its end.
         self._next_section = dict(zip([body, *sections], sections, strict=False))
-        self.is_book = any(printed_as(mark_in(marker.attribute("name"))) for marker in markers)
-        self._automatic = {  # The plan book switches to landscape automatically for a wide table.
+        self.is_book = any(parse_chapter_mark(mark_in_bookmark(marker.attribute("name"))) for marker in markers)
+        self._automatic_landscape_sections = {  # The plan book switches to landscape automatically for a wide table.
             paragraph["pPr"]["sectPr"]
             for paragraph in body.parts
             if paragraph["pPr"]["pStyle"].attribute() == "AutoLandscape"
         }
-        self._cells = 0
+        self._cell_count = 0
         self._width = _TEXT_WIDTH
         self._is_landscape = False
         self._reported_lists: set[str] = set()
@@ -115,7 +115,7 @@ class DocumentBodyReader:
         if self.is_book:
             collapse_live_ranges(self._body, self._styles)
         yield from self._section_after(self._body)
-        yield from self._read_blocks(self._body, self._new_runs())
+        yield from self._read_blocks(self._body, self._new_run_reader())
 
     def _section_after(self, end: XmlElement) -> Iterator[RawPassage]:
         """Start the section that follows `end`, and yield a section break if the orientation changes."""
@@ -124,7 +124,7 @@ class DocumentBodyReader:
             margins = sum(section["pgMar"].number(side) or 0 for side in ("left", "right"))
             self._width = width - margins if width > margins else _TEXT_WIDTH
             is_landscape = width > height if height else section["pgSz"].attribute("orient") == "landscape"
-            is_landscape &= section not in self._automatic
+            is_landscape &= section not in self._automatic_landscape_sections
             if is_landscape != self._is_landscape:
                 self._is_landscape = is_landscape
                 yield _empty_passage([Block(kind=BlockKind.SECTION_BREAK, landscape=is_landscape)])
@@ -133,13 +133,13 @@ class DocumentBodyReader:
         """Yield the passages in the body, a table cell or a text box."""
         paragraph_content = ParagraphContent()
         nesting = Nesting(by_indent=not self.is_book)
-        blocks = list(element.within(_BLOCKS))
-        for block, following in zip(blocks, [*blocks[1:], NONE], strict=False):
+        blocks = list(element.find_descendants(_BLOCK_TAGS))
+        for block, following in zip(blocks, [*blocks[1:], MISSING_ELEMENT], strict=False):
             if block.name == "p":
                 properties = block["pPr"]
                 style = properties["pStyle"].attribute() or self._styles.default_id
                 formatting = {} if self.is_book else self._styles.default_run | self._styles[style].run
-                run_reader.gather(
+                run_reader.collect_content(
                     block, formatting, paragraph_content
                 )  # the styles of the plan book are layout, not content
                 is_deleted = any(properties["rPr"][name] for name in DELETION_TAGS)  # The paragraph mark was deleted.
@@ -149,7 +149,10 @@ class DocumentBodyReader:
                 if not is_joined or following.name != "p":
                     is_removed = is_deleted and not paragraph_content.fragments
                     yield from self._read_paragraph(
-                        NONE if is_removed else properties, "" if is_removed else style, paragraph_content, nesting
+                        MISSING_ELEMENT if is_removed else properties,
+                        "" if is_removed else style,
+                        paragraph_content,
+                        nesting,
                     )
                     paragraph_content = ParagraphContent()
                 yield from self._section_after(properties["sectPr"])
@@ -168,20 +171,20 @@ class DocumentBodyReader:
 
     def _read_live_block(self, printed: XmlElement) -> Iterator[RawPassage]:
         """Yield a placeholder for a live block instead of its printed content."""
-        title = next(filter(None, (paragraph.plain_text() for paragraph in printed.within(("p",)))), "")
+        title = next(filter(None, (paragraph.plain_text() for paragraph in printed.find_descendants(("p",)))), "")
         yield _empty_passage([Block(id=printed.attribute(), kind=BlockKind.LIVE)], [(NoteCode.PRINTED, title)])
-        for section in printed.within(("sectPr",)):
+        for section in printed.find_descendants(("sectPr",)):
             yield from self._section_after(section)
 
     def _read_paragraph(
         self, properties: XmlElement, style_id: str, paragraph_content: ParagraphContent, nesting: Nesting
     ) -> Iterator[RawPassage]:
         style = self._styles[style_id]
-        effective = style.paragraph | settings(properties)
-        outline = effective.get("outlineLvl", NONE).number()
+        effective = style.paragraph | properties_by_name(properties)
+        outline = effective.get("outlineLvl", MISSING_ELEMENT).number()
         level = style.level
         if outline is not None:
-            level = outline + 1 if outline < LEVELS else 0
+            level = outline + 1 if outline < WORD_LEVEL_COUNT else 0
         item = self._numbering.next_item(properties["numPr"], style_id)
         if level:
             shape = PassageKind.HEADING
@@ -189,9 +192,9 @@ class DocumentBodyReader:
             shape = PassageKind.ITEM
         else:
             shape = PassageKind.PARAGRAPH
-        form = nesting.form_of(None if level else item, properties["ind"])
+        form = nesting.block_for(None if level else item, properties["ind"])
         align = _ALIGNMENTS.get(
-            (properties["jc"] if self.is_book else effective.get("jc", NONE)).attribute(), Align.LEFT
+            (properties["jc"] if self.is_book else effective.get("jc", MISSING_ELEMENT)).attribute(), Align.LEFT
         )
         form = replace(form, align=align, id=CAPTION_STYLE if style.name == "caption" else "")
         pieces = merge_pieces(paragraph_content.fragments)
@@ -223,12 +226,12 @@ class DocumentBodyReader:
             notes=paragraph_content.notes,
         )
         yield from (_empty_passage(drawing.blocks, drawing.notes) for drawing, is_first in drawings if not is_first)
-        for box in (box for drawing, _is_first in drawings for box in drawing.boxes):
+        for box in (box for drawing, _is_first in drawings for box in drawing.text_boxes):
             yield _empty_passage(notes=[(NoteCode.TEXT_BOX, box.plain_text())] if box.plain_text().strip() else [])
-            yield from self._read_blocks(box, self._new_runs())
+            yield from self._read_blocks(box, self._new_run_reader())
 
     def _read_table(self, table: XmlElement, run_reader: RunReader) -> Iterator[RawPassage]:
-        all_rows = list(table.within(("tr",)))
+        all_rows = list(table.find_descendants(("tr",)))
         rows = [(row, list(cells_of(row))) for row in all_rows if not row["trPr"]["del"]]
         notes = [
             (NoteCode.TRACKED, "")
@@ -251,11 +254,11 @@ class DocumentBodyReader:
                 span = cell["tcPr"]["gridSpan"].number() or 1
                 self._width = sum(widths[column : column + span]) or outer_width
                 column = column + span
-                contents = list(self._read_blocks(NONE if cell["tcPr"]["cellDel"] else cell, run_reader))
+                contents = list(self._read_blocks(MISSING_ELEMENT if cell["tcPr"]["cellDel"] else cell, run_reader))
                 word_cells.append(_build_cell(cell["tcPr"], contents, notes))
             grid.add(word_cells, before=before, is_header=row["trPr"]["tblHeader"].is_on)
-            self._cells += grid.width
-            if self._cells > MAX_DOCUMENT_CELLS:
+            self._cell_count += grid.width
+            if self._cell_count > MAX_DOCUMENT_CELLS:
                 raise too_long()
         self._width = outer_width
         passage = grid.passage(is_exact=self.is_book)
@@ -310,7 +313,7 @@ def collapse_live_ranges(body: XmlElement, styles: Styles) -> None:
     parts: list[XmlElement] = []
     done = 0
     for name, (first, last) in _live_ranges(body).items():
-        live = XmlElement("live", {"val": mark_in(name)})
+        live = XmlElement("live", {"val": mark_in_bookmark(name)})
         # Only the first element of each role belongs to the live block. Elements without a role never do.
         roles = {""}
         parts += [*body.parts[done:first], live]
@@ -333,8 +336,8 @@ def _live_ranges(body: XmlElement) -> dict[str, tuple[int, int]]:
     names: dict[str, str] = {}
     ranges: dict[str, tuple[int, int]] = {}
     for index, part in enumerate(body.parts):
-        for mark in (part, *part.within(("bookmarkStart", "bookmarkEnd"))):
-            if mark.name == "bookmarkStart" and is_live(mark_in(mark.attribute("name"))):
+        for mark in (part, *part.find_descendants(("bookmarkStart", "bookmarkEnd"))):
+            if mark.name == "bookmarkStart" and is_live(mark_in_bookmark(mark.attribute("name"))):
                 names[mark.attribute("id")] = mark.attribute("name")
             if name := names.get(mark.attribute("id")):
                 ranges[name] = ranges.get(name, (index,))[0], index
@@ -346,6 +349,6 @@ def _role(part: XmlElement, styles: Styles) -> str:
     if part.name == "tbl":
         return "table"
     style = styles[part["pPr"]["pStyle"].attribute()].name
-    if any(part.within(("drawing", "pict"))):
+    if any(part.find_descendants(("drawing", "pict"))):
         return "figure"
     return style if style in {"caption", "source"} else ""

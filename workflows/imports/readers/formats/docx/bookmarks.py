@@ -19,8 +19,10 @@ PART: Final = "P"
 _LINE = "L"
 _CHAPTER = "C"
 _LIVE = "G"
-_DIGITS: Final = 10  # Three digests fit into the 40 characters of a bookmark name.
-_NAME: Final = re.compile(rf"_({PART}|[{_LINE}{_LIVE}][0-9a-f]{{{_DIGITS}}}|{_CHAPTER}[0-9a-f]{{{3 * _DIGITS}}})_\d+")
+_DIGEST_LENGTH: Final = 10  # Three digests fit into the 40 characters of a bookmark name.
+_NAME: Final = re.compile(
+    rf"_({PART}|[{_LINE}{_LIVE}][0-9a-f]{{{_DIGEST_LENGTH}}}|{_CHAPTER}[0-9a-f]{{{3 * _DIGEST_LENGTH}}})_\d+"
+)
 
 
 class PrintedChapter(NamedTuple):
@@ -38,7 +40,7 @@ class PrintedChapter(NamedTuple):
 
 def digest(text: str) -> str:
     """Return the short hash that represents a text in a mark."""
-    return hashlib.sha256(text.encode()).hexdigest()[:_DIGITS]
+    return hashlib.sha256(text.encode()).hexdigest()[:_DIGEST_LENGTH]
 
 
 def line_mark(text: str) -> str:
@@ -56,11 +58,11 @@ def is_live(mark: str) -> bool:
     return mark.startswith(_LIVE)
 
 
-def printed_as(mark: str) -> PrintedChapter | None:
+def parse_chapter_mark(mark: str) -> PrintedChapter | None:
     """Return the digests in a chapter's mark, or None for any other mark."""
     if not mark.startswith(_CHAPTER):
         return None
-    return PrintedChapter(*(mark[start : start + _DIGITS] for start in range(1, len(mark), _DIGITS)))
+    return PrintedChapter(*(mark[start : start + _DIGEST_LENGTH] for start in range(1, len(mark), _DIGEST_LENGTH)))
 
 
 def bookmark_name(mark: str, number: int) -> str:
@@ -68,7 +70,7 @@ def bookmark_name(mark: str, number: int) -> str:
     return f"_{mark}_{number}"
 
 
-def mark_in(name: str) -> str:
+def mark_in_bookmark(name: str) -> str:
     """Return the mark in a bookmark's name, or an empty string if the plan book did not create it."""
     match = _NAME.fullmatch(name)
     return match[1] if match else ""

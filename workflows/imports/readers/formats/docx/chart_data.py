@@ -9,9 +9,9 @@ from typing import Final
 
 from workflows.core.numbers import format_trimmed
 from workflows.core.richtext.blocks import MAX_CELLS, MAX_COLUMNS, MAX_ROWS, Block, BlockKind
-from workflows.core.richtext.grid import table_of
+from workflows.core.richtext.grid import build_table
 from workflows.core.thai import tidy
-from workflows.imports.readers.formats.docx.elements import NONE, XmlElement
+from workflows.imports.readers.formats.docx.elements import MISSING_ELEMENT, XmlElement
 
 FROM_CHART: Final = "chart"
 """The provisional ID of a table made from a chart. Such a table may have the caption of a figure."""
@@ -24,7 +24,7 @@ def chart_table(chart: XmlElement) -> Block | None:
 
     Return None if the chart has no data or exceeds the limits of a table.
     """
-    all_series = list(chart.within(("ser",)))
+    all_series = list(chart.find_descendants(("ser",)))
     if len(all_series) >= MAX_COLUMNS:
         return None
     rows: dict[tuple[int, str], dict[int, str]] = {}
@@ -35,10 +35,17 @@ def chart_table(chart: XmlElement) -> Block | None:
             rows.setdefault((index, categories.get(index, str(index + 1))), {})[column] = value
     if not 0 < len(rows) < min(MAX_ROWS, MAX_CELLS // (len(all_series) + 1)):
         return None
-    header = ["", *(tidy(" ".join(name.text for name in series["tx"].within(("v",)))) for series in all_series)]
+    header = [
+        "",
+        *(tidy(" ".join(name.text for name in series["tx"].find_descendants(("v",)))) for series in all_series),
+    ]
     body = ([key[1], *(rows[key].get(column, "") for column in range(len(all_series)))] for key in sorted(rows))
-    caption = tidy(" ".join(title.plain_text() for title in chart.within(("title",))))  # axis titles hold the units
-    return Block(id=FROM_CHART, kind=BlockKind.TABLE, caption=caption, table=table_of([header, *body], header_rows=1))
+    caption = tidy(
+        " ".join(title.plain_text() for title in chart.find_descendants(("title",)))
+    )  # axis titles hold the units
+    return Block(
+        id=FROM_CHART, kind=BlockKind.TABLE, caption=caption, table=build_table([header, *body], header_rows=1)
+    )
 
 
 def _number_text(value: float, *, is_percent: bool, grouped: bool) -> str:
@@ -50,9 +57,9 @@ def _number_text(value: float, *, is_percent: bool, grouped: bool) -> str:
 
 def _points(data: XmlElement, separator: str = "") -> dict[int, str]:
     """Return the cached points of a series as text, by index."""
-    code = re.sub(r'"[^"]*"|\\.', "", next(data.within(("formatCode",)), NONE).text)
+    code = re.sub(r'"[^"]*"|\\.', "", next(data.find_descendants(("formatCode",)), MISSING_ELEMENT).text)
     points: dict[int, str] = {}
-    for point in data.within(("pt",)):
+    for point in data.find_descendants(("pt",)):
         index = point.number("idx") or 0
         text = point["v"].text
         if "yy" in code and re.fullmatch(r"\d{5,6}", text):

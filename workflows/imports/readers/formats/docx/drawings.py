@@ -16,7 +16,7 @@ from workflows.core.richtext.blocks import Block, BlockKind, Image, Run
 from workflows.core.thai import tidy
 from workflows.imports.readers.errors import FileUnreadable, UnreadableReason
 from workflows.imports.readers.formats.docx.chart_data import chart_table
-from workflows.imports.readers.formats.docx.elements import NONE, XmlElement, tree_of
+from workflows.imports.readers.formats.docx.elements import MISSING_ELEMENT, XmlElement, parse_xml_part
 from workflows.imports.readers.formats.docx.passages import MAX_DOCUMENT_IMAGES, MISSING_FIGURE, NoteCode
 from workflows.imports.readers.formats.xlsx import related_parts
 from workflows.imports.readers.formats.zip_archives import ZipPackage
@@ -25,24 +25,24 @@ if TYPE_CHECKING:
     from PIL.Image import Image as PillowImage
 
 # A twip is a twentieth of a point. EMU is the unit of length in DrawingML.
-_TWIPS: Final = {"pt": 20, "in": 1440, "cm": 567, "mm": 56.7, "px": 15}
+_TWIPS_PER_UNIT: Final = {"pt": 20, "in": 1440, "cm": 567, "mm": 56.7, "px": 15}
 _EMU_PER_TWIP: Final = 635
-_CSS_WIDTH: Final = re.compile(rf"(?:^|;) *width: *(\d{{1,5}}(?:\.\d+)?)({'|'.join(_TWIPS)})")
+_CSS_WIDTH: Final = re.compile(rf"(?:^|;) *width: *(\d{{1,5}}(?:\.\d+)?)({'|'.join(_TWIPS_PER_UNIT)})")
 _FILE_PATH: Final = re.compile(r"[A-Za-z]:\\|\\\\|.*\.(?:png|jpe?g|gif|bmp)$", re.IGNORECASE)
 """Word fills the alternative text with the path of the file, which may name its owner."""
-_REFUSALS: Final[dict[object, NoteCode]] = {
+_NOTE_BY_IMAGE_ERROR: Final[dict[object, NoteCode]] = {
     "too_large": NoteCode.LARGE_IMAGE,
     "too_many_pixels": NoteCode.LARGE_IMAGE,
     "other_type": NoteCode.IMAGE_FORMAT,
 }
-_CONTENT: Final = ("pic", "blipFill", "blip", "imagedata", "chart", "relIds", "textpath", "txbxContent")
+_CONTENT_TAGS: Final = ("pic", "blipFill", "blip", "imagedata", "chart", "relIds", "textpath", "txbxContent")
 _SIDES: Final = ("left", "top", "right", "bottom")
 _NUMBER: Final = re.compile(r"(-?(?:\d{1,10}(?:\.\d*)?|\.\d+))([f%]?)")
 # Word measures angles in 60,000ths of a degree.
 _QUARTER_TURN: Final = 5_400_000
 
 
-class View(NamedTuple):
+class ImageTransform(NamedTuple):
     """The share cut off each side of an image, and its orientation."""
 
     crop: tuple[float, ...] = (0, 0, 0, 0)
@@ -51,14 +51,15 @@ class View(NamedTuple):
     quarter_turns: int = 0
 
     @classmethod
-    def of(cls, picture: XmlElement) -> View:
+    def of(cls, picture: XmlElement) -> ImageTransform:
         """Return the transform of a DrawingML picture or of VML image data."""
-        area, frame = (next(picture.within((name,)), NONE) for name in ("srcRect", "xfrm"))
+        area, frame = (next(picture.find_descendants((name,)), MISSING_ELEMENT) for name in ("srcRect", "xfrm"))
         crop = (
-            _share(area.attribute(side[0]), 100_000) or _share(picture.attribute(f"crop{side}"), 1) for side in _SIDES
+            _parse_fraction(area.attribute(side[0]), 100_000) or _parse_fraction(picture.attribute(f"crop{side}"), 1)
+            for side in _SIDES
         )
         mirrored, flipped = (frame.attribute(name) in {"1", "true"} for name in ("flipH", "flipV"))
-        turns = round(_share(frame.attribute("rot"), _QUARTER_TURN)) % 4
+        turns = round(_parse_fraction(frame.attribute("rot"), _QUARTER_TURN)) % 4
         return cls(tuple(max(0, min(1, share)) for share in crop), mirrored, flipped, turns)
 
     def apply(self, image: PillowImage) -> PillowImage:
@@ -73,7 +74,7 @@ class View(NamedTuple):
         return image.rotate(-90 * self.quarter_turns, expand=True)
 
 
-def _share(text: str, whole: int) -> float:
+def _parse_fraction(text: str, whole: int) -> float:
     """Parse a fraction given in per cent, in 65,536ths (`f`) or in parts of `whole`."""
     match = _NUMBER.fullmatch(text)
     return float(match[1]) / {"f": 65_536, "%": 100}.get(match[2], whole) if match else 0
@@ -84,7 +85,7 @@ class DrawingContent:
     """The blocks and text boxes of one drawing, and notes on what could not be kept."""
 
     blocks: list[Block] = field(default_factory=list)
-    boxes: list[XmlElement] = field(default_factory=list)
+    text_boxes: list[XmlElement] = field(default_factory=list)
     notes: list[tuple[NoteCode, str]] = field(default_factory=list)
 
     def add_missing_figure(self, code: NoteCode, text: str = "") -> None:
@@ -99,18 +100,18 @@ class Drawings:
     def __init__(self, package: ZipPackage, main: str) -> None:
         self._package = package
         self._parts = {key: name for key, (_kind, name) in related_parts(package, main, optional=True).items()}
-        self._encoded: dict[tuple[str, View], tuple[str, EncodedImage] | NoteCode] = {}
+        self._encoded: dict[tuple[str, ImageTransform], tuple[str, EncodedImage] | NoteCode] = {}
         self.images: dict[str, EncodedImage] = {}
 
     def read(self, drawing: XmlElement, available: int) -> DrawingContent:
         """Read a drawing in a column of text that is `available` twips wide."""
         drawn = DrawingContent()
-        content = list(drawing.within(_CONTENT))
+        content = list(drawing.find_descendants(_CONTENT_TAGS))
         alt = tidy(_first(drawing, "docPr").attribute("descr") or _first(drawing, "shape").attribute("alt"))
         alt = "" if _FILE_PATH.match(alt) else alt
         for element in content:
             if element.name == "txbxContent":
-                drawn.boxes.append(element)
+                drawn.text_boxes.append(element)
             elif element.name == "textpath":
                 if text := tidy(element.attribute("string")):
                     drawn.blocks.append(Block(runs=(Run(text=text),)))
@@ -127,16 +128,16 @@ class Drawings:
                 width = max(1, min(100, round(100 * (_width(drawing) or available) / available)))
                 image = Image(sha256=sha256, pixel_width=file.width, pixel_height=file.height, width=width, alt=alt)
                 drawn.blocks.append(Block(kind=BlockKind.IMAGE, image=image))
-        shapes = drawing.within(("wsp", "line", "oval"))
-        if not content or any(not any(shape.within(_CONTENT)) for shape in shapes):
+        shapes = drawing.find_descendants(("wsp", "line", "oval"))
+        if not content or any(not any(shape.find_descendants(_CONTENT_TAGS)) for shape in shapes):
             drawn.notes.append((NoteCode.PICTURE, alt))
         return drawn
 
     def _tree(self, key: str) -> XmlElement:
         try:
-            return tree_of(self._package, self._parts.get(key))
+            return parse_xml_part(self._package, self._parts.get(key))
         except FileUnreadable:
-            return NONE
+            return MISSING_ELEMENT
 
     def _image(self, picture: XmlElement) -> tuple[str, EncodedImage] | NoteCode:
         """Return a picture's hash and encoded image, or the reason why it cannot be imported."""
@@ -144,18 +145,18 @@ class Drawings:
         name = self._parts.get(source.attribute("embed") or source.attribute("id"), "")
         if picture.name == "chart" or name not in self._package:
             return NoteCode.PICTURE
-        key = name, View.of(picture)
+        key = name, ImageTransform.of(picture)
         if key not in self._encoded:
             self._encoded[key] = self._encode(*key)
         return self._encoded[key]
 
-    def _encode(self, name: str, transform: View) -> tuple[str, EncodedImage] | NoteCode:
+    def _encode(self, name: str, transform: ImageTransform) -> tuple[str, EncodedImage] | NoteCode:
         if len(self._encoded) >= MAX_DOCUMENT_IMAGES or self._package.size_of(name) > MAX_BYTES:
             return NoteCode.LARGE_IMAGE
         try:
-            image = reencode(self._package.read(name), edit=None if transform == View() else transform.apply)
+            image = reencode(self._package.read(name), edit=None if transform == ImageTransform() else transform.apply)
         except ImageRefused as error:
-            return _REFUSALS.get(error.facts["reason"], NoteCode.PICTURE)
+            return _NOTE_BY_IMAGE_ERROR.get(error.facts["reason"], NoteCode.PICTURE)
         except FileUnreadable as error:
             return NoteCode.LARGE_IMAGE if error.reason is UnreadableReason.TOO_LARGE else NoteCode.PICTURE
         self.images[image.sha256] = image
@@ -163,7 +164,7 @@ class Drawings:
 
 
 def _first(element: XmlElement, name: str) -> XmlElement:
-    return next(element.within((name,)), NONE)
+    return next(element.find_descendants((name,)), MISSING_ELEMENT)
 
 
 def _width(drawing: XmlElement) -> float:
@@ -171,10 +172,10 @@ def _width(drawing: XmlElement) -> float:
     if re.fullmatch(r"\d{1,12}", extent := _first(drawing, "extent").attribute("cx")):
         return int(extent) / _EMU_PER_TWIP
     match = _CSS_WIDTH.search(_first(drawing, "shape").attribute("style"))
-    return float(match[1]) * _TWIPS[match[2]] if match else 0
+    return float(match[1]) * _TWIPS_PER_UNIT[match[2]] if match else 0
 
 
 def _diagram_text(data: XmlElement) -> Iterator[Block]:
-    for point in data.within(("pt",)):
-        if text := tidy(" ".join(paragraph.plain_text() for paragraph in point.within(("p",)))):
+    for point in data.find_descendants(("pt",)):
+        if text := tidy(" ".join(paragraph.plain_text() for paragraph in point.find_descendants(("p",)))):
             yield Block(kind=BlockKind.BULLET, runs=(Run(text=text),))

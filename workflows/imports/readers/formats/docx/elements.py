@@ -50,14 +50,14 @@ class XmlElement:
         self.parts: list[XmlElement] = []
 
     def __bool__(self) -> bool:
-        return self is not NONE
+        return self is not MISSING_ELEMENT
 
     def __getitem__(self, name: str) -> XmlElement:
-        """Return the first child with this name, or else `NONE`, which is empty and false."""
+        """Return the first child with this name, or else `MISSING_ELEMENT`, which is empty and false."""
         for part in self.parts:
             if part.name == name:
                 return part
-        return NONE
+        return MISSING_ELEMENT
 
     def attribute(self, name: str = "val") -> str:
         """Return an attribute, or an empty string if it is missing."""
@@ -73,13 +73,13 @@ class XmlElement:
         """Whether this on/off property is present and not turned off."""
         return bool(self) and self.attribute() not in _OFF
 
-    def within(self, names: Collection[str]) -> Iterator[XmlElement]:
+    def find_descendants(self, names: Collection[str]) -> Iterator[XmlElement]:
         """Yield the outermost descendants with these names, skipping fallback copies for older programs."""
         for part in self.visible_children():
             if part.name in names:
                 yield part
             elif part.parts:
-                yield from part.within(names)
+                yield from part.find_descendants(names)
 
     def visible_children(self) -> list[XmlElement]:
         """Return the children. For `AlternateContent`, return only the first alternative."""
@@ -87,32 +87,32 @@ class XmlElement:
 
     def plain_text(self) -> str:
         """Return all text inside the element, without formatting."""
-        return "".join(element.text for element in self.within(("t",)))
+        return "".join(element.text for element in self.find_descendants(("t",)))
 
 
-NONE: Final = XmlElement("", {})
+MISSING_ELEMENT: Final = XmlElement("", {})
 
 
 def cells_of(row: XmlElement) -> Iterator[XmlElement]:
     """Yield the cells of a row. A cell that only shows the prompt of a content control is empty."""
-    for part in row.within(("tc", "sdt")):
+    for part in row.find_descendants(("tc", "sdt")):
         for cell in [part] if part.name == "tc" else cells_of(part):
             if part["sdtPr"]["showingPlcHdr"].is_on:
                 cell.parts = [cell["tcPr"]]
             yield cell
 
 
-def tree_of(package: ZipPackage, part: str | None) -> XmlElement:
-    """Return the root element of a part, or `NONE` if the package has no such part.
+def parse_xml_part(package: ZipPackage, part: str | None) -> XmlElement:
+    """Return the root element of a part, or `MISSING_ELEMENT` if the package has no such part.
 
     Raises:
         FileUnreadable: The part is damaged or too large.
     """
     if part is None or part not in package:
-        return NONE
+        return MISSING_ELEMENT
     builder = _Builder()
     package.parse(part, builder.start, builder.end, builder.text)
-    return builder.open[0].parts[0] if builder.open[0].parts else NONE
+    return builder.open[0].parts[0] if builder.open[0].parts else MISSING_ELEMENT
 
 
 class _Builder:
@@ -123,7 +123,7 @@ class _Builder:
         self._names = LocalNames()
         self._shared: dict[object, XmlElement] = {}
         self._texts: list[str] = []
-        self._elements = self._all_paragraphs = self._paragraphs = self._cells = self._tables = 0
+        self._elements = self._all_paragraphs = self._paragraphs = self._cells = self._table_depth = 0
         self._has_text = False
 
     def start(self, full_name: str, attributes: Attributes) -> None:
@@ -137,7 +137,7 @@ class _Builder:
             self.open[-1].parts.append(element)
             self._elements += 1
         if element.name == "tbl":
-            self._tables += 1
+            self._table_depth += 1
         self.open.append(element)
         if self._elements > _MAX_ELEMENTS or len(self.open) > _MAX_DEPTH:
             raise too_long()
@@ -156,14 +156,14 @@ class _Builder:
             self._count(element.name)
 
     def _count(self, name: str) -> None:
-        if name == "tr" or (name == "p" and self._has_text and not self._tables):
+        if name == "tr" or (name == "p" and self._has_text and not self._table_depth):
             self._paragraphs += 1
         if name == "p":
             self._all_paragraphs += 1
         elif name == "tc":
             self._cells += 1
         elif name == "tbl":
-            self._tables -= 1
+            self._table_depth -= 1
         self._has_text = False
         if (
             self._paragraphs > MAX_PARAGRAPHS

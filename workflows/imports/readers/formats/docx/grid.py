@@ -12,7 +12,7 @@ from itertools import accumulate
 from typing import Final
 
 from workflows.core.richtext.blocks import Block, BlockKind, Cell, Column, Run, Table
-from workflows.core.richtext.grid import cell_of, fit_table
+from workflows.core.richtext.grid import build_cell, fit_table
 from workflows.core.richtext.numbering import list_labels
 from workflows.imports.readers.formats.docx.passages import (
     EMPTY_PASSAGE,
@@ -63,9 +63,9 @@ class TableGridBuilder:
         self._rows: list[list[str]] = []
         self._areas: list[_Area] = []
         self._above: dict[int, _Area] = {}
-        self._filled: list[int] = []  # the indexes of the rows with text
-        self._marked = 0  # rows from the top that are repeated on each page
-        self._merged = 1  # rows from the top that merged cells hold together
+        self._filled_rows: list[int] = []  # the indexes of the rows with text
+        self._repeated_header_count = 0  # rows from the top that are repeated on each page
+        self._merged_header_count = 1  # rows from the top that merged cells hold together
 
     def add(self, cells: Sequence[WordCell], *, before: int, is_header: bool) -> None:
         """Add a row that begins with `leading_columns` empty columns."""
@@ -94,11 +94,11 @@ class TableGridBuilder:
         self._above = areas
         self._rows.append(row)
         if any(row):
-            if is_header and self._marked == len(self._filled):
-                self._marked += 1
-            if self._merged == len(self._filled) and any(cell.continues_above for cell in cells):
-                self._merged += 1
-            self._filled.append(index)
+            if is_header and self._repeated_header_count == len(self._filled_rows):
+                self._repeated_header_count += 1
+            if self._merged_header_count == len(self._filled_rows) and any(cell.continues_above for cell in cells):
+                self._merged_header_count += 1
+            self._filled_rows.append(index)
 
     def passage(self, *, is_exact: bool) -> Passage:
         """Return the table. With `is_exact`, its columns are not tidied and its header rows are not guessed."""
@@ -106,15 +106,21 @@ class TableGridBuilder:
             raise too_long()
         if not any(is_exact or area.blocks for area in self._areas):
             return EMPTY_PASSAGE
-        rows = [[*self._rows[index], *[""] * (self.width - len(self._rows[index]))] for index in self._filled]
-        guessed = self._merged if self._merged <= _MAX_HEADER_ROWS else 1
-        headers = self._marked if 0 < self._marked < len(rows) else max(0, min(guessed, len(rows) - 1))
+        rows = [[*self._rows[index], *[""] * (self.width - len(self._rows[index]))] for index in self._filled_rows]
+        guessed = self._merged_header_count if self._merged_header_count <= _MAX_HEADER_ROWS else 1
+        headers = (
+            self._repeated_header_count
+            if 0 < self._repeated_header_count < len(rows)
+            else max(0, min(guessed, len(rows) - 1))
+        )
         top = (block for area in self._areas if not area.row for block in area.blocks)
-        has_header = self._marked or (not is_exact and all(block.kind is BlockKind.PARAGRAPH for block in top))
-        table = self._table(self._filled[headers - 1] + 1 if headers and has_header else 0, is_exact=is_exact)
+        has_header = self._repeated_header_count or (
+            not is_exact and all(block.kind is BlockKind.PARAGRAPH for block in top)
+        )
+        table = self._table(self._filled_rows[headers - 1] + 1 if headers and has_header else 0, is_exact=is_exact)
         form = Block(kind=BlockKind.TABLE, table=table)
         return Passage(
-            shape=PassageKind.TABLE, cells=rows, lines=list(map(line_of, rows)), header_rows=headers, form=form
+            shape=PassageKind.TABLE, cells=rows, lines=list(map(row_as_text, rows)), header_rows=headers, form=form
         )
 
     def _table(self, header_rows: int, *, is_exact: bool) -> Table:
@@ -132,7 +138,7 @@ class TableGridBuilder:
             Column(id=f"c{index}", width=min(twips // _TWIPS_PER_PIXEL, 9999)) for index, twips in enumerate(widths, 1)
         ]
         cells = {
-            (area.row, new_index[area.column]): cell_of(
+            (area.row, new_index[area.column]): build_cell(
                 area.blocks, rowspan=area.height, colspan=new_index[area.end] - new_index[area.column]
             )
             for area in self._areas
@@ -145,7 +151,7 @@ def flatten_cell_text(cell: str) -> str:
     return _BETWEEN_NUMBERS.sub("; ", cell).replace("\n", " ")
 
 
-def line_of(row: Sequence[str]) -> str:
+def row_as_text(row: Sequence[str]) -> str:
     """Return a row as a line of text."""
     return " | ".join(flatten_cell_text(text).replace(" |", "|").replace("| ", "|") or "-" for text in row)
 

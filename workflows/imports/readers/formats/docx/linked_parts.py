@@ -7,9 +7,9 @@ import re
 from collections.abc import Iterator
 from typing import Final
 
-from workflows.imports.readers.formats.docx.elements import tree_of
+from workflows.imports.readers.formats.docx.elements import parse_xml_part
 from workflows.imports.readers.formats.docx.passages import NoteCode, TextFragment, flat_text
-from workflows.imports.readers.formats.docx.runs import Aside, ParagraphContent, RunReader, merge_pieces
+from workflows.imports.readers.formats.docx.runs import Annotation, ParagraphContent, RunReader, merge_pieces
 from workflows.imports.readers.formats.docx.styles import Styles
 from workflows.imports.readers.formats.xlsx import related_parts
 from workflows.imports.readers.formats.zip_archives import ZipPackage
@@ -20,7 +20,7 @@ _PAGE_WORDS: Final = re.compile(r"หน้า(?:ที่)?|จาก|page|\b(?
 def links_of(package: ZipPackage, part: str) -> dict[str, str]:
     """Return the link targets of a part by their IDs."""
     folder, file = posixpath.split(part)
-    related = tree_of(package, posixpath.join(folder, "_rels", f"{file}.rels")).parts
+    related = parse_xml_part(package, posixpath.join(folder, "_rels", f"{file}.rels")).parts
     return {
         relation.attribute("Id"): relation.attribute("Target")
         for relation in related
@@ -28,17 +28,17 @@ def links_of(package: ZipPackage, part: str) -> dict[str, str]:
     }
 
 
-def asides_of(package: ZipPackage, main: str, styles: Styles) -> Iterator[tuple[tuple[str, str], Aside]]:
+def read_annotations(package: ZipPackage, main: str, styles: Styles) -> Iterator[tuple[tuple[str, str], Annotation]]:
     """Yield footnotes, endnotes and comments as plain text, by the name and ID of their reference."""
     parts = dict(related_parts(package, main, optional=True).values())
     for name in ("footnote", "endnote", "comment"):
         part = parts.get(f"{name}s")
         links = links_of(package, part) if part else {}
-        for annotation in tree_of(package, part).parts:
+        for annotation in parse_xml_part(package, part).parts:
             runs = RunReader(styles, {}, links)
             gathered = ParagraphContent()
-            for paragraph in annotation.within(("p",)):
-                runs.gather(paragraph, {}, gathered)
+            for paragraph in annotation.find_descendants(("p",)):
+                runs.collect_content(paragraph, {}, gathered)
                 gathered.fragments.append(TextFragment(" "))
             text = flat_text(merge_pieces(gathered.fragments))
             targets = dict.fromkeys(piece.link for piece in gathered.fragments)
@@ -54,6 +54,6 @@ def page_headers(package: ZipPackage, main: str) -> str:
     related = related_parts(package, main, optional=True).values()
     parts = sorted({name for kind, name in related if kind in {"header", "footer"}}, reverse=True)
     texts = dict.fromkeys(
-        paragraph.plain_text() for part in parts for paragraph in tree_of(package, part).within(("p",))
+        paragraph.plain_text() for part in parts for paragraph in parse_xml_part(package, part).find_descendants(("p",))
     )
     return " · ".join(text for text in texts if any(map(str.isalpha, _PAGE_WORDS.sub("", text))))

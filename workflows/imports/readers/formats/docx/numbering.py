@@ -11,11 +11,11 @@ from typing import Final, NamedTuple
 
 from workflows.core.richtext.blocks import Block, BlockKind, NumberFormat
 from workflows.core.richtext.numbering import BULLETS, format_number
-from workflows.core.richtext.validation import MAX_PATTERN
+from workflows.core.richtext.validation import MAX_PATTERN_LENGTH
 from workflows.core.thai import tidy
-from workflows.imports.readers.formats.docx.elements import NONE, XmlElement
-from workflows.imports.readers.formats.docx.styles import LEVELS, Styles
-from workflows.imports.readers.formats.docx.symbols import in_font
+from workflows.imports.readers.formats.docx.elements import MISSING_ELEMENT, XmlElement
+from workflows.imports.readers.formats.docx.styles import WORD_LEVEL_COUNT, Styles
+from workflows.imports.readers.formats.docx.symbols import decode_symbol_font
 
 _FORMATS: Final = {
     "thaiNumbers": NumberFormat.THAI_DIGITS,
@@ -52,7 +52,7 @@ class Nesting:
         self._by_indent = by_indent
         self._open: list[tuple[str, int, int]] = []  # the list, indent and level of each item above
 
-    def form_of(self, item: WordListItem | None, indent: XmlElement) -> Block:
+    def block_for(self, item: WordListItem | None, indent: XmlElement) -> Block:
         """Return the block of the next paragraph, without its text."""
         if item is None:
             self._open.clear()
@@ -63,8 +63,8 @@ class Nesting:
         block = item.form
         level = item.form.level
         if self._by_indent and any(parent[0] != item.list_id for parent in self._open):
-            level = max(level, min(self._open[-1][2] + 1, LEVELS - 1))
-        self._open = [*self._open[-LEVELS:], (item.list_id, left, level)]
+            level = max(level, min(self._open[-1][2] + 1, WORD_LEVEL_COUNT - 1))
+        self._open = [*self._open[-WORD_LEVEL_COUNT:], (item.list_id, left, level)]
         pattern = re.sub(
             "%([1-9])", lambda match: f"%{min(int(match[1]) + level - block.level, level + 1)}", block.pattern
         )
@@ -86,7 +86,7 @@ class Numbering:
 
     def next_item(self, properties: XmlElement, style: str) -> WordListItem | None:
         """Count a paragraph by its `numPr` and its style. Return its list item, or None if it is in no list."""
-        inherited = self._styles[style].paragraph.get("numPr", NONE)
+        inherited = self._styles[style].paragraph.get("numPr", MISSING_ELEMENT)
         list_id = (properties["numId"] or inherited["numId"]).attribute()
         if list_id not in self._lists:
             return None
@@ -99,24 +99,28 @@ class Numbering:
             return None
         before = self._counts.get(definition_id, {}).items()
         counts = self._counts[definition_id] = {
-            index: count for index, count in before if depth >= _restarting_levels(levels.get(index, NONE), index)
+            index: count
+            for index, count in before
+            if depth >= _restarting_levels(levels.get(index, MISSING_ELEMENT), index)
         }
         for index in range(depth):
-            counts.setdefault(index, _start(levels.get(index, NONE)))
+            counts.setdefault(index, _start(levels.get(index, MISSING_ELEMENT)))
         following = counts[depth] + 1 if depth in counts else _start(levels[depth])
         counts[depth] = self._restarts.pop((list_id, depth), following)
         level = levels[depth]
-        pattern = tidy(level["lvlText"].attribute()[:MAX_PATTERN])
+        pattern = tidy(level["lvlText"].attribute()[:MAX_PATTERN_LENGTH])
         indent = level["pPr"]["ind"]
         if level["numFmt"].attribute() == "bullet":
-            bullet = in_font(level["lvlText"].attribute()[:1], level["rPr"]["rFonts"])
+            bullet = decode_symbol_font(level["lvlText"].attribute()[:1], level["rPr"]["rFonts"])
             bullet_block = Block(
                 kind=BlockKind.BULLET, level=depth, pattern=bullet if bullet in _PRESERVED_BULLETS else ""
             )
             return WordListItem(label="", form=bullet_block, list_id=list_id, indent=indent)
 
         def format_at(at: int) -> str:
-            name = next((element.attribute() for element in levels.get(at, NONE).within(("numFmt",))), "")
+            name = next(
+                (element.attribute() for element in levels.get(at, MISSING_ELEMENT).find_descendants(("numFmt",))), ""
+            )
             return "decimal" if level["isLgl"].is_on and name != "thaiNumbers" else name
 
         label = tidy(
@@ -133,7 +137,7 @@ class Numbering:
             start=counts[depth],
             number_format=_FORMATS.get(format_at(depth), NumberFormat.DECIMAL),
         )
-        fits = counts[depth] <= _MAX_NUMBER and max(len(label), len(pattern)) < MAX_PATTERN
+        fits = counts[depth] <= _MAX_NUMBER and max(len(label), len(pattern)) < MAX_PATTERN_LENGTH
         if not label:
             return None
         return WordListItem(
@@ -148,22 +152,22 @@ class Numbering:
         """Return the id of a list's definition, and its levels by depth with the list's overrides applied."""
         if list_id not in self._levels:
             definition_id = self._lists[list_id]["abstractNumId"].attribute()
-            if linked := self._definitions.get(definition_id, NONE)["numStyleLink"].attribute():
-                other = self._styles[linked].paragraph.get("numPr", NONE)["numId"].attribute()
-                definition_id = self._lists.get(other, NONE)["abstractNumId"].attribute()
+            if linked := self._definitions.get(definition_id, MISSING_ELEMENT)["numStyleLink"].attribute():
+                other = self._styles[linked].paragraph.get("numPr", MISSING_ELEMENT)["numId"].attribute()
+                definition_id = self._lists.get(other, MISSING_ELEMENT)["abstractNumId"].attribute()
             levels = {
                 level.number("ilvl"): level
-                for level in self._definitions.get(definition_id, NONE).parts
+                for level in self._definitions.get(definition_id, MISSING_ELEMENT).parts
                 if level.name == "lvl"
             }
-            for override in self._lists[list_id].within(("lvlOverride",)):
+            for override in self._lists[list_id].find_descendants(("lvlOverride",)):
                 if override["lvl"]:
                     levels[override.number("ilvl")] = override["lvl"]
                 if (start := override["startOverride"].number()) is not None:
                     self._restarts[list_id, override.number("ilvl")] = start
             self._levels[list_id] = (
                 definition_id,
-                {depth: level for depth, level in levels.items() if depth in range(LEVELS)},
+                {depth: level for depth, level in levels.items() if depth in range(WORD_LEVEL_COUNT)},
             )
         return self._levels[list_id]
 

@@ -30,8 +30,8 @@ CAPTION_STYLE: Final = "caption"
 """The provisional ID of a paragraph in Word's caption style."""
 _PARAGRAPH: Final = Block()
 _PLAIN: Final = "0123456789๐๑๒๓๔๕๖๗๘๙+-−=()n.,"
-_RAISED: Final = str.maketrans(_PLAIN, "⁰¹²³⁴⁵⁶⁷⁸⁹⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁻⁼⁽⁾ⁿ.,")
-_LOWERED: Final = str.maketrans(_PLAIN, "₀₁₂₃₄₅₆₇₈₉₀₁₂₃₄₅₆₇₈₉₊₋₋₌₍₎ₙ.,")
+_TO_SUPERSCRIPT: Final = str.maketrans(_PLAIN, "⁰¹²³⁴⁵⁶⁷⁸⁹⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁻⁼⁽⁾ⁿ.,")
+_TO_SUBSCRIPT: Final = str.maketrans(_PLAIN, "₀₁₂₃₄₅₆₇₈₉₀₁₂₃₄₅₆₇₈₉₊₋₋₌₍₎ₙ.,")
 
 
 class PassageKind(StrEnum):
@@ -109,7 +109,7 @@ def flat_text(pieces: Iterable[TextFragment | Run]) -> str:
 
 
 def _script_text(piece: TextFragment | Run) -> str:
-    translation, mark = (_RAISED, "^") if piece.superscript else (_LOWERED, "_")
+    translation, mark = (_TO_SUPERSCRIPT, "^") if piece.superscript else (_TO_SUBSCRIPT, "_")
     return re.sub(
         r"\S+",
         lambda word: f"{mark}({word[0]})" if word[0].strip(_PLAIN) else word[0].translate(translation),

@@ -15,11 +15,18 @@ from typing import Final
 
 from engine import mended
 from workflows.core.richtext.validation import is_safe_link
-from workflows.imports.readers.formats.docx.bookmarks import mark_in
-from workflows.imports.readers.formats.docx.elements import NONE, XmlElement
+from workflows.imports.readers.formats.docx.bookmarks import mark_in_bookmark
+from workflows.imports.readers.formats.docx.elements import MISSING_ELEMENT, XmlElement
 from workflows.imports.readers.formats.docx.passages import NoteCode, TextFragment, too_long
-from workflows.imports.readers.formats.docx.styles import Settings, Styles, settings
-from workflows.imports.readers.formats.docx.symbols import UNKNOWN, equation, field_text, form_value, in_font, symbol
+from workflows.imports.readers.formats.docx.styles import Settings, Styles, properties_by_name
+from workflows.imports.readers.formats.docx.symbols import (
+    UNKNOWN_SYMBOL,
+    decode_symbol_font,
+    equation_text,
+    field_text,
+    form_value,
+    symbol_text,
+)
 from workflows.imports.readers.formats.formatting import Font
 
 DELETION_TAGS: Final = ("del", "moveFrom")
@@ -32,7 +39,7 @@ _HYPERLINK: Final = re.compile(r'HYPERLINK +(?:"([^"]+)"|([^\\" ]+))(?: +\\l +"(
 _MAX_INSTRUCTION_LENGTH: Final = 4_000
 _MAX_FOOTNOTE_CHARACTERS: Final = 2_000_000
 
-Aside = tuple[str, Sequence[tuple[NoteCode, str]]]
+Annotation = tuple[str, Sequence[tuple[NoteCode, str]]]
 """The text of a footnote or comment, and notes on what could not be read in it."""
 
 
@@ -55,20 +62,24 @@ class ParagraphContent:
 class RunReader:
     """Reads the paragraphs of one text flow in order, because a field can span many paragraphs."""
 
-    def __init__(self, styles: Styles, asides: Mapping[tuple[str, str], Aside], links: Mapping[str, str]) -> None:
+    def __init__(
+        self, styles: Styles, annotations_by_reference: Mapping[tuple[str, str], Annotation], links: Mapping[str, str]
+    ) -> None:
         """Create a reader. Footnotes and comments are keyed by the name and id of their references."""
         self._styles = styles
-        self._asides = asides
+        self._annotations = annotations_by_reference
         self._links = links
         self._footnote_characters = 0
         self._field_link = (0, "")  # the nesting depth and the target of the open hyperlink field
         self._form_field: int | None = None  # the index of the field whose value comes from its form data
         self._fields: list[str] = []  # the instructions of the open fields
         self._awaiting_result: list[int] = []  # the indexes of the open fields whose result has not begun
-        self._contents: int | None = None  # the index of the field that is a table of contents
+        self._toc_field: int | None = None  # the index of the field that is a table of contents
         self._marks: dict[str, str] = {}  # the marks of the open bookmarks, by id
 
-    def gather(self, element: XmlElement, formatting: Settings, content: ParagraphContent, link: str = "") -> None:
+    def collect_content(
+        self, element: XmlElement, formatting: Settings, content: ParagraphContent, link: str = ""
+    ) -> None:
         """Add the content of a paragraph, or of an element inside it, to `content`."""
         for part in element.visible_children():
             if part.name in DELETION_TAGS or part.name in INSERTION_TAGS:
@@ -76,19 +87,19 @@ class RunReader:
             if part.name == "r":
                 self._read_run(part, formatting, content, link)
             elif part.name == "bookmarkStart":
-                self._marks[part.attribute("id")] = mark_in(part.attribute("name"))
+                self._marks[part.attribute("id")] = mark_in_bookmark(part.attribute("name"))
             # Use the end, because text typed before a heading moves the start.
             elif part.name == "bookmarkEnd":
                 mark = self._marks.pop(part.attribute("id"), "")
                 content.mark = mark if mark and content.fragments else content.mark
             elif part.name in {"oMath", "oMathPara"}:
-                content.fragments.append(TextFragment(equation(part)))
+                content.fragments.append(TextFragment(equation_text(part)))
                 content.notes.append((NoteCode.FORMULA, content.fragments[-1].text))
             elif part.name == "fldSimple" and not part.parts:
-                self._add_text(_without_result(part.attribute("instr"), content), formatting, content, link)
+                self._add_text(_text_of_resultless_field(part.attribute("instr"), content), formatting, content, link)
             elif part.name not in {*DELETION_TAGS, "pPr"} and not part["sdtPr"]["showingPlcHdr"].is_on:
                 content.is_contents |= part.name == "fldSimple" and _is_contents(part.attribute("instr"))
-                self.gather(part, formatting, content, self._link_target(part) or link)
+                self.collect_content(part, formatting, content, self._link_target(part) or link)
 
     def _count_footnote_text(self, length: int) -> None:
         """Enforce the limit on footnote text, because many references to one long note would multiply it."""
@@ -106,7 +117,7 @@ class RunReader:
             formatting = (
                 formatting
                 | (self._styles[properties["rStyle"].attribute()].run if properties["rStyle"] else {})
-                | settings(properties)
+                | properties_by_name(properties)
             )
         for part in run.parts:
             if part.name in {"fldChar", "instrText"} or (part.name == "sym" and self._awaiting_result):
@@ -114,7 +125,9 @@ class RunReader:
             elif self._awaiting_result or self._form_field is not None or part.name == "rPr":
                 continue
             elif part.text:
-                text = in_font(part.text, formatting.get("rFonts", NONE), is_thai=_is_any_on(formatting, "cs"))
+                text = decode_symbol_font(
+                    part.text, formatting.get("rFonts", MISSING_ELEMENT), is_thai=_is_any_on(formatting, "cs")
+                )
             else:
                 content.has_page_break |= part.name == "lastRenderedPageBreak" or part.attribute("type") == "page"
                 text = _SPECIAL_CHARACTERS.get(part.name) or self._read_non_text(part, formatting, content)
@@ -124,12 +137,12 @@ class RunReader:
 
     def _add_text(self, text: str, formatting: Settings, content: ParagraphContent, link: str) -> None:
         """Add formatted text to `content`. Hidden or struck-out text becomes a note instead of a piece."""
-        if UNKNOWN in text:
+        if UNKNOWN_SYMBOL in text:
             content.notes.append((NoteCode.SYMBOL, ""))
-        if not (text := text.replace(UNKNOWN, "")):
+        if not (text := text.replace(UNKNOWN_SYMBOL, "")):
             return
         content.runs.append((text, formatting))
-        content.is_contents |= self._contents is not None
+        content.is_contents |= self._toc_field is not None
         if code := _removal_reason(formatting):
             if text.strip():
                 content.notes.append((code, text))
@@ -151,7 +164,9 @@ class RunReader:
             link=link,
         )
         content.fragments.append(piece)
-        content.sizes[max(formatting.get(name, NONE).number() or 0 for name in ("sz", "szCs"))] += len(text.strip())
+        content.sizes[max(formatting.get(name, MISSING_ELEMENT).number() or 0 for name in ("sz", "szCs"))] += len(
+            text.strip()
+        )
 
     def _track_field(self, part: XmlElement, content: ParagraphContent) -> str:
         """Track the start, instruction and end of a field.
@@ -160,7 +175,11 @@ class RunReader:
         """
         step = part.attribute("fldCharType")
         last = len(self._fields) - 1
-        text = _without_result(self._fields[last], content) if step == "end" and self._awaiting_result == [last] else ""
+        text = (
+            _text_of_resultless_field(self._fields[last], content)
+            if step == "end" and self._awaiting_result == [last]
+            else ""
+        )
         if step == "begin":
             self._fields.append("")
             self._awaiting_result.append(last + 1)
@@ -168,18 +187,18 @@ class RunReader:
                 self._form_field = last + 1
                 return value
         elif self._fields and part.name != "fldChar":
-            more = symbol(part) if part.name == "sym" else part.text
+            more = symbol_text(part) if part.name == "sym" else part.text
             self._fields[last] = (self._fields[last] + more).lstrip()[:_MAX_INSTRUCTION_LENGTH]
         elif self._fields:
             if self._awaiting_result[-1:] == [last]:
                 self._awaiting_result.pop()
             if step == "end":
                 self._fields.pop()
-                self._contents = None if self._contents == last else self._contents
+                self._toc_field = None if self._toc_field == last else self._toc_field
                 self._form_field = None if self._form_field == last else self._form_field
                 self._field_link = (0, "") if self._field_link[0] > last else self._field_link
-            elif self._contents is None and _is_contents(self._fields[last]):
-                self._contents = last
+            elif self._toc_field is None and _is_contents(self._fields[last]):
+                self._toc_field = last
             elif link := _link_in(self._fields[last]):
                 self._field_link = last + 1, link
         return text
@@ -187,9 +206,9 @@ class RunReader:
     def _read_non_text(self, part: XmlElement, formatting: Settings, content: ParagraphContent) -> str:
         """Collect a symbol, note reference or drawing, and return the text that represents it, if any."""
         if symbol_element := part if part.name == "sym" else part["Choice"]["symEx"]:
-            return symbol(symbol_element)
+            return symbol_text(symbol_element)
         if part.name.endswith("Reference"):
-            text, notes = self._asides.get((part.name, part.attribute("id")), ("", ()))
+            text, notes = self._annotations.get((part.name, part.attribute("id")), ("", ()))
             if part.name == "commentReference" or not text or _removal_reason(formatting):
                 content.notes.append((NoteCode.COMMENT if part.name == "commentReference" else NoteCode.FOOTNOTE, text))
             else:
@@ -238,12 +257,12 @@ def font_of(formatting: Settings) -> Font:
     """Return the formatting of a run that affects how a table cell is read."""
     return Font(
         is_struck=_is_any_on(formatting, "strike", "dstrike"),
-        is_superscript=formatting.get("vertAlign", NONE).attribute() == "superscript",
+        is_superscript=formatting.get("vertAlign", MISSING_ELEMENT).attribute() == "superscript",
         is_invisible=_is_any_on(formatting, "vanish"),
     )
 
 
-def _without_result(instruction: str, content: ParagraphContent) -> str:
+def _text_of_resultless_field(instruction: str, content: ParagraphContent) -> str:
     """Return the text of a field that stores no result, and add a note if the field is an equation."""
     text = field_text(instruction[:_MAX_INSTRUCTION_LENGTH])
     if instruction.upper().split()[:1] == ["EQ"]:

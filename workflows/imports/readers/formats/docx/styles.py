@@ -8,10 +8,10 @@ from dataclasses import dataclass
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.imports.readers.formats.docx.elements import NONE, XmlElement
+from workflows.imports.readers.formats.docx.elements import MISSING_ELEMENT, XmlElement
 
 # Word has nine levels of headings and of lists.
-LEVELS: Final = 9
+WORD_LEVEL_COUNT: Final = 9
 _MAX_INHERITANCE_DEPTH: Final = 20
 _LATIN_FONTS: Final = ("ascii", "hAnsi", "asciiTheme")
 _HEADING: Final = re.compile(r"(?:heading|หัวเรื่อง|หัวข้อ) ?([1-9])")
@@ -39,7 +39,7 @@ class Styles:
     def __init__(self, part: XmlElement) -> None:
         self._styles = {style.attribute("styleId"): style for style in part.parts if style.name == "style"}
         self._cache: dict[str, ResolvedWordStyle] = {}
-        self.default_run = settings(part["docDefaults"]["rPrDefault"]["rPr"])
+        self.default_run = properties_by_name(part["docDefaults"]["rPrDefault"]["rPr"])
         default_ids = (
             key
             for key, style in self._styles.items()
@@ -53,7 +53,7 @@ class Styles:
         return self._cache[key]
 
     def _resolve_style(self, key: str) -> ResolvedWordStyle:
-        chain = [self._styles.get(key, NONE)]
+        chain = [self._styles.get(key, MISSING_ELEMENT)]
         while len(chain) < _MAX_INHERITANCE_DEPTH and (parent := self._styles.get(chain[-1]["basedOn"].attribute())):
             chain.append(parent)
         names = [canonical(style["name"].attribute() or key).lower() for style in chain]
@@ -65,7 +65,7 @@ class Styles:
         return ResolvedWordStyle(paragraph, _inherited(chain, "rPr"), level, is_contents, names[0])
 
 
-def settings(element: XmlElement) -> Settings:
+def properties_by_name(element: XmlElement) -> Settings:
     """Return the properties of a paragraph or a run by name.
 
     A font that is set only for Thai text is left out, so that it does not override the Latin font.
@@ -78,4 +78,4 @@ def settings(element: XmlElement) -> Settings:
 
 
 def _inherited(chain: Sequence[XmlElement], name: str) -> Settings:
-    return {key: setting for style in reversed(chain) for key, setting in settings(style[name]).items()}
+    return {key: setting for style in reversed(chain) for key, setting in properties_by_name(style[name]).items()}

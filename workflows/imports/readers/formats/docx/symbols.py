@@ -8,8 +8,8 @@ from typing import Final
 
 from workflows.imports.readers.formats.docx.elements import XmlElement
 
-UNKNOWN: Final = "\uf000"
-_PRIVATE: Final = re.compile("[\uf000-\uf0ff]")
+UNKNOWN_SYMBOL: Final = "\uf000"
+_PRIVATE_USE_CHARACTER: Final = re.compile("[\uf000-\uf0ff]")
 _WINDOWS_CODES: Final = {
     character: code for code in range(0x80, 0xA0) for character in bytes([code]).decode("cp1252", "ignore")
 }
@@ -61,21 +61,21 @@ _SYMBOL_FIELD: Final = re.compile(r'(?:0x([0-9a-f]{1,4})|([0-9]{1,5}))(?:.*\\f *
 _OPERATORS: Final = {"den": "/", "sup": "^", "sub": "_", "lim": "_"}
 
 
-def in_font(text: str, fonts: XmlElement, *, is_thai: bool = False) -> str:
-    """Return text as its font shows it, with `UNKNOWN` for each symbol that has no counterpart."""
+def decode_symbol_font(text: str, fonts: XmlElement, *, is_thai: bool = False) -> str:
+    """Return text as its font shows it, with `UNKNOWN_SYMBOL` for each symbol that has no counterpart."""
     characters = _FONTS.get((fonts.attribute("ascii") or fonts.attribute("hAnsi")).lower()) if fonts else None
     if characters is None:
-        return _PRIVATE.sub(UNKNOWN, text)
+        return _PRIVATE_USE_CHARACTER.sub(UNKNOWN_SYMBOL, text)
     has_thai_font = is_thai and fonts.attribute("cs").lower() not in _FONTS  # That font also shows the run's digits.
-    return (_PRIVATE if has_thai_font else _ONE_BYTE).sub(
-        lambda match: characters.get(_WINDOWS_CODES.get(match[0], ord(match[0]) % 256), UNKNOWN), text
+    return (_PRIVATE_USE_CHARACTER if has_thai_font else _ONE_BYTE).sub(
+        lambda match: characters.get(_WINDOWS_CODES.get(match[0], ord(match[0]) % 256), UNKNOWN_SYMBOL), text
     )
 
 
-def symbol(element: XmlElement) -> str:
-    """Return an inserted symbol or emoji, or `UNKNOWN`."""
+def symbol_text(element: XmlElement) -> str:
+    """Return an inserted symbol or emoji, or `UNKNOWN_SYMBOL`."""
     if not re.fullmatch("0*[0-9A-Fa-f]{2,5}", element.attribute("char")):
-        return UNKNOWN
+        return UNKNOWN_SYMBOL
     return _character(int(element.attribute("char"), 16), element.attribute("font"))
 
 
@@ -85,7 +85,7 @@ def field_text(instruction: str) -> str:
     if name.upper() == "SYMBOL":
         match = _SYMBOL_FIELD.match(rest)
         if not match:
-            return UNKNOWN
+            return UNKNOWN_SYMBOL
         code = int(match[1], 16) if match[1] else int(match[2])
         return _character(code, match[3] or "")
     if name.upper() == "EQ":
@@ -95,8 +95,8 @@ def field_text(instruction: str) -> str:
 
 def _character(code: int, font: str) -> str:
     if characters := _FONTS.get(font.lower()):
-        return characters.get(code % 256, UNKNOWN)
-    return chr(code) if chr(code).isprintable() else UNKNOWN
+        return characters.get(code % 256, UNKNOWN_SYMBOL)
+    return chr(code) if chr(code).isprintable() else UNKNOWN_SYMBOL
 
 
 def form_value(data: XmlElement) -> str:
@@ -104,16 +104,16 @@ def form_value(data: XmlElement) -> str:
     if box := data["checkBox"]:
         return "☑" if (box["checked"] or box["default"]).is_on else "☐"
     choice = data["ddList"]
-    entries = [entry.attribute() for entry in choice.within(("listEntry",))]
+    entries = [entry.attribute() for entry in choice.find_descendants(("listEntry",))]
     return next(iter(entries[(choice["result"] or choice["default"]).number() or 0 :]), "")
 
 
-def equation(element: XmlElement) -> str:
+def equation_text(element: XmlElement) -> str:
     """Return an equation on one line, such as `(a+b)/2`."""
     # In Office Math, `d` is a bracket, `rad` a root, `nary` a sum or integral, and `num`/`den` form a fraction.
     name = element.name
     properties = element[f"{element.name}Pr"]
-    parts = [equation(child) for child in element.parts if child.name != "del" and not child.name.endswith("Pr")]
+    parts = [equation_text(child) for child in element.parts if child.name != "del" and not child.name.endswith("Pr")]
     text = element.text + ("; " if name in {"d", "m", "mr", "eqArr"} else "").join(parts)
     if name == "d":
         opening = properties["begChr"]

@@ -12,9 +12,9 @@ from itertools import accumulate, takewhile
 from typing import Final
 
 from workflows.imports.readers.errors import not_a_list, too_large
-from workflows.imports.readers.formats.collector import Collector
+from workflows.imports.readers.formats.collector import RowCollector
 from workflows.imports.readers.formats.docx.body import open_body
-from workflows.imports.readers.formats.docx.elements import NONE, XmlElement, cells_of
+from workflows.imports.readers.formats.docx.elements import MISSING_ELEMENT, XmlElement, cells_of
 from workflows.imports.readers.formats.docx.grid import NARROWEST_COLUMN
 from workflows.imports.readers.formats.docx.numbering import Numbering
 from workflows.imports.readers.formats.docx.runs import DELETION_TAGS, ParagraphContent, RunReader, font_of
@@ -61,7 +61,7 @@ class BlockReader:
 
     def read(self, element: XmlElement) -> Iterator[TableCell | WordTable]:
         """Yield the tables, and each non-empty paragraph as a single cell. Tracked changes count as accepted."""
-        for block in element.within(("p", "tbl", "sdt", *DELETION_TAGS)):
+        for block in element.find_descendants(("p", "tbl", "sdt", *DELETION_TAGS)):
             if block.name == "p":
                 yield from self._paragraph(block)
             elif block.name == "tbl":
@@ -73,7 +73,7 @@ class BlockReader:
         properties = paragraph["pPr"]
         gathered = ParagraphContent()
         style = properties["pStyle"].attribute() or self._styles.default_id
-        self._runs.gather(paragraph, self._styles.default_run | self._styles[style].run, gathered)
+        self._runs.collect_content(paragraph, self._styles.default_run | self._styles[style].run, gathered)
         runs = [(text, font_of(settings)) for text, settings in gathered.runs]
         is_deleted = any(properties["rPr"][name] for name in DELETION_TAGS)
         if not is_deleted and (item := self._numbering.next_item(properties["numPr"], style)) and item.label:
@@ -81,13 +81,13 @@ class BlockReader:
         if (cell := TableCell(runs)).text:
             yield cell
         for drawing, _is_first in gathered.drawings:
-            for box in drawing.within(("txbxContent",)):
+            for box in drawing.find_descendants(("txbxContent",)):
                 yield from self.read(box)
 
     def _table(self, table: XmlElement) -> Iterator[TableCell | WordTable]:
-        rows = [row for row in table.within(("tr",)) if not row["trPr"]["del"]]
+        rows = [row for row in table.find_descendants(("tr",)) if not row["trPr"]["del"]]
         # A table with a single cell is only a frame around some text.
-        if len(rows) == 1 and len(frame := list(rows[0].within(("tc",)))) == 1:
+        if len(rows) == 1 and len(frame := list(rows[0].find_descendants(("tc",)))) == 1:
             yield from self.read(frame[0])
         elif filled := [cells for cells in map(self._row, rows) if any(cell.text for cell in cells)]:
             yield _renumber_columns(
@@ -103,7 +103,7 @@ class BlockReader:
             end = end + (properties["gridSpan"].number() or 1)
             if end > MAX_COLUMNS:
                 raise too_large()
-            runs = list(self._lines(NONE if properties["cellDel"] else cell))[1:]
+            runs = list(self._lines(MISSING_ELEMENT if properties["cellDel"] else cell))[1:]
             if cells and _continues_merged_cell(properties["hMerge"]):
                 cells[-1] = replace(cells[-1], end=end)
             else:
@@ -144,7 +144,7 @@ def read_docx_tables(package: ZipPackage, main: str) -> OpenedFile:
     """
     body, styles, numbering = open_body(package, main)
     tables = _group_into_sheets(BlockReader(styles, numbering).read(body))
-    collector = Collector()
+    collector = RowCollector()
     if not tables:
         raise not_a_list("document")
     return OpenedFile([_build_sheet(f"Table {number}", rows, collector) for number, rows in enumerate(tables, 1)])
@@ -221,7 +221,7 @@ def _amount_columns(row: Mapping[int, str]) -> set[int]:
     return {column for column, text in row.items() if column and _AMOUNT.fullmatch(text)}
 
 
-def _build_sheet(name: str, table: WordTable, collector: Collector) -> Sheet:
+def _build_sheet(name: str, table: WordTable, collector: RowCollector) -> Sheet:
     formatting = Formatting()
     rows: list[SheetRow] = []
     merged: dict[tuple[int, int], CellRange] = {}

@@ -17,10 +17,10 @@ from workflows.plans.content.checks.finding_responses import FindingGone
 from workflows.plans.content.checks.findings import REQUIRED_BRIEF_FIELDS, Gap, all_findings
 from workflows.plans.content.checks.fixes.edits import Editor, FixInputProblem, InvalidValue
 from workflows.plans.content.checks.fixes.table import FixCell, FixRow, FixTableBuilder
-from workflows.plans.content.objects.codec import clean
+from workflows.plans.content.objects.codec import clean_content_text
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.offers.merged import strays_in
-from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.content.offers.merged import find_stray_offer_parts
+from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.models import Document
 from workflows.plans.references.trees import Trees
 
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 MAX_VALUE_LENGTH: Final = 10_000
-_PAIRS: Final = frozenset({Gap.DUPLICATE, Gap.ALIKE})
+_SIMILAR_PROJECT_GAPS: Final = frozenset({Gap.DUPLICATE, Gap.ALIKE})
 
 
 class FixRefused(DomainError):
@@ -44,11 +44,13 @@ class FixRefused(DomainError):
 
 def rows_to_fix(session: Session, document: Document, content: Content, cause: str) -> list[FixRow]:
     """Return the table for a cause. Links to regional and national targets have their own page and no table."""
-    checks = frozenset(Gap) if cause in _PAIRS else frozenset(Gap) - _PAIRS  # the search for pairs is slow
-    strays = strays_in(session, content) if cause == Gap.LEFT_OF_OFFER else ()
+    checks = (
+        frozenset(Gap) if cause in _SIMILAR_PROJECT_GAPS else frozenset(Gap) - _SIMILAR_PROJECT_GAPS
+    )  # the search for pairs is slow
+    strays = find_stray_offer_parts(session, content) if cause == Gap.LEFT_OF_OFFER else ()
     findings = [
         finding
-        for finding in all_findings(content, Trees(), of_projects=checks, strays=strays)
+        for finding in all_findings(content, Trees(), project_gaps=checks, stray_uids=strays)
         if finding.cause == cause
     ]
     blocked = set(filter_blocking(findings, strictest_rules(session, document)))
@@ -58,7 +60,12 @@ def rows_to_fix(session: Session, document: Document, content: Content, cause: s
 
 
 def apply_bulk_fix(
-    uow: UnitOfWork, plan_key: str, cause: str, values: Mapping[str, Mapping[str, str]], *, seen: Collection[str]
+    uow: UnitOfWork,
+    plan_key: str,
+    cause: str,
+    values: Mapping[str, Mapping[str, str]],
+    *,
+    seen_versions: Collection[str],
 ) -> int:
     """Apply values, given by row key and column, and return the number of rows saved.
 
@@ -71,16 +78,16 @@ def apply_bulk_fix(
         FindingGone: Somebody has fixed or changed one of the rows since it was shown.
         FixRefused: A value is invalid.
     """
-    with writing(uow, plan_key) as copy:
+    with edit_working_copy(uow, plan_key) as copy:
         rows = {row.key: row for row in rows_to_fix(uow.session, copy.document, copy.content(), cause)}
-        if not values.keys() <= rows.keys() or not {rows[key].version for key in values}.issubset(seen):
+        if not values.keys() <= rows.keys() or not {rows[key].version for key in values}.issubset(seen_versions):
             raise FindingGone
         saved = set()
         problems = {}
         for key, entered in values.items():
             editor = Editor(uow, copy, rows[key].findings[0].uid)
             for column, cell in rows[key].cells.items():
-                if text := clean(entered.get(column, "")).strip():
+                if text := clean_content_text(entered.get(column, "")).strip():
                     saved.add(key)
                     try:
                         cell.edit(editor, _validated(cell, text))

@@ -14,11 +14,11 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.imports.readers.values.amounts import MIN_PROJECT_SATANG, read_money, read_number
-from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.areas import thai_area_name
 from workflows.imports.readers.values.years import read_typed_year
 from workflows.plans.content.checks.finding_responses import record_answer
 from workflows.plans.content.checks.findings import ContentFinding
-from workflows.plans.content.objects.codec import is_figure
+from workflows.plans.content.objects.codec import is_storable_number
 from workflows.plans.content.objects.kinds import BODIES, Activity, Body, Indicator, Project
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import (
@@ -102,7 +102,7 @@ class Editor:
         """Set fields and drop the unreadable text of `corrected` ones. This does not count as reviewing the item."""
         item = self.item
         typed = tuple(entry for entry in item.body.typed if entry.field not in corrected)
-        self.copy.change(self.uid, replace(item.body, typed=typed, **fields), seen=not item.unseen)
+        self.copy.change(self.uid, replace(item.body, typed=typed, **fields), reviewed=not item.unseen)
 
 
 def set_text(field: str, editor: Editor, text: str) -> None:
@@ -151,7 +151,7 @@ def add_place(editor: Editor, area: str) -> None:
     """Add a location to a project."""
     places = editor.body(Project).places
     if all(place.area != area for place in places):
-        editor.change(places=(*places, Place(text=full_name(area), area=area)))
+        editor.change(places=(*places, Place(text=thai_area_name(area), area=area)))
 
 
 def set_office(names: Mapping[str, str], editor: Editor, code: str) -> None:
@@ -222,7 +222,7 @@ def reconcile_total(difference: int, editor: Editor, choice: str) -> None:
     """Make a total equal its years: drop it, or put the difference into one year or evenly into all."""
     if choice != FixAction.USE_SUM:
         years = list(editor.copy.frame.years) if choice == FixAction.SPREAD else [int(choice)]
-        current_amounts = editor.copy.part(editor.uid).money(editor.uid)
+        current_amounts = editor.copy.subtree_content(editor.uid).money(editor.uid)
         # Each year gets whole baht, and the first year also gets the remainder.
         share = difference // SATANG_PER_BAHT // len(years) * SATANG_PER_BAHT
         amounts = {year: current_amounts.get(year, 0) + share for year in years}
@@ -233,7 +233,7 @@ def reconcile_total(difference: int, editor: Editor, choice: str) -> None:
 
 def move_amounts(year: int, editor: Editor, choice: str) -> None:
     """Move what a project requests in one year to the chosen year, or remove it."""
-    for activity in editor.copy.part(editor.uid).every(Activity):
+    for activity in editor.copy.subtree_content(editor.uid).every(Activity):
         moving = [amount for amount in activity.body.money if (amount.year, amount.stage) == (year, Stage.ASKED)]
         other_amounts = [amount for amount in activity.body.money if amount not in moving]
         moved = [] if choice == FixAction.REMOVE else [replace(amount, year=int(choice)) for amount in moving]
@@ -264,9 +264,9 @@ def _write_figure(field: str, editor: Editor, figure: Decimal | None) -> None:
 
 def _write_amounts(editor: Editor, amounts: Mapping[int, int]) -> None:
     """Set yearly amounts on a project's only activity, which is created if necessary."""
-    if not editor.copy.part(editor.uid).every(Activity):
+    if not editor.copy.subtree_content(editor.uid).every(Activity):
         add_part(Kind.ACTIVITY, editor, editor.item.body.name)
-    (activity,) = editor.copy.part(editor.uid).every(Activity)
+    (activity,) = editor.copy.subtree_content(editor.uid).every(Activity)
     requested = [amount for amount in activity.body.money if amount.stage is Stage.ASKED]
     # The source and the kind of expense are stored as plain text until the project has an amount.
     typed = {entry.field: entry.text for entry in (*editor.item.body.typed, *activity.body.typed)}
@@ -289,6 +289,6 @@ def _parse_amount(text: str) -> int:
 
 def _parse_number(text: str) -> Decimal:
     number = read_number(text)
-    if number is None or not is_figure(number):
+    if number is None or not is_storable_number(number):
         raise InvalidValue(FixInputProblem.NUMBER)
     return number

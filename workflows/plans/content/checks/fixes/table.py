@@ -22,11 +22,11 @@ from workflows.plans.content.checks.fixes import edits
 from workflows.plans.content.checks.fixes.edits import Editor, FixAction
 from workflows.plans.content.checks.indicator_targets import surpassed_targets
 from workflows.plans.content.editing.name_resolution import match_candidates
-from workflows.plans.content.objects.issue_numbers import label_of
+from workflows.plans.content.objects.issue_numbers import item_label
 from workflows.plans.content.objects.kinds import BODIES, Activity, Indicator, Project
 from workflows.plans.content.objects.name_matching import is_link_target
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.unmatched_names import OFFICE, PLACE
+from workflows.plans.content.objects.unmatched_names import OFFICE_FIELD, PLACE_FIELD
 from workflows.plans.content.objects.values import Kind, Likeness, Stage
 
 CORRECTION = "correction"
@@ -46,8 +46,8 @@ _MISSING_PARTS: Final = {
     Gap.ISSUE_WITHOUT_INDICATOR: Kind.INDICATOR,
     Gap.PROJECT_WITHOUT_ACTIVITY: Kind.ACTIVITY,
 }
-_UNSERVED: Final = (Gap.GUIDELINE_WITHOUT_PROJECT, Gap.INDICATOR_WITHOUT_PROJECT)
-_NUMBERS: Final = (Gap.UNREADABLE, Gap.SMALL_AMOUNT, Gap.NO_BASELINE, Gap.NO_TARGET, Gap.TARGET_GOES_BACK)
+_GAPS_WITHOUT_PROJECT: Final = (Gap.GUIDELINE_WITHOUT_PROJECT, Gap.INDICATOR_WITHOUT_PROJECT)
+_GAPS_FIXED_BY_NUMBER: Final = (Gap.UNREADABLE, Gap.SMALL_AMOUNT, Gap.NO_BASELINE, Gap.NO_TARGET, Gap.TARGET_GOES_BACK)
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,7 +57,7 @@ class FixCell:
     column: str
     edit: Callable[[Editor, str], None]
     choices: Mapping[str, str] | None = None  # names by value; actions, years and likenesses have an empty name
-    present: str = ""  # the value that the edit overwrites, unless the finding quotes it
+    current_value: str = ""  # the value that the edit overwrites, unless the finding quotes it
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,7 +72,7 @@ class FixRow:
     def version(self) -> str:
         """A digest that changes with the findings and the values to overwrite, but not with unrelated edits."""
         findings = [(finding.key, finding.computed) for finding in self.findings]
-        present_values = [(column, cell.present) for column, cell in self.cells.items()]
+        present_values = [(column, cell.current_value) for column, cell in self.cells.items()]
         state = (findings, present_values)
         return hashlib.sha256(ascii(state).encode()).hexdigest()[:12]
 
@@ -127,7 +127,7 @@ class FixTableBuilder:
                 if content.items[uid].parent not in sets
             }
             yield FixCell(Kind.PROJECT, edits.assign_project, ungrouped_projects)
-        elif finding.code in _UNSERVED:
+        elif finding.code in _GAPS_WITHOUT_PROJECT:
             yield FixCell(Kind.PROJECT, edits.assign_project, self._item_choices(Kind.PROJECT))
         elif finding.code is Gap.LINK_BROKEN:
             kind = Kind(finding.field)
@@ -135,7 +135,12 @@ class FixTableBuilder:
             broken = frozenset(uid for uid in linked if uid not in content.items)
             yield FixCell(kind, partial(edits.set_link, broken), _options(FixAction.REMOVE) | self._item_choices(kind))
         elif finding.code is Gap.GUIDELINE_OF_OTHER_ISSUE:
-            issues = {link.uid for part in content.around(item) for link in part.body.links if link.kind is Kind.ISSUE}
+            issues = {
+                link.uid
+                for part in content.with_parts_and_set(item)
+                for link in part.body.links
+                if link.kind is Kind.ISSUE
+            }
             guidelines = {
                 uid: name
                 for uid, name in self._item_choices(Kind.GUIDELINE).items()
@@ -143,7 +148,9 @@ class FixTableBuilder:
             }
             edit = partial(edits.reconcile_issue, frozenset(misplaced_guidelines(content, item)))
             current_issues = ", ".join(name for uid, name in self._item_choices(Kind.ISSUE).items() if uid in issues)
-            related_links = (link for part in content.around(item) if part.uid != item.uid for link in part.body.links)
+            related_links = (
+                link for part in content.with_parts_and_set(item) if part.uid != item.uid for link in part.body.links
+            )
             # An issue that the project's set or parts link to cannot be changed through the project's own links.
             is_inherited = any(link.kind is Kind.ISSUE for link in related_links)
             yield FixCell(
@@ -155,10 +162,12 @@ class FixTableBuilder:
 
     def _location_cells(self, finding: ContentFinding) -> Iterator[FixCell]:
         if finding.code in {Gap.NO_PLACE, Gap.ONE_PROVINCE}:
-            yield FixCell(PLACE, edits.add_place, self._register_choices(PLACE))
+            yield FixCell(PLACE_FIELD, edits.add_place, self._register_choices(PLACE_FIELD))
         elif finding.code is Gap.NO_OFFICE:
             yield FixCell(
-                OFFICE, partial(edits.set_office, self._register_choices(OFFICE)), self._register_choices(OFFICE)
+                OFFICE_FIELD,
+                partial(edits.set_office, self._register_choices(OFFICE_FIELD)),
+                self._register_choices(OFFICE_FIELD),
             )
         elif finding.code is Gap.POINT_SWAPPED and isinstance(
             self._content.items[finding.uid].body, Project | Activity
@@ -168,13 +177,15 @@ class FixTableBuilder:
     def _figure_cells(self, finding: ContentFinding) -> Iterator[FixCell]:
         content = self._content
         uid = finding.uid
-        if finding.code in _NUMBERS:
+        if finding.code in _GAPS_FIXED_BY_NUMBER:
             yield from self._number_cells(uid, finding.field)
         elif finding.code is Gap.NO_MONEY:
             yield from (cell for year in content.frame.years for cell in self._number_cells(uid, f"money.{year}"))
         elif finding.code is Gap.TARGET_SURPASSED and isinstance(body := content.items[uid].body, Indicator):
             for year, target in surpassed_targets(body).items():
-                yield FixCell(f"targets.{year}", partial(edits.set_figure, f"targets.{year}"), present=f"{target:,f}")
+                yield FixCell(
+                    f"targets.{year}", partial(edits.set_figure, f"targets.{year}"), current_value=f"{target:,f}"
+                )
         elif finding.difference is not None:
             money = content.money(uid)
             years = [year for year in content.frame.years if self._has_single_budget_line(uid, year)]
@@ -215,7 +226,7 @@ class FixTableBuilder:
                 finding.field, partial(edits.remove_target, finding.field), _options(FixAction.REMOVE), current_target
             )
         elif finding.code is Gap.YEAR_OUTSIDE and isinstance(body, Project) and body.last_year:
-            yield FixCell(name, partial(edits.set_year, name), present=str(to_buddhist_year(body.last_year)))
+            yield FixCell(name, partial(edits.set_year, name), current_value=str(to_buddhist_year(body.last_year)))
 
     def _answer_cells(self, finding: ContentFinding) -> Iterator[FixCell]:
         """Yield a cell that classifies two similar projects or dismisses the finding.
@@ -227,12 +238,14 @@ class FixTableBuilder:
             return
         if finding.other:
             yield FixCell(LIKENESS, partial(edits.classify_pair, finding), _options(*Likeness))
-        elif finding.code is Gap.LEFT_OF_OFFER or (finding.code is Gap.UNMATCHED and finding.field in {OFFICE, PLACE}):
+        elif finding.code is Gap.LEFT_OF_OFFER or (
+            finding.code is Gap.UNMATCHED and finding.field in {OFFICE_FIELD, PLACE_FIELD}
+        ):
             yield FixCell(DISMISSAL, partial(edits.dismiss, finding))
 
     def _has_single_budget_line(self, uid: str, year: int) -> bool:
         """Return whether a year's amount has one place to go, rather than several activities or funding sources."""
-        activities = [part.body for part in self._content.within(uid) if isinstance(part.body, Activity)]
+        activities = [part.body for part in self._content.subtree(uid) if isinstance(part.body, Activity)]
         amounts = sum(
             (amount.year, amount.stage) == (year, Stage.ASKED) for body in activities for amount in body.money
         )
@@ -240,7 +253,7 @@ class FixTableBuilder:
 
     def _names_of(self, kind: Kind) -> dict[str, str]:
         items = (item for item in self._content.every(BODIES[kind]) if is_link_target(self._content, item))
-        return {item.uid: label_of(self._content, item) for item in items if item.body.name.strip()}
+        return {item.uid: item_label(self._content, item) for item in items if item.body.name.strip()}
 
 
 def _options(*values: str | int) -> dict[str, str]:
