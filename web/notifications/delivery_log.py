@@ -208,14 +208,14 @@ def _page(read: Reading, criteria: LogCriteria, day: BoundForm, *, people: Hits 
             )
             for row in page_rows
         ],
-        wanted=criteria,
+        criteria=criteria,
         day=day,
-        dead=count_abandoned_deliveries(read.session),
+        abandoned_count=count_abandoned_deliveries(read.session),
         refused=refused,
         refusal=describe_delivery_failure(trouble),
         states=DELIVERY_STATES,
         channels={channel: CHANNELS[channel] for channel in EXTERNAL_CHANNELS},
-        who=names.get(criteria.person, ""),
+        person_name=names.get(criteria.person, ""),
         pagination=pagination,
         people=people,
         name=name,

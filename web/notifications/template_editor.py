@@ -242,7 +242,7 @@ def _page(
         title=MESSAGE_TEXTS[selection.name],
         languages=LANGUAGES,
         form=form,
-        theirs=_effective_template(read, selection) if has_conflict else None,
+        conflicting_template=_effective_template(read, selection) if has_conflict else None,
         example=preview_email(read, selection.name, selection.language, example) if example else None,
         placeholders=template_language.INLINE_PLACEHOLDERS,
         blocks=template_language.BLOCKS,

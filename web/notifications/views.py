@@ -76,13 +76,13 @@ def index() -> str:
         elsewhere = _own_message(read, elsewhere_id) if elsewhere_id else None
         return render_template(
             "notifications/index.html",
-            elsewhere=elsewhere,
-            seat=_other_capacity(elsewhere) if elsewhere else None,
+            message_in_other_capacity=elsewhere,
+            other_capacity=_other_capacity(elsewhere) if elsewhere else None,
             days=days,
             today=bangkok_date(read.now),
             yesterday=bangkok_date(read.now - dt.timedelta(days=1)),
             only_unread=unread,
-            newest=page_messages[0].id if page_messages else None,
+            newest_message_id=page_messages[0].id if page_messages else None,
             pagination=pagination,
         )
 

@@ -217,7 +217,9 @@ def _vacant_units(read: Reading, code: str) -> dict[str, str]:
 
 
 def _list_page(form: Form) -> str:
-    return render_template("processes/roles.html", names=current_role_names(), role_words=role_display_name, form=form)
+    return render_template(
+        "processes/roles.html", names=current_role_names(), role_display_name=role_display_name, form=form
+    )
 
 
 def _current_role_names(read: Reading, code: str) -> dict[str, str]:

@@ -166,7 +166,7 @@ def _build_start_form(read: Reading, selected: StartableProcess, area: str) -> t
 
 
 def _render_list(available: Sequence[StartableProcess]) -> str:
-    return render_template("processes/matters.html", every=available)
+    return render_template("processes/matters.html", startable_processes=available)
 
 
 def _render_start_form(selected: StartableProcess, area: str, form: BoundForm) -> str:

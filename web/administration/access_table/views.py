@@ -137,13 +137,13 @@ def index() -> str:
     page = offset_page("page", len(routes), size=ROUTES_PER_PAGE)
     return render_template(
         "rights/index.html",
-        rooms=group_by_heading(page.slice(routes), url_patterns(), role),
+        sections=group_by_heading(page.slice(routes), url_patterns(), role),
         pagination=page,
         headings=HEADINGS,
         first_pages=first_pages(routes),
-        standings=categories,
-        who=role,
+        category_labels=categories,
+        selected_role=role,
         may_appoint=may_perform("appoint", current_user.actor.groups),
-        routes=len(routes),
+        route_count=len(routes),
         lines=sum(len(route.lines) for route in routes),
     )

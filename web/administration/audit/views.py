@@ -123,15 +123,15 @@ def _search(log: SearchableLog) -> ResponseReturnValue:
         page_results, pagination = cursor_page("before", results, PAGE_SIZE, lambda row: row.place)
         page = render_template(
             "audit/index.html",
-            registers=SEARCHABLE_LOGS,
+            logs=SEARCHABLE_LOGS,
             register=log,
             proof=load_verification_status(read),
             form=form,
             plans=_plans_with_reports(read, criteria),
-            is_narrowed=any(astuple(criteria)),
+            is_filtered=any(astuple(criteria)),
             found=page_results,
-            searched=search_url,
-            elsewhere=_links_to_other_logs(read, log, form_data, criteria),
+            search_url=search_url,
+            other_log_links=_links_to_other_logs(read, log, form_data, criteria),
             pagination=pagination,
         )
     return page, 422 if form.errors else 200

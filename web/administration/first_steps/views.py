@@ -192,7 +192,7 @@ def _unit_page(rejected_form: ColleagueForm | None = None) -> str:
             province=unit if unit in provinces() else lead_province_of(unit),
             form=rejected_form or form,
             local_only_url=site if is_local_only_url(site) else "",
-            standing=_setup_progress(read.session, count_invitees(read.session, now=read.now)),
+            progress=_setup_progress(read.session, count_invitees(read.session, now=read.now)),
             has_plan=read.session.scalar(select(in_force.exists())),
         )
 
@@ -202,9 +202,9 @@ def _national_page() -> str:
         progress = _setup_progress(read.session, count_invitees(read.session, now=read.now))
     return render_template(
         "first_steps/index.html",
-        standing=progress,
+        progress=progress,
         provinces=[(code, name) for code, name in served_area_choices() if code in provinces()],
-        passwords=not composition().settings.emergency_account,
+        allows_passwords=not composition().settings.emergency_account,
         sends_mail=has_mail(composition().settings),
     )
 

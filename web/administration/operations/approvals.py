@@ -211,9 +211,9 @@ def _render_list(parameters: MultiDict[str, str], text: str) -> str:
             pagination=pagination,
             repairs=[] if text or before else waiting_repairs(read),
             proposals=[] if text or before else waiting_proposals(read),
-            every=show_all,
+            show_all=show_all,
             text=text,
-            longest=MAX_QUERY_LENGTH,
+            max_query_length=MAX_QUERY_LENGTH,
             names=directory().names_then(
                 read.session,
                 {person_id or "" for change in change_requests for person_id in (change.asked_by, change.answered_by)},

@@ -28,7 +28,11 @@ def health() -> str:
     # `settings.settings` is the path of the settings file, if there is one.
     next_backup_at = next_backup(folder, now, own_file=settings.own_file) if settings.settings else None
     return render_template(
-        "operations/health.html", signs=status, backup=last_intact_backup_at(folder), following=next_backup_at, now=now
+        "operations/health.html",
+        health=status,
+        last_backup_at=last_intact_backup_at(folder),
+        next_backup_at=next_backup_at,
+        now=now,
     )
 
 

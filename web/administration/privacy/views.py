@@ -109,7 +109,7 @@ def _render_search(search_text: str) -> str:
             hits = people.find(search_text)
         else:
             hits = _former_staff(read)
-        return render_template("privacy/index.html", found=hits, wanted=search_text)
+        return render_template("privacy/index.html", found=hits, search_text=search_text)
 
 
 def _former_staff(read: Reading) -> Hits:

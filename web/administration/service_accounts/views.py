@@ -126,7 +126,7 @@ def index() -> str:
         ]
         is_api_enabled = settings.api or settings.demo
         return render_template(
-            "service_accounts/index.html", rows=rows, page=page, words=labels, is_served=is_api_enabled
+            "service_accounts/index.html", rows=rows, page=page, words=labels, is_api_enabled=is_api_enabled
         )
 
 

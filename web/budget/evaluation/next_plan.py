@@ -48,7 +48,8 @@ def show(cycle: str, unit: str) -> str:
             view=load_evaluation(read, scope, ignore_interim=True) if scope else None,
             has_content=bool(editions_with_content(read.session, document)),
             lessons=lessons,
-            opened=int_cursor("lesson") or next((entry.lesson.id for entry in lessons if entry.is_open), None),
+            expanded_lesson_id=int_cursor("lesson")
+            or next((entry.lesson.id for entry in lessons if entry.is_open), None),
             may_write=current_access(BudgetAccess).may_write(unit) and document.state not in FINAL_STATES,
         )
 

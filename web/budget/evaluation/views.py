@@ -122,11 +122,11 @@ def _render_evaluation(read: Reading, scope: EvaluationScope, form: NoteForm | N
         frame=YearFrame(budget_year, access) if budget_year else None,
         tab="evaluation.year",
         may_write=access.may_write(scope.unit),
-        related=[
+        overlapping_scopes=[
             other_scope for other_scope in others if other_scope.first <= scope.last and scope.first <= other_scope.last
         ],
         names=directory().names_of(read.session, {note.recorded_by for note in view.notes}),
-        new_key=secrets.token_hex(8),
+        new_lesson_key=secrets.token_hex(8),
     )
 
 

@@ -83,7 +83,7 @@ def projects(year_id: int) -> str:
             names=short_names((row.project.name for row in table.readable), _NAME_LENGTH),
             others=[(name, money) for name, money in others if money.bar_percentages],
             disputed=ledger.disputed_projects,
-            whole=overall_total,
+            overall_total=overall_total,
             total=overall_total if table.is_whole_year else sum_breakdowns(row.money for row in table.rows),
             page=page,
         )

@@ -64,7 +64,7 @@ def index(year_id: int) -> str:
             tab="project_changes.index",
             changes=changes,
             page=page,
-            free=load_year_position(read.session, year_id).pool.available,
+            free_funds=load_year_position(read.session, year_id).pool.available,
             may_request=bool(requesting_position(frame.year, frame.access)),
         )
 
@@ -112,7 +112,7 @@ def new(year_id: int) -> ResponseReturnValue:
         except DomainError as error:
             form.show_refusal(error)
             project_digest = form.seen if isinstance(error, FormOutdated) else project_digest
-    return form.render("project_changes/form.html", seen=project_digest, year_id=year_id)
+    return form.render("project_changes/form.html", project_digest=project_digest, year_id=year_id)
 
 
 @blueprint.get("/project-changes/<int:change_id>")

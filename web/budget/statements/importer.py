@@ -70,7 +70,8 @@ class BudgetImporter(TableImporter):
     def form(self, _read: Reading, /) -> ImportPage:
         selected_stage = request.form.get("stage") or request.args.get("kind")
         return ImportPage(
-            "budget/statements/upload.html", {"stages": imports.STAGES, "chosen": selected_stage, "words": labels}
+            "budget/statements/upload.html",
+            {"stages": imports.STAGES, "selected_stage": selected_stage, "words": labels},
         )
 
     @override

@@ -74,5 +74,5 @@ def matching_page(year_id: int) -> str:
             remainders=[member.remainder for member in lines if member.remainder],
             unfunded=[target for target in targets if target.is_planned and not target.assigned_satang],
             next_stage=next(iter(STAGES[latest + 1 :]), None),
-            endings=BudgetImporter.file_extensions,
+            file_extensions=BudgetImporter.file_extensions,
         )

@@ -74,7 +74,7 @@ def index() -> str:
             owners=owners,
             # The measures that have changed since they were published as open data.
             outdated=list(filter(access.may_edit, outdated_measures(read.session, unit))),
-            wanted=criteria,
+            criteria=criteria,
             is_filtered=criteria != MeasureFilter(),
             page=page,
             summaries=summarise_measures(read.session, page.slice(measure_ids)),

@@ -113,5 +113,9 @@ def _render_form(measures: list[Measure], form: BulkReleaseForm | None) -> str:
     read_only_measures = [measure for measure in measures if not current_access(DataAccess).may_edit(measure)]
     deferred_count = max(len(measures) - len(read_only_measures) - MAX_MEASURES, 0)
     return render_template(
-        "data/releases/bulk.html", measures=measures, form=form, others=read_only_measures, later=deferred_count
+        "data/releases/bulk.html",
+        measures=measures,
+        form=form,
+        others=read_only_measures,
+        deferred_count=deferred_count,
     )

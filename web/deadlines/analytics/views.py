@@ -149,7 +149,7 @@ def index() -> str:
             heatmap=Heatmap(report, filters, read.deployments.process(filters.definition.id)),
             paths=common_paths(read, filters.selection) if tab == "paths" else (),
             levels=escalation_levels(read, filters.selection) if tab == "escalations" else (),
-            when_words=describe_timing,
+            describe_timing=describe_timing,
             action_days=ACTION_DAYS,
             now=read.now,
         )

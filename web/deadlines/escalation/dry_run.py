@@ -52,7 +52,7 @@ def ahead() -> str:
             unit_names=names,
             names=directory().names_of(read.session, people) if people else {},
             subjects=composition().panels.subjects(read, keys),
-            when_words=describe_timing,
+            describe_timing=describe_timing,
             audience_words=describe_audience,
         )
 

@@ -61,9 +61,9 @@ def index_page(read: Reading, form: Form) -> str:
     policies = read_escalation_policies(read.session)
     return render_template(
         "ladders/index.html",
-        ladders=[(policy, describe_levels(policy.levels)) for policy in policies.policies_by_name.values()],
+        policies=[(policy, describe_levels(policy.levels)) for policy in policies.policies_by_name.values()],
         default=DEFAULT,
-        uses=_assignments(read, policies),
+        assignments=_assignments(read, policies),
         form=form,
     )
 

@@ -40,7 +40,7 @@ def changes() -> str:
         return render_template(
             "holidays/changes.html",
             revisions=page_revisions,
-            recounts=recalculations_by_revision(read.session, [revision.id for revision in page_revisions]),
+            recalculations=recalculations_by_revision(read.session, [revision.id for revision in page_revisions]),
             names=_revision_authors(read, page_revisions),
             pagination=pagination,
             may_manage=opens("holidays.change"),

@@ -133,8 +133,8 @@ def _stored_withdrawal(_read: Reading, stored_form: StoredForm) -> ChangeCalenda
 def _render_edit_page(
     form: Form, existing: StoredHoliday | None = None, moves: MovedDueDates | None = None, *, changed: bool = False
 ) -> str:
-    return render_template("holidays/edit.html", form=form, held=existing, moves=moves, changed=changed)
+    return render_template("holidays/edit.html", form=form, existing=existing, moves=moves, changed=changed)
 
 
 def _render_withdrawal_page(existing: StoredHoliday, form: Form, moves: MovedDueDates, *, changed: bool = False) -> str:
-    return render_template("holidays/withdraw.html", form=form, held=existing, moves=moves, changed=changed)
+    return render_template("holidays/withdraw.html", form=form, existing=existing, moves=moves, changed=changed)

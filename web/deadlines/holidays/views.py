@@ -75,7 +75,7 @@ def index() -> str:
         may_manage = opens("holidays.new")
         return render_template(
             "holidays/index.html",
-            wish=criteria,
+            criteria=criteria,
             months=_by_month(holidays),
             count=len({holiday.date for holiday in announced if not _is_weekend(holiday.date)}),
             awaited=[holiday for holiday in holidays if holiday.kind is HolidayKind.AWAITED],
@@ -85,12 +85,12 @@ def index() -> str:
             years=range(to_buddhist_year(FIRST_YEAR), fiscal_year(today) + YEARS_AHEAD),
             choices=served_area_choices(),
             today=today,
-            next_off=next((holiday for holiday in announced if holiday.date > today), None)
+            next_holiday=next((holiday for holiday in announced if holiday.date > today), None)
             if criteria.first <= today <= criteria.last
             else None,
             area_name=area_name,
             manages=may_manage,
-            offered=new_shipped_holidays(read.session) if may_manage else [],
+            holidays_from_upgrade=new_shipped_holidays(read.session) if may_manage else [],
         )
 
 

@@ -106,11 +106,11 @@ def _render_hours_page(read: Reading, form: Form, moves: MovedDueDates | None = 
     return render_template(
         "holidays/hours.html",
         form=form,
-        known=[(names.get(row.area) or area_name(row.area), row) for row in rows],
-        usual=DEFAULT_HOURS,
+        hours_by_area=[(names.get(row.area) or area_name(row.area), row) for row in rows],
+        default_hours=DEFAULT_HOURS,
         moves=moves,
         changed=changed,
-        of=_province(),
+        selected_province=_province(),
         provinces=[(code, name) for code, name in served_area_choices() if code in provinces()],
     )
 

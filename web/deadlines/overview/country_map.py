@@ -40,9 +40,9 @@ def country() -> str:
         province_rows.sort(key=lambda row: (-row.longest_delay, -row.own_late, -row.arrived_overdue, row.place.code))
         return render_template(
             "deadlines/country.html",
-            asked=filters,
+            filters=filters,
             choices=area_filter_choices(full_extent, filters),
-            lateness=_map(extent, rows),
+            delay_map=_map(extent, rows),
             rows=province_rows,
             late=[row for row in province_rows if row.own_late],
             came_late=sum(1 for row in province_rows if row.arrived_overdue and not row.own_late),

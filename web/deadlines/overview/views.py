@@ -83,22 +83,22 @@ def index() -> str:
         )
         return render_template(
             "deadlines/index.html",
-            asked=filters,
+            filters=filters,
             board=board,
-            shown=matching_rows,
+            matching_rows=matching_rows,
             groups=tuple(_group_by_region(matching_rows, filters)),
             lines=build_deadline_rows(read, work_page.items),
             found=work_page,
             pagination=UncountedPage("page", work_page.page, work_page.more),
-            worst=_most_delayed_row(board),
+            most_delayed_row=_most_delayed_row(board),
             choices=area_filter_choices(extent, filters),
             now=read.now,
             place_name=place_name,
-            say=BoardCellFormatter(board.columns),
-            unit_address=_unit_url_prefix(filters),
+            format_cells=BoardCellFormatter(board.columns),
+            unit_url_prefix=_unit_url_prefix(filters),
             place_title=place_title,
             may_act=may_act(read),
-            board_from=MIN_UNITS_FOR_BOARD,
+            min_units_for_board=MIN_UNITS_FOR_BOARD,
             address_of=deadline_url_prefix(),
         )
 

@@ -262,7 +262,7 @@ def _render_account(account_id: int, *, reason: str = "", problem: str = "") -> 
             now=read.now,
             name=directory().names_of(read.session, [account.person_id]).get(account.person_id, account.login),
             capacities=capacities,
-            idle=() if capacities else (account.person_id,),
+            people_without_position=() if capacities else (account.person_id,),
             sessions=sessions.sessions_of(read.session, account.id, now=read.now, settings=settings)
             if account.is_open(read.now)
             else (),
@@ -273,7 +273,7 @@ def _render_account(account_id: int, *, reason: str = "", problem: str = "") -> 
             second_factor=two_factor.find(read.session, account.id),
             needs_second_factor=needs_second_factor(capacities, settings),
             recovery_codes_left=two_factor.recovery_codes_left(read.session, account.id),
-            waiting=_active_lockouts(read, account.id),
+            lockouts=_active_lockouts(read, account.id),
             identities=identities.linked_identities(read.session, account),
             may_use_password=identities.may_use_password(account.login, settings),
             sign_in_name=sign_in_names_of(read.session, [account], now=read.now)[account.id],
@@ -328,9 +328,10 @@ def _render_account_list(read: Reading) -> str:
         accounts=page,
         now=read.now,
         names=directory().names_of(read.session, people),
-        idle=people - {holder.person for holder in capacities_of_any(read.session, people, read.now)},
+        people_without_position=people
+        - {holder.person for holder in capacities_of_any(read.session, people, read.now)},
         uninvited=_uninvited(read, text) if text.strip() and not after else (),
-        waiting=_active_lockouts(read),
+        lockouts=_active_lockouts(read),
         q=text.strip(),
         pagination=pagination,
     )

@@ -133,7 +133,7 @@ def _page(number: int, *, problem: str = "", conflict: str = "") -> str:
         version = requests.hash_of_replaced_values(read, command) if waits else ""
         return render_template(
             "approvals/show.html",
-            asked=approval_request,
+            approval_request=approval_request,
             heading=HEADINGS[approval_request.kind],
             description=describe(read, command),
             version=version,

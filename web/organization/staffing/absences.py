@@ -305,18 +305,18 @@ def _page(read: Reading, form: AbsenceForm) -> str:
         names=names,
         now=read.now,
         form=form,
-        done=activities,
+        activities=activities,
         has_news=bool(recent_absences(absences, read.now)) and any(activity.steps for activity in activities),
-        numbers={order.absence_id: canonical(order.number) for order in absence_orders if order.number},
-        signs=_heads_office(positions),
+        order_numbers={order.absence_id: canonical(order.number) for order in absence_orders if order.number},
+        heads_office=_heads_office(positions),
         gaps=gaps,
-        planned=planned,
+        planned_ends=planned,
         current=_current(read, [absence for absence in absences if absence.id in planned]),
         orders=[
             (order, describe_acting_order(read, order), may_staff(read, order.position, delegating=True))
             for order in orders
         ],
-        barred=warnings_about_eligible_substitutes(read, positions, unavailable_people=[person_id]),
+        barred_signer_warnings=warnings_about_eligible_substitutes(read, positions, unavailable_people=[person_id]),
         replaced=_absence_to_replace(read),
     )
 

@@ -169,5 +169,5 @@ def _render_office(read: Reading, unit: Unit, rejected_form: EditOfficeForm | Cl
 
 def _render_new_office(province: Unit, form: NewOfficeForm) -> str:
     return render_template(
-        "staffing/new_office.html", home=province, name=unit_name(province, language=language()), form=form
+        "staffing/new_office.html", province=province, name=unit_name(province, language=language()), form=form
     )

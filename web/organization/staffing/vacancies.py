@@ -53,14 +53,14 @@ def vacant(unit: str) -> str:
             "staffing/vacancies.html",
             area=unit,
             area_name=unit_name(area, language=language()),
-            on=day,
-            today=day <= bangkok_date(read.now),
+            selected_day=day,
+            is_today=day <= bangkok_date(read.now),
             days=_selectable_days(read),
-            choosing=served_area_choices(clusters_too=True) if opens_cycles or heads_country(read) else (),
+            area_choices=served_area_choices(clusters_too=True) if opens_cycles or heads_country(read) else (),
             found=vacant_positions,
-            part=page,
+            pagination=page,
             titles=directory().group_titles(read.session, [vacancy.position for vacancy in vacant_positions]),
-            may={vacancy.position for vacancy in vacant_positions if may_staff(vacancy.position)},
+            fillable_positions={vacancy.position for vacancy in vacant_positions if may_staff(vacancy.position)},
         )
 
 

@@ -103,7 +103,7 @@ def position_page(read: Reading, position: str, rejected_forms: Mapping[str, Sta
         position=position,
         title=directory().group_title(read.session, position),
         terms=terms,
-        part=pagination,
+        pagination=pagination,
         has_single_holder=role_of(split_group(position)[0]).has_single_holder,
         substitute_steps=substitute_steps,
         steps_pagination=steps_pagination,
@@ -167,11 +167,11 @@ def index() -> str:
             positions=sorted(codes, key=lambda code: (code.partition("@")[2], roles.index(code.partition("@")[0]))),
             terms=terms,
             counts=counts,
-            part=pagination,
-            may=set(filter(POLICY.reading(read.session, current_user.actor, read.now), codes)),
-            lists_of=home if (home := province_of(unit)) and staffs_province(read, home) else "",
+            pagination=pagination,
+            readable_positions=set(filter(POLICY.reading(read.session, current_user.actor, read.now), codes)),
+            import_province=home if (home := province_of(unit)) and staffs_province(read, home) else "",
             runs=POLICY.heads_unit(read.session, unit, current_user.actor, read.now),
-            choosing=served_area_choices(clusters_too=True) if reads_all else (),
+            area_choices=served_area_choices(clusters_too=True) if reads_all else (),
         )
 
 

@@ -159,7 +159,9 @@ def index() -> str:
             for role, substitutes in substitutes_at(read.session, current_role_names().roles, read.now).items()
         ]
         upcoming = rules_starting_after(read.session, current_role_names().roles, read.now)
-    return render_template("substitutes/index.html", now=current, later=[_describe_rule(rule) for rule in upcoming])
+    return render_template(
+        "substitutes/index.html", current_rules=current, upcoming_rules=[_describe_rule(rule) for rule in upcoming]
+    )
 
 
 @blueprint.get("/<role>")

@@ -54,7 +54,7 @@ def index() -> str:
             read.session, [consultation.id for consultation, _plan, is_own in rounds if not is_own], actor.groups
         )
         context = {"rounds": rounds, "part": page, "done": progress, "now": read.now}
-        return render_template("opinions/index.html", place_of=plan_url_arguments, **context)
+        return render_template("opinions/index.html", plan_url_arguments=plan_url_arguments, **context)
 
 
 @blueprint.get(ROUND)

@@ -65,8 +65,10 @@ def index(unit: str) -> str:
             page=page,
             today=today,
             totals=queries.totals_of(session, queries.in_signed_agreement(unit)),
-            late=queries.late_count(session, unit, today),
-            offers=sum(offers.count(session, unit, state) for state in (OfferState.WAITING, OfferState.HELD)),
+            late_count=queries.late_count(session, unit, today),
+            undecided_offer_count=sum(
+                offers.count(session, unit, state) for state in (OfferState.WAITING, OfferState.HELD)
+            ),
             may_write=current_access(PlanningOfficeAccess).may_write(unit),
         )
 
@@ -260,7 +262,7 @@ def offer_list(unit: str) -> ResponseReturnValue:
             rows=rows,
             page=page,
             blocks=waiting_blocks(read, offers.OFFER, rows),
-            held=offers.count(read.session, unit, OfferState.HELD),
+            held_count=offers.count(read.session, unit, OfferState.HELD),
         )
 
 

@@ -191,7 +191,7 @@ def _page(cycle: str, unit: str, problems: Mapping[str, FixInputProblem], error:
                 if row.key in visible
             ],
             pagination=pagination,
-            shared=shared,
+            shared_columns=shared,
             selected=selected,
             row_versions=[f"{row.key}:{row.version}" for row in rows if row.cells],
             other_page_keys=[row.key for row in rows if row.cells and row.key not in visible],

@@ -44,10 +44,10 @@ def names(cycle: str, unit: str) -> str:
         return render_template(
             "findings/names.html",
             space=workspace,
-            part=pagination,
-            only=field_filter,
+            pagination=pagination,
+            field_filter=field_filter,
             missing=missing_offices(read.session, workspace.content),
-            additions={
+            default_additions={
                 typed_name.key: choice
                 for typed_name in page_names
                 if (choice := name_resolution.default_addition(workspace.content, typed_name))
@@ -56,9 +56,9 @@ def names(cycle: str, unit: str) -> str:
                 typed_name.field: [other for other in page_names if other.field == typed_name.field]
                 for typed_name in page_names
             },
-            meanings=candidates,
-            makings={name: name_resolution.creation_choices(workspace.content, name) for name in candidates},
-            same=name_resolution.find_certain_matches(read.session, workspace.content, page_names),
+            candidates=candidates,
+            creation_choices={name: name_resolution.creation_choices(workspace.content, name) for name in candidates},
+            certain_matches=name_resolution.find_certain_matches(read.session, workspace.content, page_names),
             guesses={typed_name.key: best_guess(typed_name, candidates[typed_name.field]) for typed_name in page_names},
             without_issue=count_without_issue(unmatched),
             title_of=field_title,

@@ -52,7 +52,7 @@ def decisions(code: str) -> str:
                 for entry in entries
                 if entry.decision.body == DecisionBody.CABINET
             },
-            answers={
+            rejection_answers={
                 entry.decision.id: mask_for_partner_by_key(
                     read,
                     plan_key(code, entry.unit),
@@ -61,7 +61,7 @@ def decisions(code: str) -> str:
                 for entry in entries
                 if entry.decision.outcome == DecisionOutcome.REJECT and entry.instance_id
             },
-            standings=remark_statuses_by_decision(
+            remark_statuses=remark_statuses_by_decision(
                 read.session, {entry.unit for entry in entries}, [entry.decision.id for entry in entries]
             ),
             bodies=list(DecisionBody),

@@ -290,10 +290,10 @@ def _page(
         country=country,
         form=bound,
         chosen=chosen,
-        start=defaults,
+        defaults=defaults,
         units_id=UNITS_ID,
-        nothing=NO_SOURCE_CYCLE,
-        running=joinable_code,
+        no_source_cycle=NO_SOURCE_CYCLE,
+        joinable_code=joinable_code,
     )
 
 

@@ -41,7 +41,7 @@ def remarks(code: str) -> str:
             "cycles/remarks.html",
             **cycle_header_context(read, code),
             plans=[mask_for_partner_by_key(read, plan.plan_key, plan) for plan in plans],
-            unit_of=unit_of,
-            standings=list(RemarkStatus),
+            unit_by_plan_key=unit_of,
+            statuses=list(RemarkStatus),
             pagination=pagination,
         )

@@ -101,13 +101,13 @@ def index() -> str:
         return render_template(
             "cycles/index.html",
             listed=listed,
-            late=sum(count[UnitBoardStatus.LATE] for count in counts.values()),
-            running=len(running),
-            may_run=may_open_cycle(read.session, current_user.actor.groups),
+            late_count=sum(count[UnitBoardStatus.LATE] for count in counts.values()),
+            running_count=len(running),
+            may_open=may_open_cycle(read.session, current_user.actor.groups),
             now=read.now,
             standing_icons=STATUS_ICONS,
             chips=CHIPS,
-            until=directory().day_counter(read.session, read.now),
+            working_days_until=directory().day_counter(read.session, read.now),
         )
 
 
@@ -124,12 +124,12 @@ def show(code: str) -> str:
             **cycle_header_context(read, code),
             view=view,
             say=CellLabeller(),
-            present=current_step_label,
+            current_step_label=current_step_label,
             skipped=skipped_step_labels_by_plan(read, [row.plan_key for row in cycle_board.rows if row.plan_key]),
-            set_back=SETBACK_STATUSES,
+            setback_statuses=SETBACK_STATUSES,
             set_back_lines=set_back_lines(cycle_board.rows),
-            active=ACTIVE,
-            standings=visible_statuses(cycle_board),
+            active_states=ACTIVE,
+            statuses=visible_statuses(cycle_board),
             standing_icons=STATUS_ICONS,
             chips=CHIPS,
             plan_url=lambda row: url_for("plans.plan", cycle=code, unit=row.unit) if row.plan_key else "",
@@ -154,7 +154,7 @@ def overview(code: str) -> str:
             most=max(len(group.rows) for group in groups),
             units=len(cycle_board.rows),
             total_counts=count_by_status(cycle_board.rows),
-            standings=visible_statuses(cycle_board),
+            statuses=visible_statuses(cycle_board),
             standing_icons=STATUS_ICONS,
         )
 
@@ -175,11 +175,11 @@ def calendar(code: str) -> str:
             **frame,
             dues=_group_equal_dues(dues),
             reissues=sum(len(due.reissues) for due in dues),
-            may_reissue=may_manage(read, code) and page.summary.state == CycleState.ISSUED,
-            titles={unit.unit: translated(unit.title) for unit in page.units},
+            may_reschedule=may_manage(read, code) and page.summary.state == CycleState.ISSUED,
+            unit_titles={unit.unit: translated(unit.title) for unit in page.units},
             names=directory().names_then(read.session, actors),
             capacity_title=cache(lambda capacity: directory().capacity_title(read.session, capacity)),
-            until=directory().day_counter(read.session, read.now),
+            working_days_until=directory().day_counter(read.session, read.now),
         )
 
 

@@ -298,7 +298,7 @@ def _page(fields: Mapping[str, str], problems: Mapping[str, str], faulty_line: s
     return render_template(
         "papers/index.html",
         versions=listed,
-        shipped=BUILTIN_FORMS_VERSION,
+        builtin_version=BUILTIN_FORMS_VERSION,
         choices=choices,
         typed=fields,
         seen=fields["seen"] or max((version.id for version in versions), default=0),

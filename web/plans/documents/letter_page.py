@@ -181,9 +181,9 @@ def letters_page(
     return render_template(
         "papers/letters.html",
         document=document,
-        place=plan_url_arguments(document.plan_key),
+        url_arguments=plan_url_arguments(document.plan_key),
         rows=rows,
-        replaced=[stored_copy for stored_copy in prints if stored_copy not in current_copies]
+        superseded_copies=[stored_copy for stored_copy in prints if stored_copy not in current_copies]
         if current_reader(document) in FULL_ACCESS_READERS
         else (),
         names=LETTER_NAMES,
@@ -195,8 +195,8 @@ def letters_page(
         ],
         writes=may_edit,
         own_certificate=own_certificate(read.session, read.now),
-        today=current_version_and_letterhead(read.session, document, read.now) if may_edit else None,
-        writers=position_title(read.session, planner_group_of(document))
+        current_settings=current_version_and_letterhead(read.session, document, read.now) if may_edit else None,
+        planner_title=position_title(read.session, planner_group_of(document))
         if current_reader(document) in FULL_ACCESS_READERS
         else "",
         form=form or LetterheadForm(read, document),

@@ -35,7 +35,7 @@ def ask_code() -> Response | tuple[str, int]:
     code = "".join(canonical(typed).rstrip("/").rpartition("/")[2].split())
     if re.fullmatch(r"[0-9A-Za-z]{1,64}", code):
         return redirect(url_for("papers.check", mark=code))
-    return render_template("papers/check.html", found=(), typed=typed), 404 if typed else 200
+    return render_template("papers/check.html", found=(), entered_code=typed), 404 if typed else 200
 
 
 @blueprint.post("/check/", strict_slashes=False)
@@ -57,7 +57,7 @@ def check_seal() -> tuple[str, int]:
                 refusal=refusal,
                 refusal_message=MESSAGES[refusal.code] if refusal else "",
                 seal_labels=seal_labels,
-                typed="",
+                entered_code="",
             )
     finally:
         _VERIFICATION_LOCK.release()
@@ -78,7 +78,7 @@ def check(mark: str) -> tuple[str, int]:
     """Show the plan, edition, state and latest reviewing body of the document with this code."""
     with reading() as read:
         matches = find_editions_by_code(read.session, canonical(mark).lower())
-        return render_template("papers/check.html", found=matches, typed=mark), 200 if matches else 404
+        return render_template("papers/check.html", found=matches, entered_code=mark), 200 if matches else 404
 
 
 @blueprint.app_template_filter()

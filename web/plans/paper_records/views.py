@@ -75,7 +75,7 @@ def index(cycle: str, unit: str) -> str:
             document=document,
             options=options,
             records=list_paper_records(read.session, document),
-            allowed=allowed,
+            wet_signatures_allowed=allowed,
             may_allow=wet_signatures.may_set_wet_signature_consent(read, document, actor, allowed=not allowed),
         )
 

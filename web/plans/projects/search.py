@@ -76,7 +76,7 @@ def index() -> str:
             for project in results.search.page(skip=page.offset, limit=PAGE_SIZE)
         ]
         return render_template(
-            "projects/search.html", lines=rows, part=page, address=sealed_project_url, **results.form
+            "projects/search.html", lines=rows, pagination=page, address=sealed_project_url, **results.form
         )
 
 

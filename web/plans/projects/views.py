@@ -86,12 +86,12 @@ def grid_page(cycle: str, unit: str, refused: Refused, assignment: AssignmentFor
             "projects/index.html",
             space=space,
             sets=sets,
-            chosen=selected_set,
-            part=project_page,
+            selected_set=selected_set,
+            pagination=project_page,
             satang=by_year.total(),
             lines=page_projects,
             is_narrowed=listing.is_filtered,
-            of_sets=set_page,
+            set_pagination=set_page,
             unread=unparsed_count,
             unread_by=unparsed_by_project,
             listing=listing,
@@ -101,16 +101,16 @@ def grid_page(cycle: str, unit: str, refused: Refused, assignment: AssignmentFor
             bulk_error=refused.bulk_error,
             bulk=BulkForm(read.session, space.content, is_office=office is not None) if space.may_write else None,
             saved=SavedStep(first, last) if first and last else None,
-            marks=finding_badges,
+            finding_badges=finding_badges,
             office=office,
-            alike=similar_projects_of_other_offices(space, office),
+            similar_projects=similar_projects_of_other_offices(space, office),
             in_cluster={} if office else offers_in_cluster_plan(read, space.document),
-            done=[
+            changes_by_others=[
                 (change, description)
                 for change in changes_by_others
                 if (description := describe_change_by_others(change, space.whole))
             ],
-            giving=None
+            set_assignment=None
             if office or selected_set not in sets
             else _assignment_context(read, space, selected_set, assignment),
             by_year=[(year_words(year), by_year[year]) for year in grid.years],

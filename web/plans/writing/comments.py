@@ -60,20 +60,20 @@ def comments(cycle: str, unit: str) -> str:
             "writing/comments.html",
             space=space,
             item=item,
-            known=visible_objects,
+            visible_objects=visible_objects,
             rows=rows,
-            part=page,
+            pagination=page,
             is_open=is_open,
             owners=owners,
             titles=directory().group_titles(read.session, {owner.position for owner in owners}),
             names=directory().names_of(read.session, people),
             is_office=share is not None,
-            longest=content_comments.MAX_COMMENT_LENGTH,
-            settles={
+            max_comment_length=content_comments.MAX_COMMENT_LENGTH,
+            resolvable_ids={
                 row.id for row in rows if content_comments.may_settle(row, space.document, actor.id, actor.groups)
             },
             quote=shortened(clean_text(request.args.get("quote", "")), content_comments.MAX_QUOTE_LENGTH),
-            places={
+            anchor_labels={
                 row.id: _anchor_label(visible_objects[row.uid].body, row.anchor)
                 for row in rows
                 if row.uid in visible_objects

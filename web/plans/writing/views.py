@@ -205,7 +205,7 @@ def index(cycle: str, unit: str) -> str | Response:
             desk=workspace_view,
             kind=kind,
             items=page_items,
-            paged=page,
+            pagination=page,
             findings=workspace_view.findings(None),
             is_new_period=is_empty and follows_earlier_period(read.session, workspace_view.space.document),
             has_last_year=is_empty and can_carry_over(read.session, workspace_view.space.document),
@@ -299,7 +299,7 @@ def part_page(
             form=whole_form(content, workspace_view.space.whole, item, conflict),
             # the other editor's name
             rival=last_other_editor(read, workspace_view.space.key, uid) if conflict else "",
-            short={child.uid: short_form(content, child) for child in page_objects[1:]},
+            child_forms={child.uid: short_form(content, child) for child in page_objects[1:]},
             findings=workspace_view.findings(content.subtree(uid) if isinstance(item.body, Section) else page_objects),
             assignment=assignment,
             submission_comment=submission_comment(read, workspace_view.assignments.get(uid)),

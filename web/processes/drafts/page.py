@@ -128,7 +128,7 @@ def render_draft_list(error_message: str = "") -> str:
             names=names,
             states=STATES,
             pagination=pagination,
-            laid_aside=show_all,
+            show_all=show_all,
         )
 
 

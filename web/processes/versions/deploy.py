@@ -98,8 +98,8 @@ def _render_page(
         problems=problems,
         config=services.engine.config,
         limit=services.settings.upload_limit,
-        second=find_draft_approvers(read),
-        alone=services.settings.single_administrator,
+        approvers=find_draft_approvers(read),
+        is_single_administrator=services.settings.single_administrator,
     )
 
 

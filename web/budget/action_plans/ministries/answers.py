@@ -66,7 +66,7 @@ def page(document_id: int) -> str:
             rows=rows,
             answers=answers,
             words=ANSWERS,
-            part=offset_page("page", len(rows)),
+            pagination=offset_page("page", len(rows)),
             is_submitted=bool(submission),
             edition=submission.edition.number if submission else None,
             is_planner=includes_planner_group(actor.groups, document.level, document.unit),

@@ -89,11 +89,11 @@ def page(document_id: int) -> str:
                 if not objection.outcome
             },
             now=read.now,
-            words=REPLIES,
+            reply_labels=REPLIES,
             may_add=bool(offices),
             reads_all=reads_all,
             is_planner=includes_planner_group(groups, document.level, document.unit),
-            part=pagination,
+            pagination=pagination,
             is_governor=governor_of(document) in groups,
         )
 

@@ -149,7 +149,7 @@ def _list_page(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
         return render_template(
             "action_plans/proposals/index.html",
             document=document,
-            space=workspace,
+            workspace=workspace,
             office=office,
             errors=errors,
             page=page,
@@ -160,16 +160,16 @@ def _list_page(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
             administration_count=sum(requests[uid].administration for uid in matching_uids),
             own_total=sum(amounts[uid] for uid in matching_uids if not requests[uid].ministry),
             ministry_total=sum(amounts[uid] for uid in matching_uids if requests[uid].ministry),
-            alike={uid for finding in pair_findings for uid in (finding.uid, finding.other)},
+            possible_duplicate_uids={uid for finding in pair_findings for uid in (finding.uid, finding.other)},
             ministries=ministries_in(workspace.content),
-            topics={
+            evidence_labels={
                 evidence.kind: evidence.label for uid in page_uids if uid in checks for evidence in checks[uid].evidence
             },
             source=source,
             source_title=source and get_document(session, source.plan).title,
-            has_newer=newest_source_edition(session, document) not in (None, source),
+            has_newer_source=newest_source_edition(session, document) not in (None, source),
             candidates=pickable_projects(read, workspace, office),
-            done=[
+            changes_by_others=[
                 (change, description)
                 for change in others_changes
                 if (description := describe_change_by_others(change, workspace.whole))

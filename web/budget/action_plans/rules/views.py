@@ -135,12 +135,12 @@ def checks(document_id: int) -> str:
             document=document,
             counts={code: counts[code] for code in STATUSES if counts[code]},
             status=status,
-            part=pagination,
+            pagination=pagination,
             rows=pagination.slice(
                 [(content.items[uid], check) for uid, check in project_checks.items() if check.status == status]
             ),
             may_write=overrides.may_override(read, document, current_user.actor),
-            has_newer=table_upgrade.newer_tables(read.session, document.cycle_id) is not None,
+            has_newer_tables=table_upgrade.newer_tables(read.session, document.cycle_id) is not None,
         )
 
 
@@ -199,16 +199,16 @@ def tables(document_id: int) -> str:
         return render_template(
             "action_plans/rules/tables.html",
             document=document,
-            shown=displayed_tables,
+            displayed_tables=displayed_tables,
             newer=newer,
             may_adopt=may_adopt,
             pin=current_pin(session, document.cycle_id),
-            sealed_with=tables_version(session, document),
+            edition_tables_version=tables_version(session, document),
             rule_lines=rule_lines,
             changes=plan_changes,
-            changed=sum(map(len, changes.values())),
-            part=offset_page("page", len(plan_changes)),
-            ranges=[
+            cycle_change_count=sum(map(len, changes.values())),
+            pagination=offset_page("page", len(plan_changes)),
+            envelope_ranges=[
                 range_from_table(version.envelope, document.level, basis.envelope if basis else None)
                 for version in (current, displayed_tables)
             ],

@@ -215,7 +215,7 @@ def changes(document_id: int) -> str:
             document=document,
             submission=submission,
             entries=entries,
-            part=pagination,
+            pagination=pagination,
             names=directory().names_of(read.session, {entry.actor for entry in entries}),
             words=labels,
         )
@@ -326,13 +326,13 @@ def _render_screening(document_id: int, form: GridForm | None = None, revision: 
             revision=revision,
             cells=cells | (form.edited if form else {}),
             errors=form.errors if form else {},
-            part=offset_page("page", len(submission.projects), size=_PROJECTS_PER_PAGE),
+            pagination=offset_page("page", len(submission.projects), size=_PROJECTS_PER_PAGE),
             source=source,
             may_record=may_record(read, document),
-            by_letter=recording_position(read, document) != SCREENERS,
-            reusable=0 if revision else len(reusable_results(session, document, submission)),
+            requires_letter=recording_position(read, document) != SCREENERS,
+            reusable_count=0 if revision else len(reusable_results(session, document, submission)),
             totals=_chart(sums, envelope),
-            excess=sums[Y1] - envelope if envelope else 0,
+            satang_over_envelope=sums[Y1] - envelope if envelope else 0,
             is_partner=_is_partner(document),
         )
 

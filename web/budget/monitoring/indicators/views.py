@@ -43,7 +43,7 @@ def index(year_id: int) -> str:
             page=page,
             words=labels,
             groups=groups,
-            show=show,
+            selected_filter=show,
         )
 
 

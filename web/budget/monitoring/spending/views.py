@@ -87,7 +87,7 @@ class SpendingImporter(Importer):
         file, fiscal_year, report = imports.load_report_preview(stored)
         context = {
             "report": report,
-            "number": fiscal_year,
+            "year_number": fiscal_year,
             "spending": page,
             "latest": latest_report(read.session, self.scope, fiscal_year),
             "notices": [spending_message(code, text) for code, text in file.notices.items()],
@@ -224,7 +224,7 @@ def _context(read: Reading, scope: str, year_number: int) -> dict[str, Any]:
     access = current_access(BudgetAccess)
     return {
         "scope": scope,
-        "number": year_number,
+        "year_number": year_number,
         "spending": page,
         "may_record": may_record(access, scope),
         "year": find_year(read.session, scope, year_number),

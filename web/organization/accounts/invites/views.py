@@ -265,7 +265,9 @@ def letters() -> str:
     """Return the fragment that shows how many invitation emails have been sent so far."""
     with reading() as read:
         return render_template(
-            "accounts/_letters.html", asked=_filter_from_request(), letters=_email_counts(read, _filter_from_request())
+            "accounts/_letters.html",
+            criteria=_filter_from_request(),
+            email_counts=_email_counts(read, _filter_from_request()),
         )
 
 
@@ -297,20 +299,20 @@ def _page(read: Reading, criteria: InviteeFilter) -> str:
     offices = [(unit.code, unit_name(unit)) for unit in units_below(read.session, [province])] if province else []
     return render_template(
         "accounts/invite.html",
-        asked=criteria,
+        criteria=criteria,
         areas=served_area_choices(clusters_too=True),
-        home=province,
+        province=province,
         offices=offices,
         count=0
         if criteria.person
         else count_invitees(read.session, now=read.now, area=criteria.area, invited=criteria.invited),
         people=[(invitee, [titles[position] for position in invitee.positions]) for invitee in page],
         invitations=invitations_of(read.session, accounts) if criteria.invited else {},
-        letters=_email_counts(read, criteria),
+        email_counts=_email_counts(read, criteria),
         now=read.now,
         hindrances=HINDRANCES,
-        mail=has_mail(composition().settings),
-        here_only=_site_url() if is_local_only_url(_site_url()) else "",
+        can_send_email=has_mail(composition().settings),
+        local_only_url=_site_url() if is_local_only_url(_site_url()) else "",
         pagination=UncountedPage("page", criteria.page, len(invitees) > PAGE_SIZE),
     )
 

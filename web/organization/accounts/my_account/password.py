@@ -109,10 +109,10 @@ def _password_page(errors: list[FormError]) -> str:
     return render_template(
         "accounts/password.html",
         has_password=reauthentication.has_password(),
-        by_letter=has_mail(composition().settings) and not composition().settings.emergency_account,
-        asks_present=_needs_current_password(),
+        can_reset_by_email=has_mail(composition().settings) and not composition().settings.emergency_account,
+        needs_current_password=_needs_current_password(),
         errors=errors,
-        least=MIN_LENGTH,
+        min_length=MIN_LENGTH,
         most=MAX_LENGTH,
-        wanted=safe_page_url(request.values.get("next"), ""),
+        next_url=safe_page_url(request.values.get("next"), ""),
     )

@@ -52,7 +52,7 @@ def show() -> str:
                 (row, END_REASON_LABELS.get(sessions.end_reason_of(row, read.now, settings) or EndReason.IDLE))
                 for row in ended
             ],
-            idle=int(settings.session_idle.total_seconds() // 60),
+            idle_minutes=int(settings.session_idle.total_seconds() // 60),
         )
 
 

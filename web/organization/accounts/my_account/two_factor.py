@@ -40,10 +40,10 @@ def show() -> str:
     return render_template(
         "accounts/second_factor.html",
         enabled_at=enabled_at,
-        left=codes_left,
-        few=two_factor.FEW_RECOVERY_CODES,
-        needed=_is_needed(),
-        wanted=_next_url(),
+        codes_left=codes_left,
+        warning_threshold=two_factor.FEW_RECOVERY_CODES,
+        is_required=_is_needed(),
+        next_url=_next_url(),
     )
 
 
@@ -141,8 +141,8 @@ def _set_up_page(secret: str, problem: str = "") -> str:
         secret_text=grouped(secret),
         encrypted_secret=current_cipher().seal(secret, purpose=_purpose()),
         problem=problem,
-        needed=_is_needed(),
-        wanted=_next_url(),
+        is_required=_is_needed(),
+        next_url=_next_url(),
     )
 
 
@@ -152,7 +152,7 @@ def _codes_page(codes: list[str], *, new: bool) -> str:
         codes=codes,
         is_first_set=new,
         login=current_user.login,
-        wanted=_next_url() or "/",
+        next_url=_next_url() or "/",
     )
 
 

@@ -124,8 +124,8 @@ def _page(read: Reading, office_record: Unit, form: MemberForm) -> str:
     name = unit_name(office_record, language=language())
     return render_template(
         "staffing/new_member.html",
-        home=office_record,
+        office=office_record,
         name=name,
         form=form,
-        outside=bool(rules_for_current_user(read).actions(begins=form.offered)),
+        may_need_approval=bool(rules_for_current_user(read).actions(begins=form.offered)),
     )

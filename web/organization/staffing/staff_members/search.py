@@ -57,15 +57,15 @@ def _page(unit: str, text: str) -> str:
         )
         return render_template(
             "staffing/people.html",
-            home=office,
+            office=office,
             name=unit_name(office, language=language()),
             text=text,
             people=page_people,
             page=UncountedPage("page", page.number, has_next=page.next is not None),
             is_truncated=results.has_more and page.next is None,
-            coming=upcoming,
+            upcoming_appointments=upcoming,
             now=read.now,
             titles=titles,
             last_day=last_day,
-            longest=MAX_QUERY_LENGTH,
+            max_query_length=MAX_QUERY_LENGTH,
         )

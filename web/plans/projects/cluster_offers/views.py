@@ -56,7 +56,10 @@ def offers(cycle: str, unit: str) -> str:
         if space.document.level == PlanLevel.CLUSTER:
             return render_template("projects/offers_received.html", space=space, **received_offers_context(read, space))
         return render_template(
-            "projects/offers_sent.html", space=space, longest=MAX_TEXT_LENGTH, **sent_offers_context(read, space)
+            "projects/offers_sent.html",
+            space=space,
+            max_text_length=MAX_TEXT_LENGTH,
+            **sent_offers_context(read, space),
         )
 
 
@@ -131,7 +134,7 @@ def show_offer(cycle: str, unit: str, offer_id: int) -> str:
         space = load_workspace(read, cycle, unit)
         context = single_offer_context(read, space, offer_id)
         return render_template(
-            "projects/offer.html", space=space, longest=MAX_TEXT_LENGTH, answers=OFFER_ANSWER_LABELS, **context
+            "projects/offer.html", space=space, max_text_length=MAX_TEXT_LENGTH, answers=OFFER_ANSWER_LABELS, **context
         )
 
 
