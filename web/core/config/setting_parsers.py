@@ -117,7 +117,7 @@ def _scanner(text: str) -> str:
 def _server(text: str) -> str:
     host, _, port = text.rpartition(":")
     if text and not (host and port.isascii() and port.isdecimal()):
-        raise ValueError(f"expected HOST:PORT, such as 127.0.0.1:5432, but found {text!r}")
+        raise ValueError("HOST:PORT, such as 127.0.0.1:5432")
     return text
 
 
