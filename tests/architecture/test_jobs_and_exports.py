@@ -26,7 +26,7 @@ def test_the_worker_runs_every_kind_of_queued_job():
     worker = (ROOT / "web/cli/worker.py").read_text("utf-8")
 
     assert runners
-    assert [name for name in runners if f"{name}(engine" not in worker] == []
+    assert [name for name in runners if not re.search(rf"{name}\(\s*engine", worker)] == []
 
 
 def test_one_module_writes_spreadsheets():

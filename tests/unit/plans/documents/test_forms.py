@@ -189,7 +189,7 @@ def test_without_an_address_space_limit_printing_works_and_memory_is_still_limit
 
 
 def test_the_typesetter_can_make_no_socket() -> None:
-    code = "import runpy, socket, sys; runpy.run_path(sys.argv[1])['shut'](); socket.socket()"
+    code = "import runpy, socket, sys; runpy.run_path(sys.argv[1])['forbid_opening_files'](); socket.socket()"
     typesetter = Path(pdf.__file__).with_name("typesetter.py")
 
     ran = subprocess.run([sys.executable, "-c", code, typesetter], capture_output=True, check=False)

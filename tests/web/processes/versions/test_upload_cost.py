@@ -23,7 +23,7 @@ def test_an_accepted_upload_repeats_no_expensive_check(tmp_path, monkeypatch):
     expected_calls = {
         (validation, "outcomes_of"): 1,
         (required_steps, "_compare"): 1,
-        (stuck_findings, "Search"): 1,
+        (stuck_findings, "StateSpaceSearch"): 1,
         (impact, "schedule_of"): 0,
         (findings, "names_in"): 0,
     }

@@ -40,5 +40,5 @@ def range_from_table(rules: CompiledDecisionTable, level: str, envelope_satang: 
     """Return the range that one version of the table gives."""
     if envelope_satang is None or not (rows := rules.rows({"level": str(level), "amount": envelope_satang})):
         return None
-    minimum, maximum = (Fraction(rows[0][name]) * envelope_satang / 100 for name in ("least_percent", "most_percent"))
+    minimum, maximum = (Fraction(rows[0][name]) / 100 * envelope_satang for name in ("least_percent", "most_percent"))
     return EnvelopeRange(math.ceil(minimum), math.floor(maximum))

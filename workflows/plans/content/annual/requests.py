@@ -78,7 +78,7 @@ def requested_by_activity(content: Content, project: Item[Project]) -> dict[str,
 
 
 def requested_amount(content: Content, project: Item[Project]) -> int:
-    """Return the satang that a project requests. `content.of_projects(requested_amount)` caches it for all."""
+    """Return the satang that a project requests. `content.map_projects(requested_amount)` caches it for all."""
     return sum(requested_by_activity(content, project).values())
 
 
