@@ -12,11 +12,11 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading
+from web.core.text.exchange_files import incoming_label
 from web.core.text.formatting import long_date
 from web.core.text.translated_names import translated
 from web.organization.approvals.descriptions import CommandDescription, describes
 from web.plans.editions.object_descriptions import province_words
-from web.plans.exchange.labels import incoming_label
 from web.plans.paper_records.letter_fields import plan_url
 from web.plans.projects.cluster_offers.page import OFFER_STATE_LABELS
 from workflows.core.money import format_baht

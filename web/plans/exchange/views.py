@@ -22,11 +22,11 @@ from web.core.http.request_limits import takes_files
 from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import background, signed_in
+from web.core.text.exchange_files import incoming_label, outgoing_label
 from web.organization.approvals.forms import send_for_confirmation
 from web.plans.editions.object_descriptions import describe_object
 from web.plans.exchange.error_messages import job_failure
 from web.plans.exchange.forms import ImportForm, IssueForm
-from web.plans.exchange.labels import incoming_label, outgoing_label
 from web.plans.exchange.preview import describe_import
 from web.plans.plan_page.page import may_draft, visible_document
 from workflows.core.calendar import day_of

@@ -14,7 +14,7 @@ from web.core.pagination import PAGE_SIZE, offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.permissions.visibility import sight
 from web.core.task_forms.values import clean_text
-from web.plans.exchange.labels import incoming_label
+from web.core.text.exchange_files import incoming_label
 from web.plans.working_copy import load_workspace, plan_to_write
 from web.plans.writing.views import blueprint
 from workflows.plans.content.objects.tree import ObjectOrigin

@@ -317,7 +317,13 @@ class Handlers:
         cycle = _get_cycle(context)
         can_answer_rejection = partial(plan_endings.allows_rejection_answer, context)
         return record(
-            context.session, cycle, body, decision, answers=can_answer_rejection, actor=actor, now=context.now
+            context.session,
+            cycle,
+            body,
+            decision,
+            can_answer_rejection=can_answer_rejection,
+            actor=actor,
+            now=context.now,
         )
 
     def check_remaining_plans(self, context: HandlerContext) -> HandlerResult:

@@ -25,7 +25,7 @@ def test_an_accepted_upload_repeats_no_expensive_check(tmp_path, monkeypatch):
         (required_steps, "_compare"): 1,
         (stuck_findings, "StateSpaceSearch"): 1,
         (impact, "schedule_of"): 0,
-        (findings, "names_in"): 0,
+        (findings, "element_names_in"): 0,
     }
     for process_id in PLANNING_CYCLE_PROCESSES:
         shipped_graph(process_id)  # a web process reads the shipped diagrams only once

@@ -1,4 +1,4 @@
-"""Converts a plan object's fields to and from form texts. Unparseable text is kept as typed.
+"""Converts a plan object's fields to and from form texts. Unparsable text is kept as typed.
 
 A key is a field name such as `name`, a yearly figure such as `targets.2028`, or `link.<ID>` for the checkbox of a link
 to another object.
