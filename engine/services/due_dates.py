@@ -1,7 +1,7 @@
 """Changes the due dates of open tasks in bulk, with their timers, audit entries and events.
 
-`Prepared.put` queues a statement, so that several are sent together. The SQL parameter `instance` is an instance ID, and the
-column `part` names the piece of the instance's saved state to which a task or timer belongs.
+`Prepared.put` queues a statement, so that several are sent together. The SQL parameter `instance` is an instance ID,
+and the column `part` names the piece of the instance's saved state to which a task or timer belongs.
 """
 
 from __future__ import annotations

@@ -99,7 +99,7 @@ def role_at_level(expression: str) -> str:
 
 
 def roles_at_variables(process: Process) -> Iterator[tuple[Element, str, str]]:
-    """Yield each task, a known role that does it, and the variable (`UNIT_VARIABLE` or `OFFICE_VARIABLE`) with the role's unit."""
+    """Yield each task, a known role that does it, and the variable that holds the role's unit."""
     for element in process.elements.values():
         for role, variable in dict.fromkeys(_ROLE_AT_VARIABLE.findall(_candidate_groups_text(element))):
             if find_role(role) is not None and not (
@@ -109,7 +109,7 @@ def roles_at_variables(process: Process) -> Iterator[tuple[Element, str, str]]:
 
 
 def unit_kinds_of(process: Process) -> dict[str, UnitKind | None]:
-    """Return the kind of unit that `UNIT_VARIABLE` and `OFFICE_VARIABLE` hold in a process, or None for an unused variable."""
+    """Return the kind of unit that `UNIT_VARIABLE` and `OFFICE_VARIABLE` hold in a process, or None if unused."""
     if process.id in _UNIT_KIND_BY_PLAN_PROCESS:
         return {UNIT_VARIABLE: _UNIT_KIND_BY_PLAN_PROCESS[process.id], OFFICE_VARIABLE: None}
     variable_kinds = [(variable, role_of(role).level) for _element, role, variable in roles_at_variables(process)]

@@ -39,8 +39,8 @@ def export(
         session: The database session.
         subject: The person whose data is exported.
         now: The time to record in the export.
-        include_mentions: Also include other people's rows that mention the person. This must be off for a person's own export,
-            which would otherwise show what others wrote in plans that the person may not see.
+        include_mentions: Also include other people's rows that mention the person. This must be off for a person's own
+            export, which would otherwise show what others wrote in plans that the person may not see.
         progress: Receives the number of tables exported and their total.
     """
     header = {"form": EXPORT_FORMAT, "made_at": now.isoformat(), "person": subject.id, "name": subject.name}

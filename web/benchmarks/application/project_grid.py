@@ -32,7 +32,8 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
     with run.database() as url:
         with closing(open_engine(url)) as engine:
             office = ContentOffice(engine)
-            plan = f"/plans/{office.create_plan(content_plans.objects(run.full_or_quick(500, 3), chapters=run.full_or_quick(60, 1)))}"
+            plan_objects = content_plans.objects(run.full_or_quick(500, 3), chapters=run.full_or_quick(60, 1))
+            plan = f"/plans/{office.create_plan(plan_objects)}"
         run_maintenance(url)
         with signed_in(run, url, {"planner": office.people[ROLES["planner"]][0]}) as (browsers, _clock), run.profiled():
             browser = browsers["planner"]

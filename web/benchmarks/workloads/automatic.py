@@ -26,7 +26,8 @@ class Dialect:
 
 ENGINE_DIALECT: Final = Dialect(
     script='<bpmn:extensionElements><zeebe:script expression="= {value}" resultVariable="x"/></bpmn:extensionElements>',
-    multi_instance_marker="<bpmn:multiInstanceLoopCharacteristics><bpmn:loopCardinality>= {count}</bpmn:loopCardinality>"
+    multi_instance_marker="<bpmn:multiInstanceLoopCharacteristics>"
+    "<bpmn:loopCardinality>= {count}</bpmn:loopCardinality>"
     "</bpmn:multiInstanceLoopCharacteristics>",
 )
 SPIFFWORKFLOW_DIALECT: Final = Dialect(

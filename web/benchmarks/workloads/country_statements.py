@@ -32,7 +32,8 @@ def insert_instances(sql: BulkSql, scale: RecordCounts) -> str:
         SELECT i + 1, d.id, p.plan_key, CASE p.is_open WHEN 1 THEN 'active' ELSE 'completed' END,
           {sql.moment(f"p.opened + i % {_INSTANCES_PER_PLAN} * {_DAY}")},
           CASE p.is_open WHEN 0 THEN {sql.moment(f"p.opened + 170 * {_DAY}")} END, 'p0000',
-          CASE WHEN i % {_INSTANCES_PER_PLAN} BETWEEN 1 AND 7 THEN i - i % {_INSTANCES_PER_PLAN} + 1 END, i - i % {_INSTANCES_PER_PLAN} + 1,
+          CASE WHEN i % {_INSTANCES_PER_PLAN} BETWEEN 1 AND 7 THEN i - i % {_INSTANCES_PER_PLAN} + 1 END,
+          i - i % {_INSTANCES_PER_PLAN} + 1,
           0, 1, {40 if scale.history else 0}, {sql.no_hash}, '{{}}'
         FROM numbers JOIN bench_plan p ON p.n = i / {_INSTANCES_PER_PLAN}
         JOIN bpm_process_definition d ON d.key = {kind}"""  # noqa: S608
@@ -54,7 +55,8 @@ def generate_completed_tasks(sql: BulkSql, scale: RecordCounts, now: int) -> str
           SELECT i + 1 AS id, run + 1 AS run_id, p.n AS plan, r.definition_id, p.level, p.unit, p.home, p.region,
             CASE WHEN {created} < {now} - 2 * {_DAY} THEN {created} ELSE {now} - 2 * {_DAY} END AS created,
             1 AS done
-          FROM placed JOIN bench_plan p ON p.n = run / {_INSTANCES_PER_PLAN} JOIN bpm_process_instance r ON r.id = run + 1)
+          FROM placed JOIN bench_plan p ON p.n = run / {_INSTANCES_PER_PLAN}
+          JOIN bpm_process_instance r ON r.id = run + 1)
         {_assign_steps(sql, "created + " + str(20 * _DAY))}"""  # noqa: S608
 
 
@@ -77,7 +79,8 @@ def generate_open_tasks(sql: BulkSql, scale: RecordCounts, now: int) -> str:
           SELECT {scale.done_tasks} + i + 1 AS id, run + 1 AS run_id, p.n AS plan, r.definition_id, p.level, p.unit,
             p.home, p.region, {now} - (1 + {sql.random(0, "i", 60)}) * {_DAY} + {sql.random(1, "i", 28_800)} AS created,
             0 AS done
-          FROM placed JOIN bench_plan p ON p.n = run / {_INSTANCES_PER_PLAN} JOIN bpm_process_instance r ON r.id = run + 1)
+          FROM placed JOIN bench_plan p ON p.n = run / {_INSTANCES_PER_PLAN}
+          JOIN bpm_process_instance r ON r.id = run + 1)
         {_assign_steps(sql, due)}"""  # noqa: S608
 
 

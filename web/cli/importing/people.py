@@ -221,7 +221,8 @@ def _print_proposal(proposal: StaffImportProposal, applied: StaffImportResult | 
             else roles.get(number, line.position or "–")
         )
         print_line(
-            f"{describe_row_location(line.at)}: {LINE_STATE_LABELS[proposal.states[number]]}: {written_name(line)}: {detail}"
+            f"{describe_row_location(line.at)}: {LINE_STATE_LABELS[proposal.states[number]]}:"
+            f" {written_name(line)}: {detail}"
         )
     for office in proposal.offices:
         print_line(f"+ {office.name}")

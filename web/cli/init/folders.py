@@ -127,7 +127,8 @@ def ensure_creatable(path: Path) -> None:
     if not folder.is_dir() or not can_access(folder, os.W_OK | os.X_OK):
         remedy = ": run the command as root, or name a file of your own by `saanphaen --settings FILE init`"
         raise InstallationRefused(
-            f"Expected to write {path}, but {effective_user_name()} may not write to {folder}{remedy if os.geteuid() else ''}."
+            f"Expected to write {path}, but {effective_user_name()}"
+            f" may not write to {folder}{remedy if os.geteuid() else ''}."
         )
 
 

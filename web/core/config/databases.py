@@ -146,7 +146,8 @@ def _permission_error(path: Path) -> DatabaseUnavailable:
     if os.getuid() == 0:  # root is already using the service account's permissions
         remedy = f"chown -R {effective_user_name()}: {path.absolute().parent}"
     return DatabaseUnavailable(
-        f"Expected to read and write the database {path} and its folder, but the account {effective_user_name()} may not:"
+        f"Expected to read and write the database {path} and its folder, but the account {effective_user_name()}"
+        " may not:"
         f" {remedy}.",
         reason="not_allowed",
     )

@@ -102,7 +102,8 @@ def read_file(path: Path) -> SettingsFile:
         ) from error
     except PermissionError as error:
         raise SettingsFileError(
-            f"Expected to read the settings file {path}, but the account {effective_user_name()} may not: run the command as"
+            f"Expected to read the settings file {path}, but the account {effective_user_name()}"
+            " may not: run the command as"
             " root, or as the account of the service (`sudo -u saanphaen saanphaen …`)."
         ) from error
     except OSError as error:

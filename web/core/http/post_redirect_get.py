@@ -26,7 +26,7 @@ from web.core.http.models import StoredPage
 from web.core.runtime.context_locals import present_request
 
 LIFETIME: Final = dt.timedelta(hours=1)
-_PAGE_TOKEN_KEY: Final = (
+_STORED_PAGE_KEY: Final = (
     "kept_page"  # in the query, the page that is wanted; in the session, the page that was shown last
 )
 _TOKEN: Final = re.compile(r"[0-9a-f]{32}")
@@ -51,9 +51,9 @@ def _after_post(response: Response) -> Response:
     if present_request().method != "POST" or response.status_code >= HTTPStatus.INTERNAL_SERVER_ERROR:
         return response
     with suppress(*_DATABASE_ERRORS):  # the direct response still contains all the input
-        if g.get("csrf_valid") and _PAGE_TOKEN_KEY in session:
+        if g.get("csrf_valid") and _STORED_PAGE_KEY in session:
             with unit_of_work(SYSTEM) as uow:
-                uow.session.execute(delete(StoredPage).where(StoredPage.token == session.pop(_PAGE_TOKEN_KEY)))
+                uow.session.execute(delete(StoredPage).where(StoredPage.token == session.pop(_STORED_PAGE_KEY)))
         if _should_keep(response):
             return _redirect_to(_store(response))
     return response
@@ -85,7 +85,7 @@ def _store(response: Response) -> str:
 
 
 def _redirect_to(token: str) -> Response:
-    query = urlencode({**request.args.to_dict(flat=False), _PAGE_TOKEN_KEY: [token]}, doseq=True)
+    query = urlencode({**request.args.to_dict(flat=False), _STORED_PAGE_KEY: [token]}, doseq=True)
     path = request.script_root + quote(request.path, safe="/:")
     return make_response(redirect(f"{path}?{query}", HTTPStatus.SEE_OTHER))
 
@@ -94,7 +94,7 @@ def _serve_kept_page() -> Response | None:
     """Respond with a stored page. If there is none, routing continues to the form's live page."""
     current_request = present_request()
     token = (
-        current_request.args.get(_PAGE_TOKEN_KEY, "")
+        current_request.args.get(_STORED_PAGE_KEY, "")
         if current_request.method == "GET" and current_request.query_string
         else ""
     )
@@ -106,7 +106,7 @@ def _serve_kept_page() -> Response | None:
         if stored_page is not None and stored_page.created_at >= read.now - LIFETIME:
             page = SecretCipher(session["csrf_token"]).unseal(stored_page.sealed, purpose=purpose)
             if stored_page.status != HTTPStatus.CONFLICT:  # a conflict page may hold the only copy of what was typed
-                session[_PAGE_TOKEN_KEY] = token
+                session[_STORED_PAGE_KEY] = token
             return make_response(page, stored_page.status)
     return None
 

@@ -3,7 +3,8 @@
 `typed` is the raw input, as lists of texts by HTML input name. The form is expanded into a tree with a node for each
 field and each row of a list. The outcome is the choice, such as "approve", whose button submits the form.
 
-A field with `inputs` is display-only, and a field with a `scope` is a cell of a row. A row's `base` is its initial data.
+A field with `inputs` is display-only, and a field with a `scope` is a cell of a row. A row's `base` is its initial
+data.
 """
 
 from __future__ import annotations

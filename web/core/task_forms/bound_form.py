@@ -108,7 +108,8 @@ class Control:
             return None
         first = self.children[0]
         fields = {child.field.key: child for child in first.children}
-        # `REQUIRED_FIELD_BY_OUTCOME` names the field that an outcome requires. An outcome that needs a comment is set row by row.
+        # `REQUIRED_FIELD_BY_OUTCOME` names the field that an outcome requires. An outcome that needs a comment is set
+        # row by row.
         options = tuple(
             option for option in fields[DECISION].options if REQUIRED_FIELD_BY_OUTCOME.get(option.code) != "comment"
         )

@@ -1,7 +1,7 @@
 """Rules for the fields that record a decision: a form's outcome, or `decision` in each row of the `outcomes` list.
 
-`REQUIRED_FIELD_BY_OUTCOME` maps a decision to the key of the field that it requires, such as a comment or remarks ("observations"). A
-field in a row has a `scope` that begins with the key of its list.
+`REQUIRED_FIELD_BY_OUTCOME` maps a decision to the key of the field that it requires, such as a comment or remarks
+("observations"). A field in a row has a `scope` that begins with the key of its list.
 """
 
 from __future__ import annotations

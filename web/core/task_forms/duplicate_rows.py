@@ -13,7 +13,10 @@ from workflows.core.form_values import rows, text
 from workflows.core.thai import canonical
 
 ON_RECORD: Final = "texts_on_record"
-"""The variable through which a package enables duplicate warnings in any version of a form. See `duplicate_text_rule`."""
+"""The variable through which a package enables duplicate warnings in any version of a form.
+
+See `duplicate_text_rule`.
+"""
 
 
 def duplicate_text_rule(path: str, key: str, senders_by_text: Mapping[str, str]) -> dict[str, object]:

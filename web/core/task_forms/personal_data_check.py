@@ -15,7 +15,10 @@ from web.core.task_forms.field_tree import Tree
 from workflows.plans.access.partner_masking import PartnerMask
 
 FOR_PARTNERS: Final = "texts_for_partners"
-"""The variable through which a package enables this check in any version of a form. See `personal_data_check_settings`."""
+"""The variable through which a package enables this check in any version of a form.
+
+See `personal_data_check_settings`.
+"""
 _NAME_KEYS: Final = frozenset({"speaker", "name"})  # The fields in which the form itself records names.
 
 

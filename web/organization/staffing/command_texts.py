@@ -1,8 +1,8 @@
 """Describes the staffing commands on the approval pages, with their headings, differences and errors.
 
 A difference is one row of the approver's before-and-after table, and its cells hold coded values. `register_value_kind`
-registers how one kind of value becomes text, and `register_change_command` registers the texts of a command. The rows of a staff
-import are grouped, with ending terms and senior positions first.
+registers how one kind of value becomes text, and `register_change_command` registers the texts of a command. The rows
+of a staff import are grouped, with ending terms and senior positions first.
 """
 
 from __future__ import annotations

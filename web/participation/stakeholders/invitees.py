@@ -1,7 +1,7 @@
 """Shows who is missing from a consultation's invitees, and lets the planner add them from the register.
 
-The chosen invitees are written to the saved draft of the task that plans the meeting. `PLAN_MEETING_STEP` is that step's process
-ID and element ID, and `SIGN_INVITATION_STEP` is the step that signs the invitation.
+The chosen invitees are written to the saved draft of the task that plans the meeting. `PLAN_MEETING_STEP` is that
+step's process ID and element ID, and `SIGN_INVITATION_STEP` is the step that signs the invitation.
 """
 
 from __future__ import annotations

@@ -32,7 +32,10 @@ _MAX_SEARCH_LENGTH = 200
 
 @dataclass(frozen=True, slots=True)
 class Chain:
-    """An object that can be aligned with higher goals. For an issue, `related_counts` counts its related objects by kind."""
+    """An object that can be aligned with higher goals.
+
+    For an issue, `related_counts` counts its related objects by kind.
+    """
 
     item: Item[Body]
     name: str

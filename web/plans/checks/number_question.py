@@ -1,6 +1,7 @@
 """A follow-up question while matching typed names to a plan's development issues.
 
-If different names carry the same issue number, the user says whether they are one issue or separate (`CREATE_PREFIX`) ones.
+If different names carry the same issue number, the user says whether they are one issue or separate (`CREATE_PREFIX`)
+ones.
 """
 
 from __future__ import annotations

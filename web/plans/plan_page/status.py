@@ -1,7 +1,8 @@
 """Describes a plan's status in one sentence: the pending step, who has it, its age and its due date.
 
-Besides its own tasks, a plan can wait for the end of the public comment period (`COMMENT_PERIOD_STEP`), for the input of a cluster's
-provinces (`CLUSTER_INPUTS_STAGE`) or for the national review (`REVIEW_STAGE`). All numbers of days are working days.
+Besides its own tasks, a plan can wait for the end of the public comment period (`COMMENT_PERIOD_STEP`), for the input
+of a cluster's provinces (`CLUSTER_INPUTS_STAGE`) or for the national review (`REVIEW_STAGE`). All numbers of days are
+working days.
 """
 
 from __future__ import annotations

@@ -84,7 +84,10 @@ def load_single_project_workspace(
 def require_writable_plan_share(
     read: Reading, cycle: str, unit: str, *, holds: bool = False
 ) -> tuple[Document, OfficeShare | None]:
-    """Return a plan that the user may edit and, for an office, its share. Raises as `get_writable_plan_and_share` does."""
+    """Return a plan that the user may edit and, for an office, its share.
+
+    Raises as `get_writable_plan_and_share` does.
+    """
     return get_writable_plan_and_share(
         read, resolve_plan_access(read, cycle, unit)[0].plan_key, lock=holds, actor=current_user.actor
     )

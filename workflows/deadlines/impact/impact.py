@@ -2,8 +2,8 @@
 
 The diagrams are unfolded into a network of nodes, with and without the draft, and the critical path method gives each
 node its dates. A milestone is a statutory step with a deadline in the calendar of the planning cycle. A basis is the
-source of the task durations: their due dates, or the times observed in the past. `PLANNING_CYCLE_PROCESSES` lists the IDs of the built-in
-processes that are shipped with the application.
+source of the task durations: their due dates, or the times observed in the past. `PLANNING_CYCLE_PROCESSES` lists the
+IDs of the built-in processes that are shipped with the application.
 """
 
 from __future__ import annotations

@@ -241,7 +241,10 @@ class Network:
         return _Scope(diagram, key, variables, position, (*scope.enclosing_elements, element_key))
 
     def _evaluate_constant(self, scope: _Scope, expression: Expression) -> object:
-        """Evaluate an expression in advance. Built-in processes (`PLANNING_CYCLE_PROCESSES`) assume their service tasks' usual results."""
+        """Evaluate an expression in advance.
+
+        Built-in processes (`PLANNING_CYCLE_PROCESSES`) assume their service tasks' usual results.
+        """
         self._context.track_unit_dependency(expression)
         expected = self._context.expected_results if scope.diagram.process.id in PLANNING_CYCLE_PROCESSES else {}
         return self._context.evaluate_constant(expression, {**scope.variables, **expected})

@@ -1,8 +1,8 @@
 """Overviews of the running deadlines that a user may see: which are late, why, and which will be late.
 
-`find_visible_units` determines the visible units. `deadline_board`, `worklist`, `due_days`, `on_time_rates` and `sums_by_cause`
-are queries. `forecast_steps` and `forecast_plan` make forecasts. `remind` and `record_cause` write in the caller's
-transaction.
+`find_visible_units` determines the visible units. `deadline_board`, `worklist`, `due_days`, `on_time_rates` and
+`sums_by_cause` are queries. `forecast_steps` and `forecast_plan` make forecasts. `remind` and `record_cause` write in
+the caller's transaction.
 """
 
 from __future__ import annotations

@@ -45,8 +45,8 @@ class DeadlineBoardUnit:
 class VisibleUnits:
     """The places that a user sees, ordered by region and cluster.
 
-    `units` holds the codes of the units whose work counts towards them, or None for all units. `is_narrowed` means that a
-    filter has narrowed the places.
+    `units` holds the codes of the units whose work counts towards them, or None for all units. `is_narrowed` means that
+    a filter has narrowed the places.
     """
 
     places: tuple[DeadlineBoardUnit, ...]

@@ -1,8 +1,8 @@
 """Decides who is notified about a batch of task events, based on who is responsible for each task now.
 
-The events are rows of `QueuedTaskEvent`. Of their kinds, `TAKEN` means claimed, `TASK_ENDED` completed, and `LOST` withdrawn
-or taken from the assignee. `GOES_ON` is a task that continues an earlier one after a repair. `LED_TO` is the delayed
-event for a task that the user's own action opened. A case is an instance of a custom process.
+The events are rows of `QueuedTaskEvent`. Of their kinds, `TAKEN` means claimed, `TASK_ENDED` completed, and `LOST`
+withdrawn or taken from the assignee. `GOES_ON` is a task that continues an earlier one after a repair. `LED_TO` is the
+delayed event for a task that the user's own action opened. A case is an instance of a custom process.
 """
 
 from __future__ import annotations

@@ -125,8 +125,8 @@ def hash_of_replaced_values(uow: UnitOfWork, command: Command) -> str:
 def confirm(uow: UnitOfWork, number: int, *, seen: str | None = None) -> ApprovalRequest:
     """Confirm another person's request and run its command. No setting lets the requester confirm.
 
-    `seen` is what `hash_of_replaced_values` returned when the request was shown. Without it, the command replaces whatever is
-    recorded.
+    `seen` is what `hash_of_replaced_values` returned when the request was shown. Without it, the command replaces
+    whatever is recorded.
 
     Raises:
         RequestNotFound: There is no request with this number.

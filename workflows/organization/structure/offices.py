@@ -109,8 +109,8 @@ def add_office(
 def offices_by_name(session: Session, province: str, *, include_undone: bool = True) -> dict[str, Unit]:
     """Return the offices of a province, including closed ones, by the unique key of their name.
 
-    Compute the key with `unique_office_key`. If `include_undone` is false, the offices of undone imports are omitted. The name
-    of a merged duplicate maps to the office into which it was merged.
+    Compute the key with `unique_office_key`. If `include_undone` is false, the offices of undone imports are omitted.
+    The name of a merged duplicate maps to the office into which it was merged.
     """
     province_name = geography.provinces()[province].name_th
     offices = select(Unit).where(Unit.parent == province).order_by(Unit.closed_at.is_(None), Unit.code)

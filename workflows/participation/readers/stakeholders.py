@@ -37,7 +37,8 @@ _ORGANISATION_WORD: Final = (
 )
 _HEADINGS: Final = {
     "number": "(?:ลำดับ)?ที่|ลำดับ|no",
-    "name": f"(?:(?:ราย)?ชื่อ)?(?:กลุ่ม)?{_ORGANISATION_WORD}(?:{_ORGANISATION_WORD}|หรือ|และ|กลุ่ม|ผู้แทน|ที่เชิญ)*|ชื่อกลุ่ม|organi[sz]ation(?:name)?",
+    "name": f"(?:(?:ราย)?ชื่อ)?(?:กลุ่ม)?{_ORGANISATION_WORD}(?:{_ORGANISATION_WORD}|หรือ|และ|กลุ่ม|ผู้แทน|ที่เชิญ)*"
+    "|ชื่อกลุ่ม|organi[sz]ation(?:name)?",
     "position": f"ตำแหน่ง{_ORGANISATION_WORD}*|{_ORGANISATION_WORD}ตำแหน่ง|position",
     "sector": "ภาค(?:ส่วน)?|(?:ประเภท|กลุ่ม)ภาคส่วน|sector",
     "kind": f"ประเภท(?:{_ORGANISATION_WORD}|กลุ่ม)*|กลุ่ม(?:เป้าหมาย)?|ด้าน|kind(?:oforganisation)?|type",

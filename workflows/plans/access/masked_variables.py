@@ -12,7 +12,8 @@ from workflows.core.personal_data.masking import STAFF
 from workflows.organization.assignees import ANSWERS_OF_AN_OFFICE
 from workflows.plans.editions.required_files import GIVE_OPINION_STEP
 
-# The IDs of the processes that collect opinions. `GIVE_OPINION_STEP` is the process and step in which an office gives one.
+# The IDs of the processes that collect opinions. `GIVE_OPINION_STEP` is the process and step in which an office gives
+# one.
 _OPINION_PROCESS_IDS: Final = frozenset({GIVE_OPINION_STEP[0], ANSWERS_OF_AN_OFFICE})
 _OPINION_FIELDS: Final = frozenset({"text", "on_what", "speaker", "summary", "resolution"})
 

@@ -1,8 +1,8 @@
 """Corrects a recorded decision by adding a new version, as long as nobody has acted on it.
 
 The old version is kept. A change that would send the plan along a different path needs a recall instead (see
-`recalls`). All outcomes in `ADVANCING_OUTCOMES` pass the plan on to the next deciding body, so one may replace another. A
-decision's `word` is its outcome's label, and `fix_by` is the deadline that it sets.
+`recalls`). All outcomes in `ADVANCING_OUTCOMES` pass the plan on to the next deciding body, so one may replace another.
+A decision's `word` is its outcome's label, and `fix_by` is the deadline that it sets.
 """
 
 from __future__ import annotations

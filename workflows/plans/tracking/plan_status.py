@@ -118,7 +118,7 @@ class Pending:
 
 
 def plan_statuses(session: Session, documents: Sequence[Document]) -> dict[int, str]:
-    """Return each plan's status, which is its state, `RESOLVED`, `REFUSED`, `DEFERRED` or one of `SKIPPED_REVIEW_STATUSES`."""
+    """Return each plan's status: its state, `RESOLVED`, `REFUSED`, `DEFERRED` or one of `SKIPPED_REVIEW_STATUSES`."""
     latest_outcomes = last_outcomes(session, documents)
     skipped = finished_with_skips(session, documents)
     statuses = {}

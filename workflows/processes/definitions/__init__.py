@@ -1,7 +1,8 @@
 """Loads the shipped diagrams with their forms, and reads the stage and legal basis of their elements.
 
-The main planning processes, which `PLANNING_CYCLE_PROCESSES` lists, are in this folder. The other shipped processes are in `parts`, and
-the editor's building blocks are in `pieces`. A stage is a named phase of planning that groups several elements.
+The main planning processes, which `PLANNING_CYCLE_PROCESSES` lists, are in this folder. The other shipped processes are
+in `parts`, and the editor's building blocks are in `pieces`. A stage is a named phase of planning that groups several
+elements.
 """
 
 from __future__ import annotations

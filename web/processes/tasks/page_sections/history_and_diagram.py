@@ -1,8 +1,9 @@
 """The history and the diagram of a task's process instance, which are read only when somebody opens them.
 
-Steps that began or ended in parallel for many offices share one line of the history. The national review (`NATIONAL_REVIEW_PROCESS`) is
-a single instance for many plans, with one screening task for each. A partner is a consulted organisation, which must
-not learn who gave other opinions. A capacity is the position in which a person acted.
+Steps that began or ended in parallel for many offices share one line of the history. The national review
+(`NATIONAL_REVIEW_PROCESS`) is a single instance for many plans, with one screening task for each. A partner is a
+consulted organisation, which must not learn who gave other opinions. A capacity is the position in which a person
+acted.
 """
 
 from __future__ import annotations

@@ -68,8 +68,8 @@ class MoveResult(NamedTuple):
 def ensure_may_rank(uow: UnitOfWork, plan_key: str, *, actor: Actor | None = None, lock: bool = False) -> None:
     """Check that the actor may change the ranked list.
 
-    In addition to the errors of `get_writable_plan`, this raises `RankingSealed` if the list is sealed and the plan has not been
-    returned.
+    In addition to the errors of `get_writable_plan`, this raises `RankingSealed` if the list is sealed and the plan has
+    not been returned.
     """
     document = get_writable_plan(uow, plan_key, lock=lock, actor=actor)
     if not document.is_action_plan:

@@ -1,7 +1,7 @@
 """Creates projects from the rows of a progress sheet that are new to the budget year.
 
-Where the names agree, a project is linked to the development plan. `OfficeAndAreaMatcher` resolves the names of the unit's
-offices and places.
+Where the names agree, a project is linked to the development plan. `OfficeAndAreaMatcher` resolves the names of the
+unit's offices and places.
 """
 
 from __future__ import annotations

@@ -128,7 +128,8 @@ def name_version(group: OpinionGroup) -> str:
 def rename_group(uow: UnitOfWork, round_: Round, group_id: int, topic: str, *, seen: str | None = None) -> None:
     """Rename a group.
 
-    Raise `TopicRenamed` if `seen` is not the current `name_version`. The errors of `get_or_create_group` can also be raised.
+    Raise `TopicRenamed` if `seen` is not the current `name_version`. The errors of `get_or_create_group` can also be
+    raised.
     """
     lock_round_for_editing(uow, round_)
     group = get_group(uow.session, round_, group_id)

@@ -74,8 +74,8 @@ class DuplicateIndex:
 def mark_differences(texts: Sequence[str], unit: str) -> list[list[tuple[str, str]]]:
     """Split each text into segments, and mark how each segment differs from the other texts.
 
-    `FACT_DIFFERENCE` marks a number, place or negation that some of the texts lack. `WORDING_DIFFERENCE` marks any other difference
-    from the first text.
+    `FACT_DIFFERENCE` marks a number, place or negation that some of the texts lack. `WORDING_DIFFERENCE` marks any
+    other difference from the first text.
     """
     clean_texts = [mended(text) for text in texts]
     facts = [list(_fact_pattern(unit).finditer(text)) for text in clean_texts]

@@ -1,7 +1,7 @@
 """Finds waivers, which are the only exception to the consultation preconditions.
 
-A waiver is a step that two administrators have skipped, with a reason and a legal basis. `ANSWER_OPINIONS_STEP` and `PUBLISH_ANSWERS_STEP`
-are pairs of a process ID and an element ID.
+A waiver is a step that two administrators have skipped, with a reason and a legal basis. `ANSWER_OPINIONS_STEP` and
+`PUBLISH_ANSWERS_STEP` are pairs of a process ID and an element ID.
 """
 
 from __future__ import annotations

@@ -81,7 +81,10 @@ def set_baseline_from_catalogue(
 
 
 def add_indicator(uow: UnitOfWork, plan_key: str, uid: str, value_key: str, *, parent: str | None = None) -> None:
-    """Add an indicator that starts from a catalogue value, unless `uid` exists. Raises as `set_baseline_from_catalogue` does."""
+    """Add an indicator that starts from a catalogue value, unless `uid` exists.
+
+    Raises as `set_baseline_from_catalogue` does.
+    """
     with edit_working_copy_or_share(uow, plan_key) as copy:
         if copy.find(uid) is None:
             copy.add(Item(uid=uid, body=_link_to_key(uow, copy, Indicator(), value_key), parent=parent))

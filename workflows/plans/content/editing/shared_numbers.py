@@ -69,7 +69,10 @@ def labels_if_separate(content: Content, chosen: Mapping[str, str]) -> list[str]
 def match_with_answers(
     uow: UnitOfWork, plan_key: str, chosen: Mapping[str, str], answers: Mapping[str, str]
 ) -> tuple[int, int]:
-    """Match names as `resolve_names` does. `answers` holds `CREATE_PREFIX` or one of the `others` for each question's name."""
+    """Match names as `resolve_names` does.
+
+    `answers` holds `CREATE_PREFIX` or one of the `others` for each question's name.
+    """
     merged = {key: answer for key, answer in answers.items() if answer != CREATE_PREFIX}
     if not merged:
         return register_and_match(uow, plan_key, chosen)

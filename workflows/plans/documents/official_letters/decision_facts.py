@@ -91,7 +91,8 @@ def resolution_facts(read: UnitOfWork, context: LetterContext) -> FieldsAndRows:
             fields |= {"ครั้งที่": "", "วันประชุม": ""}
     if context.task.element_id == REVIEWING:
         return {**fields, "เรื่อง": f"การพิจารณาทบทวน{context.document.title}"}, ()
-    agenda_item = f"{'' if context.is_national else 'ร่าง'}{context.document.title} ฉบับที่ {letter_edition_number(read, context) or BLANK}"
+    edition_label = letter_edition_number(read, context) or BLANK
+    agenda_item = f"{'' if context.is_national else 'ร่าง'}{context.document.title} ฉบับที่ {edition_label}"
     return {
         **fields,
         "เรื่อง": agenda_item,

@@ -358,7 +358,8 @@ def _header(forms: Forms, font: str, page: str) -> str:
         f'mso-position-vertical-relative:margin"><v:fill opacity=".5"/><v:textpath style="font-family:&quot;{font}'
         f'&quot;;font-size:1pt" string="{DRAFT}"/></v:shape></w:pict></w:r>'
     )
-    return f"<w:hdr {NAMESPACES}>{paragraph(page + (watermark if forms.is_draft else ''), ALIGNMENT_XML['center'])}</w:hdr>"
+    header_runs = page + (watermark if forms.is_draft else "")
+    return f"<w:hdr {NAMESPACES}>{paragraph(header_runs, ALIGNMENT_XML['center'])}</w:hdr>"
 
 
 def _footer(forms: Forms, size: int) -> str:

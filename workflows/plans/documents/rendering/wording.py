@@ -186,7 +186,8 @@ class ContentFormatter:
         offering_provinces = source_province_by_activity(self.content, project.uid)
         for number, activity in enumerate(self.content.parts(project.uid, Activity), 1):
             amounts = self.requested_amounts(activity.uid)
-            yield f"{self.style.number(f'กิจกรรมที่ {number}')}: {without_number(activity.body.name).strip() or EMPTY_DASH}"
+            activity_name = without_number(activity.body.name).strip() or EMPTY_DASH
+            yield f"{self.style.number(f'กิจกรรมที่ {number}')}: {activity_name}"
             if activity.uid in offering_provinces:
                 yield f"\tเสนอโดย: {thai_area_name(offering_provinces[activity.uid])}"
             yield f"\tงบประมาณ: {self._format_amount(sum(amounts.values())) if amounts else EMPTY_DASH}"

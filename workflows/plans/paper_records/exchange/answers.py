@@ -1,8 +1,9 @@
 """Turns a cluster's answers into the entries of a file, and applies those entries to the province's offers.
 
 An offer is a project that a province proposes for the joint plan of its cluster. If the two use different
-installations, they exchange offers and answers in files. `into` is the cluster's project that took in an offer. `VOID_OFFER_STATES`
-offers were withdrawn or replaced, `KEPT` ones are deferred, and `GONE` ones were accepted and later removed.
+installations, they exchange offers and answers in files. `into` is the cluster's project that took in an offer.
+`VOID_OFFER_STATES` offers were withdrawn or replaced, `KEPT` ones are deferred, and `GONE` ones were accepted and later
+removed.
 """
 
 from __future__ import annotations

@@ -1,7 +1,8 @@
 """Reads the body of a Word document in order: paragraphs with their styles, drawings and tables.
 
 Each paragraph or table becomes a passage, whose `form` holds its layout as a rich-text block. Notes report content that
-was changed or lost. Names such as `pPr` are WordprocessingML elements, and `MISSING_ELEMENT` stands for a missing element.
+was changed or lost. Names such as `pPr` are WordprocessingML elements, and `MISSING_ELEMENT` stands for a missing
+element.
 
 The document may be a plan book, which is a plan that Saanphaen exported to Word. Its live blocks (charts and tables
 generated from data) are bookmarked, and must not come back as ordinary tables and images.
