@@ -12,11 +12,12 @@ import pytest
 from workflows.organization.roles import ROLES
 
 WEB = Path(__file__).resolve().parents[2] / "web"
-OF_THE_POLICY = {"ADMIN", "ADMINISTRATOR", "AUDITOR", "CYCLE_DESK", "HEADS", "DECIDING", "EXTRA_POSITION_BY_ACTION"}
+OF_THE_POLICY = {"ADMIN", "ADMINISTRATOR", "AUDITOR", "CYCLE_MANAGER", "CYCLE_DESK", "HEADS", "DECIDING_ROLES"}
 OF_THE_POLICY |= {
+    "EXTRA_POSITION_BY_ACTION",
     "positions_allowed_to",
     "choosing_positions",
-    "drafters_of",
+    "planner_group_of",
     "appointing_positions",
     "first_positions",
 }

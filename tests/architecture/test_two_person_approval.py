@@ -219,7 +219,7 @@ def test_only_the_approval_mechanism_opens_the_guards():
     opening = {
         module
         for module, source in sources().items()
-        if uses(source, {("workflows.core.database.running_command", "running")})
+        if uses(source, {("workflows.core.database.running_command", "applying_command")})
     }
 
     assert opening == {"workflows.organization.approvals.changes", "workflows.organization.approvals.differences"}
