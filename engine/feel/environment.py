@@ -17,7 +17,7 @@ HostFunctions = Mapping[str, Callable[..., Any]]
 
 
 class Scope:
-    """Names with their values. `outer` is the enclosing scope, and `run` is the current evaluation."""
+    """Names with their values. `outer` is the enclosing scope, and `evaluation` is the one in progress."""
 
     __slots__ = ("evaluation", "names", "outer")
 

@@ -1,7 +1,7 @@
 """This package's rows of the access table, which state the response that each user gets on each route.
 
 A row names an example target, the users who are allowed, and the response for everyone else. `ExpectedResponse.UNKNOWN`
-means "not found". `seen_lines` allows everyone who can see a target, and `written_lines` only the listed users.
+means "not found". `viewer_lines` allows everyone who can see a target, and `plan_action_lines` only the listed users.
 """
 
 from __future__ import annotations

@@ -82,7 +82,7 @@ def load_workspace(
 ) -> Workspace:
     """Return the working copy of the plan that a URL names.
 
-    With `allow_assigned_parts`, an office gets the parts that are assigned to it.
+    With `or_parts`, an office gets the parts that are assigned to it.
 
     Raises:
         PlanNotFound: There is no such plan, or the person does not see it.

@@ -56,5 +56,5 @@ class LayoutBlock:
         return replace(self, drawing=Drawing(self.drawing.plane, shapes, edges), exit_waypoints=out)
 
     def at(self, left: float, height: float) -> LayoutBlock:
-        """Return a copy with its left side at `left` and the centre of its entry shape at `entry_y`."""
+        """Return a copy with its left side at `left` and the centre of its entry shape at `height`."""
         return self.moved(left - self.bounding_box.x, height - self.first.middle[1])

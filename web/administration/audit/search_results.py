@@ -20,7 +20,7 @@ _MAX_DIGITS: Final = 17  # microseconds up to the year 5138
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class AuditSearchResult:
-    """One search result, ready for display. `cursor` identifies the page that starts after it."""
+    """One search result, ready for display. `place` identifies the page that starts after it."""
 
     place: str
     at: dt.datetime

@@ -46,7 +46,7 @@ def apply_corrections(
 ) -> list[str]:
     """Set new values on an office, person or appointment, and return the names of the columns that changed.
 
-    `from_staff_import` distinguishes imported values from a manual correction.
+    `by_list` distinguishes imported values from a manual correction.
     """
     person: str | None = None
     if isinstance(row, PositionAppointment):

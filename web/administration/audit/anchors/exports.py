@@ -145,7 +145,7 @@ def _write_authority(engine: ProcessEngine, path: Path, actor_ids: set[str]) -> 
 
 
 class _PersonTrackingWriter(io.BufferedWriter):
-    """A file writer that collects in `named` the person IDs that occur as strings in the written JSON lines."""
+    """A file writer that collects in `mentioned_ids` the person IDs that occur as strings in its JSON lines."""
 
     def __init__(self, raw: io.FileIO, person_ids: set[bytes]) -> None:
         super().__init__(raw)

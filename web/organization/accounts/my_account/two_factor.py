@@ -1,7 +1,7 @@
 """The pages on which users set up two-factor authentication, get new recovery codes, or turn it off.
 
-During set-up, the new secret travels in the form, encrypted ("sealed"). `while_enrolling` keeps a page open to users
-who must set up a second factor before they do anything else. The flash style "due" marks a warning.
+During set-up, the new secret travels in the form, encrypted ("sealed"). `open_during_two_factor_setup` keeps a page
+open to users who must set up a second factor before they do anything else. The flash style "due" marks a warning.
 """
 
 from __future__ import annotations

@@ -1,8 +1,8 @@
 """Selects the projects to search for duplicates, reads the results and compares pairs of projects.
 
 Provinces offer projects for the joint plan of their cluster, and a background job looks for similar ones. A sealed
-project belongs to a submitted, read-only edition. An offer is `VOID_OFFER_STATES` if it was withdrawn or replaced, and
-`TAKEN` if the cluster has copied it into its plan.
+project belongs to a submitted, read-only edition. An offer is in `VOID_OFFER_STATES` if it was withdrawn or replaced,
+and `TAKEN` if the cluster has copied it into its plan.
 """
 
 from __future__ import annotations

@@ -200,7 +200,7 @@ class Layout:
         return {text: area for text, area in areas.items() if area}
 
     def _assign_fields(self, table: SheetTable, headings: Mapping[int, ValueHeading]) -> None:
-        """Assign each column to `figures` or `labels`. The user's choices override the proposals."""
+        """Assign each column to `value_headings` or `label_fields`. The user's choices override the proposals."""
         proposed = self.column_meanings.propose_fields(headings)
         for position, field in proposed.items():
             if field == VALUE and headings[position].period.year:

@@ -183,11 +183,11 @@ def read_indicators(
 ) -> IndicatorList:
     """Read indicators, wherever a file has its measures, areas and periods: in rows, columns, titles or sheet names.
 
-    `province` is the code of the importing unit, and `members` are its provinces if it is a cluster. `column_fields`
+    `province` is the code of the importing unit, and `members` are its provinces if it is a cluster. `said`
     maps column keys to the fields that the user chose, and `choices` holds the user's other answers. With `for_plan`,
     the result holds only yearly values of the importing unit.
 
-    `omitted_subject_keys` identifies the table subjects (topics from titles) to leave out of the series' names.
+    `without_subject` identifies the table subjects (topics from titles) to leave out of the series' names.
     `other_provinces` is the default for the rows of other provinces: "read" or "skip".
 
     Raises:

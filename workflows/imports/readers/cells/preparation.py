@@ -56,7 +56,7 @@ def prepare_cells(
 ) -> tuple[OpenedFile, list[ReaderFinding]]:
     """Return the sheets as readers should see them, and findings about what was skipped.
 
-    With `keep_provisional_marks`, figures keep the footnote marks that can mean "provisional", such as the asterisk of
+    With `keeps_status`, figures keep the footnote marks that can mean "provisional", such as the asterisk of
     7.5*.
     """
     findings: list[ReaderFinding] = []

@@ -58,7 +58,7 @@ class ActivityRowMatcher:
     def __init__(
         self, content: Content, projects: ProjectRowMatcher, lines: Sequence[ListRow], original_rows: Sequence[ListRow]
     ) -> None:
-        """Take all `rows` of the file, and the `original_rows` whose ID was not copied from another row."""
+        """Take all `lines` of the file, and the `original_rows` whose ID was not copied from another row."""
         self._content = content
         self._projects = projects
         self._copied_from = {

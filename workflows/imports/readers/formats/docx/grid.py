@@ -68,7 +68,7 @@ class TableGridBuilder:
         self._merged_header_count = 1  # rows from the top that merged cells hold together
 
     def add(self, cells: Sequence[WordCell], *, before: int, is_header: bool) -> None:
-        """Add a row that begins with `leading_columns` empty columns."""
+        """Add a row that begins with `before` empty columns."""
         if before + sum(cell.span for cell in cells) > MAX_COLUMNS:
             raise too_long()
         row = [""] * before

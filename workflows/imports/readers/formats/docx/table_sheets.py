@@ -35,7 +35,7 @@ _AMOUNT: Final = re.compile(r"(?!\d{4}$)\d[\d,.-]*(?:บาท)?")  # but not a 
 
 @dataclass(frozen=True, slots=True)
 class TableCell:
-    """A cell that covers the columns from `first_column` up to, but not including, `end_column`."""
+    """A cell that covers the columns from `first` up to, but not including, `end`."""
 
     runs: Sequence[FontRun]
     first: int = 0
