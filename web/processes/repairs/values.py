@@ -123,7 +123,7 @@ class InstanceValues:
         return editable
 
     def check(self, read: Reading, typed: TypedRepair) -> None:
-        """Read the selected value, or else the one entered by name, into `repair`, with any errors."""
+        """Read the selected value, or else the one entered by name, into `typed`, with any errors."""
         if not typed.entry and (typed.name or typed.value):
             typed.check_entry()
             return
