@@ -94,7 +94,7 @@ class DraftNotFound(NotFound):
 
 
 class StateConflict(EngineError):
-    """Expected another state for this command, but somebody was faster; read again.
+    """Expected another state for this command, but another command changed it first; reload the record.
 
     The record's current state does not allow the command, often because another user changed it first.
     """
@@ -112,7 +112,7 @@ class TaskNotActive(StateConflict):
 
 
 class TaskFollowed(StateConflict):
-    """Expected a finished task of which nothing has come yet, but something has, or it cannot be opened again.
+    """Expected a finished task that can be reopened, but later work depends on it or it cannot be reopened.
 
     The task cannot be reopened, because the process has advanced or no snapshot was saved when it was completed.
     """
@@ -166,7 +166,7 @@ class DraftChanged(StateConflict):
 
 
 class DraftNotEditable(StateConflict):
-    """Expected a draft in another state for this act.
+    """Expected a draft in another state for this action.
 
     The draft's state does not allow the operation. For example, a proposed draft cannot be edited.
     """
@@ -184,7 +184,7 @@ class VersionGetsStuck(StateConflict):
 
 
 class DraftOvertaken(StateConflict):
-    """Expected a draft of the version in force, but a newer one has come; merge the two first.
+    """Expected a draft of the current version, but a newer version exists; merge the two first.
 
     A newer process version was deployed after the draft was created. Merge it with `uow.proposals.catch_up`.
     """
@@ -202,7 +202,7 @@ class IdempotencyMismatch(StateConflict):
 
 
 class NotAuthorized(EngineError):
-    """Expected an actor with authority for this act, but the actor has none.
+    """Expected an actor with authority for this action, but the actor has none.
 
     The permission policy does not allow the actor to perform the operation.
     """
@@ -211,7 +211,7 @@ class NotAuthorized(EngineError):
 
 
 class DecidedByOthers(NotAuthorized):
-    """Expected data that people may correct, but only those who decide at a step write what comes of it.
+    """Expected data that people may correct, but only those who decide at a step may write its result.
 
     The command would complete a protected decision step, set its variables or send its message. See `Reserved`.
     """
@@ -247,7 +247,7 @@ class InvalidArgument(EngineError):
 
 
 class ChangeRefused(EngineError):
-    """Expected a change that leaves the steps of a diagram in order, but this one does not; `why` says how.
+    """Expected a change that keeps the diagram's steps valid, but this one does not; `why` gives the reason.
 
     A diagram edit is not possible. `DiagramSteps` lists the reason codes.
     """
@@ -275,7 +275,7 @@ class DatabaseUnavailable(EngineError):
 
 
 class StateUnreadable(DatabaseUnavailable):
-    """Expected the state of a run in a format of this version, but a later version has written it; start that one.
+    """Expected instance state in this version's format, but a later version has written it; start that one.
 
     A newer release of the engine stored this process instance in a format that this release cannot read.
     """
@@ -284,7 +284,7 @@ class StateUnreadable(DatabaseUnavailable):
 
 
 class DeploymentRejected(EngineError):
-    """Expected files that the engine executes exactly, but it found problems; mend them and deploy again.
+    """Expected files that the engine executes exactly, but it found problems; fix them and deploy again.
 
     The files failed validation. The `problems` attribute lists the errors and warnings.
     """

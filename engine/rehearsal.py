@@ -161,7 +161,7 @@ class Rehearsal:
         if self._instance is None:
             self._instance = next(iter(self.engine.instances(limit=1)), None)
         if self._instance is None:
-            raise NotFound("Expected a run, but none has begun.")
+            raise NotFound("Expected an instance, but none has started.")
         return self.engine.instance(self._instance.id)
 
     @property

@@ -89,7 +89,7 @@ class Anchor:
                 complete=bool(fields["complete"]),
             )
             if anchor.at.tzinfo is None or anchor.encode() != content:
-                raise InvalidArgument("Expected an anchor in its canonical form, but it is written otherwise.")
+                raise InvalidArgument("Expected an anchor in its canonical form, but it is formatted differently.")
         except (ValueError, TypeError, KeyError, RecursionError) as error:
             raise InvalidArgument("Expected an anchor, but it cannot be read.") from error
         return anchor
@@ -157,7 +157,7 @@ def format_audit_timestamp(moment: dt.datetime) -> str:
 
 def _parse_positive_int(value: Any) -> int:
     if type(value) is not int or not 0 < value <= _MAX_INT64:
-        raise ValueError("no number of an anchor")
+        raise ValueError("invalid anchor number")
     return value
 
 

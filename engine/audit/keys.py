@@ -47,7 +47,7 @@ class PublicKey:
         except ValueError as error:
             raise InvalidArgument(f"Expected a public key in {path}, but there is none.") from error
         if not isinstance(key, Ed25519PublicKey):
-            raise InvalidArgument(f"Expected a key of the kind Ed25519 in {path}, but it is another kind.")
+            raise InvalidArgument(f"Expected an Ed25519 key in {path}, but it has another type.")
         return cls.of(key)
 
     @property
@@ -109,7 +109,7 @@ class SigningKey:
         except (ValueError, TypeError) as error:
             raise InvalidArgument(f"Expected a private key in {path}, but there is none.") from error
         if not isinstance(key, Ed25519PrivateKey):
-            raise InvalidArgument(f"Expected a key of the kind Ed25519 in {path}, but it is another kind.")
+            raise InvalidArgument(f"Expected an Ed25519 key in {path}, but it has another type.")
         return cls(key)
 
     @property

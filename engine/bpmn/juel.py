@@ -80,7 +80,7 @@ _BINARY: Final[dict[str, tuple[int, str]]] = {
 
 # Raised when an expression has no FEEL equivalent. `reason` is shown to the diagram's author.
 class Untranslatable(ValueError):
-    """Expected a value or condition without calls, but the expression is none; the reason is for people."""
+    """Expected a value or condition without calls, but got another expression; the reason is shown to users."""
 
     def __init__(self, reason: str) -> None:
         super().__init__(reason)

@@ -345,6 +345,6 @@ def _clean_title(text: str) -> str:
     title = " ".join(text.split())
     if not title or len(title) > MAX_TITLE_LENGTH:
         raise InvalidArgument(
-            f"Expected a title of 1 to {MAX_TITLE_LENGTH} letters, but got {len(title)}.", field="title"
+            f"Expected a title of 1 to {MAX_TITLE_LENGTH} characters, but got {len(title)}.", field="title"
         )
     return title

@@ -131,7 +131,9 @@ def _expect_storable(element_id: str, work_type: str, variables: Variables) -> N
     try:
         codec.dumps_variables(variables)
     except InvalidVariables as error:
-        raise StepFailed(element_id, error.code, f"{error.message} The handler of {work_type!r} made it.") from error
+        raise StepFailed(
+            element_id, error.code, f"{error.message} The handler of {work_type!r} caused this."
+        ) from error
 
 
 def _handler_failure(element_id: str, work_type: str, error: BaseException) -> StepFailed:

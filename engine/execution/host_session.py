@@ -59,7 +59,7 @@ def process_of(session: Session, event: InstanceEvent) -> Process:
     """
     find_process = _host_session(session).find_process
     if find_process is None:
-        raise InvalidArgument("Expected the session of a unit of work, but this one knows no processes.")
+        raise InvalidArgument("Expected the session of a unit of work, but this one has no access to processes.")
     return find_process(int(event.instance_id))
 
 
@@ -110,7 +110,7 @@ class HostSession(Session):
     def __getattr__(self, name: str) -> Any:
         """Initialise the session on the first access to an attribute that `Session.__init__` sets."""
         if self.is_made or name.startswith("__"):
-            raise AttributeError(f"Expected an attribute of a session, but {name!r} is none.")
+            raise AttributeError(f"Expected an attribute of a session, but {name!r} is not one.")
         super().__init__(bind=self._joined, join_transaction_mode="rollback_only", expire_on_commit=False)
         return getattr(self, name)
 

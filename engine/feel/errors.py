@@ -14,7 +14,7 @@ class FeelError(Exception):
 
 
 class FeelSyntaxError(FeelError):
-    """A text is no FEEL; `position` counts characters from 1."""
+    """The text is not valid FEEL; `position` counts characters from 1."""
 
     def __init__(self, message: str, position: int) -> None:
         super().__init__(message)

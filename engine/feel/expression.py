@@ -223,7 +223,7 @@ def check_size(value: Value) -> None:
         if not next_level:
             return
         level = next_level
-    raise LimitReached(f"Expected at most {MAX_NESTING} lists and contexts within each other, but there are more")
+    raise LimitReached(f"Expected at most {MAX_NESTING} levels of nested lists and contexts, but there are more")
 
 
 def _list_children(value: Value) -> list[Value]:

@@ -85,7 +85,7 @@ _INNER_SUFFIX: Final = "#"  # appended to the ID to name the body of a repeated 
 
 
 class NotExecutable(ValueError):
-    """Expected elements that the deploy gate lets through, but one is not executed."""
+    """Expected elements that pass deployment validation, but one cannot be executed."""
 
 
 def build(process: Process) -> ProcessModel:
@@ -152,8 +152,8 @@ def _choose_node_class(element: Element) -> type[RoutingNode]:
         node_class = EventSubProcess
     if node_class is None:
         raise NotExecutable(
-            f"Expected elements that the deploy gate lets through, but {element.id!r} is a {element.kind} "
-            f"({element.event_kind}) that is not executed."
+            f"Expected elements that pass deployment validation, but {element.id!r} is a {element.kind} "
+            f"({element.event_kind}) that cannot be executed."
         )
     return node_class
 

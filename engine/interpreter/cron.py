@@ -37,7 +37,7 @@ DaySelector = Callable[[int, int], frozenset[int]]  # (year, month) -> matching 
 
 
 class UnreadableCron(ValueError):
-    """Expected a cron expression of six fields, but the text is none, or names no day that ever comes."""
+    """Expected a cron expression of six fields, but the text is invalid or matches no date."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,7 +64,7 @@ class Cron:
                 candidate = wall_time.replace(tzinfo=zone).astimezone(dt.UTC)
                 if wall_time > local and candidate > moment:
                     return candidate
-        raise UnreadableCron("Expected a cron expression that names a day of the calendar, but none ever comes.")
+        raise UnreadableCron("Expected a cron expression that matches a date, but it never does.")
 
     def _days_from(self, first: dt.date) -> Iterator[dt.date]:
         for month_offset in range(first.month - 1, first.month - 1 + 12 * 2 * _YEARS_AHEAD):

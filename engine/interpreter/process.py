@@ -389,7 +389,7 @@ class LoadedProcess:
         token = self._find_waiting_token(wait_id)
         if token is None:
             raise StateConflict(
-                f"Expected something that waits under {wait_id!r}, but it is over.", wait=wait_id, part=part
+                f"Expected an element waiting under {wait_id!r}, but it has ended.", wait=wait_id, part=part
             )
         return token
 

@@ -29,7 +29,7 @@ class StateParts:
             data = self._written.get(name) or self._stored.get(name)
             if data is None:
                 if self._load is None:
-                    raise KeyError(f"Expected the state part {name!r}, but it was not handed over.")
+                    raise KeyError(f"Expected the state part {name!r}, but it was not provided.")
                 data = self._stored[name] = self._load(name)
             self._values[name] = codec.loads(data)
         return self._values[name]

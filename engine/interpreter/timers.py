@@ -28,7 +28,7 @@ _PERIOD_COUNTS: Final = range(1, 10**18)  # covers the whole calendar, even with
 
 
 class UnreadableTimer(ValueError):
-    """Expected an ISO 8601 moment, duration or repetition, but the value is none."""
+    """Expected an ISO 8601 moment, duration or repetition, but the value is not one."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -130,7 +130,7 @@ def resolve_timer(
             raise
         if isinstance(error, UnreadableCron | UnknownZone):
             raise UnreadableTimer(str(error)) from error
-        raise UnreadableTimer(f"Expected a moment that the calendar has, but {value!r} gives none: {error}.") from error
+        raise UnreadableTimer(f"Expected a valid date and time, but {value!r} does not give one: {error}.") from error
 
 
 def parse_duration(text: str) -> Duration:
@@ -238,7 +238,7 @@ def _parse_cycle(value: Any, now: dt.datetime, zone: dt.tzinfo) -> Cycle:
         case _:
             raise UnreadableTimer(f"Expected a repetition such as R3/PT1H, but got {value!r}.")
     if parse_duration(cycle.period).after(now, zone) <= now:
-        raise UnreadableTimer(f"Expected a period of more than nothing, but got {value!r}.")
+        raise UnreadableTimer(f"Expected a period longer than zero, but got {value!r}.")
     return cycle
 
 

@@ -127,7 +127,7 @@ def undo(instance: LockedInstance, *, reason: str, check_version: Callable[[int]
         or not rows_match_journal(tx.connection, undo_record["rows"])
     ):
         raise StateConflict(
-            "Expected a run that stands as its last migration has left it, but it has moved on or never migrated.",
+            "Expected an instance unchanged since its last migration, but it has continued or was never migrated.",
             instance_id=str(instance.id),
             reason="moved_on" if undo_record else "never_migrated",
         )

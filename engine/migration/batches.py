@@ -109,7 +109,7 @@ class MigrationBatches:
         check_permission(self._tx, "migrate")
         row = self._load_batch_row(batch_id)
         if row.undoes is not None:
-            raise StateConflict("Expected a batch that moves instances on, but this one brings them back.")
+            raise StateConflict("Expected a batch that migrates instances, but this one undoes a migration.")
         moved = select(_ITEM_COLUMNS.instance_id).where(
             _ITEM_COLUMNS.batch_id == batch_id, _ITEM_COLUMNS.state == str(MigrationState.MOVED)
         )

@@ -31,7 +31,7 @@ _ENDING: Final = frozenset({EventKind.TERMINATE, EventKind.CANCEL, EventKind.ERR
 
 
 class TooManyWays(Exception):
-    """Expected a scope whose states can be looked through, but there are too many, or of a kind that is not."""
+    """Expected a scope whose states can be enumerated, but there are too many or their kind is unsupported."""
 
 
 class _SearchState(NamedTuple):

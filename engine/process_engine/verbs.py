@@ -393,7 +393,7 @@ def as_actor(actor: Actor | str) -> Actor:
 def _read_files(files: str | Path | Iterable[str | Path] | Mapping[str, bytes], limit: int) -> dict[str, bytes]:
     if isinstance(files, Mapping):
         if invalid_names := [name for name, content in files.items() if not isinstance(content, bytes)]:
-            raise InvalidArgument(f"Expected the bytes of each file, but {invalid_names[0]!r} is none.")
+            raise InvalidArgument(f"Expected the bytes of each file, but {invalid_names[0]!r} is not bytes.")
         return dict(files)
     paths = [Path(files)] if isinstance(files, str | Path) else [Path(name) for name in files]
     contents: dict[str, bytes] = {}

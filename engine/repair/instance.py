@@ -23,7 +23,7 @@ from engine.migration.plan import Obstacle, ObstacleCode, TimeChoice
 
 
 class Refused(Exception):
-    """Expected a repair after which the run is sound, but something is in the way."""
+    """Expected a repair that leaves the instance valid, but a problem prevents it."""
 
     def __init__(self, obstacle: Obstacle) -> None:
         super().__init__(obstacle)

@@ -115,7 +115,7 @@ class RepairVerdict:
 
 
 class RepairRefused(EngineError):
-    """Expected a repair after which the run is sound, but something is in the way; nothing was changed.
+    """Expected a repair that leaves the instance valid, but a problem prevents it; nothing was changed.
 
     The repair cannot be applied. `verdict.obstacles` lists the reasons.
     """
@@ -125,4 +125,4 @@ class RepairRefused(EngineError):
     def __init__(self, verdict: RepairVerdict) -> None:
         self.verdict = verdict
         reasons = "; ".join(f"{obstacle.code}: {obstacle.message}" for obstacle in verdict.obstacles)
-        super().__init__(f"Expected a repair after which the run is sound, but found: {reasons}")
+        super().__init__(f"Expected a repair that leaves the instance valid, but found: {reasons}")

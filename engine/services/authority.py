@@ -65,7 +65,7 @@ class DefaultPolicy:
             groups |= self._identity.groups_of(session, actor, at)
         if groups.isdisjoint(task.candidate_groups):
             raise NotAuthorized(
-                f"Expected a candidate of the task to {action} it, but {actor.id!r} is none.",
+                f"Expected a candidate of the task to {action} it, but {actor.id!r} is not one.",
                 act=action,
                 task_id=task.id,
                 candidate_groups=task.candidate_groups,
@@ -153,6 +153,6 @@ def check_self_approval(tx: Transaction, *authors: str | None, allow_self_approv
     alone = tx.actor.id in authors
     if alone and not allow_self_approval:
         raise NotAuthorized(
-            "Expected another person than the author to approve this, but they are the same.", act="approve"
+            "Expected someone other than the author to approve this, but they are the same.", act="approve"
         )
     return alone

@@ -80,7 +80,7 @@ class Erasure:
         """
         check_permission(self._tx, "erase")
         if len(text.strip()) < MIN_ERASED_LENGTH:
-            raise ValueError(f"Expected at least {MIN_ERASED_LENGTH} signs to take out, but got {len(text.strip())}.")
+            raise ValueError(f"Expected at least {MIN_ERASED_LENGTH} characters to erase, but got {len(text.strip())}.")
         changed_entries = self._erase_history(text, instead, reason, progress)
         for name, columns in _JSON_COLUMNS.items():
             for column in columns:

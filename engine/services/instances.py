@@ -147,7 +147,7 @@ class Instances:
         instance = self._lock(instance_id, "cancel", InstanceState.CANCELLED)
         if instance.parent_id is not None:
             raise StateConflict(
-                "Expected a run that no other run has called, but this one is a child; cancel its root.",
+                "Expected a root instance, but this one is a child; cancel its root.",
                 instance_id=instance_id,
                 root_id=str(instance.root_id),
             )
@@ -394,7 +394,7 @@ class Instances:
         check_permission(self._tx, action, self._load_summary(instance.id))
         if new_state not in INSTANCE_TRANSITIONS[instance.state]:
             raise InstanceNotActive(
-                f"Expected a run that can be {new_state}, but {instance_id} is {instance.state}.",
+                f"Expected an instance that can be {new_state}, but {instance_id} is {instance.state}.",
                 instance_id=instance_id,
                 state=str(instance.state),
             )

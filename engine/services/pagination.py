@@ -13,5 +13,5 @@ def bounded_page_size(tx: Transaction, limit: int) -> int:
         InvalidArgument: The size is not positive.
     """
     if limit < 1:
-        raise InvalidArgument(f"Expected a page of at least one, but got {limit}.")
+        raise InvalidArgument(f"Expected a page size of at least one, but got {limit}.")
     return min(limit, tx.config.page_limit)

@@ -330,7 +330,7 @@ def _candidates(criteria: TaskFilter) -> list[str] | None:
         names.append(f"u:{criteria.candidate_user}")
     if len(names) > _MAX_CANDIDATES:
         raise InvalidArgument(
-            f"Expected at most {_MAX_CANDIDATES} candidate groups in one question, but got {len(names)}."
+            f"Expected at most {_MAX_CANDIDATES} candidate groups in one query, but got {len(names)}."
         )
     return names
 

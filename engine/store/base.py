@@ -31,7 +31,7 @@ class Base(DeclarativeBase):
 def in_utc(moment: dt.datetime) -> dt.datetime:
     """Convert a timestamp to UTC for storage. Raise `ValueError` if it has no time zone."""
     if moment.tzinfo is None:
-        raise ValueError(f"Expected an aware moment, but {moment.isoformat()} has no zone.")
+        raise ValueError(f"Expected a timezone-aware datetime, but {moment.isoformat()} has no zone.")
     return moment.astimezone(dt.UTC)
 
 

@@ -43,7 +43,7 @@ RawResponse = tuple[int, bytes, str, list[str]]
 
 
 class NotServed(Exception):
-    """Expected a server that answers, but there is none; or an answer of another kind."""
+    """Expected a response from the server, but got none or an unexpected one."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -129,7 +129,7 @@ def _wait_until_healthy(process: subprocess.Popen[bytes], port: int, health_path
     deadline = time.monotonic() + _STARTUP_TIMEOUT
     while time.monotonic() < deadline:
         if process.poll() is not None:
-            raise NotServed(f"Expected a server that goes on, but it ended with status {process.returncode}.")
+            raise NotServed(f"Expected the server to keep running, but it ended with status {process.returncode}.")
         try:
             with closing(Browser(port)) as browser:
                 if browser.get(health_path).status == HTTPStatus.OK:

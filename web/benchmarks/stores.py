@@ -19,7 +19,7 @@ _SERVER_SETTINGS: Final = {"shared_buffers": "256MB", "max_wal_size": "4GB", "ch
 
 
 class NoServer(Exception):
-    """Expected a PostgreSQL on which databases may be made, but the one that was named is none."""
+    """Expected a PostgreSQL server that allows creating databases, but the given one does not."""
 
 
 class Store(Protocol):

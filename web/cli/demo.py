@@ -220,7 +220,9 @@ def _run_services(settings: Settings, listener: socket.socket) -> None:
     try:
         while not stop_signal.received:
             if ended := [process.name for process in processes if not process.is_alive()]:
-                raise click.ClickException(f"Expected both parts to go on, but `saanphaen {ended[0]}` has ended.")
+                raise click.ClickException(
+                    f"Expected both parts to keep running, but `saanphaen {ended[0]}` has ended."
+                )
             if not is_ready:
                 if (now := time.monotonic()) >= report_at:
                     click.echo("Starting the web server …", err=True)

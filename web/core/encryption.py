@@ -17,7 +17,7 @@ _NONCE: Final = 12  # bytes
 
 
 class SealBroken(Exception):
-    """Expected text sealed by this installation for this purpose, but got something else, or the key has changed."""
+    """Expected text encrypted by this installation for this purpose, but it is not, or the key has changed."""
 
 
 class SecretCipher:
@@ -48,7 +48,9 @@ class SecretCipher:
             raw = base64.urlsafe_b64decode(sealed.encode("ascii"))
             return self._cipher.decrypt(raw[:_NONCE], raw[_NONCE:], purpose.encode()).decode()
         except (ValueError, binascii.Error, InvalidTag) as error:
-            raise SealBroken("Expected text sealed here for this purpose, but got something else.") from error
+            raise SealBroken(
+                "Expected text encrypted by this installation for this purpose, but got something else."
+            ) from error
 
 
 def current_cipher() -> SecretCipher:

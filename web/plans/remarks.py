@@ -92,7 +92,7 @@ def _plan_for_remark(read: Reading, key: str, observation_id: int) -> Document:
         raise NotAuthorized
     observation = read.session.get(Observation, observation_id)
     if observation is None or not remark_concerns_plan(read.session, observation, document):
-        raise PlanNotFound(f"Expected a remark on {key}, but {observation_id} is none.", observation=observation_id)
+        raise PlanNotFound(f"Expected a remark on {key}, but {observation_id} is not one.", observation=observation_id)
     return document
 
 

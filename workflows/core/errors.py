@@ -6,7 +6,7 @@ from typing import ClassVar
 
 
 class DomainError(Exception):
-    """The domain rejected the act; nothing has changed.
+    """The domain rejected the action; nothing has changed.
 
     A business rule refused the action, and nothing was changed.
     """

@@ -83,7 +83,7 @@ The person who entered the record completes the task, and nobody changes it afte
 
 
 class OwnWork(NotAuthorized):
-    """Expected another person than the one who has written what is signed, but they are the same."""
+    """Expected the signer to be someone other than the writer, but they are the same person."""
 
     code = "own_work"
 
@@ -240,7 +240,8 @@ class Authority:
         allowed = positions_allowed_to(act)
         if self._directory.groups_of(session, actor, at).isdisjoint(allowed):
             raise NotAuthorized(
-                f"Expected one of {', '.join(sorted(allowed))} to {act}, but {actor.id!r} is none in this capacity.",
+                f"Expected one of {', '.join(sorted(allowed))} to {act}, but {actor.id!r} is not one of them in this "
+                "capacity.",
                 act=act,
                 instance_id=instance.id if instance is not None else None,
             )

@@ -18,7 +18,7 @@ class OfficeExists(DomainError):
 
 
 class OfficeRefused(DomainError):
-    """Expected an open office of a province, with a name, but it is none."""
+    """Expected an open office of a province, with a name, but got something else."""
 
     code = "office_refused"
 
@@ -36,7 +36,7 @@ class UnknownPerson(DomainError):
 
 
 class UnknownRecord(DomainError):
-    """Expected a holding or an acting order that exists, but there is none with this number."""
+    """Expected an existing appointment or acting order, but there is none with this number."""
 
     code = "unknown_record"
 
@@ -54,13 +54,13 @@ class PositionTaken(DomainError):
 
 
 class OrderRefused(DomainError):
-    """Expected an acting order that can take effect, but it does not fit."""
+    """Expected an acting order that can take effect, but this one cannot."""
 
     code = "order_refused"
 
 
 class AbsenceRefused(DomainError):
-    """Expected an absence with somebody who does the work, but it does not fit; the facts say why."""
+    """Expected an absence with a substitute, but it is invalid; the facts say why."""
 
     code = "absence_refused"
 
@@ -75,6 +75,6 @@ class AdministratorNeeded(DomainError):
 
 
 class StaffingRefused(DomainError):
-    """Expected somebody who may say who holds this position, but you may not in this capacity."""
+    """Expected somebody who may appoint people to this position, but you may not in this capacity."""
 
     code = "staffing_refused"

@@ -19,13 +19,13 @@ class PlanNotFound(DomainError):
 
 
 class CycleRefused(DomainError):
-    """Expected a cycle that can be opened, but its settings do not fit."""
+    """Expected a cycle that can be opened, but its settings are invalid."""
 
     code = "cycle_refused"
 
 
 class CycleOutdated(DomainError):
-    """Expected a cycle that takes further units in, but it runs on earlier versions; move it to the present ones."""
+    """Expected a cycle that accepts more units, but it runs on earlier versions; migrate it to the current ones."""
 
     code = "cycle_outdated"
 
@@ -76,7 +76,7 @@ class ObservationRequired(DomainError):
 
 
 class NotCorrectable(DomainError):
-    """Expected a decision from which nobody has gone on, but somebody has, or another version stands there."""
+    """Expected a decision that can be corrected, but later work depends on it or another version has replaced it."""
 
     code = "not_correctable"
 
@@ -88,25 +88,25 @@ class ProofRequired(DomainError):
 
 
 class ObservationClosed(DomainError):
-    """Expected an open remark, but somebody has closed it; the first proof stands."""
+    """Expected an open remark, but somebody has closed it; the first proof is kept."""
 
     code = "observation_closed"
 
 
 class ObservationNotDue(DomainError):
-    """Expected a remark that is due in a plan at work, but it is due in a later edition."""
+    """Expected a remark that is due in a plan in progress, but it is due in a later edition."""
 
     code = "observation_not_due"
 
 
 class EditionCannotAnswer(DomainError):
-    """Expected an edition that was written after a remark and not sent back, but it is none; choose a later one."""
+    """Expected an edition written after the remark and not returned, but got another; choose a later one."""
 
     code = "edition_cannot_answer"
 
 
 class InputTooLate(DomainError):
-    """Expected an edition at work that a late input can go into, but the cluster has signed its plan."""
+    """Expected an edition in progress that can include a late input, but the cluster has signed its plan."""
 
     code = "input_too_late"
 
@@ -118,13 +118,13 @@ class NothingSent(DomainError):
 
 
 class IntakeOpen(DomainError):
-    """Expected a closed intake of a cycle under way, but plans are taken in already, or all are there."""
+    """Expected a closed intake in a running cycle, but it is already open or all plans have arrived."""
 
     code = "intake_open"
 
 
 class AgendasChanged(DomainError):
-    """Expected open tasks of one body at one step, but one is over or is another's; look at the task again.
+    """Expected open tasks of one body at one step, but one has ended or belongs to another; reload the task.
 
     One of the selected tasks has ended, or belongs to another body or step.
     """

@@ -36,7 +36,7 @@ _SUPPORTED_CHILDREN: Final = frozenset({"value", "validation", "constraint", "pr
 
 # Raised when a field has no equivalent in form-js.
 class NotAForm(ValueError):
-    """Expected fields that a form of the bundle has, too."""
+    """Expected fields that a form in the bundle can also have."""
 
 
 def form_name(xml: etree._Element, name: str) -> str:

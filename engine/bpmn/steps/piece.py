@@ -74,7 +74,7 @@ def read_fragment(data: bytes, document: BpmnDocument) -> Fragment:
     start_flows = [flow for flow in flows if flow.get("sourceRef") in starts]
     exit_flows = [flow for flow in flows if flow.get("targetRef") == _PLACEHOLDER_END_ID]
     if process is None or len(starts) != 1 or len(start_flows) != 1 or len(exit_flows) > 1:
-        raise ValueError("Expected a piece that begins by one way and leads on by one, but it differs.")
+        raise ValueError("Expected a fragment with one entry and one exit, but it has another shape.")
     steps = [xml for xml in steps if xml.tag != _START]
     flows = [flow for flow in flows if flow is not start_flows[0]]
     for xml in list(process.iterdescendants(INCOMING, OUTGOING)):  # recreated if the document uses them

@@ -225,7 +225,7 @@ def format_parts(value: Value, run: Evaluation, notation: Notation, depth: int =
     """Yield the pieces of a value's text. Each nested value costs one step of the evaluation budget."""
     run.spend(1)
     if depth > MAX_NESTING:
-        raise LimitReached(f"Expected at most {MAX_NESTING} lists and contexts within each other")
+        raise LimitReached(f"Expected at most {MAX_NESTING} levels of nested lists and contexts")
     kind = kind_of(value)
     if kind is FeelValueKind.LIST:
         yield "["

@@ -97,7 +97,7 @@ def _number(text: str) -> Decimal:
 
 
 def _reject_constant(text: str) -> NoReturn:
-    raise ValueError(f"{text} is no number of JSON")
+    raise ValueError(f"{text} is not a JSON number")
 
 
 _JSON: Final = Notation(",", ":", lambda name: json.dumps(name, ensure_ascii=False), _format_scalar)

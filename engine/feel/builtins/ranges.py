@@ -34,7 +34,7 @@ class Span(NamedTuple):
 
 
 class Incomparable(ValueError):
-    """Expected ends with an order."""
+    """Expected range endpoints that can be compared."""
 
 
 def _span(value: Value) -> Span:

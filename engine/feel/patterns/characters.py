@@ -9,7 +9,7 @@ from typing import Final
 
 
 class PatternError(ValueError):
-    """Expected a regular expression of XPath, but the text is none."""
+    """Expected an XPath regular expression, but the text is not one."""
 
 
 CharacterSet = Callable[[str], bool]
@@ -133,11 +133,11 @@ def category(name: str) -> CharacterSet:
     if name.startswith("Is"):
         block = _BLOCKS.get(name[2:])
         if block is None:
-            raise PatternError(f"Expected a block of Unicode, but {name!r} is none that is known.")
+            raise PatternError(f"Expected a Unicode block, but {name!r} is unknown.")
         first, last = block
         return lambda character: first <= ord(character) <= last
     if name not in _CATEGORIES:
-        raise PatternError(f"Expected a category of Unicode, but {name!r} is none.")
+        raise PatternError(f"Expected a Unicode category, but {name!r} is not one.")
     return lambda character: unicodedata.category(character).startswith(name)
 
 

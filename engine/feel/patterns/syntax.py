@@ -115,7 +115,7 @@ class PatternParser:
     def _parse_choice(self) -> PatternNode:
         self._depth += 1
         if self._depth > _MAX_DEPTH:
-            raise PatternError(f"Expected at most {_MAX_DEPTH} groups within each other.")
+            raise PatternError(f"Expected at most {_MAX_DEPTH} nested groups.")
         branches = [self._parse_branch()]
         while self._accept("|"):
             branches.append(self._parse_branch())
@@ -217,7 +217,7 @@ class PatternParser:
     def _parse_class(self) -> CharacterSet:
         self._depth += 1
         if self._depth > _MAX_DEPTH:
-            raise PatternError(f"Expected at most {_MAX_DEPTH} classes within each other.")
+            raise PatternError(f"Expected at most {_MAX_DEPTH} nested classes.")
         negated = self._accept("^")
         parts: list[CharacterSet] = []
         removed: CharacterSet | None = None
@@ -225,7 +225,7 @@ class PatternParser:
             if parts and self._accept("-["):
                 removed = self._parse_class()
                 if not self._accept("]"):
-                    raise PatternError("Expected ']' after what is taken away from a class.")
+                    raise PatternError("Expected ']' after a character class subtraction.")
                 break
             parts.append(self._parse_class_member(is_first=not parts))
         if not parts:

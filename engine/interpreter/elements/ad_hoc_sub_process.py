@@ -162,7 +162,8 @@ class AdHocSubProcess(SubProcess):
         instance: Instance = workflow.top_workflow
         if not self.may_conclude(workflow):
             raise StateConflict(
-                f"Expected that somebody ends {self.element.id!r}, but its condition does, or it is about to end.",
+                f"Expected {self.element.id!r} to be ended manually, but it has a completion condition or is about to "
+                "end.",
                 ad_hoc=self.element.id,
             )
         workflow.host.closing = True
@@ -193,8 +194,8 @@ class AdHocSubProcess(SubProcess):
             )
         if not self.choices(workflow) or (self.settings.sequential and len(element_ids) > 1):
             raise StateConflict(
-                f"Expected that {self.element.id!r} may begin {', '.join(element_ids)}, but it does one after another, "
-                "or is about to end.",
+                f"Expected {self.element.id!r} to be able to start {', '.join(element_ids)}, but it runs one activity "
+                "at a time or is about to end.",
                 ad_hoc=self.element.id,
             )
         self._start_elements(workflow.top_workflow, workflow, list(element_ids))

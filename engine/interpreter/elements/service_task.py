@@ -31,7 +31,7 @@ class ServiceTask(WorkNode):
         context = instance.context
         element_id = self.element.id
         if work is None:
-            raise StepFailed(element_id, "expression_error", "Expected a type of work, but there is none.")
+            raise StepFailed(element_id, "expression_error", "Expected a job type, but there is none.")
         work_type = required_text(work.type, scope, context, element_id, expected="a type of work")
         variables = self.input_variables(token)
         if context.has_handler(work_type):

@@ -53,8 +53,8 @@ def test_what_is_written_comes_back(value: str) -> None:
         ("A='1\n2'\nexport B=hunter2", 3, "expected NAME=value"),
         ("\ufeffA=hunter2", 1, "expected NAME=value"),
         ('A="hunter2\nB=2', 1, "does not end"),
-        ('A=1\\\n2\nB="hunter2" # two', 3, "behind the closing quote"),
-        ("A=hunter2   # one", 1, "a comment stands behind it"),
+        ('A=1\\\n2\nB="hunter2" # two', 3, "after the closing quote"),
+        ("A=hunter2   # one", 1, "a comment follows it"),
         ("# one \\\nA=1", 1, "backslash"),
     ],
 )

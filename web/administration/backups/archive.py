@@ -76,7 +76,7 @@ def write_archive(path: Path) -> Iterator[BackupWriter]:
         BackupRefused: The path already exists.
     """
     if path.exists():
-        raise BackupRefused(f"Expected a new file, but {path} is there already; choose another name.")
+        raise BackupRefused(f"Expected a new file, but {path} already exists; choose another name.")
     temporary_path = path.with_name(f".{path.name}.partial")
     try:
         # Only the owner may read the backup, because it contains everything that users have entered.
@@ -171,7 +171,7 @@ def _read_manifest(file: zipfile.ZipFile, path: Path) -> Manifest:
     manifest = Manifest.decode(content)
     names = [member.name for member in manifest.members]
     if sorted([*names, MANIFEST_NAME]) != sorted(entries):
-        raise NoBackup(f"Expected in {path} what its manifest lists, but it holds something else.")
+        raise NoBackup(f"Expected {path} to contain what its manifest lists, but its contents differ.")
     if manifest.store not in DUMPS or DUMPS[manifest.store] not in names:
         raise NoBackup(f"Expected a dump of a database in {path}, but there is none.")
     if invalid_names := [name for name in names if not _MEMBER_NAME.match(name)]:

@@ -6,7 +6,7 @@ from typing import ClassVar
 
 
 class BackupRefused(Exception):
-    """Expected a backup that can be made or brought back, but it cannot; nothing was changed.
+    """Expected a backup that can be made or restored, but it cannot; nothing was changed.
 
     The backup could not be made or restored, and nothing was changed.
     """
@@ -60,7 +60,7 @@ class ProgramMissing(BackupRefused):
 
 
 class DiskFull(BackupRefused):
-    """Expected room on the disk, but it is full; nothing was changed.
+    """Expected free disk space, but it is full; nothing was changed.
 
     The disk is full, and nothing was changed.
     """

@@ -103,14 +103,14 @@ def _ensure_compatible(manifest: Manifest, store: Store, *, despite_audit: bool)
         raise BackupRefused(f"Expected a backup of {store.name}, but it is one of {manifest.store}.")
     if not manifest.audit.verified and not despite_audit:
         raise BackupRefused(
-            "Expected a backup whose audit trail holds, but it did not hold when the backup was made; "
-            "`--despite-audit` restores it all the same."
+            "Expected a backup with an intact audit trail, but it was broken when the backup was made; "
+            "`--despite-audit` restores it anyway."
         )
 
 
 def _verify_dump(manifest: Manifest, store: Store, dump: Path, folder: Path, report_progress: ProgressCallback) -> None:
     if store.prove(dump, folder, report_progress) != manifest.audit:
-        raise NoBackup("Expected the audit trail that the manifest tells, but the dump holds another one.")
+        raise NoBackup("Expected the audit trail that the manifest describes, but the dump holds another one.")
 
 
 def _verify_restored_database(manifest: Manifest, database_url: str, report_progress: ProgressCallback) -> None:

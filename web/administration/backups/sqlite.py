@@ -53,7 +53,7 @@ class SqliteStore:
             _check_integrity(connection)
             revision = read_schema_revision(connection)
             if revision is None:
-                raise BackupRefused(f"Expected a database of Saanphaen, but {self._path} is none.")
+                raise BackupRefused(f"Expected a database of Saanphaen, but {self._path} is not one.")
             audit, findings = verify_audit_log(connection, report_progress)
             return Dump(
                 path=path,
@@ -197,4 +197,4 @@ def _connect_to_file(path: Path, *, timeout: float = 0.0) -> Iterator[Connection
 def _check_integrity(connection: Connection) -> None:
     result = connection.execute(text("PRAGMA integrity_check(1)")).scalar_one()
     if result != "ok":
-        raise NoBackup(f"Expected a sound database, but SQLite finds: {result}")
+        raise NoBackup(f"Expected an intact database, but SQLite reports: {result}")

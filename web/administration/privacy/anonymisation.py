@@ -54,7 +54,7 @@ class StillActing(DomainError):
 
 
 class NothingToErase(DomainError):
-    """Expected data of a person, but there are none, or they were taken out already."""
+    """Expected personal data, but there is none, or it was already erased."""
 
     code = "nothing_to_erase"
 

@@ -57,7 +57,9 @@ def find_subject(session: Session, person_id: str, *, other_names: Sequence[str]
     """
     person = session.get(Person, person_id)
     if person is None:
-        raise PersonUnknown(f"Expected a person of the organisation, but {person_id!r} is none.", person=person_id)
+        raise PersonUnknown(
+            f"Expected a person of the organisation, but {person_id!r} was not found.", person=person_id
+        )
     earlier = [row.before for row in corrections_of(session, person) if row.what == "name"]
     return DataSubject(person.id, person.name, _name_variants(person.name, [*other_names, *earlier]))
 

@@ -82,9 +82,7 @@ def measure_worker_memory(url: str) -> float:
             deadline = time.monotonic() + _STARTUP_TIMEOUT
             while not _has_heartbeat(database):
                 if process.poll() is not None or time.monotonic() > deadline:
-                    raise NotServed(
-                        f"Expected a worker that tells within {_STARTUP_TIMEOUT:.0f} s that it lives, but none did."
-                    )
+                    raise NotServed(f"Expected a worker heartbeat within {_STARTUP_TIMEOUT:.0f} s, but there was none.")
                 time.sleep(0.2)
             return float(psutil.Process(process.pid).memory_info().rss) / _MB
     finally:

@@ -91,7 +91,7 @@ class SimulatedPlanner:
         (form,) = lxml.html.fromstring(self._page).xpath(f"//form[{form_condition}]")
         response = self._browser.post(form.action, {**dict(form.form_values()), **fields, "opinion": ticks})
         if response.status != HTTPStatus.SEE_OTHER:
-            raise NotServed(f"Expected {form.action} to take its form, but the answer was {response.status}.")
+            raise NotServed(f"Expected {form.action} to accept its form, but the answer was {response.status}.")
         self.action_count += len(fields) + len(ticks)
         self.open(response.location)
 

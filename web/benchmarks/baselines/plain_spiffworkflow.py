@@ -136,4 +136,4 @@ class InMemorySpiffWorkflow:
         workflow = BpmnWorkflow(self._spec, self._subprocess_specs)
         workflow.do_engine_steps()
         if not workflow.is_completed():
-            raise RuntimeError("Expected a run that goes through, but plain SpiffWorkflow did not end it.")
+            raise RuntimeError("Expected the instance to complete, but plain SpiffWorkflow did not complete it.")

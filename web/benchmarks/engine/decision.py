@@ -29,7 +29,7 @@ _HEAD: Final = '<definitions xmlns="https://www.omg.org/spec/DMN/20230324/MODEL/
 
 
 class Undecided(Exception):
-    """Expected the decision of the bench to be made, but it is not."""
+    """Expected the decision of the benchmark to be made, but it is not."""
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:

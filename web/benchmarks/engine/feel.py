@@ -44,7 +44,7 @@ _CONDITIONS: Final = (
 
 
 class Differs(Exception):
-    """Expected both sides to come to the same, but they do not."""
+    """Expected both sides to give the same result, but they do not."""
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:

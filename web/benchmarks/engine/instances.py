@@ -33,7 +33,7 @@ _INSERT_AUDIT_ENTRY = "INSERT INTO floor_line (run_id, kind, at) VALUES (?, ?, ?
 
 
 class NotThrough(Exception):
-    """Expected a run to be over when its start has returned, but it is not."""
+    """Expected the instance to have ended when its start returns, but it has not."""
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:

@@ -62,7 +62,7 @@ def measure(run: BenchmarkRun) -> Iterator[Measurement]:
             count_query = select(func.count(), func.count(events.clock_id.distinct())).where(events.kind == "rung")
             escalation_counts = tuple(read.session.execute(count_query).one())
         if escalation_counts != (due, due):
-            raise AssertionError(f"Expected {due} rungs, one of each clock, but got {escalation_counts}.")
+            raise AssertionError(f"Expected {due} escalation levels, one for each clock, but got {escalation_counts}.")
         seconds, baseline_seconds = (sum(times[side].wall) / 1_000 for side in ("product", "floor"))
         yield run.row("ladders", due / seconds * 60, due / baseline_seconds * 60, "rungs/min")
         yield run.row("ladders/cpu", sum(times["product"].cpu) / 1_000, sum(times["floor"].cpu) / 1_000, "s")

@@ -23,7 +23,7 @@ _PARSER: Final = etree.XMLParser(resolve_entities=False, no_network=True)
 
 
 class Refused(Exception):
-    """Expected the diagram of the bench to be deployable, but the gate refuses it."""
+    """Expected the benchmark's diagram to be deployable, but it fails validation."""
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:

@@ -82,7 +82,7 @@ def keygen(file: Path | None) -> None:
         raise click.UsageError("Expected a FILE, or SAANPHAEN_AUDIT_KEY in the environment, but there is neither.")
     public = path.with_name(f"{path.name}.pub")
     if public.exists():
-        raise click.ClickException(f"Expected a new file, but {public} is there already.")
+        raise click.ClickException(f"Expected a new file, but {public} already exists.")
     key = SigningKey.create(path)
     public.write_bytes(key.public.pem)
     print_line(f"{path}: key {key.id}, for SAANPHAEN_AUDIT_KEY; readable by its owner only.")

@@ -92,13 +92,13 @@ def add(*, login: str, person_id: str, from_stdin: bool) -> None:
     with open_installation() as engine:
         with engine.reading() as read:
             if person_id not in OrganizationDirectory().names_of(read.session, [person_id]):
-                raise click.ClickException(f"Expected a person of the organisation, but {person_id!r} is none.")
+                raise click.ClickException(f"Expected a person of the organisation, but {person_id!r} was not found.")
             if not is_active(read.session, person_id, read.now):
                 raise click.ClickException(f"Expected somebody who is in office, but {person_id!r} has left.")
             existing = service.any_account(read.session, login=login, person_id=person_id)
             if existing is not None:
                 raise click.ClickException(
-                    f"Expected a new account, but {existing.login!r} of person {existing.person_id!r} is there already."
+                    f"Expected a new account, but {existing.login!r} of person {existing.person_id!r} already exists."
                 )
         password_hash = _hash_or_fail(hash_password, _read_password(from_stdin=from_stdin))
         with engine.unit_of_work() as uow:
@@ -302,7 +302,7 @@ def clear_waiting(*, login: str | None, address: str | None) -> None:
     from web.organization.accounts.credentials import lockout
 
     if (login is None) == (address is None):
-        raise click.UsageError("Expected an account name or --address, one of them.")
+        raise click.UsageError("Expected either an account name or --address.")
     with open_installation() as engine, engine.unit_of_work() as uow:
         if login is not None:
             count = lockout.clear(uow.session, account_id=_require_account(uow.session, login).id)

@@ -57,7 +57,7 @@ def invite(
     from web.cli.context import open_installation, read_settings
 
     if bool(people) == (area is not None):
-        raise click.UsageError("Expected people or --area, one of them.")
+        raise click.UsageError("Expected either people or --area.")
     settings = read_settings(needs_secret_key=form is None and not dry_run)
     if not dry_run:
         _check_delivery_settings(settings, form)
@@ -104,7 +104,7 @@ def send_link(*, login: str, form: str | None) -> None:
         with engine.unit_of_work() as uow:
             account = find_account(uow.session, login, now=uow.now)
             if account is None or not account.is_open(uow.now):
-                raise click.ClickException(f"Expected an account that may sign in, but {login!r} is none.")
+                raise click.ClickException(f"Expected an account that may sign in, but {login!r} is not one.")
             purpose = purpose_of_link(account, settings)
             (admitted,) = issue_links(uow.session, [account], purpose, now=uow.now, settings=settings)
             if form is None:
@@ -125,14 +125,14 @@ def _check_delivery_settings(settings: Settings, link_format: str | None) -> Non
     from web.organization.accounts.invites.link_emails import has_mail
 
     if not settings.site_url:
-        raise click.ClickException("Expected SAANPHAEN_SITE_URL, to which links lead, but it is not set.")
+        raise click.ClickException("Expected SAANPHAEN_SITE_URL, the base URL of links, but it is not set.")
     if is_local_only_url(settings.site_url):
         click.echo(
             f"Nobody else can open {settings.site_url}, where these links lead: set SAANPHAEN_SITE_URL.", err=True
         )
     if link_format is None and not has_mail(settings):
         raise click.ClickException(
-            "Expected SAANPHAEN_SMTP_URL, by which letters leave, but it is not set. --links writes the links."
+            "Expected SAANPHAEN_SMTP_URL, the server that sends email, but it is not set. --links writes the links."
         )
 
 

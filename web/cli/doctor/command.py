@@ -130,7 +130,9 @@ def _resolve_account(name: str) -> struct_passwd:
 
     account = account_named(name)
     if account is None:
-        raise click.BadParameter(f"Expected an account of this machine, but {name!r} is none.", param_hint="--as")
+        raise click.BadParameter(f"Expected an account of this machine, but {name!r} was not found.", param_hint="--as")
     if os.geteuid() != 0 and name != effective_user_name():
-        raise click.BadParameter("Expected root: only root may look with the rights of others.", param_hint="--as")
+        raise click.BadParameter(
+            "Expected root: only root may check with another account's permissions.", param_hint="--as"
+        )
     return account

@@ -47,7 +47,7 @@ def make_administrator(engine: ProcessEngine, administrator: FirstAdministrator)
             return
         if service.any_account(uow.session, login=administrator.login) is not None:
             raise InstallationRefused(
-                f"Expected a new account, but {administrator.login!r} is there already: name another."
+                f"Expected a new account, but {administrator.login!r} already exists: name another."
             )
         person = register_person(uow.session, administrator.name, email=administrator.email or None)
         start = earliest_start_today(uow.session, ADMIN, person.id, uow.now)

@@ -92,4 +92,4 @@ def command(
         except click.Abort as abort:
             if sys.stdin.isatty():
                 raise
-            raise click.ClickException("Expected answers, but nobody gives any: add --yes and options.") from abort
+            raise click.ClickException("Expected answers, but there is no input: add --yes and options.") from abort

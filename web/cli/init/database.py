@@ -24,7 +24,7 @@ def check_database_usable(url: str) -> None:
         DBAPIError: The server does not respond or denies access.
     """
     if not is_persistent(url):
-        raise InstallationRefused("Expected a database that is kept, but this one would live in memory only.")
+        raise InstallationRefused("Expected a persistent database, but this one would live in memory only.")
     if read_schema_revision(url) is not None:
         with open_or_initialise(url):
             return

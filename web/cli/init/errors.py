@@ -4,4 +4,4 @@ from __future__ import annotations
 
 
 class InstallationRefused(Exception):
-    """Expected a machine on which an installation can begin, but something is in the way; the message says what."""
+    """Expected a machine that is ready for installation, but found a problem; the message names it."""

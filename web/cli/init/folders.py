@@ -82,8 +82,8 @@ def ensure_usable(path: Path, account: struct_passwd) -> None:
         if not may_exist(path) or (path.is_dir() and can_access(path, os.R_OK | os.W_OK | os.X_OK)):
             return
     raise InstallationRefused(
-        f"Expected a folder that {account.pw_name} may write to, but {path} is none: it belongs to {owner_of(path)}"
-        f" (chown {account.pw_name}: {path})."
+        f"Expected a folder that {account.pw_name} may write to, but {path} is not writable: it belongs to "
+        f"{owner_of(path)} (chown {account.pw_name}: {path})."
     )
 
 

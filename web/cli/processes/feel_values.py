@@ -88,7 +88,7 @@ def print_value(value: object) -> None:
         if isinstance(number, Decimal):
             is_plain = abs(number.adjusted()) < _PLAIN_DIGITS
             return orjson.Fragment((f"{number:f}" if is_plain else str(number)).encode())
-        raise TypeError(f"{type(number).__name__} is no JSON")
+        raise TypeError(f"{type(number).__name__} is not JSON")
 
     click.echo(orjson.dumps(value, default=encode_decimal, option=orjson.OPT_INDENT_2).decode())
 
@@ -107,4 +107,4 @@ def _read_limited(name: str) -> bytes:
 
 
 def _reject_constant(text: str) -> NoReturn:
-    raise ValueError(f"{text} is no number of JSON")
+    raise ValueError(f"{text} is not a JSON number")

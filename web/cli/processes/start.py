@@ -65,7 +65,7 @@ def _validate_case(uow: UnitOfWork, case: NewCase) -> None:
         raise click.BadParameter(
             f"Expected a {kind} such as {areas[0]}, but got {case.unit!r}: the roles of {process.id} are at a {kind}."
             if kind
-            else f"Expected no unit, but got {case.unit!r}: no role of {process.id} is at the unit of its run. "
+            else f"Expected no unit, but got {case.unit!r}: no role of {process.id} is at the unit of its instance. "
             "Leave --unit out.",
             param_hint="--unit",
         )

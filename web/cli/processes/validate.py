@@ -124,7 +124,7 @@ def _read_limited(name: str, max_bytes: int) -> bytes:
     if stat.S_ISDIR(mode):
         raise IsADirectoryError("it is a folder")
     if not stat.S_ISREG(mode):
-        raise OSError("it is no file but a device or pipe")
+        raise OSError("it is a device or pipe, not a file")
     with path.open("rb") as file:
         return file.read(max_bytes)
 

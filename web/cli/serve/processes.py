@@ -96,7 +96,7 @@ def run_processes(
     listener.close()
     _stop_children(signal.SIGINT if signals & _IMMEDIATE_SIGNALS else signal.SIGTERM)
     if not signals & _STOP_SIGNALS:
-        raise click.ClickException("Expected processes that serve, but one could not begin: the log says why.")
+        raise click.ClickException("Expected the web processes to start, but one did not: the log says why.")
     exit_immediately()
 
 

@@ -284,8 +284,8 @@ class Settings:
         encrypts_secrets = self.webhook_hosts or self.push_key is not None
         if encrypts_secrets and not (self.demo or self.factor_key or self.secret_key):
             raise SettingsError(
-                "SAANPHAEN_SECRET_KEY: expected the key of the pages also here, since secrets of webhooks and web push"
-                " are sealed with it"
+                "SAANPHAEN_SECRET_KEY: expected the web server's key here too, since webhook and web push secrets are"
+                " encrypted with it"
             )
         if self.demo and not self.secret_key:
             return self.with_secret(_read_or_create_secret(self.data_dir / "demo-secret-key"))

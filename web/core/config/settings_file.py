@@ -161,7 +161,7 @@ def parse(text: str) -> Iterator[Setting]:
 
 
 class _BrokenLine(Exception):
-    """Expected a line `NAME=value`; never tells what stands there: it may be part of a key."""
+    """Expected a line `NAME=value`; the line is not shown because it may contain part of a key."""
 
     def __init__(self, line: int, problem: str) -> None:
         self.line = line
@@ -180,16 +180,14 @@ def _parse_value(text: str, offset: int, line: int) -> tuple[str, int]:
             characters.pop()
         plain = "".join(characters)
         if _TRAILING_COMMENT.search(plain):
-            raise _BrokenLine(
-                line, "expected a value alone, but a comment stands behind it: it needs a line of its own."
-            )
+            raise _BrokenLine(line, "expected a value alone, but a comment follows it: it needs a line of its own.")
         return _ESCAPED.sub(lambda escape: "" if escape[1] == "\n" else escape[1], plain), match.end()
     match = (_SINGLE_QUOTED if quote == "'" else _DOUBLE_QUOTED).match(text, offset)
     if match is None:
         raise _BrokenLine(line, f"expected a value that ends in {quote}, but it does not end.")
     end = _skip_pattern(_SPACE, text, match.end())
     if text[end : end + 1] not in {"", "\n"}:
-        raise _BrokenLine(line, "expected nothing behind the closing quote; a comment needs a line of its own.")
+        raise _BrokenLine(line, "expected nothing after the closing quote; a comment needs a line of its own.")
     if quote == "'":
         return match[1], end
 

@@ -108,7 +108,7 @@ class Question:
 
 
 class NotShown(Exception):
-    """Expected an act whose effects on others its page has shown, but it has not; nothing was done."""
+    """Expected the page to have shown how this action affects others, but it did not; nothing was done."""
 
     def __init__(self, effects: Effects, question: Question | None = None) -> None:
         super().__init__(effects.mark)

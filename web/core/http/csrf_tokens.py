@@ -18,7 +18,7 @@ class FormTokens(CSRFProtect):  # type: ignore[misc]  # Flask-WTF has no types
             raise
         if g.get("csrf_valid") and request.is_secure and not is_same_origin():
             g.csrf_valid = False
-            raise CSRFError("Expected a form of this site, but the browser names another, or none.")
+            raise CSRFError("Expected a form from this site, but the browser reports another origin or none.")
 
 
 def has_stale_csrf_token() -> bool:

@@ -43,7 +43,7 @@ class AddressForbidden(Exception):
 
 
 class NoAnswer(Exception):
-    """Expected an answer, but there was none, or only half of one; whether the request arrived is not known."""
+    """Expected a response, but it is missing or incomplete; the request may or may not have arrived."""
 
     reason = "no_answer"
 
@@ -53,7 +53,7 @@ class AnswerTooLarge(NoAnswer):
 
 
 class NotReached(NoAnswer):
-    """Expected to reach a host, but none of its addresses can be: nothing was sent."""
+    """Expected to reach a host, but none of its addresses is reachable: nothing was sent."""
 
     reason = "no_server"
 
@@ -221,10 +221,10 @@ def _parse_allowed_url(url: str, allowed: Collection[str], max_length: int = MAX
         host = (parts.hostname or "").encode("idna").decode("ascii").rstrip(".").lower()
         has_port = parts.port != 0
     except (ValueError, UnicodeError) as error:
-        raise AddressForbidden("Expected an address of the web, but this is none.") from error
+        raise AddressForbidden("Expected a web URL, but got something else.") from error
     is_plain = url.isascii() and url.isprintable() and " " not in url and "\\" not in url
     if not host or not has_port or "@" in parts.netloc or not is_plain or len(url) > max_length:
-        raise AddressForbidden("Expected an address of the web without a user's name, but this is none.")
+        raise AddressForbidden("Expected a web URL without a user name, but got something else.")
     if host not in allowed and (ANY_PUBLIC not in allowed or parts.scheme != "https"):
         raise AddressForbidden("Expected https:// and a host that the operator allows.")
     if parts.scheme not in {"https", "http"}:

@@ -14,7 +14,7 @@ _LOOK_OR_BACK = re.compile(r"\(\?[=!<P]|\\[1-9]")
 
 
 class UnsafePattern(Exception):
-    """Expected a pattern that is surely quick, but this one may not be."""
+    """Expected a pattern that is always fast to match, but this one may not be."""
 
 
 @dataclass(frozen=True, slots=True)

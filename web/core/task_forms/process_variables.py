@@ -70,7 +70,7 @@ _TYPE_NAMES: Final[tuple[tuple[type, LazyString], ...]] = (
 
 
 class UnreadableValue(Exception):
-    """Expected a value of the chosen kind, but the text is none; the message says so to the person."""
+    """Expected a value of the chosen kind, but the text is not one; the message is shown to the user."""
 
 
 @dataclass(frozen=True, slots=True)

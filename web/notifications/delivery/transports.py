@@ -25,7 +25,7 @@ class DeliveryTarget:
 
 
 class Refused(Exception):
-    """Expected the other side to take a letter, but it does not; `final` says whether it ever will."""
+    """Expected the receiving service to accept a message, but it refused; `final` says whether that is permanent."""
 
     def __init__(
         self,
@@ -47,7 +47,7 @@ class Refused(Exception):
 
 
 class Unreachable(Exception):
-    """Expected the channel to work, but nobody can be reached by it at present; `args[0]` is the code of why.
+    """Expected the channel to work, but it is unavailable; `args[0]` is the reason code.
 
     `over_letter` means that the failure occurred while sending a message, which may have arrived or caused it.
     """

@@ -210,7 +210,7 @@ def remove(cycle: str, unit: str, file_id: int) -> AnyResponse:
         _ensure_may_draft(document)
         file = get_file(uow.session, file_id)
         if file.document_id != document.id:
-            raise PlanNotFound(f"Expected a file of {key}, but {file_id} is another's.", file=file_id)
+            raise PlanNotFound(f"Expected a file of {key}, but {file_id} belongs elsewhere.", file=file_id)
         removed = file.name, file.edition_id is None
         commands.detach_file(uow, file_id)
         return removed

@@ -29,7 +29,7 @@ def readable_file(read: Reading, key: str, file_id: int) -> tuple[Document, Plan
     document = visible_document(read, current_user, key)
     file = get_file(read.session, file_id)
     if file.document_id != document.id:
-        raise PlanNotFound(f"Expected a file of {document.plan_key}, but {file_id} is another's.", file=file_id)
+        raise PlanNotFound(f"Expected a file of {document.plan_key}, but {file_id} belongs elsewhere.", file=file_id)
     ensure_readable(read, document, file)
     return document, file
 

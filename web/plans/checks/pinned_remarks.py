@@ -107,7 +107,7 @@ def pin(task_id: str) -> Response:
                     uow.session.delete(pending_pin)
             return
         if (content_object := content_from_file(read_content_bytes(uow.session, reviewed.file)).items.get(uid)) is None:
-            raise PlanNotFound(f"Expected an object of edition {reviewed.edition}, but {uid!r} is none.")
+            raise PlanNotFound(f"Expected an object of edition {reviewed.edition}, but {uid!r} is not one.")
         new_pin = Pin(
             document_id=reviewed.document.id,
             edition=reviewed.edition,

@@ -340,7 +340,7 @@ def require_visible_plan(read: Reading, user: SignedIn, document: Document) -> D
         sees_document(read.session, visibility_of_user(user), document) or editions_of_user_tasks(read, user, document)
     ):
         key = document.plan_key
-        raise PlanNotFound(f"Expected a plan {key!r} that this person sees, but it is another's.", plan=key)
+        raise PlanNotFound(f"Expected a plan {key!r} that this person may see, but they may not.", plan=key)
     return document
 
 

@@ -201,7 +201,7 @@ def write_project_fields(
     activities = {part.uid: part.body for part in content.parts(project.uid, Activity)}
     for uid, fields in by_object.items():
         if uid not in activities and copy.find(uid) is not None:
-            raise PlanNotFound(f"Expected an activity of {project.uid}, but {uid} is none.", uid=uid)
+            raise PlanNotFound(f"Expected an activity of {project.uid}, but {uid} is not one.", uid=uid)
         # The first activity displays the project's unparsed imported money.
         if uid == next(iter(activities), uid):
             moved = {unparsed.field: unparsed.text for unparsed in body.typed if unparsed.field == SOURCE}

@@ -17,7 +17,7 @@ _SAFE_COMPRESSION: Final = frozenset({zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED})
 
 
 class UnreadableArchive(Exception):
-    """Expected a ZIP archive within the limits, but it is none, is locked, or holds more."""
+    """Expected a ZIP archive within the limits, but it is invalid, encrypted or too large."""
 
 
 def pack_archive(files: Mapping[str, bytes]) -> bytes:

@@ -35,7 +35,7 @@ class CommentsOpen(Exception):
 
 
 class _Refused(Exception):
-    """Expected something that can be kept, but it is not; the message says so to the person."""
+    """Expected input that can be saved, but it is invalid; the message is shown to the user."""
 
 
 @dataclass(frozen=True, slots=True)

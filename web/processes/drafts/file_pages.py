@@ -28,7 +28,7 @@ _MAX_ORIGIN_LENGTH: Final = 300
 
 
 class ChangedMeanwhile(Exception):
-    """Expected what is edited to be as the page showed it, but it says something else by now."""
+    """Expected the edited content to be as the page showed it, but it has changed."""
 
 
 class StepReassigned(Exception):

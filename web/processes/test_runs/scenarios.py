@@ -38,7 +38,7 @@ from workflows.simulation.test_runs.storage import begin_trial
 
 
 class ScenariosChanged(Exception):
-    """Expected each scenario to come to what was accepted, but some come to something else."""
+    """Expected each scenario to give its accepted result, but some results differ."""
 
 
 def ensure_scenarios_pass(draft_id: int) -> None:

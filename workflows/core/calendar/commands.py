@@ -184,7 +184,7 @@ def _validate_holiday(session: Session, holiday: SeedHoliday, seen: set[tuple[dt
         raise HolidayRefused(f"Expected a name for the day off on {holiday.date}, but there is none.")
     if (holiday.kind is HolidayKind.AWAITED) != (holiday.until is not None and holiday.until >= holiday.date):
         raise HolidayRefused(
-            f"Expected first and last day of what is awaited, and of nothing else, but not so for {holiday.name!r}.",
+            f"Expected a first and last day for awaited holidays only, but {holiday.name!r} breaks this rule.",
             date=holiday.date.isoformat(),
             name=holiday.name,
         )

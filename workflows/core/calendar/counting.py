@@ -89,7 +89,7 @@ def count(start: dt.date, days: int, unit: Unit, days_off: DaysOff) -> Count:
             first_ordinal = end.toordinal()
     except (OverflowError, ValueError) as error:
         raise PeriodTooLong(
-            f"Expected a period within the calendar, but {days} {unit} from {start} leave it.",
+            f"Expected a period within the calendar, but {days} {unit} from {start} fall outside it.",
             days=days,
             unit=str(unit),
         ) from error

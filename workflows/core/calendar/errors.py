@@ -6,7 +6,7 @@ from workflows.core.errors import DomainError
 
 
 class PeriodTooLong(DomainError):
-    """Expected a period that a calendar reaches, but it is too long."""
+    """Expected a period within the calendar's range, but it is too long."""
 
     code = "period_too_long"
 
@@ -21,7 +21,7 @@ class HolidayNotFound(DomainError):
 
 
 class HolidayRefused(DomainError):
-    """Expected a holiday with a name that is not in the calendar yet, but it does not fit."""
+    """Expected a named holiday that is not in the calendar yet, but this one is invalid or a duplicate."""
 
     code = "holiday_refused"
 

@@ -83,7 +83,7 @@ class XmlScanner:
             raise broken_file_error("an XML part of it is not well-formed") from error
         # The parser buffers an unfinished token, so one huge token could fill the memory.
         if self._bytes_fed - self._parser.CurrentByteIndex > _MAX_XML_TOKEN_BYTES:
-            raise oversized_file_error("an XML part of it is one endless sign")
+            raise oversized_file_error("an XML part of it has a token that is too long")
 
     def close(self) -> None:
         """Parse to the end."""
@@ -184,7 +184,7 @@ def _check_relationship(name: str, attributes: Attributes) -> None:
     target = attributes.get("Target", "")
     if kind not in _FETCHED_ON_CLICK:
         raise FileRefused(
-            f"Expected a document that is whole in itself, but it fetches a {kind} from elsewhere.", reason="external"
+            f"Expected a self-contained document, but it fetches a {kind} from elsewhere.", reason="external"
         )
     if not _DRIVE.match(target) and _scheme(target) not in _ALLOWED_SCHEMES:
         raise FileRefused("Expected links to pages and files, but one starts a program.", reason="external")

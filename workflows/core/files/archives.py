@@ -93,7 +93,7 @@ class Archive:
                 yield chunk
                 chunk = b"" if pending else inflate.decompress(b"", CHUNK)
             if inflate.eof and (remaining or inflate.unused_data):
-                raise broken_file_error(f"its part {entry.filename!r} goes on after its end")
+                raise broken_file_error(f"its part {entry.filename!r} has data after its end")
 
     def _data_offset(self, entry: zipfile.ZipInfo) -> int:
         """Check an entry's local header, and return the offset at which its data begins."""
@@ -135,7 +135,7 @@ class Archive:
         for entry in sorted(self.entries, key=lambda entry: entry.header_offset):
             hidden += entry.header_offset - end
             if entry.header_offset < end:
-                raise oversized_file_error("several of its parts are the same bytes")
+                raise oversized_file_error("several of its parts overlap")
             if end == 0 and hidden:
                 raise mixed_file_error()
             end = self._data_offset(entry) + entry.compress_size
@@ -168,7 +168,7 @@ def _declared_entry_count(file: IO[bytes], size: int) -> int:
     tail = file.read(_END_RECORD_SIZE + _MAX_COMMENT_BYTES)
     end = tail.rfind(_END_RECORD_SIGNATURE)
     if end < 0 or len(tail) - end < _END_RECORD_SIZE:
-        raise broken_file_error("it has no end")
+        raise broken_file_error("its end record is missing")
     if len(tail) - end != _END_RECORD_SIZE:
         raise mixed_file_error()
     (count,) = struct.unpack_from("<H", tail, end + 10)

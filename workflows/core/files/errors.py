@@ -24,7 +24,7 @@ class ScannerUnavailable(DomainError):
 
 
 class StoreFull(DomainError):
-    """Expected room on the disk of the files, but there is none; nothing was accepted."""
+    """Expected free disk space, but there is none; nothing was accepted."""
 
     code = "store_full"
 

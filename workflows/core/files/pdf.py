@@ -74,7 +74,7 @@ def check_pdf(file: IO[bytes], size: int, limits: Limits, *, may_embed: bool = F
         for match in _OBJECT_STREAM.finditer(window, max(0, searched_until - window_start), max(0, search_end)):
             unpacked += _check_object_stream(file, window_start + _stream_data_offset(window, match.start()), limits)
             if unpacked > _MAX_OBJECT_BYTES:
-                raise oversized_file_error("its objects unpack to far too much")
+                raise oversized_file_error("its objects are too large when unpacked")
         searched_until = window_start + max(0, search_end)
 
 
@@ -115,7 +115,7 @@ def _check_object_stream(file: IO[bytes], start: int, limits: Limits) -> int:
         pending = inflate.unconsumed_tail
         size += len(chunk)
         if size > min(_MAX_OBJECT_BYTES, limits.unpacked_bytes):
-            raise oversized_file_error("its objects unpack to far too much")
+            raise oversized_file_error("its objects are too large when unpacked")
         _refuse_harmful(overlap + chunk)
         overlap = (overlap + chunk)[-128:]
     return size

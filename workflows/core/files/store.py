@@ -130,7 +130,7 @@ class DirectoryStore:
             except OSError as error:
                 path.unlink(missing_ok=True)
                 if error.errno in _DISK_FULL_ERRORS:
-                    raise StoreFull("Expected room on the disk of the files, but it is full.") from error
+                    raise StoreFull("Expected free disk space for files, but the disk is full.") from error
                 raise
             except BaseException:
                 path.unlink(missing_ok=True)

@@ -76,7 +76,9 @@ def _detect_kind(path: Path, size: int, limits: Limits, *, sealed: bool) -> File
             check_pixels(start, limits)
             return KIND_OF_TYPE[PNG if start.startswith(PNG_START) else JPEG]
     if start.startswith(_OLD_OFFICE):
-        raise FileRefused("Expected a document of today's form, but it is of an old one, or encrypted.", reason="old")
+        raise FileRefused(
+            "Expected a document in a current format, but it is in an old format or encrypted.", reason="old"
+        )
     raise _unaccepted_type_error()
 
 
@@ -104,7 +106,7 @@ def check_document(file: IO[bytes], size: int, limits: Limits) -> str:
 
 def _check_archive(file: IO[bytes], budget: UnpackBudget, depth: int) -> str:
     if depth > budget.limits.depth:
-        raise oversized_file_error(f"documents stand in it in more than {budget.limits.depth} layers")
+        raise oversized_file_error(f"it has more than {budget.limits.depth} levels of nested documents")
     archive = Archive(file, budget)
     names = [entry.filename for entry in archive.entries]
     _check_names(names)

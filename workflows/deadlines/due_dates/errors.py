@@ -12,12 +12,12 @@ class UnitRefused(DomainError):
 
 
 class LadderRefused(DomainError):
-    """Expected a ladder that can be climbed, but it cannot; the facts say why."""
+    """Expected a valid escalation policy, but it is invalid; the facts say why."""
 
     code = "ladder_refused"
 
 
 class OrderRefused(DomainError):
-    """Expected an order that a clock can follow, but it cannot; the facts say why."""
+    """Expected an order that can be applied to the due date, but it cannot; the facts say why."""
 
     code = "clock_order_refused"

@@ -113,7 +113,7 @@ class EscalationActionJob(TimedDuty):
                 groups = [group for group in deadline.groups.split(",") if group]
                 # The task of a deciding body, such as a committee, must never be offered to others.
                 if any(group.partition("@")[0] in DECIDING_ROLES for group in groups):
-                    raise StateConflict("Expected a task that others may do, but a body decides in it; tell them only.")
+                    raise StateConflict("Expected a task that others may do, but a body decides it; only notify them.")
                 ownership = Ownership(deadline.assignee, (), groups, deadline.unit)
                 extra_groups = positions_of_audience(
                     CachedPositions(self._positions, uow.session, uow.now), ownership, action.value

@@ -91,7 +91,7 @@ def save_escalation_policy(
         LadderRefused: The name, title or reason is missing or invalid, or a level is empty or invalid.
     """
     if not _NAME.fullmatch(name):
-        raise LadderRefused(f"Expected a name of small letters, digits and hyphens, but got {name!r}.", why="name")
+        raise LadderRefused(f"Expected a name of lowercase letters, digits and hyphens, but got {name!r}.", why="name")
     if not title.strip():
         raise LadderRefused("Expected a title, but there is none.", why="title")
     check_levels(levels)
@@ -125,7 +125,7 @@ def assign_escalation_policy(
         LadderRefused: The policy does not exist, the assignment has no valid target, or the reason is missing.
     """
     if policy_name and policy_name not in read_escalation_policies(session).policies_by_name:
-        raise LadderRefused(f"Expected a ladder that exists, but {policy_name!r} is none.", why="ladder")
+        raise LadderRefused(f"Expected an existing escalation policy, but {policy_name!r} was not found.", why="ladder")
     if target == PolicyTarget() or (target.element_id and not target.process_id):
         raise LadderRefused("Expected a process, a step of one or a role, but got none.", why="use")
     if target.role and target.role not in role_names(session).roles:
@@ -227,12 +227,12 @@ def _replan_affected_deadlines(session: Session, before: EscalationPolicies, now
 def check_levels(levels: Sequence[EscalationLevel]) -> None:
     """Raise `LadderRefused` unless all escalation levels are valid."""
     if len(levels) > MAX_LEVELS:
-        raise LadderRefused(f"Expected at most {MAX_LEVELS} rungs, but got {len(levels)}.", why="many")
+        raise LadderRefused(f"Expected at most {MAX_LEVELS} escalation levels, but got {len(levels)}.", why="many")
     for number, level in enumerate(levels, 1):
         problem = next(_level_problems(level), None)
         if problem is not None:
             raise LadderRefused(
-                f"Expected a rung that can be climbed, but the {number}. has {problem}.", why=problem, rung=number
+                f"Expected a valid escalation level, but level {number} has {problem}.", why=problem, rung=number
             )
 
 

@@ -105,7 +105,7 @@ def add_remark(
     note = "\n".join(note.strip().splitlines())
     if not note or len(note) > MAX_NOTE_LENGTH:
         raise CauseRefused(
-            f"Expected a remark of 1 to {MAX_NOTE_LENGTH} signs, but got {len(note)}.", clock_id=deadline_id
+            f"Expected a remark of 1 to {MAX_NOTE_LENGTH} characters, but got {len(note)}.", clock_id=deadline_id
         )
     _check_late(work_item)
     _record_event(uow, work_item, DeadlineEventKind.REMARKED, note)

@@ -6,7 +6,7 @@ from workflows.core.errors import DomainError
 
 
 class DeadlineNotFound(DomainError):
-    """Expected a due date that runs and that one may see, but there is none.
+    """Expected an active due date that the user may see, but there is none.
 
     The deadline is not running, or the user may not see it.
     """
@@ -27,6 +27,6 @@ class NobodyToRemind(DomainError):
 
 
 class CauseRefused(DomainError):
-    """Expected a late step and one of the known causes, with a note where it is another one."""
+    """Expected a late step and one of the known causes, with a note if the cause is "other"."""
 
     code = "cause_refused"

@@ -48,13 +48,13 @@ class DeliveryNotFound(DomainError):
 
 
 class StillOnItsWay(DomainError):
-    """Expected a delivery that has ended, but this one still waits for its moment or its next attempt."""
+    """Expected a delivery that has ended, but this one still waits for its scheduled time or its next attempt."""
 
     code = "still_on_its_way"
 
 
 class NothingEnclosed(DomainError):
-    """Expected a letter that says the same once more, but what it enclosed is not kept: a new link is sent instead."""
+    """Expected a message that can be resent, but its link was not stored: a new link is sent instead."""
 
     code = "nothing_enclosed"
 
@@ -146,11 +146,11 @@ def send_again(session: Session, delivery_id: int, *, actor: Actor, now: dt.date
     """
     delivery = session.get(Delivery, delivery_id)
     if delivery is None:
-        raise DeliveryNotFound(f"Expected a delivery, but {delivery_id} is none.", delivery=delivery_id)
+        raise DeliveryNotFound(f"Expected a delivery, but {delivery_id} was not found.", delivery=delivery_id)
     if delivery.state == DeliveryState.WAITING:
         raise StillOnItsWay(f"Expected a delivery that has ended, but {delivery_id} is on its way.")
     if delivery.kind in ACCOUNT_MESSAGE_KINDS:
-        raise NothingEnclosed(f"Expected a letter that can be sent once more, but {delivery_id} enclosed a link.")
+        raise NothingEnclosed(f"Expected a message that can be resent, but {delivery_id} contained a link.")
     parcel = delivery.parcel or delivery.id
     originals = session.scalars(
         select(Delivery).where(_DELIVERY.parcel == parcel).order_by(_DELIVERY.id).with_for_update()

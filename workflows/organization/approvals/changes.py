@@ -50,7 +50,7 @@ class RequesterNotAuthorized(DomainError):
 
 
 class DifferencesNotSeen(DomainError):
-    """Expected the fingerprint of the present before and after. Review the request, then approve it again."""
+    """Expected the fingerprint of the current differences. Review the request, then approve it again."""
 
     code = "differences_not_seen"
 
@@ -93,7 +93,7 @@ def submit(
     `summarize` writes the text for notifications and search. By default that text is the kind of the command.
     """
     if COMMANDS_BY_KIND.get(command.kind) is not type(command):
-        raise InvalidArgument(f"Expected a registered command, but {command.kind!r} is none.")
+        raise InvalidArgument(f"Expected a registered command, but {command.kind!r} is not one.")
     lock_administration(uow.session)
     with as_requester(uow):
         action, mode = _strictest_action(uow, command)

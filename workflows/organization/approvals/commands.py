@@ -106,7 +106,7 @@ class ChangeCommand(ABC, Generic[Result]):
     def check(self, uow: UnitOfWork, /) -> None:
         """Check the requester's permission and the data. This runs on request, and again on approval."""
         if uow.actor.id != SYSTEM.id and not administers(uow.actor.groups):
-            raise NotAuthorized(f"Expected an administrator, but {uow.actor.id!r} is none.", act=self.kind)
+            raise NotAuthorized(f"Expected an administrator, but {uow.actor.id!r} is not one.", act=self.kind)
 
     def validate(self, _uow: UnitOfWork, /) -> None:
         """Check what cannot become invalid while a request waits. This runs only on request, after `check`."""

@@ -165,7 +165,7 @@ def end_absence(
     """
     absence = session.get(Absence, absence_id)
     if absence is None:
-        raise UnknownRecord(f"Expected an absence, but {absence_id} is none.", absence=absence_id)
+        raise UnknownRecord(f"Expected an absence, but {absence_id} was not found.", absence=absence_id)
     moment = max(at, absence.valid_from)
     if absence.valid_to is not None and find_term_cut(session, absence) is not None:
         moment = min(moment, absence.valid_to)

@@ -134,7 +134,7 @@ def withdraw_order(
     enforce_two_person_rule(session, actor, "dismiss")
     order = session.get(ActingOrder, order_id)
     if order is None:
-        raise UnknownRecord(f"Expected an acting order, but {order_id} is none.", order=order_id)
+        raise UnknownRecord(f"Expected an acting order, but {order_id} was not found.", order=order_id)
     end_term(order, end, reason, actor, now=now)
     session.flush()
     return order
@@ -152,8 +152,8 @@ def require_eligible(
     since = eligible_from(session, person_id, position, start)
     if since is None:
         raise OrderRefused(
-            f"Expected somebody of the office of {position} or, where it has nobody else, of the one above it, "
-            f"but {person_id} is none.",
+            f"Expected somebody of the office of {position} or, where it has nobody else, of the one above it, but "
+            f"{person_id} is neither.",
             position=position,
             person=person_id,
             why="office",
@@ -169,7 +169,7 @@ def require_eligible(
     until = eligible_until(session, person_id, position, start, unavailable_people=holders_at(session, position, start))
     if until is not None and (end is None or end > until):
         raise OrderRefused(
-            f"Expected an order that ends with the position of {person_id}, at {until.isoformat()}, but it goes on.",
+            f"Expected an order that ends with the position of {person_id}, at {until.isoformat()}, but it ends later.",
             position=position,
             person=person_id,
             why="beyond",

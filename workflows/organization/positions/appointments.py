@@ -111,7 +111,7 @@ def get_person(session: Session, person_id: str) -> Person:
     """
     person = session.get(Person, person_id)
     if person is None:
-        raise UnknownPerson(f"Expected a person of the register, but {person_id!r} is none.", person=person_id)
+        raise UnknownPerson(f"Expected a person of the register, but {person_id!r} was not found.", person=person_id)
     return person
 
 
@@ -348,7 +348,7 @@ def get_appointment(session: Session, appointment_id: int) -> PositionAppointmen
     """
     appointment = session.get(PositionAppointment, appointment_id)
     if appointment is None:
-        raise UnknownRecord(f"Expected a holding, but {appointment_id} is none.", holding=appointment_id)
+        raise UnknownRecord(f"Expected an appointment, but {appointment_id} was not found.", holding=appointment_id)
     return appointment
 
 
@@ -365,7 +365,7 @@ def check_period(start: dt.datetime, end: dt.datetime | None) -> None:
 def _check_people(session: Session, people: Collection[str]) -> None:
     registered = set(session.scalars(select(Person.id).where(Person.id.in_(people))))
     if missing := sorted(set(people) - registered):
-        raise UnknownPerson(f"Expected a person of the register, but {missing[0]!r} is none.", person=missing[0])
+        raise UnknownPerson(f"Expected a person of the register, but {missing[0]!r} was not found.", person=missing[0])
 
 
 def _reactivate_returning_people(

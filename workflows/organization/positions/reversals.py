@@ -90,7 +90,7 @@ def undo_appointment_end(
     enforce_two_person_rule(session, actor, "appoint")
     appointment = get_appointment(session, appointment_id)
     if appointment.ended_by is None or appointment.valid_to is None:
-        raise PeriodRefused(f"Expected a holding that somebody has ended, but {appointment_id} is none.")
+        raise PeriodRefused(f"Expected an appointment that somebody has ended, but {appointment_id} is not one.")
     for new_appointment in transfer_destinations(session, appointment):
         end_term(new_appointment, new_appointment.valid_from, appointment.end_reason or "–", actor, now=now)
     session.flush()

@@ -26,7 +26,7 @@ UNIT_PLACEHOLDER: Final = "{unit}"
 
 
 class RoleRenamed(DomainError):
-    """Expected the name that was looked at, but somebody has renamed the role meanwhile.
+    """Expected the name that the page showed, but somebody has renamed the role meanwhile.
 
     Someone else renamed the role after the page was opened.
     """
@@ -133,7 +133,7 @@ def require_unused_role_name(session: Session, names: Mapping[str, str], role: s
     for key in ("name_th", "name_en"):
         for other in role_names(session).roles.values():
             if other.code != role and fold(getattr(other, key)) == fold(names[key]):
-                raise RoleNameTaken(f"Expected a name of its own, but {other.code} has it.", field=key)
+                raise RoleNameTaken(f"Expected a unique name, but {other.code} already has it.", field=key)
 
 
 def _renamed(shipped: Role, row: RoleName) -> Role:

@@ -65,7 +65,7 @@ _SUBSTITUTE_LEVELS: Final[Mapping[UnitKind, frozenset[UnitKind]]] = {
 
 
 class SubstitutesChanged(DomainError):
-    """Expected the rule that was looked at, but somebody has changed it meanwhile.
+    """Expected the rule that the page showed, but somebody has changed it meanwhile.
 
     Someone else changed the rule on substitutes after the page was opened.
     """

@@ -81,7 +81,7 @@ def appoint_successor(
     )
     if predecessor is not None:
         if predecessor.position != position:
-            raise UnknownRecord(f"Expected a holding of {position}, but {after} is another.", holding=after)
+            raise UnknownRecord(f"Expected an appointment of {position}, but {after} is not one.", holding=after)
         if predecessor.valid_to is None or predecessor.valid_to > start:
             end_term(predecessor, start, reason, actor, now=now)
             session.flush()

@@ -90,7 +90,7 @@ def calculate_totals(
 
 
 class ListChanged(DomainError):
-    """Expected the register as it was when the list was looked at, but it has changed; nothing was taken.
+    """Expected the register as it was when the list was previewed, but it has changed; nothing was imported.
 
     The staff register changed after the preview, so nothing was imported.
     """

@@ -39,7 +39,7 @@ def add_role(session: Session, name_th: str, name_en: str = "", *, level: str, a
         RoleNameTaken: Another role has this name.
     """
     if not administers(actor.groups):
-        raise NotAuthorized(f"Expected an administrator to add a role, but {actor.id!r} is none.")
+        raise NotAuthorized(f"Expected an administrator to add a role, but {actor.id!r} is not one.")
     thai, english = (" ".join(name.replace("\u200b", "").split()) for name in (name_th, name_en))
     names = {"name_th": thai, "name_en": english or thai}
     for field, name in names.items():

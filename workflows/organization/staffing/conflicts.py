@@ -12,7 +12,7 @@ ChangedBy: TypeAlias = Callable[[str], str | None]
 
 
 class ChangedMeanwhile(DomainError):
-    """Expected what the form has shown, but somebody else has changed the same since.
+    """Expected the values that the form showed, but somebody else has changed them.
 
     Someone else changed the same record after the form was opened.
     """

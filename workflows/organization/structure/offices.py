@@ -81,7 +81,8 @@ def add_office(
         select(Unit.code).where(Unit.code == existing.code, is_undone_office())
     ):
         raise OfficeExists(
-            f"Expected an office that {province} has not, but {existing.code} is {name_th}.", unit=existing.code
+            f"Expected an office that {province} does not have yet, but {existing.code} is {name_th}.",
+            unit=existing.code,
         )
     sector = SECTORS[kind] if sector is None else sector
     owes_data = kind in KINDS_OWING_DATA if owes_data is None else owes_data
@@ -161,7 +162,7 @@ def correct_office(
         existing = offices_by_name(session, office.parent).get(unique_office_key(name_th, province=province_name))
         if existing is not None and existing.code != code:
             raise OfficeExists(
-                f"Expected a name of its own for {code}, but {existing.code} has it.", unit=existing.code
+                f"Expected a unique name for {code}, but {existing.code} already has it.", unit=existing.code
             )
     names = {"name_th": tidy(name_th), "name_en": tidy(name_en or name_th)}
     values = {**names, "sector": sector, "owes_data": owes_data}

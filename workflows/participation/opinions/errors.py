@@ -6,7 +6,7 @@ from workflows.core.errors import DomainError
 
 
 class OpinionRefused(DomainError):
-    """Expected what an opinion can hold, but got something else; the fact `field` says where."""
+    """Expected valid values for an opinion, but one is invalid; the fact `field` names it."""
 
     code = "opinion_refused"
 
@@ -18,7 +18,7 @@ class RoundNotOpen(DomainError):
 
 
 class WindowOpen(DomainError):
-    """Expected the public's time to be over, but it was promised more; wait until the day `until` has passed."""
+    """Expected the comment period to be over, but it is still open; wait until the day `until` has passed."""
 
     code = "window_open"
 
@@ -42,7 +42,7 @@ class ClosingOrderIncomplete(DomainError):
 
 
 class AnswersFinal(DomainError):
-    """Expected a round at work, but it has ended; its answers stay as they are."""
+    """Expected an active round, but it has ended; its answers stay as they are."""
 
     code = "answers_final"
 
@@ -54,7 +54,7 @@ class GroupRefused(DomainError):
 
 
 class AnswerRefused(DomainError):
-    """Expected a whole answer, but something lacks or is too long; the fact `field` says where."""
+    """Expected a complete answer, but a value is missing or too long; the fact `field` names it."""
 
     code = "answer_refused"
 
@@ -72,13 +72,13 @@ class OpinionsUnanswered(DomainError):
 
 
 class RoundAtWork(DomainError):
-    """Expected a round that has ended, but it is at work; publish it by its task."""
+    """Expected a round that has ended, but it is still active; publish it by its task."""
 
     code = "round_at_work"
 
 
 class EffectsMissing(DomainError):
-    """Expected an effect for all that is accepted, but some has none; name it, or change the answer."""
+    """Expected an effect for every accepted opinion, but some have none; name one, or change the answer."""
 
     code = "effects_missing"
 
@@ -108,7 +108,7 @@ class NothingChosen(DomainError):
 
 
 class KeyingRefused(DomainError):
-    """Expected a way, a sector and a day of the last two years, but the fact `field` is none; correct it."""
+    """Expected a channel, a sector and a date in the last two years, but the fact `field` is invalid; correct it."""
 
     code = "keying_refused"
 
@@ -120,6 +120,6 @@ class OpinionChanged(DomainError):
 
 
 class WithholdingRefused(DomainError):
-    """Expected a ground and a reason for withholding, but the fact `field` lacks or is too long; give both."""
+    """Expected a ground and a reason for withholding, but the fact `field` is empty or is too long; give both."""
 
     code = "withholding_refused"

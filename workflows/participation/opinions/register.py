@@ -63,7 +63,7 @@ def add_opinions(session: Session, round_: Round, new_opinions: Sequence[NewOpin
     for opinion in new_opinions:
         if not opinion.text.strip() or len(opinion.text) > MAX_OPINION_LENGTH:
             raise OpinionRefused(
-                f"Expected a text of 1 to {MAX_OPINION_LENGTH} signs, but got {len(opinion.text)}.", field="text"
+                f"Expected a text of 1 to {MAX_OPINION_LENGTH} characters, but got {len(opinion.text)}.", field="text"
             )
     round_columns = {"consultation_id": round_.id, "edition": round_.consultation.edition_number, "reason": ""}
     names = [field.name for field in fields(NewOpinion)]

@@ -31,7 +31,9 @@ def get_withholdable_file(session: Session, document: Document, file_id: int) ->
     """
     file = get_file(session, file_id)
     if file.document_id != document.id or file.role not in WITHHOLDABLE:
-        raise PlanNotFound(f"Expected an attachment, survey or book of this plan, but {file_id} is none.", file=file_id)
+        raise PlanNotFound(
+            f"Expected an attachment, survey or book of this plan, but {file_id} is not one.", file=file_id
+        )
     return file
 
 
@@ -43,7 +45,7 @@ def set_withheld(uow: UnitOfWork, document: Document, file_id: int, *, withholds
         ReasonRequired: There is no reason.
     """
     if not reason.strip():
-        raise ReasonRequired("Expected a reason why partners read a file or not, but there is none.")
+        raise ReasonRequired("Expected a reason for sharing a file with partners or withholding it, but there is none.")
     session = uow.session
     actor_columns = {"actor": uow.actor.id, "capacity": uow.actor.capacity, "at": uow.now}
     session.refresh(document, with_for_update=True)

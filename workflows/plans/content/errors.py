@@ -7,13 +7,13 @@ from workflows.core.errors import DomainError
 
 
 class PartHandedIn(NotAuthorized):
-    """Expected a part that the office has still to write, but it has handed it in; the writers can give it again."""
+    """Expected a part that the office is still writing, but it was submitted; the writers can assign it again."""
 
     code = "part_handed_in"
 
 
 class ContentRefused(DomainError):
-    """Expected what a plan can hold, but got something else; the fact `field` says where."""
+    """Expected valid plan content, but a value is invalid; the fact `field` names it."""
 
     code = "content_refused"
 
@@ -25,7 +25,7 @@ class ChapterTooLarge(ContentRefused):
 
 
 class ContentMisplaced(DomainError):
-    """Expected a place in the plan where such an object can stand, but got another."""
+    """Expected a place in the plan where such an object is allowed, but got another."""
 
     code = "content_misplaced"
 
@@ -49,7 +49,7 @@ class ContentTooLarge(DomainError):
 
 
 class ContentBegun(DomainError):
-    """Expected a plan without content, but somebody has begun it; go on with that."""
+    """Expected a plan without content, but somebody has begun it; continue with that content."""
 
     code = "content_begun"
 
@@ -61,6 +61,6 @@ class ImageUnavailable(DomainError):
 
 
 class SealBroken(DomainError):
-    """Expected the content that was sealed, but it is gone or another; restore the database from a backup."""
+    """Expected the content that was sealed, but it is missing or altered; restore the database from a backup."""
 
     code = "seal_broken"

@@ -155,7 +155,7 @@ def readable_file(session: Session, document: Document, file_id: int, actor: Act
         file.unit == _actor_unit(actor) or any(file in sent.files for sent in list_sent_files(session, document, actor))
     ):
         raise PlanNotFound(
-            f"Expected a file that was sent to {document.plan_key}, but {file_id} is none.", file=file_id
+            f"Expected a file that was sent to {document.plan_key}, but {file_id} is not one.", file=file_id
         )
     return file
 

@@ -69,13 +69,13 @@ class NotPrinted(DomainError):
 
 
 class PapersNotReady(DomainError):
-    """Expected the papers of the edition before a decision on it, but they are not ready; wait, or return it."""
+    """Expected the edition's documents before a decision on it, but they are not ready; wait, or return it."""
 
     code = "papers_not_ready"
 
 
 class PapersSettled(DomainError):
-    """Expected papers that could not be made, but they are ready or being made; look at how they stand now."""
+    """Expected documents that failed to generate, but they are ready or in progress; check their status."""
 
     code = "papers_settled"
 

@@ -142,7 +142,7 @@ def waive(uow: UnitOfWork, file: PlanFile, reason: str) -> None:
         raise PapersSettled
     if not reason.strip():
         raise ReasonRequired(
-            "Expected a reason why an edition goes on without its forms, but got none.", field="reason"
+            "Expected a reason why an edition proceeds without its forms, but got none.", field="reason"
         )
     printing.state = PrintState.WAIVED
     printing.reason = reason.strip()

@@ -106,7 +106,7 @@ class FileRequirement:
 
 
 class RuleChanged(DomainError):
-    """Expected the rule that was looked at, but somebody has changed it meanwhile.
+    """Expected the rule that the page showed, but somebody has changed it meanwhile.
 
     Someone else changed the rule on required files after the page was opened.
     """

@@ -69,7 +69,7 @@ class EditionDifference:
 
 
 class ShownChanged(DomainError):
-    """Expected the files that the page showed, but others stand there now; look at them and send again.
+    """Expected the files that the page showed, but they have changed; review them and send again.
 
     The files or drafts changed after the page was opened. Review them and submit again.
     """

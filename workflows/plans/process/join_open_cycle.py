@@ -128,7 +128,7 @@ def _set_unit_dates(
     invalid_steps = ", ".join(step.name for step in _unit_steps(cycle) if dates.get(step.code, dt.date.min) < today)
     if invalid_steps:
         raise CalendarRefused(
-            f"Expected a date to come for every step, but not so for: {invalid_steps}.", steps=invalid_steps
+            f"Expected a future date for every step, but these have none: {invalid_steps}.", steps=invalid_steps
         )
     days_off = cycles.cycle_non_working_days(session, cycle)
     # A due date with an empty unit applies to all units.

@@ -46,7 +46,7 @@ class ReschedulingConsequence:
 
 
 class DateFollowed(DomainError):
-    """Expected a date of which nothing has come yet, but something has; re-issue it instead."""
+    """Expected a date change that has had no effect yet, but it has had one; re-issue the date instead."""
 
     code = "date_followed"
 

@@ -81,14 +81,14 @@ def read_nodes(file: bytes) -> list[ImportedReferenceNode]:
     try:
         parsed = orjson.loads(file.removeprefix(b"\xef\xbb\xbf"))
     except orjson.JSONDecodeError as error:
-        raise TreeRefused(f"Expected JSON in UTF-8, but line {error.lineno} is none: {error.msg}.") from error
+        raise TreeRefused(f"Expected JSON in UTF-8, but line {error.lineno} is invalid: {error.msg}.") from error
     nodes: dict[str, ImportedReferenceNode] = {}
     roots = parsed if isinstance(parsed, list) else [parsed]
     stack: list[tuple[object, str | None]] = [(root, None) for root in reversed(roots)]
     while stack:
         node, children = _parse_node(*stack.pop())
         if node.code in nodes:
-            raise TreeRefused(f"Expected each id once, but {node.code!r} stands twice.")
+            raise TreeRefused(f"Expected each id once, but {node.code!r} appears twice.")
         nodes[node.code] = node
         stack += [(child, node.code) for child in reversed(children)]
     _ensure_size(len(nodes))
@@ -168,11 +168,11 @@ def _ensure_size(count: int) -> None:
 def check_heading(session: Session, heading: TreeHeading) -> None:
     """Raise `TreeRefused` or `UnknownUnit` if a tree cannot have this heading."""
     if not TREE_CODE.fullmatch(heading.code):
-        raise TreeRefused(f"Expected a code of small letters, digits, - and _, but got {heading.code!a}.")
+        raise TreeRefused(f"Expected a code of lowercase letters, digits, - and _, but got {heading.code!a}.")
     if not all(text.strip() and text.isprintable() for text in (heading.title, heading.source, heading.area)):
-        raise TreeRefused("Expected a title, a source and an area of one line each, but one of them is none.")
+        raise TreeRefused("Expected a title, a source and an area of one line each, but one of them is invalid.")
     if heading.area != NATION and get_unit(session, heading.area).kind != UnitKind.REGION:
-        raise TreeRefused(f"Expected a region, but {heading.area} is none.")
+        raise TreeRefused(f"Expected a region, but {heading.area} is not one.")
 
 
 def _parse_node(raw_node: object, parent: str | None) -> tuple[ImportedReferenceNode, list[object]]:
@@ -184,12 +184,15 @@ def _parse_node(raw_node: object, parent: str | None) -> tuple[ImportedReference
     name = _clean_text(raw_node.get("name"))
     if not code or not name or len(code) > _MAX_ID_LENGTH:
         raise TreeRefused(
-            f"Expected an id of at most {_MAX_ID_LENGTH} signs and a name in each node {where}, but not so."
+            f"Expected an id of at most {_MAX_ID_LENGTH} characters and a name in each node {where}, but one is "
+            "missing or invalid."
         )
     children = raw_node.get("children") or []
     selectable = raw_node.get("selectable", True)
     if not isinstance(children, list) or not isinstance(selectable, bool):
-        raise TreeRefused(f"Expected a list of children, and true or false as selectable, but not so in {code!r}.")
+        raise TreeRefused(
+            f"Expected a list of children, and true or false as selectable, but got something else in {code!r}."
+        )
     return ImportedReferenceNode(code, parent, name, _clean_text(raw_node.get("kpi")), selectable), children
 
 

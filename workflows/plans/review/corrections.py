@@ -76,7 +76,7 @@ def correct(uow: UnitOfWork, task: Task, decision_id: int, answers: Mapping[str,
     outcome = code(DecisionOutcome, answers.get("outcome"))
     if not follows_same_path(recorded.current_version.outcome, outcome):
         raise ValueRefused(
-            f"Expected an outcome that goes the way of {recorded.current_version.outcome}, but got {outcome}."
+            f"Expected an outcome that takes the same path as {recorded.current_version.outcome}, but got {outcome}."
         )
     ensure_complete(outcome, answers)
     meeting = {"meeting_no": meeting_number(text(answers, "meeting_no")), "meeting_date": day(answers, "meeting_date")}
@@ -107,7 +107,7 @@ def lock_correctable(
     """
     uow.tasks.check(CORRECT_ACTION, task)
     if not why.strip():
-        raise ReasonRequired("Expected to be told why a decision is corrected, but nothing is said.")
+        raise ReasonRequired("Expected a reason for correcting the decision, but there is none.")
     decision = uow.session.get(Decision, decision_id)
     if decision is not None and decision.task_id == task.id:
         open_task_ids = [open_task.id for open_task in uow.tasks.open_in(task.instance_id, limit=1)]

@@ -185,7 +185,7 @@ def set_calendar(session: Session, cycle: Cycle, calendar: object) -> None:
     ]
     if unknown or missing:
         wrong = ", ".join([*sorted(unknown), *missing])
-        raise CalendarRefused(f"Expected a date for every step, but not so for: {wrong}.", steps=wrong)
+        raise CalendarRefused(f"Expected a date for every step, but these have none: {wrong}.", steps=wrong)
     days_off = cycle_non_working_days(session, cycle)
     stored_dues = {due.step: due for due in session.scalars(select(CycleDue).where(CycleDue.cycle_id == cycle.id))}
     for step in (
@@ -279,7 +279,7 @@ def reschedule_step(
         raise ReasonRequired("Expected a reason and the order behind it, but one is missing.")
     row = find_cycle_due(session, cycle, step, unit)
     if row is None:
-        raise CalendarRefused(f"Expected a step of the calendar, but {step!r} is none.", steps=step)
+        raise CalendarRefused(f"Expected a step of the calendar, but {step!r} is not one.", steps=step)
     session.refresh(row, with_for_update=True)  # The lock serialises concurrent reschedulings.
     if row.unit != unit:
         row = CycleDue(cycle_id=cycle.id, step=step, unit=unit, original_due=row.original_due, due=row.due)

@@ -165,7 +165,7 @@ def preview(
     """
     row = find_cycle_due(session, cycle, step, unit)
     if row is None:
-        raise CalendarRefused(f"Expected a step of the calendar, but {step!r} is none.", steps=step)
+        raise CalendarRefused(f"Expected a step of the calendar, but {step!r} is not one.", steps=step)
     new_due = end_of(due)
     moved = find_moved_tasks(session, cycle, step, due, unit)
     earlier, later = _other_dates(session, cycle, step, unit)

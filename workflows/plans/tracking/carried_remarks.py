@@ -45,7 +45,7 @@ def carry_remark_over(
     if document.state in FINAL_STATES or remark.due_fiscal_year > _year_of(session, document):
         raise ObservationNotDue(f"Expected a remark that is due in {document.plan_key}, but {remark.id} is not.")
     if not reason.strip():
-        raise ReasonRequired("Expected a reason why a remark is carried on, but there is none.")
+        raise ReasonRequired("Expected a reason why a remark is carried forward, but there is none.")
     _carry(session, remark, document, CarriedBy.DRAFTERS, reason=reason.strip(), actor=actor, now=now)
 
 

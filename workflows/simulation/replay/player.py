@@ -205,7 +205,8 @@ class Player:
             return self._engine.task(task.id)
         open_ids = sorted({task.element_id for task in self._engine.tasks(business_key=scene.key, limit=1_000)})
         raise SceneImpossible(
-            f"Expected an open task {scene.element} of {scene.key} at {scene.at.isoformat()}, but open are {open_ids}."
+            f"Expected an open task {scene.element} of {scene.key} at {scene.at.isoformat()}, but the open tasks are "
+            f"{open_ids}."
         )
 
     def _fill_rows(self, task: Task, variables: dict[str, object]) -> None:

@@ -101,12 +101,12 @@ class RefusalReason(StrEnum):
 
 
 class MoveRefused(Exception):
-    """Expected a move that can be done as the run stands, but this one cannot."""
+    """Expected a move that is possible in the instance's current state, but this one is not."""
 
     def __init__(self, why: RefusalReason, code: str = "") -> None:
         self.why = why
         self.code = code  # the engine's error code, if the engine rejected the move
-        super().__init__(f"Expected a move that can be done as the run stands, but: {why}.")
+        super().__init__(f"Expected a move that is possible in the current state, but: {why}.")
 
 
 @dataclass(frozen=True, slots=True)

@@ -136,7 +136,7 @@ def test_administrators_who_deploy_at_once_all_succeed_with_versions_of_their_ow
 def test_text_in_place_of_bytes_is_refused_in_words(memory_driver: Driver) -> None:
     given = {name: content.decode() for name, content in process("p").start().end().file().items()}
 
-    with pytest.raises(InvalidArgument, match=r"Expected the bytes of each file, but 'p\.bpmn' is none"):
+    with pytest.raises(InvalidArgument, match=r"Expected the bytes of each file, but 'p\.bpmn' is not bytes"):
         memory_driver.engine.deploy(given)
 
 

@@ -105,7 +105,7 @@ def test_changes_are_told_by_project_and_an_answer_is_none() -> None:
     [
         (b"\xff", "UTF-8"), (b"[]", "from 1 to"), (b"[1]", "objects at the top"), (b"[" * 5000, "Expected JSON"),
         (b'{"id": 1, "name": "a", "children": [{"id": 2}]}', "below '1'"),
-        (b'{"id": 1, "name": "a", "children": [{"id": "1", "name": "b"}]}', "'1' stands twice"),
+        (b'{"id": 1, "name": "a", "children": [{"id": "1", "name": "b"}]}', "'1' appears twice"),
         (b'{"id": 1, "name": "a", "children": "b"}', "list of children"),
     ],
     ids=range(7),

@@ -90,7 +90,7 @@ def test_links_are_written_for_handing_over(staffed: Command) -> None:
 @pytest.mark.parametrize(
     ("arguments", "told"),
     [
-        (("invite",), "Expected people or --area, one of them."),
+        (("invite",), "Expected either people or --area."),
         (("invite", "--area", "TH-99", "--links", "csv"), "Expected the code of a unit, but got 'TH-99'."),
         (("invite", "nobody", "--links", "csv"), "none is 'nobody'"),
         (("invite", "saraban@lampang.go.th", "--links", "csv"), "several are"),

@@ -87,7 +87,7 @@ def test_who_has_left_is_listed_so_and_is_given_no_account(staffed: Command) -> 
 @pytest.mark.parametrize(
     ("arguments", "told"),
     [
-        (("users", "add", "x", "--person", "nobody", "--password-stdin"), "'nobody' is none"),
+        (("users", "add", "x", "--person", "nobody", "--password-stdin"), "'nobody' was not found"),
         (("users", "set-password", "nobody", "--password-stdin"), "there is none with the name 'nobody'"),
         (("users", "disable", "nobody"), "there is none with the name 'nobody'"),
         (("users", "enable", "nobody"), "there is none with the name 'nobody'"),
@@ -107,8 +107,8 @@ def test_a_short_password_and_a_second_account_are_refused(staffed: Command) -> 
     short = staffed(*add, "one", "--person", first, input="short\n")
     assert (short.exit_code, "at least 12" in short.stderr) == (1, True)
     assert staffed(*add, "one", "--person", first, input=f"{PASSWORD}\n").exit_code == 0
-    assert "is there already" in staffed(*add, "one", "--person", second, input=f"{PASSWORD}\n").stderr
-    assert "is there already" in staffed(*add, "two", "--person", first, input=f"{PASSWORD}\n").stderr
+    assert "already exists" in staffed(*add, "one", "--person", second, input=f"{PASSWORD}\n").stderr
+    assert "already exists" in staffed(*add, "two", "--person", first, input=f"{PASSWORD}\n").stderr
 
 
 def test_an_installation_without_an_administrator_gets_one_back(staffed: Command) -> None:

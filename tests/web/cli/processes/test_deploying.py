@@ -79,5 +79,5 @@ def test_a_unit_that_a_process_cannot_have_is_refused_with_the_reason(prepared: 
     of_none = prepared("start", "ask", "--subject", "x", "--unit", "TH-52")
     of_provinces = prepared("start", "local", "--subject", "x")
 
-    assert "no role of ask is at the unit of its run. Leave --unit out." in of_none.stderr
+    assert "no role of ask is at the unit of its instance. Leave --unit out." in of_none.stderr
     assert "but got 'TH': the roles of local are at a province." in of_provinces.stderr

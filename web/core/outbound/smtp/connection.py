@@ -147,7 +147,7 @@ def send(
             return connection.submit_email(message)
     except MailRefused as error:
         raise MailUnavailable(
-            f"Expected {server.host} to take a message, but it says {error.answer or 'no'} ({error.code}).",
+            f"Expected {server.host} to accept a message, but it says {error.answer or 'no'} ({error.code}).",
             reason=error.code,
             over_letter=True,
             answer=error.answer,

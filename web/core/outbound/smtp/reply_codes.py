@@ -19,7 +19,7 @@ _TOO_LARGE_REPLY_CODE: Final = 552  # used if there is no enhanced status code (
 
 
 class MailUnavailable(Exception):
-    """Expected the mail server to take mail, but it takes none at present; try again later.
+    """Expected the mail server to accept email, but it is unavailable; try again later.
 
     `reason` is a code of the delivery log, such as `no_server` or `no_access`. `over_letter` means that the failure
     occurred while an email was being sent, so that email may have arrived or may be the cause. `answer` holds the
@@ -34,7 +34,7 @@ class MailUnavailable(Exception):
 
 
 class MailRefused(Exception):
-    """Expected the mail server to take a message, but it does not take this one; `final` says whether it ever will.
+    """Expected the mail server to accept a message, but it refused; `final` says whether that is permanent.
 
     `answer` holds the server's status codes, such as `554 5.7.1`. It omits the reply's text, which may name people.
     """

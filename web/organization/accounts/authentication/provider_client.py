@@ -28,11 +28,11 @@ _FORCE_LOGIN: Final = {"prompt": "login", "max_age": 0}
 
 
 class ProviderSilent(Exception):
-    """Expected an answer of the provider, but there was none that could be used."""
+    """Expected a usable response from the provider, but there was none."""
 
 
 class VisitRefused(Exception):
-    """Expected somebody whom the provider has proven, but it has not; the message is a code for the log."""
+    """Expected the provider to authenticate the user, but it did not; the message is a code for the log."""
 
 
 @cache

@@ -211,7 +211,7 @@ def _sign_in_visitor(provider: Provider, intent: Mapping[str, Any], visitor: Vis
 
 
 class _OpensAnother(Exception):
-    """Expected an account of the provider that opens none here yet; the link that was used stays open."""
+    """Expected a provider account that is not linked to an account here yet; the link that was used stays valid."""
 
 
 def _find_or_link_account(

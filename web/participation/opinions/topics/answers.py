@@ -267,7 +267,7 @@ def _save(
 def _readable_group(read: Reading, round_page: RoundPage, group_id: int) -> OpinionGroup:
     opinion_group = groups.get_group(read.session, round_page.round, group_id)
     if round_page.owner and opinion_group.owner != round_page.owner:
-        raise PlanNotFound(f"Expected a group {group_id} of this office, but it has none such.")
+        raise PlanNotFound(f"Expected a group {group_id} of this office, but it has no such group.")
     return opinion_group
 
 

@@ -71,7 +71,7 @@ class NewerDraft:
 
 
 class NewerDraftUntold(DomainError):
-    """Expected a page that has told of the newest draft, but that was begun since; read of it and decide again.
+    """Expected the page to have shown the newest draft, but one was started since; review it and decide again.
 
     The files or drafts changed after the page was opened. Review them and submit again.
     """

@@ -130,7 +130,7 @@ def propose_from_plan(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> 
     plan = get_working_content(uow.session, document)
     chosen = [candidate for candidate in list_candidate_projects(source, plan) if candidate.item.uid in selected_uids]
     if not all(candidate.is_open_to(batch.share) for candidate in chosen):
-        raise NotAuthorized("Expected this office's projects, but got another's.", act="write_content")
+        raise NotAuthorized("Expected this office's projects, but got another office's.", act="write_content")
     batch.write(
         item for candidate in chosen for item in _build_proposal(source, candidate, plan.frame.fiscal_year, batch.share)
     )

@@ -158,7 +158,7 @@ def decode(content: bytes) -> str:
         if removed <= allowed:
             return _fix_garbled_thai(text)
     raise FileUnreadable(
-        "Expected a text file in UTF-8, UTF-16 or Windows-874, but it is none of them.",
+        "Expected a text file in UTF-8, UTF-16 or Windows-874, but it is not one of them.",
         reason=UnreadableReason.NOT_A_LIST,
     )
 

@@ -59,7 +59,7 @@ _FIXED_ROLE_REASON: Final = Reason(
 
 
 class GivingRefused(DomainError):
-    """Expected an office of the plan's area and a day to come, before the answers are closed, but one is not so."""
+    """Expected an office in the plan's area, a future date and answers still open, but a condition is not met."""
 
     code = "giving_refused"
 

@@ -40,7 +40,7 @@ _MAX_EFFECTS_PER_GROUP: Final = 20
 
 
 class EffectRefused(DomainError):
-    """Expected an effect that the draft bears out, but it does not; amend the draft first, or name another."""
+    """Expected an effect that the draft supports, but it does not; amend the draft first, or name another."""
 
     code = "effect_refused"
 

@@ -40,13 +40,13 @@ _ONLY_A_DISPOSITION: Final = re.compile(
 
 
 class TemplateRefused(DomainError):
-    """Expected words of at most 500 signs for one of 30 templates, but it is not so; correct it, or remove another."""
+    """Expected at most 500 characters and 30 templates, but a limit is not met; correct the text or remove one."""
 
     code = "reason_template_refused"
 
 
 class OnlyATemplate(DomainError):
-    """Expected a reason about these opinions, but it is a template and no more; go on in your own words."""
+    """Expected a reason about these opinions, but got only a template; add your own words."""
 
     code = "only_a_template"
 

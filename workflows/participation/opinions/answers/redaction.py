@@ -31,7 +31,7 @@ _ALLOWED_LENGTHS: Final = range(2, 101)
 
 
 class NothingStruck(DomainError):
-    """Expected 2 to 100 signs that stand in this answer, but they do not; copy them from it."""
+    """Expected 2 to 100 characters from this answer, but got other text; copy them from the answer."""
 
     code = "nothing_struck"
 

@@ -157,7 +157,9 @@ def get_staff_entered(session: Session, round_: Round, opinion_id: int) -> Opini
     """
     opinion = session.scalar(staff_entered_query(round_).where(Opinion.id == opinion_id))
     if opinion is None:
-        raise PlanNotFound(f"Expected a keyed or imported opinion {opinion_id} in {round_.key}, but there is none.")
+        raise PlanNotFound(
+            f"Expected a manually entered or imported opinion {opinion_id} in {round_.key}, but there is none."
+        )
     return opinion
 
 

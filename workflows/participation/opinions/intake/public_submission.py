@@ -109,7 +109,7 @@ def get_by_receipt(session: Session, code: str, *, locked: bool = False) -> tupl
     """
     opinion = receipts.find_opinion(session, code)
     if opinion is None:
-        raise PlanNotFound("Expected the code of a receipt, but there is none such.")
+        raise PlanNotFound("Expected a receipt code, but no receipt has this one.")
     round_ = round_of(session, opinion.consultation_id)
     if locked:
         lock_round(session, round_)

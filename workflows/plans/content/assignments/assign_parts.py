@@ -59,7 +59,9 @@ def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.d
             raise PlanNotFound(f"Expected an object {uid!r} in {plan_key}, but there is none.", uid=uid)
         with uow.as_system():
             if document.process_instance_id and uow.instances.get(str(document.process_instance_id)).ended_at:
-                raise PlanClosed(f"Expected a plan at work, but the run of {plan_key} is over.", state=document.state)
+                raise PlanClosed(
+                    f"Expected a plan in progress, but the instance of {plan_key} has ended.", state=document.state
+                )
         if position not in assignable_offices(uow.session, document.unit, uow.now):
             raise ContentRefused(f"Expected an office of {document.unit}, but got {position!r}.", field="position")
         assignments = assigned_parts(uow, document)
@@ -68,7 +70,9 @@ def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.d
         if previous and previous.task and task_variables.items() <= uow.tasks.get(previous.task.id).variables.items():
             return
         if len(assignments) >= MAX_ASSIGNED:
-            raise ContentTooLarge(f"Expected at most {MAX_ASSIGNED} parts at offices, but there would be more.")
+            raise ContentTooLarge(
+                f"Expected at most {MAX_ASSIGNED} parts assigned to offices, but there would be more."
+            )
         if previous and previous.position != position:
             _notify_withdrawal(uow, copy, previous, _OTHER_OFFICE_REASON)
         withdraw_parts(uow, document, {uid}, reason=_REASSIGNED_REASON)

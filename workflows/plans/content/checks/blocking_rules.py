@@ -74,7 +74,7 @@ _CURRENT_RULES_QUERY: Final = Prepared(select(FindingRule.__table__).where(Findi
 
 
 class FindingsBlock(DomainError):
-    """Expected content without findings that block this step, but it has some; mend them, or set them aside."""
+    """Expected content without findings that block this step, but it has some; fix them, or set them aside."""
 
     code = "findings_block"
 

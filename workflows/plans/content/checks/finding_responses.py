@@ -31,13 +31,13 @@ if TYPE_CHECKING:
 
 
 class FindingGone(DomainError):
-    """Expected the finding that was looked at, but it was mended, changed or answered meanwhile."""
+    """Expected the finding that the page showed, but it was fixed, changed or answered meanwhile."""
 
     code = "finding_gone"
 
 
 class NodeRefused(DomainError):
-    """Expected a node that can be chosen in a tree that holds for the plan, but got another."""
+    """Expected a selectable node in a tree that applies to the plan, but got another."""
 
     code = "node_refused"
 

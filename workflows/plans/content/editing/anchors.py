@@ -12,7 +12,7 @@ from workflows.plans.content.objects.kinds import Body, Section
 
 
 class AnchorRefused(DomainError):
-    """Expected a table, figure or cell of the chapter, but it has no such one."""
+    """Expected a table, figure or cell of the chapter, but it was not found."""
 
     code = "anchor_refused"
 

@@ -49,7 +49,7 @@ IS_OPEN: Final = ContentComment.settled_at.is_(None) & (
 
 
 class CommentRefused(DomainError):
-    """Expected some words, and not too many, but got others; the fact `field` says where."""
+    """Expected text within the length limit, but it is empty or too long; the fact `field` says where."""
 
     code = "comment_refused"
 
@@ -61,19 +61,19 @@ class OwnerRefused(DomainError):
 
 
 class TooManyComments(DomainError):
-    """Expected no more open comments than a plan may have, but there would be more; settle some."""
+    """Expected no more open comments than a plan may have, but there would be more; resolve some."""
 
     code = "too_many_comments"
 
 
 class CommentSettled(DomainError):
-    """Expected an open comment, but somebody has settled it; their answer stands."""
+    """Expected an open comment, but somebody has resolved it; their answer is kept."""
 
     code = "comment_settled"
 
 
 class CommentsOpen(DomainError):
-    """Expected every comment to be settled before this step, but some are open."""
+    """Expected every comment to be resolved before this step, but some are open."""
 
     code = "comments_open"
 

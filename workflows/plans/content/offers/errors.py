@@ -16,7 +16,7 @@ class NothingOffered(DomainError):
 
 
 class GainUntold(DomainError):
-    """Expected what the provinces gain together by an offer, but that is empty."""
+    """Expected a description of the offer's joint benefit to the provinces, but it is empty."""
 
     code = "gain_untold"
 
@@ -40,19 +40,19 @@ class OfferChanged(DomainError):
 
 
 class NoAnswerChosen(DomainError):
-    """Expected that an offer is taken, merged or declined, but got none of these."""
+    """Expected an offer to be accepted, merged or declined, but got none of these."""
 
     code = "no_answer_chosen"
 
 
 class OfferNotAdmitted(DomainError):
-    """Expected an offer that came in time or whose addendum is taken in, but it is neither."""
+    """Expected an offer that came in time or whose addendum was accepted, but it is neither."""
 
     code = "offer_not_admitted"
 
 
 class OfferInThePlan(DomainError):
-    """Expected an offer of which no project was made, but that stands in the plan; remove it first."""
+    """Expected an offer without a project, but its project is in the plan; remove that first."""
 
     code = "offer_in_the_plan"
 

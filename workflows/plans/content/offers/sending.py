@@ -179,7 +179,7 @@ def offer_hash(content: Content, uid: str) -> str:
 def clean_offer_text(typed: str, *, field: str) -> str:
     """Return a cleaned note or reason. Raise `ContentRefused` if it is too long."""
     if len(text := clean_content_text(typed).strip()) > MAX_TEXT_LENGTH:
-        raise ContentRefused(f"Expected at most {MAX_TEXT_LENGTH} letters, but got {len(text)}.", field=field)
+        raise ContentRefused(f"Expected at most {MAX_TEXT_LENGTH} characters, but got {len(text)}.", field=field)
     return text
 
 

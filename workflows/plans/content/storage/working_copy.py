@@ -128,7 +128,7 @@ def get_writable_plan_and_share(
         assigned = assigned_parts(uow, document, positions=POLICY.positions(uow.session, actor or uow.actor, uow.now))
         if not (open_parts := {uid: part for uid, part in assigned.items() if part.task is not None}):
             if assigned:
-                raise PartHandedIn("Expected a part to write, but all are handed in.", act="write_content") from None
+                raise PartHandedIn("Expected a part to write, but all are submitted.", act="write_content") from None
             raise
     ensure_plan_in_progress(document)
     rows = load_content_rows(uow.session, document, ContentObject.kind.not_in((Kind.SECTION, Kind.ACTIVITY)))
@@ -374,9 +374,9 @@ class WorkingCopy:
         while self._allowed_uids is not None and uid not in self._allowed_uids:
             if uid is None or uid not in self._rows:
                 if self.share is not None and visited & self.share.submitted_uids:
-                    raise PartHandedIn("Expected a part to write, but this one is handed in.", act="write_content")
+                    raise PartHandedIn("Expected a part to write, but this one is submitted.", act="write_content")
                 raise NotAuthorized(
-                    "Expected a part that is given to this office, but got another.", act="write_content"
+                    "Expected a part that is assigned to this office, but got another.", act="write_content"
                 )
             visited.add(uid)
             uid = self._rows[uid].parent
@@ -409,7 +409,7 @@ class WorkingCopy:
             parent,
             row.kind,
         ):
-            raise ContentMisplaced(f"Expected a {row.kind} in that place, but {before} is none.", field="before")
+            raise ContentMisplaced(f"Expected a {row.kind} in that place, but {before} is not one.", field="before")
 
     def _place(self, row: ContentObject, parent: str | None, before: str | None) -> None:
         siblings = self._children[parent]

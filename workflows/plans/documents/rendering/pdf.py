@@ -195,7 +195,7 @@ def _render_template(
     """
     if match := _IMPORTS.search(style.source):
         line = style.source.count("\n", 0, match.start()) + 1
-        raise NotPrinted(PrintProblem.IMPORTS, "a template imports nothing", line)
+        raise NotPrinted(PrintProblem.IMPORTS, "a template may not import anything", line)
     data = {
         "title": forms.imprint.title,
         "foot": forms.foot,

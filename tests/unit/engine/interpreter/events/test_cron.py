@@ -65,7 +65,7 @@ def test_what_is_none(text: str) -> None:
 
 
 def test_a_day_that_never_comes() -> None:
-    with pytest.raises(UnreadableCron, match="none ever comes"):
+    with pytest.raises(UnreadableCron, match="it never does"):
         read_cron("0 0 0 30 2 *").after(MOMENT, BANGKOK)
 
 
