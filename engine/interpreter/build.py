@@ -101,7 +101,7 @@ def build(process: Process) -> ProcessModel:
     for spec in specs.values():
         if spec.element.start_quantity > 1:
             # This extra node in front of the activity collects the tokens that the activity needs to start.
-            spec.door = StartQuantity(spec)
+            spec.start_quantity_join = StartQuantity(spec)
     for spec in specs.values():
         _connect_node(spec, specs, process)
     for scope_id, scope in scopes.items():
@@ -164,7 +164,7 @@ def _connect_node(spec: RoutingNode, specs: Mapping[str, RoutingNode], process: 
     flows = []
     for flow_id in element.outgoing:
         flow = process.flows[flow_id]
-        target = specs[flow.target].door or specs[flow.target]
+        target = specs[flow.target].start_quantity_join or specs[flow.target]
         spec.connect(target)
         spec.scope_spec.sources[flow_id] = spec
         flows.append(Flow(flow_id, target, flow.condition, flow_id == element.default_flow))
@@ -183,7 +183,7 @@ def _register_starts(scope: ScopeSpec, nodes: list[RoutingNode], *, triggered_by
             if element.event_kind is EventKind.NONE or triggered_by_event:
                 scope.starts.append(spec)
         elif begins_alone(element):
-            scope.begins.append(spec.door or spec)
+            scope.begins.append(spec.start_quantity_join or spec)
 
 
 def _register_event_sub_processes(scope: ScopeSpec, nodes: list[RoutingNode], process: Process) -> None:

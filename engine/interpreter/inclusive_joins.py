@@ -187,9 +187,9 @@ def upstream_nodes(join: Join, flow: str, *, via_boundary_events: bool) -> froze
         if node in visited or node is join:
             continue
         visited.add(node)
-        # `door` is the node in front of an activity that collects tokens for its `startQuantity`.
-        if node.door is not None:
-            visited.add(node.door)
+        # The join in front of an activity collects tokens for its `startQuantity`.
+        if node.start_quantity_join is not None:
+            visited.add(node.start_quantity_join)
         stack.extend(sources[flow_id] for flow_id in node.incoming)
         stack.extend(node.linked_from)
         if node.host is not None and via_boundary_events:

@@ -140,7 +140,8 @@ class FlowNode(TaskSpec):
         super().__init__(scope_spec, name or element.id, description=str(element.kind))
         self.place = len(scope_spec.task_specs)  # the position in the diagram's order
         self.host: FlowNode | None = None  # the activity that a boundary event is attached to
-        self.door: FlowNode | None = None  # the join at which tokens wait until `startQuantity` is reached
+        # The join at which tokens wait until `startQuantity` is reached.
+        self.start_quantity_join: FlowNode | None = None
         self.scope_spec = scope_spec
         self.element = element
         self.flows: tuple[Flow, ...] = ()

@@ -32,18 +32,20 @@ class ScheduledJobRunner:
         # The indexes of the scheduled jobs whose last batch failed.
         self._failed: set[int] = set()
 
-    def run(self, moments: DueTimes, now: dt.datetime, moment: dt.datetime | None, stopping: Callable[[], bool]) -> int:
+    def run(
+        self, due_times: DueTimes, now: dt.datetime, fixed_now: dt.datetime | None, stopping: Callable[[], bool]
+    ) -> int:
         """Run the scheduled jobs until none is due, and return the number of items processed.
 
         Args:
-            moments: When each scheduled job is due, as returned by `read_due_times` or `read_due_times_separately`.
+            due_times: When each scheduled job is due, as returned by `read_due_times` or `read_due_times_separately`.
             now: The time with which the due times are compared.
-            moment: The time to use for every unit of work, or None to use the clock.
+            fixed_now: The time to use for every unit of work, or None to use the clock.
             stopping: Is called between batches, and returns True to stop early.
         """
         done = 0
-        for index, earliest in enumerate(moments):
-            while not stopping() and (item_count := self._run_batch(index, earliest, now, moment)):
+        for index, earliest in enumerate(due_times):
+            while not stopping() and (item_count := self._run_batch(index, earliest, now, fixed_now)):
                 done += item_count
                 earliest = self._read_due_time(index)  # noqa: PLW2901 (the job's remaining work may be due too)
         return done

@@ -198,8 +198,8 @@ class _RepairPass:
         if spec is None:
             raise _make_refusal(ObstacleCode.UNKNOWN_ELEMENT, element_id)
         is_event_driven = spec.handles_events or spec.element.for_compensation or isinstance(spec, BoundaryEvent)
-        # An activity has a `door` if it needs several tokens to start.
-        if is_event_driven or spec.joins or spec.door is not None:
+        # An activity has a `start_quantity_join` if it needs several tokens to start.
+        if is_event_driven or spec.joins or spec.start_quantity_join is not None:
             raise _make_refusal(ObstacleCode.NOT_A_PLACE, element_id)
         path = [spec]
         while path[0].scope_spec is not workflow.spec:
@@ -210,7 +210,8 @@ class _RepairPass:
                 ObstacleCode.IN_A_BODY: isinstance(enclosing, RepeatedActivity),
                 ObstacleCode.TRANSACTION: enclosing.element.kind is ElementKind.TRANSACTION,
                 ObstacleCode.EVENT_HANDLER: enclosing.handles_events,
-                ObstacleCode.NOT_A_PLACE: isinstance(enclosing, AdHocSubProcess) or enclosing.door is not None,
+                ObstacleCode.NOT_A_PLACE: isinstance(enclosing, AdHocSubProcess)
+                or enclosing.start_quantity_join is not None,
             }
             for code, applies in checks.items():
                 if applies:

@@ -26,7 +26,7 @@ from web.core.text.plan_content import KINDS
 from web.core.text.translated_names import in_both_languages, translated
 from web.plans.documents.letter_page import LETTER_NAMES
 from web.plans.plan_page.status import plan_status_label
-from web.plans.working_copy import content_address, plan_url_arguments, reads_working_copy
+from web.plans.working_copy import content_edit_url, plan_url_arguments, reads_working_copy
 from workflows.core.database.read_cache import once_per_reading, shared_row
 from workflows.core.search.keywords import common_era_years
 from workflows.core.search.models import SearchEntry
@@ -171,7 +171,7 @@ def _draft_url(search: SearchRequest, plan: VisiblePlan, entry: SearchEntry) -> 
     document = shared_row(session, Document, plan.id)
     if document.is_action_plan and entry.kind == Kind.PROJECT:
         return url_for("proposals.show", document_id=plan.id, uid=entry.part)
-    return content_address(_working_copy(session, document), entry.part)
+    return content_edit_url(_working_copy(session, document), entry.part)
 
 
 def _find_letters(search: SearchRequest) -> list[tuple[Rank, SearchHit]]:

@@ -31,7 +31,7 @@ from web.plans.plan_page.page import (
     visible_document,
 )
 from web.plans.plan_page.process_instances import list_plan_instances, select_instance
-from web.plans.plan_page.status import describe_wait_due_date, waited_words
+from web.plans.plan_page.status import describe_wait_due_date, describe_waiting_time
 from web.plans.plan_page.tabs import plan_tabs
 from workflows.core.money import to_million_baht
 from workflows.plans.access.edition_access import Reader, classify_reader
@@ -57,7 +57,7 @@ blueprint.add_app_template_global(Fact)
 blueprint.add_app_template_global(Concern)
 blueprint.add_app_template_global(Severity)
 blueprint.add_app_template_global(describe_wait_due_date, "wait_due_words")
-blueprint.add_app_template_global(waited_words)
+blueprint.add_app_template_global(describe_waiting_time)
 blueprint.add_app_template_filter(to_million_baht)
 
 

@@ -78,18 +78,18 @@ def plan_to_write(read: Reading, cycle: str, unit: str) -> Document:
 
 
 def load_workspace(
-    read: Reading, cycle: str, unit: str, *conditions: ColumnElement[bool], or_parts: bool = False
+    read: Reading, cycle: str, unit: str, *conditions: ColumnElement[bool], allow_assigned_parts: bool = False
 ) -> Workspace:
     """Return the working copy of the plan that a URL names.
 
-    With `or_parts`, an office gets the parts that are assigned to it.
+    With `allow_assigned_parts`, an office gets the parts that are assigned to it.
 
     Raises:
         PlanNotFound: There is no such plan, or the person does not see it.
         NotAuthorized: The user may see the plan but not its working copy.
     """
     document, has_parts = resolve_plan_access(read, cycle, unit)
-    if has_parts and or_parts:
+    if has_parts and allow_assigned_parts:
         whole, content = load_full_and_assigned_content(read, document.plan_key, current_user.actor)
     else:
         _ensure_reads_copy(read, document)
@@ -120,7 +120,7 @@ def _ensure_reads_copy(read: Reading, document: Document) -> None:
         raise NotAuthorized("Expected a sealed edition, but this is the working copy.", act="read_working_copy")
 
 
-def content_address(plan: Content, uid: str, field: str = "") -> str:
+def content_edit_url(plan: Content, uid: str, field: str = "") -> str:
     """Return the URL at which an object's field is edited, or the workspace's URL if the object is gone."""
     url_arguments = plan_url_arguments(plan.frame.plan)
     item = plan.items.get(uid)

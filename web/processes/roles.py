@@ -20,7 +20,7 @@ from engine import DraftState, Process, UnitOfWork
 from web.core.composition import Reading, directory, reading
 from web.core.permissions.route_guards import requires_role
 from web.core.record_forms import Choice, EditForm, Form, LegacyRevision, LongText, Text
-from web.core.text.escalation import current_role_names, lane_words, role_display_name
+from web.core.text.escalation import current_role_names, lane_display_name, role_display_name
 from web.core.text.template_texts import language
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
@@ -273,7 +273,7 @@ def _parts_using_role(process: Process, code: str) -> Iterator[str]:
     """Yield the lanes named after a role, and the steps that it performs or that pass it to another process."""
     for lane in dict.fromkeys(element.lane for element in process.elements.values() if element.lane):
         if role_named(lane, current_role_names()) == code:
-            yield _("the lane “%(name)s”", name=lane_words(lane))
+            yield _("the lane “%(name)s”", name=lane_display_name(lane))
     for element in process.elements.values():
         if code in roles_of(element):
             yield translated(element.name) or element.id

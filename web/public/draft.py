@@ -37,7 +37,9 @@ def draft(unit: str, cycle: str, number: int) -> Response:
         page = paginate_by_length(topic.entries, lambda entry: len(entry.all_text))
         commented_uids = public_queries.uids_with_opinions(read.session, round_, {entry.uid for entry in page.rows})
         return cacheable_response(
-            render_template("public/topic.html", heard=round_, topic=topic, page=page, said=commented_uids, kinds=KINDS)
+            render_template(
+                "public/topic.html", heard=round_, topic=topic, page=page, commented_uids=commented_uids, kinds=KINDS
+            )
         )
 
 

@@ -55,6 +55,6 @@ class LayoutBlock:
         out = tuple((-x, y) for x, y in self.exit_path)
         return replace(self, drawing=Drawing(self.drawing.plane, shapes, edges), exit_waypoints=out)
 
-    def at(self, left: float, height: float) -> LayoutBlock:
-        """Return a copy with its left side at `left` and the centre of its entry shape at `height`."""
-        return self.moved(left - self.bounding_box.x, height - self.first.middle[1])
+    def at(self, left: float, entry_y: float) -> LayoutBlock:
+        """Return a copy with its left side at `left` and the centre of its entry shape at `entry_y`."""
+        return self.moved(left - self.bounding_box.x, entry_y - self.first.middle[1])

@@ -84,7 +84,7 @@ def move_into_lane(board: Board, steps: Sequence[str], lane: str) -> bool:
     return all(board.connect(flow, *ends) for flow, ends in (flows | obstructed_flows).items())
 
 
-def close_lane(board: Board, lane: str) -> bool:
+def collapse_empty_lane(board: Board, lane: str) -> bool:
     """Remove an empty lane and move up what lies below it. Return whether the flows that ran in it found routes."""
     shapes = board.drawing.shapes
     edges = board.drawing.edges

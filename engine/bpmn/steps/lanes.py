@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from lxml import etree
 
 from engine.bpmn.layout.drawn import DiagramPlane
-from engine.bpmn.layout.lane_changes import add_lane, close_lane, move_into_lane
+from engine.bpmn.layout.lane_changes import add_lane, collapse_empty_lane, move_into_lane
 from engine.bpmn.parse_context import text_of
 from engine.bpmn.steps.document import BpmnDocument
 from engine.bpmn.steps.step import Step, inner_lanes
@@ -105,7 +105,7 @@ def remove_empty_lane(document: BpmnDocument, name: str) -> bool:
         if name == (lane.get("name") or lane_id) and lane.find(FLOW_NODE_REF) is None and len(siblings) > 1:
             plane = DiagramPlane.containing(document.root, lane_id)
             if plane is not None and lane_id in plane.before.shapes:
-                fits = close_lane(plane.board, lane_id) and fits
+                fits = collapse_empty_lane(plane.board, lane_id) and fits
                 plane.write()
             remove_element(lane)
             document.purge({lane_id})

@@ -193,7 +193,7 @@ def test_a_unit_with_a_date_of_its_own_is_measured_by_it(
 def test_everybody_sees_the_rows_of_their_own_level(
     session: Session, cycle: Cycle, plans: dict[str, Document], sight: Sight, units: list[str]
 ) -> None:
-    found = board(session, cycle.code, now=NOW, working_days=calendar_days, sight=sight)
+    found = board(session, cycle.code, now=NOW, working_days=calendar_days, visibility=sight)
 
     assert [row.unit for row in found.rows] == units
     assert [unit for unit in plans if sees_plan(session, sight, cycle.id, unit)] == units

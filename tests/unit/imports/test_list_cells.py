@@ -133,7 +133,9 @@ def test_footnote_marks_are_not_digits(cell, text):
 
 
 def test_statistics_keep_the_marks_of_provisional_figures():
-    seen = Seen(workbook(["7.5*", with_superscript("7.5", "1/"), with_superscript("2566", "p")]), keeps_status=True)
+    seen = Seen(
+        workbook(["7.5*", with_superscript("7.5", "1/"), with_superscript("2566", "p")]), keep_provisional_marks=True
+    )
 
     assert seen.rows == [["7.5*", "7.5 1/", "2566 p"]]
 

@@ -31,7 +31,7 @@ def money(office, name="paid"):
     """Return the baht of each project, and then of the year."""
     with office.engine.reading() as read:
         found = RowTargets(read.session, 1)
-        positions = [*(found.position.projects[one.id] for one in found.projects), found.position.total]
+        positions = [*(found.balances.projects[one.id] for one in found.projects), found.balances.total]
         return [getattr(one, name) and getattr(one, name) / 100 for one in positions]
 
 
@@ -96,7 +96,7 @@ def test_each_project_keeps_its_newest_figures(office):
     imported(office, sheet(3, weir(900_000, name="ฝายน้ำพาง")))
     assert money(office) == [900_000, 100_000, 1_000_000]
     with office.engine.reading() as read:
-        position = RowTargets(read.session, 1).position
+        position = RowTargets(read.session, 1).balances
         assert [str(position.spending_date([key])) for key in (1, 2)] == ["2026-06-30", "2025-12-31"]
     assert "31 ธ.ค." in office.client.get("/budget/1/projects/2").text
     imported(office, sheet(2, weir(600_000), fair(200_000)))

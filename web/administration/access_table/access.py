@@ -1,4 +1,8 @@
-"""The access table's entries for this package, which give the expected response of each route for each role."""
+"""Declares who may open the page that shows the access table.
+
+The access table lists the expected response of each route for each role. Each package declares its part in `ROUTES`,
+under a heading of that page.
+"""
 
 from __future__ import annotations
 
@@ -16,5 +20,6 @@ from web.core.permissions.access_terms import (
 
 ROUTES: Final = under_heading(
     "administration",
+    # The table lists itself as "This page". `page_lines` expects it to be forbidden to all other roles.
     Route("GET", "rights.index", _l("This page"), page_lines(ADMINISTRATORS | AUDITORS)),
 )

@@ -109,7 +109,7 @@ class BackupReader:
         """The members that are uploaded files."""
         return [member for member in self.manifest.members if member.name.startswith(UPLOADS_PREFIX)]
 
-    def check(self, tell: ProgressCallback) -> None:
+    def check(self, report_progress: ProgressCallback) -> None:
         """Read every member once.
 
         Raises:
@@ -120,7 +120,7 @@ class BackupReader:
         for member in self.manifest.members:
             for chunk in self._read(member):
                 done += len(chunk)
-                tell("Checking the file", done, total)
+                report_progress("Checking the file", done, total)
 
     def extract(self, member: Member, target: Path) -> None:
         """Extract a member to a new file, verifying its size and hash.

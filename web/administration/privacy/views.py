@@ -166,7 +166,7 @@ def take_out(person_id: str) -> AnyResponse | tuple[str, int]:
     if proceeds and not form.sure:
         with reading() as read:
             subject = find_subject(read.session, person_id, other_names=form.names)
-            context = {"subject": subject, "found": preview(read, subject), "words": TABLE_LABELS, "wish": form}
+            context = {"subject": subject, "found": preview(read, subject), "words": TABLE_LABELS, "request_form": form}
             # The confirmation page sends the same form again, with `sure` added.
             return render_template("privacy/confirm.html", sent=sent_again({"sure": "1"}), **context), 422
     if proceeds:
@@ -198,7 +198,7 @@ def _person_page(read: Reading, person_id: str, form: PrivacyForm, *, active_for
         own=counts(read.session, subject),
         words=TABLE_LABELS,
         retention_labels=RETENTION_LABELS,
-        wish=form,
+        request_form=form,
         active_form=active_form,
     )
 

@@ -82,17 +82,17 @@ class SimulatedPlanner:
         """Return the matches of an XPath expression on the current page."""
         return [str(node) for node in lxml.html.fromstring(self._page).xpath(xpath)]
 
-    def send(self, form_condition: str, ticks: Sequence[str] = (), **fields: str) -> None:
+    def send(self, form_condition: str, opinion_ids: Sequence[str] = (), **fields: str) -> None:
         """Fill in and submit the form that matches an XPath condition, and follow the redirect.
 
         Raises:
             NotServed: The server rejected the form.
         """
         (form,) = lxml.html.fromstring(self._page).xpath(f"//form[{form_condition}]")
-        response = self._browser.post(form.action, {**dict(form.form_values()), **fields, "opinion": ticks})
+        response = self._browser.post(form.action, {**dict(form.form_values()), **fields, "opinion": opinion_ids})
         if response.status != HTTPStatus.SEE_OTHER:
             raise NotServed(f"Expected {form.action} to accept its form, but the answer was {response.status}.")
-        self.action_count += len(fields) + len(ticks)
+        self.action_count += len(fields) + len(opinion_ids)
         self.open(response.location)
 
     def answer(self, **extra_fields: str) -> None:

@@ -18,11 +18,10 @@ from web.cli.serve.processes import run_processes
 @click.option("--database", required=True)
 @click.option("--workers", type=int, required=True)
 @click.option("--threads", type=int, required=True)
-@click.option("--socket", "door", type=int, required=True)
-def main(*, database: str, workers: int, threads: int, door: int) -> None:
+@click.option("--socket", "inherited_socket_fd", type=int, required=True)
+def main(*, database: str, workers: int, threads: int, inherited_socket_fd: int) -> None:
     """Serve until a signal."""
-    # `door` is the file descriptor of the inherited listening socket.
-    listener = socket.socket(fileno=door)
+    listener = socket.socket(fileno=inherited_socket_fd)
     run_processes(lambda: nullcontext(create_app(database)), listener, database, workers=workers, threads=threads)
 
 

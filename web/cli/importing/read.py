@@ -443,11 +443,11 @@ def show_projects(lines: Sequence[ProjectLine]) -> None:
     """Print projects with a column for each year."""
     from flask_babel import gettext as _
 
-    from web.core.text.imports.spreadsheets import FIELDS, FIELDS_OF_PLANS, year_words
+    from web.core.text.imports.spreadsheets import FIELDS, FIELDS_OF_PLANS, buddhist_year_label
     from workflows.core.money import format_baht
 
     years = sorted({year for line in lines for year in line.money})
-    money = [*map(year_words, years), str(FIELDS_OF_PLANS["total"])]
+    money = [*map(buddhist_year_label, years), str(FIELDS_OF_PLANS["total"])]
     rows = [
         [row_label(line.at), line.name, line.unit or "", line.area or ""]
         + [format_baht(amount) for amount in (*map(line.money.get, years), line.total)]

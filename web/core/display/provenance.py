@@ -112,7 +112,7 @@ def paper_record(paper_id: int | None) -> Provenance | None:
     return loaded[0] if loaded else None
 
 
-def paper_words(paper_id: int | None) -> str:
+def describe_paper_record(paper_id: int | None) -> str:
     """Return `describe_provenance_for_staff` for a template."""
     if paper_id is None:
         return ""
@@ -139,7 +139,15 @@ def real_date(paper_id: int | None, entered_at: dt.datetime) -> dt.date:
 
 def register(app: Flask) -> None:
     """Make the wording available to templates."""
-    helpers = (paper_record, paper_words, paper_url, paper_id_of_task, real_date, provenance_label, public_provenance)
+    helpers = (
+        paper_record,
+        describe_paper_record,
+        paper_url,
+        paper_id_of_task,
+        real_date,
+        provenance_label,
+        public_provenance,
+    )
     app.jinja_env.globals.update({helper.__name__: helper for helper in (*helpers, confirmation_warning)})
 
 

@@ -14,7 +14,7 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
 from engine import Element, Process
-from web.core.text.escalation import lane_words, role_display_name
+from web.core.text.escalation import lane_display_name, role_display_name
 from web.core.text.translated_names import translated
 from workflows.processes.stages import DiagramStage, divide_into_stages
 
@@ -107,4 +107,4 @@ def _role(element: Element) -> str:
     groups = element.user_task.candidate_groups.text if element.user_task.candidate_groups else ""
     if codes := _ROLE.findall(groups):
         return " / ".join(map(role_display_name, dict.fromkeys(codes)))
-    return str(_COMPUTED_ROLES.get(groups.partition(" ")[0]) or lane_words(element.lane or ""))
+    return str(_COMPUTED_ROLES.get(groups.partition(" ")[0]) or lane_display_name(element.lane or ""))

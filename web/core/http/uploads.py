@@ -195,7 +195,7 @@ def receiving(
         received.end()
 
 
-def kinds_in_words(*, photographs: bool = False) -> str:
+def describe_accepted_types(*, photographs: bool = False) -> str:
     """Return the accepted file types as text, such as "PDF, Word (.docx) or Excel (.xlsx)"."""
     *others, last = (kind.called for kind in _accepted(photographs=photographs))
     return _("%(others)s or %(last)s", others=", ".join(others), last=last) if others else last
@@ -228,4 +228,4 @@ def describe_file_refusal(error: FileRefused, name: str) -> str:
         message = _("These files would exceed the plan's total limit of %(size)s.", size=size)
         return f"{message} {_('Remove what is no longer needed, or reduce the file sizes.')}"
     template = _REASONS.get(reason, _REASONS["broken"])
-    return str(template) % {"name": name, "kinds": kinds_in_words(), "kind": error.facts.get("kind", "")}
+    return str(template) % {"name": name, "kinds": describe_accepted_types(), "kind": error.facts.get("kind", "")}

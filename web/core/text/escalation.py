@@ -99,7 +99,7 @@ def current_role_names() -> RoleNames:
     return names
 
 
-def lane_words(name: str) -> str:
+def lane_display_name(name: str) -> str:
     """Return the translated name of a lane, allowing for a renamed role."""
     return translated(current_lane_name(name, current_role_names()))
 

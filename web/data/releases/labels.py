@@ -24,16 +24,16 @@ def value_text(value: PublicValue) -> str:
     return note if value.number is None else number_text(value.number) + (f" ({note})" if note else "")
 
 
-def facts(about: ReleaseDescription) -> list[tuple[str, str]]:
+def facts(description: ReleaseDescription) -> list[tuple[str, str]]:
     """Return the labels and texts of a description, apart from its title, notes, sources and licence."""
-    fields = about.catalog_fields()
+    fields = description.catalog_fields()
     pairs = (
-        (_("Unit of measure"), about.unit),
-        (_("How it is measured"), about.method),
-        (_("Contact for this data"), f"{about.maintainer} · {about.terms.contact_email}"),
+        (_("Unit of measure"), description.unit),
+        (_("How it is measured"), description.method),
+        (_("Contact for this data"), f"{description.maintainer} · {description.terms.contact_email}"),
         (_("Update frequency"), fields["update_frequency_unit"]),
         (_("Smallest area"), fields["geo_coverage"]),
-        (_("Purpose of the data"), about.terms.objective),
-        (_("Keywords"), ", ".join(about.terms.tags)),
+        (_("Purpose of the data"), description.terms.objective),
+        (_("Keywords"), ", ".join(description.terms.tags)),
     )
     return [pair for pair in pairs if pair[1]]

@@ -83,7 +83,7 @@ def causes() -> str:
             monthly_totals=sums,
             late=sum(entry.steps for entry in sums),
             explained=sum(entry.steps for entry in sums if entry.cause),
-            most=max((entry.steps for entry in sums), default=1),
+            largest_count=max((entry.steps for entry in sums), default=1),
             selected_cause=selected_cause,
             found=work_page,
             pagination=UncountedPage("page", work_page.page, work_page.more),

@@ -19,7 +19,7 @@ from workflows.organization.directory.staff import terms_of_person
 from workflows.organization.models import Absence, ActingOrder
 from workflows.organization.positions.capacities import split_capacity
 from workflows.plans.editions.task_edition import editions_for_task
-from workflows.plans.queries.acting_steps import DoneByOrder, list_substitute_steps
+from workflows.plans.queries.acting_steps import StepDoneOnBehalf, list_substitute_steps
 from workflows.plans.queries.letters import letter_number_of_task
 
 MAX_STEPS_SHOWN: Final = 20
@@ -30,7 +30,7 @@ _NEVER: Final = dt.datetime.max.replace(tzinfo=dt.UTC)
 class DoneStep:
     """A completed step, with who did it and its plan. `document_names` names any edition, letter and order."""
 
-    step: DoneByOrder
+    step: StepDoneOnBehalf
     actor_name: str
     subject: TaskSubject | None
     document_names: Sequence[str]
@@ -84,7 +84,7 @@ def substitute_activities(
     return activities
 
 
-def _document_references(read: Reading, step: DoneByOrder) -> list[str]:
+def _document_references(read: Reading, step: StepDoneOnBehalf) -> list[str]:
     task = read.tasks.get(step.task_id)
     order = split_capacity(step.capacity)[1]
     references = []

@@ -42,7 +42,7 @@ from workflows.organization.staffing.preview import StaffingCommand
 from workflows.organization.staffing.rules import POLICY
 from workflows.organization.structure.installation_scope import offered_positions
 from workflows.organization.units import unit_names
-from workflows.plans.queries.acting_steps import DoneByOrder, count_substitute_steps, list_substitute_steps
+from workflows.plans.queries.acting_steps import StepDoneOnBehalf, count_substitute_steps, list_substitute_steps
 
 MAX_PERSON_ID_LENGTH: Final = 64
 
@@ -56,7 +56,7 @@ blueprint = Blueprint("staffing", __name__)
 class SubstituteStep:
     """A step that a substitute completed, with its plan and the acting order."""
 
-    step: DoneByOrder
+    step: StepDoneOnBehalf
     subject: TaskSubject | None  # None if the user cannot see the subject.
     substitute_name: str
     order: str

@@ -139,7 +139,7 @@ def _invitee_page(
 ) -> str:
     return meeting.render(
         "invitee",
-        one=invited,
+        invitee=invited,
         address=personal_url(invited) if invited.link.is_valid(read.now) else "",
         is_open=queries.is_meeting_open(read.session, meeting.round),
         reply_form=reply_form or ReplyForm(invited),

@@ -157,7 +157,7 @@ def _render_entry_form(
     read: Reading, round_page: RoundPage, form: Form, *, opinion: Opinion | None = None, latest: Sequence[Opinion] = ()
 ) -> str:
     subjects = SubjectMatcher(read.session, round_page.round).names
-    return round_page.render("key.html", form=form, one=opinion, latest=latest, subjects=subjects)
+    return round_page.render("key.html", form=form, edited_opinion=opinion, latest=latest, subjects=subjects)
 
 
 def _selected_opinions(read: Reading, round_page: RoundPage) -> list[Opinion]:

@@ -158,7 +158,7 @@ def _respond(task_id: str, *, confirmation: str = "", errors: Sequence[str] = ()
         # "told" is the success message and "wrong" the error text.
         context = {
             **_context(read, task, _editable_data_return(read, task)),
-            "told": confirmation,
+            "success_message": confirmation,
             "wrong": " ".join(errors),
         }
         return make_response(render_template("plans/_attached.html", context=context), status if errors else 200)

@@ -29,8 +29,8 @@ from web.core.http.uploads import (
     UploadOptions,
     UploadProblem,
     accepted_endings,
+    describe_accepted_types,
     describe_file_refusal,
-    kinds_in_words,
     largest_file,
     receiving,
     sent_files,
@@ -60,7 +60,7 @@ from workflows.plans.states import GENERATED_FILE_ROLES, WITHHOLDABLE, FileRole
 
 log = structlog.get_logger("web.plans")
 files = Blueprint("files", __name__)
-files.add_app_template_global(kinds_in_words)
+files.add_app_template_global(describe_accepted_types)
 files.add_app_template_global(largest_file)
 files.record_once(lambda state: state.app.jinja_env.globals.update(withholdable=WITHHOLDABLE))
 files.add_app_template_global(accepted_endings)
@@ -329,7 +329,7 @@ def _render_documents(
             limit=composition().settings.upload_limit,
             wanted=upload_options or view.default_upload_options(UploadOptions.from_form().step),
             problems=problems,
-            told=message,
+            success_message=message,
             still_open=copies_warning,
             beside=bool(request.form.get("beside")),
             back=safe_local_url(request.form.get("next"), ""),

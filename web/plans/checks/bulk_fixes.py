@@ -25,7 +25,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.record_forms import Form
 from web.core.text.finding_kinds import cause_title
 from web.core.text.formatting import number
-from web.core.text.imports.spreadsheets import year_words
+from web.core.text.imports.spreadsheets import buddhist_year_label
 from web.core.text.plan_content import KINDS, LIKENESSES, field_title
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.display import FindingView
@@ -207,7 +207,7 @@ def _page(cycle: str, unit: str, problems: Mapping[str, FixInputProblem], error:
             long_columns=REQUIRED_BRIEF_FIELDS,
             column_label=column_label,
             choice_label=choice_label,
-            told=lambda uid: describe_object(workspace.content, workspace.content.items[uid]),
+            describe_project=lambda uid: describe_object(workspace.content, workspace.content.items[uid]),
         )
 
 
@@ -223,5 +223,5 @@ def choice_label(column: str, value: str, name: str) -> str:
     if value in _CHOICES:
         return str(_CHOICES[value])
     if column == CORRECTION:
-        return str(_("Keep the total and put the difference in %(year)s", year=year_words(int(value))))
-    return str(_("Move the amount to %(year)s", year=year_words(int(value))))
+        return str(_("Keep the total and put the difference in %(year)s", year=buddhist_year_label(int(value))))
+    return str(_("Move the amount to %(year)s", year=buddhist_year_label(int(value))))

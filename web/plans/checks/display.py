@@ -22,7 +22,7 @@ from web.core.text.plan_content import KINDS, LIKENESSES, describe_gap
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.unreleased_data import NEEDS_RELEASE, plan_release_url
 from web.plans.editions.object_descriptions import name_of
-from web.plans.working_copy import content_address, plan_url_arguments
+from web.plans.working_copy import content_edit_url, plan_url_arguments
 from workflows.core.calendar import BANGKOK
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.plans.access.edition_access import Reader, classify_reader
@@ -89,7 +89,7 @@ class FindingView:
             return url_for("findings.above", **plan_url_arguments(self.content.frame.plan), uid=self.finding.uid)
         if lacking := PLAN_LEVEL_GAPS.get(self.finding.code):
             return url_for("writing.index", **plan_url_arguments(self.content.frame.plan), list=lacking)
-        return content_address(
+        return content_edit_url(
             self.content, self.finding.uid, _ADD_PART_ANCHORS.get(self.finding.code, self.finding.field)
         )
 

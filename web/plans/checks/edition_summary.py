@@ -125,7 +125,7 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
             document=document,
             edition=edition,
             file=file,
-            most=MAX_SUMMARY_ROWS,
+            max_rows=MAX_SUMMARY_ROWS,
             baseline=baseline,
             content_url=url_for("plans.content.show", cycle=cycle, unit=unit, file_id=file_id),
             name_of=name_of,

@@ -68,13 +68,13 @@ def _page(cycle: str, unit: str, rejected_form: AlignmentForm | None = None) -> 
         return form.render(
             "findings/above.html",
             space=workspace,
-            one=selected,
+            selected_object=selected,
             trees=trees,
             linked_names=linked_names,
             goal_choices=goal_choices,
             search_text=search_text,
             chains=_chains(content, [selected] if selected else [*content.every(Issue), *content.every(ProjectSet)]),
-            most=MAX_CHOICES,
+            max_choices=MAX_CHOICES,
             suggested=suggested_nodes(read.session, content, selected, versions)
             if selected and not search_text
             else [],

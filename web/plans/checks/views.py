@@ -27,7 +27,7 @@ from web.plans.checks.blueprint import blueprint
 from web.plans.checks.display import FindingView, kinds_among, working_copy_findings
 from web.plans.checks.unreleased_data import NEEDS_RELEASE
 from web.plans.editions.object_descriptions import describe_object
-from web.plans.working_copy import content_address, load_workspace, plan_to_write, plan_url_arguments
+from web.plans.working_copy import content_edit_url, load_workspace, plan_to_write, plan_url_arguments
 from workflows.plans.content.checks import finding_responses
 from workflows.plans.content.checks.causes import by_seriousness
 from workflows.plans.content.checks.findings import PLAN_LEVEL_GAPS, Gap
@@ -80,7 +80,7 @@ def index(cycle: str, unit: str) -> str | Response:
     """List the findings. With `to`, redirect to that object, for pages that know only its uid."""
     if uid := request.args.get("to"):
         with reading() as read:
-            return redirect(content_address(load_workspace(read, cycle, unit).content, uid))
+            return redirect(content_edit_url(load_workspace(read, cycle, unit).content, uid))
     return _page(cycle, unit)
 
 
@@ -149,7 +149,7 @@ def _page(cycle: str, unit: str, *, rejected_key: str = "", reason: str = "", pr
             about=about,
             likenesses=LIKENESSES,
             version_of=version_digest,
-            told=lambda uid: describe_object(workspace.content, workspace.content.items[uid]),
+            describe_project=lambda uid: describe_object(workspace.content, workspace.content.items[uid]),
             refused=rejected_key,
             is_listed=any(view.finding.key == rejected_key for view in page_findings),
             reason=reason,

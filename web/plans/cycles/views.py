@@ -123,7 +123,7 @@ def show(code: str) -> str:
             "cycles/board.html",
             **cycle_header_context(read, code),
             view=view,
-            say=CellLabeller(),
+            describe_cell=CellLabeller(),
             current_step_label=current_step_label,
             skipped=skipped_step_labels_by_plan(read, [row.plan_key for row in cycle_board.rows if row.plan_key]),
             setback_statuses=SETBACK_STATUSES,
@@ -151,7 +151,7 @@ def overview(code: str) -> str:
             **cycle_header_context(read, code),
             groups=groups,
             set_back_lines=set_back_lines(cycle_board.rows),
-            most=max(len(group.rows) for group in groups),
+            largest_cluster_size=max(len(group.rows) for group in groups),
             units=len(cycle_board.rows),
             total_counts=count_by_status(cycle_board.rows),
             statuses=visible_statuses(cycle_board),
@@ -198,7 +198,7 @@ def read_board(read: Reading, code: str) -> Board:
     Raises:
         PlanNotFound: The cycle does not exist, or no row is visible. The two cases are indistinguishable.
     """
-    cycle_board = board(read.session, code, now=read.now, working_days=directory().working_days, sight=sight())
+    cycle_board = board(read.session, code, now=read.now, working_days=directory().working_days, visibility=sight())
     if not cycle_board.rows:
         raise PlanNotFound
     return cycle_board

@@ -162,4 +162,4 @@ def pending_documents_panel(read: Reading, task: Task) -> Contribution | None:
     if printing is None or printing.state in SETTLED:
         return None
     documents = load_generated_documents(read.session, document.plan_key.rpartition("/")[0], document.unit, file.id)
-    return Contribution("papers/slots/waiting.html", {"shelf": documents})
+    return Contribution("papers/slots/waiting.html", {"edition_documents": documents})

@@ -70,7 +70,7 @@ def progress(cycle: str, unit: str, file_id: int) -> str:
     with reading() as read:
         readable_content(read, cycle, unit, file_id)
         return render_template(
-            "papers/progress.html", shelf=load_generated_documents(read.session, cycle, unit, file_id)
+            "papers/progress.html", edition_documents=load_generated_documents(read.session, cycle, unit, file_id)
         )
 
 
@@ -210,7 +210,7 @@ def book_progress(cycle: str, unit: str, file_id: int) -> str:
         _document, file = readable_content(read, cycle, unit, file_id)
         documents = load_generated_documents(read.session, cycle, unit, file_id)
         book = find_book_job(read.session, file)
-        return render_template("papers/_book.html", shelf=documents, book=book, content=file)
+        return render_template("papers/_book.html", edition_documents=documents, book=book, content=file)
 
 
 @blueprint.app_template_global()
@@ -255,7 +255,7 @@ def _page(cycle: str, unit: str, file_id: int, *, reason: str = "", problem: str
         document, file = readable_content(read, cycle, unit, file_id)
         return render_template(
             "papers/show.html",
-            shelf=load_generated_documents(read.session, cycle, unit, file_id),
+            edition_documents=load_generated_documents(read.session, cycle, unit, file_id),
             book=find_book_job(read.session, file),
             content=file,
             document=document,

@@ -21,7 +21,7 @@ from web.core.composition import current_or_new_reading
 from web.core.text.annual_requests import request_facts
 from web.core.text.areas import area_name
 from web.core.text.formatting import number, short_date
-from web.core.text.imports.spreadsheets import year_words
+from web.core.text.imports.spreadsheets import buddhist_year_label
 from web.core.text.plan_content import KINDS, SCHEMES, field_title
 from web.plans.editions.baselines import baseline_period
 from web.plans.editions.block_labels import readable_lines
@@ -104,7 +104,7 @@ def name_of(content_object: Item[Body], content: Content | None = None) -> str:
     return name.strip() or str(KINDS[content_object.body.kind])
 
 
-def origin_words(origin: ObjectOrigin) -> str:
+def describe_object_origin(origin: ObjectOrigin) -> str:
     """Describe the plan and edition from which an object was copied."""
     cycle, _slash, unit = origin.plan.partition("/")
     source = _("offer to the cluster") if origin.offer else _("Edition %(number)s", number=origin.edition)
@@ -123,7 +123,7 @@ def _cycle_name(code: str) -> str:
     return names[code]
 
 
-def province_words(areas: Iterable[str]) -> str:
+def describe_provinces(areas: Iterable[str]) -> str:
     """Return the provinces in which some areas lie."""
     return _joined(*map(area_name, provinces_in(areas)))
 
@@ -148,7 +148,7 @@ def describe_object(content: Content, content_object: Item[Body], *, with_parts:
             if text
         ],
         figures=[
-            (title, [(year_words(year), text) for year, (_value, text) in years.items()])
+            (title, [(buddhist_year_label(year), text) for year, (_value, text) in years.items()])
             for title, years in yearly_figures(body)
             if years
         ],
@@ -171,7 +171,7 @@ def describe_as_lines(content: Content, body: Body) -> list[str]:
         *_common_facts(Content(content.frame, [content_object, *linked]), content_object),
     ]
     for title, years in yearly_figures(body):
-        facts += [(f"{title} {year_words(year)}", figure) for year, (_value, figure) in years.items()]
+        facts += [(f"{title} {buddhist_year_label(year)}", figure) for year, (_value, figure) in years.items()]
     if isinstance(body, Project) and (order := request_of(body).order):
         facts.append((_("Sort key in the ranking"), str(order)))
     facts += [(_("dismissed"), answer.reason or "✓") for answer in body.answers]
@@ -200,7 +200,7 @@ def _kind_specific_facts(body: Body) -> Iterator[_Fact]:
             yield from request_facts(body.request) if body.request else ()
         case AnnualBasis():
             source = ObjectOrigin(plan=body.source_plan, edition=body.source_edition or 0, uid="")
-            yield _("Based on"), origin_words(source) if source.plan else ""
+            yield _("Based on"), describe_object_origin(source) if source.plan else ""
             yield _("Envelope (baht)"), format_baht(body.envelope)
     if isinstance(body, Project | Activity):
         yield _("Project location"), _places(body.places)
@@ -231,7 +231,7 @@ def _project_facts(body: Project) -> Iterator[_Fact]:
     yield _("Outputs"), body.output
     yield _("Expected outcomes"), body.outcome
     yield _("Target group"), body.target_group
-    years = dict.fromkeys(year_words(year) if year else "…" for year in (body.first_year, body.last_year))
+    years = dict.fromkeys(buddhist_year_label(year) if year else "…" for year in (body.first_year, body.last_year))
     yield _("Time frame"), " – ".join(years) if body.first_year or body.last_year else ""
 
 
@@ -239,10 +239,10 @@ def _common_facts(content: Content, content_object: Item[Body]) -> Iterator[_Fac
     body = content_object.body
     parent = content.parent_of(content_object)
     if isinstance(body, Project):
-        yield _("Provinces that it serves"), province_words(provinces_served(content, content_object.uid))
+        yield _("Provinces that it serves"), describe_provinces(provinces_served(content, content_object.uid))
     parent_origin = parent.derived_from.plan if parent is not None and parent.derived_from is not None else None
     if content_object.derived_from is not None and content_object.derived_from.plan != parent_origin:
-        yield _("Copied from"), origin_words(content_object.derived_from)
+        yield _("Copied from"), describe_object_origin(content_object.derived_from)
     for link in body.links:
         linked = content.linked(link)
         yield KINDS[link.kind], _joined(name_of(linked) if linked is not None else link.typed, link.reason)

@@ -8,12 +8,12 @@ from werkzeug.wrappers import Response as AnyResponse
 from web.core.composition import current_or_new_reading, reading
 from web.core.display.richtext import install_richtext
 from web.core.permissions.route_guards import signed_in
-from web.core.text.imports.spreadsheets import year_words
+from web.core.text.imports.spreadsheets import buddhist_year_label
 from web.plans.attachments.files import log_file_access, respond_to_damaged_file
 from web.plans.attachments.images import send_archive
 from web.plans.attachments.read_permissions import readable_content
 from web.plans.editions.baselines import baseline_period, baseline_update, baseline_url, value_url
-from web.plans.editions.object_descriptions import origin_words, province_words
+from web.plans.editions.object_descriptions import describe_object_origin, describe_provinces
 from web.plans.editions.page import build_content_page, object_url_in_edition
 from workflows.plans.access.read_log import FileAccessMethod
 from workflows.plans.content.checks.blocking_rules import check_content_file
@@ -26,9 +26,9 @@ from workflows.plans.models import Edition
 
 contents = Blueprint("content", __name__)
 contents.record_once(lambda state: install_richtext(state.app))
-contents.add_app_template_filter(year_words)
-contents.add_app_template_filter(origin_words)
-contents.add_app_template_filter(province_words)
+contents.add_app_template_filter(buddhist_year_label)
+contents.add_app_template_filter(describe_object_origin)
+contents.add_app_template_filter(describe_provinces)
 contents.add_app_template_global(unread_amounts)
 contents.add_app_template_global(baseline_period)
 contents.add_app_template_global(baseline_url)

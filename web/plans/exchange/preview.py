@@ -16,7 +16,7 @@ from web.core.text.exchange_files import incoming_label
 from web.core.text.formatting import long_date
 from web.core.text.translated_names import translated
 from web.organization.approvals.descriptions import CommandDescription, describes
-from web.plans.editions.object_descriptions import province_words
+from web.plans.editions.object_descriptions import describe_provinces
 from web.plans.paper_records.letter_fields import plan_url
 from web.plans.projects.cluster_offers.page import OFFER_STATE_LABELS
 from workflows.core.money import format_baht
@@ -75,7 +75,7 @@ def _offer_facts(package: ExchangePackage, changes: OfferChanges) -> Iterator[Fa
     for offer in package.offers:
         content = read_file(offer.content.encode())
         budget = _("%(baht)s baht", baht=format_baht(project_budget(content, offer.uid)))
-        lines = [content.items[offer.uid].body.name, f"{budget} · {province_words(offer.provinces)}", offer.note]
+        lines = [content.items[offer.uid].body.name, f"{budget} · {describe_provinces(offer.provinces)}", offer.note]
         yield _("New or changed offer") if offer.reference in new else _("Project"), "\n".join(lines)
     for withdrawn in changes.withdrawn:
         yield _("Withdrawn offer"), withdrawn.name

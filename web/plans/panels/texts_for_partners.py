@@ -56,7 +56,7 @@ def register(panels: Panels) -> None:
 
 def _readers_notice_panel(_read: Reading, task: Task) -> Contribution | None:
     fields_and_notice = _PARTNER_VISIBLE_FIELDS.get((task.process_id, task.element_id))
-    return Contribution("plans/slots/readers.html", {"told": fields_and_notice[1]}) if fields_and_notice else None
+    return Contribution("plans/slots/readers.html", {"notice": fields_and_notice[1]}) if fields_and_notice else None
 
 
 def _name_check_variables(read: Reading, task: Task) -> Mapping[str, object]:

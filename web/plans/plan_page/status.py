@@ -185,7 +185,7 @@ def describe_wait(wait: Wait, *, now: dt.datetime) -> str:
         subject = _("Waiting for “%(step)s” by %(whom)s", step=wait.name, whom=wait.assignee_names[0])
     else:
         subject = _("Waiting for “%(step)s”", step=wait.name)
-    since = waited_words(wait.since, wait.waited_days, now)
+    since = describe_waiting_time(wait.since, wait.waited_days, now)
     return str(_("%(what)s, %(since)s, %(due)s.", what=subject, since=since, due=describe_wait_due_date(wait, now=now)))
 
 
@@ -205,7 +205,7 @@ def describe_wait_due_date(wait: Wait, *, now: dt.datetime) -> str:
     return str(_("due on %(date)s", date=weekday_date(wait.due)))
 
 
-def waited_words(since: dt.datetime, working_days: int, now: dt.datetime) -> str:
+def describe_waiting_time(since: dt.datetime, working_days: int, now: dt.datetime) -> str:
     """Return how long a plan has waited, for its page and for the list of plans."""
     if bangkok_date(since) == bangkok_date(now):
         return str(_("since today"))

@@ -132,12 +132,12 @@ def render_project_page(
     project: Item[Project],
     *,
     focus: str,
-    left: SaveOutcome | None = None,
+    save_outcome: SaveOutcome | None = None,
     clashing: Mapping[str, Any] | None = None,
     template: str = "projects/project.html",
     **context: Any,
 ) -> str:
-    """Render a project's page. After a conflicting save, the form has the values from `left`."""
+    """Render a project's page. After a conflicting save, the form has the values from `save_outcome`."""
     content = space.content
     plan_provinces = provinces_overlapping(space.document.unit)
     options = {kind: link_choices(content, kind) for kind in (*LINK_KINDS, Kind.PROJECT_SET)}
@@ -146,7 +146,7 @@ def render_project_page(
         options[Kind.PROJECT_SET] = {
             uid: name for uid, name in options[Kind.PROJECT_SET].items() if office.may_add_to_set(uid)
         }
-    if left is None:
+    if save_outcome is None:
         blank_uids = [new_uid() for _index in range(_BLANK_ACTIVITIES)]
         fields = project_form_fields(content, project, blank=blank_uids[0])
         activities = [*(activity.uid for activity in content.parts(project.uid, Activity)), *blank_uids]
@@ -156,9 +156,9 @@ def render_project_page(
         slots = slots_for(fields, activities, budget_years(content, fields), members)
         values = base = fields_to_inputs(slots, fields)
     else:
-        slots = slots_in(left.base)
-        values = left.values
-        base = left.base
+        slots = slots_in(save_outcome.base)
+        values = save_outcome.values
+        base = save_outcome.base
     return render_template(
         template,
         **context,

@@ -47,7 +47,7 @@ def load_project_workspace(
 
     Raises the same errors as `load_workspace`.
     """
-    space = load_workspace(read, cycle, unit, *conditions, or_parts=True)
+    space = load_workspace(read, cycle, unit, *conditions, allow_assigned_parts=True)
     if space.content is space.whole:
         return space, None
     document = space.document
@@ -82,14 +82,14 @@ def load_single_project_workspace(
 
 
 def require_writable_plan_share(
-    read: Reading, cycle: str, unit: str, *, holds: bool = False
+    read: Reading, cycle: str, unit: str, *, lock: bool = False
 ) -> tuple[Document, OfficeShare | None]:
     """Return a plan that the user may edit and, for an office, its share.
 
     Raises as `get_writable_plan_and_share` does.
     """
     return get_writable_plan_and_share(
-        read, resolve_plan_access(read, cycle, unit)[0].plan_key, lock=holds, actor=current_user.actor
+        read, resolve_plan_access(read, cycle, unit)[0].plan_key, lock=lock, actor=current_user.actor
     )
 
 

@@ -95,7 +95,7 @@ def _render_baseline_picker(
     cycle: str, unit: str, uid: str, parent: str | None, rejected_form: BaselineForm | None = None
 ) -> ResponseReturnValue:
     with reading() as read:
-        workspace_view = WorkspaceView(read, load_workspace(read, cycle, unit, or_parts=True))
+        workspace_view = WorkspaceView(read, load_workspace(read, cycle, unit, allow_assigned_parts=True))
         item = workspace_view.content.items.get(uid or parent or "")
         body = item.body if uid and item else Indicator()
         if ((uid or parent) and item is None) or not isinstance(body, Indicator):

@@ -35,7 +35,7 @@ def comments(cycle: str, unit: str) -> str:
     actor = current_user.actor
     about = request.args.get("about", "")
     with reading() as read:
-        space = load_workspace(read, cycle, unit, or_parts=True)
+        space = load_workspace(read, cycle, unit, allow_assigned_parts=True)
         whole = space.whole
         share = office_share(read, space)
         visible_objects = {
@@ -90,7 +90,7 @@ def comment(cycle: str, unit: str) -> Response:
     position, _gap, owner = request.form.get("owner", "").partition(" ")
 
     def write(uow: Reading) -> None:
-        space = load_workspace(uow, cycle, unit, or_parts=True)
+        space = load_workspace(uow, cycle, unit, allow_assigned_parts=True)
         anchor = request.form.get("anchor", "")
         if uid in space.content.items and (request.form.get("row") or request.form.get("column")):
             body = space.content.items[uid].body
@@ -112,7 +112,7 @@ def settle(cycle: str, unit: str) -> Response:
     answer = clean_text(request.form.get("answer", ""))
     transact(
         lambda uow: content_comments.settle_comment(
-            uow, load_workspace(uow, cycle, unit, or_parts=True).key, comment_id, answer
+            uow, load_workspace(uow, cycle, unit, allow_assigned_parts=True).key, comment_id, answer
         )
     )
     flash(_("The comment is resolved."), "done")

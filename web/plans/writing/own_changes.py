@@ -25,7 +25,7 @@ from web.core.text.bulk_changes import bulk_change_title
 from web.core.text.plan_content import KINDS
 from web.plans.editions.block_labels import titled_differences
 from web.plans.editions.object_descriptions import describe_as_lines, name_of
-from web.plans.working_copy import content_address, load_workspace, resolve_plan_access
+from web.plans.working_copy import content_edit_url, load_workspace, resolve_plan_access
 from web.plans.writing.presence import office_share
 from web.plans.writing.views import blueprint, id_from_request, visible_plan_key
 from workflows.core.money import format_baht
@@ -64,7 +64,7 @@ def changes(cycle: str, unit: str) -> str:
     actor = current_user.actor
     with reading() as read:
         get_writable_plan_and_share(read, resolve_plan_access(read, cycle, unit)[0].plan_key, actor=actor)
-        space = load_workspace(read, cycle, unit, or_parts=True)
+        space = load_workspace(read, cycle, unit, allow_assigned_parts=True)
         whole = space.whole
         share = office_share(read, space)
         visible_content = share.visible_content(whole) if share else whole
@@ -136,7 +136,7 @@ def _partial_undo_message(result: content_undo.PartlyUndone) -> str:
 def _render_undo_question(
     read: Reading, cycle: str, unit: str, question: content_undo.UndoQuestion, **form: object
 ) -> str:
-    space = load_workspace(read, cycle, unit, or_parts=True)
+    space = load_workspace(read, cycle, unit, allow_assigned_parts=True)
     share = office_share(read, space)
     visible_content = share.visible_content(space.whole) if share else space.whole
     names = directory().names_of(
@@ -180,7 +180,7 @@ def _describe_budget(content: Content, bodies: Sequence[Body]) -> str:
 
 def _describe_change(whole: Content, visible_content: Content, touched: TouchedObject) -> ChangeDescription:
     item = visible_content.items.get(touched.uid)
-    url = content_address(whole, touched.uid) if item else ""
+    url = content_edit_url(whole, touched.uid) if item else ""
     subject = item or (item_from_entry(touched.snapshot) if touched.snapshot else None)
     if subject is None:
         return ChangeDescription(touched.action, _("a part that is no longer here"))

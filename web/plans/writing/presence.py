@@ -64,7 +64,7 @@ def present(cycle: str, unit: str) -> Response:
     uid = request.form.get("uid", "")
     spot = None if "left" in request.form else clean_content_text(request.form.get("spot", ""))
     with reading() as read:
-        space = load_workspace(read, cycle, unit, or_parts=True)
+        space = load_workspace(read, cycle, unit, allow_assigned_parts=True)
         share = office_share(read, space)
         activity = _read_activity(read, space, is_office=share is not None)
     may_report = share.has(space.whole, uid) if share else space.may_write and uid in space.whole.items

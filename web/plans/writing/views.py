@@ -29,7 +29,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.text.formatting import clock_time
 from web.core.text.plan_content import KINDS
 from web.plans.editions.object_descriptions import name_of
-from web.plans.working_copy import content_address, load_workspace, resolve_plan_access
+from web.plans.working_copy import content_edit_url, load_workspace, resolve_plan_access
 from web.plans.writing import labels
 from web.plans.writing.offices import AssignmentForm, office_names, submission_comment
 from web.plans.writing.page import WorkspaceView
@@ -60,7 +60,7 @@ from workflows.plans.content.storage.working_copy import new_uid
 _YEARS_BEFORE: Final = 5
 
 blueprint = Blueprint("writing", __name__, url_prefix="/plans/<cycle>/<unit>/content")
-blueprint.add_app_template_global(content_address)
+blueprint.add_app_template_global(content_edit_url)
 
 
 @dataclass(frozen=True, slots=True)
@@ -188,7 +188,7 @@ def _for_templates() -> dict[str, Any]:
 def index(cycle: str, unit: str) -> str | Response:
     """List a plan's top-level objects of one kind. An office sees its assigned parts instead."""
     with reading() as read:
-        workspace_view = WorkspaceView(read, load_workspace(read, cycle, unit, or_parts=True))
+        workspace_view = WorkspaceView(read, load_workspace(read, cycle, unit, allow_assigned_parts=True))
         if workspace_view.space.document.is_action_plan:
             return redirect(url_for("proposals.index", document_id=workspace_view.space.document.id), code=303)
         kind = next((list_kind for list_kind in labels.LISTS if list_kind == request.args.get("list")), Kind.SECTION)
@@ -279,7 +279,7 @@ def part_page(
 ) -> Response:
     """Render the page of an object. Redirect if the object is missing, hidden or edited elsewhere."""
     with reading() as read:
-        space = load_workspace(read, cycle, unit, or_parts=True)
+        space = load_workspace(read, cycle, unit, allow_assigned_parts=True)
         basis = basis_of(space.whole)
         workspace_view = WorkspaceView(read, replace(space, may_write=False) if basis and basis.source_plan else space)
         content = workspace_view.content
@@ -288,7 +288,7 @@ def part_page(
             if item is None:
                 # "due" is the warning style.
                 flash(_("This part has been removed, or is not given to your office."), "due")
-            return redirect(content_address(content, uid), code=303)
+            return redirect(content_edit_url(content, uid), code=303)
         if assignment is None and workspace_view.space.may_write:
             assignment = AssignmentForm(read, workspace_view.space.document, uid, workspace_view.assignments.get(uid))
         page_objects = workspace_view.on_page_of(item)

@@ -105,14 +105,16 @@ class InstanceRepairForm(TypedRepair):
         if self.act is RepairAct.RETRY and not self.incident:
             self.refuse("incident", _("Choose what is to be tried again."))
 
-    def answer(self, asked: Mapping[str, SkippedStepForm]) -> None:
+    def answer(self, step_forms: Mapping[str, SkippedStepForm]) -> None:
         """Copy the answers and errors from the forms of the skipped steps, which are keyed by step ID."""
         if self.act is not RepairAct.SKIP:
             return
         self.errors += [
-            EntryError(error.html_id, error.message) for step_form in asked.values() for error in step_form.form.errors
+            EntryError(error.html_id, error.message)
+            for step_form in step_forms.values()
+            for error in step_form.form.errors
         ]
-        answered = [step_form.answers for step_form in asked.values() if step_form.answers]
+        answered = [step_form.answers for step_form in step_forms.values() if step_form.answers]
         if len(answered) > 1:
             self.refuse("token", _("You have answered for several steps: skip them one after the other."))
         self.skipped_answers = next(iter(answered), {})

@@ -244,7 +244,7 @@ def _render_request(request_id: int, *, note: str = "", problem: str = "") -> st
             "processes/repair_request.html",
             row=_describe_request(read, requested_repair),
             requested_repair=requested_repair,
-            told=outcome,
+            repair_summary=outcome,
             revision=verdict.revision if verdict is not None else 0,
             names=directory().names_then(read.session, people),
             requester_position=directory().capacity_title(read.session, requested_repair.capacity),

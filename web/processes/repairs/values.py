@@ -122,19 +122,19 @@ class InstanceValues:
             )
         return editable
 
-    def check(self, read: Reading, typed: TypedRepair) -> None:
-        """Read the selected value, or else the one entered by name, into `typed`, with any errors."""
-        if not typed.entry and (typed.name or typed.value):
-            typed.check_entry()
+    def check(self, read: Reading, repair: TypedRepair) -> None:
+        """Read the selected value, or else the one entered by name, into `repair`, with any errors."""
+        if not repair.entry and (repair.name or repair.value):
+            repair.check_entry()
             return
-        form = dict(self._forms(read)).get(typed.entry)
+        form = dict(self._forms(read)).get(repair.entry)
         if form is None:
-            typed.refuse("entry", _("Choose which value is to be corrected."))
+            repair.refuse("entry", _("Choose which value is to be corrected."))
             return
-        bound = form.submit({}, typed.answers or {})
-        typed.errors += [EntryError(error.html_id, error.message) for error in bound.errors]
-        typed.picked = _with_value_at(
-            self._variables, typed.entry.split("."), bound.values.get(_NEW_VALUE_PREFIX + typed.entry)
+        bound = form.submit({}, repair.answers or {})
+        repair.errors += [EntryError(error.html_id, error.message) for error in bound.errors]
+        repair.picked = _with_value_at(
+            self._variables, repair.entry.split("."), bound.values.get(_NEW_VALUE_PREFIX + repair.entry)
         )
 
     def are_unprotected(self, variables: Values) -> bool:

@@ -9,7 +9,7 @@ from typing import TypedDict
 from flask_babel import gettext as _
 
 from engine import Element, Process, Step
-from web.core.text.escalation import current_role_names, lane_words, role_display_name
+from web.core.text.escalation import current_role_names, lane_display_name, role_display_name
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.text.choices import Choices, PickerOption
@@ -17,7 +17,7 @@ from web.processes.text.expressions.diagram_values import default_unit_of_role, 
 from workflows.organization.positions.lane_roles import role_named
 from workflows.organization.roles import find_role
 
-blueprint.add_app_template_global(lane_words)
+blueprint.add_app_template_global(lane_display_name)
 
 
 class LaneOwner(TypedDict):
@@ -67,7 +67,7 @@ def lane_choices(lanes: Sequence[str], choices: Choices) -> dict[str, list[Picke
     """Return the lanes that a step can move to: the existing ones, and a new one for each other role."""
     names = current_role_names()
     roles_with_lane = {role_named(lane, names) for lane in lanes}
-    existing: list[PickerOption] = [{"value": lane, "label": lane_words(lane)} for lane in lanes]
+    existing: list[PickerOption] = [{"value": lane, "label": lane_display_name(lane)} for lane in lanes]
     new: list[PickerOption] = [
         {"value": role["label"], "label": role["label"]}
         for role in choices["roles"]
@@ -118,5 +118,9 @@ def _lane_owner(lane: str, assignees: list[tuple[str, str]]) -> LaneOwner | None
 
 
 def _describe_misplaced_step(element: Element, lane: str, role: str) -> str:
-    facts = {"step": translated(element.name) or _("Task"), "lane": lane_words(lane), "role": role_display_name(role)}
+    facts = {
+        "step": translated(element.name) or _("Task"),
+        "lane": lane_display_name(lane),
+        "role": role_display_name(role),
+    }
     return str(_("“%(step)s” is in the lane “%(lane)s”, but is done by %(role)s.", **facts))

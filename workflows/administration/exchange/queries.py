@@ -94,6 +94,7 @@ def masked_deadline(caller: Caller, work_item: WorkItem) -> WorkItem:
     reader = classify_reader(
         _equivalent_position(caller), replace(work_item, unit=work_item.business_key.partition("/")[2])
     )
+    # `home` is the province or cluster under which the office's work is counted.
     return work_item if reader in SPEAKER_NAME_READERS else replace(work_item, unit=work_item.home)
 
 
@@ -126,6 +127,7 @@ def _is_office(caller: Caller) -> bool:
 
 
 def _plan_visibility(caller: Caller) -> Sight:
+    # `upward=False` hides the plan of the province's cluster. `seat` is the office whose invitations give access.
     # No invitation names an account, so a consultation never opens another unit's plan to it.
     return Sight(caller.unit, upward=False, seat=caller.actor.id)
 

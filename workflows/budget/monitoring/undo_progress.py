@@ -56,12 +56,12 @@ class UndoProgressImport(UndoByWithdrawal):
             select(LedgerStatement).where(LedgerStatement.id.in_(record.statements), statement_is_valid())
         ).all()
         later = {
-            kind: statement for kind, statement in targets.position.statements.items() if statement not in imported
+            kind: statement for kind, statement in targets.balances.statements.items() if statement not in imported
         }
         # A later statement may repeat the imported lines.
         if any(statement.kind in later for statement in imported):
             return [Dependency(Use.EDITED, stored.name)]
-        funded = {key for kind in later for line in targets.position.lines[kind] for key in line.portions}
+        funded = {key for kind in later for line in targets.balances.lines[kind] for key in line.portions}
         used = {
             target.project.id
             for target in targets.by_key.values()

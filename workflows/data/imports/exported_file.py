@@ -40,7 +40,7 @@ def read_export(opened: OpenedFile, options: DataOptions) -> DataTable | None:
     """Return the values of an export, or None for any other file."""
     if not any(_read_headings(row) for sheet in opened.sheets for row in sheet.rows[:_TITLE_ROWS]):
         return None
-    prepared, skipped = prepare_cells(opened, Interpreter(), keeps_status=True)
+    prepared, skipped = prepare_cells(opened, Interpreter(), keep_provisional_marks=True)
     series = []
     findings = [*unread_content_findings(opened), *skipped]
     for sheet in prepared.sheets:

@@ -105,7 +105,7 @@ class DataReader(TableReader):
             province=self.catalogue,
             members=members_of(self.catalogue),
             choices={key: value for key, value in choices.items() if not key.startswith(_CHOICE_PREFIXES_HANDLED_HERE)},
-            without_subject=omitted_subject_keys,
+            omitted_subject_keys=omitted_subject_keys,
             other_provinces="skip" if is_large else "read",
         )
         return with_unit_questions(with_names(indicators, self._options, choices), self._options)

@@ -134,7 +134,7 @@ def _records(text: str) -> Iterator[list[str]]:
     dittos = Dittos()
     for cells in RecordSplitter(text, "\t").records():
         yield [
-            format_cell_value(dittos.resolve(column, without_text_prefix(cell), words=False))
+            format_cell_value(dittos.resolve(column, without_text_prefix(cell), include_phrases=False))
             for column, cell in enumerate(cells)
         ]
 

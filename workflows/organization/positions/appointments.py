@@ -99,7 +99,7 @@ def correct_person(
     if not name.strip():
         raise UnknownPerson(f"Expected a name for {person_id}, but got none.", person=person_id)
     values = {"name": tidy(name), "email": normalize_email(email)}
-    apply_corrections(session, person, values, reason=reason, actor=actor, now=now, by_list=from_staff_import)
+    apply_corrections(session, person, values, reason=reason, actor=actor, now=now, from_staff_import=from_staff_import)
     return person
 
 

@@ -42,11 +42,11 @@ def apply_corrections(
     reason: str,
     actor: Actor,
     now: dt.datetime,
-    by_list: bool = False,
+    from_staff_import: bool = False,
 ) -> list[str]:
     """Set new values on an office, person or appointment, and return the names of the columns that changed.
 
-    `by_list` distinguishes imported values from a manual correction.
+    `from_staff_import` distinguishes imported values from a manual correction.
     """
     person: str | None = None
     if isinstance(row, PositionAppointment):
@@ -66,7 +66,7 @@ def apply_corrections(
                 reason=reason.strip(),
                 recorded_at=now,
                 recorded_by=actor.id,
-                by_list=by_list,
+                by_list=from_staff_import,
             )
         )
         setattr(row, column, values[column])

@@ -247,7 +247,9 @@ def _require_data_from_newly_staffed_offices(
         Unit.code.in_(codes), Unit.kind.in_(KINDS_OWING_DATA), Unit.sector != "", ~Unit.owes_data
     )
     for office in session.scalars(offices.where(~staffed, ~excused)).all():
-        apply_corrections(session, office, {"owes_data": True}, reason=reason, actor=actor, now=now, by_list=True)
+        apply_corrections(
+            session, office, {"owes_data": True}, reason=reason, actor=actor, now=now, from_staff_import=True
+        )
 
 
 def _write_people(
@@ -314,7 +316,7 @@ def _apply_ends_and_titles(
     ).all():
         if appointment.id in titles:
             title = {"title": titles[appointment.id]}
-            apply_corrections(session, appointment, title, reason=reason, actor=actor, now=now, by_list=True)
+            apply_corrections(session, appointment, title, reason=reason, actor=actor, now=now, from_staff_import=True)
         if appointment.id in ends:
             end_term(appointment, max(ends[appointment.id], appointment.valid_from), reason, actor, now=now)
     session.flush()

@@ -146,7 +146,9 @@ def _keys_with_changed(rows: Mapping[RegisterRow, WrittenRow], column: str) -> l
 
 
 def _correct(uow: UnitOfWork, row: Unit | Person | PositionAppointment, values: Mapping[str, object]) -> None:
-    apply_corrections(uow.session, row, values, reason=UNDO_REASON, actor=uow.actor, now=uow.now, by_list=True)
+    apply_corrections(
+        uow.session, row, values, reason=UNDO_REASON, actor=uow.actor, now=uow.now, from_staff_import=True
+    )
 
 
 def _remove(uow: UnitOfWork, row: RegisterRow) -> None:

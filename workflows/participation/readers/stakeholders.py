@@ -154,13 +154,18 @@ class _TableRows:
         self._columns = {field: table.columns_with_field(field) for field in TABLE_KIND.fields}
         self._phone_cells = _phone_cells(table)
         self._rows = RowReader(table.sheet, findings, interpreter)
-        start = len(findings)
+        first_new_finding = len(findings)
         used_columns = [index for columns in self._columns.values() for index in columns]
+        # In a plain list of names, a line below a note is the next name, not the rest of the note.
+        is_plain_name_list = not self._columns["number"] and len(used_columns) == 1
         self._cells = self._rows.read_rows(
-            table, used_columns, (), lambda _text: not self._columns["number"] and len(used_columns) == 1
+            table, used_columns, figure_columns=(), ends_notes=lambda _text: is_plain_name_list
         )
-        phones = set(map(column_to_letters, self._columns["phone"]))
-        findings[start:] = [finding for finding in findings[start:] if finding.column not in phones]
+        # Drop what `read_rows` just reported about the phone columns, because `_read_line` checks those itself.
+        phone_columns = set(map(column_to_letters, self._columns["phone"]))
+        findings[first_new_finding:] = [
+            finding for finding in findings[first_new_finding:] if finding.column not in phone_columns
+        ]
         self._is_numbered = 2 * sum(map(self._has_number, self._cells)) >= len(self._cells)
 
     def lines(self) -> Iterator[StakeholderLine]:

@@ -87,7 +87,13 @@ class UndoStakeholderImport(UndoImport):
             else:
                 closing = {"closed_at": uow.now}
                 apply_corrections(
-                    uow.session, office, closing, reason=UNDO_REASON, actor=uow.actor, now=uow.now, by_list=True
+                    uow.session,
+                    office,
+                    closing,
+                    reason=UNDO_REASON,
+                    actor=uow.actor,
+                    now=uow.now,
+                    from_staff_import=True,
                 )
         uow.session.execute(
             delete(Profile).where(Profile.unit.in_([entry.code for entry in written if not entry.before]))

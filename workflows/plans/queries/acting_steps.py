@@ -20,7 +20,7 @@ from workflows.plans.states import StepState
 
 
 @dataclass(frozen=True, slots=True)
-class DoneByOrder:
+class StepDoneOnBehalf:
     """A step that someone completed under an acting order or for an absent colleague."""
 
     name: str
@@ -39,7 +39,7 @@ def count_substitute_steps(session: Session, position: str) -> int:
 
 def list_substitute_steps(
     session: Session, position: str, *, limit: int, skip: int, holder: PositionAppointment | None = None
-) -> list[DoneByOrder]:
+) -> list[StepDoneOnBehalf]:
     """Return the steps that substitutes completed in a position, newest first.
 
     If `holder` is given, only the steps done for that appointment's holder are returned.
@@ -61,7 +61,7 @@ def list_substitute_steps(
         .order_by(PlanStep.done_at.desc(), PlanStep.id.desc())
     )
     return [
-        DoneByOrder(name, key, actor, capacity, outcome, at, task_id)
+        StepDoneOnBehalf(name, key, actor, capacity, outcome, at, task_id)
         for name, key, actor, capacity, outcome, at, task_id in session.execute(query.offset(skip).limit(limit))
         if actor and capacity and at
     ]

@@ -132,7 +132,7 @@ def board(
     working_days: WorkingDays,
     region: str | None = None,
     cluster: str | None = None,
-    sight: Sight | None = None,
+    visibility: Sight | None = None,
 ) -> Board:
     """Return a cycle's board, limited to the visible units and optionally to one region or cluster.
 
@@ -142,7 +142,7 @@ def board(
         PlanNotFound: There is no such cycle.
     """
     cycle = get_cycle(session, cycle_code)
-    conditions = [(sight or Sight(NATION)).of_units()]
+    conditions = [(visibility or Sight(NATION)).of_units()]
     if region is not None:
         conditions.append(CycleUnit.region == region)
     if cluster is not None:

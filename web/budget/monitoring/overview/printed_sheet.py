@@ -1,4 +1,9 @@
-"""Turns the summary into the governor's briefing, and sends it as a file."""
+"""Turns the budget monitoring summary into the governor's briefing, and sends it as a file.
+
+"Promises" are published answers to citizens that name a project. `rank` is the line that ranks the unit among the
+provinces or clusters by budget used. A line's `tone` is its style: "late" (problem), "due" (warning), "done" (success)
+or "step" (a suggested next step).
+"""
 
 from __future__ import annotations
 

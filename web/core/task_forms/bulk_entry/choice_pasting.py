@@ -44,7 +44,7 @@ def paste_choices(
     entries = [entry for entry in sheet.entries if entry.line.text]
     reader = AnswerReader(question, entries)
     match_by_position = not any(
-        entry.texts(ColumnRole.NAME, ColumnRole.FACT) or _may_name_in_unknown_column(entry, question)
+        entry.texts(ColumnRole.NAME, ColumnRole.ROW_DETAIL) or _may_name_in_unknown_column(entry, question)
         for entry in entries
     )
     rows_per_entry = (
@@ -138,7 +138,7 @@ def _build_question(node: FieldNode, convert_cell: CellConverter) -> RowQuestion
 
 def _may_name_in_unknown_column(entry: SheetEntry, question: RowQuestion) -> bool:
     """Return whether a column with an unknown heading may name the subject of the line."""
-    unknown_cells = [cell for cell in entry.texts(ColumnRole.OTHER) if not is_running_number(cell)]
+    unknown_cells = [cell for cell in entry.texts(ColumnRole.UNRECOGNISED) if not is_running_number(cell)]
     return bool(unknown_cells and (question.default_code or question.rows.match_full_name(unknown_cells)))
 
 
@@ -197,11 +197,11 @@ def _match_by_name(entries: Sequence[SheetEntry], question: RowQuestion, report:
     assigned_rows: set[int] = set()
     for entry in entries:
         candidates = rows.match_full_name(
-            entry.texts(ColumnRole.NAME, ColumnRole.REMARK, ColumnRole.OTHER)
+            entry.texts(ColumnRole.NAME, ColumnRole.REMARK, ColumnRole.UNRECOGNISED)
         ) or rows.match_partial_name(entry.texts(ColumnRole.NAME))
         if len(candidates) > 1 and not question.default_code:
             candidates = [
-                row for row in rows.guess_rows(entry.texts(ColumnRole.NAME, ColumnRole.FACT)) if row in candidates
+                row for row in rows.guess_rows(entry.texts(ColumnRole.NAME, ColumnRole.ROW_DETAIL)) if row in candidates
             ] or candidates
         if len({rows.names[row] for row in candidates}) == 1:
             candidates = [next((row for row in candidates if row not in assigned_rows), candidates[0])]
@@ -230,7 +230,7 @@ def _hints(entry: SheetEntry, question: RowQuestion) -> list[str]:
     """
     if question.default_code or not entry.has_column_headings:
         return entry.texts(ColumnRole.NAME)
-    return [] if entry.texts(ColumnRole.NAME) else entry.texts(ColumnRole.FACT)
+    return [] if entry.texts(ColumnRole.NAME) else entry.texts(ColumnRole.ROW_DETAIL)
 
 
 def _report_unmatched_line(
@@ -254,7 +254,7 @@ def _report_unmatched_line(
         return
     report.unmatched.append(line)
     if answer.code and answer.code == question.default_code and (any_line_matched or not answer.by_name_only):
-        cells = entry.texts(ColumnRole.NAME, ColumnRole.FACT)
+        cells = entry.texts(ColumnRole.NAME, ColumnRole.ROW_DETAIL)
         cells = [cell[match.end() :] if (match := LEADING_NUMBER.match(cell)) else cell for cell in cells]
         report.unlisted_attendees.append(PastedLine(line.number, [cell for cell in cells if not question.choice(cell)]))
 

@@ -51,15 +51,15 @@ class ColumnRole(Enum):
     """The purpose of a column in a pasted sheet."""
 
     NAME = auto()
-    FACT = auto()  # Other details that a row displays.
+    ROW_DETAIL = auto()  # Other details that a row displays.
     ANSWER = auto()
     TICK = auto()  # The heading is one of the answers, and the cells hold ticks.
     SIGNATURE = auto()
     REMARK = auto()
     REASON = auto()
-    OTHER = auto()  # The heading is not recognised.
+    UNRECOGNISED = auto()  # The heading is not recognised.
     # A recognised column that is ignored, such as phone numbers.
-    NOTHING = auto()
+    IGNORED = auto()
 
 
 @dataclass(frozen=True, slots=True)
@@ -236,7 +236,7 @@ def _is_header_line(line: PastedLine, question: RowQuestion) -> bool:
     headings = [
         cell
         for cell in cells
-        if not question.choice(cell) and _classify_column(cell, question).role is not ColumnRole.OTHER
+        if not question.choice(cell) and _classify_column(cell, question).role is not ColumnRole.UNRECOGNISED
     ]
     answer_count = sum(bool(question.choice(cell)) for cell in cells)
     is_entry = (
@@ -275,7 +275,11 @@ def _classify_columns(
     for index, column in enumerate(columns):
         if column.role is ColumnRole.REMARK and question.reason and ColumnRole.REASON not in roles:
             columns[index] = PastedColumn(ColumnRole.REASON)
-        elif column.role is ColumnRole.OTHER and not roles & {ColumnRole.ANSWER, ColumnRole.TICK, ColumnRole.SIGNATURE}:
+        elif column.role is ColumnRole.UNRECOGNISED and not roles & {
+            ColumnRole.ANSWER,
+            ColumnRole.TICK,
+            ColumnRole.SIGNATURE,
+        }:
             # Skip ticks.
             words = (cell for line in below for cell in line.cells[index : index + 1] if len(cell) > 1)
             columns[index] = (
@@ -291,7 +295,7 @@ def _classify_column(heading: str, question: RowQuestion) -> PastedColumn:
         return PastedColumn(ColumnRole.TICK, code)
     if code := _attendance_group_answer(heading, question):
         return PastedColumn(ColumnRole.NAME, code)
-    for pattern, role in ((_SIGNATURE_HEADING, ColumnRole.SIGNATURE), (_CONTACT_HEADING, ColumnRole.NOTHING)):
+    for pattern, role in ((_SIGNATURE_HEADING, ColumnRole.SIGNATURE), (_CONTACT_HEADING, ColumnRole.IGNORED)):
         if pattern.search(heading) and question.default_code:
             return PastedColumn(role)
     form_field = field_for_heading(heading, question.parent.children)
@@ -306,12 +310,12 @@ def _classify_column(heading: str, question: RowQuestion) -> PastedColumn:
     return PastedColumn(
         ColumnRole.NAME
         if form_field is [child for child in question.parent.children if child.shown][-1]
-        else ColumnRole.FACT
+        else ColumnRole.ROW_DETAIL
     )
 
 
 def _role_without_field(heading: str) -> ColumnRole:
-    return ColumnRole.NOTHING if is_heading(heading, ()) else ColumnRole.OTHER
+    return ColumnRole.IGNORED if is_heading(heading, ()) else ColumnRole.UNRECOGNISED
 
 
 def _section_answer(line: PastedLine, question: RowQuestion) -> str:

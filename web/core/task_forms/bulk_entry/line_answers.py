@@ -1,7 +1,8 @@
 """Derives the answer of a pasted line from its text, ticks, signature and section, or explains why it is unclear.
 
 The line typically comes from an attendance sheet, and the answer is the code of an option such as "attended", "sent a
-representative" or "absent". `default_code` is the answer that a name alone implies.
+representative" or "absent". `default_code` is the answer that a name alone implies. `entry.section` is the answer that
+the heading above the line implies, such as "Absent". It is UNKNOWN if that heading is unclear.
 """
 
 from __future__ import annotations
@@ -96,15 +97,17 @@ class AnswerReader:
         is_mark = cell in _TICKS
         if role is ColumnRole.TICK:
             self._read_tick(cell, column, entry, evidence)
-        elif role in {ColumnRole.REASON, ColumnRole.NOTHING, ColumnRole.FACT} or (
-            role is ColumnRole.OTHER and cell.isdecimal()
+        elif role in {ColumnRole.REASON, ColumnRole.IGNORED, ColumnRole.ROW_DETAIL} or (
+            role is ColumnRole.UNRECOGNISED and cell.isdecimal()
         ):
             return
         elif cell in _CROSSES | _BLANKS or _BOX.search(cell) or (is_mark and not self._is_plain_tick(entry, column)):
             evidence.unrecognised_cells.append(cell)
         elif role is ColumnRole.SIGNATURE and is_mark:
             evidence.is_signed = True
-        elif role is not ColumnRole.OTHER or not entry.has(ColumnRole.ANSWER, ColumnRole.TICK, ColumnRole.SIGNATURE):
+        elif role is not ColumnRole.UNRECOGNISED or not entry.has(
+            ColumnRole.ANSWER, ColumnRole.TICK, ColumnRole.SIGNATURE
+        ):
             codes = list(self._answer_codes(cell, name))
             evidence.codes |= {code for code in (*codes, column.code) if code} - {UNKNOWN}
             if column.code and question.default_code not in codes:
@@ -199,7 +202,7 @@ class AnswerReader:
             index for index, cell in enumerate(cells) if rows.match_full_name([cell]) or rows.match_partial_name([cell])
         ]
         trailing_cells = cells[name_columns[-1] + 1 :] if name_columns and not entry.has_column_headings else []
-        trailing_cells += entry.texts(ColumnRole.REMARK, ColumnRole.OTHER)
+        trailing_cells += entry.texts(ColumnRole.REMARK, ColumnRole.UNRECOGNISED)
         return [
             shorten_quote(cell)
             for cell in trailing_cells

@@ -21,7 +21,7 @@ from web.core.text.imports.interpretation_labels import (
     VALUES,
 )
 from web.core.text.imports.interpretation_questions import NUMBERING_QUESTIONS, QUESTIONS
-from web.core.text.imports.spreadsheets import any_area_name, import_field_label, year_words
+from web.core.text.imports.spreadsheets import any_area_name, buddhist_year_label, import_field_label
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.imports.readers.interpretation.choices import Aspect, ChoiceOrigin, InterpretationChoice
 from workflows.imports.readers.interpretation.model import CheckKind, InterpretationQuestion
@@ -89,7 +89,7 @@ def question_text(question: InterpretationQuestion, kind: str) -> str:
 
 def _column_label(field: str, kind: str) -> str:
     if field.startswith(YEAR_FIELD_PREFIX) and (year := field.removeprefix(YEAR_FIELD_PREFIX)).isdecimal():
-        return year_words(int(year))
+        return buddhist_year_label(int(year))
     if field.endswith("_tick"):
         return str(_("%(field)s (tick box)", field=_column_label(field.removesuffix("_tick"), kind)))
     return str(COLUMNS_BY_KIND.get(kind, {}).get(field) or COLUMNS.get(field) or import_field_label(field))

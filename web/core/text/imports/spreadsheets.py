@@ -336,7 +336,7 @@ def any_area_name(code: str) -> str:
     return thai_area_name(code) if code.isdecimal() else area_name(code)
 
 
-def year_words(year: int) -> str:
+def buddhist_year_label(year: int) -> str:
     """Return a year as lists write it, in the Buddhist era."""
     return str(_("B.E. %(year)s", year=to_buddhist_year(year)))
 
@@ -345,7 +345,7 @@ def buddhist_period_label(period: str) -> str:
     """Return a period such as `2022`, `2022-12` or `2022-Q4` in the Buddhist era."""
     year, *parts = period.split("-")
     if year.isdecimal() and not parts:
-        return year_words(int(year))
+        return buddhist_year_label(int(year))
     return "/".join([*reversed(parts), str(to_buddhist_year(int(year))) if year.isdecimal() else _("Year not stated")])
 
 

@@ -137,7 +137,7 @@ def _page(read: Reading, link: OneTimeLink | None, link_status: LinkStatus, erro
         link=link,
         login=login,
         other_login=format_login(account.login) if login != format_login(account.login) else "",
-        most=MAX_LENGTH,
+        max_length=MAX_LENGTH,
         may_use_password=may_use_password(account.login, settings),
         providers=settings.sign_in_providers,
         name=directory().names_of(read.session, [account.person_id]).get(account.person_id, ""),

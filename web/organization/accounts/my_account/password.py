@@ -113,6 +113,6 @@ def _password_page(errors: list[FormError]) -> str:
         needs_current_password=_needs_current_password(),
         errors=errors,
         min_length=MIN_LENGTH,
-        most=MAX_LENGTH,
+        max_length=MAX_LENGTH,
         next_url=safe_page_url(request.values.get("next"), ""),
     )

@@ -28,7 +28,7 @@ from web.plans.checks.comparison.summaries import summarize_changes
 from web.plans.editions.object_descriptions import describe_object, name_of
 from web.plans.editions.page import object_url_in_edition
 from web.plans.plan_page.page import may_draft
-from web.plans.working_copy import content_address, plan_url_arguments
+from web.plans.working_copy import content_edit_url, plan_url_arguments
 from workflows.core.database.read_cache import shared_row
 from workflows.plans.access.edition_access import Reader, classify_reader
 from workflows.plans.content.diff.comparison import (
@@ -82,7 +82,7 @@ class OpenedEdition:
         if uid not in self.content.items:
             return ""
         return (
-            content_address(self.content, uid)
+            content_edit_url(self.content, uid)
             if self.may_edit
             else object_url_in_edition(self.content, self.file_id, uid)
         )

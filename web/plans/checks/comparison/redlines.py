@@ -14,7 +14,7 @@ from typing import NamedTuple
 from flask_babel import gettext as _
 
 from web.core.text.formatting import number
-from web.core.text.imports.spreadsheets import year_words
+from web.core.text.imports.spreadsheets import buddhist_year_label
 from web.core.text.plan_content import KINDS
 from web.plans.editions.block_labels import titled_differences
 from web.plans.editions.object_descriptions import describe_object, name_of, yearly_figures
@@ -172,7 +172,10 @@ def _figure_differences(
                 prefix = "+" if difference > 0 else ""
                 rows.append(
                     FigureDifference(
-                        year_words(year), old_text, new_text, f"{prefix}{number(difference)}" if difference else ""
+                        buddhist_year_label(year),
+                        old_text,
+                        new_text,
+                        f"{prefix}{number(difference)}" if difference else "",
                     )
                 )
         if rows:

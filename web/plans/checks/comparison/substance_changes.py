@@ -21,7 +21,12 @@ from web.plans.checks.comparison.earlier_editions import BaselineFinder
 from web.plans.checks.comparison.summaries import explain_assessment
 from web.plans.working_copy import plan_url_arguments
 from workflows.plans.content.diff.file_comparison import ContentComparison
-from workflows.plans.content.diff.substance import Thresholds, find_baseline_editions, has_changed_tables, substance_of
+from workflows.plans.content.diff.substance import (
+    Thresholds,
+    assess_against_thresholds,
+    find_baseline_editions,
+    has_changed_tables,
+)
 from workflows.plans.editions.lifecycle import find_edition, get_document, has_content
 from workflows.plans.editions.required_files import COMMITTEE_STEP, SIGN_SUBMISSION_STEP
 from workflows.plans.models import Document, Edition, PlanFile
@@ -57,7 +62,7 @@ class SubstanceAssessment(NamedTuple):
 def assess_substance(compared: ContentComparison, settings: Settings) -> SubstanceAssessment:
     """Assess a comparison against the installation's thresholds."""
     thresholds = Thresholds(settings.substance_kinds, settings.substance_money, settings.substance_projects)
-    substance = substance_of(compared, thresholds)
+    substance = assess_against_thresholds(compared, thresholds)
     return SubstanceAssessment(
         substance.has_changed,
         explain_assessment(compared, substance, thresholds.kinds),

@@ -18,7 +18,7 @@ from flask_babel import lazy_gettext as _l
 from engine import Task, TaskFilter, sought_words
 from web.core.composition import Reading
 from web.core.pagination import offset_page
-from web.plans.editions.object_descriptions import describe_object, name_of, province_words
+from web.plans.editions.object_descriptions import describe_object, describe_provinces, name_of
 from web.plans.panels.late_inputs import addendum_sender
 from web.plans.projects.cluster_offers.duplicates import (
     Duplicates,
@@ -313,7 +313,7 @@ def _budget(content: Content, uid: str) -> dict[str, int]:
 
 def _project_option(project: ProjectSummary) -> tuple[str, str]:
     """Return a project's name, and details that distinguish it from projects with the same name."""
-    facts = province_words(project.areas), _("%(baht)s baht", baht=format_baht(project.satang))
+    facts = describe_provinces(project.areas), _("%(baht)s baht", baht=format_baht(project.satang))
     return project.name or _("Project"), " · ".join(filter(None, facts))
 
 

@@ -45,4 +45,4 @@ class PlanImporter(Importer):
 
     @override
     def lock(self, uow: UnitOfWork, /) -> None:
-        require_writable_plan_share(uow, **self.place, holds=True)
+        require_writable_plan_share(uow, **self.place, lock=True)

@@ -85,7 +85,10 @@ class TextImporter(PlanImporter):
         proposal = preview_text(read, self.plan_key, load_text(stored.content), choices, actor=current_user.actor)
         texts = {chapter.at: chapter.text for chapter in proposal.chapters}
         return self._page(
-            told=word_preview.summarise_text_import(proposal), proposal=proposal, texts=texts, targets=choices.targets
+            import_summary=word_preview.summarise_text_import(proposal),
+            proposal=proposal,
+            texts=texts,
+            targets=choices.targets,
         )
 
     @override
@@ -111,7 +114,7 @@ class TextImporter(PlanImporter):
 
     @override
     def result(self, _read: Reading, stored: StoredImport, /) -> ImportPage:
-        return self._page(told=outcome_of(stored), proposal=None)
+        return self._page(import_summary=outcome_of(stored), proposal=None)
 
     def _page(self, **context: object) -> ImportPage:
         return ImportPage("projects/text_review.html", {**self.context, **context, "words": word_preview})

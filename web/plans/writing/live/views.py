@@ -179,7 +179,7 @@ def live_block(cycle: str, unit: str) -> Response:
     """Return the preview of a query for the editor. With `pick`, return the picker's choices too."""
     arguments = request.args
     with reading() as read:
-        space = load_workspace(read, cycle, unit, or_parts=True)
+        space = load_workspace(read, cycle, unit, allow_assigned_parts=True)
         picker = Picker(read.session, space, arguments) if "pick" in arguments else None
         parameters = {name: arguments.get(name) for name in _PARAMETERS}
         live = (
@@ -243,7 +243,7 @@ def resolved_blocks(plan_key: str, blocks: Sequence[Block]) -> Sequence[Block]:
     if not any(block.live for block in blocks):
         return blocks
     with current_or_new_reading() as read:
-        space = load_workspace(read, **plan_url_arguments(plan_key), or_parts=True)
+        space = load_workspace(read, **plan_url_arguments(plan_key), allow_assigned_parts=True)
         return resolve_live_blocks(read.session, space.whole, (block for block in blocks if may_see(space, block.live)))
 
 

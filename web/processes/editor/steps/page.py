@@ -52,7 +52,7 @@ class StepsPage:
     draft: Draft
     file: str
     diagrams: Sequence[str]
-    lines: Sequence[StepRow]
+    lines: Sequence[StepRow]  # One row for each step of the diagram.
     problems: Sequence[DescribedProblem]  # The problems that concern no particular step.
     # The options of the drop-down lists, such as roles and forms.
     choices: Choices
@@ -155,16 +155,17 @@ class StepsPage:
             fixed=self.locked_setting_notes().get(row.step.id, []),
             form=form or opened,
             # Hashes of the inputs' initial values, for merging concurrent edits.
-            began=(form_data or {}).get(BASELINE_INPUT) or baseline_for(displayed_inputs(opened)),
-            lines=conflicts,
+            input_baseline=(form_data or {}).get(BASELINE_INPUT) or baseline_for(displayed_inputs(opened)),
+            conflicts=conflicts,
             refused=error_message,
             sent=form_data or {},
             lanes=lane_choices(self.lanes, self.choices),
             kinds={_("Single steps"): STEPS, _("Ready-made blocks"): READY_BLOCKS},
             insertion_places=[*insertion_points_after(row), *insertion_points_before(row, self.lines)],
-            places=move_destinations(row, self.lines),
+            move_destinations=move_destinations(row, self.lines),
             targets=[other for other in self.lines if other.step.scope == row.step.scope and other is not row],
             is_conditional_gateway=row.step.kind in CONDITIONAL_GATEWAYS,
+            # `asks` holds the names of the settings in which this step takes a condition.
             condition_labels={name: label for name, label in STEP_CONDITION_LABELS.items() if name in row.step.asks},
             is_activity=row.step.kind in ACTIVITY_KINDS,
             boundary_event_labels=EVENTS,
@@ -203,13 +204,13 @@ class StepsPage:
             "processes/condition.html",
             page=self,
             line=row,
-            place=condition_id,
+            condition_id=condition_id,
             title=_("The path to %(step)s", step=flow_row.target)
             if flow_row is not None
             else _(STEP_CONDITION_LABELS[condition_id]),
             form=form,
             refused=error_message,
-            lines=conflicts,
+            conflicts=conflicts,
         )
 
     def render_after_failure(self, form_data: Mapping[str, str], *, error_message: str, form: BoundForm | None) -> str:

@@ -64,22 +64,22 @@ def complete_if_confirmed(
     from_page = FROM_PAGE in request.form
     must_ask = confirmed is not None or (from_page and is_irreversible(task, outcome))
 
-    def attempt(uow: UnitOfWork, *, keeps: bool) -> Completion:
+    def attempt(uow: UnitOfWork, *, with_snapshot: bool) -> Completion:
         """Complete the task. With a snapshot of the earlier state, it can be reopened later."""
         uow.prepare_reads()
-        if task.assignee != uow.actor.id and (from_page or keeps):
+        if task.assignee != uow.actor.id and (from_page or with_snapshot):
             with suppress(TaskNotActive):  # Completing the task distinguishes a repeat from a late submission.
                 claim_for_work(uow, task.id)
         first_entry_index = len(uow.happened)
-        with uow.reopenings.keeping(task.id) if keeps else nullcontext():
-            completed_task = complete_task(uow, keeps)
+        with uow.reopenings.keeping(task.id) if with_snapshot else nullcontext():
+            completed_task = complete_task(uow, with_snapshot)
         # No audit entry was written, so this submission repeats an earlier one.
         if not uow.happened:
             return Completion(completed_task, is_new=False, effects=Effects())
         effects = collect_side_effects(uow, first_event_index=first_entry_index)
-        if effects.found and not keeps:
+        if effects.found and not with_snapshot:
             raise _NeedsSnapshot
-        effects = replace(effects, can_be_taken_back=keeps and uow.reopenings.refusal(task.id) is None)
+        effects = replace(effects, can_be_taken_back=with_snapshot and uow.reopenings.refusal(task.id) is None)
         needs_confirmation = must_ask or (
             effects.found and (not effects.can_be_taken_back or opens_work_for_others(uow))
         )
@@ -88,8 +88,8 @@ def complete_if_confirmed(
         return Completion(completed_task, is_new=True, effects=effects)
 
     with suppress(_NeedsSnapshot):
-        return transact(lambda uow: attempt(uow, keeps=False), idempotency_key=key)
-    return transact(lambda uow: attempt(uow, keeps=True), idempotency_key=key)
+        return transact(lambda uow: attempt(uow, with_snapshot=False), idempotency_key=key)
+    return transact(lambda uow: attempt(uow, with_snapshot=True), idempotency_key=key)
 
 
 def confirmation_page(read: Reading, page: TaskPageView, effects: Effects, questions: Questions) -> str:

@@ -143,7 +143,7 @@ def apply_sheet(uow: UnitOfWork, stored: StoredImport, answers: PreviewAnswers) 
     matched = preview.matched | {key: by_activity_uid[key] for key in preview.new}
 
     def record_lines(kind: StatementKind, lines: Sequence[NewLine]) -> list[int]:
-        current = targets.position.statements.get(kind)
+        current = targets.balances.statements.get(kind)
         day = max(answers.as_of, current.as_of if current else dt.date.min)
         new_statement = NewStatement(kind, day, lines, file_name=stored.name, file_sha256=stored.sha256 or "")
         new_statement = replace(new_statement, last_movement=current.last_movement if current else 0)
@@ -294,8 +294,8 @@ def budget_lines(preview: SheetPreview, targets: RowTargets, matched: Mapping[st
         if (amount := received_budget(line)) is not None and (key in preview.new or matched.get(key) in updated)
     ]
     replaced = {activity_id for line in lines for activity_id in line.shares or ()}
-    basis = targets.position.basis
-    earlier = targets.position.lines[basis.kind] if basis and lines and not preview.registers_year else ()
+    basis = targets.balances.basis
+    earlier = targets.balances.lines[basis.kind] if basis and lines and not preview.registers_year else ()
     return [
         *(remaining for earlier_line in earlier if (remaining := _line_without_activities(earlier_line, replaced))),
         *lines,
@@ -304,7 +304,7 @@ def budget_lines(preview: SheetPreview, targets: RowTargets, matched: Mapping[st
 
 def spending_lines(preview: SheetPreview, targets: RowTargets, matched: Mapping[str, RowTarget]) -> list[NewLine]:
     """Return the sheet's spending, and the earlier lines that it does not replace, each with its own date."""
-    position = targets.position
+    position = targets.balances
     earlier = {earlier_line.line.key: earlier_line for earlier_line in position.lines.get(StatementKind.SPENDING, ())}
     lines = []
     for key, row in preview.lines.items():

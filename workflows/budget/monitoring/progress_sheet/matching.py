@@ -34,7 +34,11 @@ class RowTarget:
 
 
 def index_rows_by_key(lines: Iterable[ProgressLine]) -> dict[str, ProgressLine]:
-    """Return the rows by a key that stays the same in later versions of the sheet."""
+    """Return the rows by a key that stays the same in later versions of the sheet.
+
+    A row key is a hash of the identifying cells and a counter for identical rows, as in `<hash>-1`. An import stores it
+    as the key of the row's ledger line, and as the uid of an activity that it creates from the row.
+    """
     seen = Counter[str]()
     lines_by_key = {}
     for line in lines:
@@ -53,11 +57,11 @@ class RowTargets:
     """An index of a year's projects and activities, with their money. It is empty if the year is not open."""
 
     def __init__(self, session: Session, year_id: int | None) -> None:
-        self.position = load_year_position(session, year_id) if year_id else YearPosition({}, {})
+        self.balances = load_year_position(session, year_id) if year_id else YearPosition({}, {})
         self.by_key: dict[str, RowTarget] = {}
         self._codes: defaultdict[str, set[RowTarget]] = defaultdict(set)
         self._names: defaultdict[str, set[RowTarget]] = defaultdict(set)
-        self._earlier_matches: dict[str, RowTarget] = {}
+        self._earlier_matches: dict[str, RowTarget] = {}  # by row key
         query = select(YearProject).where(YearProject.year_id == year_id, YearProject.state != ProjectState.DROPPED)
         self.projects = session.scalars(query.order_by(YearProject.id)).all()
         parts = defaultdict(list)
@@ -92,7 +96,8 @@ class RowTargets:
         by_ids = {frozenset(activity.id for activity in target.activities): target for target in self.by_key.values()}
         codes = set(self._codes)
         names = set(self._names)
-        for assigned in (assigned for _kind, lines in sorted(self.position.lines.items()) for assigned in lines):
+        for assigned in (assigned for _kind, lines in sorted(self.balances.lines.items()) for assigned in lines):
+            # `remainder` is the money not yet assigned to an activity, and `portions` is keyed by activity id.
             if not assigned.remainder and (target := by_ids.get(frozenset(assigned.portions))):
                 self._earlier_matches[assigned.line.key] = target
                 if (code := plain_heading(assigned.line.code)) and code not in codes:
@@ -102,7 +107,7 @@ class RowTargets:
 
     def budget(self, target: RowTarget) -> Mapping[int, int]:
         """Return the current budget of a target's activities by id."""
-        return {activity.id: self.position.activity_or_pool(activity.id).budget or 0 for activity in target.activities}
+        return {activity.id: self.balances.activity_or_pool(activity.id).budget or 0 for activity in target.activities}
 
     def find(self, key: str, line: ProgressLine) -> RowTarget | None:
         """Match a row by its code and then by its name. Return None if there is no unambiguous match."""

@@ -38,14 +38,14 @@ def prefilled_sheet(session: Session, year: BudgetYear, today: dt.date) -> Expor
     for target in (candidate for candidate in targets.by_key.values() if len(candidate.activities) == 1):
         project = target.project
         activity = target.activities[0]
-        money = targets.position.activity_or_pool(activity.id)
+        money = targets.balances.activity_or_pool(activity.id)
         status = statuses.get(project.id)
         if project.state == ProjectState.ACTIVE and (money.budget != 0 or money.paid):
             names = project.code, project.name, "" if activity.name == project.name else activity.name
             baht = [to_baht(satang) for satang in (money.budget, money.committed, money.paid)]
             progress = (status.percent, status.expected_end, status.obstacles) if status else (None, None, None)
             rows.append((*names, project.owner_name, *baht, *progress, target.key))
-    for remainder in targets.position.unattributed:
+    for remainder in targets.balances.unattributed:
         if not remainder.line.portions:
             line = remainder.line.line
             baht = [to_baht(satang) for satang in (line.amount, remainder.committed, remainder.paid)]

@@ -123,7 +123,7 @@ class SheetPreview:
 
     def _find_outdated_rows(self) -> set[str]:
         """Return the rows for which the ledger, or another row, has newer spending."""
-        position = self.targets.position
+        position = self.targets.balances
         # The date of the newest spending, by line key and by activity id.
         days = defaultdict[object, dt.date](lambda: dt.date.min)
         for assigned in position.lines.get(StatementKind.SPENDING, ()):
@@ -195,7 +195,7 @@ class SheetPreview:
         It may not once money has been moved, because it is unknown whether the sheet includes those movements.
         """
         moved = select(Movement.id).where(Movement.year_id == (self.year.id if self.year else 0)).limit(1)
-        basis = self.targets.position.basis
+        basis = self.targets.balances.basis
         return (
             self.may_add_projects
             and (not basis or basis.kind == StatementKind.REGISTERED)
@@ -218,16 +218,16 @@ class SheetPreview:
         return digest(repr([(doubt.reason, doubt.line.at, doubt.amount, doubt.other) for doubt in self.doubts]))
 
     def _has_newer_report(self, target: RowTarget, day: dt.date) -> bool:
-        reported = self.targets.position.reported
+        reported = self.targets.balances.reported
         return any(reported[activity.id][-1].as_of > day for activity in target.activities if activity.id in reported)
 
     def _ledger_position(self, target: RowTarget | None, day: dt.date) -> BudgetPosition:
         """Return the money with which a row is compared. A report that is newer than the row does not count."""
         recorded = sum_positions(
-            self.targets.position.activity_or_pool(activity.id) for activity in (target.activities if target else ())
+            self.targets.balances.activity_or_pool(activity.id) for activity in (target.activities if target else ())
         )
         if target and self._has_newer_report(target, day):
-            imported = self.targets.position.imported
+            imported = self.targets.balances.imported
             figures = [imported[activity.id] for activity in target.activities if activity.id in imported]
             recorded.paid = sum_known_amounts(*(figure.paid for figure in figures))
             recorded.committed = sum_known_amounts(*(figure.committed for figure in figures))

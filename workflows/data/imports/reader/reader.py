@@ -175,19 +175,19 @@ def read_indicators(
     *,
     province: str,
     members: Collection[str] = (),
-    said: ColumnFields | None = None,
+    column_fields: ColumnFields | None = None,
     choices: Choices | None = None,
     for_plan: bool = False,
-    without_subject: Collection[str] = (),
+    omitted_subject_keys: Collection[str] = (),
     other_provinces: str = "read",
 ) -> IndicatorList:
     """Read indicators, wherever a file has its measures, areas and periods: in rows, columns, titles or sheet names.
 
-    `province` is the code of the importing unit, and `members` are its provinces if it is a cluster. `said`
+    `province` is the code of the importing unit, and `members` are its provinces if it is a cluster. `column_fields`
     maps column keys to the fields that the user chose, and `choices` holds the user's other answers. With `for_plan`,
     the result holds only yearly values of the importing unit.
 
-    `without_subject` identifies the table subjects (topics from titles) to leave out of the series' names.
+    `omitted_subject_keys` identifies the table subjects (topics from titles) to leave out of the series' names.
     `other_provinces` is the default for the rows of other provinces: "read" or "skip".
 
     Raises:
@@ -200,7 +200,7 @@ def read_indicators(
     def read(opened: OpenedFile, interpreter: Interpreter) -> Reading[IndicatorLine]:
         opened = replace(opened, sheets=list(map(with_full_regions, opened.sheets)))
         file = FileContext(province, tuple(sorted(members or [province])), interpreter, for_plan=for_plan)
-        file.omitted_subject_keys = without_subject
+        file.omitted_subject_keys = omitted_subject_keys
         other_provinces_choice = get_chosen_value(interpreter.user_choices, Aspect.OTHER_PROVINCES) or other_provinces
         file.skips_other_provinces = for_plan or other_provinces_choice == "skip"
 
@@ -236,7 +236,10 @@ def read_indicators(
 
     source = open_file(content) if isinstance(content, bytes) else content
     reading = interpret(
-        source, with_heading_meanings(source, INDICATOR_TABLES, said, choices), read, keep_provisional_marks=True
+        source,
+        with_heading_meanings(source, INDICATOR_TABLES, column_fields, choices),
+        read,
+        keep_provisional_marks=True,
     )
     tables = next(tables for lines, tables in passes if lines is reading.lines)
     return IndicatorList(reading.lines, reading.findings, reading.interpretation, tables)

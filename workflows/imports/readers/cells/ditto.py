@@ -46,9 +46,9 @@ class Dittos:
             return row
         return SheetRow(row.number, [self.resolve(column, value) for column, value in enumerate(row.values)])
 
-    def resolve(self, column: int, value: Value, *, words: bool = True) -> Value:
+    def resolve(self, column: int, value: Value, *, include_phrases: bool = True) -> Value:
         """Return a cell's value, or the last value above it for a ditto mark. A mark with nothing above it stays."""
-        if is_ditto(value, include_phrases=words):
+        if is_ditto(value, include_phrases=include_phrases):
             return self._above.get(column, value)
         if value is not None and not (isinstance(value, str) and not value.strip()):
             self._above[column] = value

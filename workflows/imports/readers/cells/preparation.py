@@ -52,11 +52,11 @@ _MARK_AFTER_WORD: Final = re.compile(r"(?:(?<=[ก-๏)])|(?<=[^\s/]) )\d/(?=\s*
 
 
 def prepare_cells(
-    opened: OpenedFile, interpreter: Interpreter, *, keeps_status: bool = False
+    opened: OpenedFile, interpreter: Interpreter, *, keep_provisional_marks: bool = False
 ) -> tuple[OpenedFile, list[ReaderFinding]]:
     """Return the sheets as readers should see them, and findings about what was skipped.
 
-    With `keeps_status`, figures keep the footnote marks that can mean "provisional", such as the asterisk of
+    With `keep_provisional_marks`, figures keep the footnote marks that can mean "provisional", such as the asterisk of
     7.5*.
     """
     findings: list[ReaderFinding] = []
@@ -66,7 +66,7 @@ def prepare_cells(
         # One search through all text is much faster than one for each cell, and most sheets need nothing more.
         text = "\n".join(["", *(value for row in sheet.rows for value in row.values if isinstance(value, str)), ""])
         if POSSIBLE_MARK.search(text) or "\n'" in text or '\n="' in text:
-            sheet = with_values(sheet, _without_typed_marks(sheet, keep_provisional_marks=keeps_status))
+            sheet = with_values(sheet, _without_typed_marks(sheet, keep_provisional_marks=keep_provisional_marks))
         sheets.append(with_values(sheet, with_decimal_points(sheet, text, interpreter)))
         if len(sheet.rows) < len(original.rows):
             removed = {row.number for row in original.rows} - {row.number for row in sheet.rows}

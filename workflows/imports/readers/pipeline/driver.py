@@ -230,7 +230,7 @@ def _read_once(
     keep_provisional_marks: bool,
 ) -> Reading[RecordT]:
     """Read the file once, then add the findings and filter the questions in the way all readers share."""
-    prepared, skipped = prepare_cells(opened, interpreter, keeps_status=keep_provisional_marks)
+    prepared, skipped = prepare_cells(opened, interpreter, keep_provisional_marks=keep_provisional_marks)
     unread = [*unread_content_findings(opened), *skipped]
     try:
         reading = read(prepared, interpreter)

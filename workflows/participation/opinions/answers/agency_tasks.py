@@ -2,7 +2,8 @@
 
 In a consultation round, the plan's drafters sort opinions into groups that get one answer each. A group's `owner` is
 the position at the office that must answer it, or empty if the drafters do. An `OpinionAssignment` stores the process
-instance of that office's task in `run`.
+instance of that office's task in `run`. The round's history records assignments with `count=0`, because they move
+a whole group and change no individual opinions.
 """
 
 from __future__ import annotations
@@ -200,10 +201,14 @@ def _delete_completed_assignment(
         acting.session.delete(assignment)
 
 
+# Links each assignment to an instance of the one-task process, and names the functions that run when the task is
+# completed and when the instance ends. The contract states what an edited diagram must keep.
 OFFICE_ANSWERS: Final[Binding[OpinionAssignment]] = Binding(
-    single_task_contract(ANSWERS_OF_AN_OFFICE, ANSWER, _STEP_REQUIRED_REASON, FixedRole(ANSWER, _FIXED_ROLE_REASON)),
-    OpinionAssignment.run,
-    {ANSWER: ActionEffects(completed=_accept_answers)},
+    contract=single_task_contract(
+        ANSWERS_OF_AN_OFFICE, ANSWER, _STEP_REQUIRED_REASON, FixedRole(ANSWER, _FIXED_ROLE_REASON)
+    ),
+    column=OpinionAssignment.run,
+    effects={ANSWER: ActionEffects(completed=_accept_answers)},
     ended=_delete_completed_assignment,
 )
 

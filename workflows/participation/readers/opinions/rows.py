@@ -309,7 +309,7 @@ class OpinionReader:
         if column is None:
             return ""
         text = _cell(row, column) or format_cell_value(self._merged.get((row.number, column))).strip()
-        text = format_cell_value(self._dittos.resolve(column, text, words=column not in self._text_columns))
+        text = format_cell_value(self._dittos.resolve(column, text, include_phrases=column not in self._text_columns))
         return (
             ""
             if _EMPTY_ANSWER.fullmatch(text) or text in FORMULA_ERRORS or is_ditto(text, include_phrases=False)

@@ -80,7 +80,7 @@ class BaselineEdition:
     is_approved: bool = False  # It counts because the unit's committee approved it.
 
 
-def substance_of(compared: ContentComparison, thresholds: Thresholds) -> Substance:
+def assess_against_thresholds(compared: ContentComparison, thresholds: Thresholds) -> Substance:
     """Assess changes against the thresholds, ignoring results, sources, links, spacing and order."""
     changes = compared.changes
     gained = sum(max(change.satang, 0) for change in changes)

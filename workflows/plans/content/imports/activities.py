@@ -56,13 +56,13 @@ class ActivityRowMatcher:
     """Compares rows with the activities of a plan."""
 
     def __init__(
-        self, content: Content, projects: ProjectRowMatcher, lines: Sequence[ListRow], original_rows: Sequence[ListRow]
+        self, content: Content, projects: ProjectRowMatcher, rows: Sequence[ListRow], original_rows: Sequence[ListRow]
     ) -> None:
-        """Take all `lines` of the file, and the `original_rows` whose ID was not copied from another row."""
+        """Take all `rows` of the file, and the `original_rows` whose ID was not copied from another row."""
         self._content = content
         self._projects = projects
         self._copied_from = {
-            row.at: content.items[row.uid].parent for row in lines if row.uid and row.uid in content.items
+            row.at: content.items[row.uid].parent for row in rows if row.uid and row.uid in content.items
         }
         self._projects_by_name: defaultdict[str, set[str]] = defaultdict(set)
         for project in content.every(Project):
@@ -75,7 +75,7 @@ class ActivityRowMatcher:
             self._projects_by_name[matching_key(row.text("name"))].add(row.uid or "")
         self._new_project_names = {
             matching_key(row.text("name"))
-            for row in lines
+            for row in rows
             if row.kind is ListKind.PROJECTS and row.at not in existing_project_rows
         }
         self._ambiguous_names = self._new_project_names & {

@@ -145,13 +145,17 @@ def detect_other_list_kind(opened: OpenedFile, frame: PlanFrame, *, instead_of: 
 def _read_project_list(
     file: OpenedFile, frame: PlanFrame, members: Collection[str], column_fields: ColumnFields, choices: Choices
 ) -> ParsedList:
-    project_list = read_projects(file, province=frame.unit, members=members, said=column_fields, choices=choices)
+    project_list = read_projects(
+        file, province=frame.unit, members=members, column_fields=column_fields, choices=choices
+    )
     undated_columns = [
         finding.field for finding in project_list.findings if finding.kind == "no_budget_year" and finding.field
     ]
     if undated_columns and is_action_key(frame.plan):  # an action plan has only one year, so nobody needs to be asked
         choices = {**dict.fromkeys(undated_columns, str(frame.fiscal_year)), **choices}
-        project_list = read_projects(file, province=frame.unit, members=members, said=column_fields, choices=choices)
+        project_list = read_projects(
+            file, province=frame.unit, members=members, column_fields=column_fields, choices=choices
+        )
     unreadable_cells = _unreadable_number_cells(project_list.findings)
     continuation_cells: defaultdict[RowLocation | None, list[tuple[str, Value]]] = defaultdict(list)
     # A JOINED finding marks a row (`at`) that continues the project in an earlier row (`other`).
@@ -227,7 +231,7 @@ def _read_indicator_list(
 ) -> ParsedList:
     """Read a list of indicators. Values for the cycle's fiscal year and later years become targets."""
     indicator_list = read_indicators(
-        file, province=frame.unit, members=members, said=column_fields, choices=choices, for_plan=True
+        file, province=frame.unit, members=members, column_fields=column_fields, choices=choices, for_plan=True
     )
     unreadable_cells = _unreadable_number_cells(indicator_list.findings)
     lines = []

@@ -143,7 +143,7 @@ def read_projects(
     *,
     province: str,
     members: Collection[str] = (),
-    said: ColumnFields | None = None,
+    column_fields: ColumnFields | None = None,
     choices: Choices | None = None,
 ) -> ProjectList:
     """Read a list of projects.
@@ -152,7 +152,7 @@ def read_projects(
         content: The file.
         province: The code of the province, such as `TH-52`, or of the cluster that owns the list.
         members: The provinces of a cluster.
-        said: The fields that a user has assigned to columns.
+        column_fields: The fields that a user has assigned to columns.
         choices: The choices that override the detected interpretation.
 
     Raises:
@@ -161,10 +161,10 @@ def read_projects(
     areas = AreaLookup(province, members)
     with collector_paused():
         opened = open_file(content) if isinstance(content, bytes) else content
-        if not choices and not said and is_budget_extract(opened):
+        if not choices and not column_fields and is_budget_extract(opened):
             raise no_table("projects", (), looks_like="budget")
         reading = interpret(
-            opened, with_heading_meanings(opened, TABLE_KIND, said, choices), partial(_read, areas=areas)
+            opened, with_heading_meanings(opened, TABLE_KIND, column_fields, choices), partial(_read, areas=areas)
         )
         return ProjectList(
             reading.lines, [*reading.findings, *duplicate_findings(reading.lines, areas)], reading.interpretation

@@ -257,7 +257,7 @@ class DocumentBodyReader:
                 column = column + span
                 contents = list(self._read_blocks(MISSING_ELEMENT if cell["tcPr"]["cellDel"] else cell, run_reader))
                 word_cells.append(_build_cell(cell["tcPr"], contents, notes))
-            grid.add(word_cells, before=before, is_header=row["trPr"]["tblHeader"].is_on)
+            grid.add(word_cells, leading_columns=before, is_header=row["trPr"]["tblHeader"].is_on)
             self._cell_count += grid.width
             if self._cell_count > MAX_DOCUMENT_CELLS:
                 raise too_long()

@@ -67,11 +67,11 @@ class TableGridBuilder:
         self._repeated_header_count = 0  # rows from the top that are repeated on each page
         self._merged_header_count = 1  # rows from the top that merged cells hold together
 
-    def add(self, cells: Sequence[WordCell], *, before: int, is_header: bool) -> None:
-        """Add a row that begins with `before` empty columns."""
-        if before + sum(cell.span for cell in cells) > MAX_COLUMNS:
+    def add(self, cells: Sequence[WordCell], *, leading_columns: int, is_header: bool) -> None:
+        """Add a row that begins with `leading_columns` empty columns."""
+        if leading_columns + sum(cell.span for cell in cells) > MAX_COLUMNS:
             raise too_long()
-        row = [""] * before
+        row = [""] * leading_columns
         index = len(self._rows)
         areas = dict[int, _Area]()
         left = None
