@@ -1,1 +1,4 @@
-"""The tables' history: one dated file a change, both directions, no models imported."""
+"""Alembic migrations of the database schema.
+
+Each change is one dated file that has an upgrade and a downgrade, and imports no models.
+"""

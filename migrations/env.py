@@ -1,4 +1,7 @@
-"""Runs migrations on the connection it is given; knows the models only when differences are asked for."""
+"""The Alembic environment, which runs the migrations on the caller's connection or on `DATABASE_URL`.
+
+It imports the models only when Alembic may need to compare them with the database.
+"""
 
 from __future__ import annotations
 
@@ -11,11 +14,11 @@ from sqlalchemy import Connection
 
 
 def _run(connection: Connection) -> None:
-    compares = bool(context.config.attributes.get("compare")) or bool(getattr(context.config.cmd_opts, "cmd", None))
+    needs_models = bool(context.config.attributes.get("compare")) or bool(getattr(context.config.cmd_opts, "cmd", None))
     models = load_python_file(Path(__file__).parent, "models.py")  # this folder is installed under another name
     context.configure(
         connection=connection,
-        target_metadata=models.metadata_of_all_rooms() if compares else None,
+        target_metadata=models.metadata_of_all_rooms() if needs_models else None,
         render_as_batch=True,
         transactional_ddl=True,
         compare_type=True,

@@ -1,4 +1,4 @@
-"""All tables of all rooms, for comparing them with a database; migrations themselves import no models."""
+"""The metadata of all models, for comparison with a database. The migrations themselves import no models."""
 
 from __future__ import annotations
 
@@ -9,18 +9,21 @@ from sqlalchemy import MetaData
 
 
 def is_modelled(name: str | None, kind: str, _parent: object) -> bool:
-    """Tell whether the models know of a table or index: those of words are made only where the database can."""
+    """Return whether Alembic should compare a database object with the models.
+
+    Full-text search tables and indexes have no model, because they exist only if the database supports them.
+    """
     from engine.store.subject import WORDS_INDEX, WORDS_TABLE
     from workflows.core.search.models import FTS_TABLE, TRIGRAM_INDEX_PREFIX
     from workflows.organization.people_search import POSTGRESQL_INDEX, SQLITE_INDEX
 
     indexes = (WORDS_INDEX, POSTGRESQL_INDEX, TRIGRAM_INDEX_PREFIX)
-    made_beside = (WORDS_TABLE, SQLITE_INDEX, FTS_TABLE) if kind == "table" else indexes
-    return kind not in {"table", "index"} or not (name or "").startswith(made_beside)
+    search_prefixes = (WORDS_TABLE, SQLITE_INDEX, FTS_TABLE) if kind == "table" else indexes
+    return kind not in {"table", "index"} or not (name or "").startswith(search_prefixes)
 
 
 def metadata_of_all_rooms() -> MetaData:
-    """Import every module of models and return the one metadata they share."""
+    """Import all model modules and return their shared metadata."""
     from engine import Base
 
     for name in ("workflows", "web"):

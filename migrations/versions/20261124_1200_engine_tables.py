@@ -1,4 +1,4 @@
-"""The engine's tables, and triggers that keep history append-only."""
+"""Create the engine's tables, and the triggers that make the audit log append-only."""
 
 from __future__ import annotations
 
@@ -388,10 +388,11 @@ def downgrade() -> None:
 
 
 def _guard_history() -> None:
+    """Create the triggers that make the audit log append-only."""
     if op.get_bind().dialect.name == "sqlite":
-        for act in ("UPDATE", "DELETE"):
+        for operation in ("UPDATE", "DELETE"):
             op.execute(
-                f"CREATE TRIGGER bpm_history_no_{act.lower()} BEFORE {act} ON bpm_history "
+                f"CREATE TRIGGER bpm_history_no_{operation.lower()} BEFORE {operation} ON bpm_history "
                 "BEGIN SELECT RAISE(ABORT, 'bpm_history is append-only'); END"
             )
         return

@@ -1,4 +1,4 @@
-"""The tables of plans, and triggers that keep decided editions, decisions and re-issued dates as they are."""
+"""Create the plan tables, with triggers that protect decided editions, decisions and the rescheduling log."""
 
 from __future__ import annotations
 
@@ -336,29 +336,31 @@ def upgrade() -> None:
 
 
 def _guard_sqlite() -> None:
+    """Create the SQLite triggers that protect append-only tables, decided editions and submitted files."""
     for table in APPEND_ONLY:
-        for act in ("UPDATE", "DELETE"):
+        for operation in ("UPDATE", "DELETE"):
             op.execute(
-                f"CREATE TRIGGER {table}_no_{act.lower()} BEFORE {act} ON {table} "
+                f"CREATE TRIGGER {table}_no_{operation.lower()} BEFORE {operation} ON {table} "
                 f"BEGIN SELECT RAISE(ABORT, '{table} is append-only'); END"
             )
-    for act in ("UPDATE", "DELETE"):
+    for operation in ("UPDATE", "DELETE"):
         op.execute(
-            f"CREATE TRIGGER plan_edition_decided_no_{act.lower()} BEFORE {act} ON plan_edition "
+            f"CREATE TRIGGER plan_edition_decided_no_{operation.lower()} BEFORE {operation} ON plan_edition "
             "WHEN OLD.state = 'decided' BEGIN SELECT RAISE(ABORT, 'a decided edition does not change'); END"
         )
-    for act, rows in {"INSERT": ("NEW",), "UPDATE": ("OLD", "NEW"), "DELETE": ("OLD",)}.items():
+    for operation, rows in {"INSERT": ("NEW",), "UPDATE": ("OLD", "NEW"), "DELETE": ("OLD",)}.items():
         frozen = " OR ".join(
             f"(SELECT state FROM plan_edition WHERE id = {row}.edition_id) <> 'draft'"  # noqa: S608 - NEW or OLD
             for row in rows
         )
         op.execute(
-            f"CREATE TRIGGER plan_file_frozen_no_{act.lower()} BEFORE {act} ON plan_file WHEN {frozen} "
+            f"CREATE TRIGGER plan_file_frozen_no_{operation.lower()} BEFORE {operation} ON plan_file WHEN {frozen} "
             "BEGIN SELECT RAISE(ABORT, 'files of a submitted edition do not change'); END"
         )
 
 
 def _guard_postgresql() -> None:
+    """Create the PostgreSQL triggers that protect append-only tables, decided editions and submitted files."""
     op.execute(
         "CREATE FUNCTION plan_is_append_only() RETURNS trigger LANGUAGE plpgsql AS "
         "$$ BEGIN RAISE EXCEPTION '% is append-only', TG_TABLE_NAME; END $$"

@@ -1,4 +1,4 @@
-"""Accounts, sessions, failed sign-ins and drafts of task forms."""
+"""Create the tables for accounts, sessions, failed sign-ins and drafts of task forms."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The tables of the organisation; who held or acted when is never deleted."""
+"""Create the staff register. Cluster memberships, appointments and acting orders cannot be deleted."""
 
 from __future__ import annotations
 
@@ -70,13 +70,14 @@ def upgrade() -> None:
     _keep_rows()
 
 
-def _create_dated(table: str, *more: sa.Column[object]) -> None:
+def _create_dated(table: str, *extra_columns: sa.Column[object]) -> None:
+    """Create a table whose rows assign a person to a position for a period."""
     op.create_table(
         table,
         sa.Column("id", BIG, nullable=False),
         sa.Column("person_id", sa.Text(), nullable=False),
         sa.Column("position", sa.Text(), nullable=False),
-        *more,
+        *extra_columns,
         sa.Column("valid_from", MOMENT, nullable=False),
         sa.Column("valid_to", MOMENT, nullable=True),
         sa.Column("recorded_at", MOMENT, nullable=False),
@@ -94,6 +95,7 @@ def _create_dated(table: str, *more: sa.Column[object]) -> None:
 
 
 def _keep_rows() -> None:
+    """Create the triggers that prevent deletion from the tables in `KEPT`."""
     if op.get_bind().dialect.name == "sqlite":
         for table in KEPT:
             op.execute(

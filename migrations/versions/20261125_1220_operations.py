@@ -1,4 +1,4 @@
-"""Workers' signs of life, and the jobs in trouble found by index."""
+"""Create the table of worker heartbeats, and index the open jobs that have an error."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Holidays by area, and the revisions of the calendar; neither is ever changed but for a withdrawal."""
+"""Create the tables for holidays by area and calendar revisions. Rows change only to record a withdrawal."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Clocks with their history, and what people are told; lines of history are never changed."""
+"""Create the tables for deadlines (`clock_clock`), their append-only history, and notifications."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ depends_on = None
 
 BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 MOMENT = sa.DateTime(timezone=True)
+# Selects the deadlines that have an escalation check scheduled.
 LADDERED = sa.text("next_at IS NOT NULL")
 
 
@@ -88,9 +89,9 @@ def upgrade() -> None:
 
 
 def _guard_sqlite() -> None:
-    for act in ("UPDATE", "DELETE"):
+    for operation in ("UPDATE", "DELETE"):
         op.execute(
-            f"CREATE TRIGGER clock_event_no_{act.lower()} BEFORE {act} ON clock_event "
+            f"CREATE TRIGGER clock_event_no_{operation.lower()} BEFORE {operation} ON clock_event "
             "BEGIN SELECT RAISE(ABORT, 'clock_event is append-only'); END"
         )
 

@@ -1,6 +1,6 @@
-"""Sessions that say why they ended, second factors with recovery codes, and waiting times against guessing.
+"""Add end reasons for sessions, two-factor authentication with recovery codes, and sign-in throttling.
 
-The open sessions of before are dropped, since nothing says in which capacities they began: everybody signs in anew.
+Existing sessions are dropped because they do not record the user's positions at sign-in. All users must sign in again.
 """
 
 from __future__ import annotations

@@ -1,4 +1,7 @@
-"""Personal data: names may be taken out of history where a later line attests it; who read which file; who did it."""
+"""Allow anonymisation of the audit log, and add logs of file access and privacy actions.
+
+The details of an audit entry can change only if a later `values_erased` entry refers to it.
+"""
 
 from __future__ import annotations
 
@@ -13,6 +16,7 @@ tables = "both"
 
 BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 MOMENT = sa.DateTime(timezone=True)
+# The columns of an audit entry that anonymisation must not change.
 KEPT = ("instance_id", "seq", "at", "actor", "capacity", "kind", "element_id", "hash")
 LEDGERS = ("plan_file_read", "web_privacy_act")
 
@@ -80,19 +84,21 @@ def downgrade() -> None:
 
 
 def _guard_on_sqlite() -> None:
-    same = " AND ".join(f"NEW.{column} IS OLD.{column}" for column in KEPT)
+    """Allow an audit entry's details to change only if a later entry records the erasure."""
+    unchanged = " AND ".join(f"NEW.{column} IS OLD.{column}" for column in KEPT)
     attested = (
         "EXISTS (SELECT 1 FROM bpm_history AS later WHERE later.instance_id = OLD.instance_id AND later.seq > OLD.seq "
         "AND later.kind = 'values_erased' AND instr(later.details, '\"' || OLD.seq || '\":') > 0)"
     )
     op.execute("DROP TRIGGER bpm_history_no_update")
     op.execute(
-        f"CREATE TRIGGER bpm_history_no_update BEFORE UPDATE ON bpm_history WHEN NOT ({same} AND {attested}) "
+        f"CREATE TRIGGER bpm_history_no_update BEFORE UPDATE ON bpm_history WHEN NOT ({unchanged} AND {attested}) "
         "BEGIN SELECT RAISE(ABORT, 'bpm_history is append-only'); END"
     )
 
 
 def _guard_ledgers_on_sqlite() -> None:
+    """Make both logs append-only, except that file access records before a recorded purge cut-off can be deleted."""
     for table in LEDGERS:
         op.execute(
             f"CREATE TRIGGER {table}_no_update BEFORE UPDATE ON {table} "
@@ -110,7 +116,8 @@ def _guard_ledgers_on_sqlite() -> None:
 
 
 def _guard_on_postgresql() -> None:
-    same = " AND ".join(f"NEW.{column} IS NOT DISTINCT FROM OLD.{column}" for column in KEPT)
+    """Allow an audit entry's details to change only if a later entry records the erasure."""
+    unchanged = " AND ".join(f"NEW.{column} IS NOT DISTINCT FROM OLD.{column}" for column in KEPT)
     op.execute("DROP TRIGGER bpm_history_guard ON bpm_history")
     op.execute(
         "CREATE TRIGGER bpm_history_guard BEFORE DELETE OR TRUNCATE ON bpm_history "
@@ -118,7 +125,7 @@ def _guard_on_postgresql() -> None:
     )
     op.execute(
         "CREATE FUNCTION bpm_history_only_erasure() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN IF "  # noqa: S608 (constants)
-        + same
+        + unchanged
         + " AND EXISTS (SELECT 1 FROM bpm_history AS later WHERE later.instance_id = OLD.instance_id "
         "AND later.seq > OLD.seq AND later.kind = 'values_erased' "
         "AND strpos(later.details, '\"' || OLD.seq || '\":') > 0) THEN RETURN NEW; END IF; "
@@ -131,6 +138,7 @@ def _guard_on_postgresql() -> None:
 
 
 def _guard_ledgers_on_postgresql() -> None:
+    """Make both logs append-only, except that file access records before a recorded purge cut-off can be deleted."""
     op.execute(
         "CREATE FUNCTION privacy_ledger_stays() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
         "IF TG_OP = 'DELETE' AND TG_TABLE_NAME = 'plan_file_read' THEN "

@@ -1,4 +1,4 @@
-"""Signed anchors over the audit chains, which chains they do not hold yet, and how far they were delivered."""
+"""Add signed audit anchors, their delivery progress, and a flag for the instances that are already anchored."""
 
 from __future__ import annotations
 
@@ -59,10 +59,11 @@ def downgrade() -> None:
 
 
 def _guard() -> None:
+    """Create the triggers that make `bpm_anchor` append-only."""
     if op.get_bind().dialect.name == "sqlite":
-        for act in ("UPDATE", "DELETE"):
+        for operation in ("UPDATE", "DELETE"):
             op.execute(
-                f"CREATE TRIGGER bpm_anchor_no_{act.lower()} BEFORE {act} ON bpm_anchor "
+                f"CREATE TRIGGER bpm_anchor_no_{operation.lower()} BEFORE {operation} ON bpm_anchor "
                 "BEGIN SELECT RAISE(ABORT, 'bpm_anchor is append-only'); END"
             )
         return

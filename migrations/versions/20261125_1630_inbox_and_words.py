@@ -1,4 +1,4 @@
-"""Lists read in their order from one stretch of the candidates; subjects and names of tasks are searched by words."""
+"""Store task candidates in inbox order, and add text search over task names and business keys."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ DONE_OF = sa.text("state = 'completed' AND business_key IS NOT NULL")
 USER_TASK = "{http://www.omg.org/spec/BPMN/20100524/MODEL}userTask"
 PROCESS = "{http://www.omg.org/spec/BPMN/20100524/MODEL}process"
 CHUNK = 1_000
-# Thai digits are read as the others; two SARA E typed for one SARA AE look exactly like it.
+# Search treats Thai digits as Arabic digits, and two SARA E as one SARA AE, which looks the same.
 _SAME = str.maketrans({chr(0x0E50 + digit): str(digit) for digit in range(10)})
 _INVISIBLE = re.compile("[\u00ad\u200b-\u200f\u2060\ufeff\\x00-\\x08\\x0e-\\x1f\\x7f]")
 _TONE_AFTER_NIKHAHIT = re.compile("\u0e4d([\u0e48-\u0e4b])")
@@ -116,7 +116,8 @@ def downgrade() -> None:
 
 
 def _make_candidates() -> None:
-    op.drop_table("bpm_task_candidate")  # all of it stands in the tasks themselves
+    """Rebuild the candidates table with the assignee and the due date in its primary key."""
+    op.drop_table("bpm_task_candidate")  # The rows can be rebuilt from `bpm_task`.
     op.create_table(
         "bpm_task_candidate",
         sa.Column("candidate", sa.Text(), nullable=False),
@@ -134,26 +135,27 @@ def _make_candidates() -> None:
     _write_candidates("candidate, assignee, due_at, task_id", columns, anybody=True)
 
 
-def _write_candidates(names: str, columns: str, *, anybody: bool) -> None:
-    each = "json_array_elements_text({}::json) AS e(value)"
+def _write_candidates(target_columns: str, columns: str, *, anybody: bool) -> None:
+    """Insert the candidates of all open tasks. If `anybody` is set, a task without candidates gets `*`."""
+    json_elements = "json_array_elements_text({}::json) AS e(value)"
     if op.get_bind().dialect.name == "sqlite":
-        each = "json_each({}) AS e"
-    known = " UNION ".join(
-        f"SELECT t.id, '{sign}:' || e.value AS candidate FROM bpm_task t, {each.format('t.' + column)}"  # noqa: S608
+        json_elements = "json_each({}) AS e"
+    candidates_query = " UNION ".join(
+        f"SELECT t.id, '{prefix}:' || e.value AS candidate FROM bpm_task t, {json_elements.format('t.' + column)}"  # noqa: S608
         f" WHERE t.{OPEN} AND t.{column} IS NOT NULL"
-        for sign, column in (("g", "candidate_groups"), ("u", "candidate_users"))
+        for prefix, column in (("g", "candidate_groups"), ("u", "candidate_users"))
     )
     if anybody:
-        none = "candidate_groups IS NULL AND candidate_users IS NULL"
-        known += f" UNION SELECT id, '*' FROM bpm_task WHERE {OPEN} AND {none}"  # noqa: S608
+        no_candidates = "candidate_groups IS NULL AND candidate_users IS NULL"
+        candidates_query += f" UNION SELECT id, '*' FROM bpm_task WHERE {OPEN} AND {no_candidates}"  # noqa: S608
     op.execute(
-        f"INSERT INTO bpm_task_candidate ({names})"  # noqa: S608
-        f" SELECT {columns} FROM ({known}) v JOIN bpm_task t ON t.id = v.id ORDER BY 1, 2"
+        f"INSERT INTO bpm_task_candidate ({target_columns})"  # noqa: S608
+        f" SELECT {columns} FROM ({candidates_query}) v JOIN bpm_task t ON t.id = v.id ORDER BY 1, 2"
     )
 
 
 def _index_words() -> None:
-    """Index the words where the database can; where it cannot, searches read every subject."""
+    """Create a trigram index if the database supports one. Otherwise, searches scan all subjects."""
     connection = op.get_bind()
     if connection.dialect.name == "postgresql":
         try:
@@ -161,7 +163,7 @@ def _index_words() -> None:
                 op.execute("CREATE EXTENSION IF NOT EXISTS pg_trgm")
                 op.execute("CREATE INDEX ix_bpm_subject_words ON bpm_subject USING gin (words gin_trgm_ops)")
         except sa.exc.DBAPIError:
-            return  # neither is the extension there nor may we make it: `saanphaen doctor` says so
+            return  # The extension is missing and cannot be created. `saanphaen doctor` reports this.
         return
     try:
         op.execute(
@@ -172,16 +174,16 @@ def _index_words() -> None:
         return  # SQLite without FTS5
     removed = "INSERT INTO bpm_subject_words(bpm_subject_words, rowid, words) VALUES ('delete', old.id, old.words);"
     added = "INSERT INTO bpm_subject_words(rowid, words) VALUES (new.id, new.words);"
-    for name, when, body in (
+    for name, event, body in (
         ("added", "INSERT", added),
         ("changed", "UPDATE OF words", removed + added),
         ("removed", "DELETE", removed),
     ):
-        op.execute(f"CREATE TRIGGER tr_bpm_subject_{name} AFTER {when} ON bpm_subject BEGIN {body} END")
+        op.execute(f"CREATE TRIGGER tr_bpm_subject_{name} AFTER {event} ON bpm_subject BEGIN {body} END")
 
 
 def _write_names() -> None:
-    """Write the names of the user tasks of every version that was ever deployed."""
+    """Store the searchable names of the user tasks in all deployed versions."""
     connection = op.get_bind()
     diagrams = connection.execute(
         sa.text(
@@ -203,17 +205,17 @@ def _write_names() -> None:
 
 
 def _write_subjects() -> None:
-    """Write what business keys name: plans with their titles and units, cycles by their names, others by themselves."""
+    """Store the search text of each business key: the key itself, and the plan's title or cycle's name if any."""
     connection = op.get_bind()
-    known = dict.fromkeys(
+    titles = dict.fromkeys(
         connection.execute(
             sa.text("SELECT DISTINCT business_key FROM bpm_process_instance WHERE business_key IS NOT NULL")
         ).scalars(),
         "",
     )
-    for named in ("SELECT code, name FROM plan_cycle", "SELECT plan_key, title FROM plan_document"):
-        known |= {row[0]: row[1] for row in connection.execute(sa.text(named))}
-    rows = [{"k": key, "w": _fold(f"{key} {words}")} for key, words in sorted(known.items())]
+    for query in ("SELECT code, name FROM plan_cycle", "SELECT plan_key, title FROM plan_document"):
+        titles |= {row[0]: row[1] for row in connection.execute(sa.text(query))}
+    rows = [{"k": key, "w": _fold(f"{key} {title}")} for key, title in sorted(titles.items())]
     _insert("INSERT INTO bpm_subject (key, words) VALUES (:k, :w)", rows)
 
 
@@ -223,10 +225,10 @@ def _insert(statement: str, rows: list[dict[str, object]]) -> None:
 
 
 def _fold(text: str) -> str:
-    """Return a text as it was searched when this was written; what is searched later may change, this may not.
+    """Normalise a text for search. This copy must not change when the application's normalisation does.
 
-    One form of composed letters (NFKC; a SARA AM in two parts, its tone mark before or after), no case, Arabic for Thai
-    digits, one space for each gap, nothing invisible.
+    It applies NFKC and case folding, puts tone marks before a decomposed SARA AM, converts Thai digits, collapses
+    whitespace and removes invisible characters.
     """
     plain = unicodedata.normalize("NFKC", _INVISIBLE.sub("", text)).casefold().translate(_SAME)
     plain = _TONE_AFTER_NIKHAHIT.sub("\\1\u0e4d", plain).replace("เเ", "แ")

@@ -1,4 +1,4 @@
-"""Versions of decisions, beside those of processes."""
+"""Create the table for deployed versions of DMN decisions."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Messages leave the application: deliveries, how people want to be told, and the versions of the texts."""
+"""Create the tables for notification deliveries, users' preferences and addresses, and versioned templates."""
 
 from __future__ import annotations
 
@@ -38,9 +38,12 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("id", name="pk_note_delivery"),
     )
     op.create_index(
-        "ix_note_delivery_due", "note_delivery", ["channel", "due_at", "id"],
-        sqlite_where=WAITING, postgresql_where=WAITING,
-    )  # fmt: skip
+        "ix_note_delivery_due",
+        "note_delivery",
+        ["channel", "due_at", "id"],
+        sqlite_where=WAITING,
+        postgresql_where=WAITING,
+    )
     op.create_index("ix_note_delivery_person", "note_delivery", ["person_id", "channel", "id"])
     op.create_index("ix_note_delivery_state", "note_delivery", ["state", "id"])
     op.create_index("ix_note_delivery_notification_id", "note_delivery", ["notification_id"])

@@ -1,4 +1,4 @@
-"""Working hours, awaited days off, what a due date is the sum of, and recounts after a change of the calendar."""
+"""Add working hours, unannounced holidays, deadline periods, and recalculations after a calendar change."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 MOMENT = sa.DateTime(timezone=True)
 COUNTED = sa.text("period IS NOT NULL AND ended_at IS NULL")
 UNFINISHED = sa.text("next_at IS NOT NULL")
-# The Ploughing Day is always one of May, and chosen anew each year.
+# Royal Ploughing Day is always in May, but its date is chosen each year.
 AWAITED = """
     INSERT INTO cal_holiday (date, until, area, name, kind, added_in)
     SELECT {first}, {last}, 'TH', 'วันพืชมงคล', 'awaited', (SELECT min(id) FROM cal_revision)
@@ -24,7 +24,7 @@ AWAITED = """
         WHERE withdrawn_in IS NULL AND name = 'วันพืชมงคล' AND date BETWEEN {first} AND {last}
       )
 """
-# Where nobody moved a due date, it is the sum of the period that the diagram says, from the day on which it began.
+# A due date that was never moved equals the start day plus the period in the diagram.
 COUNTED_SO_FAR = """
     UPDATE clock_clock SET period = rule, period_from = {day}
     WHERE (rule LIKE 'working-days:%' OR rule LIKE 'calendar-days:%')

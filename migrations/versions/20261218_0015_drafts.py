@@ -1,4 +1,4 @@
-"""Drafts of processes, with their files and what happened to them."""
+"""Create the tables for process drafts, their files and their history."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Boards over all due dates: indexes for what is open and for what was due in a month; causes of delay."""
+"""Add causes of delay, and indexes for the dashboards of open deadlines and deadlines by month."""
 
 from __future__ import annotations
 
@@ -14,11 +14,11 @@ _OPEN = sa.text("ended_at IS NULL")
 
 
 def upgrade() -> None:
-    """Add them."""
-    key = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
+    """Create the table and the indexes."""
+    id_type = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
     op.create_table(
         "deadline_cause",
-        sa.Column("clock_id", key, sa.ForeignKey("clock_clock.id"), primary_key=True, autoincrement=False),
+        sa.Column("clock_id", id_type, sa.ForeignKey("clock_clock.id"), primary_key=True, autoincrement=False),
         sa.Column("cause", sa.Text(), nullable=False),
         sa.Column("note", sa.Text(), nullable=False),
         sa.Column("actor", sa.Text(), nullable=False),
@@ -35,7 +35,7 @@ def upgrade() -> None:
 
 
 def downgrade() -> None:
-    """Take them away."""
+    """Drop the table and the indexes."""
     for name in ("ix_clock_clock_due", "ix_clock_clock_open_due", "ix_clock_clock_open"):
         op.drop_index(name, "clock_clock")
     op.drop_index("ix_deadline_cause_cause", "deadline_cause")

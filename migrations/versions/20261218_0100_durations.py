@@ -1,4 +1,4 @@
-"""Forecasts look at the latest steps of a kind: an index for how long they took."""
+"""Index plan steps by element, so that forecasts can find a step's latest durations."""
 
 from __future__ import annotations
 
@@ -11,10 +11,10 @@ depends_on = None
 
 
 def upgrade() -> None:
-    """Add it."""
+    """Create the index."""
     op.create_index("ix_plan_step_element", "plan_step", ["process_id", "element_id", "state", "id"])
 
 
 def downgrade() -> None:
-    """Take it away."""
+    """Drop the index."""
     op.drop_index("ix_plan_step_element", "plan_step")

@@ -1,4 +1,7 @@
-"""Ladders as data, where a clock stands on its own, what rungs do beside telling, and orders that change clocks."""
+"""Add escalation policies, their automatic actions, and orders that change deadlines.
+
+In table and column names, `ladder` is an escalation policy, `rung` a level, `deed` an action and `clock` a deadline.
+"""
 
 from __future__ import annotations
 
@@ -95,16 +98,16 @@ def upgrade() -> None:
 
 
 def _extend_clocks() -> None:
-    """A clock that is open has climbed what its history says, and is looked at once by the new ladders."""
+    """Add escalation columns to deadlines, and fill in each deadline's role and the highest level in its history."""
     op.add_column("clock_clock", sa.Column("role", sa.Text(), nullable=False, server_default=""))
     op.add_column("clock_clock", sa.Column("ladder", sa.Text(), nullable=False, server_default=""))
     op.add_column("clock_clock", sa.Column("laddered_since", MOMENT, nullable=True))
     op.add_column("clock_clock", sa.Column("climbed", sa.Integer(), nullable=True))
     op.add_column("clock_clock", sa.Column("paused_on", sa.Date(), nullable=True))
-    first = "split_part(groups, '@', 1)"
+    first_role = "split_part(groups, '@', 1)"
     if op.get_bind().dialect.name == "sqlite":
-        first = "substr(groups, 1, instr(groups, '@') - 1)"
-    op.execute(sa.text(f"UPDATE clock_clock SET role = {first} WHERE groups LIKE '%@%'"))  # noqa: S608 (our own words)
+        first_role = "substr(groups, 1, instr(groups, '@') - 1)"
+    op.execute(sa.text(f"UPDATE clock_clock SET role = {first_role} WHERE groups LIKE '%@%'"))  # noqa: S608 (our own words)
     op.execute(
         "UPDATE clock_clock SET climbed = (SELECT max(rung) FROM clock_event "
         "WHERE clock_id = clock_clock.id AND kind = 'rung' AND clock_event.due = clock_clock.due)"

@@ -1,4 +1,4 @@
-"""People who are away, and who does their work."""
+"""Create the table of absences, which names the substitute for each absent person."""
 
 from __future__ import annotations
 

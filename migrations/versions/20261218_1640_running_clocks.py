@@ -1,4 +1,4 @@
-"""The boards over due dates look at what runs: what an order has paused is not late."""
+"""Exclude paused deadlines from the dashboard indexes, because a paused deadline is not overdue."""
 
 from __future__ import annotations
 
@@ -17,12 +17,12 @@ _INDEXES = (
 
 
 def upgrade() -> None:
-    """Leave out what is paused."""
+    """Rebuild the indexes without paused deadlines."""
     _make_anew("ended_at IS NULL AND paused_on IS NULL")
 
 
 def downgrade() -> None:
-    """Take it in again."""
+    """Rebuild the indexes with paused deadlines."""
     _make_anew("ended_at IS NULL")
 
 

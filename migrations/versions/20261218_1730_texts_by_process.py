@@ -1,4 +1,4 @@
-"""Texts of messages may belong to a process, from one of its versions on."""
+"""Allow a notification template to apply to one process, starting at a specific version."""
 
 from __future__ import annotations
 
@@ -12,13 +12,13 @@ depends_on = None
 
 
 def upgrade() -> None:
-    """Every text so far is for all processes."""
+    """Add the columns. Existing templates apply to all processes."""
     op.add_column("note_wording", sa.Column("process_id", sa.Text(), nullable=False, server_default=""))
     op.add_column("note_wording", sa.Column("process_version", sa.Integer(), nullable=False, server_default="0"))
 
 
 def downgrade() -> None:
-    """Take out what is for one process only: it would else count for all."""
+    """Delete process-specific templates, which would otherwise apply to all processes, and drop the columns."""
     op.execute(sa.text("DELETE FROM note_wording WHERE process_id <> ''"))
     op.drop_column("note_wording", "process_version")
     op.drop_column("note_wording", "process_id")

@@ -1,4 +1,4 @@
-"""A proposal names the version that comes of it; the drafts behind versions are found by their deployment."""
+"""Add a version tag to process drafts, and index drafts by deployment."""
 
 from __future__ import annotations
 

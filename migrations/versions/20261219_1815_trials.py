@@ -1,4 +1,4 @@
-"""Trials of drafts, kept as what was done in them."""
+"""Create the table for test runs of drafts. A test run is stored as a script of its actions."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the files of a draft were before a change that can be undone."""
+"""Store the earlier contents of a draft's files, so that changes can be undone."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Scenarios of drafts, with the outcome that was accepted."""
+"""Create the table for the test scenarios of drafts, with their expected outcomes."""
 
 from __future__ import annotations
 

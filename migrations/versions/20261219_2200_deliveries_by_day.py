@@ -1,4 +1,4 @@
-"""The log of what was sent is searched by day."""
+"""Index notification deliveries by creation time, so that the delivery log can be filtered by day."""
 
 from __future__ import annotations
 

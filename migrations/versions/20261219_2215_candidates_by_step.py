@@ -1,4 +1,4 @@
-"""Who may take a task stands beside its step and subject, so that lists are searched without looking at each task."""
+"""Copy each task's step and business key into its candidate rows, so that inbox searches need not read the tasks."""
 
 from __future__ import annotations
 
@@ -31,8 +31,8 @@ def downgrade() -> None:
     _make_anew([])
 
 
-def _make_anew(beside: list[sa.Column[Any]]) -> None:
-    """Make the table with these columns beside its key, and write what it had; the rest stands in the tasks."""
+def _make_anew(extra_columns: list[sa.Column[Any]]) -> None:
+    """Rebuild the candidates table with its existing rows, and fill the extra columns from `bpm_task`."""
     op.execute("CREATE TEMPORARY TABLE known_candidate AS SELECT * FROM bpm_task_candidate")
     op.drop_table("bpm_task_candidate")
     op.create_table(
@@ -41,15 +41,15 @@ def _make_anew(beside: list[sa.Column[Any]]) -> None:
         sa.Column("assignee", sa.Text(), nullable=False),
         sa.Column("due_at", sa.DateTime(timezone=True), nullable=False),
         sa.Column("task_id", BIG, nullable=False),
-        *beside,
+        *extra_columns,
         sa.ForeignKeyConstraint(["task_id"], ["bpm_task.id"], name="fk_bpm_task_candidate_task_id"),
         sa.PrimaryKeyConstraint(*KEY, name="pk_bpm_task_candidate"),
         sqlite_with_rowid=False,
     )
-    names = ", ".join([*KEY, *(column.name for column in beside)])
-    found = ", ".join([*(f"k.{name}" for name in KEY), *(f"t.{column.name}" for column in beside)])
+    target_columns = ", ".join([*KEY, *(column.name for column in extra_columns)])
+    source_columns = ", ".join([*(f"k.{name}" for name in KEY), *(f"t.{column.name}" for column in extra_columns)])
     op.execute(
-        f"INSERT INTO bpm_task_candidate ({names})"  # noqa: S608 - our own words
-        f" SELECT {found} FROM known_candidate k JOIN bpm_task t ON t.id = k.task_id ORDER BY 1, 2, 3, 4"
+        f"INSERT INTO bpm_task_candidate ({target_columns})"  # noqa: S608 - our own words
+        f" SELECT {source_columns} FROM known_candidate k JOIN bpm_task t ON t.id = k.task_id ORDER BY 1, 2, 3, 4"
     )
     op.execute("DROP TABLE known_candidate")

@@ -1,4 +1,4 @@
-"""Running instances go over to another version in batches, which a worker carries out."""
+"""Create the tables for batches in which a worker migrates running instances to another process version."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Repairs that wait for a second person, and the rule for which of them one is asked."""
+"""Create the tables for repair requests and for the rule that says which repairs need two-person approval."""
 
 from __future__ import annotations
 

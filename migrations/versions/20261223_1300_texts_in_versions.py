@@ -1,4 +1,4 @@
-"""Texts of messages of a single process are files of its version; this table has those for all."""
+"""Remove process-specific notification templates from `note_wording`. They are now files of a process version."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ depends_on = None
 
 
 def upgrade() -> None:
-    """Take out what was written for one process only: it would else count for all."""
+    """Delete process-specific templates, which would otherwise apply to all processes, and drop the columns."""
     op.execute(sa.text("DELETE FROM note_wording WHERE process_id <> ''"))
     op.drop_column("note_wording", "process_version")
     op.drop_column("note_wording", "process_id")

@@ -1,4 +1,4 @@
-"""Who has a draft of a process open."""
+"""Create the table that records who has a process draft open."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Each file of a draft knows the revision that changed it last: who works at another one is not disturbed."""
+"""Record the revision that last changed each draft file, so that edits to different files do not conflict."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ tables = "engine"
 
 
 def upgrade() -> None:
-    """Nobody knows which file changed when: each counts as changed last."""
+    """Give existing files their draft's latest revision, because it is unknown when they changed."""
     op.add_column("bpm_draft_file", sa.Column("revision", sa.Integer(), nullable=False, server_default="0"))
     newest = "SELECT revision FROM bpm_draft WHERE bpm_draft.id = bpm_draft_file.draft_id"
     op.execute(sa.text(f"UPDATE bpm_draft_file SET revision = ({newest})"))  # noqa: S608 (no value in it)

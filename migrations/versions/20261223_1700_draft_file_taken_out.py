@@ -1,4 +1,4 @@
-"""A file that was taken out of a draft leaves its name behind: who still has it open does not bring it back unasked."""
+"""Mark deleted draft files, so that a user who still has one open does not restore it by accident."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Open tasks in the order of urgency: the index holds all that lists ask, and tasks without a due moment too."""
+"""Extend the due-date index of open tasks to the columns that task lists need, and to tasks without a due date."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""One-time links, by which somebody sets the password of an account."""
+"""Create the table for one-time links with which users set their passwords."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Offices can be closed, people have job titles and successors, and what is corrected in the register stays known."""
+"""Add closing dates of offices, job titles, successors, and a log of corrections to the staff register."""
 
 from __future__ import annotations
 

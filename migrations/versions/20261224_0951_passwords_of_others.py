@@ -1,4 +1,4 @@
-"""Whoever signs in with a password that somebody else has set chooses another one; nobody of before is asked to."""
+"""Add a flag that makes a user replace a password that someone else set. It is off for existing accounts."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""How often offices got other names: processes that know names read them anew when it has changed."""
+"""Count the renamings of offices, so that server processes know when to reload their cached names."""
 
 from __future__ import annotations
 

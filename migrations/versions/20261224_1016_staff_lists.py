@@ -1,4 +1,4 @@
-"""Lists of staff are kept between their file and the register; people are found by their address."""
+"""Store uploaded staff lists for import, and convert people's email addresses to lower case and index them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What only a letter may say stands with its delivery, sealed, until it has left."""
+"""Add a column that holds an email's confidential content, encrypted, until the email is sent."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""People and units are found by their words: names, addresses and offices, with an index where the database can."""
+"""Add text search for people and units by name, email address and office, indexed if the database supports it."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ depends_on = None
 
 BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 CHUNK = 1_000
-# What follows stands here as it was when this was written: what is searched later may change, this may not.
+# This copy of the text normalisation must not change when the application's normalisation does.
 _SAME = str.maketrans({chr(0x0E50 + digit): str(digit) for digit in range(10)})
 _INVISIBLE = re.compile("[\u00ad\u200b-\u200f\u2060\ufeff\\x00-\\x08\\x0e-\\x1f\\x7f]")
 _TONE_AFTER_NIKHAHIT = re.compile("\u0e4d([\u0e48-\u0e4b])")
@@ -47,40 +47,41 @@ def downgrade() -> None:
 
 
 def _write() -> None:
-    """Write by what the people and units of now are found."""
+    """Store the search text of all existing people and units."""
     connection = op.get_bind()
     units = {
         code: _fold(f"{thai} {english}")
         for code, thai, english in connection.execute(sa.text("SELECT code, name_th, name_en FROM org_unit"))
     }
-    homes = {code: code[:5] if code[5:6] == "-" else code for code in units}  # of TH-52-PAO the province
-    names = {code: " ".join(dict.fromkeys((name, units.get(homes[code], "")))) for code, name in units.items()}
+    areas = {code: code[:5] if code[5:6] == "-" else code for code in units}  # for example, TH-52-PAO → TH-52
+    names = {code: " ".join(dict.fromkeys((name, units.get(areas[code], "")))) for code, name in units.items()}
     _insert("unit", ((code, name) for code, name in names.items()))
     posts: dict[str, set[tuple[str, str]]] = {}
-    had = (
+    posts_query = (
         "SELECT person_id, position, title FROM org_holding UNION SELECT person_id, position, '' FROM org_acting_order"
     )
-    for person, position, title in connection.execute(sa.text(had)):
+    for person, position, title in connection.execute(sa.text(posts_query)):
         posts.setdefault(person, set()).add((position, title))
     people = connection.execute(sa.text("SELECT id, name, email FROM org_person ORDER BY id")).all()
     _insert("person_id", ((row[0], _of_person(row[1], row[2], posts.get(row[0], set()), names)) for row in people))
 
 
-def _of_person(name: str, email: str | None, posts: set[tuple[str, str]], names: dict[str, str]) -> str:
-    said = dict.fromkeys(_fold(text) for post in sorted(posts) for text in post)
-    offices = dict.fromkeys(names.get(position.partition("@")[2], "") for position, _title in sorted(posts))
-    return " ".join((_fold(_TITLE.sub(r"\1 ", name)), _fold(email or ""), *said, *offices))
+def _of_person(name: str, email: str | None, posts: set[tuple[str, str]], unit_names: dict[str, str]) -> str:
+    """Return a person's search text: name, email address, positions, job titles and offices."""
+    post_texts = dict.fromkeys(_fold(text) for post in sorted(posts) for text in post)
+    offices = dict.fromkeys(unit_names.get(position.partition("@")[2], "") for position, _title in sorted(posts))
+    return " ".join((_fold(_TITLE.sub(r"\1 ", name)), _fold(email or ""), *post_texts, *offices))
 
 
-def _insert(key: str, words: Iterator[tuple[str, str]]) -> None:
-    rows = [{"key": each, "words": "  " + "  ".join(said.split())} for each, said in words]
+def _insert(key_column: str, search_texts: Iterator[tuple[str, str]]) -> None:
+    rows = [{"key": owner_id, "words": "  " + "  ".join(text.split())} for owner_id, text in search_texts]
     for start in range(0, len(rows), CHUNK):
-        statement = sa.text(f"INSERT INTO org_words ({key}, words) VALUES (:key, :words)")  # noqa: S608
+        statement = sa.text(f"INSERT INTO org_words ({key_column}, words) VALUES (:key, :words)")  # noqa: S608
         op.get_bind().execute(statement, rows[start : start + CHUNK])
 
 
 def _index() -> None:
-    """Index the words where the database can; where it cannot, a search reads those of everybody."""
+    """Create a trigram index if the database supports one. Otherwise, searches scan all rows."""
     connection = op.get_bind()
     if connection.dialect.name == "postgresql":
         try:
@@ -88,7 +89,7 @@ def _index() -> None:
                 op.execute("CREATE EXTENSION IF NOT EXISTS pg_trgm")
                 op.execute("CREATE INDEX ix_org_words_words ON org_words USING gin (words gin_trgm_ops)")
         except sa.exc.DBAPIError:
-            return  # neither is the extension there nor may we make it: `saanphaen doctor` says so
+            return  # The extension is missing and cannot be created. `saanphaen doctor` reports this.
         return
     try:
         op.execute(
@@ -100,15 +101,16 @@ def _index() -> None:
     op.execute("INSERT INTO org_words_index(org_words_index) VALUES ('rebuild')")
     removed = "INSERT INTO org_words_index(org_words_index, rowid, words) VALUES ('delete', old.id, old.words);"
     added = "INSERT INTO org_words_index(rowid, words) VALUES (new.id, new.words);"
-    for name, when, body in (
+    for name, event, body in (
         ("added", "INSERT", added),
         ("changed", "UPDATE OF words", removed + added),
         ("removed", "DELETE", removed),
     ):
-        op.execute(f"CREATE TRIGGER tr_org_words_{name} AFTER {when} ON org_words BEGIN {body} END")
+        op.execute(f"CREATE TRIGGER tr_org_words_{name} AFTER {event} ON org_words BEGIN {body} END")
 
 
 def _fold(text: str) -> str:
+    """Normalise a text for search."""
     plain = unicodedata.normalize("NFKC", _INVISIBLE.sub("", text)).casefold().translate(_SAME)
     plain = _TONE_AFTER_NIKHAHIT.sub("\\1\u0e4d", plain).replace("เเ", "แ")
     return " ".join(plain.split())

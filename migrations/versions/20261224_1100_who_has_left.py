@@ -1,4 +1,4 @@
-"""Who has left is listed, the last one first."""
+"""Index people by the time they left, for the list of former staff."""
 
 from __future__ import annotations
 

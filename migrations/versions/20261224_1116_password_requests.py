@@ -1,4 +1,4 @@
-"""Requests for a new password, which the worker answers by letter."""
+"""Create the table for password reset requests, which the worker answers by email."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Tasks that have come to somebody are told of: what is to be told, and who is new in a position."""
+"""Add the event queue for notifications of new tasks, and record when new holders of a position were notified."""
 
 from __future__ import annotations
 
@@ -40,10 +40,10 @@ def upgrade() -> None:
     op.add_column("note_preference", sa.Column("new_tasks", sa.Text(), nullable=True))
     for table in AUTHORITY:
         op.add_column(table, sa.Column("welcomed_at", MOMENT, nullable=True))
-        begun = sa.table(table, sa.column("valid_from", MOMENT), sa.column("welcomed_at", MOMENT))
-        # Who was there before this version knows their work.
-        there = begun.c.valid_from <= sa.func.current_timestamp()
-        op.execute(begun.update().where(there).values(welcomed_at=begun.c.valid_from))
+        terms = sa.table(table, sa.column("valid_from", MOMENT), sa.column("welcomed_at", MOMENT))
+        # People who were already in their positions need no notification of the waiting work.
+        has_started = terms.c.valid_from <= sa.func.current_timestamp()
+        op.execute(terms.update().where(has_started).values(welcomed_at=terms.c.valid_from))
         _index(f"ix_{table}_new", table, ["valid_from"], NEW)
 
 

@@ -1,4 +1,4 @@
-"""A message that several addresses of a person are to get notes which of them have it."""
+"""Record which of a recipient's addresses have already received a delivery."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Corrections tell whether a list of staff made them: what people have corrected themselves outlives the next list."""
+"""Record whether a staff list import made a correction, so that manual corrections survive the next import."""
 
 from __future__ import annotations
 

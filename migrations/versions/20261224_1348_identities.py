@@ -1,4 +1,4 @@
-"""Accounts at providers, with which people sign in."""
+"""Create the table that links accounts to identities at single sign-on providers."""
 
 from __future__ import annotations
 

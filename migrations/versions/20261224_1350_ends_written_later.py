@@ -1,4 +1,8 @@
-"""An end that was written afterwards tells until when the person could act; what was known before can come back."""
+"""Support backdated ends of appointments and acting orders.
+
+`acted_until` records until when the person could actually act. `was_until` keeps the previous end, so that it can be
+restored.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""People are sorted as in a Thai dictionary, without their titles, by a key beside the name."""
+"""Add a sort key that puts people in Thai dictionary order, ignoring their titles."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ def upgrade() -> None:
     people = connection.execute(sa.text("SELECT id, name FROM org_person")).all()
     keys = [{"person": row.id, "key": _name_order(row.name)} for row in people]
     for start in range(0, len(keys), CHUNK):
-        changed = sa.text("UPDATE org_person SET name_order = :key WHERE id = :person")
-        connection.execute(changed, keys[start : start + CHUNK])
+        update = sa.text("UPDATE org_person SET name_order = :key WHERE id = :person")
+        connection.execute(update, keys[start : start + CHUNK])
     op.create_index("ix_org_person_name_order", "org_person", ["name_order", "id"])
 
 

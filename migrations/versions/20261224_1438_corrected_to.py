@@ -1,4 +1,4 @@
-"""Corrections also keep the value that was written: who reads the history sees from what to what, and by whom."""
+"""Record the new value of each staff register correction, so that the history shows both values."""
 
 from __future__ import annotations
 

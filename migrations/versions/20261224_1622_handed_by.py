@@ -1,4 +1,4 @@
-"""Whoever hands a task on finds it among what waits for others: the task keeps who has had it."""
+"""Record a task's former assignees, so that they can find it in their list of tasks waiting for others."""
 
 from __future__ import annotations
 

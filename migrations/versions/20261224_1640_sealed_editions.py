@@ -1,6 +1,6 @@
-"""An edition that was sent to whoever decides on it does not change any more, and each sending is kept.
+"""Seal editions when they are submitted for a decision, and record each submission in `plan_sending`.
 
-Editions stored earlier stay as they are: what was a draft is one, until it is sent again.
+Existing editions do not change: a draft remains a draft until it is submitted again.
 """
 
 from __future__ import annotations
@@ -14,9 +14,18 @@ branch_labels = None
 depends_on = None
 
 MOMENT = sa.DateTime(timezone=True)
+# The columns of a sealed edition that must not change.
 KEPT = (
-    "document_id", "number", "note", "hash", "created_at", "created_by", "capacity", "changed_at", "sealed_at",
-)  # fmt: skip
+    "document_id",
+    "number",
+    "note",
+    "hash",
+    "created_at",
+    "created_by",
+    "capacity",
+    "changed_at",
+    "sealed_at",
+)
 WORDS = "a sealed edition does not change"
 SENT_WITH = (
     "OLD.edition_id IS NULL AND EXISTS (SELECT 1 FROM plan_edition "
@@ -54,13 +63,14 @@ def upgrade() -> None:
 
 
 def _guard_sqlite() -> None:
-    for act in ("UPDATE", "DELETE"):
+    """Create the SQLite triggers that protect submissions, sealed editions and the files submitted with them."""
+    for operation in ("UPDATE", "DELETE"):
         op.execute(
-            f"CREATE TRIGGER plan_sending_no_{act.lower()} BEFORE {act} ON plan_sending "
+            f"CREATE TRIGGER plan_sending_no_{operation.lower()} BEFORE {operation} ON plan_sending "
             "BEGIN SELECT RAISE(ABORT, 'plan_sending is append-only'); END"
         )
         op.execute(
-            f"CREATE TRIGGER plan_file_sent_no_{act.lower()} BEFORE {act} ON plan_file WHEN {SENT_WITH} "
+            f"CREATE TRIGGER plan_file_sent_no_{operation.lower()} BEFORE {operation} ON plan_file WHEN {SENT_WITH} "
             f"BEGIN SELECT RAISE(ABORT, '{SENT_WORDS}'); END"
         )
     changed = " OR ".join(f"NEW.{name} IS NOT OLD.{name}" for name in KEPT)
@@ -76,6 +86,7 @@ def _guard_sqlite() -> None:
 
 
 def _guard_postgresql() -> None:
+    """Create the PostgreSQL triggers that protect submissions, sealed editions and the files submitted with them."""
     op.execute(
         "CREATE TRIGGER plan_sending_guard BEFORE UPDATE OR DELETE OR TRUNCATE ON plan_sending "
         "FOR EACH STATEMENT EXECUTE FUNCTION plan_is_append_only()"

@@ -1,4 +1,4 @@
-"""Steps in which a body decides, and that a plan went on without: by whom, why and by which rule."""
+"""Create an append-only log of a plan's skipped decision steps, with who skipped them, why and on what basis."""
 
 from __future__ import annotations
 
@@ -26,9 +26,9 @@ def upgrade() -> None:
     )
     op.create_index("ix_plan_left_out_business_key", "plan_left_out", ["business_key"])
     if op.get_bind().dialect.name == "sqlite":
-        for act in ("UPDATE", "DELETE"):
+        for operation in ("UPDATE", "DELETE"):
             op.execute(
-                f"CREATE TRIGGER plan_left_out_no_{act.lower()} BEFORE {act} ON plan_left_out "
+                f"CREATE TRIGGER plan_left_out_no_{operation.lower()} BEFORE {operation} ON plan_left_out "
                 "BEGIN SELECT RAISE(ABORT, 'plan_left_out is append-only'); END"
             )
     else:

@@ -1,4 +1,4 @@
-"""An office finds the plans on which it is consulted, also those of others: invitations are found by unit."""
+"""Index invitations by unit, so that an office can find all plans on which it is consulted."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Administrators say what must be with an edition at each step that sends it on."""
+"""Create the table in which administrators set the files required at each step that submits an edition."""
 
 from __future__ import annotations
 
@@ -30,9 +30,9 @@ def upgrade() -> None:
         "ix_plan_enclosure_rule_step", "plan_enclosure_rule", ["process_id", "element_id", "role", "id"], unique=False
     )
     if op.get_bind().dialect.name == "sqlite":
-        for act in ("UPDATE", "DELETE"):
+        for operation in ("UPDATE", "DELETE"):
             op.execute(
-                f"CREATE TRIGGER plan_enclosure_rule_no_{act.lower()} BEFORE {act} ON plan_enclosure_rule "
+                f"CREATE TRIGGER plan_enclosure_rule_no_{operation.lower()} BEFORE {operation} ON plan_enclosure_rule "
                 "BEGIN SELECT RAISE(ABORT, 'plan_enclosure_rule is append-only'); END"
             )
     else:

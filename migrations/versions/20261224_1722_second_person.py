@@ -1,4 +1,4 @@
-"""A second person for more acts than repairs: what was asked for, and of which acts a rule speaks."""
+"""Extend two-person approval beyond repairs: store requests, and record which actions each rule covers."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ depends_on = None
 
 TEXTS = ("act", "says", "sent", "state", "asked_by", "capacity")
 BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
+# The actions that existing rules cover.
 OF_BEFORE = "repair set_variables retry_incident cancel"
 
 

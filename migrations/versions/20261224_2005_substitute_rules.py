@@ -1,4 +1,4 @@
-"""Administrators change who may act for whom, from a day on."""
+"""Create the table of dated rules in which administrators set who may substitute for each role."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Dates of a cycle that are taken back: which re-issue is withdrawn, and units that follow the date of all again."""
+"""Allow a cycle's rescheduled date to be withdrawn, and a unit to return to the date that applies to all units."""
 
 from __future__ import annotations
 

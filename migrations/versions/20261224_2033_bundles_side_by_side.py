@@ -1,4 +1,4 @@
-"""A cycle knows which bundle is being gathered, and which body may end a plan."""
+"""Record for each cycle which review batch is collecting plans, and which body's rejection ends a plan."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ depends_on = None
 def upgrade() -> None:
     op.add_column("plan_cycle", sa.Column("ending_body", sa.Text(), nullable=False, server_default="cabinet"))
     op.add_column("plan_cycle", sa.Column("gathering", sa.Integer(), nullable=False, server_default="0"))
-    # Reviews that run take every plan that is left into their next bundle, whichever it was in before.
+    # Running reviews take every unfinished plan into their next batch, regardless of its previous batch.
     op.execute("UPDATE plan_cycle SET gathering = bundle")
     op.execute("UPDATE plan_document SET bundle = 0 WHERE review_stage <> 'final'")
 

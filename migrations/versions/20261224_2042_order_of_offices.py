@@ -1,4 +1,4 @@
-"""Offices are sorted as in a Thai dictionary, by a key beside the name, like people."""
+"""Add a sort key that puts offices in Thai dictionary order."""
 
 from __future__ import annotations
 
@@ -19,8 +19,8 @@ def upgrade() -> None:
     units = connection.execute(sa.text("SELECT code, name_th FROM org_unit")).all()
     keys = [{"unit": row.code, "key": _name_order(row.name_th)} for row in units]
     for start in range(0, len(keys), CHUNK):
-        changed = sa.text("UPDATE org_unit SET name_order = :key WHERE code = :unit")
-        connection.execute(changed, keys[start : start + CHUNK])
+        update = sa.text("UPDATE org_unit SET name_order = :key WHERE code = :unit")
+        connection.execute(update, keys[start : start + CHUNK])
 
 
 def downgrade() -> None:

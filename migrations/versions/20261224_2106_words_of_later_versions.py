@@ -1,4 +1,4 @@
-"""On the way down: words that earlier versions do not know are taken out of the tables that they have, too."""
+"""On downgrade, delete or replace the stored values that earlier releases cannot read."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ depends_on = None
 
 OF_MESSAGES = "kind IN ('new_task', 'left_out', 'acted_for', 'invitation', 'new_password')"
 OF_DISTRICTS = "position IN (SELECT code FROM org_position WHERE role = 'district_office')"
+# The rows to delete, as (table, condition).
 TAKEN_OUT = (
     ("note_delivery", OF_MESSAGES),
     ("note_notification", OF_MESSAGES),
@@ -23,6 +24,7 @@ TAKEN_OUT = (
     ("org_position", "role = 'district_office'"),
     ("repair_request", "plan LIKE '%leave_out%'"),
 )
+# The values to replace, as (table, column, later value, earlier value).
 SAID_OTHERWISE = (
     ("web_session", "end_reason", "identity_removed", "by_owner"),
     ("clock_event", "kind", "reopened", "begun_again"),
@@ -31,7 +33,7 @@ SAID_OTHERWISE = (
 
 
 def upgrade() -> None:
-    """Change nothing: the words come with the acts of people."""
+    """Change nothing, because the new values are written only by users' actions."""
 
 
 def downgrade() -> None:
@@ -46,16 +48,16 @@ def downgrade() -> None:
 
 @contextmanager
 def _open_to_changes(table: str) -> Iterator[None]:
-    """Let rows change that are kept otherwise: the earlier version could not read them."""
+    """Disable a table's triggers temporarily, so that a downgrade can change protected rows."""
     if op.get_bind().dialect.name != "sqlite":
         op.execute(f"ALTER TABLE {table} DISABLE TRIGGER USER")
         yield
         op.execute(f"ALTER TABLE {table} ENABLE TRIGGER USER")
         return
-    asked = sa.text("SELECT name, sql FROM sqlite_master WHERE type = 'trigger' AND tbl_name = :table")
-    guards = op.get_bind().execute(asked, {"table": table}).all()
-    for name, _sql in guards:
+    query = sa.text("SELECT name, sql FROM sqlite_master WHERE type = 'trigger' AND tbl_name = :table")
+    triggers = op.get_bind().execute(query, {"table": table}).all()
+    for name, _sql in triggers:
         op.execute(f"DROP TRIGGER {name}")
     yield
-    for _name, sql in guards:
+    for _name, sql in triggers:
         op.get_bind().exec_driver_sql(sql)

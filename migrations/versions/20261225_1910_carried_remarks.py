@@ -1,4 +1,4 @@
-"""Remarks that a plan leaves to a later edition stand on record, with the reason."""
+"""Create the table that records which remarks a plan defers to a later edition, and why."""
 
 from __future__ import annotations
 

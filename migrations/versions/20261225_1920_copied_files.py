@@ -1,4 +1,4 @@
-"""A file knows that it came into its edition as a copy; on the way down, messages about results are taken out."""
+"""Record whether a file was copied into its edition. A downgrade also deletes notifications of plan results."""
 
 from __future__ import annotations
 
@@ -16,6 +16,6 @@ def upgrade() -> None:
 
 
 def downgrade() -> None:
-    op.drop_column("plan_file", "copied")  # in place: a new table would be without the triggers that seal files
+    op.drop_column("plan_file", "copied")  # Rebuilding the table would lose the triggers that seal files.
     op.execute("DELETE FROM note_delivery WHERE kind = 'plan_result'")
     op.execute("DELETE FROM note_notification WHERE kind = 'plan_result'")

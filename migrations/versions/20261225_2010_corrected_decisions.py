@@ -1,4 +1,4 @@
-"""A decision keeps the word in which it was taken, its task, and which earlier version it corrects."""
+"""Record a decision's outcome label, remarks and task, and the earlier decision that it corrects."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ TEXTS = ("word", "remarks", "correction")
 
 
 def upgrade() -> None:
-    # The table is not made anew, which would lose its triggers.
+    # Alter the table in place, because rebuilding it would lose its triggers.
     for name in TEXTS:
         op.add_column("plan_decision", sa.Column(name, sa.Text(), nullable=False, server_default=""))
     op.add_column("plan_decision", sa.Column("task_id", sa.Text(), nullable=True))

@@ -1,6 +1,7 @@
-"""A round of consultation keeps the edition that was consulted on, and names the amended one beside it.
+"""Store a consultation round's amended edition separately from the edition that was consulted on.
 
-Closing a round wrote the amended edition over it. Where the sendings say which one it was, it is put back.
+Closing a round used to overwrite the consulted edition's number. The upgrade restores that number where the recorded
+submissions identify it.
 """
 
 from __future__ import annotations

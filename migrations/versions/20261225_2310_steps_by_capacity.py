@@ -1,4 +1,4 @@
-"""What was done by an acting order is found without reading all steps."""
+"""Index plan steps by capacity, to find the steps that were completed under an acting order."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A file that came to a plan as a whole after its edition was sealed stays once the plan has gone on with it."""
+"""Protect a plan-level file that was uploaded after sealing, once the plan has advanced with that file."""
 
 from __future__ import annotations
 
@@ -9,22 +9,23 @@ down_revision = "20261225_2310"
 branch_labels = None
 depends_on = None
 
+# The events that advance a plan. Each SQL fragment ends with the column that holds the event's time.
 ACTS = (
     "plan_document WHERE id = OLD.document_id AND submitted_at",
     "plan_sending WHERE document_id = OLD.document_id AND at",
     "plan_decision WHERE document_id = OLD.document_id AND edition_number IS NOT NULL AND at",
     "plan_step WHERE document_id = OLD.document_id AND element_id = 'sign_invitation' AND state = 'done' AND done_at",
 )
-ANY_ACT = " OR ".join(f"EXISTS (SELECT 1 FROM {act} >= OLD.uploaded_at)" for act in ACTS)  # noqa: S608 (constants)
+ANY_ACT = " OR ".join(f"EXISTS (SELECT 1 FROM {event} >= OLD.uploaded_at)" for event in ACTS)  # noqa: S608 (constants)
 WENT_ON = f"OLD.edition_id IS NULL AND ({ANY_ACT})"
 WORDS = "files that were before a body do not change"
 
 
 def upgrade() -> None:
     if op.get_bind().dialect.name == "sqlite":
-        for act in ("UPDATE", "DELETE"):
+        for operation in ("UPDATE", "DELETE"):
             op.execute(
-                f"CREATE TRIGGER plan_file_late_no_{act.lower()} BEFORE {act} ON plan_file WHEN {WENT_ON} "
+                f"CREATE TRIGGER plan_file_late_no_{operation.lower()} BEFORE {operation} ON plan_file WHEN {WENT_ON} "
                 f"BEGIN SELECT RAISE(ABORT, '{WORDS}'); END"
             )
         return

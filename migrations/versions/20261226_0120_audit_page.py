@@ -1,4 +1,4 @@
-"""All histories can be searched; acts on accounts, verifications and exports stay on record."""
+"""Index the audit log for search, and record account actions, audit verifications and audit exports."""
 
 from __future__ import annotations
 
@@ -69,11 +69,11 @@ def upgrade(*, engine: bool = True, product: bool = True) -> None:
 
 
 def _guard() -> None:
-    """Let only the texts change, out of which a name may be taken."""
+    """Make `web_account_act` append-only, except for the text columns that anonymisation may change."""
     if op.get_bind().dialect.name == "sqlite":
-        for name, act in (("update", f"UPDATE OF {KEPT}"), ("delete", "DELETE")):
+        for name, operation in (("update", f"UPDATE OF {KEPT}"), ("delete", "DELETE")):
             op.execute(
-                f"CREATE TRIGGER web_account_act_no_{name} BEFORE {act} ON web_account_act "
+                f"CREATE TRIGGER web_account_act_no_{name} BEFORE {operation} ON web_account_act "
                 f"BEGIN SELECT RAISE(ABORT, '{WORDS}'); END"
             )
         return
@@ -94,5 +94,6 @@ def downgrade() -> None:
     op.drop_table("web_audit_run")
     op.drop_index("ix_bpm_history_actor_at", table_name="bpm_history")
     op.drop_index("ix_bpm_history_kind_at", table_name="bpm_history")
-    op.execute("DELETE FROM note_delivery WHERE kind = 'way_in'")  # the version before has no words for some of them
+    # The previous release cannot display some of these.
+    op.execute("DELETE FROM note_delivery WHERE kind = 'way_in'")
     op.execute("DELETE FROM note_notification WHERE kind = 'way_in'")

@@ -1,4 +1,4 @@
-"""A unit of a cycle says with which joining it came."""
+"""Record the order in which units joined a planning cycle."""
 
 from __future__ import annotations
 

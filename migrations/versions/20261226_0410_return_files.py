@@ -1,4 +1,4 @@
-"""Agencies send files with their data."""
+"""Create the table for the files that agencies submit with their data."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A task whose name was worked out when it opened is found by that name."""
+"""Make a task searchable by its own name if that name was computed when the task was created."""
 
 from __future__ import annotations
 
@@ -27,13 +27,15 @@ def upgrade() -> None:
             " JOIN bpm_task_name n ON n.definition_id = t.definition_id AND n.element_id = t.element_id"
         )
     )
-    own = [{"key": key, "words": _fold(name)} for key, name, of_step in tasks if _fold(name) != of_step]
-    if own:
-        connection.execute(sa.text("UPDATE bpm_task SET words = :words WHERE id = :key"), own)
+    named_tasks = [
+        {"key": task_id, "words": _fold(name)} for task_id, name, step_name in tasks if _fold(name) != step_name
+    ]
+    if named_tasks:
+        connection.execute(sa.text("UPDATE bpm_task SET words = :words WHERE id = :key"), named_tasks)
     op.create_index(
         "ix_bpm_task_named", "bpm_task", ["id", "words", "business_key"], sqlite_where=NAMED, postgresql_where=NAMED
     )
-    if connection.dialect.name == "postgresql":  # else it takes most tasks to have such a name, and reads them all
+    if connection.dialect.name == "postgresql":  # Without statistics, the query planner would scan all tasks.
         op.execute("ANALYZE bpm_task")
 
 
@@ -44,5 +46,5 @@ def downgrade() -> None:
 
 @cache
 def _fold(text: str) -> str:
-    """Return a name as it was searched when this was written."""
+    """Normalise a name for search, as the application did at this revision."""
     return " ".join(unicodedata.normalize("NFKC", text).casefold().translate(_DIGITS).split())

@@ -1,4 +1,4 @@
-"""Boards and rates find in their indexes whether a date had passed before its task came."""
+"""Add the start time to the deadline indexes, so that dashboards can identify tasks that were created overdue."""
 
 from __future__ import annotations
 
@@ -21,9 +21,10 @@ def downgrade() -> None:
     _index()
 
 
-def _index(*more: str) -> None:
+def _index(*extra_columns: str) -> None:
+    """Rebuild both deadline indexes with the extra columns at the end."""
     op.drop_index("ix_clock_clock_open", table_name="clock_clock")
     op.drop_index("ix_clock_clock_due", table_name="clock_clock")
-    of_steps = ["unit", "process_id", "element_id", "due", *more]
-    op.create_index("ix_clock_clock_open", "clock_clock", of_steps, sqlite_where=RUNNING, postgresql_where=RUNNING)
-    op.create_index("ix_clock_clock_due", "clock_clock", ["due", "unit", "state", *more])
+    step_columns = ["unit", "process_id", "element_id", "due", *extra_columns]
+    op.create_index("ix_clock_clock_open", "clock_clock", step_columns, sqlite_where=RUNNING, postgresql_where=RUNNING)
+    op.create_index("ix_clock_clock_due", "clock_clock", ["due", "unit", "state", *extra_columns])

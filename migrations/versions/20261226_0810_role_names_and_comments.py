@@ -1,4 +1,4 @@
-"""Roles are renamed, and comments are pinned to the steps of a draft."""
+"""Create the tables for custom role names and for comments on the steps of a process draft."""
 
 from __future__ import annotations
 

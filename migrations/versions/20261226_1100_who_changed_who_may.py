@@ -1,4 +1,4 @@
-"""Auditors read positions and orders by when they were entered, each with who approved it."""
+"""Index appointments, acting orders and their approvals by time, for the auditors' list of permission changes."""
 
 from __future__ import annotations
 

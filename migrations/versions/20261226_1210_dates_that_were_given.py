@@ -1,4 +1,4 @@
-"""A decision keeps the date by which the plan is to be back; an order has a date only where somebody gave one."""
+"""Add a resubmission date to decisions, and make the date of an acting order optional."""
 
 from __future__ import annotations
 
@@ -23,12 +23,14 @@ def downgrade() -> None:
 
 
 def _dated(*, nullable: bool) -> None:
+    """Set whether `org_acting_order.dated` is nullable."""
     if op.get_bind().dialect.name != "sqlite":
         op.alter_column("org_acting_order", "dated", nullable=nullable)
         return
-    # The column is exchanged in its table: a copy of the table would lose its triggers.
+    # Replace the column in place, because rebuilding the table would lose its triggers.
     op.execute("ALTER TABLE org_acting_order RENAME COLUMN dated TO dated_before")
-    default = None if nullable else "0001-01-01"  # SQLite adds no such column without one; no row keeps it
+    # SQLite needs a default to add a NOT NULL column; no row keeps it.
+    default = None if nullable else "0001-01-01"
     op.add_column("org_acting_order", sa.Column("dated", sa.Date(), nullable=nullable, server_default=default))
     op.execute("UPDATE org_acting_order SET dated = dated_before")
     op.execute("ALTER TABLE org_acting_order DROP COLUMN dated_before")

@@ -1,4 +1,4 @@
-"""A file of a plan as a whole names the sealed one that it supersedes."""
+"""Record which sealed file a plan-level file supersedes."""
 
 from __future__ import annotations
 
@@ -16,4 +16,4 @@ def upgrade() -> None:
 
 
 def downgrade() -> None:
-    op.drop_column("plan_file", "supersedes")  # in place: a new table would be without the triggers that seal files
+    op.drop_column("plan_file", "supersedes")  # Rebuilding the table would lose the triggers that seal files.

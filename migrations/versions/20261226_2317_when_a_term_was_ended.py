@@ -1,4 +1,4 @@
-"""A holding and an order tell when their end was written: by that its request names who asked and who approved."""
+"""Record when the end of an appointment or acting order was entered, to match it with its approval request."""
 
 from __future__ import annotations
 
@@ -14,12 +14,14 @@ _TABLES = ("org_holding", "org_acting_order")
 
 
 def upgrade() -> None:
-    answered = sa.select(sa.table("second_person_request", sa.column("answered_at")))
+    answer_times = sa.select(sa.table("second_person_request", sa.column("answered_at")))
     for name in _TABLES:
         op.add_column(name, sa.Column("ended_at", sa.DateTime(timezone=True), nullable=True))
         terms = sa.table(name, *map(sa.column, ("ended_at", "ended_by", "acted_until", "valid_to")))
-        written = sa.func.coalesce(terms.c.acted_until, terms.c.valid_to)  # of an end at once, or in the past
-        op.execute(terms.update().where(terms.c.ended_by.is_not(None), written.in_(answered)).values(ended_at=written))
+        end_time = sa.func.coalesce(terms.c.acted_until, terms.c.valid_to)  # for an immediate or backdated end
+        op.execute(
+            terms.update().where(terms.c.ended_by.is_not(None), end_time.in_(answer_times)).values(ended_at=end_time)
+        )
     op.create_index("ix_org_absence_recorded_at", "org_absence", ["recorded_at"])
 
 

@@ -1,4 +1,4 @@
-"""The content of plans: a working copy of rows, the log of its changes, and the files that editions have sealed."""
+"""Create the tables for plan content: the working copy, its change log, and the content files of sealed editions."""
 
 from __future__ import annotations
 
@@ -60,15 +60,16 @@ def upgrade() -> None:
 
 
 def _guard(table: str) -> None:
+    """Create the triggers that make a table append-only."""
     if op.get_bind().dialect.name != "sqlite":
         op.execute(
             f"CREATE TRIGGER {table}_guard BEFORE UPDATE OR DELETE OR TRUNCATE ON {table} "
             "FOR EACH STATEMENT EXECUTE FUNCTION plan_is_append_only()"
         )
         return
-    for act in ("UPDATE", "DELETE"):
+    for operation in ("UPDATE", "DELETE"):
         op.execute(
-            f"CREATE TRIGGER {table}_no_{act.lower()} BEFORE {act} ON {table} "
+            f"CREATE TRIGGER {table}_no_{operation.lower()} BEFORE {operation} ON {table} "
             f"BEGIN SELECT RAISE(ABORT, '{table} is append-only'); END"
         )
 

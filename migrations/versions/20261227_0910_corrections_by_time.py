@@ -1,4 +1,4 @@
-"""Auditors read the changes of terms by their time, a page at a time."""
+"""Index staff register corrections by time, so that auditors can page through them."""
 
 from __future__ import annotations
 

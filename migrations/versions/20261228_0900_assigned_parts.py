@@ -1,4 +1,4 @@
-"""Parts of a plan that an office is to write."""
+"""Create the table that assigns parts of a plan to the offices that write them."""
 
 from __future__ import annotations
 

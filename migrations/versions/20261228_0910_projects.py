@@ -1,4 +1,4 @@
-"""Projects of sealed editions as rows to search, and lists that wait to be taken into a plan."""
+"""Create the tables for searching the projects of sealed editions, and for lists that await import into a plan."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Papers: versions of the official forms, fonts of offices, and what is printed beside each sealed edition."""
+"""Create the tables for generated documents: form templates, fonts, and each sealed edition's rendered files."""
 
 from __future__ import annotations
 
@@ -11,10 +11,12 @@ branch_labels = None
 depends_on = None
 
 BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
+# The append-only tables.
 KEPT = ("paper_file", "paper_font", "paper_template")
 
 
 def _of(kind: sa.types.TypeEngine, names: str) -> list[sa.Column]:
+    """Return a NOT NULL column of the type for each space-separated name."""
     return [sa.Column(name, kind, nullable=False) for name in names.split()]
 
 
@@ -58,11 +60,11 @@ def upgrade() -> None:
     )
     is_sqlite = op.get_bind().dialect.name == "sqlite"
     for table in KEPT:
-        for act in ("UPDATE", "DELETE") if is_sqlite else ("UPDATE OR DELETE OR TRUNCATE",):
-            name = f"no_{act.lower()}" if is_sqlite else "guard"
+        for operation in ("UPDATE", "DELETE") if is_sqlite else ("UPDATE OR DELETE OR TRUNCATE",):
+            name = f"no_{operation.lower()}" if is_sqlite else "guard"
             refusal = f"BEGIN SELECT RAISE(ABORT, '{table} is append-only'); END"
-            does = refusal if is_sqlite else "FOR EACH STATEMENT EXECUTE FUNCTION plan_is_append_only()"
-            op.execute(f"CREATE TRIGGER {table}_{name} BEFORE {act} ON {table} {does}")
+            trigger_body = refusal if is_sqlite else "FOR EACH STATEMENT EXECUTE FUNCTION plan_is_append_only()"
+            op.execute(f"CREATE TRIGGER {table}_{name} BEFORE {operation} ON {table} {trigger_body}")
 
 
 def downgrade() -> None:

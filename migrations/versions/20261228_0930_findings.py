@@ -1,4 +1,4 @@
-"""Trees of codes, the table of findings that block, and remarks that are pinned to objects of a plan."""
+"""Create the tables for reference code trees, rules on blocking findings, and remarks pinned to plan content."""
 
 from __future__ import annotations
 
@@ -64,10 +64,11 @@ def _texts(*names: str) -> list[sa.Column[str]]:
 
 
 def _guard(table: str) -> None:
+    """Create the triggers that make a table append-only."""
     if op.get_bind().dialect.name == "sqlite":
         refusal = f"BEGIN SELECT RAISE(ABORT, '{table} is append-only'); END"
-        for act in ("UPDATE", "DELETE"):
-            op.execute(f"CREATE TRIGGER {table}_no_{act.lower()} BEFORE {act} ON {table} {refusal}")
+        for operation in ("UPDATE", "DELETE"):
+            op.execute(f"CREATE TRIGGER {table}_no_{operation.lower()} BEFORE {operation} ON {table} {refusal}")
     else:
         refusal = "FOR EACH STATEMENT EXECUTE FUNCTION plan_is_append_only()"
         op.execute(f"CREATE TRIGGER {table}_guard BEFORE UPDATE OR DELETE OR TRUNCATE ON {table} {refusal}")

@@ -1,4 +1,4 @@
-"""What offices have said of the columns of their lists, and the way from an office to the plans that it writes in."""
+"""Store each office's column mappings for imports, and index content assignments by position."""
 
 from __future__ import annotations
 

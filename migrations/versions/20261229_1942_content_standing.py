@@ -1,4 +1,4 @@
-"""An index that tells whether a working copy has changed, without reading its rows."""
+"""Add an index that shows whether a working copy has changed without reading its rows."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A version of the forms has a layout, which PDF, Word and Excel follow."""
+"""Add a layout to form templates, which applies to PDF, Word and Excel output."""
 
 from __future__ import annotations
 
@@ -16,4 +16,4 @@ def upgrade() -> None:
 
 
 def downgrade() -> None:
-    op.drop_column("paper_template", "layout")  # in place: a new table would be without its triggers
+    op.drop_column("paper_template", "layout")  # Rebuilding the table would lose its triggers.

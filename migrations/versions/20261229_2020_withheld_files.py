@@ -1,4 +1,4 @@
-"""A unit can withhold a sealed file from partners."""
+"""Create the table that records which sealed files a unit withholds from partners."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The page that checks a paper finds an edition by the start of its hash."""
+"""Index editions by hash, so that the document verification page can find an edition by a hash prefix."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The plan book of an edition: the job that makes it when somebody asks, with its two files."""
+"""Create the table for plan books, which holds each requested rendering job and its PDF and Word files."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ depends_on = None
 
 
 def _of(kind: sa.types.TypeEngine, names: str) -> list[sa.Column]:
+    """Return a NOT NULL column of the type for each space-separated name."""
     return [sa.Column(name, kind, nullable=False) for name in names.split()]
 
 

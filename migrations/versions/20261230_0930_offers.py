@@ -1,4 +1,4 @@
-"""The projects that provinces offer to their cluster, with its answers."""
+"""Create the table for the projects that provinces offer to their cluster, and the cluster's answers."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 
 
 def _of(kind: sa.types.TypeEngine, names: str, *, nullable: bool = False) -> list[sa.Column]:
+    """Return a column of the type for each space-separated name."""
     return [sa.Column(name, kind, nullable=nullable) for name in names.split()]
 
 

@@ -1,4 +1,4 @@
-"""Comments on the objects of a working copy, and who is writing where in it."""
+"""Create the tables for comments on a plan's working copy, and for who is currently editing each part."""
 
 from __future__ import annotations
 
@@ -14,13 +14,14 @@ BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 MOMENT = sa.DateTime(timezone=True)
 
 
-def _table(name: str, texts: str, *others: sa.Column) -> None:
+def _table(name: str, texts: str, *other_columns: sa.Column) -> None:
+    """Create a table whose rows belong to a plan. The names of the text columns are separated by spaces."""
     op.create_table(
         name,
         sa.Column("id", BIG, nullable=False),
         sa.Column("document_id", BIG, nullable=False),
-        *(sa.Column(one, sa.Text(), nullable=False) for one in texts.split()),
-        *others,
+        *(sa.Column(column_name, sa.Text(), nullable=False) for column_name in texts.split()),
+        *other_columns,
         sa.ForeignKeyConstraint(["document_id"], ["plan_document.id"], name=f"fk_{name}_document_id"),
         sa.PrimaryKeyConstraint("id", name=f"pk_{name}"),
     )

@@ -1,4 +1,4 @@
-"""Letters as they were printed, the letterheads of units, and versions with a last year and a wording of letters."""
+"""Store generated official letters and letterheads, and add letter texts and a last valid year to templates."""
 
 from __future__ import annotations
 
@@ -11,10 +11,12 @@ branch_labels = None
 depends_on = None
 
 BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
+# The append-only tables.
 KEPT = ("paper_letter", "paper_letterhead")
 
 
 def _of(kind: sa.types.TypeEngine, names: str) -> list[sa.Column]:
+    """Return a NOT NULL column of the type for each space-separated name."""
     return [sa.Column(name, kind, nullable=False) for name in names.split()]
 
 
@@ -42,15 +44,15 @@ def upgrade() -> None:
     op.create_index("ix_paper_letter_document_id", "paper_letter", ["document_id"])
     is_sqlite = op.get_bind().dialect.name == "sqlite"
     for table in KEPT:
-        for act in ("UPDATE", "DELETE") if is_sqlite else ("UPDATE OR DELETE OR TRUNCATE",):
-            name = f"no_{act.lower()}" if is_sqlite else "guard"
+        for operation in ("UPDATE", "DELETE") if is_sqlite else ("UPDATE OR DELETE OR TRUNCATE",):
+            name = f"no_{operation.lower()}" if is_sqlite else "guard"
             refusal = f"BEGIN SELECT RAISE(ABORT, '{table} is append-only'); END"
-            does = refusal if is_sqlite else "FOR EACH STATEMENT EXECUTE FUNCTION plan_is_append_only()"
-            op.execute(f"CREATE TRIGGER {table}_{name} BEFORE {act} ON {table} {does}")
+            trigger_body = refusal if is_sqlite else "FOR EACH STATEMENT EXECUTE FUNCTION plan_is_append_only()"
+            op.execute(f"CREATE TRIGGER {table}_{name} BEFORE {operation} ON {table} {trigger_body}")
 
 
 def downgrade() -> None:
     for table in KEPT:
         op.drop_table(table)
     for column in ("letters", "to_year"):
-        op.drop_column("paper_template", column)  # in place: a new table would be without its triggers
+        op.drop_column("paper_template", column)  # Rebuilding the table would lose its triggers.

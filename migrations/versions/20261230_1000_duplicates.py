@@ -1,4 +1,4 @@
-"""The job that seeks likely duplicates, and the ministries of which a sealed project asks money."""
+"""Add jobs that search for duplicate projects, and record the ministries that a sealed project asks for money."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The register of opinions: each earlier opinion stays as it is, and its answer becomes a group of one."""
+"""Create the opinion register. Existing opinions are kept, and each answered opinion gets a group of its own."""
 
 from __future__ import annotations
 
@@ -73,20 +73,22 @@ def _optional(*names: str) -> list[sa.Column]:
     return [sa.Column(name, sa.Text()) for name in names]
 
 
-def _table(name: str, parent: str, of: str, *columns: sa.schema.SchemaItem, **options: bool) -> None:
+def _table(name: str, parent_column: str, parent_table: str, *columns: sa.schema.SchemaItem, **options: bool) -> None:
+    """Create a table with an ID and an indexed foreign key to its parent table."""
     op.create_table(
         name,
         sa.Column("id", BIG, nullable=False),
-        sa.Column(parent, BIG, nullable=False),
+        sa.Column(parent_column, BIG, nullable=False),
         *columns,
-        sa.ForeignKeyConstraint([parent], [f"{of}.id"], name=f"fk_{name}_{parent}"),
+        sa.ForeignKeyConstraint([parent_column], [f"{parent_table}.id"], name=f"fk_{name}_{parent_column}"),
         sa.PrimaryKeyConstraint("id", name=f"pk_{name}"),
         **options,
     )
-    op.create_index(f"ix_{name}_{parent}", name, [parent])
+    op.create_index(f"ix_{name}_{parent_column}", name, [parent_column])
 
 
 def _of_opinions() -> list[sa.Column]:
+    """Return the columns that this migration adds to `plan_opinion`."""
     return [
         *_texts("way", default="meeting"),
         *_texts("state", default="in"),
@@ -114,6 +116,7 @@ def _groups() -> None:
 
 
 def _move_over() -> None:
+    """Create a group for each answered opinion, and fill the new columns of opinions and consultation rounds."""
     op.execute(
         "INSERT INTO plan_opinion_group (id, consultation_id, topic, disposition, reason, answered_at, answered_by) "
         "SELECT id, consultation_id, on_what, disposition, reason, answered_at, answered_by FROM plan_opinion "
@@ -176,10 +179,10 @@ def _contacts() -> None:
 
 
 def _receipts() -> None:
-    counted = sa.ForeignKeyConstraint(
+    counter_key = sa.ForeignKeyConstraint(
         ["counter"], ["opinion_counter.label"], name="fk_opinion_receipt_counter", ondelete="SET NULL"
     )
-    _table("opinion_receipt", "opinion_id", "plan_opinion", *_texts("code_hash"), *_optional("counter"), counted)
+    _table("opinion_receipt", "opinion_id", "plan_opinion", *_texts("code_hash"), *_optional("counter"), counter_key)
     op.create_index("ix_opinion_receipt_counter", "opinion_receipt", ["counter"])
     op.create_index("ix_opinion_receipt_code_hash", "opinion_receipt", ["code_hash"], unique=True)
 

@@ -1,4 +1,4 @@
-"""An installation knows whom it serves, and records work done on paper once a second person confirms it."""
+"""Record which units the installation serves, and add paper records that a second person confirms."""
 
 from __future__ import annotations
 
@@ -56,10 +56,10 @@ def _create_scope() -> None:
     )
     # A unit that already plans here adopted the installation when its first plan was opened.
     plans = sa.table("plan_document", sa.column("unit"), sa.column("opened_at", MOMENT))
-    first = sa.select(plans.c.unit, sa.func.min(plans.c.opened_at)).where(plans.c.opened_at.is_not(None))
+    first_openings = sa.select(plans.c.unit, sa.func.min(plans.c.opened_at)).where(plans.c.opened_at.is_not(None))
     rows = [
         {"unit": unit, "adopted_on": at.replace(tzinfo=at.tzinfo or dt.UTC).astimezone(THAILAND).date()}
-        for unit, at in op.get_bind().execute(first.group_by(plans.c.unit))
+        for unit, at in op.get_bind().execute(first_openings.group_by(plans.c.unit))
     ]
     op.bulk_insert(adoption, rows)
 
@@ -119,6 +119,7 @@ def _create_records() -> None:
 
 
 def _guard(table: str) -> None:
+    """Create the triggers that make a table append-only."""
     if op.get_bind().dialect.name == "sqlite":
         for action in ("UPDATE", "DELETE"):
             op.execute(

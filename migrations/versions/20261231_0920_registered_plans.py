@@ -1,4 +1,4 @@
-"""A plan that was approved before its unit adopted the installation can be registered."""
+"""Create the table for registering plans that were approved before their unit adopted the installation."""
 
 from __future__ import annotations
 

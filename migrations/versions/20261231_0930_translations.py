@@ -1,4 +1,4 @@
-"""Administrators translate the names in their own processes."""
+"""Create the table for administrators' English translations of the names in custom processes."""
 
 from __future__ import annotations
 

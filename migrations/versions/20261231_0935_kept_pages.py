@@ -1,4 +1,4 @@
-"""Pages that answered a form are stored briefly, so that browsers can fetch them after a redirect."""
+"""Store the responses to form submissions briefly, so that browsers can fetch them after a redirect."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Change requests store a typed command with its before and after. Existing rows keep their forms."""
+"""Store a typed command with its old and new values in change requests. Existing rows keep their form data."""
 
 from __future__ import annotations
 

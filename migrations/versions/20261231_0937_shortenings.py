@@ -1,4 +1,4 @@
-"""Shortened comment periods, including those that an earlier release closed before their advertised date."""
+"""Record shortened comment periods, including those that an earlier release closed before their advertised date."""
 
 from __future__ import annotations
 
@@ -67,10 +67,10 @@ def downgrade() -> None:
     op.drop_column("plan_consultation", "shortened_at")
 
 
-def _advertised_days(connection: sa.Connection, run: int | None) -> list[dt.date]:
+def _advertised_days(connection: sa.Connection, instance_id: int | None) -> list[dt.date]:
     """Read the closing date of each invitation from the audit log, because closing early overwrote it."""
     signed, proposed = list[dt.date](), list[dt.date]()
-    for element, details in connection.execute(INVITATION_STEPS, {"run": run}):
+    for element, details in connection.execute(INVITATION_STEPS, {"run": instance_id}):
         variables = json.loads(details).get("variables") or {}
         if element == "plan_meeting":
             day = variables.get("last_day") or variables.get("meeting_date")

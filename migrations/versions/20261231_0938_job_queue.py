@@ -1,4 +1,4 @@
-"""Background jobs share one table, and duplicate searches are leased."""
+"""Create a shared queue for background jobs, and add lease columns to duplicate searches."""
 
 from __future__ import annotations
 

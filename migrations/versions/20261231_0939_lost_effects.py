@@ -1,4 +1,4 @@
-"""A published effect that a later edition loses has a reason, and its senders are notified."""
+"""Record why a later edition dropped a published change made for an opinion, and which senders to notify."""
 
 from __future__ import annotations
 

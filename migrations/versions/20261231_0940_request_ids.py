@@ -1,4 +1,4 @@
-"""Records name the change request that wrote them. Existing rows stay as they are, because some are append-only."""
+"""Link records to the change request that wrote them. Existing rows are unchanged, because some are append-only."""
 
 from __future__ import annotations
 

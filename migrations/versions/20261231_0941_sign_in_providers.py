@@ -1,4 +1,4 @@
-"""Keys that hash citizen numbers in account links, and the providers that may omit `auth_time`.
+"""Store the keys that hash citizen numbers in account links, and the providers that may omit `auth_time`.
 
 The hashing itself needs the installation's settings, so `saanphaen db upgrade` does it after the migrations.
 """

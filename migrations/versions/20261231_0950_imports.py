@@ -1,4 +1,4 @@
-"""One table for all kinds of import, in place of web_content_list and web_staff_list.
+"""Replace `web_content_list` and `web_staff_list` with one table for all kinds of import.
 
 Staff lists keep their ids, because approval requests refer to them. Another list with the same id gets a new one.
 A downgrade restores only the imports that came from the old tables and have not been read again or applied since.
@@ -67,19 +67,23 @@ def upgrade() -> None:
     op.create_index("ix_import_file_kind", "import_file", ["kind", "scope", "changed_at"])
     op.execute(COPY_STAFF)
     connection = op.get_bind()
-    staff, lists = (set(connection.scalars(sa.select(sa.table(name, sa.column("id"))))) for name in OLD_TABLES)
-    last = max(staff | lists, default=0)
-    for old_id in sorted(lists):
-        last += old_id in staff
+    staff_ids, list_ids = (set(connection.scalars(sa.select(sa.table(name, sa.column("id"))))) for name in OLD_TABLES)
+    last_id = max(staff_ids | list_ids, default=0)
+    for old_id in sorted(list_ids):
+        # A list whose ID is taken by a staff list gets the next free ID.
+        last_id += old_id in staff_ids
         query = sa.text("SELECT document_id, content FROM web_content_list WHERE id = :id")
         values = _converted(*connection.execute(query, {"id": old_id}).one())
-        connection.execute(sa.text(COPY_LIST), values | {"id": old_id, "new_id": last if old_id in staff else old_id})
+        connection.execute(
+            sa.text(COPY_LIST), values | {"id": old_id, "new_id": last_id if old_id in staff_ids else old_id}
+        )
     _continue_ids("import_file")
     for name in OLD_TABLES:
         op.drop_table(name)
 
 
 def _converted(document_id: int, content: str) -> dict[str, object]:
+    """Return the `import_file` values for a row of `web_content_list`."""
     try:
         stored = json.loads(content)
     except ValueError:  # A damaged preview is copied unchanged and must not stop the upgrade.
@@ -94,6 +98,7 @@ def _converted(document_id: int, content: str) -> dict[str, object]:
 
 
 def _continue_ids(name: str) -> None:
+    """Advance a table's PostgreSQL ID sequence to the highest ID that was copied into the table."""
     if op.get_bind().dialect.name == "postgresql":
         sequence = sa.func.pg_get_serial_sequence(name, "id")
         op.execute(sa.select(sa.func.setval(sequence, sa.func.max(sa.table(name, sa.column("id")).c.id))))

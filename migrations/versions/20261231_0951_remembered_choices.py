@@ -1,4 +1,4 @@
-"""Remembered choices by header layout, in place of web_list_column.
+"""Replace `web_list_column` with a table that remembers import choices by header layout.
 
 The existing columns have no layout, so they apply to every file with their heading. New headings are stored only as
 hashes, so a downgrade restores only the mappings that came from the old table.

@@ -1,4 +1,4 @@
-"""An import records the hash of its file and the items that it lists, and a remembered choice records its import."""
+"""Record each import's file hash and item keys, and link remembered choices to their import."""
 
 from __future__ import annotations
 

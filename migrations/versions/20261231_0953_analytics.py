@@ -1,4 +1,4 @@
-"""The tables that analytics derives from history. They start empty, and the worker or the first reader fills them."""
+"""Create the analytics tables. They start empty, and the worker or the first reader fills them from the audit log."""
 
 from __future__ import annotations
 
@@ -75,15 +75,15 @@ def downgrade() -> None:
 
 def _delete_added_roles() -> None:
     """Delete the roles that administrators added, because earlier versions fail on a role that they do not know."""
-    unguarded = import_module("migrations.versions.20261224_2106_words_of_later_versions")._open_to_changes  # noqa: SLF001
-    unnamed = sa.text(
+    triggers_disabled = import_module("migrations.versions.20261224_2106_words_of_later_versions")._open_to_changes  # noqa: SLF001
+    remove_role = sa.text(
         "UPDATE org_substitute_rule SET office = replace(office, :role, ''), above = replace(above, :role, '')"
     )
     for role in op.get_bind().scalars(sa.text("SELECT DISTINCT role FROM org_role_name")).all():
         if role.startswith("added_"):
-            op.execute(unnamed.bindparams(role=role))
+            op.execute(remove_role.bindparams(role=role))
     for table in ("org_holding", "org_acting_order"):
-        with unguarded(table):
+        with triggers_disabled(table):
             op.execute(sa.delete(sa.table(table)).where(sa.column("position").startswith("added_")))
     for table in ("org_position", "org_substitute_rule", "org_role_name"):
         op.execute(sa.delete(sa.table(table)).where(sa.column("role").startswith("added_")))

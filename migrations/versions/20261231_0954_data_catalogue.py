@@ -1,4 +1,4 @@
-"""The data catalogue: measures, series, and append-only values with their sources."""
+"""Create the data catalogue: measures, series, and append-only values with their sources."""
 
 from __future__ import annotations
 
@@ -139,6 +139,7 @@ def upgrade() -> None:
 
 
 def _refuse(table: str, *actions: str) -> None:
+    """Create the triggers that reject the specified SQL operations on a table."""
     if op.get_bind().dialect.name == "sqlite":
         for action in actions:
             op.execute(

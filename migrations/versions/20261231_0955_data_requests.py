@@ -1,4 +1,4 @@
-"""The tables of data requests."""
+"""Create the tables for data requests and for tracking the overdue updates of measures."""
 
 from __future__ import annotations
 

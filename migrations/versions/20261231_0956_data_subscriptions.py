@@ -1,4 +1,4 @@
-"""The tables of data subscriptions."""
+"""Create the tables for subscriptions to external data sets."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The images of chapters, and the place in a chapter to which a comment refers."""
+"""Store the images of chapters, and the place in a chapter to which a comment refers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The decision tables that are pinned to a cycle."""
+"""Record which version of the decision tables is pinned to each planning cycle."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Screening results, ministries' answers and the governor's objections."""
+"""Create the tables for screening results, ministries' answers and the governor's objections."""
 
 from __future__ import annotations
 
@@ -23,16 +23,16 @@ def upgrade() -> None:
         sa.Column("satang", BIG, nullable=False),
         sa.Column("at", sa.DateTime(timezone=True), nullable=False),
     )
-    of_plan = {"document_id": "plan_document", "request_id": "approval_request"}
+    plan_references = {"document_id": "plan_document", "request_id": "approval_request"}
     _create(
         "action_ministry_answer",
-        of_plan,
+        plan_references,
         "project answer reason letter",
         sa.Column("fiscal_year", sa.Integer()),
         sa.Column("satang", BIG),
         sa.Column("dated", sa.Date(), nullable=False),
     )
-    _create("action_agency_plan", of_plan, "office reference")
+    _create("action_agency_plan", plan_references, "office reference")
     _create(
         "action_objection",
         {"agency_plan_id": "action_agency_plan", "request_id": "approval_request"},

@@ -1,4 +1,4 @@
-"""Project changes and their decisions."""
+"""Create the tables for project changes and the decisions on them."""
 
 from __future__ import annotations
 

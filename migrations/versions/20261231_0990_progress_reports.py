@@ -1,4 +1,4 @@
-"""Owners' progress reports on their projects."""
+"""Create the tables for projects' progress reports, and for requesting them on a schedule."""
 
 from __future__ import annotations
 
@@ -66,10 +66,11 @@ def _reference(table: str, column: str, target: str) -> sa.Column[int]:
 
 
 def _guard(table: str) -> None:
+    """Create the triggers that make a table append-only."""
     if op.get_bind().dialect.name == "sqlite":
         refusal = f"BEGIN SELECT RAISE(ABORT, '{table} is append-only'); END"
-        for act in ("UPDATE", "DELETE"):
-            op.execute(f"CREATE TRIGGER {table}_no_{act.lower()} BEFORE {act} ON {table} {refusal}")
+        for operation in ("UPDATE", "DELETE"):
+            op.execute(f"CREATE TRIGGER {table}_no_{operation.lower()} BEFORE {operation} ON {table} {refusal}")
     else:
         refusal = "FOR EACH STATEMENT EXECUTE FUNCTION plan_is_append_only()"
         op.execute(f"CREATE TRIGGER {table}_guard BEFORE UPDATE OR DELETE OR TRUNCATE ON {table} {refusal}")

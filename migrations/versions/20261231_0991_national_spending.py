@@ -1,4 +1,4 @@
-"""The Comptroller General's figures and the national spending targets."""
+"""Create the tables for the Comptroller General's figures and the national spending targets."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Early warnings and opportunities, with their outcomes."""
+"""Create the tables for early warnings and opportunities (signals), with their outcomes."""
 
 from __future__ import annotations
 

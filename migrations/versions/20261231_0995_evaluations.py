@@ -1,4 +1,4 @@
-"""Evaluations and their lessons."""
+"""Create the tables for evaluations and their lessons."""
 
 from __future__ import annotations
 

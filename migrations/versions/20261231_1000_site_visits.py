@@ -1,4 +1,4 @@
-"""Site visits and checks after completion."""
+"""Create the tables for site visits and for checks after a project's completion."""
 
 from __future__ import annotations
 

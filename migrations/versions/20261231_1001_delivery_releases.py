@@ -1,4 +1,4 @@
-"""Released progress and money."""
+"""Store published snapshots of project progress and spending, and add a district to budget activities."""
 
 from __future__ import annotations
 

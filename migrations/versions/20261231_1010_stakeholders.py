@@ -1,4 +1,4 @@
-"""The stakeholder register."""
+"""Create the tables of the stakeholder register."""
 
 from __future__ import annotations
 

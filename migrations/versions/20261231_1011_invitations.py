@@ -1,4 +1,4 @@
-"""Personal invitations and attendance. Existing invitations get a link, but no email."""
+"""Add personal invitations and attendance. Existing invitations get a link, but no email."""
 
 from __future__ import annotations
 
@@ -63,6 +63,7 @@ def upgrade() -> None:
 
 
 def _link_existing(links: sa.Table, participations: sa.Table) -> None:
+    """Give each existing invitation a link that expires 14 days after the meeting, or else after the invitation."""
     connection = op.get_bind()
     existing = sa.text(
         "SELECT i.id, i.invited_at, c.meeting_date FROM plan_invitation i "

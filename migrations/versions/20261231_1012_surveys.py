@@ -1,4 +1,4 @@
-"""Needs surveys and their replies."""
+"""Create the tables for needs surveys and their replies."""
 
 from __future__ import annotations
 

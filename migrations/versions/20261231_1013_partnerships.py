@@ -1,4 +1,4 @@
-"""Partnerships, commitments and offers."""
+"""Create the tables for partnerships, commitments and offers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Committees and their meetings."""
+"""Create the tables for committees and their meetings."""
 
 from __future__ import annotations
 
@@ -64,6 +64,7 @@ def upgrade() -> None:
 
 
 def _create(table: str, key: str, texts: str, parent: tuple[str, str], *columns: SchemaItem) -> None:
+    """Create a table. `key` and `texts` are space-separated column names; `parent` is a column and its target."""
     op.create_table(
         table,
         *columns,

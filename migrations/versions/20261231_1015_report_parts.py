@@ -1,4 +1,4 @@
-"""The progress of single activities, and the instruction for a warning's task."""
+"""Add the progress of individual activities to reports, and an instruction for the task that follows a warning."""
 
 from __future__ import annotations
 

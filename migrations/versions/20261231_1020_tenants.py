@@ -1,4 +1,4 @@
-"""Tenants of instances and messages."""
+"""Add a tenant to process instances and messages."""
 
 from __future__ import annotations
 
@@ -42,29 +42,33 @@ def downgrade() -> None:
     op.drop_column(_INSTANCES, "tenant")
 
 
-def _index_message_ids(*more: str) -> None:
-    name, named = "uq_bpm_message_message_id", sa.text("message_id IS NOT NULL")
-    columns = ["name", "correlation_key", "message_id", *more]
+def _index_message_ids(*extra_columns: str) -> None:
+    """Rebuild the unique index of message IDs with the extra columns at the end."""
+    name, has_message_id = "uq_bpm_message_message_id", sa.text("message_id IS NOT NULL")
+    columns = ["name", "correlation_key", "message_id", *extra_columns]
     op.drop_index(name, "bpm_message")
-    op.create_index(name, "bpm_message", columns, unique=True, sqlite_where=named, postgresql_where=named)
+    op.create_index(
+        name, "bpm_message", columns, unique=True, sqlite_where=has_message_id, postgresql_where=has_message_id
+    )
 
 
 def _assign_units(connection: sa.Connection) -> None:
     """Give each instance the unit it was started for, or else its parent's unit, or else the nation."""
     if not sa.inspect(connection).has_table("org_unit"):
         return
-    units, after = set(connection.scalars(sa.text("SELECT code FROM org_unit"))), 0
-    while units and (rows := connection.execute(_STARTS, {"after": after}).all()):
-        found: dict[int, str] = {}
+    units, last_id = set(connection.scalars(sa.text("SELECT code FROM org_unit"))), 0
+    while units and (rows := connection.execute(_STARTS, {"after": last_id}).all()):
+        tenants: dict[int, str] = {}
         for row in rows:
-            named = (_unit_in(row.details), (row.business_key or "").partition("/")[2])
-            candidates = (*named, found.get(row.parent_id), row.inherited)
-            found[row.id] = next((code for code in candidates if code and code in units), "TH")
-        connection.execute(_ASSIGN, [{"id": key, "tenant": unit} for key, unit in found.items()])
-        after = rows[-1].id
+            named_units = (_unit_in(row.details), (row.business_key or "").partition("/")[2])
+            candidates = (*named_units, tenants.get(row.parent_id), row.inherited)
+            tenants[row.id] = next((code for code in candidates if code and code in units), "TH")
+        connection.execute(_ASSIGN, [{"id": instance_id, "tenant": unit} for instance_id, unit in tenants.items()])
+        last_id = rows[-1].id
 
 
 def _unit_in(details: str) -> str | None:
+    """Return the `unit` variable from the details of an instance's first audit entry, if it has one."""
     try:
         return str(json.loads(details)["variables"]["unit"])
     except (KeyError, TypeError, ValueError):

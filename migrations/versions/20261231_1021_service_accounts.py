@@ -1,4 +1,4 @@
-"""Service accounts."""
+"""Create the table for service accounts."""
 
 from __future__ import annotations
 

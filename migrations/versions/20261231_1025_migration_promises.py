@@ -1,4 +1,4 @@
-"""What the preview promised for each instance of a migration batch."""
+"""Store the result that the preview showed for each instance of a migration batch."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The contracts and payments that offices report, and who replied to a warning."""
+"""Store the contracts and payments that offices report, and who replied to a warning."""
 
 from __future__ import annotations
 
@@ -29,8 +29,8 @@ def upgrade() -> None:
     op.create_index(f"ix_{_TABLE}_year_id", _TABLE, ["year_id"])
     if op.get_bind().dialect.name == "sqlite":
         refusal = f"BEGIN SELECT RAISE(ABORT, '{_TABLE} is append-only'); END"
-        for act in ("UPDATE", "DELETE"):
-            op.execute(f"CREATE TRIGGER {_TABLE}_no_{act.lower()} BEFORE {act} ON {_TABLE} {refusal}")
+        for operation in ("UPDATE", "DELETE"):
+            op.execute(f"CREATE TRIGGER {_TABLE}_no_{operation.lower()} BEFORE {operation} ON {_TABLE} {refusal}")
     else:
         refusal = "FOR EACH STATEMENT EXECUTE FUNCTION plan_is_append_only()"
         op.execute(f"CREATE TRIGGER {_TABLE}_guard BEFORE UPDATE OR DELETE OR TRUNCATE ON {_TABLE} {refusal}")

@@ -1,4 +1,4 @@
-"""The staff position or organisation to which a committee's seat refers."""
+"""Record the staff position or organisation to which a committee seat refers."""
 
 from __future__ import annotations
 

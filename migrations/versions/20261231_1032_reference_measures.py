@@ -1,4 +1,4 @@
-"""Whether a measure is only kept for reference, and how its values make a year."""
+"""Record whether a measure is kept only for reference, and how its values are aggregated into a year."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The public books of approved plans, and the office into which a duplicate was merged."""
+"""Store the public books of approved plans, and the office into which a duplicate office was merged."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The digits that a unit chooses for its plan books and forms."""
+"""Store the style of digits that a unit chooses for its plan books and forms."""
 
 from __future__ import annotations
 

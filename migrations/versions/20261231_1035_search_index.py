@@ -1,4 +1,4 @@
-"""The search index, and the triggers that queue changed records for it. The worker indexes the existing records."""
+"""Create the search index and the triggers that queue changed records. The worker indexes the existing records."""
 
 from __future__ import annotations
 
@@ -17,6 +17,8 @@ _INDEXED = ("agreement", "budget", "letter", "measure", "meeting", "opinion", "p
 
 
 class _Watch(NamedTuple):
+    """A trigger that queues a record for indexing when the listed columns of a table change."""
+
     source: str
     table: str
     columns: str
@@ -103,11 +105,13 @@ def _events(watch: _Watch) -> dict[str, str]:
 
 
 def _queue(watch: _Watch, row: str) -> str:
+    """Return the SQL that queues a row's record for indexing."""
     part = f"{row}.{watch.part}" if watch.part else "''"
     return f"INSERT INTO search_change (source, record, part) SELECT '{watch.source}', {row}.{watch.record}, {part}"
 
 
 def _statements(watch: _Watch, row: str) -> str:
+    """Return the trigger body for the `new` or `old` row."""
     record = f"{row}.{watch.record}"
     queue = f"{_queue(watch, row)} WHERE {record} IS NOT NULL;"
     if row == "new" or not watch.removes:

@@ -1,4 +1,4 @@
-"""The confirmed other names of offices. It also closes the surveys of plans that are already announced."""
+"""Store the confirmed aliases of offices, and close the surveys of plans that are already announced."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The digits and edition codes with which a committee's minutes became final."""
+"""Record the style of digits and the edition codes with which a committee's minutes were finalised."""
 
 from __future__ import annotations
 

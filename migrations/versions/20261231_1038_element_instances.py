@@ -1,4 +1,4 @@
-"""Element instances, the variables that a version gives its jobs, and an index of leased jobs."""
+"""Add element instances, a flag for which variables a version's jobs can see, and an index of leased jobs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The register of seal certificates, its changes by operators, and the signatures and earlier prints of books."""
+"""Store seal certificates, operators' key changes, and the signatures and earlier renderings of plan books."""
 
 from __future__ import annotations
 

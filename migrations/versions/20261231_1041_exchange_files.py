@@ -1,4 +1,4 @@
-"""The sealed files that a plan issues to other installations and imports from them."""
+"""Create the tables for the sealed files that a plan issues to other installations and imports from them."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""One change, one file: YYYYMMDD_HHMM_<slug>.py, chained in one line."""
+"""The migration scripts: one `YYYYMMDD_HHMM_<slug>.py` file per change, in a single chain of revisions."""
