@@ -12,7 +12,8 @@ depends_on = None
 
 
 def upgrade() -> None:
-    big, moment = sa.BigInteger().with_variant(sa.Integer(), "sqlite"), sa.DateTime(timezone=True)
+    big = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
+    moment = sa.DateTime(timezone=True)
     op.create_table(
         "content_duplicates",
         sa.Column("id", big, nullable=False),

@@ -10,7 +10,8 @@ down_revision = "20261230_1000"
 branch_labels = None
 depends_on = None
 
-BIG, MOMENT = sa.BigInteger().with_variant(sa.Integer(), "sqlite"), sa.DateTime(timezone=True)
+BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
+MOMENT = sa.DateTime(timezone=True)
 OF_ROUNDS = ("window_opens_at", "window_closes_at", "answered_at", "published_at")
 INDEXES = {
     "alike": ["consultation_id", "state", "alike"],

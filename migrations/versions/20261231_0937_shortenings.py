@@ -69,7 +69,8 @@ def downgrade() -> None:
 
 def _advertised_days(connection: sa.Connection, instance_id: int | None) -> list[dt.date]:
     """Read the closing date of each invitation from the audit log, because closing early overwrote it."""
-    signed, proposed = list[dt.date](), list[dt.date]()
+    signed = list[dt.date]()
+    proposed = list[dt.date]()
     for element, details in connection.execute(INVITATION_STEPS, {"run": instance_id}):
         variables = json.loads(details).get("variables") or {}
         if element == "plan_meeting":

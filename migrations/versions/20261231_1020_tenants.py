@@ -44,7 +44,8 @@ def downgrade() -> None:
 
 def _index_message_ids(*extra_columns: str) -> None:
     """Rebuild the unique index of message IDs with the extra columns at the end."""
-    name, has_message_id = "uq_bpm_message_message_id", sa.text("message_id IS NOT NULL")
+    name = "uq_bpm_message_message_id"
+    has_message_id = sa.text("message_id IS NOT NULL")
     columns = ["name", "correlation_key", "message_id", *extra_columns]
     op.drop_index(name, "bpm_message")
     op.create_index(
@@ -56,7 +57,8 @@ def _assign_units(connection: sa.Connection) -> None:
     """Give each instance the unit it was started for, or else its parent's unit, or else the nation."""
     if not sa.inspect(connection).has_table("org_unit"):
         return
-    units, last_id = set(connection.scalars(sa.text("SELECT code FROM org_unit"))), 0
+    units = set(connection.scalars(sa.text("SELECT code FROM org_unit")))
+    last_id = 0
     while units and (rows := connection.execute(_STARTS, {"after": last_id}).all()):
         tenants: dict[int, str] = {}
         for row in rows:
