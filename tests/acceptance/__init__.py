@@ -1,1 +1,1 @@
-"""Whole plans, driven like the pages drive them."""
+"""Acceptance tests that run whole planning scenarios through the services that the web pages use."""

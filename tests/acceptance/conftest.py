@@ -1,4 +1,4 @@
-"""An engine with the domain plugged in, on both kinds of database; every day is a working day."""
+"""Fixtures for an engine with the planning domain on SQLite and PostgreSQL, where every day is a working day."""
 
 from __future__ import annotations
 

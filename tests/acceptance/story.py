@@ -1,4 +1,4 @@
-"""A cycle in a test's hand: offices act by element, plans are known by their unit."""
+"""A test driver for a planning cycle, which finds tasks by element ID and plans by unit."""
 
 from __future__ import annotations
 

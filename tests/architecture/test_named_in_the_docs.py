@@ -1,4 +1,4 @@
-"""What the manual names is there: files, folders, modules, and the pages to which it links."""
+"""The files, folders, modules and link targets that the manual names all exist."""
 
 from __future__ import annotations
 

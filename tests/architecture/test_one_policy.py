@@ -1,4 +1,4 @@
-"""Pages ask the policy who may do what: none compares somebody's positions with a role by itself."""
+"""Web code uses the authorisation policy and has no role checks of its own."""
 
 from __future__ import annotations
 

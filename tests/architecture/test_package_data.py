@@ -1,4 +1,4 @@
-"""What an installed package needs beside its code is packed with it."""
+"""The distribution includes all data files and declares all dependencies."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Every shipped diagram passes the gate, is documented and drawn whole; every shipped form can be shown."""
+"""Every shipped diagram is valid, documented and fully drawn, and every shipped form can be rendered."""
 
 from __future__ import annotations
 

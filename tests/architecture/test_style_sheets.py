@@ -1,4 +1,4 @@
-"""What makes a browser slow without being seen in any picture."""
+"""The style sheets avoid `:has()` selectors that slow down the browser."""
 
 from __future__ import annotations
 

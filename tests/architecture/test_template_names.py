@@ -1,4 +1,4 @@
-"""What a view hands to a template arrives there: no macro of the page or of its frame has the same name."""
+"""No template macro shadows a variable that a view passes to the template."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Catalogue, diagrams, forms and letters use the one word that the glossary has for each thing."""
+"""Thai translations, diagrams, forms and letters use the glossary's term for each concept."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""One Chromium, one address and a few pages for all tests of this folder; an office for each."""
+"""Fixtures that share one Chromium, one server URL and a few pages, and give each test its own office."""
 
 from __future__ import annotations
 

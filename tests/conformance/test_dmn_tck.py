@@ -1,4 +1,4 @@
-"""Decisions and FEEL measured by the DMN Technology Compatibility Kit: what passed may not fail again.
+"""Regression tests of DMN and FEEL against the DMN Technology Compatibility Kit.
 
 The kit lies beside the project (`shared/conformance/dmn-tck`). Every case of every folder is run. No case is treated
 by its name; those that fail are listed with the reason in docs/engine/dmn-support.md.

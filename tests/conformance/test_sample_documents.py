@@ -1,4 +1,4 @@
-"""The sample documents beside the project (`shared/samples/documents`) are read as their right answers say."""
+"""The document reader returns the expected result for each sample in `shared/samples/documents`."""
 
 from __future__ import annotations
 

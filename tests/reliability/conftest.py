@@ -1,4 +1,4 @@
-"""Where the short forms run."""
+"""Fixtures that run the short versions of the soak tests."""
 
 from __future__ import annotations
 

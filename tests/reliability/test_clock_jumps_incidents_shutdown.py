@@ -1,4 +1,4 @@
-"""R7, R8 and R15 to R18 in short: a clock that jumps, days of work, steps that fail, an orderly stop, poison, a cycle."""
+"""Short soak tests R7, R8 and R15–R18: clock jumps, endurance, incidents, shutdown, runaway diagrams, reminders."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""R2 and R3 in short: rivals at the same work, and forms that arrive twice."""
+"""Short soak tests R2 and R3: concurrent work on the same tasks, and forms that are submitted twice."""
 
 from __future__ import annotations
 

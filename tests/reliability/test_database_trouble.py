@@ -1,4 +1,4 @@
-"""R4, R5 and R6 in short: the database restarts, is busy, or its disk is full."""
+"""Short soak tests R4–R6: the database restarts, is locked or has a full disk."""
 
 from __future__ import annotations
 

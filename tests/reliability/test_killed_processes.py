@@ -1,4 +1,4 @@
-"""R1 in short: killed web processes and workers cost nothing, and the oracle that says so catches a known fault."""
+"""Short soak test R1: killing web processes and workers loses nothing, and the oracle detects an injected bug."""
 
 from __future__ import annotations
 

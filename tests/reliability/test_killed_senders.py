@@ -1,4 +1,4 @@
-"""Two senders at once, killed without warning while they send: everybody gets their message, and a double is known as one."""
+"""Killing concurrent notification senders loses no message, and any duplicate has the same ID."""
 
 from __future__ import annotations
 

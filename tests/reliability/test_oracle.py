@@ -1,4 +1,4 @@
-"""What the oracle counts: work that was due and that nobody did, not what becomes due while it reads."""
+"""The soak test oracle counts unfinished due work, but not work that becomes due during the check."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""R9, R11, R12 and R14 in short: damaged uploads, a large inbox, versions, tampered history.
+"""Short soak tests R9, R11, R12 and R14: damaged uploads, a large inbox, versions and audit log tampering.
 
 R10 in short are the random models of tests/unit/engine/interpreter, R13 the backup while people work of tests/integration/administration/operations.
 """

@@ -1,1 +1,1 @@
-"""The security plan as tests: one file for each of its parts."""
+"""Security tests, grouped by the parts of the security test plan."""

@@ -1,4 +1,4 @@
-"""What the tests of the room stand on: the world behind the walls, and an office whose people sign in."""
+"""Fixtures for the security tests: data for access checks, and an office whose users sign in."""
 
 from __future__ import annotations
 

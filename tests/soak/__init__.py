@@ -1,1 +1,1 @@
-"""The reliability plans R1–R18 in full: `make soak`; their short forms stand in tests/reliability."""
+"""The full reliability tests R1–R18, run by `make soak`. Their short versions are in tests/reliability."""

@@ -1,4 +1,4 @@
-"""R1, the other way round: the product with a known fault built in must be caught by the same oracle."""
+"""R1 control: the oracle must detect bugs that are injected into the product."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""R2: two workers at the same timers, eight people at the same tasks: each thing happens exactly once, losers are told."""
+"""R2: when two workers and eight users compete, each timer and task completes once and the losers are informed."""
 
 from __future__ import annotations
 

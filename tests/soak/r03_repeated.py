@@ -1,4 +1,4 @@
-"""R3: every form is sent twice: at once from two windows, late, or after the line was cut; one effect, the same answer."""
+"""R3: a form that is submitted twice, concurrently, late or after a disconnect, has one effect and response."""
 
 from __future__ import annotations
 

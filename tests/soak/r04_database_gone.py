@@ -1,4 +1,4 @@
-"""R4: PostgreSQL restarts as if the power had gone, and loses its sessions, under load: nothing is lost, it comes back."""
+"""R4: the application recovers without data loss when PostgreSQL crashes or drops its sessions under load."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""R5: another program holds the write lock of the SQLite file; people read on, and what they send waits or is put off."""
+"""R5: while another program holds SQLite's write lock, reads continue and writes wait or must be retried."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""R6: the disk fills up, later has room again, later cannot be written at all: a clear word, reading goes on, no loss.
+"""R6: a full or read-only disk gives a clear error, still allows reads and loses no data.
 
 In full on a small file system of its own, which needs the right to mount one. The short form lets the processes write
 no further than a little beyond the size that the file has (a limit of the operating system), which needs no right.

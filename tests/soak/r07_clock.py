@@ -1,4 +1,4 @@
-"""R7: deadlines under a clock that jumps: never early, never twice, what was missed once and in its order; two runs agree."""
+"""R7: when the clock jumps, deadlines fire once, in order, deterministically and never early."""
 
 from __future__ import annotations
 

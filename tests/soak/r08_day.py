@@ -1,4 +1,4 @@
-"""R8: a day of an office, again and again, under a simulated clock: nothing grows, nothing slows down, nothing is lost."""
+"""R8: repeated simulated office days cause no resource growth, slowdown or data loss."""
 
 from __future__ import annotations
 

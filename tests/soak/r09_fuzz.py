@@ -1,4 +1,4 @@
-"""R9: damaged and rearranged diagrams and forms through the page of deployment: told in words, never a 500, what is taken starts."""
+"""R9: fuzzed diagram and form uploads never cause a server error, and accepted ones can be started."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""R11: the inbox among a country's tasks: every page shows what counting by hand says, and no question reads a whole table.
+"""R11: at national scale, inbox pages match an independent count and no query scans a whole table.
 
 How fast it is, is measured by `saanphaen bench inbox`.
 """

@@ -1,4 +1,4 @@
-"""R12: runs stay with the version that they began on; databases of earlier releases come up, also when that is cut short.
+"""R12: instances stay on their process version, and older databases upgrade even after an interruption.
 
 Moving a run to a newer version comes with a later part.
 """

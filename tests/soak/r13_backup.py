@@ -1,4 +1,4 @@
-"""R13: a backup while people work, brought back elsewhere: everything acknowledged before it began is there, and it is sound."""
+"""R13: a backup taken under load restores consistently, with everything acknowledged before it began."""
 
 from __future__ import annotations
 

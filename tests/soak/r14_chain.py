@@ -1,4 +1,4 @@
-"""R14: the audit trail is tampered with in every way; chains find what they can, an anchor kept elsewhere finds the rest."""
+"""R14: hash chains and external anchors together detect every kind of tampering with the audit log."""
 
 from __future__ import annotations
 

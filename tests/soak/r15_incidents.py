@@ -1,4 +1,4 @@
-"""R15: steps fail in every way; none is lost, trying again keeps its pace, a repair lets it go on, the others never notice."""
+"""R15: failing steps are retried on schedule, can be repaired and do not affect other instances."""
 
 from __future__ import annotations
 

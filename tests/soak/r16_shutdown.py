@@ -1,4 +1,4 @@
-"""R16: SIGTERM under load: requests in hand are finished, nobody sees a failure, everything ends within ten seconds."""
+"""R16: on SIGTERM under load, requests in progress succeed and all processes exit within ten seconds."""
 
 from __future__ import annotations
 

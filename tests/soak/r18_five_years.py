@@ -1,4 +1,4 @@
-"""R18: a five-year cycle of the whole country in virtual time: everybody is told what a list on paper says, once.
+"""R18: over five simulated years for the whole country, reminders match an independent model and are sent once.
 
 Two workers die and come back, the database restarts, nobody is there for days, the host's clock jumps, days off are
 announced and withdrawn, orders extend due dates and let others act. The list on paper is kept by counting day by day.

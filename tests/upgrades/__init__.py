@@ -1,1 +1,1 @@
-"""Databases of released versions, and that every later version takes them up where they stood."""
+"""Upgrade tests, which check that the databases of released versions keep working in later versions."""

@@ -1,4 +1,4 @@
-"""Make the databases that a release leaves behind, `make fixture VERSION=1.2.3`: run by that release itself, once.
+"""`make fixture VERSION=1.2.3`: builds a release's fixture databases, once, with that release's code.
 
 For SQLite and for PostgreSQL: instances at every kind of wait, a planning year at half-time, a plan with its documents,
 and running cases on shipped and on edited diagrams. The fixture also holds the deployed files, a manifest with the

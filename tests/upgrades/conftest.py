@@ -1,4 +1,4 @@
-"""Each database that a release left behind, on its own kind of server, as the test's own."""
+"""Fixtures that give each test its own copy of a released SQLite or PostgreSQL database."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""One process for each way to wait, for the databases that releases leave behind."""
+"""One process for each kind of wait state, for the release fixture databases."""
 
 from __future__ import annotations
 

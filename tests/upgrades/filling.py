@@ -1,4 +1,4 @@
-"""Rows for every table there is: data that no story makes, such as accounts, sessions, files and drafts."""
+"""Fills every table with rows that the scenarios do not create, such as accounts, sessions, files and drafts."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What stands in the database that a release leaves behind, and the acts that bring all of it to its end.
+"""Creates the running instances in a release's fixture database, and defines the actions that complete them.
 
 The acts are plain data: a fixture keeps those of its own version, so that a later version does what the older one did.
 """

@@ -1,4 +1,4 @@
-"""A cycle that began on the diagrams of a release goes on by letter once the installation serves one province."""
+"""A cycle on released diagrams continues with paper records after the installation is limited to one province."""
 
 from __future__ import annotations
 

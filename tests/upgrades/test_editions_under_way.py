@@ -1,4 +1,4 @@
-"""Editions of a release, which hold files only, stay valid; one that lies before a committee is sealed like today's."""
+"""Released editions that contain only files stay valid after an upgrade, and are sealed if under review."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An upgrade that is killed leaves the database as it was and is simply started again; what is newer is refused in words."""
+"""An interrupted upgrade changes nothing and can be rerun, and data from a later version is rejected."""
 
 from __future__ import annotations
 

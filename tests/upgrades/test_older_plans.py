@@ -1,4 +1,4 @@
-"""Plans that run on the diagrams of a release are not stranded, whichever of plan and review was moved on."""
+"""Plans on released diagrams can finish whether the plan or the national review was migrated."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a released version offered to programs is offered by every later one."""
+"""The public interfaces of every released version remain backward compatible."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What every released version left behind opens, stands where it stood, runs on and ends as that version said."""
+"""Every released database upgrades with its state intact, and its instances finish with the recorded results."""
 
 from __future__ import annotations
 

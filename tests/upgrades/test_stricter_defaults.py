@@ -1,4 +1,4 @@
-"""An installation that is upgraded asks a second person for all that the product does, unless it has said otherwise."""
+"""An upgrade applies the stricter two-person approval defaults, but keeps explicit settings."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""Tests of the web room: forms, accounts, access, inbox, task page, errors, through the Flask client."""
+"""Tests of the web application through the Flask test client."""

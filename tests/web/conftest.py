@@ -1,4 +1,4 @@
-"""An office on a database of the test's own; and the whole product with the plan of Lampang at its draft."""
+"""Fixtures for an office with its own database, and for the whole application with Lampang's plan in draft."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A real installation in a folder: the commands of its documents, its services as processes, its people at browsers."""
+"""Helpers that run the manual's commands in a real installation, with service processes and browser users."""
 
 from __future__ import annotations
 

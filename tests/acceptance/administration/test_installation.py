@@ -1,4 +1,4 @@
-"""The documents played as they stand there: from an empty folder to the first tasks, and to October.
+"""The installation guide works as written, from an empty folder to the first tasks and October's staff changes.
 
 No demo data, no shortcut: the commands of docs/administration/installation.md, the services by their own unit files, people at browsers.
 """

@@ -1,4 +1,4 @@
-"""A day off that is announced, and withdrawn, moves what a diagram dates by the calendar of the cycle."""
+"""Announcing or withdrawing a holiday moves the due dates that depend on a cycle's calendar."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The time zone of the machine decides nothing: due moments, firings, counted days and history are the same."""
+"""Due dates, timers, day counts and history do not depend on the machine's time zone."""
 
 from __future__ import annotations
 

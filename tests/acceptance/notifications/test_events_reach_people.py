@@ -1,4 +1,4 @@
-"""Returned, approved, signed, answered, taken back: each is told once by each channel, in its reader's hours."""
+"""Each plan event is notified once per channel, outside the recipient's quiet hours."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A planner finishes a step on the last afternoon before Songkran: who hears of the next ones, when, and who does not."""
+"""Recipients and timing of new-task notifications on the last afternoon before the Songkran holidays."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A plan that a national body has sent back: its drafters are told, with the reason as it was given."""
+"""When a national body returns a plan, its drafters are notified with the reason."""
 
 from __future__ import annotations
 

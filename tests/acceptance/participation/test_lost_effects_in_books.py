@@ -1,4 +1,4 @@
-"""Going back to the uploaded book that was consulted on loses the effects that cite the amended one."""
+"""Reverting to the plan book that was consulted on marks opinion effects that cite the amended book as lost."""
 
 import io
 

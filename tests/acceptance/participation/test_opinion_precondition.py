@@ -1,4 +1,4 @@
-"""No command, repair, migration or changed diagram leads a plan past an opinion; an emergency stands on record."""
+"""No command, repair, migration or diagram change bypasses an unanswered opinion; emergency overrides are recorded."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The cluster plan beside its provinces: inputs in any order, a cut-off, addenda, missing members by name."""
+"""A cluster plan collects its provinces' inputs in any order, with a cut-off date, addenda and missing members."""
 
 from __future__ import annotations
 

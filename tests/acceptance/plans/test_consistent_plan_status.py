@@ -1,4 +1,4 @@
-"""Tasks name their subject, all pages say the same of a plan, late is one's own fault, and events are told once."""
+"""Task names, plan status, lateness and notifications are consistent across pages."""
 
 from __future__ import annotations
 

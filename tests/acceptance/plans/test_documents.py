@@ -1,4 +1,4 @@
-"""Papers are printed after sealing; a decision waits for them and names them, and no failure holds a plan for good."""
+"""Documents are generated after sealing, decisions wait for them, and a failure never blocks a plan permanently."""
 
 from __future__ import annotations
 

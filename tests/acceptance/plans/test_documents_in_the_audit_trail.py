@@ -1,4 +1,4 @@
-"""The audit trail says which papers were sent and decided on; they stay, and each submission keeps its letter."""
+"""The audit log identifies the documents that were submitted and decided on, and each submission's letter."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A year of one cluster through the pages' own forms: late, returned twice, postponed, rejected, and no change."""
+"""One cluster's year through the web forms, with late, returned, postponed, rejected and unchanged plans."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Units that join a cycle under way go the whole path, whenever they come, and the cycle waits for them."""
+"""Units that join a running planning cycle complete the whole process, and the cycle waits for them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The national review: bundles, an outcome per plan at each body, each plan told its own."""
+"""The national review handles plans in batches, and each plan receives its own outcome from each body."""
 
 from __future__ import annotations
 

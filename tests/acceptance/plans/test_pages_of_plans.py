@@ -1,4 +1,4 @@
-"""What the pages read: where a plan stands, since when, with whom, what comes next; the board of a cycle."""
+"""The queries behind the plan page and the cycle board return each plan's status, assignees and next step."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""One office works alone: what other bodies send on paper moves its plan, once two people have recorded it."""
+"""Paper records of other bodies' decisions advance a plan after a second person confirms them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The path of a provincial plan: straight through, sent back, kept unchanged."""
+"""The provincial plan process for plans that are approved directly, returned or left unchanged."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Answers that the domain cannot take are refused: the task stays open, nothing is stuck."""
+"""Invalid form answers are rejected, and the task stays open without an incident."""
 
 from __future__ import annotations
 

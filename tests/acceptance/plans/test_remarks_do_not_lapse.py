@@ -1,4 +1,4 @@
-"""Remarks over the years: each is due in an edition that can come, and goes on from every plan that leaves it."""
+"""Unresolved remarks are carried forward to later editions and plans."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What must be with an edition when it goes on: refused, or let through with a reason, as administrators have set it."""
+"""Missing required files block a submission or need a reason, as configured by administrators."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What goes to anybody who decides on it stays as it is: by command, by repair, and when two act at the same moment."""
+"""A submitted edition cannot be changed by commands, repairs or concurrent requests."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A planner who also acts for the governor writes a plan and its invitation, and signs neither; another deputy does."""
+"""A planner who also acts for the governor cannot sign a plan or invitation that they wrote."""
 
 from __future__ import annotations
 

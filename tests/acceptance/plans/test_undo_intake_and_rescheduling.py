@@ -1,4 +1,4 @@
-"""What was done too early is taken back while nothing has come of it: an intake, and a date of a cycle."""
+"""Closing an intake and rescheduling a cycle's date can be undone until later work depends on them."""
 
 from __future__ import annotations
 

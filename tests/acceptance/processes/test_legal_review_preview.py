@@ -1,4 +1,4 @@
-"""A legal review is added before the governor's signature, and each plan is told the truth about it."""
+"""The migration preview correctly predicts which plans will reach a newly added legal review."""
 
 from __future__ import annotations
 

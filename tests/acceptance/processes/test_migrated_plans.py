@@ -1,4 +1,4 @@
-"""Real plans under way go on by a new version of their process, with their due dates, boards and clocks."""
+"""Running plans migrate to a new process version with their deadlines and board entries."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A process that is changed: one administrator draws, another approves, and from its day on new plans use it."""
+"""A process change needs a second administrator's approval and applies to new plans from its effective date."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Wherever a cycle stands, no repair and no migration writes, repeats or leads past the word of a body.
+"""No repair or migration can write, repeat or bypass a committee's decision, at any stage of a cycle.
 
 Steps, places and variables are read off the shipped diagrams; what is let through is judged by what it has done.
 """

@@ -1,4 +1,4 @@
-"""No repair issues criteria, or hands a plan in, beside the task in which somebody does that."""
+"""A repair cannot issue planning criteria or submit a plan without the task that normally does so."""
 
 from __future__ import annotations
 

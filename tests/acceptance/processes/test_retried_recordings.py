@@ -1,4 +1,4 @@
-"""The recording of a body's word fails, and an administrator tries it again: it stays that body's, as it was said."""
+"""When an administrator retries the failed recording of a decision, its author and content are preserved."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Nobody decides for a body: a repair moves a plan, but neither writes what a body says nor leads past it unseen."""
+"""A repair cannot make a committee's decision, and can skip one only if the skip is recorded."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The demo: a cycle in mid-air with one late province, made by the same services, whatever day it is loaded on."""
+"""The demo creates a running cycle with one late province, on whichever day it is loaded."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The revised edition of fiscal year 2570 on its real calendar: one province late, one approval with observations."""
+"""The replay of the FY2570 revision on its real calendar, with one late province and one approval with remarks."""
 
 from __future__ import annotations
 

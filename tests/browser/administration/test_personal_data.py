@@ -1,4 +1,4 @@
-"""The pages of personal data in real Chromium: accessible at two sizes."""
+"""The personal data pages are accessible and fit two screen sizes."""
 
 from __future__ import annotations
 

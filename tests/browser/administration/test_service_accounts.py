@@ -1,4 +1,4 @@
-"""Two administrators give a system access, and one takes it away."""
+"""Two administrators create a service account, and one revokes it."""
 
 from playwright.sync_api import expect
 

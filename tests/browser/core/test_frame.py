@@ -1,4 +1,4 @@
-"""The frame in real Chromium: accessible, quiet, within its width; drafts, keyboard, two panes, the diagram."""
+"""The page layout in Chromium: accessibility, width, drafts, keyboard use, the split view and the diagram."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The server is away while somebody types: a form is held, or its text is there again after Back."""
+"""Typed form input is not lost while the server is unreachable."""
 
 from __future__ import annotations
 

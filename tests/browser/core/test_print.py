@@ -1,4 +1,4 @@
-"""On paper, what people have typed keeps its lines, its lists and its tables."""
+"""Printed pages preserve the line breaks, lists and tables in users' text."""
 
 from __future__ import annotations
 

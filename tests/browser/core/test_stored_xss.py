@@ -1,4 +1,4 @@
-"""Markup in every text that people, diagrams and forms bring: pages show it as text, nothing runs, nothing is even refused.
+"""Stored XSS payloads are displayed as text, run no script and cause no Content Security Policy violation.
 
 A year at half-time with all its words replaced by attacks is looked at in real Chromium, by everybody who would see it.
 """

@@ -1,4 +1,4 @@
-"""Marks above and below Thai letters are whole in real Chromium, in every kind of element, at 100 and 125 %."""
+"""Thai vowel and tone marks are not clipped in any kind of element, at 100% and 125% zoom."""
 
 from __future__ import annotations
 

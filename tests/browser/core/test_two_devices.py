@@ -1,4 +1,4 @@
-"""One task on two devices: different rows are joined, and the choice about the same row is in view."""
+"""Answers to one task from two devices are merged, and conflicting rows are shown for the user to choose."""
 
 from __future__ import annotations
 

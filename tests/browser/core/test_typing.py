@@ -1,4 +1,4 @@
-"""The mistakes that people make at a form: a day too soon, a Sunday, too much text, a second window."""
+"""Forms handle common mistakes: a date that is too early or on a Sunday, overlong text and a second window."""
 
 from __future__ import annotations
 

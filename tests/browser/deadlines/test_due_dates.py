@@ -1,4 +1,4 @@
-"""Due dates in the inbox in real Chromium: each opens its sum by keyboard, at two sizes, and without script."""
+"""A due date in the inbox opens its calculation by keyboard, at two screen sizes and without JavaScript."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Notices of the browser on iPhones: they come to what stands on the home screen, which needs a web app manifest."""
+"""Push notifications on iPhones, which need a web app manifest and installation on the home screen."""
 
 from __future__ import annotations
 

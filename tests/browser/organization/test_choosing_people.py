@@ -1,4 +1,4 @@
-"""The field in which one searches and picks a person, in real Chromium: by keyboard at two sizes, in a dialog, without script."""
+"""The person picker works by keyboard, at two screen sizes, in a dialog and without JavaScript."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a person types is one screen for one thing: all forms about offices, people and cycles, measured in one pass."""
+"""Every form for offices, people and cycles fits on one screen."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""From the invitation to the first page, by real Chromium: the link of a letter, a slip of paper, two windows."""
+"""Invited users set up their accounts in Chromium from an emailed link or a printed slip."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""To the provider and back by real Chromium: browsers let no form lead to another site, so the way leads over a page."""
+"""Single sign-on and sign-out in Chromium, through an intermediate page that leads to the provider."""
 
 from __future__ import annotations
 

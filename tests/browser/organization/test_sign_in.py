@@ -1,4 +1,4 @@
-"""Signing in by real Chromium: the second step set up and used, a form that came too late."""
+"""Two-factor authentication in Chromium, and resubmitting a form after the session has expired."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A list of staff in real Chromium: sent, asked about, taken; accessible and within its width at two sizes."""
+"""The staff list import works in Chromium, is accessible and fits two screen sizes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Opinions are keyed without the mouse, a list is taken, and a printed receipt leads to its opinion."""
+"""Opinions are entered by keyboard or imported from a list, and a printed receipt leads to its opinion."""
 
 from contextlib import closing
 

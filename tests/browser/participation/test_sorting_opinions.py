@@ -1,4 +1,4 @@
-"""From the held queue to topics, which are chosen without the mouse."""
+"""Held opinions are released, compared and sorted into topics by keyboard."""
 
 from contextlib import closing
 

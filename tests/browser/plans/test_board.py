@@ -1,4 +1,4 @@
-"""The pages of cycles and the bell in real Chromium: accessible at two sizes, folded, walked by arrows, ticked by area."""
+"""The cycle board and notification pages in Chromium: accessibility, folding, arrow keys and selection by area."""
 
 from __future__ import annotations
 

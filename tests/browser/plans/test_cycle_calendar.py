@@ -1,4 +1,4 @@
-"""A cycle's calendar in real Chromium: pasted from a table, asked about, shown to who decides, and kept when it comes back."""
+"""A cycle's calendar is pasted from a table, clarified, shown to the approver and preserved when it is returned."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Ending what dozens of offices still owe: the message gives the number, and reopening lists the names."""
+"""Ending many offices' open tasks reports their number, and the page for reopening them lists the offices."""
 
 from __future__ import annotations
 

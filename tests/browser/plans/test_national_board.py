@@ -1,4 +1,4 @@
-"""What the national desk sees in real Chromium: the board at the present step, and its own terms unbroken."""
+"""The national board opens at the current step and does not break official terms across lines."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The plan page in real Chromium: accessible at two sizes in every part, read without losing the place, files by hand."""
+"""The plan page in Chromium: accessibility at two screen sizes, keyboard navigation and file uploads."""
 
 from __future__ import annotations
 

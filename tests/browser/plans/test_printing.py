@@ -1,4 +1,4 @@
-"""Printing in real Chromium: whoever waits for a form sees it, and a sample leaves the page of versions usable."""
+"""Document generation shows its progress in Chromium, and a layout sample leaves the template page usable."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A whole provincial plan by hand in real Chromium: to the submission, with a return."""
+"""A provincial plan goes from its work plan to submission in Chromium, including one return."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Pages of administrators in real Chromium: accessible at two sizes; a run is paused in its dialog."""
+"""The process administration pages are accessible at two screen sizes, and a dialog suspends an instance."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""In real Chromium: what would strand people is mended, the law is named and confirmed, a second pair of eyes is found."""
+"""An administrator fixes a draft's findings, confirms its legal basis and gets it approved, in Chromium."""
 
 from __future__ import annotations
 

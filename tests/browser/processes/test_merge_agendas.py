@@ -1,4 +1,4 @@
-"""Agendas are put into one task in real Chromium, by somebody who is faster than the draft."""
+"""Merging agendas into one task keeps input that has not yet been autosaved."""
 
 from __future__ import annotations
 

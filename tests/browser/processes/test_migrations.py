@@ -1,4 +1,4 @@
-"""Running plans go on by a new version, in real Chromium: how their times go on is chosen, and tried out."""
+"""An administrator chooses and previews how a migration handles timers and due dates, in Chromium."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The page of a version with decision tables, as a desk and a phone show it."""
+"""The process version page shows decision tables and diagrams on a desktop and a phone."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A plan is put right in real Chromium: one administrator looks and asks, another is told, looks and approves."""
+"""One administrator requests a repair in Chromium, and another is notified and approves it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The whole path of a change in real Chromium: drawn, checked, tried, compared, approved, migrated to, and taken back."""
+"""A process change is drawn, validated, tested, compared, approved, migrated to and undone, in Chromium."""
 
 from __future__ import annotations
 

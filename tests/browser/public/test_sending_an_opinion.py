@@ -1,4 +1,4 @@
-"""On a telephone with scripts: the work needs no tap, "back" sends nothing twice, and the pages are accessible."""
+"""Sending an opinion from a phone: automatic proof of work, no duplicate after Back, and accessible pages."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Drafts of task forms, kept by several windows at the same moment."""
+"""Several windows can save the draft of a task form concurrently."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The migrations make what the models say; tests/upgrades takes them back, and begins with what releases left."""
+"""The schema migrations produce a database that matches the models. See tests/upgrades for downgrades."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""How the databases carry out what is asked most: through an index, never by reading a whole table that grows.
+"""Frequent queries use indexes and never scan a growing table.
 
 The statements are those that the product itself sends, recorded while it is used, and explained with their values on a
 country of a size at which both planners choose for real.

@@ -1,4 +1,4 @@
-"""A query's result is shared within one reading, and never where it could be outdated."""
+"""Query results are cached within one read transaction, and never where they could be stale."""
 
 from __future__ import annotations
 

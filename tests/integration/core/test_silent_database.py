@@ -1,4 +1,4 @@
-"""PostgreSQL falls silent as with SIGSTOP: its machine still takes what is sent, so no limit of TCP ever ends the wait."""
+"""Timeouts and recovery when PostgreSQL stops responding but its TCP connections stay open."""
 
 from __future__ import annotations
 

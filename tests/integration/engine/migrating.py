@@ -1,4 +1,4 @@
-"""Two versions of a process, the plan between them, and what is in a run's way."""
+"""Helpers that build a migration plan between two process versions and list its obstacle codes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Processes in which most of what the engine does happens side by side, for tests of its soundness."""
+"""Sample processes that use most engine features in parallel, for consistency tests."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Repairs in one line, for tests."""
+"""Shorthand helpers for repair tests."""
 
 from __future__ import annotations
 

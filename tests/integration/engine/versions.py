@@ -1,4 +1,4 @@
-"""Runs in every kind of state, in two versions of one process: what migrations are tried on."""
+"""Two versions of a process, with instances in every kind of state, for migration tests."""
 
 from __future__ import annotations
 

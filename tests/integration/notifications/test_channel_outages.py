@@ -1,4 +1,4 @@
-"""LINE, webhooks and push services that cannot be reached: it costs no attempt, whoever can be reached is told once."""
+"""Outages of LINE, webhooks and push services use up no delivery attempts and cause no duplicates."""
 
 from __future__ import annotations
 

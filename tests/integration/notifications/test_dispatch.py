@@ -1,4 +1,4 @@
-"""What leaves: to one sender at a time, once by a stable key, the digest once a morning, and nothing is lost on the way."""
+"""Each delivery is leased to one sender and sent once, and the digest is sent once each morning."""
 
 from __future__ import annotations
 

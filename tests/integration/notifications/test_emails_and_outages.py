@@ -1,4 +1,4 @@
-"""A letter that the mail server has taken is not sent again because the database was away just then."""
+"""An email that the mail server has accepted is not sent again after a database outage."""
 
 from engine import DatabaseUnavailable
 from tests.support.notifications.sending import NotificationOffice

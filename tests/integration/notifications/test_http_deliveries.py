@@ -1,4 +1,4 @@
-"""Webhooks, LINE and web push against a real receiver: signed, encrypted, once, and never led astray."""
+"""Webhook, LINE and web push deliveries to a local server: signing, encryption, deduplication and URL checks."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Mail to a real server: written to the standards, once, and what the server says is understood."""
+"""Emails to a local SMTP server follow the standards and are sent once, and the server's replies are handled."""
 
 from __future__ import annotations
 

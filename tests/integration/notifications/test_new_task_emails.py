@@ -1,4 +1,4 @@
-"""New tasks leave together: one letter for all of a while, none at night or on a day off, none that was seen already."""
+"""New-task emails are batched, wait during nights and days off, and omit tasks that were already seen."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a person is told: once, counted while unread, listed newest first, marked by its owner only."""
+"""Notifications are deduplicated, counted while unread, listed newest first and marked only by their owner."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Mail as RFC 5321 describes it, with a server on loopback that behaves so: who was refused, for how long one waits."""
+"""SMTP rejections and timeouts are handled as RFC 5321 specifies."""
 
 from __future__ import annotations
 

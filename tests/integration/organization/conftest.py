@@ -1,4 +1,4 @@
-"""A session on a database that knows the country and the people of the cast."""
+"""Fixtures for a database session with the country's units and the demo's people."""
 
 from __future__ import annotations
 

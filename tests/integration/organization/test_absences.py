@@ -1,4 +1,4 @@
-"""Who is away hands over with dates: tasks, reminders and authority follow, and come back."""
+"""During an absence, tasks, reminders and authority pass to the substitute, and return afterwards."""
 
 from __future__ import annotations
 

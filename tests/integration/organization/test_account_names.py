@@ -1,4 +1,4 @@
-"""Under which name people sign in: their own address, typed as people type, else the name of the account."""
+"""Users sign in with their own email address, allowing for typing variations, or else with their account name."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who holds a position and who acts in it: to the moment, without overlap, and nothing is deleted."""
+"""Appointments and acting orders have exact periods, do not overlap and are never deleted."""
 
 from __future__ import annotations
 

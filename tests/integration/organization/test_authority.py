@@ -1,4 +1,4 @@
-"""The one policy, role by act: an officer of Lampang never acts on Lamphun's, and lists show what the policy allows."""
+"""The authorisation policy limits each role's actions to its own unit, and lists show only what it allows."""
 
 from __future__ import annotations
 

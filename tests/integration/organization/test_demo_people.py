@@ -1,4 +1,4 @@
-"""The people of the demo: one for each role, at any moment of the replayed year and of the demo."""
+"""The demo's people fill every role at all times in the demo and the replayed year."""
 
 from __future__ import annotations
 

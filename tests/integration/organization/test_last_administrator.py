@@ -1,4 +1,4 @@
-"""An installation always keeps an administrator who can sign in, whatever ends the last one and however many do it."""
+"""The last administrator who can sign in cannot be removed, even by concurrent changes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Offices of a province: codes that nobody invents, names that are known however they are written, nothing deleted."""
+"""Offices get generated codes, are recognised under spelling variants and are never deleted."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Finding people among any number: by whatever part is typed, by whom, and whoever has changed the register."""
+"""The people search matches partial text, respects visibility and follows changes to the staff register."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A repair for two: whoever may approve is told, one answer counts, and what was asked for stays as it was."""
+"""Two-person approval of repairs: approvers are notified, one answer counts, and the request cannot change."""
 
 from __future__ import annotations
 

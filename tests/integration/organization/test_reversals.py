@@ -1,4 +1,4 @@
-"""Dates are what people type, past ones too; what they wrote by mistake is taken back, and nothing done is lost."""
+"""Staffing changes can be backdated, corrected and undone without losing completed work."""
 
 from __future__ import annotations
 

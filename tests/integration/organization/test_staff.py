@@ -1,4 +1,4 @@
-"""How many people work where, and which positions are vacant: people are counted once, with all offices below."""
+"""Staff counts and vacancies by unit count each person once and include subordinate offices."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A list of staff in the register: taken whole, found again, and changed only where the list says otherwise."""
+"""A staff list import is atomic, recognises existing people and changes only what differs."""
 
 from __future__ import annotations
 

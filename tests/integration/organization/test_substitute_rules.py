@@ -1,4 +1,4 @@
-"""Who may act for whom is changed by one at a time, from a moment on."""
+"""Substitute rules apply from their effective date, and concurrent changes are detected."""
 
 from __future__ import annotations
 

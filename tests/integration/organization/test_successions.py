@@ -1,4 +1,4 @@
-"""Who leaves leaves the work: to a successor on the first day, else to the group; what names them follows."""
+"""The tasks of a person who leaves pass to the successor on the first day, or else to the candidate group."""
 
 from __future__ import annotations
 

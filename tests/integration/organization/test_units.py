@@ -1,4 +1,4 @@
-"""Units and dated membership: seeded once, moved with a source, the past stays as it was."""
+"""Units are seeded once, and changes of cluster membership record their source and preserve history."""
 
 from __future__ import annotations
 

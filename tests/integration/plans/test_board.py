@@ -1,4 +1,4 @@
-"""The board: what each cell says, how a unit stands, who sees which rows, and that it costs few questions."""
+"""The cycle board: cell states, unit status, row visibility and query count."""
 
 from __future__ import annotations
 

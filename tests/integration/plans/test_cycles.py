@@ -1,4 +1,4 @@
-"""A cycle's calendar: data that may be re-issued even after it has passed, with nothing forgotten."""
+"""A cycle's dates can be rescheduled even after they have passed, and their history is kept."""
 
 from __future__ import annotations
 

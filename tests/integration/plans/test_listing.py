@@ -1,4 +1,4 @@
-"""The list of plans on both databases: whose, in which order, cut to what, and what each waits for."""
+"""The plan list: visibility, order, filters and each plan's pending step."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Consultations and cluster inputs: everyone is named, every opinion answered, late ones block nobody."""
+"""The records of consultation attendance, answers to opinions, and missing or late cluster inputs."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a re-issue would do is told before it is done, and what it then does is the same."""
+"""The preview of rescheduling a cycle's date matches the actual result."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Ready pieces: put into a process that has nothing but its start, each passes the gate and runs to its end."""
+"""Each ready-made diagram fragment validates and runs to completion in an empty process."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The four lists of a person: what stands in them, in which order, by page, and how many are due when."""
+"""The four inbox lists: their contents, order, pagination and counts by due date."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The product's gate tells what reads the result of a step that a new version takes out."""
+"""Validation reports elements that read the result of a step that a new version removes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A draft is played through by the real engine on the real calendar, and the installation stays as it was."""
+"""A test run executes a draft on the real engine and calendar without changing the installation."""
 
 from __future__ import annotations
 

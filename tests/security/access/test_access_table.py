@@ -1,4 +1,4 @@
-"""S1: every address, method and object of the access table, asked as everybody; the answers are exactly the table's.
+"""S1: every URL, method and object in the access table responds to every role as the table specifies.
 
 Each answer has its headers, and nothing is written by a refusal or by reading.
 """

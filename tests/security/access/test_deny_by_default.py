@@ -1,4 +1,4 @@
-"""Deny by default: a view that declares nothing stops the start, and if it gets in all the same, it is closed."""
+"""A view without an access declaration prevents start-up, and is denied if it is registered anyway."""
 
 from __future__ import annotations
 

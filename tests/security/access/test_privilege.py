@@ -1,4 +1,4 @@
-"""S10: nobody takes more than their position gives; each attempt is refused, changes nothing and stands in the log."""
+"""S10: privilege escalation attempts are rejected, change nothing and are logged."""
 
 from __future__ import annotations
 

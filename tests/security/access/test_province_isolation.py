@@ -1,4 +1,4 @@
-"""S2: nobody learns anything of a province that is not theirs: no word, no count, no file, by no list, search or cursor."""
+"""S2: no list, search, count, file or cursor leaks another province's data."""
 
 from __future__ import annotations
 

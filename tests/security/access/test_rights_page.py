@@ -1,4 +1,4 @@
-"""The access table as auditors read it: every address and every line of it, and nothing that the table does not say."""
+"""The auditors' access table page shows exactly the routes and rules in the table."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the database is asked with every request, at sign-in and by administrators is found by index, however many there are."""
+"""Account queries for requests, sign-in and administration use indexes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Codes of authenticators and what is sealed: those of the standard, each for its moment and its purpose only."""
+"""TOTP codes follow RFC 6238, and encrypted secrets can be decrypted only for their purpose."""
 
 from __future__ import annotations
 

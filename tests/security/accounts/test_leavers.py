@@ -1,4 +1,4 @@
-"""Who has left signs in by nothing that they had, from the moment on; who comes back can again."""
+"""People who have left cannot sign in by any method, and can again if they return."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A one-time link sets one password once: until it ends, for the newest only, and whoever only looks uses nothing up."""
+"""A one-time link sets a password once, expires, is replaced by a newer link, and is not used up by viewing."""
 
 from __future__ import annotations
 

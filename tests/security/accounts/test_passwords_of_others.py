@@ -1,4 +1,4 @@
-"""Who signs in with a password that somebody else has set chooses another one before anything else opens."""
+"""A user whose password was set by someone else must change it before opening any other page."""
 
 from __future__ import annotations
 

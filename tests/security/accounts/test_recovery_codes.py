@@ -1,4 +1,4 @@
-"""Recovery codes stand in for a lost authenticator: each once, hashed slowly, new ones in the place of the old."""
+"""Recovery codes replace a lost authenticator, work once, use a slow hash and can be regenerated."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The second step: a code counts once, guessing is slow, and whose role asks for it opens nothing without it."""
+"""Two-factor authentication accepts each code once, throttles guesses and is enforced for roles that need it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The cookie's flags, and where signing in leads (plan S5): never out of reach of the owner, never to another site."""
+"""S5: the session cookie has secure flags, and sign-in never redirects to another site."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Sessions (plan S5): nobody gets into one, and nobody stays in one that is over."""
+"""S5: sessions resist fixation and cannot be used after they end."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Sessions (plan S5): one ends whenever the rights of its person change."""
+"""S5: a session ends whenever its user's permissions change."""
 
 from __future__ import annotations
 

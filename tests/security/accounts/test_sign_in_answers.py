@@ -1,4 +1,4 @@
-"""A refused sign-in tells nothing about who exists (plan S11): the same words, the same work, the same waiting."""
+"""S11: the response, work and delay of a failed sign-in do not reveal whether an account exists."""
 
 from __future__ import annotations
 

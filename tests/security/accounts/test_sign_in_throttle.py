@@ -1,4 +1,4 @@
-"""Guessing (plan S11): it is slow, tells nothing about who exists, and keeps no one out for good."""
+"""S11: sign-in throttling slows password guessing without revealing accounts or locking users out permanently."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A diagram is never code: known and generated attacks in every place where an expression may stand, by upload and at run."""
+"""Expressions in diagrams cannot inject code, either at upload or at run time."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An accident in any view, template or statement is a page of the house with a reference: no secret, trace or person leaks.
+"""An unexpected exception shows an error page with a reference, and leaks no secret, traceback or personal data.
 
 Logs keep kinds and frames under the same reference, never what an exception says: that quotes what people typed.
 """

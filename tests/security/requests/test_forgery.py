@@ -1,4 +1,4 @@
-"""S4: nothing is done without the form token of the own session, and whatever only reads leaves the database as it was."""
+"""S4: every change needs the session's CSRF token, and read-only requests do not change the database."""
 
 from __future__ import annotations
 

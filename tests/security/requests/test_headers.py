@@ -1,4 +1,4 @@
-"""Every answer of every address has the headers that keep browsers and caches in check; no export runs in a spreadsheet.
+"""Every response has security and cache headers, and exports prevent spreadsheet formula injection.
 
 Here over https; test_access_table.py checks the same of all that it is answered over http.
 """

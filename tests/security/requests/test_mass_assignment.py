@@ -1,4 +1,4 @@
-"""S3: what a form does not ask is never taken: with every kind of added entry the database ends as without it."""
+"""S3: fields that a form does not declare are rejected or ignored (mass assignment)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Nothing that a person sends makes this server open a line to anywhere: addresses in diagrams, forms, files, headers.
+"""URLs in diagrams, forms, files and headers never make the server open a connection (SSRF).
 
 The product connects to what its operator has set: the database, a mail server, a virus scanner. Addresses for webhooks are
 asked through a guard (tests/unit/core/test_outgoing.py, tests/web/notifications/test_own_addresses.py), and only where the operator allows them.

@@ -1,4 +1,4 @@
-"""Every command, sent wrong by somebody who may send it: it ends on a page that says what is wrong, and cuts nothing."""
+"""Invalid input to any command shows an explanation and does not truncate what was typed."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Every command, refused where its view does not expect it: a page of the product says so, and keeps the text."""
+"""When a command is rejected unexpectedly, the page explains the error and keeps the form's input."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""S9: what is refused of the files that people send, and that nothing of it remains on disk or fills the memory."""
+"""S9: unsafe uploads are rejected, leave nothing on disk and do not exhaust memory."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Nothing in our own code runs data, builds SQL from strings or writes raw markup, but what is listed here with its reason."""
+"""The source has no dynamic code execution, string-built SQL or raw markup outside a justified allowlist."""
 
 from __future__ import annotations
 

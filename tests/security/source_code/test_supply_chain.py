@@ -1,4 +1,4 @@
-"""What the product is made of: locked by hash, licensed so that it fits, checked for weaknesses without silent passes."""
+"""Dependencies are pinned by hash, have compatible licences and are audited for vulnerabilities."""
 
 from __future__ import annotations
 

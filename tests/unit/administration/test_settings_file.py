@@ -1,4 +1,4 @@
-"""The settings file: read as systemd reads it, and what systemd would pass over in silence is told with its line."""
+"""The settings file is parsed as systemd parses it, and lines that systemd would ignore are reported."""
 
 from __future__ import annotations
 

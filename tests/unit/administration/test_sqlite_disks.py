@@ -1,4 +1,4 @@
-"""The disk under a file of SQLite, as proc(5) tells it, and the versions whose log has a fault."""
+"""Detection of file systems that are unsafe for SQLite, and of SQLite versions with a write-ahead log bug."""
 
 from __future__ import annotations
 

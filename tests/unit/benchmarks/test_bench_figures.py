@@ -1,4 +1,4 @@
-"""The bench's own arithmetic: turns, medians, bars; a figure that is measured wrongly is worse than none."""
+"""The benchmark calculations: interleaved measurement, percentiles, targets and output rows."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Gaps between the texts of the sources and a catalogue are named, each by its kind."""
+"""Each kind of mismatch between source strings and a translation catalogue is reported."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Counting: first day excluded, an end on a day off runs on, mirrored backwards; against a slow reference, and golden cases."""
+"""Counting periods forwards and backwards across days off matches a slow reference and known cases."""
 
 from __future__ import annotations
 

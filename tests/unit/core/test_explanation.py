@@ -1,4 +1,4 @@
-"""A counted period is explained day off by day off, without a database by the shipped calendar."""
+"""The explanation of a due date lists each day off, and uses the shipped calendar if there is no database."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Days and moments of Thailand, whatever the zone of the machine."""
+"""Date and time helpers use Thailand's time zone, regardless of the machine's."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The guard before addresses that people have named: which hosts are asked, wherever their names lead."""
+"""The outbound URL check (SSRF protection) rejects hosts that resolve to non-public networks, unless allowed."""
 
 from __future__ import annotations
 

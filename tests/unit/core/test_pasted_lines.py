@@ -1,4 +1,4 @@
-"""Lines that are pasted find their rows: by the names that people write, or in order."""
+"""Pasted lines are matched to a form's rows by name or by order."""
 
 from __future__ import annotations
 

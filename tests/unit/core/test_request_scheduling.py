@@ -1,4 +1,4 @@
-"""One web process: whose turn it is, and for how long callers are waited for."""
+"""Request scheduling and client timeouts within one web process."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A text that is translated inside of an f-string comes into the catalogue as every other does."""
+"""Translatable strings inside f-strings are extracted into the translation catalogue."""
 
 from __future__ import annotations
 

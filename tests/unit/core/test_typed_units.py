@@ -1,4 +1,4 @@
-"""A unit behind a number is read where it is the one that is counted, and named where it is another."""
+"""A unit typed after a number is accepted if it is the field's unit, and reported otherwise."""
 
 from __future__ import annotations
 

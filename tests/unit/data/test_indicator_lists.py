@@ -1,4 +1,4 @@
-"""Tables of indicators as offices keep them: wherever measure, area and year stand, the same values come out."""
+"""The indicator reader returns the same values wherever a table puts the measure, area and year."""
 
 from __future__ import annotations
 

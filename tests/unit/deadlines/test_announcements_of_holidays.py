@@ -1,4 +1,4 @@
-"""Days off as a province announces them: sentences out of a PDF, lists with gaps, and lines that only look like one."""
+"""The holiday reader parses provincial announcements, including PDF sentences and non-consecutive dates."""
 
 import io
 

@@ -1,4 +1,4 @@
-"""iCalendar files of Google, Outlook and Apple: each entry means the days that its writer saw in Thailand."""
+"""Events in Google, Outlook and Apple iCalendar files are read as the correct days in Thailand."""
 
 from __future__ import annotations
 

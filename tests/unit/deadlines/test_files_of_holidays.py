@@ -1,4 +1,4 @@
-"""Files with days off as other programs write them, in the encodings and dates of offices; nothing is lost of a line."""
+"""The holiday reader handles other programs' exports, encodings and date formats without losing data."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Forecasts against histories whose truth is known: drawn from distributions, cut off as real histories are."""
+"""Duration forecasts are checked against censored synthetic histories with known distributions."""
 
 from __future__ import annotations
 

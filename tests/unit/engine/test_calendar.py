@@ -1,4 +1,4 @@
-"""Due dates without a host's calendar: what ISO 8601 says, in the engine's zone."""
+"""Without a host calendar, due dates follow ISO 8601 in the engine's time zone."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What goes into storage comes out the same, value and type; what cannot is refused with its place."""
+"""The variable codec preserves values and types, and reports the path of an unsupported value."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Failed jobs come back later and later, some never."""
+"""Failed jobs are retried with increasing delays, and permanent failures are not retried."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Texts as they are searched: what looks or is typed alike is the same."""
+"""Search normalisation treats texts that look alike or are typed alike as equal."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""E-mail addresses in a cell: a mistyped one is none, since a part of it would bring an invitation to a stranger."""
+"""Email addresses are extracted from cells, and no part of a mistyped address is accepted."""
 
 import pytest
 

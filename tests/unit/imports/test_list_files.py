@@ -1,4 +1,4 @@
-"""Files of every kind that people bring: the same list out of each, or a refusal with a reason."""
+"""Every supported file format yields the same list, and other files are rejected with a reason."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Hidden sheets and formulas without their values are told for every kind of list, also when nothing else is there."""
+"""Every list reader reports hidden sheets and formulas without cached values, even in otherwise empty files."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""When a message leaves: urgent ones at once but not at night, the others in the morning; by the person's own channels."""
+"""Notifications are scheduled by urgency, quiet hours and the recipient's channel preferences."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Mail as it is read at the other end: each letter and each space of a Thai subject arrives."""
+"""Encoded Thai email subjects keep every character and space."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""People stand as in a Thai dictionary, whatever their titles, by a key that every database sorts alike."""
+"""The name sort key gives Thai dictionary order on every database and ignores titles."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Passwords that others guess first are refused, in words; those that people can remember are taken."""
+"""Easily guessed passwords are rejected with a reason, and memorable passphrases are accepted."""
 
 from __future__ import annotations
 

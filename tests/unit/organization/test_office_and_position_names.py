@@ -1,4 +1,4 @@
-"""The words of offices and positions in lists of staff, as personnel clerks type them."""
+"""Office and position names in staff lists are recognised in the spellings that clerks use."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Lines of staff that are given back say by themselves what they said in their list."""
+"""Rows that a staff import returns for correction keep their meaning when they are read again."""
 
 from dataclasses import replace
 

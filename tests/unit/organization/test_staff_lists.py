@@ -1,4 +1,4 @@
-"""Lists of staff as offices keep them: whatever form they have, each person comes out with position, office and period."""
+"""The staff list reader finds each person's position, office and period in every supported layout."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who the people of a list of staff are: found again, told apart, corrected."""
+"""People in a staff list are matched to the register, distinguished from each other and corrected."""
 
 from __future__ import annotations
 

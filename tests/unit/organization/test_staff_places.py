@@ -1,4 +1,4 @@
-"""At which office, and in which role there, a list of staff has somebody."""
+"""The rows of a staff list are matched to offices and roles."""
 
 from __future__ import annotations
 

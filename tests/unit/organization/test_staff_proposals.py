@@ -1,4 +1,4 @@
-"""What a list of staff would do to the register: what is new, known, doubtful, and whatever is answered."""
+"""A staff import's preview classifies rows as new, known or doubtful, and applies the user's answers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""From when until when a list of staff has somebody in a position, and who is gone."""
+"""A staff import determines the start and end of each appointment, and who has left."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The manual says who may act for whom as the table does."""
+"""The manual's table of permitted substitutes matches the code."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Titles before Thai names, short or in full; what only looks like one belongs to the name."""
+"""Full and abbreviated Thai titles are recognised, and similar prefixes remain part of the name."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What stands on a slip of paper leads to the pages as somebody types it."""
+"""The URL printed on an invitation slip works when it is typed into a browser."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Which names and numbers are left out of a text for partners, and what stays."""
+"""Personal names and numbers are masked in texts for partners, while offices and amounts are kept."""
 
 from __future__ import annotations
 

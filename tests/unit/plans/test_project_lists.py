@@ -1,4 +1,4 @@
-"""Lists of projects as offices keep them: each form gives the same projects, and what is odd or left out is told."""
+"""The project list reader returns the same projects for every layout, and reports anomalies and omissions."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Which plan books of an edition are remarked on."""
+"""Several plan books in one edition cause a warning, except for a PDF with its source file."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Archives of versions: what goes in comes out, and nothing larger than allowed is ever unpacked."""
+"""Process version archives survive a round trip, and oversized content is never unpacked."""
 
 from __future__ import annotations
 

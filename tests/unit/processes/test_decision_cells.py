@@ -1,4 +1,4 @@
-"""Cells as people write them and as FEEL has them: each way back comes to the same."""
+"""Decision table cells convert between user input and FEEL without loss."""
 
 from __future__ import annotations
 

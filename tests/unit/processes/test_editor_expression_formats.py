@@ -1,4 +1,4 @@
-"""What people choose is written and read in the same way by the pages of the server and by the editor's scripts."""
+"""The server and the editor's JavaScript read and write conditions, dates and assignees identically."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is proposed for a way, and what a task knows of the steps before it."""
+"""The editor suggests an outcome for each flow, and finds the results of the steps before a task."""
 
 from __future__ import annotations
 

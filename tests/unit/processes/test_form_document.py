@@ -1,4 +1,4 @@
-"""A form's JSON is changed one thing at a time: what the editor does not know survives, and names are followed."""
+"""Edits to a form's JSON preserve unknown properties and update references to renamed fields."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The help at expressions has words for each function that the engine runs, and for no other."""
+"""The expression help documents exactly the functions that the engine supports."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Every rule that a draft can break has a button that opens the field or mends it; none is for a rule that is gone."""
+"""Every validation rule for drafts has a remedy in the editor, and every remedy has a rule."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Steps that the law asks for stay in new versions, with no new way around them; all other changes are free."""
+"""New process versions cannot remove or bypass legally required steps."""
 
 from __future__ import annotations
 

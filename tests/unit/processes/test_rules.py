@@ -1,4 +1,4 @@
-"""The gate's domain rules: unknown roles, forms, fields, handlers and due steps are named with their element."""
+"""Domain validation reports unknown roles, forms, fields, handlers and schedule steps with their element."""
 
 from __future__ import annotations
 

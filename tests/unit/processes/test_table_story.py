@@ -1,4 +1,4 @@
-"""Tables tell what their rules do not show, and numbers are read as people type them."""
+"""Decision table descriptions report unreachable rules and default results, and typed numbers are parsed."""
 
 from __future__ import annotations
 

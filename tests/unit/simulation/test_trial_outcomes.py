@@ -1,4 +1,4 @@
-"""Two outcomes of the same steps are compared by their way, their due dates and their end."""
+"""The outcomes of two test runs are compared by path, due dates and end state."""
 
 from __future__ import annotations
 

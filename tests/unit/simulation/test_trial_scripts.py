@@ -1,4 +1,4 @@
-"""What was done in a trial is stored without loss, and cut where somebody goes back."""
+"""A test run's script is stored without loss, and is truncated when the user steps back."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An auditor sees who could get into a decider's account, what went unsigned, and which file came after a decision."""
+"""Auditors see who had access to a decision maker's account, missing signatures and files added after a decision."""
 
 from __future__ import annotations
 

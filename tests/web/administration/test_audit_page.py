@@ -1,4 +1,4 @@
-"""The auditor's own page: searching all histories, verifying and exporting them, readings of files, acts on accounts."""
+"""The audit page: searching, verifying and exporting the audit log, file access records and account actions."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The printed report of a plan is held against its history and its files."""
+"""A plan's printed audit report is verified against its history and files."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The report says of each decision and signature by what right it was made, and on which files."""
+"""The audit report states the authority and the files for each decision and signature."""
 
 from __future__ import annotations
 

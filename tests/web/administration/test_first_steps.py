@@ -1,4 +1,4 @@
-"""Whoever begins an installation is led from an empty register to the first cycle."""
+"""The first-steps page guides an administrator from an empty staff register to the first cycle."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`/healthz`: for load balancers and monitoring, about the machinery and about nobody."""
+"""`/healthz` reports the health of the database and workers, without personal data."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Pages about personal data: one's own for everybody, those of others for the administrator; who has read which file."""
+"""Users see their own personal data, administrators see other people's, and file access is recorded."""
 
 from __future__ import annotations
 

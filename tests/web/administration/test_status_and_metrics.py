@@ -1,4 +1,4 @@
-"""The machinery: its page, the banner of administrators, and the measures for Prometheus."""
+"""The system status page, the administrators' warning banner and the Prometheus metrics."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What `saanphaen bench instances` runs is what it says: so many steps, branches, items and calls, ours and the library's."""
+"""The processes of `saanphaen bench instances` have the stated numbers of steps, branches, items and calls."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the product is measured beside does what it says: the floors, the naive peer, the bare application."""
+"""The benchmark baselines, the naive implementation and the bare application do the work that they claim."""
 
 from __future__ import annotations
 

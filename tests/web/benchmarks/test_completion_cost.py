@@ -1,4 +1,4 @@
-"""What makes a completion slow is counted, not timed: statements, of which one by the ORM costs ten prepared ones."""
+"""Completing a task uses few SQL statements and round trips, and the statements are prepared."""
 
 from __future__ import annotations
 

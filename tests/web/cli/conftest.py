@@ -1,4 +1,4 @@
-"""The command on an empty database and on one that knows the country."""
+"""Fixtures that run the CLI on an empty database, or on one seeded with the country's units."""
 
 from __future__ import annotations
 

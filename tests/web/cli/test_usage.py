@@ -1,4 +1,4 @@
-"""The command in general: help, wrong usage, what cannot be used, how it writes."""
+"""General CLI behaviour: help, usage errors, error reporting and output."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Errors as pages: what happened, what is safe, what to do; and the headers that every answer has."""
+"""Error pages explain what happened and what to do, and every response has the standard headers."""
 
 from __future__ import annotations
 

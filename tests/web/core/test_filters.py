@@ -1,4 +1,4 @@
-"""Every filter of every page, chosen as a person would: its options are words, and what is shown then is what they say."""
+"""Every page filter has readable options and shows the matching rows."""
 
 from __future__ import annotations
 

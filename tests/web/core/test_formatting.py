@@ -1,4 +1,4 @@
-"""Dates in the Buddhist era, lateness in words."""
+"""Display formatting of Buddhist Era dates, lateness, status chips and links."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A form that meets a database which is away: the answer holds it, and is honest about what became of it."""
+"""A form submitted during a database outage keeps its input, and the response says whether it was saved."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the templates promise and the build must keep: no inline code, every icon there, licences shipped, no addresses."""
+"""Front-end templates and builds have no inline code or registry URLs, and include all icons and licences."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Words for codes: each code that people can meet has them."""
+"""Every code that users can see has a readable label."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whoever types the plain address of the pages' own port is led to the one where signing in works."""
+"""Plain HTTP requests are redirected to the HTTPS URL without a redirect loop."""
 
 from __future__ import annotations
 

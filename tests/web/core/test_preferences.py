@@ -1,4 +1,4 @@
-"""Where a small choice leads back to: never to another site."""
+"""Changing a preference redirects only to URLs of this site."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""No refusal that a person can cause from a page is told by the general sentence."""
+"""Every rejection that a user can cause from a page has a specific error message."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A refusal that no view expects comes back on the page of its form: at its field, with all that was typed."""
+"""An unexpected rejection redisplays the form with its input and the error at the field."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A form that arrives twice has one effect and the same answer; the same act with other words is an act of its own."""
+"""A form submitted twice has one effect and the same response, while different input counts as a new action."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The log: what was asked, by which account, on which instance, how long it took; in one line, and nothing personal."""
+"""The request log has one line per request with its account, instance and duration, and no personal data."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A request reads in one transaction where it only reads, and leaves none open whatever becomes of it."""
+"""A read-only request uses one transaction, and no request leaves a transaction open."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Settings: what the environment may say, and what is told when it says something unusable."""
+"""Settings are read from environment variables, and invalid values are reported."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Texts and addresses of templates are looked up once, and are right for every language and place all the same."""
+"""Cached translations and URLs in templates are correct for every language and URL prefix."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Deadline pages as files: Thai headings, real dates, no formula of somebody else's making."""
+"""Deadline exports have Thai headings and real dates, and prevent formula injection."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The deadline pages over a real cycle: who is late, with whom, the reminder by hand, causes, and who sees what."""
+"""The deadline pages: overdue tasks, their assignees, manual reminders, causes of delay and visibility."""
 
 from __future__ import annotations
 

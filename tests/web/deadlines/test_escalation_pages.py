@@ -1,4 +1,4 @@
-"""Pages of ladders, clocks, positions and absences: what is typed there happens, and what cannot be is said beside it."""
+"""The forms for escalation policies, deadlines, positions and absences apply valid input and explain errors."""
 
 from __future__ import annotations
 

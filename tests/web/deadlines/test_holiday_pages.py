@@ -1,4 +1,4 @@
-"""The pages of days off: looked up by everybody, changed by administrators, who first see which due dates move."""
+"""Everyone can view holidays, and administrators change them after a preview of the affected due dates."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Connecting one's LINE: people see which account it is, and are answered there, by a stand-in for LINE on loopback."""
+"""Users link their LINE account and get a reply there, tested against a local mock of LINE."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The pages of administrators about messages: what became of them, and their texts."""
+"""The administrators' pages for notification deliveries and templates."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""New tasks at the bell and in the list: one with its date and reason, many as one line that leads to all of them."""
+"""A new-task notification shows its due date and reason, and several are grouped into one entry."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The page on which a person says how they want to be told."""
+"""The page on which users set their notification preferences."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The bell and the list of messages: words from facts, day by day, read and unread, and where a message leads."""
+"""The notification bell and list: texts, grouping by day, read status and links."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Where a person is told: the secret address of their dates, their webhook, LINE and browsers."""
+"""A user's own notification channels: the calendar feed, webhook, LINE and browser push."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A plan's letters from its first task to its announcement, and a new wording of them that two administrators make."""
+"""Tasks generate a plan's official letters, and changing their wording needs two administrators."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Four eyes need somebody who knows that they are asked: notices of proposals, and where work is looked for."""
+"""Approvers and authors are notified of process proposals and their comments."""
 
 from __future__ import annotations
 

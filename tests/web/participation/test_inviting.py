@@ -1,4 +1,4 @@
-"""Inviting people: hundreds by mail, the others on paper, each by a link that stands nowhere else."""
+"""Users are invited in bulk by email or on paper, each with a link that is not stored elsewhere."""
 
 from __future__ import annotations
 

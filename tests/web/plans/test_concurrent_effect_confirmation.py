@@ -1,4 +1,4 @@
-"""An act that many feel is confirmed while one of them is just answering: it waits, and does nothing that was not shown."""
+"""Confirming an action while an affected user is responding never has effects that the preview did not show."""
 
 from __future__ import annotations
 

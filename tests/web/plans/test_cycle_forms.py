@@ -1,4 +1,4 @@
-"""The forms of a cycle's criteria: dates that may be wrong are asked about, pasted ones find their steps, nothing is lost."""
+"""A cycle's criteria forms query doubtful dates, match pasted dates to steps and keep all input."""
 
 from __future__ import annotations
 

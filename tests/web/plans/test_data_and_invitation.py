@@ -1,4 +1,4 @@
-"""What goes with an agency's data, what the signer of an invitation sees, and what is read of it all afterwards."""
+"""Agencies' data attachments, the invitation signing page, and how both appear in a plan's history."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whoever ends what others still owe is shown whose it is, asked once, and can take it back until something has come of it."""
+"""Ending other people's open work shows who is affected, needs one confirmation and can be undone."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""S9 through HTTP: refused with a Thai sentence and nothing left behind; scanner, quota, names and headers."""
+"""S9 over HTTP: rejected uploads, Thai error messages, the virus scanner, quotas, file names and headers."""
 
 from __future__ import annotations
 

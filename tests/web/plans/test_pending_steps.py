@@ -1,4 +1,4 @@
-"""Around the intake a plan names whom it truly waits for and by when; its remarks stand as they were written."""
+"""Around the review intake, a plan shows whom it waits for, the due date and its unaltered remarks."""
 
 from __future__ import annotations
 

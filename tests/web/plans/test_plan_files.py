@@ -1,4 +1,4 @@
-"""Files of plans through HTTP: what is accepted, from whom, how large; names, hashes, headers; what stays frozen."""
+"""Plan files over HTTP: permitted types, users and sizes, names, hashes, headers and sealed files."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The record of a plan says what has happened, and nothing that has not."""
+"""A plan's history reports exactly the events that occurred."""
 
 from __future__ import annotations
 

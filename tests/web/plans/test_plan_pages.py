@@ -1,4 +1,4 @@
-"""The pages of plans: whose plans one sees, where a plan stands in words, its parts, remarks, what stands beside a task."""
+"""The plan pages: visibility, status text, sections, remarks and the plan details shown with a task."""
 
 from __future__ import annotations
 

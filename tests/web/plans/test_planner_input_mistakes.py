@@ -1,4 +1,4 @@
-"""Slips beside a task: days that cannot be, papers that belong to the plan, and texts that must stay whole."""
+"""Task pages handle planners' mistakes with dates and plan documents, and preserve their text."""
 
 from __future__ import annotations
 

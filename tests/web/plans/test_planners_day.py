@@ -1,4 +1,4 @@
-"""What agencies and writers have typed is read where it is used, and nobody decides without hearing of a newer draft."""
+"""Agencies' and writers' input appears where it is used, and decision makers are warned of a newer draft."""
 
 from __future__ import annotations
 

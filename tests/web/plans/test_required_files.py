@@ -1,4 +1,4 @@
-"""Administrators say which files a step asks for; whoever sends an edition on reads before the button what is missing."""
+"""Administrators set a step's required files, and the task page lists missing ones before submission."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""How processes of one's own run on the pages: optional work, steps side by side, programs, and who started them."""
+"""Instances of custom processes: ad-hoc work, parallel steps, automated steps and who started them."""
 
 from __future__ import annotations
 

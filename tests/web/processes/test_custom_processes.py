@@ -1,4 +1,4 @@
-"""A process of one's own: the check answers for it, people start it, and each step sees what came before."""
+"""Custom processes are validated and started by users, and each step shows the earlier results."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whoever signs for a publication sees the personal data in its books, which stay unaltered."""
+"""The signer of a publication is warned of personal data in its plan books, which are not altered."""
 
 import io
 import threading

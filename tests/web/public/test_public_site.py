@@ -1,4 +1,4 @@
-"""The public site as a visitor gets it: what it says of a plan, what it never shows, and what it weighs."""
+"""The public site: the plan information that it shows, the data that it withholds, and its page sizes."""
 
 from __future__ import annotations
 

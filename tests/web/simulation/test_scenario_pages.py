@@ -1,4 +1,4 @@
-"""Trials kept as scenarios: a draft that comes to something else is not proposed until it is mended or accepted."""
+"""A draft whose saved test scenario has a changed outcome cannot be proposed until it is fixed or accepted."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A draft tried out through the pages: tasks answered for all, the date moved, steps taken back, nothing touched."""
+"""The test run pages complete tasks, advance the date and undo steps without affecting real data."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a process keeps of a working copy is, after every kind of change, what reading and reckoning anew gives."""
+"""The cached working copy equals a freshly loaded one after every kind of change."""
 
 from __future__ import annotations
 

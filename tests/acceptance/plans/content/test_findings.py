@@ -1,4 +1,4 @@
-"""Trees of codes, the table of what blocks, and answers to findings, on every database."""
+"""Reference code trees, rules on blocking findings, and answers to findings, on both databases."""
 
 from __future__ import annotations
 

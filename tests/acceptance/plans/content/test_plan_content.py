@@ -1,4 +1,4 @@
-"""The content of a plan is written as rows, sealed with the edition that is sent on, and goes on in the next."""
+"""Plan content is edited in a working copy, sealed on submission and continued in the next edition."""
 
 from __future__ import annotations
 

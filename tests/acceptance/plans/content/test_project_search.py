@@ -1,4 +1,4 @@
-"""Sealed projects are found across plans, each plan once, by those who may read that edition; on both databases."""
+"""The project search covers the latest sealed edition of each plan that the user may read."""
 
 from __future__ import annotations
 

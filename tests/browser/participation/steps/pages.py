@@ -1,4 +1,4 @@
-"""What the steps do on any page."""
+"""Page helpers that the participation steps share."""
 
 from tests.support.pages.browser import assert_accessible, flaws
 

@@ -1,4 +1,4 @@
-"""A redline is fetched when it is unfolded, and the proposal on the substance follows the edition that is chosen."""
+"""The edition comparison loads redlines on demand, and its suggested answer follows the selected edition."""
 
 from __future__ import annotations
 

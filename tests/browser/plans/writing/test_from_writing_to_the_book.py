@@ -1,4 +1,4 @@
-"""Two write, an agency returns its workbook, the cluster joins three provinces, a committee compares, books are printed."""
+"""End-to-end plan writing: co-editing, an agency's workbook, cluster consolidation, comparison and plan books."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Projects in real Chromium: a list comes in, a project saves itself as one types, and all pages are accessible."""
+"""Project import, autosave and the accessibility of the project pages in Chromium."""
 
 from __future__ import annotations
 

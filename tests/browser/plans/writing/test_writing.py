@@ -1,4 +1,4 @@
-"""The workspace in a browser: the editor, pasting, saving while typing, a cut line, comments."""
+"""The writing workspace in Chromium: the editor, pasting, autosave, a lost connection and comments."""
 
 from __future__ import annotations
 

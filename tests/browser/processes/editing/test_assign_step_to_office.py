@@ -1,4 +1,4 @@
-"""In real Chromium: a step is given to an office by its name, on the canvas and in the list."""
+"""Both the canvas and the list editor assign a step to an office by its name."""
 
 from __future__ import annotations
 

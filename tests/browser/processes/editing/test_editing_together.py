@@ -1,4 +1,4 @@
-"""Two people at one draft in real Chromium: each sees who else is there, and nothing that either drew is lost."""
+"""Two people who edit one draft see each other's presence and lose none of their changes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The editor in real Chromium: findings lead to their fields, ready pieces run, a legal basis is chosen."""
+"""The diagram editor links findings to fields, inserts ready-made fragments and offers legal bases."""
 
 from __future__ import annotations
 

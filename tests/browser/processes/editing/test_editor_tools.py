@@ -1,4 +1,4 @@
-"""The editor's tools in real Chromium: pictures to take along, keys of a Thai keyboard, the mark, and its bundle."""
+"""The diagram editor's tools, including image export and Thai keyboard shortcuts, and where its bundle loads."""
 
 from __future__ import annotations
 

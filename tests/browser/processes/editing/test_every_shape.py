@@ -1,4 +1,4 @@
-"""The editor at every kind of step in real Chromium: each word is Thai, menus offer only what runs."""
+"""For every element type, the editor's text is in Thai and its menus offer only what the engine supports."""
 
 from __future__ import annotations
 

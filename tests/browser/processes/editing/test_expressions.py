@@ -1,4 +1,4 @@
-"""The editor of expressions in real Chromium: its help is Thai, knows what the engine runs, and marks what nobody can read."""
+"""The expression editor has Thai help, suggests what the engine supports and marks syntax errors."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Every remedy heals, in real Chromium: each is applied to an example of its finding, and the check is asked again."""
+"""Each suggested fix in the diagram editor resolves an example of its finding."""
 
 from __future__ import annotations
 

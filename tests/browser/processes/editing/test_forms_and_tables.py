@@ -1,4 +1,4 @@
-"""Forms and decisions in real Chromium: a field and a rule are added and tried, and hold for the next plan."""
+"""A form field and a decision rule are added and tested in the editors, and apply to the next plan."""
 
 from __future__ import annotations
 

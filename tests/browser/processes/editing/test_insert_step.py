@@ -1,4 +1,4 @@
-"""A step comes between two others, and finds room."""
+"""The diagram editor makes space for a step that is inserted between two others."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A diagram of the desktop Camunda Modeler in real Chromium: opened, changed, run and taken along without loss."""
+"""A Camunda Modeler diagram is opened, changed, run and exported without loss."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A process of one's own in real Chromium: it gets lanes and a start by time, and is seen whole."""
+"""A new custom process gets lanes and a timer start event in the diagram editor."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Working on a diagram in real Chromium: roles from results, lanes and renamed roles; and the tools of the canvas."""
+"""The diagram editor assigns roles from results and lanes, and follows renamed roles."""
 
 from __future__ import annotations
 

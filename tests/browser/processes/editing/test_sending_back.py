@@ -1,4 +1,4 @@
-"""In real Chromium: a step that approves or sends back gets its way back, and the second person sees the new process."""
+"""The editor adds a return path to an approval step, and the approver sees the new process."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The list editor in real Chromium, by keyboard alone, without the script of the diagram's editor."""
+"""The list editor works by keyboard alone, without the diagram editor's JavaScript."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An installation with a little work in it, on both kinds of database, and its commands."""
+"""Fixtures for a small populated installation and its CLI, on SQLite and PostgreSQL."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What somebody with all rights on the database can do to the history, cleverly: with recomputed hashes and new heads."""
+"""Helpers that tamper with the audit log and recompute its hashes, as a database superuser could."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Anchors are made by the worker at intervals, by one of many, and leave for a folder and a mailbox."""
+"""One worker creates audit anchors at intervals and delivers them to a folder and by email."""
 
 from __future__ import annotations
 

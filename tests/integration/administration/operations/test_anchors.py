@@ -1,4 +1,4 @@
-"""Anchors: whatever is done to the history, also with recomputed hashes, is found by anchors that were kept elsewhere."""
+"""Externally stored anchors detect tampering with the audit log, even if its hashes were recomputed."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Backup and restore: everything comes back as it was; what is not a sound backup of ours is refused untouched."""
+"""Restoring a backup recovers all data, and an invalid backup is rejected without changing anything."""
 
 from __future__ import annotations
 

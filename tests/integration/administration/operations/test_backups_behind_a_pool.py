@@ -1,4 +1,4 @@
-"""Where pages and workers go through a pool, backups go to the server itself."""
+"""Backups connect directly to the database server when the application uses a connection pooler."""
 
 from sqlalchemy import make_url
 

@@ -1,4 +1,4 @@
-"""The doctor: says what is wrong in both languages, by exit status too, and changes nothing."""
+"""`saanphaen doctor` reports problems in both languages and in its exit status, and changes nothing."""
 
 from __future__ import annotations
 

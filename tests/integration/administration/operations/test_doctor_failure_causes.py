@@ -1,4 +1,4 @@
-"""The doctor names the cause that there is: of a database that cannot be used, and of mail that does not leave."""
+"""`saanphaen doctor` reports the actual cause of database and email failures."""
 
 from __future__ import annotations
 

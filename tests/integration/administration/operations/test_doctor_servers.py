@@ -1,4 +1,4 @@
-"""The doctor asks the servers to which an installation speaks: mail, the virus scanner, push services."""
+"""`saanphaen doctor` checks the mail server, the virus scanner and push services."""
 
 from __future__ import annotations
 

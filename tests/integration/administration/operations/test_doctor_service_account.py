@@ -1,4 +1,4 @@
-"""The doctor sees what the service sees: root, who may read everything, looks with the rights of its account."""
+"""When run as root, `saanphaen doctor` checks file access with the permissions of the service's account."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The doctor asks whether people reach the pages, and whether its letters reach an administrator."""
+"""`saanphaen doctor` checks that the website is reachable and that its emails can reach an administrator."""
 
 from __future__ import annotations
 

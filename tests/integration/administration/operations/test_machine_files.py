@@ -1,4 +1,4 @@
-"""The files that the package writes for a machine are taken by the programs for which they are."""
+"""The generated configuration files work with their programs, such as systemd, cron and PgBouncer."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The nightly backup: a folder of good ones, whatever their age, and a doctor who looks whether they are there."""
+"""Nightly backups keep the latest good copies regardless of age, and `saanphaen doctor` checks for them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whether there will be a backup tomorrow: the doctor sees the job, the clock that starts it, and when it does."""
+"""`saanphaen doctor` checks that the nightly jobs are scheduled and that their scheduler is running."""
 
 from __future__ import annotations
 

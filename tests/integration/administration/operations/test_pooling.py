@@ -1,4 +1,4 @@
-"""Behind pgbouncer, which hands connections out by the transaction, everything works as before it."""
+"""The application works behind PgBouncer in transaction pooling mode."""
 
 from __future__ import annotations
 

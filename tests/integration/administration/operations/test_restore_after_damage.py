@@ -1,4 +1,4 @@
-"""What a backup is for: the database is damaged, its file was taken away, or there is no room."""
+"""Backup and restore when the database is damaged, its file is missing or the disk is full."""
 
 from __future__ import annotations
 

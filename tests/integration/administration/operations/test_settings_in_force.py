@@ -1,4 +1,4 @@
-"""Pages and workers read their settings when they begin; the doctor tells what still runs with older ones."""
+"""`saanphaen doctor` reports web and worker processes that still run with outdated settings."""
 
 from __future__ import annotations
 

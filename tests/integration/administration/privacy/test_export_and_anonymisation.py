@@ -1,4 +1,4 @@
-"""One person's data: exported whole, taken out whole, and the audit trail still proves itself; on both databases."""
+"""A person's data is fully exported and anonymised, and the audit log still verifies."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The inventory of personal data: nothing that holds text is missing, and its table shows all of it."""
+"""The personal data inventory classifies every text column, and its printed table is complete."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is over its time is shown first and removed when asked for; bytes that no plan refers to go, those in use stay."""
+"""The retention purge previews and deletes expired data and unreferenced files, and keeps files in use."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`saanphaen analytics`."""
+"""The output and argument checks of the `saanphaen analytics` commands."""
 
 import csv
 import json

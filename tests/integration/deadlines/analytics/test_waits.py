@@ -1,4 +1,4 @@
-"""Timeouts, and loops that only wait again."""
+"""Analytics of tasks that time out, and of loops that only repeat a wait."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""An engine with clocks and their ladder plugged in, and an office of planner, head and governor."""
+"""Fixtures for an engine with deadlines and escalation, and an office with a planner, a head and a governor."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Every due date of a task is a clock: what started it, by which rule, until when, and all that happened to it."""
+"""A task's deadline records its origin, rule, due date and history."""
 
 from __future__ import annotations
 

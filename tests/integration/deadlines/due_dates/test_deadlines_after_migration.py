@@ -1,4 +1,4 @@
-"""A clock follows its task into another version of the process: the step, who it is, by what the date is counted."""
+"""A migration keeps, restarts or recalculates a task's deadline, and an undo restores it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A clock outlives the repair of its run: it goes on with the task that keeps its due date, as it stood."""
+"""A deadline survives a repair and continues with the task that keeps its due date."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Reminders and escalation: each rung of each clock reaches each person once, never early, and late ones say so."""
+"""Each escalation level notifies each person once and never early, and delayed reminders are marked as such."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Ladders are data: named, versioned, for a process, step or role; open clocks follow the one in force."""
+"""Escalation policies are versioned and set per process, step or role, and open deadlines use the current one."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Workers are killed while they climb: every rung of every clock is told to every person, and told once."""
+"""Killing workers during escalation neither loses nor duplicates notifications."""
 
 from __future__ import annotations
 

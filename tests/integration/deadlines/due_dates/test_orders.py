@@ -1,4 +1,4 @@
-"""Orders extend clocks, let them stand still and go on; timers of the diagram that stand for the due date follow."""
+"""Orders extend, pause and resume deadlines, and the diagram's due date timers follow them."""
 
 from __future__ import annotations
 

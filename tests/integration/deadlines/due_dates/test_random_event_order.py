@@ -1,4 +1,4 @@
-"""Clocks and timers, worker, outages, restarts, migrations, repairs, orders, acting, days off, ladders in any order.
+"""Deadline notifications are sent exactly once in random sequences of outages, migrations, repairs and orders.
 
 Who was told what, and which timers have fired, is what a slow count says.
 """

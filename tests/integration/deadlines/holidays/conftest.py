@@ -1,4 +1,4 @@
-"""A migrated database whose calendar nobody has written yet; what a test writes in its session is rolled back."""
+"""Fixtures for a migrated database with an empty calendar, where each test's session is rolled back."""
 
 from __future__ import annotations
 

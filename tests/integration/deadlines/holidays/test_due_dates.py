@@ -1,4 +1,4 @@
-"""Due dates of diagrams in working days of the unit, ISO dates and moments; lateness in working days."""
+"""Due dates are calculated from working days, ISO dates or timestamps, and lateness is counted in working days."""
 
 from __future__ import annotations
 

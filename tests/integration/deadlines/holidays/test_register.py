@@ -1,4 +1,4 @@
-"""The calendar as a table: seeded once, changed by revisions, nothing lost; reading it costs next to nothing."""
+"""The holiday calendar is seeded once, changed through revisions and cheap to read."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An engine with clocks, a seeded calendar and the recount plugged in."""
+"""Fixtures for an engine with deadlines, a seeded calendar and due date recalculation."""
 
 from __future__ import annotations
 

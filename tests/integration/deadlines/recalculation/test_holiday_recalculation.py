@@ -1,4 +1,4 @@
-"""A day off is announced: open due dates that are the sum of a period follow, once each; what was set by an order stays."""
+"""A new holiday recalculates each open period-based due date once, and leaves dates set by an order unchanged."""
 
 from __future__ import annotations
 

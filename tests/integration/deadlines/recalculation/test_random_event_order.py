@@ -1,4 +1,4 @@
-"""Days off come and go, tasks open and end, orders set dates, in any order: every due date is that of the wall calendar."""
+"""Due dates match a reference calendar after random sequences of holiday changes, tasks and orders."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Call activities: a child of its own, mapped both ways, gone with its parent, its errors caught by the caller."""
+"""Call activities: child instances, input and output mappings, cancellation and error propagation."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Several pools of one file, each a process of its own: they exchange messages, call each other and global tasks."""
+"""The pools of a collaboration run as separate processes that exchange messages and call processes or global tasks."""
 
 from __future__ import annotations
 

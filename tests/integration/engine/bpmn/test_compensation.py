@@ -1,4 +1,4 @@
-"""Undoing on the database: what was done is known after a restart, and undone by work outside, in reverse order."""
+"""Compensation survives a restart and runs through external workers in reverse order."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The standard's correlation keys: of several runs the one gets a message that the message itself is about."""
+"""BPMN correlation keys route a message to the matching instance."""
 
 from __future__ import annotations
 

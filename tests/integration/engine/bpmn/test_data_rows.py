@@ -1,4 +1,4 @@
-"""Each row on data in docs/engine/bpmn-support.md: what it says is executed runs, what it refuses is refused by that rule."""
+"""Each data feature in docs/engine/bpmn-support.md is executed or rejected as documented."""
 
 from __future__ import annotations
 

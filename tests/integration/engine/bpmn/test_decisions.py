@@ -1,4 +1,4 @@
-"""Business rule tasks: which version of a decision they make, what history keeps of it, and what stops them."""
+"""Business rule tasks: decision version binding, audit entries and incidents."""
 
 from __future__ import annotations
 

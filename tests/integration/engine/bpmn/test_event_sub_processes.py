@@ -1,4 +1,4 @@
-"""Event sub-processes on the database: their subscriptions and timers come and go with their scope."""
+"""The subscriptions and timers of event sub-processes are created and removed with their scope."""
 
 from __future__ import annotations
 

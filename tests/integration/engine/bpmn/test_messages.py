@@ -1,4 +1,4 @@
-"""Messages reach exactly one receiver exactly once, in time or buffered; signals reach all; both can start runs."""
+"""A message reaches one receiver exactly once, a signal reaches all, and both can start instances."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""One text for a moment: whatever writes it, `date and time()`, timers, due dates and mappings read the same moment."""
+"""`date and time()`, timers, due dates and mappings all parse a timestamp string to the same instant."""
 
 from __future__ import annotations
 

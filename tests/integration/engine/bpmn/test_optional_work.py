@@ -1,4 +1,4 @@
-"""People choose what is done in an ad-hoc sub-process: through the door, under the policy, in the history."""
+"""Users activate the steps of an ad-hoc sub-process through the API, with authorisation and audit entries."""
 
 from __future__ import annotations
 

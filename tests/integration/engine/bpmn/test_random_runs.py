@@ -1,4 +1,4 @@
-"""Random block models through the engine's door, on a new engine for every step, do what the reference says.
+"""Random block-structured processes match the reference model, with a new engine for every step.
 
 Two runs of a process go on side by side, and every message names by its key to which of them it goes, and to which of
 the bodies in it.

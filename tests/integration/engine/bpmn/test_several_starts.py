@@ -1,4 +1,4 @@
-"""A start event that waits for several events: a run begins when all have come, in whatever order, and once."""
+"""A parallel multiple start event starts one instance when all its events have arrived, in any order."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Where runs begin: several start events, receive tasks and event-based gateways that start a process."""
+"""Instances are started by alternative start events, receive tasks and event-based gateways."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""All that docs/engine/bpmn-support.md calls executed is deployed and run: its element is met, and the run comes to its end."""
+"""Every element that docs/engine/bpmn-support.md lists as executed deploys and runs to completion."""
 
 from __future__ import annotations
 

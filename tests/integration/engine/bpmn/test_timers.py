@@ -1,4 +1,4 @@
-"""Timers: never early, once however many workers run, late with their lateness; cycles after an outage."""
+"""Timers fire once and never early with any number of workers, record their lateness and survive outages."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Working days in diagrams and decisions: counted by the port, in the engine's transaction."""
+"""Diagrams and decisions count working days through the calendar port, in the engine's transaction."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Deployments: immutable versions by content, one number each, the files of a version to be read again."""
+"""Deployments create immutable, numbered versions by content, whose files can be read back."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Drafts and proposals: nothing typed is lost, nothing is deployed by one person alone, nothing holds before its day."""
+"""Process drafts keep all edits, need a second person to deploy, and take effect only on their date."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the gate advises heals a file of another engine, and changes nothing else in it."""
+"""FEEL expressions in other engines' diagrams: following validation advice fixes a file without side effects."""
 
 from __future__ import annotations
 

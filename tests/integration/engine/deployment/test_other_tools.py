@@ -1,4 +1,4 @@
-"""Files of other engines run as they would there: names, data, loops, decisions and events by their settings."""
+"""Diagrams from other engines keep their semantics for names, data, loops, decisions and events."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What has one clear meaning, or only describes, is run; what is said twice and differs is told."""
+"""Validation accepts unambiguous or purely descriptive content, and reports contradictory settings."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The engine inside a host's program: a database that both use, forks, a package of the host called `migrations`."""
+"""The embedded engine copes with a shared database, forks and a host package named `migrations`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a program that embeds the engine counts on: attempts after a retry, keys of jobs, the words of a refusal."""
+"""Guarantees for host programs: job attempts after a retry, job keys and error messages."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Where the runs of a version stand: each once at every step at which it waits, and behind each number those very runs."""
+"""Instance counts per step include each waiting instance once, and match the lists behind them."""
 
 from __future__ import annotations
 

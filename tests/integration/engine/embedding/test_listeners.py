@@ -1,4 +1,4 @@
-"""The host hears every fact in the transaction that made it true, and may have them kept for sending."""
+"""Listeners receive every event in its own transaction, and the outbox stores events until they are sent."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Lists have filters, an order and an end; their pages join without gaps, also while rows come and go."""
+"""List queries filter, sort and paginate without gaps, even while rows are added and removed."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A diagram is tried out in a few lines: answers given beforehand, messages, signals, time, and what has come of it."""
+"""The rehearsal API tests a diagram with scripted answers, messages, signals and simulated time."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An argument of a wrong kind is told as such, at the door and inside a unit of work."""
+"""The public API and the unit of work name an argument that has the wrong type."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Programs work with the variables as they are now: what is corrected reaches workers and handlers."""
+"""Job workers and handlers receive corrected variables."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The host's duties: done with what is due, each batch a unit of work; one that fails stands in nobody's way."""
+"""The host's scheduled jobs run in batches when due, and a failing one does not block other work."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A step that nobody can do says so: work without a taker, and handlers whose answer is none."""
+"""Jobs that no worker takes, and handlers that return an invalid result, create incidents."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Before a draft is approved it can be told which running instances could not go over to it; nothing is written."""
+"""A read-only preview shows which running instances could not migrate to a draft."""
 
 from __future__ import annotations
 

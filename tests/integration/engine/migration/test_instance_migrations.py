@@ -1,4 +1,4 @@
-"""Running instances go over to another version: from there on each is what a run of that version in its state is."""
+"""A migrated instance behaves like an instance of the target version in the same state."""
 
 from __future__ import annotations
 

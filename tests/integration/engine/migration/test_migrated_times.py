@@ -1,4 +1,4 @@
-"""What migrations do to times that run: kept, counted from before or new, and never decided silently."""
+"""A migration needs an explicit choice to keep, recalculate or restart running timers and due dates."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Any number of instances migrates in one act: a worker moves one after another, and each has its own result."""
+"""A worker migrates a batch of instances one at a time, and records a result for each."""
 
 from __future__ import annotations
 

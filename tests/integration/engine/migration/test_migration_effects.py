@@ -1,4 +1,4 @@
-"""What migrations do to tasks, events and incidents, what they refuse, and how they are taken back."""
+"""Instance migrations: their effects on tasks, events and incidents, their obstacles, and undo."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A migration that is given the promise of its preview keeps it, or leaves the instance on its version."""
+"""An instance is migrated only if the result still matches its preview."""
 
 from __future__ import annotations
 

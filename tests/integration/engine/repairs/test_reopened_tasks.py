@@ -1,4 +1,4 @@
-"""A finished task opens again with all that it had ended, until something has come of it."""
+"""Reopening a completed task restores the work that it ended, unless later work depends on it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Times of steps that begin again by a repair: kept, counted from before or new, and never decided silently."""
+"""A repair needs an explicit choice to keep, recalculate or restart the timers and due dates of restarted steps."""
 
 from __future__ import annotations
 

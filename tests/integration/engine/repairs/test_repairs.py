@@ -1,4 +1,4 @@
-"""Repairs of running instances: afterwards each is what any run is that has come there by itself, or nothing changed."""
+"""A repair either puts an instance in a state that it could reach normally, or changes nothing."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A token that cannot go on stays where it is and becomes an incident; the other tokens of its run go on."""
+"""A stuck token creates an incident, while the instance's other tokens continue."""
 
 from __future__ import annotations
 

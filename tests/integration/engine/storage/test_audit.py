@@ -1,4 +1,4 @@
-"""The audit chain: whoever alters, removes, moves or cuts lines is found; the database itself refuses to."""
+"""The database rejects changes to the audit log, and verification detects altered, moved or deleted entries."""
 
 from __future__ import annotations
 

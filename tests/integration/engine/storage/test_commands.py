@@ -1,4 +1,4 @@
-"""One command, one transaction: exactly one of two wins, a repetition is answered alike, a rejection changes nothing."""
+"""Engine commands are atomic and idempotent, and exactly one of two competing commands succeeds."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Several people, workers and administrators at once: whoever comes first, rows, state and history agree afterwards."""
+"""Rows, state and history stay consistent when users, workers and administrators act concurrently."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A name is taken out of everything that the engine keeps, and every chain still proves itself; nothing else may change."""
+"""Erasure removes a name from all engine data, changes nothing else, and keeps the audit chains verifiable."""
 
 from __future__ import annotations
 

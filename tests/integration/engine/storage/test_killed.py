@@ -1,4 +1,4 @@
-"""The process is killed at any moment: what was answered is there, nothing is done twice, rows and state agree."""
+"""Killing the engine's process at any point loses no acknowledged work and repeats none."""
 
 from __future__ import annotations
 

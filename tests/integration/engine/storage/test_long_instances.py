@@ -1,4 +1,4 @@
-"""Instances of any length: ten thousand turns, a thousand children, twenty levels; state and steps do not grow."""
+"""State and step sizes stay bounded with 10,000 loop iterations, 1,000 children or 20 levels of nesting."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is on its way while its receiver goes, wakes or frees itself in another transaction arrives once or not at all.
+"""Messages and signals arrive at most once when another transaction changes their receiver concurrently.
 
 SQLite has one writer at a time, so these can only happen on PostgreSQL.
 """

@@ -1,4 +1,4 @@
-"""Connections are used again, but never one in which something is still going on, or whose server may be gone."""
+"""Database connections are reused, unless they are still busy or may be stale."""
 
 from __future__ import annotations
 

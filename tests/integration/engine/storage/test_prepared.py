@@ -1,4 +1,4 @@
-"""Statements that are compiled once: any number of rows, what is put aside comes in order, a lost race is told."""
+"""Precompiled statements write any number of rows in order, and report concurrent changes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A reading is of one moment, from its first question to its last; and a task that is taken on meanwhile is told as it is."""
+"""A read transaction sees one consistent snapshot, even if a task is completed concurrently."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Commands at the door in any order, on two engines at one database: whatever comes, rows, state and history agree."""
+"""Rows, state and history stay consistent under random commands from two engines on one database."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The database: in memory, full, busy, gone and back; limits of one step; long loops."""
+"""Engine storage with in-memory, full, busy and disconnected databases, step limits and long loops."""
 
 from __future__ import annotations
 

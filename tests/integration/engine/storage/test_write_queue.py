@@ -1,4 +1,4 @@
-"""Who writes to a SQLite file: in turn with all others, and never held up by a turn that nobody has any more."""
+"""SQLite writers take turns through a queue, and an abandoned turn does not block them."""
 
 from __future__ import annotations
 

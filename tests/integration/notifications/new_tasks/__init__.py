@@ -1,1 +1,1 @@
-"""Clocks and ladders on a real engine and database."""
+"""These integration tests cover notifications of new tasks."""

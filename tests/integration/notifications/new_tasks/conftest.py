@@ -1,4 +1,4 @@
-"""An office of planners and a governor whose tasks are told of as they come."""
+"""Fixtures for an office whose planners and governor are notified of new tasks."""
 
 from __future__ import annotations
 

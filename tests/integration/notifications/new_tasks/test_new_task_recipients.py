@@ -1,4 +1,4 @@
-"""Who is told that a task has come: whoever may take it now, once, and never of their own act."""
+"""Everyone who may claim a new task is notified once, except the person whose action created it."""
 
 from __future__ import annotations
 

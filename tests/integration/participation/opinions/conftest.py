@@ -1,4 +1,4 @@
-"""A round that takes opinions, on both kinds of database."""
+"""Fixtures for a consultation round that accepts opinions, on SQLite and PostgreSQL."""
 
 from contextlib import closing
 

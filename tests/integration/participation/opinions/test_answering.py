@@ -1,4 +1,4 @@
-"""Drafters sort and answer through the pages; others read what is theirs; nothing typed is lost."""
+"""Drafters sort and answer opinions on the web pages, with access checks and without losing input."""
 
 from functools import partial
 

@@ -1,4 +1,4 @@
-"""`saanphaen opinions`: a list enters once, and the register leaves without anything of persons."""
+"""`saanphaen opinions` imports a list only once, and exports the register without personal data."""
 
 import json
 from itertools import cycle

@@ -1,4 +1,4 @@
-"""A person lets in, withholds and releases just what was shown, and is told that it waits."""
+"""Moderators are notified of held opinions, and admit, withhold or publish only those that the page showed."""
 
 import datetime as dt
 

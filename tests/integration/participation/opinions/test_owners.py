@@ -1,4 +1,4 @@
-"""An agency has one task for its groups, and nothing that it leaves is lost."""
+"""An agency gets one task for its assigned opinion groups, and can return those that it does not answer."""
 
 import pytest
 

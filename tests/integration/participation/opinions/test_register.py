@@ -1,4 +1,4 @@
-"""Opinions enter as written, and have the answer of their group."""
+"""The opinion register stores opinions as written, and each opinion gets its group's answer."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""From a receipt to a changed line: effects are borne out by the edition, and one table is page, files and annex."""
+"""The consultation report traces opinions to verified plan changes, and its page, files and annex agree."""
 
 import csv
 import datetime as dt

@@ -1,4 +1,4 @@
-"""Copies and topics are proposed, and only a person sorts."""
+"""Duplicate opinions and topics are suggested automatically, but only a user can apply a suggestion."""
 
 from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
 from tests.support.participation.opinions import (

@@ -1,4 +1,4 @@
-"""What the reader makes of a file, and what the gate says of it."""
+"""Helpers that parse and validate BPMN files in tests."""
 
 from __future__ import annotations
 

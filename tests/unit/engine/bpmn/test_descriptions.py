@@ -1,4 +1,4 @@
-"""Files of other tools: what only describes is passed over, and what is said to two engines is done as ours is told."""
+"""The BPMN reader ignores descriptive content from other tools, and prefers this engine's settings to others'."""
 
 from __future__ import annotations
 

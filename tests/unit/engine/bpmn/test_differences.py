@@ -1,4 +1,4 @@
-"""Two versions compared: what changed is named by element and fact, what only moved in the drawing is not."""
+"""The version comparison reports changes by element and property, and ignores layout changes."""
 
 from __future__ import annotations
 

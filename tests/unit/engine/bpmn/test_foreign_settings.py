@@ -1,4 +1,4 @@
-"""Single settings of other engines, as their modelers write them: what each becomes, or how it is refused."""
+"""Each setting of other BPMN engines is either converted or rejected."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a file without Camunda 8's settings leaves out: messages of message flows, names, codes, conditions."""
+"""The BPMN reader infers messages, names, codes and conditions in files without Camunda 8 settings."""
 
 from __future__ import annotations
 

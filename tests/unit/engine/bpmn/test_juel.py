@@ -1,4 +1,4 @@
-"""`${…}` and `#{…}`: values and conditions become FEEL that means the same, whatever calls Java is refused with its reason."""
+"""JUEL expressions (`${…}` and `#{…}`) are translated to equivalent FEEL, and Java calls are rejected."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Two changes of one diagram are put together; only the same step clashes."""
+"""Concurrent changes to a diagram are merged, and conflict only if they affect the same step."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Executable files of other engines: what has an equal meaning is taken over, everything else is refused by name."""
+"""Other engines' executable BPMN is converted where an equivalent exists, and otherwise rejected by name."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a BPMN file says arrives in the model; the rest is named as unread."""
+"""The BPMN reader builds the process model and reports the content that it did not read."""
 
 from __future__ import annotations
 

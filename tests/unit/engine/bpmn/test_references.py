@@ -1,4 +1,4 @@
-"""What the standard asks of references between the parts of a file: message flows between pools, lanes, no loose ends."""
+"""Validation of references within a BPMN file: message flows between pools, lanes and dangling IDs."""
 
 from __future__ import annotations
 

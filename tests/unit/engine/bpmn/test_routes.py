@@ -1,4 +1,4 @@
-"""A line that leads back keeps clear of the edges of steps, and of the names below gateways."""
+"""Backward sequence flows are routed around steps and gateway labels."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""People, work and scripts in the standard's own words, where most tools have extensions."""
+"""Assignees, jobs and scripts are read from standard BPMN elements, without vendor extensions."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A diagram changed step by step: it reads, all is connected and drawn legibly, and what was not meant stays as it was."""
+"""Step edits keep a diagram readable, connected and legible, and leave its other content unchanged."""
 
 from __future__ import annotations
 

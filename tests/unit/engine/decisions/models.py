@@ -1,4 +1,4 @@
-"""Small decision files for tests, and asking them."""
+"""Helpers that build and evaluate small DMN files."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The type that an expression declares: its value is converted to it, or is null with a word."""
+"""A DMN expression's value is converted to its declared type, or becomes null with a warning."""
 
 from __future__ import annotations
 

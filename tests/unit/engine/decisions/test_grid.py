@@ -1,4 +1,4 @@
-"""Tables of a decision file as grids: what is changed is written in its place, all else stays as it was."""
+"""Editing a decision table as a grid changes only the edited parts of the DMN file."""
 
 from __future__ import annotations
 

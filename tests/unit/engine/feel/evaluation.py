@@ -1,4 +1,4 @@
-"""How the tests evaluate: at a fixed moment, in Thailand."""
+"""Helpers that evaluate FEEL at a fixed time in Thailand's time zone."""
 
 from __future__ import annotations
 

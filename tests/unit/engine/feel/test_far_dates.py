@@ -1,4 +1,4 @@
-"""Years before 1 and after 9999: the calendar goes on, and what is stored comes back."""
+"""FEEL calculates with and stores dates before year 1 and after year 9999."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Functions of strings, lists, contexts, ranges, and conversions: what each promises, in tables."""
+"""Table-driven tests of FEEL's string, list, context, range and conversion functions."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is written means what the grammar of DMN 1.5 says; what is no FEEL is refused with its place."""
+"""The FEEL parser follows the DMN 1.5 grammar and reports the position of syntax errors."""
 
 from __future__ import annotations
 

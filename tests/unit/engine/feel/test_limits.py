@@ -1,4 +1,4 @@
-"""Hostile expressions: every text ends, soon, with a value or a FeelError."""
+"""Every hostile FEEL expression ends quickly with a value or a `FeelError`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Names: Thai, with blanks, with signs and keywords in them, and which of several meanings counts."""
+"""FEEL resolves ambiguous names, and names that contain Thai, spaces, symbols or keywords."""
 
 from __future__ import annotations
 

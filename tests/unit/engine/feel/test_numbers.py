@@ -1,4 +1,4 @@
-"""Numbers: 34 digits, types that stay, and the functions that round, against Python's own decimal arithmetic."""
+"""FEEL numbers keep 34 digits and their types, and rounding matches Python's decimal arithmetic."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Regular expressions: what XPath means by them, what Python's own find, and no pattern that takes forever."""
+"""FEEL regular expressions follow XPath, agree with Python's matches and run in bounded time."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The examples that DMN 1.5 itself gives for its built-in functions (10.3.4): each is true as it stands there."""
+"""The examples of built-in functions in DMN 1.5, section 10.3.4, all evaluate to true."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Logic, comparison, paths, filters and loops: tables of cases, by what they promise."""
+"""Table-driven tests of FEEL logic, comparisons, paths, filters and loops."""
 
 from __future__ import annotations
 

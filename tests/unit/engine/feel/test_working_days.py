@@ -1,4 +1,4 @@
-"""Working days in expressions: asked of the host's calendar, with its day and unit."""
+"""FEEL's working-day functions use the host's calendar."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The private members of SpiffWorkflow on which the interpreter stands: an upgrade that moves one fails here."""
+"""Every private SpiffWorkflow member that the interpreter uses is listed and still exists."""
 
 import ast
 import inspect

@@ -1,4 +1,4 @@
-"""Which element of one version is which of another: proposed by id and kind, else by name; checked when picked."""
+"""Migration mappings are suggested by ID and kind, or else by name, and manual mappings are validated."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Where a run of a version can stand: what no run of it can ever come to is told apart."""
+"""The reachability analysis identifies token positions that no instance of a version can reach."""
 
 from __future__ import annotations
 

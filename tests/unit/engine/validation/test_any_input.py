@@ -1,4 +1,4 @@
-"""Whatever comes in, the gate answers with definitions and problems: never an exception, never more than linear work."""
+"""Validation returns definitions and problems for any input, without exceptions and in linear time."""
 
 from __future__ import annotations
 

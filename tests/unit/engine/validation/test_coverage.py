@@ -1,4 +1,4 @@
-"""Conditions that leave a case out are told with that case, and nothing is cried where every case has its way."""
+"""Validation reports a case that a gateway's conditions do not cover, without false positives."""
 
 from __future__ import annotations
 

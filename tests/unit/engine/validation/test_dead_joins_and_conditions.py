@@ -1,4 +1,4 @@
-"""What cannot work is foreseen: joins behind decisions however deep, conditions that leave a case out; and nothing is cried for nothing."""
+"""Validation detects joins that can never fire and incomplete conditions, without false positives."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The page for people says what the table says."""
+"""The validation documentation matches the table from which it is generated."""
 
 from __future__ import annotations
 

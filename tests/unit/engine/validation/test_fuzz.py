@@ -1,4 +1,4 @@
-"""Damaged real diagrams: an answer in time and in bounds, and nothing of the file is cut without a word.
+"""Fuzzed real diagrams are validated within time and size limits, and no content is dropped silently.
 
 120 of them run with all tests; `make fuzz` runs 20,000 (FUZZ_RUNS=n any other number, FUZZ_SEED=n others). That
 nothing is cut is asked of the reader as a black box: when any one thing of a file is taken away, either what would be

@@ -1,4 +1,4 @@
-"""Each rule of the catalogue, broken once: the gate names the rule and the element."""
+"""Each validation rule, when violated, is reported with its name and element."""
 
 from __future__ import annotations
 

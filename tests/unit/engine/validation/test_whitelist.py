@@ -1,4 +1,4 @@
-"""Each row of the whitelist is run through the gate: executed, or refused with the element's id and the rule."""
+"""Validation accepts each BPMN construct in the support table, or rejects it with the element ID and rule."""
 
 from __future__ import annotations
 

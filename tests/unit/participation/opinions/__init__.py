@@ -1,1 +1,1 @@
-"""The register of opinions, on both databases."""
+"""These unit tests cover the opinion register."""

@@ -1,4 +1,4 @@
-"""What leads to a person is marked and veiled; what people ordinarily write of a plan is not."""
+"""Opinion screening marks and masks personal data, and leaves ordinary text unchanged."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""A small plan in which nothing lacks, as a plain value."""
+"""A small, complete plan as an in-memory value for tests."""
 
 from __future__ import annotations
 

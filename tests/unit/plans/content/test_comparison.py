@@ -1,4 +1,4 @@
-"""What has moved, what a redline says, and what is proposed as a change of substance."""
+"""Content comparison: moved items, redlines and suggested substantive changes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Projects that resemble one another, answers to findings, the way up, and two contents side by side."""
+"""Plan findings: similar projects, answers to findings, links to higher-level plans, and content comparison."""
 
 from __future__ import annotations
 

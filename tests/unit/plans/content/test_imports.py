@@ -1,4 +1,4 @@
-"""What a list would do to a plan, and a workbook that goes out and comes back."""
+"""The preview of importing a list into a plan, and the round trip of an exported workbook."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Objects of a plan: as JSON and back, what they refuse, and what is found lacking in them."""
+"""Plan content objects: JSON round trips, validation and findings about missing data."""
 
 from __future__ import annotations
 

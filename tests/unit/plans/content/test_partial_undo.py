@@ -1,4 +1,4 @@
-"""A change is taken back by piece: what others have changed beside it stays."""
+"""Undoing a content change reverts only its own parts and keeps other people's changes."""
 
 from __future__ import annotations
 

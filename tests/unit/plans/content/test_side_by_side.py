@@ -1,4 +1,4 @@
-"""Files that are read for a comparison give the changes and sums that whole ones give."""
+"""Reading only the differing parts of two content files gives the same changes and sums as reading them fully."""
 
 from __future__ import annotations
 

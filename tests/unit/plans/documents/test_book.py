@@ -1,4 +1,4 @@
-"""What the plan book says, and that both of its files say the same."""
+"""The plan book has the expected content, which is the same in PDF and Word."""
 
 from __future__ import annotations
 

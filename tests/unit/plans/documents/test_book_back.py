@@ -1,4 +1,4 @@
-"""The plan book comes back from Word: what was changed there joins the chapters, and nothing else does."""
+"""Importing a plan book that was edited in Word merges only the edits into the chapters."""
 
 from __future__ import annotations
 

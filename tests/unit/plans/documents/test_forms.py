@@ -1,4 +1,4 @@
-"""What the forms say, the three kinds of file, and what a template may not do."""
+"""The content of official forms, their PDF, Word and Excel output, and the limits on templates."""
 
 from __future__ import annotations
 

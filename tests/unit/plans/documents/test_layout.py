@@ -1,4 +1,4 @@
-"""One layout governs all three files, and one with a fault names its line."""
+"""One form layout controls the PDF, Word and Excel output, and layout errors name their line."""
 
 from __future__ import annotations
 

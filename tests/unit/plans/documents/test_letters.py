@@ -1,4 +1,4 @@
-"""Letters from their layout: what is filled in, what is left out, and that both files say the same."""
+"""Official letters fill in or omit the lines of their layout, identically in PDF and Word."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`saanphaen users` as help for those who cannot sign in: sessions, second factors, waiting times."""
+"""`saanphaen users` helps locked-out users with their sessions, second factors and sign-in throttling."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`saanphaen users invite` and `send-link`: everybody of a province at once, by mail or written out for handing over."""
+"""`saanphaen users invite` and `send-link` invite a whole province by email or with printed links."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`saanphaen people import`: a list of staff taken into the register, tried before, and found again."""
+"""`saanphaen people import` previews and imports a staff list, and recognises it when it is imported again."""
 
 from __future__ import annotations
 

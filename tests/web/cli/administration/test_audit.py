@@ -1,4 +1,4 @@
-"""`saanphaen audit verify`: the history holds, or the chain and line are named."""
+"""`saanphaen audit verify` confirms an intact audit log, or names the broken chain and entry."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`saanphaen db`: up, down, and what a database of another revision is told."""
+"""`saanphaen db` upgrades and downgrades, and a database at another revision is rejected with instructions."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`saanphaen init`: from nothing to a link for the first administrator; run again, it changes nothing that is there."""
+"""`saanphaen init` sets up an installation, prints the first administrator's link, and is idempotent."""
 
 from __future__ import annotations
 

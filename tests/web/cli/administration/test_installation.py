@@ -1,4 +1,4 @@
-"""Every command knows the installation by its settings file, says which database it speaks of, and makes none unasked."""
+"""Every command uses the settings file, names its database and never creates one implicitly."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`saanphaen privacy` from the outside: exit status, what is told, what is written, and the audit trail after it."""
+"""`saanphaen privacy`: exit status, messages, output files and the effect on the audit log."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Every measure of `saanphaen bench` runs to its end and tells its figure; how large that is, is not asked."""
+"""Every benchmark of `saanphaen bench` completes and reports a result, whatever its value."""
 
 from __future__ import annotations
 

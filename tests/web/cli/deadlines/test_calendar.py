@@ -1,4 +1,4 @@
-"""`saanphaen calendar`: days off listed, added, withdrawn, taken from a file and written to one."""
+"""`saanphaen calendar` lists, adds, withdraws, imports and exports holidays."""
 
 from __future__ import annotations
 

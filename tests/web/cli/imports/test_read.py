@@ -1,4 +1,4 @@
-"""`saanphaen read`: what is taken from a list, in the form in which lists are compared, or why nothing is."""
+"""`saanphaen read` prints a list's rows and findings in a comparable format, or explains why it cannot."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`saanphaen feel` and `saanphaen decide`: values as JSON, what is missing told, never a traceback."""
+"""`saanphaen feel` and `saanphaen decide` print JSON values and report missing input without a traceback."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`saanphaen deploy`: versions, notes, and problems one a line."""
+"""`saanphaen deploy` creates versions with notes, and prints one problem per line."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`validate`, `feel` and `decide` with arguments and bytes that nobody means: a status, never a traceback."""
+"""`validate`, `feel` and `decide` handle arbitrary arguments and bytes with an exit status and no traceback."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`saanphaen validate`: one line a problem, an exit status that says the worst, and never a traceback for any bytes."""
+"""`saanphaen validate` prints one problem per line, exits with the worst severity and never shows a traceback."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A real server of several processes at half past eight: colleagues are let in together, and guessing stays slow."""
+"""A multi-process server accepts many simultaneous sign-ins while it throttles password guessing."""
 
 from __future__ import annotations
 

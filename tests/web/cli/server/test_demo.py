@@ -1,4 +1,4 @@
-"""`saanphaen demo` as a process of its own: it fills, serves, is refused, and ends with all its parts."""
+"""`saanphaen demo` as a subprocess: installation, loading data, serving, start-up errors and shutdown."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A web process and a worker do their daily work without the heavy packages that only some acts need."""
+"""Web processes and workers import heavy packages only on first use."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`saanphaen serve` beside callers that are slow, do nothing, or speak no HTTP: everybody else is answered."""
+"""`saanphaen serve` stays responsive while other clients are slow, idle or not speaking HTTP."""
 
 from __future__ import annotations
 

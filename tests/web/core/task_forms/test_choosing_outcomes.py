@@ -1,4 +1,4 @@
-"""No outcome is chosen beforehand; one for all is seen first; what was refused is all there when it is opened again."""
+"""Task outcomes are never preselected, bulk outcomes are previewed, and rejected forms keep their input."""
 
 from __future__ import annotations
 

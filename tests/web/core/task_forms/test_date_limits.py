@@ -1,4 +1,4 @@
-"""Dates know what they are about: their limits, the nearest day that is possible, days off, and years by themselves."""
+"""Date fields enforce their limits, suggest the nearest valid day, and handle days off and years."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Minutes and answers as tables: what is pasted keeps its row, column and text; several are answered at once."""
+"""The entry tables for minutes and answers preserve pasted rows and columns, and support bulk answers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The sheets that offices have: a paste records what they say, or leaves the answer empty and says why."""
+"""Pasting an office's spreadsheet fills in the matching answers, or explains why an answer stays empty."""
 
 from __future__ import annotations
 

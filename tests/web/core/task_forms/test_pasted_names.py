@@ -1,4 +1,4 @@
-"""Pasted minutes find offices however they are shortened, and use what the form knows of those invited."""
+"""Pasted minutes match abbreviated office names and use the form's list of invitees."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Lists in task forms: rows are handed over, shown again, kept in a draft; those of a source stay what they are."""
+"""List rows in task forms are submitted, redisplayed and saved in drafts, and read-only rows cannot change."""
 
 from __future__ import annotations
 

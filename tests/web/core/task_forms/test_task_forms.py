@@ -1,4 +1,4 @@
-"""Task forms: what is read from the schema, what is shown, what is refused, and which typed values come out."""
+"""Task forms: schema parsing, rendering, validation and the types of submitted values."""
 
 from __future__ import annotations
 

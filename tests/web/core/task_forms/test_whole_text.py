@@ -1,4 +1,4 @@
-"""Text stays as it was typed, and whole: in its shape, in any number of rows, and when its task has ended elsewhere."""
+"""Task forms keep text complete and formatted as typed, with any number of rows, even after the task has ended."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What an administrator finds on the page of an account: its letters, the person, and where rights are given."""
+"""An account's administration page shows its emails, its person and where to grant permissions."""
 
 from __future__ import annotations
 

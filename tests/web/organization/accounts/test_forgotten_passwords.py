@@ -1,4 +1,4 @@
-"""A forgotten password: a letter for whoever has an account, the same answer for everybody, and whom to ask."""
+"""Password reset emails go to account holders, and the page gives everyone the same response and contact details."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Signing in with the account of one's office, against a provider on loopback that keeps to OpenID Connect."""
+"""Single sign-on with a work account, tested against a local OpenID Connect provider."""
 
 from __future__ import annotations
 

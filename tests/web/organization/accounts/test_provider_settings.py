@@ -1,4 +1,4 @@
-"""The file of providers with whose accounts people sign in: what it may say, and what is told when it is unusable."""
+"""The settings file for single sign-on providers is parsed, and its errors are reported."""
 
 from __future__ import annotations
 

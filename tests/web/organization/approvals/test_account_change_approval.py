@@ -1,4 +1,4 @@
-"""Nobody gets into another's account or position, or becomes the only administrator, alone and unnoticed."""
+"""No administrator can take over an account or position, or become the only administrator, alone and unnoticed."""
 
 from __future__ import annotations
 

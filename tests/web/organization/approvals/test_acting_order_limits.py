@@ -1,4 +1,4 @@
-"""Nobody stands in longer than their position lets them; who asks, who approves and who is concerned read it all."""
+"""An acting order cannot outlast the substitute's own position, and everyone involved sees its terms."""
 
 from __future__ import annotations
 

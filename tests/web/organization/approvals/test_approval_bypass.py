@@ -1,4 +1,4 @@
-"""What takes two persons in one step is not done alone in another way, nor in several steps."""
+"""Two-person approval cannot be bypassed through another route or a series of smaller changes."""
 
 from __future__ import annotations
 

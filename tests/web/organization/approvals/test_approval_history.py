@@ -1,4 +1,4 @@
-"""An act of two names both, is tried first, and says why it has lapsed; substitutes and lateness are seen."""
+"""Two-person requests are validated first, record both people and explain why they have lapsed."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Neither who has signed nor the rule of the second person changes unseen; refusals name their cause."""
+"""Changes to a signer's name or the two-person approval rule are visible, and rejections state their cause."""
 
 from __future__ import annotations
 

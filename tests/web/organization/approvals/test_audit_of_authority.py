@@ -1,4 +1,4 @@
-"""The auditor reads who changed who may, and what was decided on which papers: on pages, in Excel and in the export."""
+"""Auditors see permission changes and the documents behind decisions on pages, in Excel and in the export."""
 
 from __future__ import annotations
 

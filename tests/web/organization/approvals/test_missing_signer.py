@@ -1,4 +1,4 @@
-"""The governor is away and his only deputy has written the plan, or goes: somebody signs, and all know who acts."""
+"""Another official can sign when the governor is away and the only deputy wrote the plan or has left."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A list of staff takes one approval for all its people, and reminders go only by two."""
+"""A staff list import needs one approval for all its rows, and removing reminders needs two administrators."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Administrators say who may act for whom, from a day on: two of them, and an order that begins then follows it."""
+"""Two administrators change the substitute rules from a date, and later acting orders follow the new rules."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What changes rules or rights takes two administrators: one sends it as always, the other lets it be done."""
+"""Changes to rules or permissions are requested by one administrator and approved by another."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Fields in which a person is searched and chosen: without scripts, by the page's script, and by whom."""
+"""The person picker works with and without JavaScript, and checks the user's access."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Two people change the register at the same time: nothing of either is lost unseen, and somebody stays to look after it."""
+"""Concurrent edits to the staff register never overwrite each other silently or remove the last administrator."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Offices and people on pages: added, corrected, moved, followed by others; what is vacant is seen before it hurts."""
+"""The pages that add, correct and move offices and people, name successors and warn of vacancies."""
 
 from __future__ import annotations
 

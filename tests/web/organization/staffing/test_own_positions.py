@@ -1,4 +1,4 @@
-"""Whoever changes their own positions works on: nobody is signed out by what they have just done."""
+"""Users who change their own positions stay signed in, unless the new position has stricter requirements."""
 
 from __future__ import annotations
 

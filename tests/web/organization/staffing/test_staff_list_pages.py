@@ -1,4 +1,4 @@
-"""The page on which a list of staff is brought into the register: seen first, taken once, the rest given back."""
+"""The staff list import page previews a list, imports it once and returns the rejected rows."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The time of people in positions as a clerk types it: past days count, slips are asked about, mistakes are undone."""
+"""Appointment forms accept past dates, query likely typing errors and let mistakes be undone."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The pages of a plan and its tasks count a register and lead to it; they list only what the meeting said."""
+"""Plan and task pages show opinion counts, link to the register, and list only the opinions from the meeting."""
 
 from contextlib import closing
 

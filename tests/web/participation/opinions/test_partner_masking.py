@@ -1,4 +1,4 @@
-"""A planner keeps the names of villagers from a partner: in the texts of a meeting, and in files that were misfiled."""
+"""Planners hide residents' names from partners, in meeting texts and in misfiled documents."""
 
 from __future__ import annotations
 

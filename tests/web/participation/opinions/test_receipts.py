@@ -1,4 +1,4 @@
-"""What a receipt lets its holder do, and the one letter that tells of the answers."""
+"""A receipt lets its holder view or withdraw an opinion, and one email announces the answer."""
 
 from __future__ import annotations
 

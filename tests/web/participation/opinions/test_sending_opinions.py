@@ -1,4 +1,4 @@
-"""Sending an opinion: kept once and as written, held where it is doubtful, never refused and never lost."""
+"""A submitted opinion is stored once and as written, and a suspicious one is held instead of rejected."""
 
 from __future__ import annotations
 

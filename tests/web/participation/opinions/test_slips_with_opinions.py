@@ -1,4 +1,4 @@
-"""What officials and villagers get wrong in a round can be seen, and put right."""
+"""Mistakes by officials and residents during a consultation are shown and can be corrected."""
 
 import io
 from contextlib import closing

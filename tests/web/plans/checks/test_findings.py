@@ -1,4 +1,4 @@
-"""Findings from the writer to those who decide: what blocks, what is set aside, the way up, the seal, pinned remarks."""
+"""Findings for writers and reviewers: blocking, dismissal, links to higher-level plans, seals and pinned remarks."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the wording of issues and projects suggests."""
+"""Text matching suggests links to national plans and detects duplicate projects."""
 
 import pytest
 

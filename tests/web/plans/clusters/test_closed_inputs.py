@@ -1,4 +1,4 @@
-"""A cut-off that is given anew after the cluster has closed, and a province that joins then: all pages agree."""
+"""Pages stay consistent when a cut-off is rescheduled, or a province joins, after the cluster has closed its inputs."""
 
 from __future__ import annotations
 

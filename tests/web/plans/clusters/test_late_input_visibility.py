@@ -1,4 +1,4 @@
-"""A cluster's plan with a late input, another edition and a return: each has before them what came since."""
+"""Writers and reviewers of a cluster plan see late inputs, new editions and returns."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Offers from the tick to the answer, without scripts: in time, sent anew, late, and after the cluster's end."""
+"""Provinces offer projects to their cluster without JavaScript: on time, again, late or after the cluster's end."""
 
 from __future__ import annotations
 

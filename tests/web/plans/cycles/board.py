@@ -1,4 +1,4 @@
-"""The cycle of these tests, whose desk it is, and how its board is read."""
+"""Helpers that identify the test cycle and its managing user, and parse its board."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The list of cycles and their boards: who sees which rows, late in working days, filters in the address."""
+"""The cycle list and board: row visibility, lateness in working days, and URL filters."""
 
 from __future__ import annotations
 

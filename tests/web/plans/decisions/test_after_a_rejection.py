@@ -1,4 +1,4 @@
-"""What the page of a plan, the board and the auditor's report say around a rejection, and of a vacant position."""
+"""The plan page, board and audit report show rejections and vacant positions."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Plans that went their own ways stand on one agenda again; what was decided is listed, and told in true words."""
+"""Plans on separate review paths are merged into one agenda, and their decisions are listed accurately."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whoever signs is told all that came since others looked; whoever writes is told what goes on, and what does not."""
+"""Signers see all changes since the last review, and writers see what a submission includes."""
 
 from __future__ import annotations
 

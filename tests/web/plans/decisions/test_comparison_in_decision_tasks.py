@@ -1,4 +1,4 @@
-"""Whoever decides on a province's or a cluster's plan, up to the cabinet, has its comparison in the task."""
+"""Every decision task, up to the Cabinet's, compares the edition with the one that its body last saw."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What units and the desk get and read after a postponement, a rejection, a closing and an announcement."""
+"""The tasks and messages that follow a postponement, a rejection, a closing and an announcement."""
 
 from __future__ import annotations
 

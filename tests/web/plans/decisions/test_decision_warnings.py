@@ -1,4 +1,4 @@
-"""What a total leaves out or has twice, and a signature that nobody gave: told wherever they would be relied on."""
+"""Decision pages warn of omitted or duplicated amounts and of skipped signatures."""
 
 from __future__ import annotations
 

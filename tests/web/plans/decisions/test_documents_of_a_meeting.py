@@ -1,4 +1,4 @@
-"""A national body that decides on many plans at once is told of each plan's papers what a committee is told."""
+"""A national body that decides on many plans at once gets the same document warnings as a committee."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""At every station of a province's or a cluster's plan, what lies there stays, and whoever decides has seen it."""
+"""An edition cannot be replaced during any review step, and each decision names the edition that was shown."""
 
 from __future__ import annotations
 

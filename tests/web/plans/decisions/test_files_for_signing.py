@@ -1,4 +1,4 @@
-"""Whoever decides on an edition or sends it on has its files before them, and is told what came or went meanwhile."""
+"""Decision and submission tasks show an edition's files, and report files that were added or removed meanwhile."""
 
 from __future__ import annotations
 

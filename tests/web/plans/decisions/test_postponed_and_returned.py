@@ -1,4 +1,4 @@
-"""What a body asks with a postponement or a return: by when, who hears of it, and which edition can answer."""
+"""Remarks on a postponed or returned plan: their due date, who is notified, and which edition can answer them."""
 
 from __future__ import annotations
 

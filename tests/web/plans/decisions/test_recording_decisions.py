@@ -1,4 +1,4 @@
-"""A body has each plan before it, sees in its own word what it recorded, and corrects that until the next has acted."""
+"""A reviewing body sees each plan and its recorded decision, which it can correct until the next body acts."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A plan that comes to its body again: what goes with it, which meeting and circular it has, and who is told what."""
+"""A plan that is reviewed again has the correct files, meeting, circular and notifications."""
 
 from __future__ import annotations
 

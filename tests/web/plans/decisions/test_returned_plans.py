@@ -1,4 +1,4 @@
-"""After a return: the reasons above the draft, the newest edition proposed, the old one again only with a reason."""
+"""A returned plan shows the reasons and suggests the newest edition; resubmitting the old one needs a reason."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A decision carries what its page showed: when something else stands there, it is refused in words, and nothing typed is lost."""
+"""A decision is rejected, with its input kept, if the edition has changed since the page was shown."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a governor meets: the dates that bind a signature, the letter, the warnings, and a deputy who stands in."""
+"""The governor's signing tasks: due dates, the letter, warnings and signing by a deputy."""
 
 from __future__ import annotations
 

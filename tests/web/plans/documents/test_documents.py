@@ -1,4 +1,4 @@
-"""The forms from the working copy to the page that checks them, and new versions of them."""
+"""Official forms are generated for drafts and sealed editions, can be verified, and have versioned templates."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The plan book from the button to its files: of a working copy, and of the edition that it becomes."""
+"""The plan book is generated on request, for a working copy and for a sealed edition."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Lists of projects and indicators come in on a page, and go out again; sealed projects are found and mapped."""
+"""Project and indicator lists are imported and exported, and sealed projects are searched and mapped."""
 
 from __future__ import annotations
 

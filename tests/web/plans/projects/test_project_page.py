@@ -1,4 +1,4 @@
-"""The page of a project: what is typed is read and shown back, or kept; two who write at once lose nothing."""
+"""The project page parses and preserves input, including concurrent edits by two users."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An office writes its own projects, by page and by list, and no others; it says once what its columns are."""
+"""An office can edit or import only its own projects, and its column mappings are remembered."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What bad input gets in the content of a plan, a test for each kind, through the pages that people use."""
+"""The plan content pages handle each kind of invalid input."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A plan is consulted on, returned and amended: what its writers, its committee and the command line are told."""
+"""The comparison of an amended plan, as shown to writers, to the committee and on the command line."""
 
 from __future__ import annotations
 

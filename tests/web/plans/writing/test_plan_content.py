@@ -1,4 +1,4 @@
-"""The content of a plan from the command to the pages: who writes and reads it, and its file among the others."""
+"""Plan content through the CLI and the pages: import, export, permissions and its file in the edition."""
 
 from __future__ import annotations
 

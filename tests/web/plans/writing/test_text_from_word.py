@@ -1,4 +1,4 @@
-"""A plan's text comes in from a document: previewed, twice without harm, and never over what somebody typed."""
+"""Importing a plan's text from Word has a preview, can be repeated safely and never overwrites typed text."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The workspace without scripts: beginning, typing, two at one text, the sealed edition, parts at offices."""
+"""The writing workspace without JavaScript: starting a plan, concurrent edits, sealed editions and assigned parts."""
 
 from __future__ import annotations
 

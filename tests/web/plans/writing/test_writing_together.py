@@ -1,4 +1,4 @@
-"""Many at one plan, without scripts: who writes where, comments, undoing, and an office's workbook."""
+"""Collaborative writing without JavaScript: presence, comments, undo and an office's workbook."""
 
 from __future__ import annotations
 

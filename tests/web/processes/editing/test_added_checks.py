@@ -1,4 +1,4 @@
-"""A check that administrators add to a plan: it goes to an office by name, and what it returns needs a reason."""
+"""A review step added to the plan process is assigned to an office by name, and a return needs a reason."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A checker whom an office has added to the plan sees the added field, and the drafter hears who sent the plan back."""
+"""An added reviewer sees the added form field, and the drafter is told who returned the plan."""
 
 from __future__ import annotations
 

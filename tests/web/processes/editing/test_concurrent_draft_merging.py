@@ -1,4 +1,4 @@
-"""Two people at one draft are merged, only the same step asks; and undo says what it undid."""
+"""Concurrent edits to a draft are merged unless they affect the same step, and undo reports what it reverted."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Decisions of a draft through the pages: a table is made, filled, tried and never overwritten."""
+"""A draft's decision tables are created, edited and tested on the web pages, and stale pages overwrite nothing."""
 
 from __future__ import annotations
 

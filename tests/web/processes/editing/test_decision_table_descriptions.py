@@ -1,4 +1,4 @@
-"""Every page that shows a table tells its whole story."""
+"""The draft, editor and version pages show the same complete description of a decision table."""
 
 from __future__ import annotations
 

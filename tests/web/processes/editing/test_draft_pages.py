@@ -1,4 +1,4 @@
-"""Drafts through the pages: begun, kept while somebody draws, proposed, and put in force by a second person."""
+"""Process drafts are created, saved, proposed and approved by a second person on the web pages."""
 
 from __future__ import annotations
 

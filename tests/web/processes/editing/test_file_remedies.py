@@ -1,4 +1,4 @@
-"""Every finding whose button leads to the files of a draft is healed there; those of the law where it is proposed."""
+"""Findings about a draft's files can be fixed on its files page, and legal findings when it is proposed."""
 
 from __future__ import annotations
 

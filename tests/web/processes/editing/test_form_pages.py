@@ -1,4 +1,4 @@
-"""Forms of a draft through the pages: made, changed field by field, followed by the steps, and never overwritten."""
+"""A draft's forms are created, edited and linked to steps on the web pages, and stale pages overwrite nothing."""
 
 from __future__ import annotations
 

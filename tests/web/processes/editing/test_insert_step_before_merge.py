@@ -1,4 +1,4 @@
-"""A step is put before one to which several ways lead: at once, or by the remedy of the remark; no condition is lost."""
+"""Inserting a step before one with several incoming flows preserves the flows' conditions."""
 
 from __future__ import annotations
 

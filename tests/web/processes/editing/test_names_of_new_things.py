@@ -1,4 +1,4 @@
-"""What is new in a draft is called what it is, until somebody names it."""
+"""New drafts and unlabelled fields get descriptive default names."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Two administrators change one process: nothing is undone unseen, and somebody can always approve."""
+"""A draft based on an outdated version is merged before approval, and an approver is always available."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Roles from results, in lanes and under new names; and comments at steps, which hold up an approval."""
+"""Roles from step results, lanes and renaming, and step comments that block a draft's approval."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the check finds is told in plain Thai: names of a file's parts, and what it says, only in quotation marks."""
+"""Validation findings are in plain Thai, with technical names and file contents only in quotation marks."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The page of one run for administrators: where it stands, its data and history, pausing and ending it for a reason."""
+"""The administrators' instance page shows state, variables and history, and suspends or cancels with a reason."""
 
 from __future__ import annotations
 

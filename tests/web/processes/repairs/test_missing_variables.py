@@ -1,4 +1,4 @@
-"""A value that a run lacks strands nobody in silence: the check, the migration and “Stuck” name it, a repair gives it."""
+"""Validation, migration and the “Stuck” page report a missing variable, and a repair supplies it."""
 
 from __future__ import annotations
 

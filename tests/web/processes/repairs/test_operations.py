@@ -1,4 +1,4 @@
-"""What is stuck: seen in words, repaired with a reason, tried again, and going on; and whether the workers live."""
+"""The operations pages explain, repair and retry incidents, and show whether workers are running."""
 
 from __future__ import annotations
 

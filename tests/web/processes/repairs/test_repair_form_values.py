@@ -1,4 +1,4 @@
-"""Repairs pick and show: values by their names in the forms, dates in พ.ศ., yes and no, the due date from the start."""
+"""Repair forms use field labels, Buddhist Era dates and yes/no values, and offer a choice of due date."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A run is put right on its page: seen before, done with a reason, or asked of a second administrator."""
+"""A repair is previewed, then applied with a reason or sent to a second administrator for approval."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Where the rule of the second person holds, a repair is asked for, approved, refused or withdrawn, and all of it kept."""
+"""Under two-person approval, repair requests are approved, rejected or withdrawn, and their history is kept."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A committee that has returned a plan is skipped on the next edition: everybody on the way is told just that."""
+"""Everyone involved can see that a committee returned a plan and was then skipped for the next edition."""
 
 from __future__ import annotations
 

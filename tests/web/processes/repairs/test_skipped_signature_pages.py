@@ -1,4 +1,4 @@
-"""A signature that a plan goes on without: asked for by a law, approved by another, told to whose it was, shown as that."""
+"""Skipping a signature needs a legal basis and approval, notifies the signer, and is shown as a skip."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A skip reads as one wherever its task is named, and no way around a decision is left unguarded or unsaid."""
+"""A skipped task is shown as skipped on every page, and every bypass of a decision is guarded or reported."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A plan for which no body has decided anything: no message and no page says that one has."""
+"""Notifications and pages never describe a skipped decision as one that was made."""
 
 from __future__ import annotations
 

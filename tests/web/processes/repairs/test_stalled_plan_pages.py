@@ -1,4 +1,4 @@
-"""The pages tell who can move plans on: at the intake, under “Stuck”, and in another position of the same person."""
+"""The intake, “Stuck” and inbox pages show who can advance a stalled plan."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Searching tasks by words: parts of Thai words, signs that mean themselves, walls, pages, and every list at once."""
+"""Task search: partial Thai words, literal special characters, permissions, pagination and all inbox lists."""
 
 from __future__ import annotations
 

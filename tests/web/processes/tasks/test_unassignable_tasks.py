@@ -1,4 +1,4 @@
-"""What waits for nobody, or is stuck, reaches administrators, who give it to somebody; a move tells what is missed."""
+"""Administrators are notified of unassignable or stuck tasks, and can reassign them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Approval answers for people: ways end, the law is kept or its change confirmed, tasks reach somebody, all authors count."""
+"""Process approval checks for dead ends, legally required steps, unassignable tasks and self-approval."""
 
 from __future__ import annotations
 

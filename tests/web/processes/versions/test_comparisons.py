@@ -1,4 +1,4 @@
-"""Two versions compared, as whoever approves reads it: in the words of forms and steps; what is an expression is called one."""
+"""The version comparison describes changes to steps, forms and decisions in plain words for the approver."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Where running plans stand: numbers on the diagram of a version and beside it, and the plans behind each of them."""
+"""A version's page shows the number of running plans at each step, with links to those plans."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Running plans go on by another version: tried out first, moved in one act, each with its result, and taken back."""
+"""The migration pages preview a batch, migrate it, show each plan's result and undo it."""
 
 from __future__ import annotations
 

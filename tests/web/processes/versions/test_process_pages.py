@@ -1,4 +1,4 @@
-"""Processes for administrators: versions, and deploying a new one through the gate."""
+"""The administrators' process pages list versions, and validate and deploy new ones."""
 
 from __future__ import annotations
 

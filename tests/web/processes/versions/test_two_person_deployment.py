@@ -1,4 +1,4 @@
-"""Four eyes through the pages: an upload waits for a second administrator, who sees what it touches; and the way back."""
+"""An uploaded process version takes effect only after a second administrator has seen its impact and approved it."""
 
 from __future__ import annotations
 

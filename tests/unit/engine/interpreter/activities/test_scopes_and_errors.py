@@ -1,4 +1,4 @@
-"""Sub-processes, calls, errors and escalations on their way out, and terminate."""
+"""Sub-processes, call activities, error and escalation propagation, and terminate events."""
 
 from __future__ import annotations
 

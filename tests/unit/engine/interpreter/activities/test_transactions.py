@@ -1,4 +1,4 @@
-"""Transactions: cancelled from inside they are undone and left by their cancel event, by an error without undoing."""
+"""A cancelled BPMN transaction is compensated before its cancel event fires; an error ends it without compensation."""
 
 from __future__ import annotations
 

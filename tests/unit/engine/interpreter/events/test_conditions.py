@@ -1,4 +1,4 @@
-"""Conditional events: when they begin to wait, whenever their variables change, and only when they become true."""
+"""Conditional events are checked on activation and on variable changes, and fire only when they become true."""
 
 from __future__ import annotations
 

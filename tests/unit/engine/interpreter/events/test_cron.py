@@ -1,4 +1,4 @@
-"""Cron: the next moment that matches, on the clocks of the zone; against a search that tries every second or minute."""
+"""Cron timers find the next matching time in their zone, as checked by a brute-force search."""
 
 from __future__ import annotations
 

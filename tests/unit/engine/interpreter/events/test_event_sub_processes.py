@@ -1,4 +1,4 @@
-"""Event sub-processes: beside what runs in their scope, or in place of it; nested, any number of times."""
+"""Interrupting, non-interrupting, nested and repeated event sub-processes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Messages, timers, signals: caught, thrown, raced, at the border of an activity, once or again and again."""
+"""Message, timer and signal events: catching, throwing, races, boundary events and repetition."""
 
 from __future__ import annotations
 

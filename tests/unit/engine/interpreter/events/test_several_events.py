@@ -1,4 +1,4 @@
-"""Events with several definitions: any one of them, or all; waited for in every place, and thrown together."""
+"""Multiple and parallel multiple events are caught in every position and thrown together."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Constructs in each other's way: races and joins in loops, handlers that run side by side, interruptions while undoing."""
+"""Combined BPMN constructs: races and joins in loops, parallel handlers, and interruptions during compensation."""
 
 from __future__ import annotations
 

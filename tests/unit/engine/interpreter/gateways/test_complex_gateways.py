@@ -1,4 +1,4 @@
-"""The complex gateway: some of many, late tokens taken in, conditions asked in both phases, loops, what never comes."""
+"""Complex gateways: N-of-M joins, late tokens, conditions in both phases, loops and tokens that never arrive."""
 
 from __future__ import annotations
 

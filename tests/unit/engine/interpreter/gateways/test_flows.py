@@ -1,4 +1,4 @@
-"""Start, tasks, exclusive and parallel gateways, scripts, ends: the first things a token does."""
+"""Basic token flow through start events, tasks, exclusive and parallel gateways, scripts and end events."""
 
 from __future__ import annotations
 

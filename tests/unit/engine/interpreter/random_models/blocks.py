@@ -1,4 +1,4 @@
-"""Processes made of blocks that fit into each other; `drawing` draws them, what they mean is told in `reference`."""
+"""The building blocks of random processes. `drawing` converts them to BPMN, and `reference` defines their semantics."""
 
 from __future__ import annotations
 

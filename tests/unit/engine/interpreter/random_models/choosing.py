@@ -1,4 +1,4 @@
-"""An ad-hoc sub-process, as the reference runs it: somebody chooses what begins, until enough is done."""
+"""The reference implementation of ad-hoc sub-processes."""
 
 from __future__ import annotations
 

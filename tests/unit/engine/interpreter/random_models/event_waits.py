@@ -1,4 +1,4 @@
-"""What the reference waits for at an event: one thing, either of two, or both."""
+"""The reference implementation of waiting for one event, either of two, or both."""
 
 from __future__ import annotations
 

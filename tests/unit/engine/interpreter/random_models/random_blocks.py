@@ -1,4 +1,4 @@
-"""Random processes of blocks, so drawn that their meaning does not hang on what a step does first."""
+"""Generates random block-structured processes whose result does not depend on the execution order within a step."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Random processes full of events that cut across each other, with what their drawing says by itself."""
+"""Generates random processes with interacting events, and the expectations that follow from their structure."""
 
 from __future__ import annotations
 

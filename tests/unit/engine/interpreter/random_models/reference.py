@@ -1,4 +1,4 @@
-"""What the standard says of block models, worked out by walking the blocks; it knows nothing of the engine.
+"""A reference implementation of BPMN semantics for block-structured models, independent of the engine.
 
 A token is a call that goes on; a group counts the tokens that can still come to its end: a scope (process or
 sub-process), or a branch of an inclusive gateway.

@@ -1,4 +1,4 @@
-"""What the reference keeps of a run: variables, scopes, what waits, and where tokens can still come."""
+"""The reference implementation's instance state: variables, scopes, waits and token reachability."""
 
 from __future__ import annotations
 

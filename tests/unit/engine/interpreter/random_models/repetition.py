@@ -1,4 +1,4 @@
-"""The bodies of a multi-instance, and the runs of the loop marker, for the reference."""
+"""The reference implementation of multi-instance activities and standard loops."""
 
 from __future__ import annotations
 

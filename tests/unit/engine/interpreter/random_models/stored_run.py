@@ -1,4 +1,4 @@
-"""A run of a random model that is stored after every command, and brought to its end somehow."""
+"""Runs a random model to completion, and stores its state after every command."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Random work that is undone: what was completed last is undone first, in scopes, bodies and loops, and once.
+"""In random processes, compensation runs once and in reverse order across scopes, multi-instances and loops.
 
 The order is worked out from what the drawing says and from the order in which the work was done; the engine has no say.
 """

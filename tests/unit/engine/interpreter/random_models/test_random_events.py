@@ -1,4 +1,4 @@
-"""Random processes whose events cut across each other: whatever comes in whatever order, the tokens stay sound.
+"""Tokens stay consistent in random processes with interacting events, in any event order.
 
 Who catches what is read off the drawing. The rest are promises about the tokens themselves: every wait has a live
 token and every token something to wait for, what was interrupted has nothing left, what has ended waits for nothing.

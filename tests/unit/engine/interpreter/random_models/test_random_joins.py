@@ -1,4 +1,4 @@
-"""Inclusive joins in graphs that nobody would draw: they go on when the standard's text says so, and not before.
+"""Inclusive joins in random unstructured graphs fire exactly when the BPMN standard specifies.
 
 BPMN 2.0.2, 13.4.3: a join is activated when some incoming flow has a token, and for every path from a token to an empty
 incoming flow that does not visit the join there is such a path from that token to one that has a token.

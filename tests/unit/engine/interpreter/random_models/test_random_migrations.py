@@ -1,4 +1,4 @@
-"""Random models in random states: a migration gives what the new version itself would have stored, or a way to the end."""
+"""A migrated instance of a random model has the state that the target version would store, or can still complete."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Random block models, run in every way stored, must do just what a reference written from the standard's text says."""
+"""Random block-structured models match the reference implementation, however often their state is stored."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Random models in random states: whatever repair is accepted, the run is stored as it stands and comes to its end."""
+"""After any accepted repair, an instance of a random model can be stored and completed."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Data of the standard: objects, properties, inputs and outputs, and what moves along their associations."""
+"""BPMN data objects, properties, inputs, outputs and data associations."""
 
 from __future__ import annotations
 

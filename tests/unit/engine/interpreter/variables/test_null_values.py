@@ -1,4 +1,4 @@
-"""A null that stops a step is told with the expression, and with the variables that have no value, where they stand."""
+"""When a null value stops a step, the error names the expression and the variables without a value."""
 
 from __future__ import annotations
 

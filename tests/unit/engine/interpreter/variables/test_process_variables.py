@@ -1,4 +1,4 @@
-"""Large variables stand in parts of their own: read when they are asked for, written when they change, else left alone."""
+"""Large variables are stored separately, loaded on demand and written only when they change."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Variables of a run: where they live, what mappings take in and out, and that values survive storage."""
+"""Variable scopes, input and output mappings, and the storage of values."""
 
 from __future__ import annotations
 
