@@ -506,7 +506,7 @@ def render_page(
         closing=closing or RemarkClosingInput(0),
         problems=problems,
         # no success message for the documents section
-        told="",
+        success_message="",
         beside=False,
         back="",
         **edition_context,
