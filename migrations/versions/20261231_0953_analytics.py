@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from importlib import import_module
-
 import sqlalchemy as sa
-from alembic import op
+from alembic import context, op
 
 revision = "20261231_0953"
 down_revision = "20261231_0952"
@@ -75,7 +73,8 @@ def downgrade() -> None:
 
 def _delete_added_roles() -> None:
     """Delete the roles that administrators added, because earlier versions fail on a role that they do not know."""
-    triggers_disabled = import_module("migrations.versions.20261224_2106_words_of_later_versions")._open_to_changes  # noqa: SLF001
+    # Alembic finds the earlier script, because this package has another name when it is installed.
+    triggers_disabled = context.script.get_revision("20261224_2106").module._open_to_changes  # noqa: SLF001
     remove_role = sa.text(
         "UPDATE org_substitute_rule SET office = replace(office, :role, ''), above = replace(above, :role, '')"
     )

@@ -114,6 +114,14 @@ def test_picking_copies_one_year_once_and_the_structure_is_read_only(office):
         assert planner.get(f"/plans/{office.key}/{path}", follow_redirects=True).status_code == 200, path
 
 
+def test_the_picker_marks_a_project_that_the_cluster_accepted(office, monkeypatch):
+    monkeypatch.setattr("web.budget.action_plans.proposals.loading.accepted_by_cluster", lambda *_: {"weir"})
+
+    page = html.fromstring(office.browser("planner").get(url(office, "pick?scope=all")).text)
+
+    assert page.xpath("//tr[.//@data-in-cluster-plan]/@data-candidate") == ["weir"]
+
+
 def test_an_office_changes_only_its_own_proposals_and_only_while_asked(office):
     agency = office.browser("agency")
     assert found(agency.get(url(office, "pick")), "//@data-candidate") == ["weir", "canal"]

@@ -2,6 +2,7 @@
 
 import datetime as dt
 from contextlib import closing
+from unittest.mock import Mock
 
 import pytest
 from lxml import html
@@ -13,6 +14,7 @@ from tests.support.budget.evaluation import register_old_plan
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.participation.committees import SIX_SEATS, TODAY, MeetingInSession, text_of
 from tests.support.plans.paper_records import ADOPTED, LoneOffice, decided
+from web.processes.tasks.inbox_page import submitted_plans
 from workflows.participation.committees import meetings
 from workflows.participation.committees.models import AgendaItem
 from workflows.participation.committees.quorum_and_votes import Rules
@@ -118,7 +120,7 @@ def test_the_secretary_explains_missing_files_and_the_office_sends_the_signed_pl
     assert "ลงนามและส่งแผนให้" not in office.browser("governor").get(signing).text
     office.do("governor", "sign_submission", "sign")
     assert office.rows(Sending, Sending.element_id == "sign_submission")[0].reason == "Sent separately"
-    assert "จัดส่งแผนที่ลงนามแล้ว" in next_step(office)
+    assert "โปรดจัดส่งแผนฉบับลงนาม" in next_step(office)
     to_send = "//*[@aria-labelledby='group-to-send']"
     assert "ต้องส่งแผนภายใน" in text_at(office, "planner", "/tasks", to_send)
     assert not text_at(office, "governor", "/tasks", to_send)
@@ -129,6 +131,24 @@ def test_the_secretary_explains_missing_files_and_the_office_sends_the_signed_pl
     office.submit(office.decisions(decided("central_team", "approve")))
     assert not text_at(office, "planner", "/tasks", to_send)
     assert "ยืนยันหนังสือที่บันทึกไว้" in next_step(office)
+
+
+def test_plans_to_send_are_listed_by_deadline(office, monkeypatch):
+    office.start_after("committee")
+    office.do("governor", "sign_submission", "sign", comment="Sent separately")
+    deadline = dt.datetime(2027, 1, 7, tzinfo=dt.UTC)
+    deadlines = {"Undated": None, "Later": deadline + dt.timedelta(days=7), "Sooner": deadline}
+    plans = [
+        submitted_plans.SubmittedPlan(title, *office.key.split("/"), None, office.key, "province")
+        for title in deadlines
+    ]
+    signatures = [Mock(due=due) for due in deadlines.values()]
+    monkeypatch.setattr("web.processes.tasks.views.find_submitted_plans", Mock(return_value=plans))
+    monkeypatch.setattr(submitted_plans, "signature_to_dispatch", Mock(side_effect=signatures))
+
+    listing = text_at(office, "planner", "/tasks", "//*[@aria-labelledby='group-to-send']")
+
+    assert sorted(deadlines, key=listing.index) == ["Sooner", "Later", "Undated"]
 
 
 def test_a_return_needs_no_reason_for_missing_files(office):
@@ -199,4 +219,9 @@ def test_an_announced_plan_is_not_in_force_before_its_period(office):
     plans = html.fromstring(office.browser("planner").get("/plans").text)
     statuses = [chip.text_content().strip() for chip in plans.find_class("plan-chips")]
     assert statuses == ["ประกาศแล้ว ยังไม่เริ่มใช้", "มีผลใช้แล้ว"]
+    assert plans.xpath("//option[@value='announced']/text()") == ["ประกาศแล้ว"]
+    assert "ประกาศเมื่อวันที่" in plans.find_class("plan-stands")[0].text_content()
+    refusal = office.browser("planner").get(f"/plans/{office.key}/previous/projects")
+    assert refusal.status_code == 409
+    assert "การจัดทำแผนนี้สิ้นสุดแล้ว" in refusal.text
     assert "FY2566-REG1" in text_at(office, "planner", "/p/TH-55", "//*[@data-in-force]//a/@href")

@@ -298,3 +298,4 @@ def test_a_matter_that_goes_round_twice_has_one_number_and_shows_what_holds_now(
         "data-matter-standing.*พิจารณา: เห็นชอบ.*data-done-again.*900,000", author.get(first).text, re.DOTALL
     )
     assert author.get(f"/tasks?q=เรื่องที่ {run}").text.count(f"· เรื่องที่ {run}<") == 2
+    assert author.get(f"/tasks?q=case {run}").text.count(f"· เรื่องที่ {run}<") == 2

@@ -120,6 +120,11 @@ UNREADABLE_TEXT = ErrorText(
     _NOTHING_CHANGED,
     _l("Ask the administrator to start the newer version again. Everything else still works."),
 )
+_PLAN_CLOSED_TEXT = ErrorText(
+    _l("The work on this plan has ended, so nothing in it can be changed."),
+    _NOTHING_CHANGED,
+    ERROR_TEXTS_BY_STATUS[404].todo,
+)
 # The texts for the reasons that the database gives when it cannot write.
 DATABASE_TEXTS: dict[str, ErrorText] = {
     "disk_full": ErrorText(
@@ -243,6 +248,8 @@ def _on_rejection(error: Exception) -> Response:
         return page
     if isinstance(error, PartHandedIn):
         text = replace(ERROR_TEXTS_BY_STATUS[status], happened=_PART_SUBMITTED, todo=_PART_SUBMITTED_REMEDY)
+    elif isinstance(error, DomainError) and error.code == "plan_closed":
+        text = _PLAN_CLOSED_TEXT
     return error_page(status, text, may_be_saved=isinstance(error, EngineError) and "may_be_saved" in error.facts)
 
 

@@ -2,6 +2,7 @@
 
 import io
 import re
+import sys
 
 import pytest
 from sqlalchemy import text
@@ -142,7 +143,7 @@ def test_a_returned_draft_shows_why_and_one_province_is_not_warned_about_others(
     assert not re.search("data-returned|data-for-all", admin.get(address).text)
 
 
-def test_an_added_role_in_imports_substitutes_and_a_downgrade(product):
+def test_an_added_role_in_imports_substitutes_and_a_downgrade(product, monkeypatch):
     admin = product.browser(FIRST, ADMIN)
     role = new_role(admin).location.rpartition("/")[2]
     assert f'name="v:{role}"' in admin.get("/substitutes/province_strategy").text
@@ -157,6 +158,7 @@ def test_an_added_role_in_imports_substitutes_and_a_downgrade(product):
     proposal = proposed(officer, known=known, answers={"role:นิติกร": f"role:{role}"})
     assert [term.position for term in proposal.terms] == [f"{role}@{LAMPANG}"]
 
+    monkeypatch.setitem(sys.modules, "migrations.versions", None)  # An installation has no package of this name.
     downgrade(database, "20261231_0952")
 
     with database.connect() as connection:

@@ -23,6 +23,7 @@ from workflows.plans.rules.paper_source import RECORD_LETTER
 from workflows.plans.states import DocumentState
 
 _MAX_PLANS: Final = 10
+_NO_DEADLINE: Final = dt.datetime.max.replace(tzinfo=dt.UTC)
 _SUBMITTED_PLANS: Final = (
     select(Document.title, Cycle.code, Document.unit, Document.submitted_at, Document.plan_key, Document.level)
     .join(Cycle, Cycle.id == Document.cycle_id)
@@ -58,8 +59,8 @@ def find_submitted_plans(read: Reading, user: SignedIn) -> list[SubmittedPlan]:
 
 
 def plans_to_send(read: Reading, user: SignedIn, plans: Sequence[SubmittedPlan]) -> dict[SubmittedPlan, str]:
-    """Return the signed plans that the user's office sends by letter, each with its instruction and deadline."""
-    instructions = {}
+    """Return the signed plans that the user's office sends by letter, with instructions, earliest deadline first."""
+    deadlines: dict[SubmittedPlan, dt.datetime | None] = {}
     for plan in plans:
         if not includes_planner_group(user.actor.groups, plan.level, plan.unit) or not own_unit():
             continue
@@ -68,5 +69,6 @@ def plans_to_send(read: Reading, user: SignedIn, plans: Sequence[SubmittedPlan])
         reply = next((step for step in page.waiting if (step.process_id, step.element_id) == RECORD_LETTER), None)
         signature = signature_to_dispatch(page, read.now)
         if reply and signature and latest_request_about(read.session, task_request_subject(reply.task_id)) is None:
-            instructions[plan] = dispatch_instruction(signature.due)
-    return instructions
+            deadlines[plan] = signature.due
+    ordered_plans = sorted(deadlines, key=lambda plan: deadlines[plan] or _NO_DEADLINE)
+    return {plan: dispatch_instruction(deadlines[plan]) for plan in ordered_plans}
