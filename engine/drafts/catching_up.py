@@ -65,7 +65,8 @@ class DraftMerger:
             return None
         draft_files = self._rows.files(draft_id)
         is_submitted = draft.state is not DraftState.EDITING and draft.base_id is not None
-        # A submitted draft with exactly the files of an earlier version is a rollback.
+        # A submitted draft with exactly the files of an earlier version is a rollback. Its proposer counts as an
+        # editor, which distinguishes it from an unedited copy of that version or an unedited update draft.
         if is_submitted and self._rows.editors(draft_id) and draft_files == self._deployments.files(base.id):
             return None
         file = self._diagram_of(draft_id, base.key)

@@ -54,6 +54,8 @@ def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_t
                     _print_customised(result)
                 else:
                     _print_deployment(result)
+            # Cases from earlier releases get the missing variables with which steps name their roles. Cases that lack
+            # a step are reported. Every case stays on its process version.
             adopt_running_cases(engine, BINDINGS)
             return
         try:

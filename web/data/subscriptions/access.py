@@ -22,6 +22,7 @@ from web.core.permissions.access_terms import (
 )
 
 MANAGERS: Final = PLANNERS | CLUSTER_PLANNERS
+# The sample subscription belongs to a province, so the planners of a cluster cannot see it.
 _SUBSCRIPTION_ACCESS: Final = (
     line(AccessTarget.KNOWN, PLANNERS, ExpectedResponse.UNKNOWN),
     line(AccessTarget.UNKNOWN, NOBODY, ExpectedResponse.UNKNOWN),

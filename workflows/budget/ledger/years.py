@@ -86,6 +86,8 @@ def open_year(uow: Context, unit: str, fiscal_year: int, rows: Sequence[ProjectR
     session.add(year)
     session.flush()
     lock_year(uow, year.id)
+    # Undoing a registration can leave an empty year without a process. Registering it again counts as a new opening,
+    # because `opened_at` dates the requested amounts and decides whether the year is too old to need progress reports.
     if year.process_instance_id is None:
         year.opened_at = uow.now
     _store_projects(session, year.id, rows, amending=False)

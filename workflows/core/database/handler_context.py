@@ -1,4 +1,8 @@
-"""Defines the context in which an action or a service task handler changes records."""
+"""Defines the context in which an action or a service task handler changes records.
+
+An action (`workflows.processes.contracts.Action`) is what a feature does when a step of a diagram opens or is
+completed.
+"""
 
 from __future__ import annotations
 

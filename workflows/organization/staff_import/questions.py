@@ -60,5 +60,9 @@ class StaffImportQuestion:
 
 
 def grant_role_answer(number: int) -> dict[str, str]:
-    """Return the answer that gives the person of a line the planning role, whatever the job title says."""
+    """Return the answer that gives the person of a line the planning role, whatever the job title says.
+
+    It belongs to no question: the user selects the person in the preview or with `--planner`. The role is that of the
+    position matched to the line, or `province_strategy` while the line's role question is unanswered.
+    """
     return {f"duty:{number}": "yes"}

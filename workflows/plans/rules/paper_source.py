@@ -48,7 +48,11 @@ def paper_record_of_latest_step(session: Session, document: Document, elements: 
 
 
 def paper_audit_details(session: Session, paper: PaperRecord) -> dict[str, object]:
-    """Return a record as audit entries contain it."""
+    """Return a record as audit entries contain it.
+
+    `stage` is the code of the `PlanStage` that the work belongs to, such as "draft" or "consultation". It is empty for
+    a received file that completes no task. `request` is the ID of the `ApprovalRequest` that entered the record.
+    """
     return {
         "kind": str(paper.kind),
         "stage": paper.stage,

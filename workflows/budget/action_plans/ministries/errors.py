@@ -1,5 +1,8 @@
 """Errors that reject a ministry's answer, an agency's plan or an objection.
 
+The governor, or the head of a cluster, objects to an agency's plan. `ObjectionOpen` refuses a second objection to that
+plan until the first is answered or withdrawn.
+
 An error's `field` names the form field to correct.
 """
 
