@@ -266,7 +266,7 @@ def test_what_no_repair_sets_is_read_off_the_diagrams(story: Story) -> None:
 def test_a_letter_goes_out_once_and_only_when_signed_however_a_token_comes_to_its_work(
     story: Story, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    for guard in ("in_the_way", "forgeries"):
+    for guard in ("find_decision_obstacles", "find_forged_decisions"):
         monkeypatch.setattr(f"engine.repair.service.{guard}", lambda *_all: ())
 
     def is_refused(unit: str, here: str, work: str) -> bool:
