@@ -132,7 +132,7 @@ class Indicator(Schema):
     """An indicator as an edition states it."""
 
     uid = text()
-    name = text(attribute="called")
+    name = text(attribute="display_name")
     unit_of_measure = text(attribute="unit")
     direction = nullable(String, "`up` or `down`, whichever is better.")
     measure_id = nullable(Id)
