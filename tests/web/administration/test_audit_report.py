@@ -117,7 +117,7 @@ def test_what_a_repair_of_an_earlier_release_has_decided_is_pointed_out(
     for guard in ("find_decision_obstacles", "find_forged_decisions"):
         monkeypatch.setattr(f"engine.repair.service.{guard}", lambda *_all: ())
     for module in ("sources", "handlers"):
-        monkeypatch.setattr(f"workflows.plans.{module}.ensure_decided_by", lambda context, *_all: context.actor)
+        monkeypatch.setattr(f"workflows.plans.{module}.ensure_decided", lambda context, *_all: context.actor)
     monkeypatch.setattr("workflows.plans.signing.decision_steps.ReservedDecisionSteps.note_skipped", lambda *_all: None)
 
     def answer(run: str, step: str, **said: object) -> None:

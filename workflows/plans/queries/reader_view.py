@@ -96,7 +96,7 @@ class _ReaderView:
         if name == "files" and self._reader is Reader.OWN:
             return _mark_partner_access(attribute, self._milestones.stage_of_plan()) if attribute else ()
         if name == "files":
-            # `whole` says whether the reader may read the files that belong to no edition.
+            # `includes_plan_files` says whether the reader may read the files that belong to no edition.
             return _readable_files(attribute, self._reader) if self._readable.includes_plan_files else ()
         # "owed" lists the agencies that were asked for data, with their replies.
         if name == "owed" and self._reader not in AGENCY_DATA_READERS:
