@@ -92,7 +92,7 @@ def assert_printed(pdf, *phrases):
 def offer_sample_projects(province, count):
     """Write the demo's plan of the province, and offer its first projects."""
     province.do(lambda uow, _key: plan_content.seed_references(uow.session, uow.now))
-    province.do(plan_content.begin_sample_plan, Round.DRAFT, looks_at_all=False)
+    province.do(plan_content.begin_sample_plan, Round.DRAFT, mark_reviewed=False)
     projects = province.content().every(Project)[:count]
     task = province.planner.get(f"/tasks/{province.office.task('record_cluster_letter').id}")
     assert f"{province.url}/offers" in texts(task, "//a/@href")

@@ -91,7 +91,7 @@ def test_exceptions_need_reasons_and_corrections_append(office):
         with pytest.raises(error):
             office.run(settle_year, {WEIR: decision})
     with pytest.raises(BudgetChanged):
-        office.run(settle_year, seen="outdated")
+        office.run(settle_year, seen_digest="outdated")
     office.run(settle_year, {WEIR: SettlementDecision(0, MILLION, "ไม่ได้กันเงิน")})
     assert (office.money("lapsed_contract"), office.money("committed")) == ({"weir": 3 * MILLION}, {"paving": MILLION})
     office.run(settle_year, {WEIR: SettlementDecision(4 * MILLION, 0, "บันทึกผิด")})

@@ -166,7 +166,7 @@ def test_the_next_plan_opens_with_results_and_lessons(office, start):
     assert send(answer="decline", reason="ไม่มีงานก่อสร้าง").status_code == 303
     assert send(answer="use").status_code == 409
     assert f"{NEXT}/previous" not in planner.get(f"{NEXT}/findings").text
-    run(office, save_lesson, YEAR, "a", "road", "ขอใช้ที่ดินล่วงหน้าหนึ่งปี", seen=1)
+    run(office, save_lesson, YEAR, "a", "road", "ขอใช้ที่ดินล่วงหน้าหนึ่งปี", seen_revision=1)
     assert f"{NEXT}/previous" in planner.get(f"{NEXT}/findings").text
 
     def chapter():
