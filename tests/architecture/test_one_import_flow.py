@@ -28,7 +28,7 @@ def test_only_the_flow_stores_an_import():
 
 
 def test_only_the_frame_has_an_upload_field_for_lists():
-    assert sorted(files_with(r'accept="[^"]*(\.csv|\.ods|importer\.endings)', "html")) == [
+    assert sorted(files_with(r'accept="[^"]*(\.csv|\.ods|importer\.file_extensions)', "html")) == [
         "templates/data/requests/_grid.html",  # like pasting, it only fills in the draft of a form
         "templates/imports/upload.html",
     ]

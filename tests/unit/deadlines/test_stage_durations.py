@@ -21,4 +21,4 @@ def test_the_last_stage_of_an_ended_plan_does_not_grow(
     monkeypatch.setattr(forecasts, "Durations", durations := Mock())
     days_off = Mock(between=lambda first, last: (last - first).days)
     forecasts._stage_durations(Mock(), "province", list(starts), now=start + dt.timedelta(days=300), days_off=days_off)
-    assert [call.args for call in durations.learn.call_args_list] == [([5], []), ([], still_open)]
+    assert [call.args for call in durations.estimate.call_args_list] == [([5], []), ([], still_open)]
