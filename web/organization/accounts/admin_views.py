@@ -47,10 +47,11 @@ from web.organization.accounts.invites.invitees import Invitee, find_invitees
 from web.organization.accounts.invites.link_emails import has_mail, queue_link_emails
 from web.organization.accounts.invites.views import MAX_CODE_LENGTH, confirm_local_links
 from web.organization.accounts.models import Account
-from web.organization.accounts.my_account.sessions import END_REASON_LABELS, MAX_ID, MAX_LISTED_ENDED_SESSIONS
+from web.organization.accounts.my_account.sessions import END_REASON_LABELS, MAX_LISTED_ENDED_SESSIONS
 from web.organization.accounts.reauthentication import requires_reauthentication
 from web.organization.accounts.security_log import log_security_event
 from web.organization.accounts.sign_in_names import address_of_person, sign_in_names_of
+from workflows.core.database.ids import MAX_ID
 from workflows.notifications.channels import Channel
 from workflows.notifications.delivery.log import facts_of
 from workflows.notifications.kinds import ACCOUNT_MESSAGE_KINDS, MessageKind

@@ -22,9 +22,9 @@ from web.organization.accounts.authentication.provider_sign_in import (
     redirect_to_provider,
 )
 from web.organization.accounts.credentials import sessions
-from web.organization.accounts.my_account.sessions import MAX_ID
 from web.organization.accounts.reauthentication import requires_reauthentication
 from web.organization.accounts.security_log import log_security_warning
+from workflows.core.database.ids import MAX_ID
 
 blueprint = Blueprint("own_identities", __name__, url_prefix="/account")
 

@@ -16,10 +16,10 @@ from web.organization.accounts.credentials import sessions
 from web.organization.accounts.credentials.sessions import EndReason
 from web.organization.accounts.reauthentication import requires_reauthentication
 from web.organization.accounts.security_log import log_security_event
+from workflows.core.database.ids import MAX_ID
 
 blueprint = Blueprint("own_sessions", __name__)
 MAX_LISTED_ENDED_SESSIONS = 10
-MAX_ID = 2**63 - 1
 END_REASON_LABELS: dict[EndReason, LazyString] = {
     EndReason.SIGNED_OUT: _l("signed out"),
     EndReason.REPLACED: _l("signed in again in the same browser"),
