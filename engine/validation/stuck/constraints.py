@@ -37,11 +37,24 @@ class Solution:
     example: tuple[tuple[Node, Value], ...] = ()
 
 
-def related_constraints(constraints: Collection[Node], expressions: Iterable[Node]) -> frozenset[Node]:
+@lru_cache(maxsize=1024)
+def constrained_symbols(constraints: frozenset[Node]) -> frozenset[Symbol]:
+    """Return the symbols that occur in any of the constraints."""
+    return frozenset(symbol for constraint in constraints for symbol in symbols_in(constraint))
+
+
+def related_constraints(constraints: frozenset[Node], expressions: Iterable[Node]) -> frozenset[Node]:
     """Return the constraints that share a symbol with these expressions, directly or through each other."""
     if not constraints:
         return frozenset()
-    symbols = {symbol for node in expressions for symbol in symbols_in(node)}
+    symbols = (symbol for node in expressions for symbol in symbols_in(node))
+    return _constraints_on(constraints, constrained_symbols(constraints).intersection(symbols))
+
+
+@lru_cache(maxsize=1024)
+def _constraints_on(constraints: frozenset[Node], first_symbols: frozenset[Symbol]) -> frozenset[Node]:
+    """Return the constraints that concern these symbols, directly or through each other."""
+    symbols = set(first_symbols)
     # Constraints on the current time are always included.
     connected = {constraint for constraint in constraints if reads_clock(constraint)}
     while True:

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 from functools import lru_cache
 
 from engine.feel.tree import Conjunction, Literal, Name, Node
-from engine.validation.stuck.constraints import related_constraints, solve_constraints
+from engine.validation.stuck.constraints import constrained_symbols, related_constraints, solve_constraints
 from engine.validation.stuck.symbols import (
     Symbol,
     SymbolOrigin,
@@ -62,12 +62,8 @@ class PathData:
 
     def fresh_symbol(self, symbol: Symbol) -> Symbol:
         """Return a copy of a symbol that is distinct from the symbols of earlier loop iterations."""
-        used = {
-            used_symbol
-            for node in (*dict(self.variables).values(), *self.constraints)
-            for used_symbol in symbols_in(node)
-        }
-        while symbol in used:
+        in_variables = {used for _name, node in self.variables for used in symbols_in(node)}
+        while symbol in in_variables or symbol in constrained_symbols(self.constraints):
             symbol = replace(symbol, visit=symbol.visit + 1)
         return symbol
 
@@ -162,7 +158,8 @@ def _possible_results(
 @lru_cache(maxsize=1024)
 def _group_assumptions(assumptions: tuple[Node, ...]) -> tuple[Node, ...]:
     """Return one conjunction for each group of assumptions that share symbols."""
-    groups = dict.fromkeys(related_constraints(assumptions, [assumption]) | {assumption} for assumption in assumptions)
+    constraints = frozenset(assumptions)
+    groups = dict.fromkeys(related_constraints(constraints, [assumption]) | {assumption} for assumption in assumptions)
     return tuple(Conjunction(tuple(node for node in assumptions if node in group)) for group in groups)
 
 

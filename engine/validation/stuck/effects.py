@@ -19,7 +19,7 @@ from typing import Final
 from engine.bpmn.walks import walk_from
 from engine.feel.tree import Call, Comparison, Context, Disjunction, If, Literal, Name, Node, walk_nodes
 from engine.validation.reachability import entry_element_ids
-from engine.validation.stuck.constraints import related_constraints
+from engine.validation.stuck.constraints import constrained_symbols, related_constraints
 from engine.validation.stuck.data import PathData, branch_on_conditions
 from engine.validation.stuck.steps import Assignment, Graph, Step, root_variable
 from engine.validation.stuck.symbols import (
@@ -60,7 +60,8 @@ def drop_dead_variables(data: PathData, live: Collection[str]) -> PathData:
 def _live_constraints(
     constraints: frozenset[Node], variables: tuple[Assignment, ...], live: frozenset[str]
 ) -> frozenset[Node]:
-    return related_constraints(constraints, [*dict(variables).values(), *map(external_symbol, live)])
+    external = [external_symbol(symbol.name) for symbol in constrained_symbols(constraints) if symbol.name in live]
+    return related_constraints(constraints, [*dict(variables).values(), *external])
 
 
 def without_saved_variables(data: PathData) -> PathData:
