@@ -15,6 +15,7 @@ import pytest
 from flask import Flask
 
 from web.cli.serve import server as serving
+from web.cli.serve import thread_limits
 from web.cli.serve.thread_limits import ThreadLimiter
 from web.core.runtime.cpu_slots import heavy_computation
 
@@ -35,9 +36,9 @@ class House:
         self.app = app
         self.door = stack.enter_context(socket.create_server(("127.0.0.1", 0)))
 
-    def open(self, threads: int = 1) -> None:
+    def open(self, threads: int = 1, workers: int = 10_000) -> None:
         self.server = serving.ConnectionLimitingServer(
-            self.app, self.door, workers=10_000, threads=threads, one_at_a_time=True
+            self.app, self.door, workers=workers, threads=threads, one_at_a_time=True
         )
         self.stack.callback(self.server._waitress.close)
         self.stack.callback(lambda: [line.close_immediately() for line in self.server.lines()])
@@ -184,3 +185,21 @@ def test_the_log_is_told_of_trouble_without_the_address(house: House, caplog: py
         house.until(lambda: line.recv(12) == b"HTTP/1.1 500")
 
     assert [record.getMessage() for record in caplog.records if record.name == "waitress"] == ["server_trouble"]
+
+
+@pytest.mark.parametrize(
+    ("workers", "other_request", "is_released"),
+    [(2, "/hold/a", True), (1, "/hold/a", False), (2, "/compute/a", False), (2, None, False)],
+)
+def test_a_busy_process_releases_a_client_to_its_siblings(house, monkeypatch, workers, other_request, is_released):
+    monkeypatch.setattr(thread_limits, "_BUSY_SECONDS", 0)
+    house.open(threads=2, workers=workers)
+    if other_request:
+        house.get(other_request)
+        house.until(lambda: house.begun)
+
+    client = house.get("/quick")
+    house.until(lambda: client.recv(1000, socket.MSG_PEEK).endswith(b"quick"))
+    house.let_go.release()
+
+    assert (b"Connection: close" in client.recv(1000)) is is_released

@@ -51,7 +51,7 @@ class ConnectionLimitingServer:
         self.app = app
         self.closed_at = math.inf  # when the listening socket was closed
         self._listener = listener
-        self._accept_delay = _ACCEPT_DELAY if workers > 1 else 0
+        self._has_siblings = workers > 1
         self._timeouts_checked_at = 0.0
         self._max_connections = _raise_connection_limit()
         self._socket_map: dict[int, Any] = {}
@@ -107,6 +107,15 @@ class ConnectionLimitingServer:
         self._waitress.del_channel()
         self._listener.close()
 
+    def should_release_client(self) -> bool:
+        """Return whether the current response should close its connection, so that the client connects again.
+
+        A client stays with one process while its connection is open. Two clients with long requests would otherwise
+        keep sharing one core while another process is idle.
+        """
+        is_stopping = self.closed_at < math.inf
+        return is_stopping or (self._has_siblings and self.thread_limiter.is_busy_with_another_request())
+
     def _accept_balanced(self) -> None:
         """Accept a connection after a short delay that lets a less busy process take it first.
 
@@ -119,8 +128,8 @@ class ConnectionLimitingServer:
                 time.sleep(_ACCEPT_DELAY * _MAX_DELAY_FACTOR)
                 return
             idle[0].close_immediately()
-        if open_count and self._accept_delay:
-            time.sleep(self._accept_delay * min(open_count, _MAX_DELAY_FACTOR))
+        if open_count and self._has_siblings:
+            time.sleep(_ACCEPT_DELAY * min(open_count, _MAX_DELAY_FACTOR))
         self._accept()
 
     def _waiting_for_client(self) -> list[ClientConnection]:
@@ -134,7 +143,7 @@ class ConnectionLimitingServer:
 
 
 class ResponseTask(WSGITask):  # type: ignore[misc]  # waitress has no types
-    """A response that closes its connection if the server is stopping or the previous response is still unsent."""
+    """A response that closes its connection if the process is stopping or busy, or the previous response is unsent."""
 
     @override
     def get_environment(self) -> Any:
@@ -144,7 +153,7 @@ class ResponseTask(WSGITask):  # type: ignore[misc]  # waitress has no types
 
     @override
     def build_response_header(self) -> Any:
-        if self.channel.owner.closed_at < math.inf or self.channel.total_outbufs_len:
+        if self.channel.owner.should_release_client() or self.channel.total_outbufs_len:
             self.request.headers["CONNECTION"] = "close"
         return super().build_response_header()
 

@@ -18,6 +18,7 @@ from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 from web.core.runtime.cpu_slots import COMPUTING, WAITING
 
 _SLOW_REQUEST_SECONDS: Final = 0.05  # after this time, other requests no longer wait for a request
+_BUSY_SECONDS: Final = 0.2  # a request that has run this long makes its process a poor choice for other clients
 _MAX_COMPUTING: Final = 64  # extra threads for CPU-heavy requests that use or wait for a core
 
 
@@ -67,6 +68,12 @@ class ThreadLimiter:
             del self._started_at[thread]
             if self._slow_after and self.threads > 1 + len(self._waiting):
                 self._resize_pool()
+
+    def is_busy_with_another_request(self) -> bool:
+        """Return whether another thread is serving a long request, other than a long poll or a queued computation."""
+        others = self._started_at.copy()
+        others.pop(threading.get_ident(), None)
+        return any(time.monotonic() - started_at >= _BUSY_SECONDS for started_at in others.values())
 
     def unblock_queue(self) -> float | None:
         """Add threads so that queued requests can pass slow ones. Return the seconds until the next check, if any."""
