@@ -31,9 +31,14 @@ class TextReplacement:
     text: str
     replacement: str
 
+    @property
+    def applies_everywhere(self) -> bool:
+        """Whether the text is replaced in every string and key, including the names of variables."""
+        return not _IDENTIFIER_TEXT.fullmatch(self.text)
+
     def in_variables(self, variables: Any, /) -> Any:
         """Replace the text in the values of variables. Diagrams refer to their names, which therefore stay."""
-        if not _IDENTIFIER_TEXT.fullmatch(self.text):
+        if self.applies_everywhere:
             return self._everywhere(variables)
         if not isinstance(variables, dict) or "$map" in variables:
             return self._in_value(variables)
@@ -41,7 +46,7 @@ class TextReplacement:
 
     def in_record(self, record: Any) -> Any:
         """Replace the text in a record of the engine, such as a job's payload or an audit entry's details."""
-        if not _IDENTIFIER_TEXT.fullmatch(self.text):
+        if self.applies_everywhere:
             return self._everywhere(record)
         if not isinstance(record, dict) or "$map" in record:
             return self._in_value(record)
@@ -49,7 +54,7 @@ class TextReplacement:
 
     def in_state_part(self, name: str, part: Any) -> Any:
         """Replace the text in a part of an instance's state, whose format `state_codec` describes."""
-        if not _IDENTIFIER_TEXT.fullmatch(self.text):
+        if self.applies_everywhere:
             return self._everywhere(part)
         if _VALUE_PART.search(name):
             return self._in_value(part)

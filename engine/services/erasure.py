@@ -82,9 +82,13 @@ class Erasure:
         if len(text.strip()) < MIN_ERASED_LENGTH:
             raise ValueError(f"Expected at least {MIN_ERASED_LENGTH} characters to erase, but got {len(text.strip())}.")
         changed_entries = self._erase_history(text, instead, reason, progress)
+        replacement = TextReplacement(text, instead)
         for name, columns in _JSON_COLUMNS.items():
             for column in columns:
-                self._replace_in_json(_table(name), column, TextReplacement(text, instead))
+                self._replace_in_json(_table(name), column, replacement)
+        if replacement.applies_everywhere:
+            # A large variable has its own row, whose key contains the variable's name.
+            self._replace(_table("bpm_state_part"), ("part",), text, instead)
         for name, columns in _TEXT_COLUMNS.items():
             self._replace(_table(name), columns, text, instead)
         return changed_entries

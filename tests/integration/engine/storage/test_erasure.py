@@ -161,13 +161,15 @@ def test_erasure_keeps_structure_and_typed_values(driver: Driver, word: str) -> 
     assert driver.engine.verify_audit().verified
 
 
-def test_a_full_name_is_erased_even_from_the_name_of_a_variable(driver: Driver) -> None:
+@pytest.mark.parametrize("value", ["เห็นชอบ", "เห็นชอบ" * 1000], ids=["small", "large"])
+def test_a_full_name_is_erased_even_from_the_name_of_a_variable(driver: Driver, value: str) -> None:
     name = "สมศรี ใจงาม"
     driver.deploy(process("talk").start().user_task("review").end())
-    driver.start("talk", {name: "เห็นชอบ", "state": name})
+    instance = driver.start("talk", {name: value, "state": name})
 
     with driver.engine.unit_of_work(OFFICER) as uow:
         uow.erasure.erase(name, INSTEAD, reason="ทดสอบ")
 
     with driver.engine.reading() as read:
         assert read.erasure.find(name) == []
+        assert read.instances.get(instance.id).variables == {INSTEAD: value, "state": INSTEAD}
