@@ -121,9 +121,7 @@ def list_plans(
             cycle_name=cycle.name,
             pending=pending[document.id],
             other_task_count=max(0, sum(step.count for step in pending[document.id]) - 1),
-            since=None
-            if document.is_registered
-            else document.announced_on or document.submitted_at or document.opened_at,
+            since=_status_date(document),
         )
         for document, cycle, unit in page_rows
     )
@@ -225,3 +223,12 @@ def _conditions(session: Session, criteria: PlanFilter, now: dt.datetime) -> lis
     if criteria.arrived_overdue:
         conditions += [is_overdue(now), ~is_overdue(now, by_own_fault=True)]
     return conditions
+
+
+def _status_date(document: Document) -> dt.date | None:
+    """Return when a plan was announced or, before that, submitted or opened. Return None if that is not recorded."""
+    if document.is_registered:
+        return None
+    if document.state == DocumentState.ANNOUNCED:
+        return document.announced_on
+    return document.announced_on or document.submitted_at or document.opened_at
