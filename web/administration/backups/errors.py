@@ -60,7 +60,7 @@ class ProgramMissing(BackupRefused):
 
 
 class DiskFull(BackupRefused):
-    """Expected free disk space, but it is full; nothing was changed.
+    """Expected free disk space, but the disk is full; nothing was changed.
 
     The disk is full, and nothing was changed.
     """

@@ -82,7 +82,7 @@ def ensure_usable(path: Path, account: struct_passwd) -> None:
         if not may_exist(path) or (path.is_dir() and can_access(path, os.R_OK | os.W_OK | os.X_OK)):
             return
     raise InstallationRefused(
-        f"Expected a folder that {account.pw_name} may write to, but {path} is not writable: it belongs to "
+        f"Expected a folder that {account.pw_name} may write to, but {path} is not such a folder: it belongs to "
         f"{owner_of(path)} (chown {account.pw_name}: {path})."
     )
 

@@ -185,7 +185,9 @@ def set_calendar(session: Session, cycle: Cycle, calendar: object) -> None:
     ]
     if unknown or missing:
         wrong = ", ".join([*sorted(unknown), *missing])
-        raise CalendarRefused(f"Expected a date for every step, but these have none: {wrong}.", steps=wrong)
+        raise CalendarRefused(
+            f"Expected a date for every step, but these are unknown or have none: {wrong}.", steps=wrong
+        )
     days_off = cycle_non_working_days(session, cycle)
     stored_dues = {due.step: due for due in session.scalars(select(CycleDue).where(CycleDue.cycle_id == cycle.id))}
     for step in (
