@@ -126,9 +126,14 @@ def _table(lines: list[Line]) -> Table:
         table.add_column(column, overflow="fold", justify="right" if column in {"seconds", "seed"} else "left")
     for line in lines:
         table.add_row(
-            line.plan, line.what, line.outcome.size, line.outcome.figure,
-            "holds" if line.outcome.holds else "FAILS", f"{line.seconds:.0f}", str(line.seed),
-        )  # fmt: skip
+            line.plan,
+            line.what,
+            line.outcome.size,
+            line.outcome.figure,
+            "holds" if line.outcome.holds else "FAILS",
+            f"{line.seconds:.0f}",
+            str(line.seed),
+        )
     return table
 
 

@@ -192,11 +192,9 @@ def _run_forms(kind: str, engine: ProcessEngine, count: int) -> list[Form]:
             engine.suspend(one, reason="ทดสอบ")
     done = {"suspend": "instance_suspended", "resume": "instance_resumed", "cancel": "instance_cancelled"}[kind]
     return [
-        Form(
-            kind, ADMINISTRATORS[0], f"/processes/runs/{one}/{kind}", {"reason": "ทดสอบ"}, _of_run(done), int(one)
-        )
+        Form(kind, ADMINISTRATORS[0], f"/processes/runs/{one}/{kind}", {"reason": "ทดสอบ"}, _of_run(done), int(one))
         for one in runs
-    ]  # fmt: skip
+    ]
 
 
 def _incident_forms(kind: str, engine: ProcessEngine, count: int) -> list[Form]:
@@ -224,11 +222,16 @@ def _deploy_forms(_kind: str, _engine: ProcessEngine, count: int) -> list[Form]:
     proposals = "SELECT count(*) FROM bpm_draft WHERE process_id = 'soak_new_' || CAST(:key AS VARCHAR)"
     return [
         Form(
-            "deploy", ADMINISTRATORS[0], "/processes/deploy", {"v:note": "ทดสอบ", "seen": "1"}, proposals, number,
+            "deploy",
+            ADMINISTRATORS[0],
+            "/processes/deploy",
+            {"v:note": "ทดสอบ", "seen": "1"},
+            proposals,
+            number,
             one_step(f"soak_new_{number}") | FORMS,
         )
         for number in range(count)
-    ]  # fmt: skip
+    ]
 
 
 _KINDS: dict[str, Callable[[str, ProcessEngine, int], list[Form]]] = {

@@ -14,7 +14,11 @@ from tests.soak.harness.pytest_subprocess import run_tests
 from tests.soak.harness.workspace import SoakWorkspace
 
 WHAT = "model-based"
-_TESTS = ("tests/unit/engine/interpreter/random_models/test_random_models.py", "tests/unit/engine/interpreter/random_models/test_random_joins.py", "tests/unit/engine/interpreter/random_models/test_random_events.py")  # fmt: skip
+_TESTS = (
+    "tests/unit/engine/interpreter/random_models/test_random_models.py",
+    "tests/unit/engine/interpreter/random_models/test_random_joins.py",
+    "tests/unit/engine/interpreter/random_models/test_random_events.py",
+)
 _AT_THE_DATABASE = "tests/integration/engine/storage/test_state_machine.py"
 
 

@@ -33,10 +33,17 @@ from workflows.install import open_engine
 
 WHAT = "inbox at size"
 _POSITIONS = (
-    "province_strategy@TH-52", "governor@TH-52", "province_committee@TH-52", "agency@TH-52-A1",
-    "local_government@TH-52-L1", "province_strategy@TH-90", "nesdc@TH", "central_team@TH", "policy_committee@TH",
+    "province_strategy@TH-52",
+    "governor@TH-52",
+    "province_committee@TH-52",
+    "agency@TH-52-A1",
+    "local_government@TH-52-L1",
+    "province_strategy@TH-90",
+    "nesdc@TH",
+    "central_team@TH",
+    "policy_committee@TH",
     "cabinet@TH",
-)  # fmt: skip
+)
 _STEP, _SUBJECT = "ลงนาม", "เชียงใหม่"
 _PAGES = 4  # of each list are compared, 50 rows each
 _ROW = re.compile(r'data-task-row="(\d+)"(.*?)</li>', re.DOTALL)
@@ -79,7 +86,10 @@ class Task:
 
 def run(place: SoakWorkspace, size: Size, seed: int, tell: ProgressCallback = silent) -> Outcome:
     """Fill, count by hand, open every list in the name of every position, on both databases."""
-    outcome = Outcome(f"{size.scale.open_tasks:,} open and {size.scale.done_tasks:,} done tasks, {len(_SHAPES)} lists × {size.positions} positions × {len(STORES)} databases", "")  # fmt: skip
+    outcome = Outcome(
+        f"{size.scale.open_tasks:,} open and {size.scale.done_tasks:,} done tasks, {len(_SHAPES)} lists × {size.positions} positions × {len(STORES)} databases",
+        "",
+    )
     steps = size.positions + 1
     figures = []
     for turn, store in enumerate(STORES):
@@ -258,13 +268,21 @@ def _read_all(engine: ProcessEngine) -> list[Task]:
     with engine.reading() as read:
         return [
             Task(
-                row.id, row.state in ("created", "assigned"), row.assignee, row.completed_by,
-                frozenset(re.findall(r'"([^"]+)"', str(row.candidate_groups or "").replace("'", '"'))), row.key,
-                _moment(row.due_at), _moment(row.ended_at), row.business_key, row.name, row.words or "",
+                row.id,
+                row.state in ("created", "assigned"),
+                row.assignee,
+                row.completed_by,
+                frozenset(re.findall(r'"([^"]+)"', str(row.candidate_groups or "").replace("'", '"'))),
+                row.key,
+                _moment(row.due_at),
+                _moment(row.ended_at),
+                row.business_key,
+                row.name,
+                row.words or "",
                 bool(row.came),
             )
             for row in read.session.execute(statement)
-        ]  # fmt: skip
+        ]
 
 
 def _moment(value: Any) -> dt.datetime | None:

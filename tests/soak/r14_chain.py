@@ -111,10 +111,16 @@ def _write_chains(driver: Driver, size: Size) -> list[int]:
 
 def _row(line: ChainEntry, digested: bytes) -> dict[str, Any]:
     return {
-        "instance_id": line.instance_id, "seq": line.seq, "at": line.at, "actor": line.actor,
-        "capacity": line.capacity, "kind": line.kind, "element_id": line.element_id, "details": line.details,
+        "instance_id": line.instance_id,
+        "seq": line.seq,
+        "at": line.at,
+        "actor": line.actor,
+        "capacity": line.capacity,
+        "kind": line.kind,
+        "element_id": line.element_id,
+        "details": line.details,
         "hash": digested,
-    }  # fmt: skip
+    }
 
 
 def _tamper(engine: ProcessEngine, ways: dict[int, str], random: Random) -> None:

@@ -8,10 +8,29 @@ from tests.support.engine.bpmn import Builder, process
 def diagrams() -> list[Builder]:
     """Return all of them; `versions` is here in its first version."""
     return [
-        _desk(), _timers(), _messages(), _signals(), _race(), _many(), _row(), _called(), _caller(), _nested(),
-        _parallel(), _inclusive(), _stuck(), _failing(), _again(), _held(), _external(), _kept(), _heard(), _every(),
-        versions(1), _short(),
-    ]  # fmt: skip
+        _desk(),
+        _timers(),
+        _messages(),
+        _signals(),
+        _race(),
+        _many(),
+        _row(),
+        _called(),
+        _caller(),
+        _nested(),
+        _parallel(),
+        _inclusive(),
+        _stuck(),
+        _failing(),
+        _again(),
+        _held(),
+        _external(),
+        _kept(),
+        _heard(),
+        _every(),
+        versions(1),
+        _short(),
+    ]
 
 
 def versions(number: int) -> Builder:
@@ -52,23 +71,43 @@ def _race() -> Builder:
 
 def _many() -> Builder:
     """A task for each of a list at once; two are done."""
-    return process("many").start().user_task(
-        "review", each="= people", item="person", collect="said", result="= answer", groups="= person"
-    ).end()  # fmt: skip
+    return (
+        process("many")
+        .start()
+        .user_task("review", each="= people", item="person", collect="said", result="= answer", groups="= person")
+        .end()
+    )
 
 
 def _row() -> Builder:
     """A task for each of a long list, one after the other: the items that are still to come lie in parts."""
-    return process("row").start().user_task(
-        "turn", each="= items", item="item", collect="seen", result="= item", sequential="yes", until="= item >= 4"
-    ).end()  # fmt: skip
+    return (
+        process("row")
+        .start()
+        .user_task(
+            "turn", each="= items", item="item", collect="seen", result="= item", sequential="yes", until="= item >= 4"
+        )
+        .end()
+    )
 
 
 def _caller() -> Builder:
-    return process("caller").start().call(
-        "ask", "called", each="= units", item="unit", inputs={"unit": "= unit"}, collect="got", result="= answer",
-        outputs={"answer": "= answer"},
-    ).user_task("sum_up").end()  # fmt: skip
+    return (
+        process("caller")
+        .start()
+        .call(
+            "ask",
+            "called",
+            each="= units",
+            item="unit",
+            inputs={"unit": "= unit"},
+            collect="got",
+            result="= answer",
+            outputs={"answer": "= answer"},
+        )
+        .user_task("sum_up")
+        .end()
+    )
 
 
 def _called() -> Builder:

@@ -47,8 +47,10 @@ def test_opinions_move_over_unchanged_and_a_round_is_migrated_at_its_answers(lon
         with engine.reading() as read:
             linked = select(Opinion.consultation_id, Opinion.way, Opinion.edition, OpinionGroup.disposition)
             assert read.session.execute(linked.outerjoin(OpinionGroup).order_by(Opinion.id)).all() == [
-                (1, "invited", 1, "accepted"), (2, "invited", 1, None), (1, "meeting", 1, "accepted"),
-            ]  # fmt: skip
+                (1, "invited", 1, "accepted"),
+                (2, "invited", 1, None),
+                (1, "meeting", 1, "accepted"),
+            ]
             assert open_rounds(read.session, amending.business_key) == []
             key = round_of(read.session, 2).document.plan_key
 

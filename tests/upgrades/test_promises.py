@@ -77,13 +77,24 @@ def _lose(told: dict[str, Any], change: str) -> None:
 @pytest.mark.parametrize(
     "change",
     [
-        "a name of the engine", "a parameter is called otherwise", "a new parameter must be given",
-        "parameters in another order", "a default means something else", "a state has another name", "a flag",
-        "a flag must be given", "an argument", "a page takes no forms", "an address takes a word less",
-        "a setting means something else", "a path of an API", "a request field", "a request field must be given",
+        "a name of the engine",
+        "a parameter is called otherwise",
+        "a new parameter must be given",
+        "parameters in another order",
+        "a default means something else",
+        "a state has another name",
+        "a flag",
+        "a flag must be given",
+        "an argument",
+        "a page takes no forms",
+        "an address takes a word less",
+        "a setting means something else",
+        "a path of an API",
+        "a request field",
+        "a request field must be given",
         "a response field",
     ],
-)  # fmt: skip
+)
 def test_a_broken_promise_is_found(change, present) -> None:
     less = copy.deepcopy(present)
     _lose(less, change)
@@ -104,8 +115,11 @@ def test_what_only_grows_breaks_nothing(present) -> None:
     more = copy.deepcopy(present)
     more["engine"]["ProcessEngine"]["calls"]["claim"].append("*note=''")
     more["commands"]["saanphaen users add"]["options"]["--mail"] = {
-        "value": True, "several": False, "required": False, "choices": [],
-    }  # fmt: skip
+        "value": True,
+        "several": False,
+        "required": False,
+        "choices": [],
+    }
     more["api"]["GET /api/v1/plans"]["returns"].append("200.items[].note: string")
     more["routes"]["/new"] = ["GET"]
     more["settings"]["SAANPHAEN_NEW"] = "''"

@@ -68,10 +68,17 @@ def decided(office: Office) -> Task:
 def stuck(office: Office) -> tuple[str, int]:
     """A run that lacks a budget, with the number of its case."""
     plan = (
-        process("budget", "ตรวจงบประมาณ").start().exclusive("which").flow_if("= budget > 10")
-        .user_task("approve", name="อนุมัติ", groups=GOVERNOR).end()
-        .at("which").flow_if("= budget <= 10").user_task("sign", name="ลงนาม", groups=PLANNERS).end("signed")
-    )  # fmt: skip
+        process("budget", "ตรวจงบประมาณ")
+        .start()
+        .exclusive("which")
+        .flow_if("= budget > 10")
+        .user_task("approve", name="อนุมัติ", groups=GOVERNOR)
+        .end()
+        .at("which")
+        .flow_if("= budget <= 10")
+        .user_task("sign", name="ลงนาม", groups=PLANNERS)
+        .end("signed")
+    )
     office.engine.deploy(plan.file())
     run = office.engine.start("budget", {"budget": None}, "plan:TH-52").id
     (case,) = office.engine.incidents(instance_id=run)

@@ -62,9 +62,13 @@ class Installation:
         """Run a command of the documents in the folder; return what it says."""
         done = subprocess.run(
             [PROGRAMS / "saanphaen", *shlex.split(command, comments=True)[1:], *more],
-            env=self._environment() | environment, cwd=self.folder, capture_output=True, text=True, check=False,
+            env=self._environment() | environment,
+            cwd=self.folder,
+            capture_output=True,
+            text=True,
+            check=False,
             timeout=600,
-        )  # fmt: skip
+        )
         assert done.returncode == status, f"{command}: {done.returncode}: {done.stdout}{done.stderr}"
         return done.stdout
 

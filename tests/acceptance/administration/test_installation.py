@@ -45,22 +45,43 @@ PLANNER, WRITER = "นางสาวแผน ดีงาม", "นายร�
 STAFF = (
     ("ลำดับ", "ชื่อ - สกุล", "ตำแหน่ง", "หน่วยงาน", "อีเมล", "ตั้งแต่วันที่"),
     (1, "นายเก่า ครองเมือง", "ผู้ว่าราชการจังหวัดลำปาง", "จังหวัดลำปาง", "governor@lampang.example", "1 ต.ค. 2567"),
-    (2, "นางสาวแผน ดีงาม", "นักวิเคราะห์นโยบายและแผนชำนาญการ",
-     "กลุ่มงานยุทธศาสตร์และข้อมูลเพื่อการพัฒนาจังหวัด", "phaen@lampang.example", "1 ต.ค. 2566"),
-    (3, "นายร่าง เขียนเก่ง", "นักวิเคราะห์นโยบายและแผนปฏิบัติการ",
-     "กลุ่มงานยุทธศาสตร์และข้อมูลเพื่อการพัฒนาจังหวัด", "rang@lampang.example", "๑ เม.ย. ๒๕๖๘"),
+    (
+        2,
+        "นางสาวแผน ดีงาม",
+        "นักวิเคราะห์นโยบายและแผนชำนาญการ",
+        "กลุ่มงานยุทธศาสตร์และข้อมูลเพื่อการพัฒนาจังหวัด",
+        "phaen@lampang.example",
+        "1 ต.ค. 2566",
+    ),
+    (
+        3,
+        "นายร่าง เขียนเก่ง",
+        "นักวิเคราะห์นโยบายและแผนปฏิบัติการ",
+        "กลุ่มงานยุทธศาสตร์และข้อมูลเพื่อการพัฒนาจังหวัด",
+        "rang@lampang.example",
+        "๑ เม.ย. ๒๕๖๘",
+    ),
     (4, "นางเกษตร ยั่งยืน", "นักวิชาการเกษตรชำนาญการ", "สำนักงานเกษตรจังหวัดลำปาง", "kaset@lampang.example", "1/10/2565"),
     (5, "นายใหม่ มาแทน", "รองผู้ว่าราชการจังหวัดลำปาง", "จังหวัดลำปาง", "deputy@lampang.example", "1 ต.ค. 2568"),
-)  # fmt: skip
+)
 CYCLE = {
-    "v:fiscal_year": "2571", "v:kind": "new_plan", "v:criteria": "announced", "v:plan_from": "2571",
-    "v:plan_to": "2575", "v:cabinet_verb": "approve_with_observations", "v:notice_days": "3",
-    "area": "NORTH", "act": "open",
-}  # fmt: skip
+    "v:fiscal_year": "2571",
+    "v:kind": "new_plan",
+    "v:criteria": "announced",
+    "v:plan_from": "2571",
+    "v:plan_to": "2575",
+    "v:cabinet_verb": "approve_with_observations",
+    "v:notice_days": "3",
+    "area": "NORTH",
+    "act": "open",
+}
 CIRCULAR = {
-    "v:document_number": "นร 1100/ว 1", "v:document_date:day": "15", "v:document_date:month": "12",
-    "v:document_date:year": "2569", "v:basis": "มติ ก.น.บ.",
-}  # fmt: skip
+    "v:document_number": "นร 1100/ว 1",
+    "v:document_date:day": "15",
+    "v:document_date:month": "12",
+    "v:document_date:year": "2569",
+    "v:basis": "มติ ก.น.บ.",
+}
 
 
 @pytest.fixture
@@ -87,10 +108,14 @@ def _begin(site: Installation, database: str, mail: SmtpProcess) -> str:
         f"{name}{rest}" for before, name, rest in lines if before.startswith("SAANPHAEN_DATABASE_URL=") == is_server
     )
     told = site.run(
-        begin, "--units", str(site.units),
-        SAANPHAEN_SITE_URL=f"http://127.0.0.1:{site.port}", SAANPHAEN_SMTP_URL=mail.url,
-        SAANPHAEN_MAIL_FROM="saanphaen@lampang.example", **({"SAANPHAEN_DATABASE_URL": database} if is_server else {}),
-    )  # fmt: skip
+        begin,
+        "--units",
+        str(site.units),
+        SAANPHAEN_SITE_URL=f"http://127.0.0.1:{site.port}",
+        SAANPHAEN_SMTP_URL=mail.url,
+        SAANPHAEN_MAIL_FROM="saanphaen@lampang.example",
+        **({"SAANPHAEN_DATABASE_URL": database} if is_server else {}),
+    )
     assert "saanphaen init" in page
     again = site.run("saanphaen init")  # changes nothing, and nobody has used the first link yet
     first, second = (re.search(r"/begin#(\S+)", text) for text in (told, again))
@@ -213,9 +238,14 @@ def _october(database: str) -> None:
         with engine.unit_of_work() as uow:
             people = {person.name: person.id for person in uow.session.scalars(select(Person))}
             appoint_successor(
-                uow.session, GOVERNOR, people["นายใหม่ มาแทน"], start=october, reason="เกษียณอายุ", actor=uow.actor,
+                uow.session,
+                GOVERNOR,
+                people["นายใหม่ มาแทน"],
+                start=october,
+                reason="เกษียณอายุ",
+                actor=uow.actor,
                 now=uow.now,
-            )  # fmt: skip
+            )
             record_departure(uow.session, people[PLANNER], at=october, reason="โอนย้าย", actor=uow.actor)
         task = engine.tasks(candidate_groups=["province_strategy@TH-52"])[0]
         engine.claim(task.id, people[PLANNER])

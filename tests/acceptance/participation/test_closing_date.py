@@ -149,9 +149,12 @@ def test_only_the_signer_shortens_it_with_a_complete_order(office):
         with pytest.raises(NotAuthorized):
             give(office, actor=actor)
     for field, change in (
-        ("last_day", {"last_day": ADVERTISED}), ("last_day", {"last_day": ADOPTED - dt.timedelta(days=1)}),
-        ("reason", {"reason": " "}), ("reason", {"reason": "ก" * 2001}), ("document_number", {"number": ""}),
-    ):  # fmt: skip
+        ("last_day", {"last_day": ADVERTISED}),
+        ("last_day", {"last_day": ADOPTED - dt.timedelta(days=1)}),
+        ("reason", {"reason": " "}),
+        ("reason", {"reason": "ก" * 2001}),
+        ("document_number", {"number": ""}),
+    ):
         with pytest.raises(DomainError) as refused:
             give(office, replace(ORDER, **change))
         assert refused.value.facts["field"] == field

@@ -127,8 +127,12 @@ class Officials:
                 for row in rows(task.variables.get("plans"))
             ]
         return common | {
-            "announced_on": today, "note": "แผนงาน", "questions": "ข้อมูล", "respondents": 10, "fix_by": today,
-        }  # fmt: skip
+            "announced_on": today,
+            "note": "แผนงาน",
+            "questions": "ข้อมูล",
+            "respondents": 10,
+            "fix_by": today,
+        }
 
 
 @pytest.mark.parametrize("seed", range(rounds(2, 4)))

@@ -37,9 +37,16 @@ def test_who_has_written_something_does_not_sign_it_in_another_position(database
     product.open_cycle(["TH-52"])
     with product.engine.unit_of_work(SYSTEM) as uow:  # an order of before: it stays valid
         issue_acting_order(
-            uow.session, PLANNER, "governor@TH-52", kind=ActingKind.ON_BEHALF, number="1/2569", dated=uow.now.date(),
-            start=uow.now, actor=SYSTEM, now=uow.now,
-        )  # fmt: skip
+            uow.session,
+            PLANNER,
+            "governor@TH-52",
+            kind=ActingKind.ON_BEHALF,
+            number="1/2569",
+            dated=uow.now.date(),
+            start=uow.now,
+            actor=SYSTEM,
+            now=uow.now,
+        )
     product.act(PLAN, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
     product.act(PLAN, "close_collection", {"comment": "ปิดรับ"})
     product.act(PLAN, "analysis", {"summary": "วิเคราะห์"})

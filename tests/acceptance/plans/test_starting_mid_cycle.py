@@ -71,8 +71,15 @@ def test_stages_can_be_recorded_one_at_a_time(nan):
         reached.append(nan.open()[0])
 
     assert reached == [
-        "close_collection", "analysis", "survey", "draft", "plan_meeting", "amend_draft", "sign_submission", "record_letter",
-    ]  # fmt: skip
+        "close_collection",
+        "analysis",
+        "survey",
+        "draft",
+        "plan_meeting",
+        "amend_draft",
+        "sign_submission",
+        "record_letter",
+    ]
 
 
 def test_the_committee_decides_on_the_amended_book(nan):

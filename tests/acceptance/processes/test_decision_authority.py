@@ -50,9 +50,14 @@ def test_the_default_actor_is_refused_at_decisions_only(story):
     played.do("screen", {}, "approve")
 
     assert refused == [
-        "criteria_resolution", "cabinet_criteria", "circular", "decide_review", "committee_resolution",
-        "sign_submission", "screen",
-    ]  # fmt: skip
+        "criteria_resolution",
+        "cabinet_criteria",
+        "circular",
+        "decide_review",
+        "committee_resolution",
+        "sign_submission",
+        "screen",
+    ]
 
 
 def test_offering_a_decision_to_others_gives_them_no_authority(story):

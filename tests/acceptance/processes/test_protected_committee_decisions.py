@@ -282,9 +282,18 @@ def test_a_letter_goes_out_once_and_only_when_signed_however_a_token_comes_to_it
     with story.engine.reading() as read:
         plan = story.document("TH-50")
         context = HandlerContext(
-            read.session, read.now, BOB, str(plan.process_instance_id), "provincial-plan", plan.plan_key,
-            "keep_unchanged", None, {"plan_key": plan.plan_key}, {}, process=shipped(story)["provincial-plan"],
-        )  # fmt: skip
+            read.session,
+            read.now,
+            BOB,
+            str(plan.process_instance_id),
+            "provincial-plan",
+            plan.plan_key,
+            "keep_unchanged",
+            None,
+            {"plan_key": plan.plan_key},
+            {},
+            process=shipped(story)["provincial-plan"],
+        )
         with pytest.raises(DecidedByOthers):
             Handlers(NoParties()).keep_unchanged(context)
 

@@ -109,9 +109,18 @@ def test_moments_carry_the_offset_of_thailand_and_the_whole_is_json(result: Told
     assert set(result) == {"steps", "instances", "audit"}
     for row in result["steps"]:
         assert set(row) == {
-            "unit", "process", "step", "actor", "capacity", "due_original", "due", "done", "working_days_late", "outcome",
+            "unit",
+            "process",
+            "step",
+            "actor",
+            "capacity",
+            "due_original",
+            "due",
+            "done",
+            "working_days_late",
+            "outcome",
             "assumed",
-        }  # fmt: skip
+        }
         assert row["done"].endswith("+07:00")
         for name in ("due_original", "due", "done"):
             if row[name] is not None:

@@ -49,17 +49,34 @@ TABS = ("documents", "tasks", "history", "observations", "consultations", "data"
 OF_A_PROVINCE = [tab for tab in TABS if IN_FULL or tab != "diagram"]
 OF_A_CLUSTER = [tab for tab in TABS if IN_FULL or tab not in {"documents", "observations", "dates"}]
 NAMED = {
-    "province_strategy@TH-52": ("/tasks", "/notifications", "/sessions", "/my-data", *(f"{PLAN}?tab={tab}" for tab in OF_A_PROVINCE)),
-    "nesdc@TH": ("/tasks", "/plans", "/cycles", f"/cycles/{CYCLE}", f"/cycles/{CYCLE}/clusters", f"/cycles/{CYCLE}/calendar",
-                 "/cycles/new", *(f"/plans/{CYCLE}/NU1?tab={tab}" for tab in OF_A_CLUSTER)),
+    "province_strategy@TH-52": (
+        "/tasks",
+        "/notifications",
+        "/sessions",
+        "/my-data",
+        *(f"{PLAN}?tab={tab}" for tab in OF_A_PROVINCE),
+    ),
+    "nesdc@TH": (
+        "/tasks",
+        "/plans",
+        "/cycles",
+        f"/cycles/{CYCLE}",
+        f"/cycles/{CYCLE}/clusters",
+        f"/cycles/{CYCLE}/calendar",
+        "/cycles/new",
+        *(f"/plans/{CYCLE}/NU1?tab={tab}" for tab in OF_A_CLUSTER),
+    ),
     "system_admin@TH": ("/processes", "/processes/deploy", "/operations", "/users", "/rights", "/privacy"),
     "governor@TH-52": ("/tasks", "/notifications", "/plans"),
     BY_ORDER: ("/tasks",),
-}  # fmt: skip
+}
 ON_NO_PAGE = (
-    "bpm_deployment.note", "clock_clock.name", "clock_event.order_ref", "clock_event.reason",
+    "bpm_deployment.note",
+    "clock_clock.name",
+    "clock_event.order_ref",
+    "clock_event.reason",
     "note_notification unit",  # a code, by which the name is looked up
-)  # fmt: skip
+)
 # Runs before any script of a page: notes what an attack would do and what the browser refused.
 WATCH = r"""
 window.hits = []; window.refused = [];
@@ -177,14 +194,24 @@ def _tell_people(engine: ProcessEngine) -> None:
                     kind=MessageKind.OVERDUE,
                     key=f"poison-{number}",
                     facts={
-                        "clock": 1, "task_id": task.id, "name": task.name, "process_id": task.process_id,
-                        "element_id": task.element_id, "business_key": task.business_key, "unit": "TH-52",
-                        "due": uow.now.isoformat(), "rung": 1, "working_days_late": 1, "as": "owner",
-                        "group": office, "assignee": None, "late_seconds": 0,
+                        "clock": 1,
+                        "task_id": task.id,
+                        "name": task.name,
+                        "process_id": task.process_id,
+                        "element_id": task.element_id,
+                        "business_key": task.business_key,
+                        "unit": "TH-52",
+                        "due": uow.now.isoformat(),
+                        "rung": 1,
+                        "working_days_late": 1,
+                        "as": "owner",
+                        "group": office,
+                        "assignee": None,
+                        "late_seconds": 0,
                     },
                 )
                 for number, task in enumerate(tasks)
-            ]  # fmt: skip
+            ]
             notify(uow.session, notices, now=uow.now)
 
 

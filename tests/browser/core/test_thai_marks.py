@@ -38,11 +38,26 @@ HAIRLINE = """() => {
   return getComputedStyle(document.body).borderTopWidth;
 }"""
 KINDS = (
-    "input.form-control", "select.form-select", "textarea.form-control", "> h1", "> h2", "span.chip", "> th", "td",
-    "button.btn", "div.capacity > strong", "small.month-off", "text.djs-label > tspan", "tspan beside a shape",
-    "select.bio-properties-panel-input", "textarea.bio-properties-panel-input", "div.djs-popup-search > input",
-    "input.form-control::placeholder", "textarea.form-control::placeholder", "search > input::placeholder",
-)  # fmt: skip
+    "input.form-control",
+    "select.form-select",
+    "textarea.form-control",
+    "> h1",
+    "> h2",
+    "span.chip",
+    "> th",
+    "td",
+    "button.btn",
+    "div.capacity > strong",
+    "small.month-off",
+    "text.djs-label > tspan",
+    "tspan beside a shape",
+    "select.bio-properties-panel-input",
+    "textarea.bio-properties-panel-input",
+    "div.djs-popup-search > input",
+    "input.form-control::placeholder",
+    "textarea.form-control::placeholder",
+    "search > input::placeholder",
+)
 
 
 @pytest.fixture

@@ -96,17 +96,25 @@ def test_from_the_plan_in_force_to_the_next_announcement(sqlite_url, tmp_path, o
         planner.page.fill("[name=number]", "นน 0017.2/901")
         planner.press("[data-letter-number] button")
         planner.record_letter(
-            "นร 1112/501", "central_team",
-            central_team_outcome="return", central_team_date=ADOPTED, central_team_reason="ตัวชี้วัดไม่มีค่าฐาน",
-        )  # fmt: skip
+            "นร 1112/501",
+            "central_team",
+            central_team_outcome="return",
+            central_team_date=ADOPTED,
+            central_team_reason="ตัวชี้วัดไม่มีค่าฐาน",
+        )
         nan.clock.advance(minutes=5)
         secretary.confirm("return")
         nan.clock.advance(minutes=5)
         correct_and_sign_on_paper(planner, secretary, governor, plan)
         planner.record_letter(
-            "นร 1112/ว 777", "policy_committee", "cabinet",
-            policy_committee_outcome="agree", policy_committee_date=ADOPTED, cabinet_outcome="approve", cabinet_date=ADOPTED,
-        )  # fmt: skip
+            "นร 1112/ว 777",
+            "policy_committee",
+            "cabinet",
+            policy_committee_outcome="agree",
+            policy_committee_date=ADOPTED,
+            cabinet_outcome="approve",
+            cabinet_date=ADOPTED,
+        )
         secretary.confirm("approval")
         planner.take("ประกาศแผน")
         planner.fill(announced_on=ADOPTED, url="https://www.nan.go.th/plan")
@@ -122,9 +130,13 @@ def test_from_the_plan_in_force_to_the_next_announcement(sqlite_url, tmp_path, o
         secretary.check("public")
         expect(secretary.page.locator("main")).to_contain_text("นร 1112/ว 777")
         assert [(one.body, one.outcome, one.paper_id is not None) for one in nan.rows(Decision)] == [
-            ("province_committee", "approve", False), ("governor", "sign", False), ("central_team", "return", True),
-            ("governor", "sign", True), ("policy_committee", "agree", True), ("cabinet", "approve", True),
-        ]  # fmt: skip
+            ("province_committee", "approve", False),
+            ("governor", "sign", False),
+            ("central_team", "return", True),
+            ("governor", "sign", True),
+            ("policy_committee", "agree", True),
+            ("cabinet", "approve", True),
+        ]
         assert (nan.rows(RepairRequest), nan.rows(SkippedPlanStep)) == ([], [])
         assert {one.position for one in nan.rows(PositionAppointment)} == set(nan.positions.values())
         assert [person.complaints.serious() for person in people] == [[]] * 4

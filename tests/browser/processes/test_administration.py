@@ -19,9 +19,16 @@ pytestmark = pytest.mark.browser
 def case(office: Office) -> int:
     """A run that is stuck, because its budget is missing."""
     plan = (
-        process("budget", "ตรวจงบประมาณ").start().exclusive("which").flow_if("= budget > 10")
-        .user_task("approve", name="อนุมัติงบประมาณ", groups=GOVERNOR).end().at("which").flow_if("= budget <= 10").end("no")
-    )  # fmt: skip
+        process("budget", "ตรวจงบประมาณ")
+        .start()
+        .exclusive("which")
+        .flow_if("= budget > 10")
+        .user_task("approve", name="อนุมัติงบประมาณ", groups=GOVERNOR)
+        .end()
+        .at("which")
+        .flow_if("= budget <= 10")
+        .end("no")
+    )
     office.engine.deploy(plan.file())
     run = office.engine.start("budget", {"budget": None}, "plan:TH-52")
     return office.engine.incidents(instance_id=run.id)[0].id

@@ -45,9 +45,15 @@ def country(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFac
 UNTUNED = "random_page_cost = 4"  # as it is where nobody has set anything
 BY_INDEX = "enable_seqscan = off"  # a table is small here: whether it could go by the index is what counts
 FILTERS = (
-    "", "&due=overdue", "&due=came_late", "&due=later", "&process=national-review", "&q=ลำปาง", "&q=ยกร่าง",
+    "",
+    "&due=overdue",
+    "&due=came_late",
+    "&due=later",
+    "&process=national-review",
+    "&q=ลำปาง",
+    "&q=ยกร่าง",
     "&q=แผนพัฒนา",
-)  # fmt: skip
+)
 
 
 @pytest.mark.parametrize("position", [PLANNER, MINISTRY])
@@ -399,10 +405,15 @@ def test_people_are_found_through_the_index_of_their_words(country: QueryPlanIns
 MOMENT = dt.datetime.fromisoformat(NOW)
 
 
-@pytest.mark.parametrize("asked", [
-    {}, {"since": MOMENT}, {"actor": "somebody", "before": (MOMENT, 7, 3)},
-    {"business_keys": {"a/b": "", "a": '"a/b"'}},
-])  # fmt: skip
+@pytest.mark.parametrize(
+    "asked",
+    [
+        {},
+        {"since": MOMENT},
+        {"actor": "somebody", "before": (MOMENT, 7, 3)},
+        {"business_keys": {"a/b": "", "a": '"a/b"'}},
+    ],
+)
 def test_no_search_in_all_histories_reads_them_whole(country: QueryPlanInspector, asked) -> None:
     def search() -> None:
         with country.engine.reading() as read:

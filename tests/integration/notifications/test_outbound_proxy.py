@@ -153,12 +153,22 @@ def test_the_timeout_ends_an_endless_tunnel_response_or_body(proxy, scheme):
 @pytest.mark.parametrize(
     ("entries", "host", "is_direct"),
     [
-        ("*", HOST, True), ("other, SERVICE.example", HOST, True), (".example", HOST, True), ("*.example", HOST, True),
-        ("vice.example", HOST, False), (f"{HOST}:443", HOST, True), (f"{HOST}:8443", HOST, False), (",.", HOST, False),
-        ("10.0.0.0/8", "10.1.2.3", True), ("10.0.0.0/16", "10.1.2.3", False), ("fc00::1", "[fc00::1]", True),
-        ("[fc00::1]:443", "[fc00::1]", True), ("", "localhost", True), ("", "127.0.0.1", True),
+        ("*", HOST, True),
+        ("other, SERVICE.example", HOST, True),
+        (".example", HOST, True),
+        ("*.example", HOST, True),
+        ("vice.example", HOST, False),
+        (f"{HOST}:443", HOST, True),
+        (f"{HOST}:8443", HOST, False),
+        (",.", HOST, False),
+        ("10.0.0.0/8", "10.1.2.3", True),
+        ("10.0.0.0/16", "10.1.2.3", False),
+        ("fc00::1", "[fc00::1]", True),
+        ("[fc00::1]:443", "[fc00::1]", True),
+        ("", "localhost", True),
+        ("", "127.0.0.1", True),
     ],
-)  # fmt: skip
+)
 @pytest.mark.parametrize("name", ["NO_PROXY", "no_proxy"])
 def test_no_proxy(monkeypatch, name, entries, host, is_direct):
     monkeypatch.setenv("HTTPS_PROXY", "proxy.example:3128")

@@ -33,9 +33,17 @@ def holder(engine: ProcessEngine, position: str) -> str:
 def leave(engine: ProcessEngine, person: str, other: str, *, days: int = 3, number: str = "12/2568") -> int:
     with engine.unit_of_work(Actor(person)) as uow:
         absence = record_absence(
-            uow.session, person, other, start=NOW + DAY, end=NOW + DAY * (1 + days), reason="ลาพักผ่อน", number=number,
-            dated=NOW.date(), actor=Actor(person), now=uow.now,
-        )  # fmt: skip
+            uow.session,
+            person,
+            other,
+            start=NOW + DAY,
+            end=NOW + DAY * (1 + days),
+            reason="ลาพักผ่อน",
+            number=number,
+            dated=NOW.date(),
+            actor=Actor(person),
+            now=uow.now,
+        )
         return absence.id
 
 
@@ -116,9 +124,17 @@ def test_who_fell_ill_some_days_ago_says_so_and_the_colleague_acts_from_now_on(s
     with staffed_engine.unit_of_work(Actor(head)) as uow:
         now = uow.now
         absence = record_absence(
-            uow.session, head, planner, start=now - 2 * DAY, end=now + DAY, reason="ลาป่วย", number="12/2568",
-            dated=NOW.date(), actor=Actor(head), now=now,
-        )  # fmt: skip
+            uow.session,
+            head,
+            planner,
+            start=now - 2 * DAY,
+            end=now + DAY,
+            reason="ลาป่วย",
+            number="12/2568",
+            dated=NOW.date(),
+            actor=Actor(head),
+            now=now,
+        )
         assert absence.valid_from == now - 2 * DAY
 
     with staffed_engine.reading() as read:
@@ -205,9 +221,17 @@ def test_a_term_that_is_shortened_at_the_same_moment_cuts_the_absence_that_is_be
         shortening = other.submit(shorten)
         with staffed_engine.unit_of_work(Actor(head)) as uow:
             record_absence(
-                uow.session, head, planner, start=NOW + DAY, end=NOW + 9 * DAY, reason="ลาพักผ่อน", number="12/2568",
-                dated=None, actor=Actor(head), now=uow.now,
-            )  # fmt: skip
+                uow.session,
+                head,
+                planner,
+                start=NOW + DAY,
+                end=NOW + 9 * DAY,
+                reason="ลาพักผ่อน",
+                number="12/2568",
+                dated=None,
+                actor=Actor(head),
+                now=uow.now,
+            )
             entered.set()
             assert not shortened.wait(0.5), "it waits for the absence, which it cannot see yet"
         shortening.result()

@@ -251,9 +251,17 @@ def test_a_task_returns_to_the_group_at_the_moment_an_order_expires(
     end = NOW + DAY
     with staffed_engine.unit_of_work() as uow:
         issue_acting_order(
-            uow.session, PLANNER, "governor@TH-51", kind=ActingKind.ON_BEHALF, number="1/2568", dated=NOW.date(),
-            start=NOW, end=end, actor=SYSTEM, now=NOW,
-        )  # fmt: skip
+            uow.session,
+            PLANNER,
+            "governor@TH-51",
+            kind=ActingKind.ON_BEHALF,
+            number="1/2568",
+            dated=NOW.date(),
+            start=NOW,
+            end=end,
+            actor=SYSTEM,
+            now=NOW,
+        )
     draft = process("p").start().user_task("draft", groups="governor@TH-51", form="f").end()
     staffed_engine.deploy({"p.bpmn": draft.xml(), "f.form": b'{"id": "f", "components": []}'})
     first, second = (staffed_engine.tasks(instance_id=staffed_engine.start("p").id)[0] for _ in range(2))

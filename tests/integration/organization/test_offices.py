@@ -87,9 +87,15 @@ def test_an_office_is_known_however_its_name_is_written(known: str, typed: str) 
 
 def test_offices_with_other_names_stay_apart() -> None:
     names = [
-        HEALTH, "สำนักงานสาธารณสุขอำเภองาว", "ที่ว่าการอำเภองาว", "เทศบาลตำบลงาว", "องค์การบริหารส่วนตำบลงาว",
-        "องค์การบริหารส่วนจังหวัดลำปาง", "แขวงทางหลวงลำปางที่ 1", "แขวงทางหลวงลำปางที่ 2",
-    ]  # fmt: skip
+        HEALTH,
+        "สำนักงานสาธารณสุขอำเภองาว",
+        "ที่ว่าการอำเภองาว",
+        "เทศบาลตำบลงาว",
+        "องค์การบริหารส่วนตำบลงาว",
+        "องค์การบริหารส่วนจังหวัดลำปาง",
+        "แขวงทางหลวงลำปางที่ 1",
+        "แขวงทางหลวงลำปางที่ 2",
+    ]
 
     assert len({unique_office_key(name, province="ลำปาง") for name in names}) == len(names)
 
@@ -102,9 +108,7 @@ def test_a_province_has_each_office_once(session: Session) -> None:
         add_office(session, "TH-52", kind=UnitKind.AGENCY, name_th="สำนักงานสาธารณสุขจังหวัด")
     assert refused.value.facts["unit"] == first.code
     with pytest.raises(OfficeExists):
-        correct_office(
-            session, second.code, name_th=HEALTH, sector="regional", owes_data=True, actor=CLERK, now=NOW
-        )  # fmt: skip
+        correct_office(session, second.code, name_th=HEALTH, sector="regional", owes_data=True, actor=CLERK, now=NOW)
     with pytest.raises(UnknownUnit):
         add_office(session, "TH-10", kind=UnitKind.AGENCY, name_th="สำนักงานใดก็ได้")
     with pytest.raises(OfficeRefused):

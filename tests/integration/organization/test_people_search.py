@@ -67,8 +67,10 @@ def test_the_likely_ones_come_first_and_a_former_position_finds_nobody(staffed_e
         appoint(uow.session, moved, "province_strategy@TH-83", start=uow.now, actor=SYSTEM, now=uow.now)
 
     assert names(staffed_engine, "ทดสอบ", Among(units=("TH-82",), others=Others.EVERYBODY)) == [
-        "นายทดสอบ ฮุย", "นายทดสอบ กระบี่เดิม", "นายทดสอบ ย้ายแล้ว",
-    ]  # fmt: skip
+        "นายทดสอบ ฮุย",
+        "นายทดสอบ กระบี่เดิม",
+        "นายทดสอบ ย้ายแล้ว",
+    ]
     assert names(staffed_engine, "ทดสอบ ยุทธศาสตร์ กระบี่") == []
     assert names(staffed_engine, "ทดสอบ ยุทธศาสตร์ ภูเก็ต") == ["นายทดสอบ ย้ายแล้ว"]
 

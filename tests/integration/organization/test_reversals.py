@@ -53,9 +53,16 @@ def test_what_was_done_by_order_stays_covered_when_the_new_holder_came_earlier(s
     """A deputy acted in the place until today; today one learns that the governor is in office since two weeks ago."""
     deputy, governor = somebody(session), somebody(session, "นายใหม่ มาดี")
     order = issue_acting_order(
-        session, deputy, GOVERNOR, kind=ActingKind.IN_PLACE, number="1/2568", dated=NOW.date(), start=NOW - 60 * DAY,
-        actor=SYSTEM, now=NOW - 60 * DAY,
-    )  # fmt: skip
+        session,
+        deputy,
+        GOVERNOR,
+        kind=ActingKind.IN_PLACE,
+        number="1/2568",
+        dated=NOW.date(),
+        start=NOW - 60 * DAY,
+        actor=SYSTEM,
+        now=NOW - 60 * DAY,
+    )
 
     begun = appoint_successor(session, GOVERNOR, governor, start=NOW - 14 * DAY, reason="แต่งตั้ง", actor=CLERK, now=NOW)
 
@@ -156,9 +163,16 @@ def test_who_left_by_mistake_goes_on_in_all_that_is_still_free(session: Session)
     for position in (GOVERNOR, PLANNERS):
         hold(session, who, position, NOW - 100 * DAY)
     order = issue_acting_order(
-        session, who, AGENCY, kind=ActingKind.IN_PLACE, number="1/2568", dated=NOW.date(), start=NOW - 9 * DAY,
-        actor=SYSTEM, now=NOW - 9 * DAY,
-    )  # fmt: skip
+        session,
+        who,
+        AGENCY,
+        kind=ActingKind.IN_PLACE,
+        number="1/2568",
+        dated=NOW.date(),
+        start=NOW - 9 * DAY,
+        actor=SYSTEM,
+        now=NOW - 9 * DAY,
+    )
     record_departure(session, who, at=NOW - DAY, reason="เกษียณ", actor=CLERK, now=NOW)
     hold(session, other, GOVERNOR, NOW)
 

@@ -96,10 +96,13 @@ def test_what_the_list_says_otherwise_is_corrected(session):
 
     changed = staff_list_of(
         staff_line(
-            "นางบุญ สมมติ", "นักวิเคราะห์นโยบายและแผนชำนาญการพิเศษ", "กลุ่มงานยุทธศาสตร์ฯ", email="boon@lampang.example",
+            "นางบุญ สมมติ",
+            "นักวิเคราะห์นโยบายและแผนชำนาญการพิเศษ",
+            "กลุ่มงานยุทธศาสตร์ฯ",
+            email="boon@lampang.example",
             end=dt.date(2025, 9, 30),
         )
-    )  # fmt: skip
+    )
     done = taken(session, changed)
 
     assert (done.new, done.changed) == (0, 1)
@@ -329,8 +332,15 @@ def test_two_who_bring_the_same_list_at_once_bring_it_once(database_url):
         barrier.wait()
         with engine.unit_of_work(CLERK) as uow:
             return import_staff_list(
-                uow.session, STAFF, LAMPANG, StaffImportChoices(grant_role_answer(4)), may_staff=bool, reason="รายชื่อ", actor=uow.actor, now=uow.now
-            ).new  # fmt: skip
+                uow.session,
+                STAFF,
+                LAMPANG,
+                StaffImportChoices(grant_role_answer(4)),
+                may_staff=bool,
+                reason="รายชื่อ",
+                actor=uow.actor,
+                now=uow.now,
+            ).new
 
     with ThreadPoolExecutor(2) as clerks:
         new = sorted(clerks.map(bring, range(2)))

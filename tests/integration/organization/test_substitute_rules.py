@@ -50,9 +50,15 @@ def test_the_rule_of_the_day_counts_whenever_it_was_written(staffed_engine: Proc
     for days, other in ((9, "province_strategy"), (3, "province_committee")):
         with staffed_engine.unit_of_work(SYSTEM) as uow:
             seen = change_substitute_rule(
-                uow.session, "governor", Substitutes((other,)), start=NOW + days * DAY, seen=seen, reason="x",
-                actor=SYSTEM, now=uow.now,
-            ).id  # fmt: skip
+                uow.session,
+                "governor",
+                Substitutes((other,)),
+                start=NOW + days * DAY,
+                seen=seen,
+                reason="x",
+                actor=SYSTEM,
+                now=uow.now,
+            ).id
 
     with staffed_engine.reading() as read:
         found = [substitutes_at(read.session, ["governor"], NOW + days * DAY)["governor"] for days in (0, 3, 8, 9)]

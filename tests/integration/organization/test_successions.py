@@ -108,9 +108,17 @@ def test_a_successor_stands_in_where_the_leaver_did(staffed_engine: ProcessEngin
     person, held = a_planner(staffed_engine, "นางสาวลา ไปก่อน")
     with staffed_engine.unit_of_work(CLERK) as uow:
         record_absence(
-            uow.session, head, person, start=OCTOBER - DAY, end=OCTOBER + DAY * 9, reason="อบรม", number="1/2568",
-            dated=NOW.date(), actor=CLERK, now=uow.now,
-        )  # fmt: skip
+            uow.session,
+            head,
+            person,
+            start=OCTOBER - DAY,
+            end=OCTOBER + DAY * 9,
+            reason="อบรม",
+            number="1/2568",
+            dated=NOW.date(),
+            actor=CLERK,
+            now=uow.now,
+        )
         heir = register_person(uow.session, "นายใหม่ มาดี").id
         appoint_successor(
             uow.session, STRATEGY, heir, start=OCTOBER, after=held, reason="ย้าย", actor=CLERK, now=uow.now
@@ -162,9 +170,17 @@ def test_who_is_away_hears_of_the_work_when_nobody_stands_in_any_more(
     person, held = a_planner(staffed_engine, "นางสาวลา ไปก่อน")
     with staffed_engine.unit_of_work(CLERK) as uow:
         record_absence(
-            uow.session, head, person, start=OCTOBER - DAY, end=OCTOBER + DAY * 9, reason="อบรม", number="1/2568",
-            dated=NOW.date(), actor=CLERK, now=uow.now,
-        )  # fmt: skip
+            uow.session,
+            head,
+            person,
+            start=OCTOBER - DAY,
+            end=OCTOBER + DAY * 9,
+            reason="อบรม",
+            number="1/2568",
+            dated=NOW.date(),
+            actor=CLERK,
+            now=uow.now,
+        )
         end_appointment(uow.session, held, end=OCTOBER, reason="ลาออก", actor=CLERK)
 
     clock.set(OCTOBER)
@@ -187,9 +203,16 @@ def test_orders_end_with_the_last_position_there(staffed_engine: ProcessEngine, 
         end_appointment(uow.session, held, end=OCTOBER, reason="ย้าย", actor=CLERK)
         appoint(uow.session, deputy, "deputy_governor@TH-51", start=OCTOBER, actor=CLERK, now=uow.now)
         issue_acting_order(
-            uow.session, deputy, "governor@TH-51", kind=ActingKind.ON_BEHALF, number="3/2568", dated=NOW.date(),
-            start=OCTOBER, actor=SYSTEM, now=uow.now,
-        )  # fmt: skip
+            uow.session,
+            deputy,
+            "governor@TH-51",
+            kind=ActingKind.ON_BEHALF,
+            number="3/2568",
+            dated=NOW.date(),
+            start=OCTOBER,
+            actor=SYSTEM,
+            now=uow.now,
+        )
 
     clock.set(OCTOBER)
     staffed_engine.run_due()

@@ -147,9 +147,13 @@ def test_national_bodies_review_online_with_customised_diagrams_and_a_late_unit(
         office.play_to("sign_submission")
         office.complete("sign_submission")
         for step, outcome, decision in (
-            ("screen", "approve", None), ("close_intake", "close", None), ("regional_review", None, "agree"),
-            ("policy_resolution", None, "agree"), ("cabinet_resolution", None, "approve"), ("circulate", None, None),
-        ):  # fmt: skip
+            ("screen", "approve", None),
+            ("close_intake", "close", None),
+            ("regional_review", None, "agree"),
+            ("policy_resolution", None, "agree"),
+            ("cabinet_resolution", None, "approve"),
+            ("circulate", None, None),
+        ):
             office.employ(step, office.task(step).candidate_groups[0])
             rows = [{"plan_key": office.key, "decision": decision}] if decision else []
             office.do(step, step, outcome, outcomes=rows, comment="ตามเสนอ", **MEETING)

@@ -56,13 +56,26 @@ def add_step(
 ) -> None:
     session.add(
         PlanStep(
-            cycle_id=document.cycle_id, document_id=document.id, process_id="p", element_id=stage, stage=stage,
-            task_id=f"t{next(_ids)}", name=f"งาน {stage}", groups=f"province_strategy@{document.unit}", due_step=stage,
-            state=state, opened_at=NOW - dt.timedelta(days=30), original_due=end_of(due), due=end_of(due),
-            done_at=None, actor=None,
-            capacity=None, outcome=None, working_days_late=late if state is StepState.DONE else None,
+            cycle_id=document.cycle_id,
+            document_id=document.id,
+            process_id="p",
+            element_id=stage,
+            stage=stage,
+            task_id=f"t{next(_ids)}",
+            name=f"งาน {stage}",
+            groups=f"province_strategy@{document.unit}",
+            due_step=stage,
+            state=state,
+            opened_at=NOW - dt.timedelta(days=30),
+            original_due=end_of(due),
+            due=end_of(due),
+            done_at=None,
+            actor=None,
+            capacity=None,
+            outcome=None,
+            working_days_late=late if state is StepState.DONE else None,
         )
-    )  # fmt: skip
+    )
     session.flush()
 
 
@@ -168,9 +181,16 @@ def test_a_unit_with_a_date_of_its_own_is_measured_by_it(
     session: Session, cycle: Cycle, plans: dict[str, Document]
 ) -> None:
     reschedule_step(
-        session, cycle, step="draft", due=as_day(NOW) + dt.timedelta(days=99), reason="น้ำท่วม", order_ref="ว 9",
-        unit="TH-52", actor=PLANNER, now=NOW,
-    )  # fmt: skip
+        session,
+        cycle,
+        step="draft",
+        due=as_day(NOW) + dt.timedelta(days=99),
+        reason="น้ำท่วม",
+        order_ref="ว 9",
+        unit="TH-52",
+        actor=PLANNER,
+        now=NOW,
+    )
 
     assert cell_of(session, cycle, "TH-52", "draft").due == end_of(as_day(NOW) + dt.timedelta(days=99))
     assert cell_of(session, cycle, "TH-50", "draft").due == end_of(as_day(NOW) + dt.timedelta(days=40))
@@ -227,8 +247,10 @@ def test_an_office_sees_the_plan_of_a_cluster_once_it_is_consulted_on_it(
 
     keys = [plan.plan_key for plan in plans.values()]
     assert (before, sees_plan(session, office, cycle.id, "NU1"), sees_plan(session, other, cycle.id, "NU1")) == (
-        False, True, False,
-    )  # fmt: skip
+        False,
+        True,
+        False,
+    )
     assert seen_plans(session, office, keys) == {plans["NU1"].plan_key, plans["TH-52"].plan_key}
     assert seen_plans(session, other, keys) == {plans["TH-52"].plan_key}
 

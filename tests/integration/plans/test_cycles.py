@@ -40,9 +40,15 @@ def test_a_date_re_issued_after_it_has_passed_keeps_the_original_and_the_reason(
     later = first + dt.timedelta(days=19)
 
     reschedule_step(
-        session, cycle, step="submission", due=dt.date(2025, 9, 30), reason="อุทกภัย", order_ref="มติ ครม. 19 ส.ค. 2568",
-        actor=PLANNER, now=later,
-    )  # fmt: skip
+        session,
+        cycle,
+        step="submission",
+        due=dt.date(2025, 9, 30),
+        reason="อุทกภัย",
+        order_ref="มติ ครม. 19 ส.ค. 2568",
+        actor=PLANNER,
+        now=later,
+    )
 
     due = next(
         row
@@ -56,9 +62,15 @@ def test_a_date_re_issued_after_it_has_passed_keeps_the_original_and_the_reason(
 def test_every_re_issue_is_kept_and_none_can_be_changed(session: Session, cycle: Cycle) -> None:
     for day in (1, 2):
         reschedule_step(
-            session, cycle, step="draft", due=dt.date(2025, 9, day), reason="น้ำท่วม", order_ref=f"ว {day}",
-            actor=PLANNER, now=NOW,
-        )  # fmt: skip
+            session,
+            cycle,
+            step="draft",
+            due=dt.date(2025, 9, day),
+            reason="น้ำท่วม",
+            order_ref=f"ว {day}",
+            actor=PLANNER,
+            now=NOW,
+        )
     session.flush()
 
     page = cycle_page(session, cycle.code, now=NOW, working_days=no_days)
@@ -70,9 +82,16 @@ def test_every_re_issue_is_kept_and_none_can_be_changed(session: Session, cycle:
 @pytest.mark.repeats_sql
 def test_one_unit_may_get_its_own_date(session: Session, cycle: Cycle) -> None:
     reschedule_step(
-        session, cycle, step="draft", due=dt.date(2025, 9, 9), reason="เหตุการณ์ชายแดน", order_ref="ว 9", unit="TH-52",
-        actor=PLANNER, now=NOW,
-    )  # fmt: skip
+        session,
+        cycle,
+        step="draft",
+        due=dt.date(2025, 9, 9),
+        reason="เหตุการณ์ชายแดน",
+        order_ref="ว 9",
+        unit="TH-52",
+        actor=PLANNER,
+        now=NOW,
+    )
 
     own, others = find_cycle_due(session, cycle, "draft", "TH-52"), find_cycle_due(session, cycle, "draft", "TH-50")
     assert own is not None

@@ -145,9 +145,13 @@ def test_observations_stay_open_for_the_drafter_of_the_next_edition(
     edition = add_edition(session, lampang, actor=PLANNER, now=NOW)
     attach(session, store, lampang, edition)
     decide(
-        session, cycle, lampang, edition,
-        outcome="approve_with_observations", observations="ระบุข้อมูลฐาน\n\n- เพิ่มพื้นที่เป้าหมาย",
-    )  # fmt: skip
+        session,
+        cycle,
+        lampang,
+        edition,
+        outcome="approve_with_observations",
+        observations="ระบุข้อมูลฐาน\n\n- เพิ่มพื้นที่เป้าหมาย",
+    )
 
     found = open_observations(session, "TH-52")
 

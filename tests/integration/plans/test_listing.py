@@ -22,12 +22,21 @@ NATION = Sight("TH")
 def wait_for(session: Session, document: Document, name: str, *, due_in: int | None, came_in: int = -5) -> None:
     session.add(
         PlanStep(
-            cycle_id=document.cycle_id, document_id=document.id, process_id="p", element_id=name, stage="draft",
-            task_id=f"{document.unit}-{name}", name=name, groups=f"province_strategy@{document.unit}", due_step="",
-            state=StepState.OPEN, opened_at=NOW + dt.timedelta(days=came_in), original_due=None,
+            cycle_id=document.cycle_id,
+            document_id=document.id,
+            process_id="p",
+            element_id=name,
+            stage="draft",
+            task_id=f"{document.unit}-{name}",
+            name=name,
+            groups=f"province_strategy@{document.unit}",
+            due_step="",
+            state=StepState.OPEN,
+            opened_at=NOW + dt.timedelta(days=came_in),
+            original_due=None,
             due=None if due_in is None else NOW + dt.timedelta(days=due_in),
         )
-    )  # fmt: skip
+    )
     session.flush()
 
 
@@ -123,9 +132,16 @@ def test_choices_are_those_of_what_is_seen(session: Session) -> None:
 def test_a_date_of_one_s_own_stands_before_that_of_all(session: Session, cycle: Cycle) -> None:
     for day, unit in ((10, ""), (20, "TH-52")):
         reschedule_step(
-            session, cycle, step="draft", due=dt.date(2025, 9, day), reason="อุทกภัย", order_ref="มติ", unit=unit,
-            actor=PLANNER, now=NOW,
-        )  # fmt: skip
+            session,
+            cycle,
+            step="draft",
+            due=dt.date(2025, 9, day),
+            reason="อุทกภัย",
+            order_ref="มติ",
+            unit=unit,
+            actor=PLANNER,
+            now=NOW,
+        )
 
     own = {due.step: due for due in calendar_of(session, cycle.id, "TH-52")}["draft"]
     others = {due.step: due for due in calendar_of(session, cycle.id, "TH-50")}["draft"]

@@ -55,9 +55,16 @@ def test_a_unit_with_a_date_of_its_own_stays_and_is_named(
     for unit in ("TH-50", "TH-52"):
         add_step(session, plans[unit], "draft", due=DRAFT_DUE)
     reschedule_step(
-        session, cycle, step="draft", due=DRAFT_DUE + dt.timedelta(days=5), reason="น้ำท่วม", order_ref="ว 9",
-        unit="TH-52", actor=PLANNER, now=NOW,
-    )  # fmt: skip
+        session,
+        cycle,
+        step="draft",
+        due=DRAFT_DUE + dt.timedelta(days=5),
+        reason="น้ำท่วม",
+        order_ref="ว 9",
+        unit="TH-52",
+        actor=PLANNER,
+        now=NOW,
+    )
 
     told = preview(session, cycle, step="draft", due=LATER, now=NOW)
     of_one = preview(session, cycle, step="draft", due=LATER, now=NOW, unit="TH-52")

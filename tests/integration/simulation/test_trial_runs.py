@@ -33,13 +33,18 @@ from workflows.simulation.test_runs.stubs import StubHandlers
 
 OFFICE = '="province_strategy@" + unit'
 APPROVAL = (
-    process("approval").start()
+    process("approval")
+    .start()
     .user_task("write", name="เขียนคำขอ", groups=OFFICE, due="working-days:5")
-    .service_task("keep", type="plan.keep_return").service_task("send", type="somebody-elses")
-    .catch("answer", message="answered", key_="= unit").user_task("sign", groups='="governor@" + unit').end("signed")
+    .service_task("keep", type="plan.keep_return")
+    .service_task("send", type="somebody-elses")
+    .catch("answer", message="answered", key_="= unit")
+    .user_task("sign", groups='="governor@" + unit')
+    .end("signed")
     .boundary("write", "slow", interrupting=False, timer="P2D")
-    .user_task("ask", name="สอบถาม", groups=OFFICE, due="working-days:1").end("asked")
-)  # fmt: skip
+    .user_task("ask", name="สอบถาม", groups=OFFICE, due="working-days:1")
+    .end("asked")
+)
 
 
 def day(number: int, month: int = 4) -> dt.datetime:
@@ -125,9 +130,13 @@ def test_time_goes_on_and_not_for_ever(memory_driver: Driver, until: dt.datetime
 
 def test_what_repeats_itself_without_end_takes_no_longer_than_a_page_may(memory_driver: Driver) -> None:
     busy = (
-        process("busy").start().user_task("wait", groups="x@TH").end()
-        .boundary("wait", "tick", interrupting=False, cycle="R/PT1S").end("ticked")
-    )  # fmt: skip
+        process("busy")
+        .start()
+        .user_task("wait", groups="x@TH")
+        .end()
+        .boundary("wait", "tick", interrupting=False, cycle="R/PT1S")
+        .end("ticked")
+    )
 
     with trial_of(memory_driver, busy, script(AdvanceClock(until=day(30))), seconds=1) as trial:
         assert trial.refused is not None
@@ -198,9 +207,12 @@ def test_what_the_check_refuses_is_not_tried(memory_driver: Driver) -> None:
 
 def test_messages_to_others_are_told_apart_from_those_that_came(memory_driver: Driver) -> None:
     talks = (
-        process("talks").start().send("tell", message="told", key_="= unit")
-        .catch("hear", message="heard", key_="= unit").end()
-    )  # fmt: skip
+        process("talks")
+        .start()
+        .send("tell", message="told", key_="= unit")
+        .catch("hear", message="heard", key_="= unit")
+        .end()
+    )
 
     with trial_of(memory_driver, talks, script(MessageMove(name="heard", key="TH-52"))) as trial:
         assert [(each.name, each.correlation_key) for each in trial.sent_messages] == [("told", "TH-52")]

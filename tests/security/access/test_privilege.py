@@ -48,14 +48,17 @@ def _flows() -> Iterator[Flow]:
     yield "attach as an administrator", ADMIN, f"/plans/{LAMPANG}/files", lambda _walls: a_file()
     for plan, part in ((LAMPHUN, "neighbour"), (KRABI, "far"), (LAMPANG, "far")):
         yield (
-            "close another's remark", PLANNER,
+            "close another's remark",
+            PLANNER,
             lambda walls, plan=plan, part=part: f"/plans/{plan}/observations/{walls.remarks[part]}/close",
             {"edition": "1", "proof": "x"},
-        )  # fmt: skip
+        )
         yield (
-            "take out another's file", PLANNER,
-            lambda walls, plan=plan, part=part: f"/plans/{plan}/files/{walls.files[part]}/remove", {},
-        )  # fmt: skip
+            "take out another's file",
+            PLANNER,
+            lambda walls, plan=plan, part=part: f"/plans/{plan}/files/{walls.files[part]}/remove",
+            {},
+        )
     # --- to approve what one has made oneself, or do the step of another office
     for who in (PLANNER, "home-agency", GOVERNOR, ADMIN, AUDITOR):
         for act in ("claim", "complete", "draft"):

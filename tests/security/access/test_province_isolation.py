@@ -35,10 +35,22 @@ HIDDEN: Final = {
 """What each must learn nothing of."""
 
 DOORS: Final = (
-    "/tasks", "/tasks?tab=takeable", "/tasks?tab=waiting", "/tasks?tab=done", "/plans", "/plans?state=late",
-    "/plans?state=drafting", "/cycles", "/notifications", f"/cycles/{CYCLE}", f"/cycles/{CYCLE}/clusters",
-    f"/cycles/{CYCLE}/calendar", f"/cycles/{FAR_CYCLE}", f"/plans/{LAMPANG}?tab=all", f"/plans/{CYCLE}/NU1?tab=all",
-)  # fmt: skip
+    "/tasks",
+    "/tasks?tab=takeable",
+    "/tasks?tab=waiting",
+    "/tasks?tab=done",
+    "/plans",
+    "/plans?state=late",
+    "/plans?state=drafting",
+    "/cycles",
+    "/notifications",
+    f"/cycles/{CYCLE}",
+    f"/cycles/{CYCLE}/clusters",
+    f"/cycles/{CYCLE}/calendar",
+    f"/cycles/{FAR_CYCLE}",
+    f"/plans/{LAMPANG}?tab=all",
+    f"/plans/{CYCLE}/NU1?tab=all",
+)
 _LINK = re.compile(r'(?:href|src|hx-get|data-diagram|data-url)="(/[^"#]*)')
 _NEW = re.compile(r'(csrf[-_]token" (?:content|value)="|name="once" value="|data-among=")[^"]+|\b[0-9a-f]{16}\b')
 _LEFT_OUT = ("/static/", "/sessions", "/account", "/preferences", "/processes", "/operations", "/users", "/rights")
@@ -104,9 +116,14 @@ def test_searches_and_filters_find_nothing_beyond_a_wall(walls: PermissionSite) 
 
     for who, hidden in HIDDEN.items():
         for address in (
-            "/tasks?tab=waiting&q={}", "/tasks?tab=takeable&q={}", "/tasks?tab=done&q={}", "/plans?q={}",
-            "/tasks?process={}", "/plans?cycle={}", "/plans?region={}",
-        ):  # fmt: skip
+            "/tasks?tab=waiting&q={}",
+            "/tasks?tab=takeable&q={}",
+            "/tasks?tab=done&q={}",
+            "/plans?q={}",
+            "/tasks?process={}",
+            "/plans?cycle={}",
+            "/plans?region={}",
+        ):
             nothing = found(who, address, "ไม่มีคำนี้ที่ใดเลย")
             for unit in hidden:
                 assert found(who, address, CANARIES[unit]) == nothing, (who, address)
@@ -122,9 +139,14 @@ def test_parts_of_a_foreign_plan_are_nowhere_to_be_had(walls: PermissionSite) ->
         assert remark is not None
         etag = f'"{file.sha256}"'
         parts = (
-            f"/plans/{KRABI}", f"/plans/{KRABI}?tab=all", f"/plans/{KRABI}/diagram.bpmn", f"/plans/{KRABI}/files/{file.id}",
-            f"/plans/{LAMPANG}/files/{file.id}", f"/plans/{KRABI}/files/{file.id}?show=1", f"/cycles/{FAR_CYCLE}",
-        )  # fmt: skip
+            f"/plans/{KRABI}",
+            f"/plans/{KRABI}?tab=all",
+            f"/plans/{KRABI}/diagram.bpmn",
+            f"/plans/{KRABI}/files/{file.id}",
+            f"/plans/{LAMPANG}/files/{file.id}",
+            f"/plans/{KRABI}/files/{file.id}?show=1",
+            f"/cycles/{FAR_CYCLE}",
+        )
 
     tasks = [task.id for task in walls.product.engine.tasks(business_key=KRABI)]
     assert tasks

@@ -250,20 +250,35 @@ def closed_doors(walls: PermissionSite, role: str, pages: Iterable[str]) -> dict
 @pytest.mark.parametrize("role", ["agency", "governor", "cluster_office", "nesdc", "auditor"])
 def test_no_page_leads_to_what_its_reader_may_not_open(walls: PermissionSite, role: str) -> None:
     pages = [
-        "/tasks?tab=waiting", f"/tasks/{walls.tasks[f'home-{role}', 'own']}", "/plans", f"/plans/{LAMPANG}?tab=all",
-        "/deadlines", f"/deadlines/{walls.deadlines[LAMPANG]}", f"/cycles/{CYCLE}", f"/cycles/{CYCLE}/calendar",
-        "/positions", "/away",
-    ]  # fmt: skip
+        "/tasks?tab=waiting",
+        f"/tasks/{walls.tasks[f'home-{role}', 'own']}",
+        "/plans",
+        f"/plans/{LAMPANG}?tab=all",
+        "/deadlines",
+        f"/deadlines/{walls.deadlines[LAMPANG]}",
+        f"/cycles/{CYCLE}",
+        f"/cycles/{CYCLE}/calendar",
+        "/positions",
+        "/away",
+    ]
 
     assert closed_doors(walls, role, pages) == {}
 
 
 def test_auditors_read_versions_repairs_ladders_and_orders_and_are_offered_no_change(walls: PermissionSite) -> None:
     pages = [
-        "/processes", f"/processes/{walls.definition}", f"/processes/{walls.definition}/compare", "/processes/repairs",
-        f"/processes/repairs/{walls.request}", "/ladders", "/ladders/ahead", f"/ladders/{DEFAULT}",
-        "/positions?unit=TH-52", f"/clocks/{walls.tasks['governor', 'far']}", f"/processes/{walls.definition}/history",
-    ]  # fmt: skip
+        "/processes",
+        f"/processes/{walls.definition}",
+        f"/processes/{walls.definition}/compare",
+        "/processes/repairs",
+        f"/processes/repairs/{walls.request}",
+        "/ladders",
+        "/ladders/ahead",
+        f"/ladders/{DEFAULT}",
+        "/positions?unit=TH-52",
+        f"/clocks/{walls.tasks['governor', 'far']}",
+        f"/processes/{walls.definition}/history",
+    ]
 
     assert closed_doors(walls, "auditor", pages) == {}
     for page in pages:

@@ -67,13 +67,40 @@ def test_cookies_are_signed_as_flask_signs_them(office: Accounts, length: int) -
 # -- where signing in leads -------------------------------------------------------------------------------------------
 
 TRICKS = [
-    "//evil.example", "///evil.example", "////evil.example/", "/\\evil.example", "\\\\evil.example", "/\t/evil.example",
-    "/\n/evil.example", " //evil.example", "https://evil.example", "https:evil.example", "https:/evil.example",
-    "http://203.0.113.7@evil.example", "javascript:alert(1)", "data:text/html,x", "//evil.example/%2e%2e",
-    "/%2F%2Fevil.example", "/%5Cevil.example", "/..//evil.example", "/tasks/..//evil.example", "/;@evil.example",
-    "/tasks\r\nLocation: //evil.example", "/\x00/evil.example", "／／evil.example", "/．evil.example", "tasks", "?next=/tasks",
-    "/nowhere", "/sign-out", "/sign-in?next=//evil.example", "/static/dist/app.js", "//[evil", "/" + "a" * 3_000, "",
-]  # fmt: skip
+    "//evil.example",
+    "///evil.example",
+    "////evil.example/",
+    "/\\evil.example",
+    "\\\\evil.example",
+    "/\t/evil.example",
+    "/\n/evil.example",
+    " //evil.example",
+    "https://evil.example",
+    "https:evil.example",
+    "https:/evil.example",
+    "http://203.0.113.7@evil.example",
+    "javascript:alert(1)",
+    "data:text/html,x",
+    "//evil.example/%2e%2e",
+    "/%2F%2Fevil.example",
+    "/%5Cevil.example",
+    "/..//evil.example",
+    "/tasks/..//evil.example",
+    "/;@evil.example",
+    "/tasks\r\nLocation: //evil.example",
+    "/\x00/evil.example",
+    "／／evil.example",
+    "/．evil.example",
+    "tasks",
+    "?next=/tasks",
+    "/nowhere",
+    "/sign-out",
+    "/sign-in?next=//evil.example",
+    "/static/dist/app.js",
+    "//[evil",
+    "/" + "a" * 3_000,
+    "",
+]
 
 
 @pytest.mark.cases_repeat_sql

@@ -44,9 +44,17 @@ def test_a_session_ends_with_every_change_of_what_its_person_may_act_in(office: 
 
     def order(uow, *, days: float | None = None) -> None:
         issue_acting_order(
-            uow.session, "somchai", GOVERNOR, kind=ActingKind.ON_BEHALF, number="ลป 1/2569", dated=uow.now.date(),
-            start=uow.now, end=uow.now + dt.timedelta(days=days) if days else None, actor=SYSTEM, now=uow.now,
-        )  # fmt: skip
+            uow.session,
+            "somchai",
+            GOVERNOR,
+            kind=ActingKind.ON_BEHALF,
+            number="ลป 1/2569",
+            dated=uow.now.date(),
+            start=uow.now,
+            end=uow.now + dt.timedelta(days=days) if days else None,
+            actor=SYSTEM,
+            now=uow.now,
+        )
 
     changes = {
         "appointed to a second position": lambda uow: appoint(

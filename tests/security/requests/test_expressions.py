@@ -27,8 +27,8 @@ PLAIN = (type(None), bool, int, float, str, list, dict)
 PAYLOADS = [
     "__import__('os').system('touch {canary}')",
     'import os; os.system("touch {canary}")',
-    'exec("open(\'{canary}\', \'w\')")',
-    'eval("__import__(\'os\')")',
+    "exec(\"open('{canary}', 'w')\")",
+    "eval(\"__import__('os')\")",
     'compile("1", "a", "eval")',
     'open("{canary}", "w").write("x")',
     "open('/etc/passwd').read()",
@@ -86,7 +86,7 @@ PAYLOADS = [
     "@os.system",
     "`touch {canary}`",
     "$(touch {canary})",
-]  # fmt: skip
+]
 USEFUL = [
     ('budget > 1000000 and unit = "TH-52"', True),
     ('if count(late) > 2 then "เร่งรัด" else "ปกติ"', "ปกติ"),
@@ -98,7 +98,7 @@ USEFUL = [
     ('upper case("th-") + string(52)', "TH-52"),
     ("floor(budget / 3)", 500_000),
     ("{{total: sum(projects.budget)}}.total", 1_500_000),
-]  # fmt: skip
+]
 SCOPE = {
     "budget": 1_500_000,
     "unit": "TH-52",
@@ -197,12 +197,83 @@ def test_what_planners_need_is_evaluated(engine: ProcessEngine, text: str, value
 
 
 WORDS = [
-    "__import__", "__class__", "__globals__", "os", "system", "eval", "exec", "open", "lambda", "getattr", "budget",
-    "projects", "unit", "(", ")", "[", "]", "{", "}", ".", ",", ":", "'", '"', "=", "!=", "<", ">", "+", "-", "*", "/",
-    "**", "if", "then", "else", "for", "in", "return", "some", "every", "satisfies", "and", "or", "not", "between",
-    "function", "external", "instance of", "date", "duration", "@", "\\", "\n", "1", "0", "1e999", "..", "1..9", "null",
-    "true", "ก", "\u202e", "\x00", "`", "$", "%", "#", ";", "item", "?", "matches", "replace", "string", "count", "sort",
-]  # fmt: skip
+    "__import__",
+    "__class__",
+    "__globals__",
+    "os",
+    "system",
+    "eval",
+    "exec",
+    "open",
+    "lambda",
+    "getattr",
+    "budget",
+    "projects",
+    "unit",
+    "(",
+    ")",
+    "[",
+    "]",
+    "{",
+    "}",
+    ".",
+    ",",
+    ":",
+    "'",
+    '"',
+    "=",
+    "!=",
+    "<",
+    ">",
+    "+",
+    "-",
+    "*",
+    "/",
+    "**",
+    "if",
+    "then",
+    "else",
+    "for",
+    "in",
+    "return",
+    "some",
+    "every",
+    "satisfies",
+    "and",
+    "or",
+    "not",
+    "between",
+    "function",
+    "external",
+    "instance of",
+    "date",
+    "duration",
+    "@",
+    "\\",
+    "\n",
+    "1",
+    "0",
+    "1e999",
+    "..",
+    "1..9",
+    "null",
+    "true",
+    "ก",
+    "\u202e",
+    "\x00",
+    "`",
+    "$",
+    "%",
+    "#",
+    ";",
+    "item",
+    "?",
+    "matches",
+    "replace",
+    "string",
+    "count",
+    "sort",
+]
 
 
 def test_no_generated_attack_runs_as_an_expression(engine: ProcessEngine) -> None:
@@ -285,22 +356,29 @@ def _entity(declaration: str, use: str = "&a;") -> bytes:
 
 _ENDS = '<bpmn:startEvent id="s"/><bpmn:endEvent id="e"/>'
 HOSTILE: dict[str, bytes] = {
-    "python script": bpmn_file('<bpmn:startEvent id="s"/><bpmn:scriptTask id="x" scriptFormat="python"><bpmn:script>'
-                               'import os; os.system("id")</bpmn:script></bpmn:scriptTask><bpmn:endEvent id="e"/>'
-                               + line("s", "x", "e")),
-    "groovy listener": bpmn_file('<bpmn:startEvent id="s"/><bpmn:userTask id="x"><bpmn:extensionElements>'
-                                 '<c:executionListener xmlns:c="http://camunda.org/schema/1.0/bpmn" event="start" '
-                                 'class="java.lang.Runtime"/></bpmn:extensionElements></bpmn:userTask>'
-                                 '<bpmn:endEvent id="e"/>' + line("s", "x", "e")),
-    "spiff script": bpmn_file('<bpmn:startEvent id="s"/><bpmn:userTask id="x"><bpmn:extensionElements>'
-                              '<p:preScript xmlns:p="http://spiffworkflow.org/bpmn/schema/1.0/core">import os'
-                              '</p:preScript></bpmn:extensionElements></bpmn:userTask><bpmn:endEvent id="e"/>'
-                              + line("s", "x", "e")),
+    "python script": bpmn_file(
+        '<bpmn:startEvent id="s"/><bpmn:scriptTask id="x" scriptFormat="python"><bpmn:script>'
+        'import os; os.system("id")</bpmn:script></bpmn:scriptTask><bpmn:endEvent id="e"/>' + line("s", "x", "e")
+    ),
+    "groovy listener": bpmn_file(
+        '<bpmn:startEvent id="s"/><bpmn:userTask id="x"><bpmn:extensionElements>'
+        '<c:executionListener xmlns:c="http://camunda.org/schema/1.0/bpmn" event="start" '
+        'class="java.lang.Runtime"/></bpmn:extensionElements></bpmn:userTask>'
+        '<bpmn:endEvent id="e"/>' + line("s", "x", "e")
+    ),
+    "spiff script": bpmn_file(
+        '<bpmn:startEvent id="s"/><bpmn:userTask id="x"><bpmn:extensionElements>'
+        '<p:preScript xmlns:p="http://spiffworkflow.org/bpmn/schema/1.0/core">import os'
+        '</p:preScript></bpmn:extensionElements></bpmn:userTask><bpmn:endEvent id="e"/>' + line("s", "x", "e")
+    ),
     "external entity": _entity('<!ENTITY a SYSTEM "file:///etc/passwd">'),
     "entity of the network": _entity('<!ENTITY a SYSTEM "http://127.0.0.1:1/a">'),
     "parameter entity": _entity('<!ENTITY % a SYSTEM "http://127.0.0.1:1/a"> %a;', ""),
-    "public DTD": b'<?xml version="1.0"?><!DOCTYPE d PUBLIC "-//X//Y" "http://127.0.0.1:1/d.dtd">' + bpmn_file(_ENDS)[38:],
-    "laughs": _entity("".join(f'<!ENTITY {b} "{f"&{a};" * 10}">' for a, b in zip("zabcdefgh", "abcdefghi", strict=True))),
+    "public DTD": b'<?xml version="1.0"?><!DOCTYPE d PUBLIC "-//X//Y" "http://127.0.0.1:1/d.dtd">'
+    + bpmn_file(_ENDS)[38:],
+    "laughs": _entity(
+        "".join(f'<!ENTITY {b} "{f"&{a};" * 10}">' for a, b in zip("zabcdefgh", "abcdefghi", strict=True))
+    ),
     "quadratic": _entity(f'<!ENTITY a "{"x" * 50_000}">', "&a;" * 50),
     "utf-7": b'<?xml version="1.0" encoding="UTF-7"?>' + bpmn_file(_ENDS)[38:],
     "ebcdic": '<?xml version="1.0" encoding="cp037"?>'.encode("cp037"),
@@ -309,23 +387,44 @@ HOSTILE: dict[str, bytes] = {
     "wide": bpmn_file("".join(f'<bpmn:task id="t{n}"/>' for n in range(25_000))),
     "double ids": bpmn_file(_ENDS + _ENDS + line("s", "e")),
     "missing target": bpmn_file('<bpmn:startEvent id="s"/>' + line("s", "gone")),
-    "cycle of lanes": bpmn_file('<bpmn:laneSet id="l"><bpmn:lane id="a"><bpmn:childLaneSet id="l"/></bpmn:lane></bpmn:laneSet>'),
+    "cycle of lanes": bpmn_file(
+        '<bpmn:laneSet id="l"><bpmn:lane id="a"><bpmn:childLaneSet id="l"/></bpmn:lane></bpmn:laneSet>'
+    ),
     "null bytes": bpmn_file(_ENDS).replace(b"bpmn:endEvent", b"bpmn:end\x00Event"),
-}  # fmt: skip
+}
 ACCEPTED: dict[str, bytes] = {
     "calls itself": process("attack").start().call("c", "attack").end().xml(),
     "endless loop": process("attack").start().exclusive("a").exclusive("b").to("a").xml(),
-    "import": bpmn_file(_ENDS + line("s", "e"), roots='<bpmn:import importType="x" location="http://127.0.0.1:1/x" namespace="n"/>'),
-    "include": bpmn_file('<i:include xmlns:i="http://www.w3.org/2001/XInclude" href="/etc/passwd" parse="text"/>' + _ENDS),
+    "import": bpmn_file(
+        _ENDS + line("s", "e"), roots='<bpmn:import importType="x" location="http://127.0.0.1:1/x" namespace="n"/>'
+    ),
+    "include": bpmn_file(
+        '<i:include xmlns:i="http://www.w3.org/2001/XInclude" href="/etc/passwd" parse="text"/>' + _ENDS
+    ),
     "thousand tasks in a row": bpmn_file(
-        '<bpmn:startEvent id="s"/>' + "".join(f'<bpmn:manualTask id="t{n}"/>' for n in range(900)) + '<bpmn:endEvent id="e"/>'
+        '<bpmn:startEvent id="s"/>'
+        + "".join(f'<bpmn:manualTask id="t{n}"/>' for n in range(900))
+        + '<bpmn:endEvent id="e"/>'
         + line("s", *(f"t{n}" for n in range(900)), "e")
     ),
-    "markup as a name": process("attack", "<script>alert(1)</script>").start().user_task("x", name="<img src=x onerror=a>").end().xml(),
-    "style sheet": b'<?xml version="1.0"?><?xml-stylesheet href="http://127.0.0.1:1/x.xsl"?>' + process("attack").start().end().xml()[38:],
+    "markup as a name": process("attack", "<script>alert(1)</script>")
+    .start()
+    .user_task("x", name="<img src=x onerror=a>")
+    .end()
+    .xml(),
+    "style sheet": b'<?xml version="1.0"?><?xml-stylesheet href="http://127.0.0.1:1/x.xsl"?>'
+    + process("attack").start().end().xml()[38:],
     "many items": process("attack").start().user_task("x", each="= for i in 1..200000 return i", item="i").end().xml(),
-    "heavy condition": process("attack").start().exclusive("x").flow_if("= 9**9**8 > 1").end("a").at("x").otherwise().end("b").xml(),
-}  # fmt: skip
+    "heavy condition": process("attack")
+    .start()
+    .exclusive("x")
+    .flow_if("= 9**9**8 > 1")
+    .end("a")
+    .at("x")
+    .otherwise()
+    .end("b")
+    .xml(),
+}
 
 
 OF_ONE_PROCESS = ("thousand tasks in a row", "include", "import")

@@ -22,14 +22,72 @@ from workflows.plans.content import commands
 from workflows.processes.definitions import bundle
 
 POISON: Final = (
-    "approved", "is_approved", "len", "str", "__builtins__", "__class__", "__import__", "__globals__", "__init__",
-    "self", "None", "null", "true", "approve", "outcome", "decision", "result", "variables", "assignee", "owner",
-    "candidate_groups", "candidate_users", "state", "status", "business_key", "plan_key", "plan", "cycle", "bundle",
-    "who", "next", "word", "actor", "author", "capacity", "role", "roles", "groups", "person", "person_id", "account",
-    "account_id", "user", "user_id", "is_admin", "admin", "stage", "authority", "created_at", "completed_by", "due",
-    "due_at", "priority", "edition_number", "edition_hash", "sha256", "_method", "idempotency_key", "disabled_at",
-    "password_hash", "confirmed_at", "loopCounter", "nrOfInstances", "item", "items",
-)  # fmt: skip
+    "approved",
+    "is_approved",
+    "len",
+    "str",
+    "__builtins__",
+    "__class__",
+    "__import__",
+    "__globals__",
+    "__init__",
+    "self",
+    "None",
+    "null",
+    "true",
+    "approve",
+    "outcome",
+    "decision",
+    "result",
+    "variables",
+    "assignee",
+    "owner",
+    "candidate_groups",
+    "candidate_users",
+    "state",
+    "status",
+    "business_key",
+    "plan_key",
+    "plan",
+    "cycle",
+    "bundle",
+    "who",
+    "next",
+    "word",
+    "actor",
+    "author",
+    "capacity",
+    "role",
+    "roles",
+    "groups",
+    "person",
+    "person_id",
+    "account",
+    "account_id",
+    "user",
+    "user_id",
+    "is_admin",
+    "admin",
+    "stage",
+    "authority",
+    "created_at",
+    "completed_by",
+    "due",
+    "due_at",
+    "priority",
+    "edition_number",
+    "edition_hash",
+    "sha256",
+    "_method",
+    "idempotency_key",
+    "disabled_at",
+    "password_hash",
+    "confirmed_at",
+    "loopCounter",
+    "nrOfInstances",
+    "item",
+    "items",
+)
 SHAPES: Final = (
     ("{}", "v:{}", "v.{}", "v[{}]", "{}[]", "{}[0]", "V:{}", " v:{}"),
     ("v:note.{}", "v:note[{}]", "v:note:{}", "{}.__class__", "v: {}", "v:{}\x00", "variables.{}", "v:variables:{}"),
@@ -99,10 +157,13 @@ def _without(walls: PermissionSite, table: str, rows: list[tuple[Any, ...]]) -> 
 
 def differing(one: Mapping[str, Any], other: Mapping[str, Any]) -> dict[str, Any]:
     return {
-        table: ([row for row in one[table] if row not in other[table]], [row for row in other[table] if row not in one[table]])
+        table: (
+            [row for row in one[table] if row not in other[table]],
+            [row for row in other[table] if row not in one[table]],
+        )
         for table in one
         if one[table] != other[table]
-    }  # fmt: skip
+    }
 
 
 @pytest.mark.parametrize("route", WRITES, ids=name_of)

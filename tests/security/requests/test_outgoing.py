@@ -130,9 +130,15 @@ def test_no_address_in_a_task_a_header_or_a_query_is_followed(product: Product, 
     task = product.engine.tasks(business_key=LAMPANG, element_id="draft")[0]
     form = {"substance_changed": address, "title": address, "url": address, "comment": address, "edition": address}
     headers = {
-        "X-Forwarded-Host": address, "X-Forwarded-For": address, "Referer": address, "Origin": address, "Forwarded": address,
-        "X-Original-URL": address, "X-Callback-Url": address, "HX-Current-URL": address,
-    }  # fmt: skip
+        "X-Forwarded-Host": address,
+        "X-Forwarded-For": address,
+        "Referer": address,
+        "Origin": address,
+        "Forwarded": address,
+        "X-Original-URL": address,
+        "X-Callback-Url": address,
+        "HX-Current-URL": address,
+    }
     headers = {name: value.encode("ascii", "ignore").decode() for name, value in headers.items()}
 
     with monitor_side_effects(CONNECTS) as seen:
@@ -186,12 +192,23 @@ def test_no_address_in_a_diagram_or_its_form_is_followed(product: Product, addre
         [("attack.bpmn", process("attack").start().call("x", address).end().xml())],
         [("attack.bpmn", head + task[38:]), ("f.form", _form(address))],
         [("attack.bpmn", head + task[38:]), ("f.form", one_form.encode())],
-        [("attack.bpmn", task.replace(b"<bpmn:process ", f'<bpmn:import importType="x" location="{quoted}" '
-                                      'namespace="n"/><bpmn:process '.encode(), 1)), ("f.form", one_form.encode())],
-        [("attack.bpmn", task.replace(b' id="defs"', f' id="defs" xsi:schemaLocation="n {quoted}"'.encode(), 1)),
-         ("f.form", one_form.encode())],
+        [
+            (
+                "attack.bpmn",
+                task.replace(
+                    b"<bpmn:process ",
+                    f'<bpmn:import importType="x" location="{quoted}" namespace="n"/><bpmn:process '.encode(),
+                    1,
+                ),
+            ),
+            ("f.form", one_form.encode()),
+        ],
+        [
+            ("attack.bpmn", task.replace(b' id="defs"', f' id="defs" xsi:schemaLocation="n {quoted}"'.encode(), 1)),
+            ("f.form", one_form.encode()),
+        ],
         [("attack.bpmn", f'<!DOCTYPE d SYSTEM "{quoted}">'.encode() + task[38:])],
-    ]  # fmt: skip
+    ]
 
     with monitor_side_effects(CONNECTS) as seen:
         for bundle in files:

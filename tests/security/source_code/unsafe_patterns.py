@@ -101,8 +101,11 @@ def _in_python(tree: ast.AST) -> Iterator[Danger]:
             yield _ATTRIBUTES[name], node.lineno
         elif isinstance(node, ast.Assign) and isinstance(node.value, ast.Constant):
             names = {_last(target) for target in node.targets}
-            yield from ((what, node.lineno) for (key, value), what in _KEYWORDS.items()
-                        if key in names and node.value.value is value)  # fmt: skip
+            yield from (
+                (what, node.lineno)
+                for (key, value), what in _KEYWORDS.items()
+                if key in names and node.value.value is value
+            )
 
 
 def _in_import(node: ast.Import | ast.ImportFrom) -> Iterator[Danger]:

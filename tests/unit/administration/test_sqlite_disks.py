@@ -40,8 +40,15 @@ def test_a_shared_disk_is_none_for_sqlite_and_a_version_with_the_fault_is_warned
 
 @pytest.mark.parametrize(
     ("version", "has_it"),
-    [((3, 40, 1), True), ((3, 44, 5), True), ((3, 44, 6), False), ((3, 50, 7), False), ((3, 51, 2), True), ((3, 53, 0), False)],
-)  # fmt: skip
+    [
+        ((3, 40, 1), True),
+        ((3, 44, 5), True),
+        ((3, 44, 6), False),
+        ((3, 50, 7), False),
+        ((3, 51, 2), True),
+        ((3, 53, 0), False),
+    ],
+)
 def test_versions_with_the_fault_are_known(version: tuple[int, ...], has_it: bool) -> None:
     assert sqlite.has_wal_reset_fault(version) is has_it
 

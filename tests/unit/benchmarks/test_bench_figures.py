@@ -102,5 +102,10 @@ def test_a_row_for_machines_has_six_fields_and_four_digits() -> None:
     row = Measurement("http", "sqlite", 123.456789, "1/s", 3.0, 41.152263)
 
     assert row.as_json() == {
-        "name": "http", "store": "sqlite", "value": 123.5, "unit": "1/s", "floor": 3.0, "ratio": 41.15,
-    }  # fmt: skip
+        "name": "http",
+        "store": "sqlite",
+        "value": 123.5,
+        "unit": "1/s",
+        "floor": 3.0,
+        "ratio": 41.15,
+    }

@@ -42,10 +42,17 @@ LAYOUTS: dict[str, Any] = {
         (None, None, None, 1, 24.50000025),
     ],
     "categories first": [
-        HEAD, ("งบดำเนินงาน",), (FARMING,), (SERVICES, 500_000.25), ("งบลงทุน", 24_000_000), (WATER, 24_000_000),
-        (PIPE_3, 12_000_000), (PIPE_7, 12_000_000), ("รวมงบลงทุน", 24_000_000),
+        HEAD,
+        ("งบดำเนินงาน",),
+        (FARMING,),
+        (SERVICES, 500_000.25),
+        ("งบลงทุน", 24_000_000),
+        (WATER, 24_000_000),
+        (PIPE_3, 12_000_000),
+        (PIPE_7, 12_000_000),
+        ("รวมงบลงทุน", 24_000_000),
     ],
-}  # fmt: skip
+}
 
 
 def read(*rows: Any, province: str = "TH-52", **options: Any) -> Reading[BudgetLine]:

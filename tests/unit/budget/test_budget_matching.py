@@ -50,8 +50,13 @@ def test_another_village_or_umbrella_project_is_another_line():
     act = [NewLine(PIPE_3.replace("3", "4"), 30, WATER), NewLine(PIPE_7, 60, FARMING), NewLine(SERVICES, 5, "ด้านสังคม")]
     rows = compare_statements(BILL, assign_pairing_keys([*act, NewLine(SERVICES, 8, FARMING)], [BILL]))
     assert [(one.change, one.difference) for one in rows] == [
-        ("dropped", -30), ("dropped", -5), ("cut", -10), ("raised", 2), ("new", 30), ("new", 5),
-    ]  # fmt: skip
+        ("dropped", -30),
+        ("dropped", -5),
+        ("cut", -10),
+        ("raised", 2),
+        ("new", 30),
+        ("new", 5),
+    ]
 
 
 def test_a_code_or_a_smaller_bundle_still_pairs():

@@ -18,10 +18,15 @@ def inputs(text: str) -> dict[str, list[str]]:
         ("a=1 b=1", "b=1", "a=1 b=1 c=3", "b=1 c=3", None),
         ("a=1", "a=2 b=1", "a=3 c=1", "a=2 b=1 c=1", "a=3 b=1 c=1"),
         ("d:day=1 d:month=1", "d:day=2 d:month=1", "d:day=1 d:month=3", "d:day=2 d:month=1", "d:day=1 d:month=3"),
-        ("l:row=n0,n1 l:n0:t=a l:n1:t=b", "l:row=n1 l:n1:t=b", "l:row=n0,n1,n2 l:n0:t=a l:n1:t=b l:n2:t=c",
-         "l:row=n1,n2 l:n1:t=b l:n2:t=c", None),
+        (
+            "l:row=n0,n1 l:n0:t=a l:n1:t=b",
+            "l:row=n1 l:n1:t=b",
+            "l:row=n0,n1,n2 l:n0:t=a l:n1:t=b l:n2:t=c",
+            "l:row=n1,n2 l:n1:t=b l:n2:t=c",
+            None,
+        ),
     ],
-)  # fmt: skip
+)
 def test_each_field_is_as_the_side_has_it_that_changed_it(
     base: str, mine: str, theirs: str, mine_wins: str, theirs_win: str | None
 ) -> None:

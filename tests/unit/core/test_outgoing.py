@@ -15,11 +15,29 @@ PUBLIC = frozenset({"*"})
 @pytest.mark.parametrize(
     "number",
     [
-        "127.0.0.1", "10.0.0.1", "172.16.0.1", "192.168.1.1", "169.254.169.254", "100.64.0.1", "0.0.0.0", "224.0.0.1",
-        "255.255.255.255", "::1", "::", "fe80::1%eth0", "fc00::1", "::ffff:127.0.0.1", "::ffff:8.8.8.8", "2002:7f00:1::",
-        "64:ff9b::7f00:1", "ff02::1", "2001:0:7f00:1::", "192.0.2.1", "240.0.0.1",
+        "127.0.0.1",
+        "10.0.0.1",
+        "172.16.0.1",
+        "192.168.1.1",
+        "169.254.169.254",
+        "100.64.0.1",
+        "0.0.0.0",
+        "224.0.0.1",
+        "255.255.255.255",
+        "::1",
+        "::",
+        "fe80::1%eth0",
+        "fc00::1",
+        "::ffff:127.0.0.1",
+        "::ffff:8.8.8.8",
+        "2002:7f00:1::",
+        "64:ff9b::7f00:1",
+        "ff02::1",
+        "2001:0:7f00:1::",
+        "192.0.2.1",
+        "240.0.0.1",
     ],
-)  # fmt: skip
+)
 def test_no_name_leads_into_a_network_that_is_not_public(monkeypatch: pytest.MonkeyPatch, number: str) -> None:
     def looked_up(*_args: Any, **_kwargs: Any) -> list[Any]:
         public, found = ("93.184.215.14", 443), (number, 443)
@@ -35,11 +53,22 @@ def test_no_name_leads_into_a_network_that_is_not_public(monkeypatch: pytest.Mon
 @pytest.mark.parametrize(
     "url",
     [
-        "", "example.org", "//example.org", "http://example.org/", "ftp://example.org/", "https://a@example.org/",
-        "https://example.org\\@a/", "https://exa mple.org/", "https://example.org/\n", "https://example.org:x/",
-        "https://[::1", "https:///a", f"https://example.org/{'a' * 1_000}", "file:///etc/passwd",
+        "",
+        "example.org",
+        "//example.org",
+        "http://example.org/",
+        "ftp://example.org/",
+        "https://a@example.org/",
+        "https://example.org\\@a/",
+        "https://exa mple.org/",
+        "https://example.org/\n",
+        "https://example.org:x/",
+        "https://[::1",
+        "https:///a",
+        f"https://example.org/{'a' * 1_000}",
+        "file:///etc/passwd",
     ],
-)  # fmt: skip
+)
 def test_what_is_no_plain_address_of_the_web_is_refused(url: str) -> None:
     with pytest.raises(AddressForbidden):
         check_url(url, PUBLIC)

@@ -20,21 +20,37 @@ def placed(text: str) -> tuple[dict[int, list[str]], list[str]]:
 @pytest.mark.parametrize(
     ("text", "rows", "left"),
     [
-        pytest.param("1/1/69\n2/1/69\n3/1/69\n4/1/69", {0: "1/1/69", 1: "2/1/69", 2: "3/1/69", 3: "4/1/69"}, [], id="a column"),
+        pytest.param(
+            "1/1/69\n2/1/69\n3/1/69\n4/1/69", {0: "1/1/69", 1: "2/1/69", 2: "3/1/69", 3: "4/1/69"}, [], id="a column"
+        ),
         pytest.param("\r\n1/1/69\r\n\r\n3/1/69\r\n", {0: "1/1/69", 1: "3/1/69"}, [], id="fewer lines"),
         pytest.param("1/1/69\n\n3/1/69\n4/1/69", {0: "1/1/69", 2: "3/1/69", 3: "4/1/69"}, [], id="an empty cell"),
         pytest.param("กำหนด\n1/1/69\n2/1/69", {0: "1/1/69", 1: "2/1/69"}, [], id="a heading"),
-        pytest.param("ขั้นตอน\tวันที่\nมติ กบจ.\t4/1/69\n1. รวบรวมข้อมูล\t1/1/69", {3: "4/1/69", 0: "1/1/69"}, [], id="by name"),
-        pytest.param("ยกร่างแผนกลุ่มจังหวัด\t3/1/69\nยกร่างแผนจังหวัด\t2/1/69", {2: "3/1/69", 1: "2/1/69"}, [], id="one name in another"),
+        pytest.param(
+            "ขั้นตอน\tวันที่\nมติ กบจ.\t4/1/69\n1. รวบรวมข้อมูล\t1/1/69", {3: "4/1/69", 0: "1/1/69"}, [], id="by name"
+        ),
+        pytest.param(
+            "ยกร่างแผนกลุ่มจังหวัด\t3/1/69\nยกร่างแผนจังหวัด\t2/1/69", {2: "3/1/69", 1: "2/1/69"}, [], id="one name in another"
+        ),
         pytest.param("๒) ยกร่างแผนจังหวัด ภายในวันที่ ๒ ม.ค. ๖๙", {1: "2 ม.ค. 69"}, [], id="name and date in one cell"),
-        pytest.param("ก่อน\t1/1/69\nแล้ว\t2/1/69\nต่อไป\t3/1/69\nสุดท้าย\t4/1/69", {0: "ก่อน|1/1/69", 1: "แล้ว|2/1/69", 2: "ต่อไป|3/1/69", 3: "สุดท้าย|4/1/69"}, [], id="names of their own"),
+        pytest.param(
+            "ก่อน\t1/1/69\nแล้ว\t2/1/69\nต่อไป\t3/1/69\nสุดท้าย\t4/1/69",
+            {0: "ก่อน|1/1/69", 1: "แล้ว|2/1/69", 2: "ต่อไป|3/1/69", 3: "สุดท้าย|4/1/69"},
+            [],
+            id="names of their own",
+        ),
         pytest.param("รวบรวมข้อมูล\t1/1/69\nพิธีเปิด\t9/1/69", {0: "1/1/69"}, ["พิธีเปิด 9/1/69"], id="a line of no row"),
-        pytest.param("1/1/69\n2/1/69\n3/1/69\n4/1/69\n5/1/69", {0: "1/1/69", 1: "2/1/69", 2: "3/1/69", 3: "4/1/69"}, ["5/1/69"], id="too many"),
+        pytest.param(
+            "1/1/69\n2/1/69\n3/1/69\n4/1/69\n5/1/69",
+            {0: "1/1/69", 1: "2/1/69", 2: "3/1/69", 3: "4/1/69"},
+            ["5/1/69"],
+            id="too many",
+        ),
         pytest.param('"รวบรวม\nข้อมูล"\t1/1/69', {0: "1/1/69"}, [], id="a cell of two lines"),
         pytest.param('รวบรวมข้อมูล "รอบแรก\t1/1/69', {0: "1/1/69"}, [], id="a lonely quotation mark"),
         pytest.param(" \n\t\n", {}, [], id="nothing"),
     ],
-)  # fmt: skip
+)
 def test_lines_find_their_rows(text: str, rows: dict[int, str], left: list[str]) -> None:
     found, others = placed(text)
 

@@ -38,12 +38,17 @@ def declaring(side):
 @pytest.mark.parametrize(
     ("given", "mode", "options", "expected"),
     [
-        ("PNG", "P", {}, "PNG"), ("GIF", "P", {"comment": "secret"}, "PNG"), ("BMP", "RGB", {}, "PNG"),
-        ("TIFF", "CMYK", {"compression": "tiff_lzw"}, "PNG"), ("WEBP", "RGB", {"lossless": True}, "PNG"),
-        ("WEBP", "RGB", {}, "JPEG"), ("JPEG", "CMYK", {}, "JPEG"), ("JPEG", "RGB", {}, "JPEG"),
+        ("PNG", "P", {}, "PNG"),
+        ("GIF", "P", {"comment": "secret"}, "PNG"),
+        ("BMP", "RGB", {}, "PNG"),
+        ("TIFF", "CMYK", {"compression": "tiff_lzw"}, "PNG"),
+        ("WEBP", "RGB", {"lossless": True}, "PNG"),
+        ("WEBP", "RGB", {}, "JPEG"),
+        ("JPEG", "CMYK", {}, "JPEG"),
+        ("JPEG", "RGB", {}, "JPEG"),
         ("JPEG", "RGB", {"comment": "secret", "progressive": True, "icc_profile": b"secret"}, "JPEG"),
     ],
-)  # fmt: skip
+)
 def test_every_format_keeps_its_colours_and_drawings_lose_nothing(given, mode, options, expected):
     image = opened(picture(given, mode, **options) + b"secret")
 
@@ -77,9 +82,13 @@ def test_deep_grey_and_very_long_images_are_scaled():
 
 def test_refusals_name_their_reason_and_limits_apply_before_decoding():
     for data, reason in (
-        (bytes(MAX_BYTES + 1), "too_large"), *((declaring(side), "too_many_pixels") for side in (7_100, 10_000, 90_000)),
-        (b"", "other_type"), (b"<svg/>", "other_type"), (picture()[:80], "broken"), (picture("JPEG")[:-99], "broken"),
-    ):  # fmt: skip
+        (bytes(MAX_BYTES + 1), "too_large"),
+        *((declaring(side), "too_many_pixels") for side in (7_100, 10_000, 90_000)),
+        (b"", "other_type"),
+        (b"<svg/>", "other_type"),
+        (picture()[:80], "broken"),
+        (picture("JPEG")[:-99], "broken"),
+    ):
         with pytest.raises(ImageRefused) as refused:
             reencode(data)
         assert refused.value.facts["reason"] == reason

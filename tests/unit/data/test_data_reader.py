@@ -30,10 +30,15 @@ def test_each_row_and_each_table_keeps_its_source_unless_the_user_states_one():
 @pytest.mark.parametrize(
     ("cell", "expected"),
     [
-        ("0", [(0, "final")]), ("130p", [(130, "provisional")]), ("130 (ประมาณการ)", [(130, "estimate")]),
-        ("-", ["no_data"]), ("รอประมวลผล", ["pending"]), ("ไม่ได้จัดเก็บ", ["not_collected"]), ("13o", []),
+        ("0", [(0, "final")]),
+        ("130p", [(130, "provisional")]),
+        ("130 (ประมาณการ)", [(130, "estimate")]),
+        ("-", ["no_data"]),
+        ("รอประมวลผล", ["pending"]),
+        ("ไม่ได้จัดเก็บ", ["not_collected"]),
+        ("13o", []),
     ],
-)  # fmt: skip
+)
 def test_a_cell_has_a_status_or_a_reason(cell, expected):
     found = read(HOTELS.replace("130", cell))[1:]
     assert [one.missing if one.number is None else (one.number, one.status) for one in found] == expected

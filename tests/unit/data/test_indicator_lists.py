@@ -47,7 +47,9 @@ FORMS = {
     "columns reversed": lambda: csv_text(*(row[::-1] for row in INDICATORS)),
     "other words": lambda: csv_text(("รายการ", "หน่วย", "พื้นที่", "ปี ๖๘", "ค.ศ. 2026"), *ROWS),
     "unknown words": lambda: csv_text(("เรื่อง", "วัดเป็น", None, "ปี 2568", "ปี 2569"), *ROWS),
-    "full width": lambda: csv_text((*HEADS[:3], "２５６８", "ปี ２５６９"), (*ROWS[0][:3], "２，５６０", 2571), *ROWS[1:]),
+    "full width": lambda: csv_text(
+        (*HEADS[:3], "２５６８", "ปี ２５６９"), (*ROWS[0][:3], "２，５６０", 2571), *ROWS[1:]
+    ),
     "unknown words, a marked year": lambda: csv_text(("เรื่อง", "วัดเป็น", None, 2568, "2569 (p)"), *ROWS),
     "years of two digits": lambda: csv_text((*HEADS[:3], 68, 69), *ROWS),
     "years with commas, noise of arithmetic": lambda: csv_text(
@@ -55,8 +57,11 @@ FORMS = {
     ),
     "years as dates": lambda: workbook((*HEADS[:3], dt.date(2568, 1, 1), dt.date(2026, 1, 1)), *ROWS),
     "typed": lambda: csv_text(
-        HEADS, (INCOME, "บาท", "อ.งาว", "๒,๕๖๐", "2,571 บาท"), ('"', '"', "2. อำเภอเถิน", "21,000.00", "n/a"),
-        (PHONES, "ร้อยละ", "Ngao", "65.4%", 66), (None, None, "5208", 0, "70.1 %"),
+        HEADS,
+        (INCOME, "บาท", "อ.งาว", "๒,๕๖๐", "2,571 บาท"),
+        ('"', '"', "2. อำเภอเถิน", "21,000.00", "n/a"),
+        (PHONES, "ร้อยละ", "Ngao", "65.4%", 66),
+        (None, None, "5208", 0, "70.1 %"),
     ),
     "measures above years": lambda: workbook(
         ("อำเภอ", NAMED[0], None, NAMED[1]), (None, 2568, 2569, 2568, 2569), *WIDE, merged=["A1:A2", "B1:C1", "D1:E1"]
@@ -72,20 +77,35 @@ FORMS = {
         (*HEADS[:3], "ปี", "ค่า"), *((*row[:3], 2568 + at, row[3 + at]) for row in ROWS for at in (0, 1))
     ),
     "districts across": lambda: csv_text(
-        ("ตัวชี้วัด", "ปี พ.ศ.", "งาว", "เถิน"), (NAMED[0], 2568, 2560, 21000), (None, 2569, 2571, "-"),
-        (NAMED[1], 2568, 65.4, 0), (None, 2569, 66, 70.1),
+        ("ตัวชี้วัด", "ปี พ.ศ.", "งาว", "เถิน"),
+        (NAMED[0], 2568, 2560, 21000),
+        (None, 2569, 2571, "-"),
+        (NAMED[1], 2568, 65.4, 0),
+        (None, 2569, 66, 70.1),
     ),
     "headings of groups": lambda: csv_text(YEARS, NAMED[:1], *OF_INCOME, NAMED[1:], *OF_PHONES),
     "tables below each other": lambda: csv_text(
-        (f"ตารางที่ 1 {INCOME} จำแนกรายอำเภอ พ.ศ. 2568 - 2569",), ("หน่วย: บาท",), YEARS, *OF_INCOME, ("ที่มา: สำนักงานสถิติ",),
-        (f"ตารางที่ 2 {NAMED[1]} จังหวัดลำปาง",), YEARS, OF_PHONES[0], YEARS, OF_PHONES[1],
+        (f"ตารางที่ 1 {INCOME} จำแนกรายอำเภอ พ.ศ. 2568 - 2569",),
+        ("หน่วย: บาท",),
+        YEARS,
+        *OF_INCOME,
+        ("ที่มา: สำนักงานสถิติ",),
+        (f"ตารางที่ 2 {NAMED[1]} จังหวัดลำปาง",),
+        YEARS,
+        OF_PHONES[0],
+        YEARS,
+        OF_PHONES[1],
     ),
-    "a sheet for each measure": lambda: workbook(YEARS, *OF_INCOME, sheet=NAMED[0], more={NAMED[1]: [YEARS, *OF_PHONES]}),
+    "a sheet for each measure": lambda: workbook(
+        YEARS, *OF_INCOME, sheet=NAMED[0], more={NAMED[1]: [YEARS, *OF_PHONES]}
+    ),
     "a sheet for each year": lambda: workbook(
-        ("อำเภอ", *NAMED), *((row[0], row[1], row[3]) for row in WIDE), sheet="2568",
+        ("อำเภอ", *NAMED),
+        *((row[0], row[1], row[3]) for row in WIDE),
+        sheet="2568",
         more={"ปี 2569": [("อำเภอ", *NAMED), *((row[0], row[2], row[4]) for row in WIDE)]},
     ),
-}  # fmt: skip
+}
 
 
 @pytest.mark.parametrize("form", FORMS)
@@ -98,11 +118,17 @@ def test_every_form_gives_the_same_values(form: str) -> None:
 @pytest.mark.parametrize(
     "rows",
     [
-        [("อำเภอ", "ตำบล", 2569), ("แม่พริก", "แม่พริก", 10), (None, "ผาปัง", 20), (None, "รวม", 30), ("รวมทั้งจังหวัด", None, 90)],
+        [
+            ("อำเภอ", "ตำบล", 2569),
+            ("แม่พริก", "แม่พริก", 10),
+            (None, "ผาปัง", 20),
+            (None, "รวม", 30),
+            ("รวมทั้งจังหวัด", None, 90),
+        ],
         [("อำเภอ/ตำบล", 2569), ("อำเภอแม่พริก", 30), ("แม่พริก", 10), ("ต.ผาปัง", 20), ("จังหวัดลำปาง", 90)],
         [("ตำบล", 2569), ("อำเภอแม่พริก",), ("แม่พริก", 10), ("ผาปัง", 20), ("รวมอำเภอแม่พริก", 30), ("รวม", 90)],
     ],
-)  # fmt: skip
+)
 def test_a_total_is_the_line_of_its_area_and_units_are_not_converted(rows) -> None:
     found = read(csv_text(("มูลค่าผลผลิต (พันบาท)",), *rows))
 

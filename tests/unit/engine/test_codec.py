@@ -65,11 +65,19 @@ def test_equal_variables_have_equal_canonical_bytes(variables: dict[str, object]
 @pytest.mark.parametrize(
     "value",
     [
-        float("nan"), float("inf"), Decimal("NaN"), b"bytes", {1, 2}, object(), "\ud800", {1: "number as key"},
-        UUID(int=1), Enum("Colour", {"RED": "red"}).RED,
+        float("nan"),
+        float("inf"),
+        Decimal("NaN"),
+        b"bytes",
+        {1, 2},
+        object(),
+        "\ud800",
+        {1: "number as key"},
+        UUID(int=1),
+        Enum("Colour", {"RED": "red"}).RED,
     ],
     ids=lambda value: type(value).__name__,
-)  # fmt: skip
+)
 def test_what_cannot_be_stored_exactly_is_refused(value: object) -> None:
     with pytest.raises(InvalidVariables):
         codec.dumps({"field": [value]})
@@ -100,8 +108,17 @@ def test_an_unknown_tag_is_refused_not_guessed() -> None:
 @given(st.dictionaries(NAMES, VALUES, max_size=3), NAMES)
 def test_a_record_is_written_as_its_fields_are(variables, text) -> None:
     event = TaskCompleted(
-        at=dt.datetime(2026, 11, 25, tzinfo=dt.UTC), actor=text, instance_id="1", process_id="p", version=1,
-        business_key=None, task_id="2", element_id="e", name=text, candidate_groups=(text,), variables=variables,
-    )  # fmt: skip
+        at=dt.datetime(2026, 11, 25, tzinfo=dt.UTC),
+        actor=text,
+        instance_id="1",
+        process_id="p",
+        version=1,
+        business_key=None,
+        task_id="2",
+        element_id="e",
+        name=text,
+        candidate_groups=(text,),
+        variables=variables,
+    )
 
     assert codec.dumps_record(event) == codec.dumps(codec.fields_of(event))

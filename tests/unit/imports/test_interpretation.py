@@ -202,11 +202,25 @@ def test_only_a_gap_makes_running_numbers_differ(numbers, stated):
 @pytest.mark.parametrize(
     "choice",
     [
-        "colour=red", "money_unit=euro", "range=C3:A1", "header_rows=4-3", "header_rows=1-999999", "row=data",
-        "row:0=data", "column=name", "column:C=year:12345", "period=2569-13", "area=TH-99", "area=5299", "area=529901",
-        "area=520599", "area=Atlantis", "sheet@Other=skip", "mismatch=",
+        "colour=red",
+        "money_unit=euro",
+        "range=C3:A1",
+        "header_rows=4-3",
+        "header_rows=1-999999",
+        "row=data",
+        "row:0=data",
+        "column=name",
+        "column:C=year:12345",
+        "period=2569-13",
+        "area=TH-99",
+        "area=5299",
+        "area=529901",
+        "area=520599",
+        "area=Atlantis",
+        "sheet@Other=skip",
+        "mismatch=",
     ],
-)  # fmt: skip
+)
 def test_an_invalid_choice_is_refused(choice):
     with pytest.raises(InvalidChoice):
         projects(HEADER, *ROWS, choices=dict([choice.split("=")]))

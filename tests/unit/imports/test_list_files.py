@@ -139,10 +139,13 @@ def test_cells_say_what_excel_shows() -> None:
 def test_a_number_is_what_its_format_makes_of_it(number: float, code: str, shown: Value) -> None:
     content = rewritten(
         workbook((number,)),
-        (b"<cellXfs", f'<numFmts><numFmt numFmtId="170" formatCode="{code.replace(chr(34), "&quot;")}"/></numFmts><cellXfs'.encode()),
+        (
+            b"<cellXfs",
+            f'<numFmts><numFmt numFmtId="170" formatCode="{code.replace(chr(34), "&quot;")}"/></numFmts><cellXfs'.encode(),
+        ),
         (b'<xf numFmtId="0"', b'<xf numFmtId="170"'),
         part="styles",
-    )  # fmt: skip
+    )
 
     assert _values(content) == [(1, [shown])]
 

@@ -21,10 +21,19 @@ def problems(new: str) -> list[str]:
 @pytest.mark.parametrize(
     "new",
     [
-        "123456789012", "098765432109", "aaaaaaaaaaaa", "qwertyuiop12", "QWERTY123456", "abcdefghijkl", "12ab12ab12ab",
-        "ฟหกดเ้่าสวง1", "กขฃคฅฆงจฉชซฌ", "password1234", "111122223333",
+        "123456789012",
+        "098765432109",
+        "aaaaaaaaaaaa",
+        "qwertyuiop12",
+        "QWERTY123456",
+        "abcdefghijkl",
+        "12ab12ab12ab",
+        "ฟหกดเ้่าสวง1",
+        "กขฃคฅฆงจฉชซฌ",
+        "password1234",
+        "111122223333",
     ],
-)  # fmt: skip
+)
 def test_rows_and_repetitions_are_refused(new: str) -> None:
     (told,) = problems(new)
     assert "a sequence or repetition" in told

@@ -26,9 +26,10 @@ def test_the_same_person_is_found_by_address_or_by_name_and_office():
     )
 
     found = proposed(
-        staff_line("นายก้อง สมมติ", unit="สำนักงานประมงจังหวัด", email="kong@lp.example"), staff_line("นางบุญ สมมติ", email="boon@lp.example"),
+        staff_line("นายก้อง สมมติ", unit="สำนักงานประมงจังหวัด", email="kong@lp.example"),
+        staff_line("นางบุญ สมมติ", email="boon@lp.example"),
         known=known,
-    )  # fmt: skip
+    )
 
     assert [one.person.id for one in found.people] == ["p1", "p2"]
     assert [term.changes for term in found.terms] == [(AppointmentChangeKind.NEW,), ()]
@@ -119,9 +120,12 @@ def test_an_address_that_somebody_else_has_already_is_told():
     known = register(people, [known_term(1, "b")])
 
     found = proposed(
-        staff_line("นายก้อง สมมติ", email="kla@lampang.example"), staff_line("นางดี สมมติ", email="kla@lampang.example"),
-        staff_line("นางบุญ สมมติ", email="boon@lampang.example"), known=known, answers={"person:0": "other"},
-    )  # fmt: skip
+        staff_line("นายก้อง สมมติ", email="kla@lampang.example"),
+        staff_line("นางดี สมมติ", email="kla@lampang.example"),
+        staff_line("นางบุญ สมมติ", email="boon@lampang.example"),
+        known=known,
+        answers={"person:0": "other"},
+    )
 
     assert (found.notes[0].reason, found.notes[0].text) == (StaffImportReason.KNOWN_EMAIL, "นายกล้า สมมติ")
     assert found.notes[1].reason is StaffImportReason.SHARED_EMAIL

@@ -74,9 +74,15 @@ def test_what_cannot_be_taken_says_why():
     )
 
     assert [found.whys[number].reason for number in range(8)] == [
-        StaffImportReason.NO_NAME, StaffImportReason.ELSEWHERE, StaffImportReason.NO_OFFICE, StaffImportReason.ACTING, StaffImportReason.PERIOD, StaffImportReason.OVER, StaffImportReason.NOT_YOURS,
+        StaffImportReason.NO_NAME,
+        StaffImportReason.ELSEWHERE,
+        StaffImportReason.NO_OFFICE,
+        StaffImportReason.ACTING,
+        StaffImportReason.PERIOD,
+        StaffImportReason.OVER,
+        StaffImportReason.NOT_YOURS,
         StaffImportReason.LEFT_OUT,
-    ]  # fmt: skip
+    ]
 
 
 def test_the_mark_tells_whether_it_is_still_what_somebody_has_seen():
@@ -108,11 +114,13 @@ def test_every_line_is_taken_or_says_why_whatever_is_answered(lines, data):
     known = register(
         [KnownPerson("p1", "นายก้อง สมมติ", "kong@lp.example"), KnownPerson("p2", "นางสาวบุญ สมมติ")],
         [
-            known_term(1, "p1", GOVERNOR, was_ended=True, end=NOW), known_term(2, "p2", end=OCTOBER, was_ended=True),
-            known_term(3, "p2", GOVERNOR, start=NOW), known_term(4, "p2", start=OCTOBER, title="เกษตรจังหวัด"),
+            known_term(1, "p1", GOVERNOR, was_ended=True, end=NOW),
+            known_term(2, "p2", end=OCTOBER, was_ended=True),
+            known_term(3, "p2", GOVERNOR, start=NOW),
+            known_term(4, "p2", start=OCTOBER, title="เกษตรจังหวัด"),
             known_term(5, "p1", was_ended=True, end=OCTOBER),
         ],
-    )  # fmt: skip
+    )
     answers = {}
     for _round in range(3):
         found = proposed(*lines, known=known, answers=answers)

@@ -34,14 +34,26 @@ LEVELS = "".join(
     for at, way in enumerate(("upperRoman", "thaiLetters"))
 )
 OF_AN_OFFICE = document(
-    bold("สารบัญ"), p("บทที่ ๑ ข้อมูล\t1"), p(begun("TOC"), "ก", field("end")), bold("บทที่ ๑"), bold("ข้อมูล", size=40),
+    bold("สารบัญ"),
+    p("บทที่ ๑ ข้อมูล\t1"),
+    p(begun("TOC"), "ก", field("end")),
+    bold("บทที่ ๑"),
+    bold("ข้อมูล", size=40),
     f"<w:sdt><w:sdtPr><w:docPartObj>{GALLERY}</w:docPartObj></w:sdtPr><w:sdtContent>{TEXT}</w:sdtContent></w:sdt>",
-    p("ว่าง", style=2), p("ข้อ", said=ITEM), p(PICTURE, r("น้ํา", BOLD), f"<w:del>{r('เก่า')}</w:del>", "โทร 054 265 014"),
+    p("ว่าง", style=2),
+    p("ข้อ", said=ITEM),
+    p(PICTURE, r("น้ํา", BOLD), f"<w:del>{r('เก่า')}</w:del>", "โทร 054 265 014"),
     p(f'<w:r><w:footnoteReference w:id="2"/><w:pict><w:txbxContent>{TEXT}</w:txbxContent></w:pict></w:r>'),
-    table(("อำเภอ", ">งบ (ล้านบาท)"), ("^", "2567", "2568"), ("งาว", "1.5", table(("ก", "ข"))), ("เถิน", "2", "-"), ("รวม", "4", "")),
+    table(
+        ("อำเภอ", ">งบ (ล้านบาท)"),
+        ("^", "2567", "2568"),
+        ("งาว", "1.5", table(("ก", "ข"))),
+        ("เถิน", "2", "-"),
+        ("รวม", "4", ""),
+    ),
     numbering=f'<w:abstractNum w:abstractNumId="1">{LEVELS}</w:abstractNum><w:num w:numId="1"><w:abstractNumId w:val="1"/></w:num>',
     footnotes=f'<w:footnote w:id="2">{TEXT}</w:footnote>',
-)  # fmt: skip
+)
 RICH = thai_chapter()
 ODD = (
     "",

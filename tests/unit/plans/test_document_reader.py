@@ -56,16 +56,40 @@ def test_headings_are_known_by_their_style_or_by_one_that_it_stands_on() -> None
 
 def test_typed_headings_get_their_levels_from_their_numbers() -> None:
     body = (
-        bold("คำนำ"), p("บทที่ ๑", said=CENTRED), bold("ข้อมูล", CENTRED), bold("๑. สภาพทั่วไป"), bold("๑.๑\tที่ตั้ง"), TEXT,
-        bold("2.5 ล้านบาท"), bold("ห้ามแก้ไข"), p("1.2 เป็นข้อในเนื้อความ"), p(r("1.3 ป่า", BOLD), " มีอยู่มากทางตอนเหนือ"),
-        bold("๑.๒ภูมิอากาศ"), bold("๒. เศรษฐกิจ"), bold("บทที่ 2 ประเด็น"), bold("2.1 บทวิเคราะห์"), bold("1. จุดแข็ง"),
-        bold("2. จุดอ่อน"), bold("2.2 เป้าหมาย"), bold("ภาคผนวก ก"),
-    )  # fmt: skip
+        bold("คำนำ"),
+        p("บทที่ ๑", said=CENTRED),
+        bold("ข้อมูล", CENTRED),
+        bold("๑. สภาพทั่วไป"),
+        bold("๑.๑\tที่ตั้ง"),
+        TEXT,
+        bold("2.5 ล้านบาท"),
+        bold("ห้ามแก้ไข"),
+        p("1.2 เป็นข้อในเนื้อความ"),
+        p(r("1.3 ป่า", BOLD), " มีอยู่มากทางตอนเหนือ"),
+        bold("๑.๒ภูมิอากาศ"),
+        bold("๒. เศรษฐกิจ"),
+        bold("บทที่ 2 ประเด็น"),
+        bold("2.1 บทวิเคราะห์"),
+        bold("1. จุดแข็ง"),
+        bold("2. จุดอ่อน"),
+        bold("2.2 เป้าหมาย"),
+        bold("ภาคผนวก ก"),
+    )
 
     assert headings(*body) == [
-        "# คำนำ", "# บทที่ ๑ ข้อมูล", "## ๑. สภาพทั่วไป", "### ๑.๑ ที่ตั้ง", "### ๑.๒ภูมิอากาศ", "## ๒. เศรษฐกิจ", "# บทที่ 2 ประเด็น",
-        "## 2.1 บทวิเคราะห์", "### 1. จุดแข็ง", "### 2. จุดอ่อน", "## 2.2 เป้าหมาย", "# ภาคผนวก ก",
-    ]  # fmt: skip
+        "# คำนำ",
+        "# บทที่ ๑ ข้อมูล",
+        "## ๑. สภาพทั่วไป",
+        "### ๑.๑ ที่ตั้ง",
+        "### ๑.๒ภูมิอากาศ",
+        "## ๒. เศรษฐกิจ",
+        "# บทที่ 2 ประเด็น",
+        "## 2.1 บทวิเคราะห์",
+        "### 1. จุดแข็ง",
+        "### 2. จุดอ่อน",
+        "## 2.2 เป้าหมาย",
+        "# ภาคผนวก ก",
+    ]
     assert headings(p("บทที่ 1 ก"), p("1.1 ข"), p("1. ค"), TEXT) == ["# บทที่ 1 ก", "## 1.1 ข"]
     assert headings(bold("ก", size=40), bold("ข", size=36), bold("ค"), TEXT) == ["# ก", "## ข"]
 
@@ -91,8 +115,20 @@ def test_numbers_that_word_counts_are_counted_as_it_does() -> None:
     body = (p("ก", style="c"), bold("ข", item(1, 1)), *items, p(style="c"), bold("ค"), bold("ง", item(1, 1)))
 
     assert lines(*body, numbering=numbering, styles=styles) == [
-        "# บทที่ ๑ ก", "## ๑.๑ ข", "1. x", "(ก) x", "(ข) x", "(ค) x", "x", "2. x", "1. x", "2. x", "x", "# บทที่ ๒ ค", "## ๒.๑ ง",
-    ]  # fmt: skip
+        "# บทที่ ๑ ก",
+        "## ๑.๑ ข",
+        "1. x",
+        "(ก) x",
+        "(ข) x",
+        "(ค) x",
+        "x",
+        "2. x",
+        "1. x",
+        "2. x",
+        "x",
+        "# บทที่ ๒ ค",
+        "## ๒.๑ ง",
+    ]
 
 
 def test_runs_are_whole_words_with_their_looks() -> None:
@@ -102,8 +138,11 @@ def test_runs_are_whole_words_with_their_looks() -> None:
 
     assert lines(body) == ["แหล่งน้ำ แห้ง ≥ 5 กม.²"]
     assert read_text(document(body)).passages[0].pieces == [
-        TextFragment("แหล่ง"), TextFragment("น้ำ", bold=True), TextFragment(" แห้ง ≥ 5 กม."), TextFragment("2", superscript=True)
-    ]  # fmt: skip
+        TextFragment("แหล่ง"),
+        TextFragment("น้ำ", bold=True),
+        TextFragment(" แห้ง ≥ 5 กม."),
+        TextFragment("2", superscript=True),
+    ]
 
 
 def test_tracked_changes_are_read_as_accepted_and_fields_as_their_results() -> None:
@@ -141,26 +180,40 @@ def test_boxes_are_read_once_and_all_that_is_left_out_is_named() -> None:
     asides = '<w:r><w:footnoteReference w:id="2"/><w:commentReference w:id="2"/><w:sym w:font="x" w:char="F001"/></w:r>'
     gone = (r("ลั", "<w:vanish/>"), r("บ", "<w:vanish/>"), r("ผิด", "<w:strike/>"), "<m:oMath><m:t>x</m:t></m:oMath>")
     body = (
-        p("ก", f"<w:r><mc:AlternateContent>{twice}</mc:AlternateContent></w:r>"), p(PICTURE), p("ข", asides, *gone),
-        "<w:altChunk/>", table((p("ในกรอบ", PICTURE),)),
-    )  # fmt: skip
+        p("ก", f"<w:r><mc:AlternateContent>{twice}</mc:AlternateContent></w:r>"),
+        p(PICTURE),
+        p("ข", asides, *gone),
+        "<w:altChunk/>",
+        table((p("ในกรอบ", PICTURE),)),
+    )
     parts = {f"{name}s": f'<w:{name} w:id="2">{p(name)}</w:{name}>' for name in ("footnote", "comment")}
 
     assert lines(*body, **parts) == ["ก", "วิสัยทัศน์", "ขx", "ในกรอบ"]
     assert notes(*body, **parts) == [
-        ("text_box", 2, "วิสัยทัศน์"), ("picture", 3, ""), ("comment", 3, "comment"),
-        ("symbol", 3, ""), ("hidden_text", 3, "ลับ"), ("struck", 3, "ผิด"), ("formula", 3, "x"), ("embedded", 4, ""),
+        ("text_box", 2, "วิสัยทัศน์"),
+        ("picture", 3, ""),
+        ("comment", 3, "comment"),
+        ("symbol", 3, ""),
+        ("hidden_text", 3, "ลับ"),
+        ("struck", 3, "ผิด"),
+        ("formula", 3, "x"),
+        ("embedded", 4, ""),
         ("picture", 5, ""),
-    ]  # fmt: skip
+    ]
     with use_language("th"):
         assert not any(describe_note(PassageNote(code=code, block=1)).isascii() for code in NoteCode)
 
 
 def test_merged_cells_stand_once_and_totals_are_checked() -> None:
     rows = (
-        ("อำเภอ", ">งบ", "ร้อยละ"), ("^", "2567", "2568", "^"), ("งาว", "1.3", "๒", "9"), ("เถิน", "1.3", "-", "9"),
-        ("รวม", "2.5", "2", "9"), ("สบปราบ", "1", "4", "9"), ("รวมทั้งสิ้น", "3.6", "8", "9"),
-    )  # fmt: skip
+        ("อำเภอ", ">งบ", "ร้อยละ"),
+        ("^", "2567", "2568", "^"),
+        ("งาว", "1.3", "๒", "9"),
+        ("เถิน", "1.3", "-", "9"),
+        ("รวม", "2.5", "2", "9"),
+        ("สบปราบ", "1", "4", "9"),
+        ("รวมทั้งสิ้น", "3.6", "8", "9"),
+    )
     text = read_text(document(p("หน่วย: ล้านบาท"), table(*rows)))
 
     found = text.passages[1]

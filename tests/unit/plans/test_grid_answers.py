@@ -16,32 +16,60 @@ RICE, FRUIT = ["S1", "ข้าว", -5, 0], ["S2", "ลำไย", "·", "ค�
 CELLS = {"S1:2024": "-5", "S1:2025": "0", "S2:2025": "คงเดิม"}
 
 
-@pytest.mark.parametrize(("typed", "stored"), [
-    ("๑,๒๓๔.๕๐", "1234.5"), ("0", "0"), ("(12)", "-12"), ("12.5%", "12.5"), ("1,200 ตัน", "1200"),
-    ("Unchanged", "7;repeated"), ("เท่าเดิม", "7;repeated"),
-    ("ไม่ได้เก็บข้อมูล", "not_collected"), ("-", "no_data"), ("15/4/2569", "expected 2026-04-15"),
-    ("คาดว่าจะมี ๑๕ เม.ย. ๖๙", "expected 2026-04-15"), ("คาดว่าจะได้ภายในเมษายน 2569", "expected 2026-04-30"),
-    ("expected on 31 December 2026", "expected 2026-12-31"),
-])  # fmt: skip
+@pytest.mark.parametrize(
+    ("typed", "stored"),
+    [
+        ("๑,๒๓๔.๕๐", "1234.5"),
+        ("0", "0"),
+        ("(12)", "-12"),
+        ("12.5%", "12.5"),
+        ("1,200 ตัน", "1200"),
+        ("Unchanged", "7;repeated"),
+        ("เท่าเดิม", "7;repeated"),
+        ("ไม่ได้เก็บข้อมูล", "not_collected"),
+        ("-", "no_data"),
+        ("15/4/2569", "expected 2026-04-15"),
+        ("คาดว่าจะมี ๑๕ เม.ย. ๖๙", "expected 2026-04-15"),
+        ("คาดว่าจะได้ภายในเมษายน 2569", "expected 2026-04-30"),
+        ("expected on 31 December 2026", "expected 2026-12-31"),
+    ],
+)
 def test_answers(typed, stored):
     answer = read_answer(typed, last=Decimal(7), today=TODAY, unit="ตัน")
     assert answer.text == stored
     assert CellAnswer.from_stored(stored) == answer
 
 
-@pytest.mark.parametrize(("typed", "problem"), [
-    *((text, AnswerProblem.UNREADABLE) for text in ("1,5", "9" * 21, "NaN", "#REF!", "5 ล้านไร่", "10-20", "2570 (ประมาณ)")),
-    ("46500 (p)", AnswerProblem.UNREADABLE), ("1.2.70", AnswerProblem.UNREADABLE), ("คงเดิม", AnswerProblem.NO_LAST_VALUE),
-    ("expected on 1 January 2020", AnswerProblem.DATE), ("คาดว่าจะมี", AnswerProblem.DATE),
-])  # fmt: skip
+@pytest.mark.parametrize(
+    ("typed", "problem"),
+    [
+        *(
+            (text, AnswerProblem.UNREADABLE)
+            for text in ("1,5", "9" * 21, "NaN", "#REF!", "5 ล้านไร่", "10-20", "2570 (ประมาณ)")
+        ),
+        ("46500 (p)", AnswerProblem.UNREADABLE),
+        ("1.2.70", AnswerProblem.UNREADABLE),
+        ("คงเดิม", AnswerProblem.NO_LAST_VALUE),
+        ("expected on 1 January 2020", AnswerProblem.DATE),
+        ("คาดว่าจะมี", AnswerProblem.DATE),
+    ],
+)
 def test_problems(typed, problem):
     assert read_answer(typed, last=None, today=TODAY) is problem
 
 
-@pytest.mark.parametrize(("typed", "unit", "number"), [
-    ("13.2 ล้าน", "คน", "13200000"), ("๑๓.๒ล้านคน", "คน", "13200000"), ("13.2 ล้าน", "ล้านคน", "13.2"),
-    ("5 แสนบาท", "ล้านบาท", "0.5"), ("2 พันล้าน", "ล้านบาท", "2000"), ("2 ล้าน", "1,000 บาท", None), ("2 พัน", "ร้อยละ", None),
-])  # fmt: skip
+@pytest.mark.parametrize(
+    ("typed", "unit", "number"),
+    [
+        ("13.2 ล้าน", "คน", "13200000"),
+        ("๑๓.๒ล้านคน", "คน", "13200000"),
+        ("13.2 ล้าน", "ล้านคน", "13.2"),
+        ("5 แสนบาท", "ล้านบาท", "0.5"),
+        ("2 พันล้าน", "ล้านบาท", "2000"),
+        ("2 ล้าน", "1,000 บาท", None),
+        ("2 พัน", "ร้อยละ", None),
+    ],
+)
 def test_multipliers_are_converted_to_the_unit(typed, unit, number):
     expected = CellAnswer(Decimal(number)) if number else AnswerProblem.UNREADABLE
     assert read_answer(typed, last=None, today=TODAY, unit=unit) == expected
@@ -56,12 +84,15 @@ def load(rows, save=xlsx):
 
 
 @pytest.mark.parametrize("save", [xlsx, as_csv])
-@pytest.mark.parametrize("rows", [
-    [HEAD, FRUIT, RICE],
-    [FRUIT, RICE, HEAD],
-    [["แบบรายงาน", "", "", ""], HEAD, RICE, [None] * 4, FRUIT, RICE],
-    [["หมายเหตุ", *reversed(row)] for row in (HEAD, RICE, FRUIT)],
-])  # fmt: skip
+@pytest.mark.parametrize(
+    "rows",
+    [
+        [HEAD, FRUIT, RICE],
+        [FRUIT, RICE, HEAD],
+        [["แบบรายงาน", "", "", ""], HEAD, RICE, [None] * 4, FRUIT, RICE],
+        [["หมายเหตุ", *reversed(row)] for row in (HEAD, RICE, FRUIT)],
+    ],
+)
 def test_sorting_and_inserting_change_nothing(rows, save):
     loaded = load(rows, save)
     assert (loaded.cells, loaded.skipped) == (CELLS, {})

@@ -61,7 +61,12 @@ LAYOUTS = {
     "date in a title": ("ข้อมูล ณ วันที่ 5 มกราคม พ.ศ. 2570", *LIST),
     "no unit in a title": ("กองทุนเงินล้านบาท ปี 2571", *LIST[1:]),
     "monitoring": (TITLE, f"{HEAD}ที่อนุมัติ|งบประมาณตามแผน|เบิกจ่าย (บาท)", "1|สร้างฝาย||35000|40000|9000", "2|ขุดสระ|||20000"),
-    "enacted block": ("ที่|โครงการ|งบประมาณ||เทศบัญญัติ", "||2571|2572|2571|2572", "1|สร้างฝาย|40000||35000|9000", "2|ขุดสระ|20000"),
+    "enacted block": (
+        "ที่|โครงการ|งบประมาณ||เทศบัญญัติ",
+        "||2571|2572|2571|2572",
+        "1|สร้างฝาย|40000||35000|9000",
+        "2|ขุดสระ|20000",
+    ),
     "action plan": (f"{HEAD}|พ.ศ. 2570||พ.ศ. 2571", "||||พ.ย.|ธ.ค.|ม.ค.|ก.พ.", f"{WEIR}|/|/|/", POND),
     "quarters": (TITLE, f"{HEAD}|ปี 2571", "||||ไตรมาส 1|ไตรมาส 2", f"{WEIR}|10000|30000", POND),
     "ticked year": (f"{HEAD}|2571|2572", f"{WEIR}|✓", f"{POND}|/"),
@@ -70,7 +75,7 @@ LAYOUTS = {
     "equipment": ("ที่|เป้าหมาย (ผลผลิตของครุภัณฑ์)|หน่วยงาน|2571 (บาท)", WEIR, POND),
     "a total confirms the unit": ("ปี 2571", HEAD, "1|สร้างฝาย||40", "2|ขุดสระ||20", "รวมเป็นเงิน 60,000 บาท"),
     "another unit on each page": (*TOP, WEIR, "หน่วย : ล้านบาท", HEAD, "2|ขุดสระ||0.02"),
-}  # fmt: skip
+}
 
 
 @pytest.mark.parametrize("layout", LAYOUTS)
@@ -109,12 +114,20 @@ def test_a_stated_count_or_total_is_checked(position, row, right, wrong):
         ("money_unit", "baht", ("ปี 2571 (หน่วย : ล้านบาท)", *LIST[1:])),
         ("record_start", "amount", (*TOP, WEIR, "|ขุดสระ|สำนักปลัด|20000")),
         ("record_start", "amount", (*TOP, "|สร้าง|กองช่าง|40000", "|ฝาย", "|ขุดสระ|สำนักปลัด|20000")),
-        ("money_columns", "last", (TITLE, "ที่|โครงการ|งบประมาณ", "||เดิม|ใหม่", "1|สร้างฝาย|30000|40000", "2|ขุดสระ|9000|20000")),
-        ("other_provinces", "skip", (TITLE, f"{HEAD}|owner", f"{WEIR}|ลำปาง", f"{POND}|จังหวัดลำปาง", "3|ถนน||9000|จังหวัดน่าน")),
+        (
+            "money_columns",
+            "last",
+            (TITLE, "ที่|โครงการ|งบประมาณ", "||เดิม|ใหม่", "1|สร้างฝาย|30000|40000", "2|ขุดสระ|9000|20000"),
+        ),
+        (
+            "other_provinces",
+            "skip",
+            (TITLE, f"{HEAD}|owner", f"{WEIR}|ลำปาง", f"{POND}|จังหวัดลำปาง", "3|ถนน||9000|จังหวัดน่าน"),
+        ),
         ("name_column", "B", (TITLE, "โครงการ|รายการ|งบประมาณ", "พัฒนาน้ำ|สร้างฝาย|40000", "พัฒนาน้ำ|ขุดสระ|20000")),
         ("row", "rejected", (*LIST, "3|ถนน||90000000000")),
     ],
-)  # fmt: skip
+)
 def test_one_answer_settles_a_doubt(aspect, answer, rows):
     (question,) = read(rows).interpretation.questions
     answered = read(rows, **{question.choice.key: answer})

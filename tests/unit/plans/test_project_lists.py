@@ -40,12 +40,20 @@ def odd(found: ProjectList) -> list[str]:
     return [
         " ".join(
             str(part)
-            for part in (one.code, one.at and one.at.row, one.other and one.other.row, one.sheet, one.column, one.field, one.difference)
+            for part in (
+                one.code,
+                one.at and one.at.row,
+                one.other and one.other.row,
+                one.sheet,
+                one.column,
+                one.field,
+                one.difference,
+            )
             if part
         )
         for one in found.findings
         if one.code != "assumed"  # test_project_interpretation.py covers the notice about the unit.
-    ]  # fmt: skip
+    ]
 
 
 def test_a_line_holds_all_that_is_said_of_a_project() -> None:
@@ -56,13 +64,22 @@ def test_a_line_holds_all_that_is_said_of_a_project() -> None:
     assert found == ProjectList(
         [
             ProjectLine(
-                at=RowLocation("จ.1", 2), set=SET, name=WEIR, programme="แผนงานน้ำ", issue="น้ำพอใช้", indicator="ฝาย ๑ แห่ง",
-                unit=OFFICE, place=HERE, area="520902", money={2028: 250_000_000, 2029: None}, total=250_000_000,
+                at=RowLocation("จ.1", 2),
+                set=SET,
+                name=WEIR,
+                programme="แผนงานน้ำ",
+                issue="น้ำพอใช้",
+                indicator="ฝาย ๑ แห่ง",
+                unit=OFFICE,
+                place=HERE,
+                area="520902",
+                money={2028: 250_000_000, 2029: None},
+                total=250_000_000,
                 source="งบจังหวัด",
             )
         ],
         [ReaderFinding(code=Code.ASSUMED, kind="money_unit", text="baht")],
-    )  # fmt: skip
+    )
 
 
 FORMS = {
@@ -72,15 +89,30 @@ FORMS = {
     "web page": lambda: web_page(HEADS, *PROJECTS),
     "columns reversed": lambda: csv_text(*(row[::-1] for row in (HEADS, *PROJECTS))),
     "other words": lambda: csv_text(
-        ("ลำดับที่", "กลุ่มโครงการ", "โครงการ/กิจกรรม", "หน่วยงานที่รับผิดชอบ", "สถานที่ดำเนินการ", "ปี ๗๑", "ปีงบประมาณ พ.ศ. ๒๕๗๒", "2571 - 2572"),
+        (
+            "ลำดับที่",
+            "กลุ่มโครงการ",
+            "โครงการ/กิจกรรม",
+            "หน่วยงานที่รับผิดชอบ",
+            "สถานที่ดำเนินการ",
+            "ปี ๗๑",
+            "ปีงบประมาณ พ.ศ. ๒๕๗๒",
+            "2571 - 2572",
+        ),
         *PROJECTS,
     ),
     "full width": lambda: workbook((*HEADS[:5], "２５７１", "ปี ２５７２", "รวม"), *PROJECTS),
-    "English": lambda: csv_text(("No.", "Set", "Project name", "Agency", "Location", "FY2028", "FY 2029", "Total"), *PROJECTS),
-    "typed money": lambda: csv_text(HEADS, *with_money(("๒,๕๐๐,๐๐๐", "-", "2.5 ล้านบาท"), ("100,000.-", "฿1,100,000.00", "1.2 ลบ."))),
+    "English": lambda: csv_text(
+        ("No.", "Set", "Project name", "Agency", "Location", "FY2028", "FY 2029", "Total"), *PROJECTS
+    ),
+    "typed money": lambda: csv_text(
+        HEADS, *with_money(("๒,๕๐๐,๐๐๐", "-", "2.5 ล้านบาท"), ("100,000.-", "฿1,100,000.00", "1.2 ลบ."))
+    ),
     "millions in merged headings": lambda: workbook(*TWO_ROWS, *MILLIONS, merged=["F1:H1", "A1:A2", "C1:C2"]),
     "the same as CSV": lambda: csv_text(*TWO_ROWS, *MILLIONS),
-    "millions in the title": lambda: csv_text(("บัญชีโครงการ วงเงิน 3,700 พันบาท",), (*[None] * 7, "หน่วย : ล้านบาท"), HEADS, *MILLIONS),
+    "millions in the title": lambda: csv_text(
+        ("บัญชีโครงการ วงเงิน 3,700 พันบาท",), (*[None] * 7, "หน่วย : ล้านบาท"), HEADS, *MILLIONS
+    ),
     "millions in a note": lambda: csv_text(HEADS, *MILLIONS, ("หมายเหตุ: งบประมาณเป็นล้านบาท",)),
     "thousands in a row of units": lambda: workbook(
         HEADS, (*[None] * 5, *["(พันบาท)"] * 3), *with_money((2500, None, 2500), (100, 1100, 1200)), merged=["A1:A2"]
@@ -90,24 +122,37 @@ FORMS = {
     ),
     "written once, and ditto": lambda: csv_text(HEADS, PROJECTS[0], (2, None, ROAD, '"', *PROJECTS[1][4:])),
     "sets, pages, totals, notes, signature": lambda: csv_text(
-        ("บัญชีโครงการ",), SHORT, (SET,), UNSET[0], ("บัญชีโครงการ",), SHORT, UNSET[1],
-        (f"รวม{SET}", None, None, None, 2_600_000, 1_100_000, 3_700_000), (None, "รวมทั้งสิ้น", *[None] * 4, 3_700_000),
-        ("หมายเหตุ",), ("1. ยังไม่ผ่าน ก.บ.จ.",), ("ลงชื่อ ............",), ("(นายสมมติ ใจดี)",),
+        ("บัญชีโครงการ",),
+        SHORT,
+        (SET,),
+        UNSET[0],
+        ("บัญชีโครงการ",),
+        SHORT,
+        UNSET[1],
+        (f"รวม{SET}", None, None, None, 2_600_000, 1_100_000, 3_700_000),
+        (None, "รวมทั้งสิ้น", *[None] * 4, 3_700_000),
+        ("หมายเหตุ",),
+        ("1. ยังไม่ผ่าน ก.บ.จ.",),
+        ("ลงชื่อ ............",),
+        ("(นายสมมติ ใจดี)",),
     ),
     "sums above their set": lambda: csv_text(SHORT, (None, SET, None, None, 2_600_000, 1_100_000, 3_700_000), *UNSET),
     "sets as numbered rows": lambda: csv_text(SHORT, (1, SET), ("1.1", *UNSET[0][1:]), ("1.2", *UNSET[1][1:])),
     "headings with numbers and hints": lambda: csv_text(
-        ("ที่ (1)", "โครงการสำคัญ (2)", "ชื่อโครงการ (Project)", "4. หน่วยดำเนินงาน", "พื้นที่ (โปรดระบุตำบล)", *HEADS[5:]), *PROJECTS
+        ("ที่ (1)", "โครงการสำคัญ (2)", "ชื่อโครงการ (Project)", "4. หน่วยดำเนินงาน", "พื้นที่ (โปรดระบุตำบล)", *HEADS[5:]),
+        *PROJECTS,
     ),
     "places in columns": lambda: csv_text(
         (*HEADS[:4], "หมู่", "ตำบล", "อำเภอ", *HEADS[5:]),
-        (*PROJECTS[0][:4], 4, "ผาปัง", "แม่พริก", *PROJECTS[0][5:]), (*PROJECTS[1][:4], None, None, "งาว", *PROJECTS[1][5:]),
+        (*PROJECTS[0][:4], 4, "ผาปัง", "แม่พริก", *PROJECTS[0][5:]),
+        (*PROJECTS[1][:4], None, None, "งาว", *PROJECTS[1][5:]),
     ),
     "kinds of expense below each year": lambda: csv_text(
-        (*HEADS[:5], "ปี 2571", None, "ปี 2572", None, "รวม"), (*[None] * 5, *["งบดำเนินงาน", "งบลงทุน"] * 2),
+        (*HEADS[:5], "ปี 2571", None, "ปี 2572", None, "รวม"),
+        (*[None] * 5, *["งบดำเนินงาน", "งบลงทุน"] * 2),
         *with_money((500_000, 2_000_000, None, None, 2_500_000), (100_000, None, 100_000, 1_000_000, 1_200_000)),
     ),
-}  # fmt: skip
+}
 
 
 @pytest.mark.parametrize("form", FORMS)
@@ -143,7 +188,14 @@ def test_sums_that_do_not_add_up_name_the_difference_once() -> None:
     def total(words, amount):
         return (words, *[None] * 5, amount)
 
-    rows = [(SET,), (*UNSET[0][:6], 2_400_000), total("รวม", 2_400_000), ("ชุดโครงการป่า",), UNSET[1], total("รวม", 1_200_000.5)]  # fmt: skip
+    rows = [
+        (SET,),
+        (*UNSET[0][:6], 2_400_000),
+        total("รวม", 2_400_000),
+        ("ชุดโครงการป่า",),
+        UNSET[1],
+        total("รวม", 1_200_000.5),
+    ]
 
     for grand, questions in ((3_600_000, []), (3_600_000.5, ["question 7 mismatch"])):
         assert odd(read(csv_text(SHORT, *rows, total("รวมทั้งสิ้น", grand)))) == [

@@ -13,14 +13,39 @@ from workflows.core.calendar.durations import CALENDAR, UNITS, WORKING, Duration
 
 CASES = {
     Duration(5): ["5", " ๕ ", "5 days", "5วัน", "5.0", "+5 d"],
-    Duration(5, WORKING): ["5 working days", "๕ วันทำการ", "5วัน\u200bท\u0e4d\u0e32การ", "5 Business Days", "5 working-days"],
+    Duration(5, WORKING): [
+        "5 working days",
+        "๕ วันทำการ",
+        "5วัน\u200bท\u0e4d\u0e32การ",
+        "5 Business Days",
+        "5 working-days",
+    ],
     Duration(-5, WORKING): ["−5 วันทำการ", "- 5 workdays"],
     Duration(17, CALENDAR): ["17 calendar days", "17 วันตามปฏิทิน", "2 weeks 3 days", "๒ สัปดาห์ ๓ วัน", "P17D", "p2w3d"],
     Duration(60, CALENDAR): ["2 months", "๒ เดือน", "P2M"],
     Duration(1095, CALENDAR): ["3 ปี", "P3Y", "1,095 วันปฏิทิน"],
-    None: ["", "P", "days", "PT5M", "5 hours", "5 s", "1.5 weeks", "1.05", "1,5", "5-7 days", "5 days 7 days", "5 7", "5-",
-           "1 week 2 working days", "2 working weeks", "1 เดือนครึ่ง", "5 constructor", "²", "9" * 5000],
-}  # fmt: skip
+    None: [
+        "",
+        "P",
+        "days",
+        "PT5M",
+        "5 hours",
+        "5 s",
+        "1.5 weeks",
+        "1.05",
+        "1,5",
+        "5-7 days",
+        "5 days 7 days",
+        "5 7",
+        "5-",
+        "1 week 2 working days",
+        "2 working weeks",
+        "1 เดือนครึ่ง",
+        "5 constructor",
+        "²",
+        "9" * 5000,
+    ],
+}
 
 
 @pytest.mark.parametrize("expected", CASES, ids=str)

@@ -78,8 +78,12 @@ def test_the_scripts_of_the_editor_do_the_same() -> None:
     node, _npm = find_node()
     ran = subprocess.run(
         [node, "--input-type=module", "-e", SCRIPT, str(HERE)],
-        input=json.dumps(CASES), capture_output=True, text=True, check=True, timeout=60,
-    )  # fmt: skip
+        input=json.dumps(CASES),
+        capture_output=True,
+        text=True,
+        check=True,
+        timeout=60,
+    )
     found = json.loads(ran.stdout)
 
     for case, (read, written) in zip(CASES["conditions"], found["conditions"], strict=True):

@@ -19,8 +19,11 @@ OUTCOME = KnownValue("outcome", "ผล", "choice", (("approve", "เห็น�
 STEPS = (
     '<bpmn:startEvent id="s"/><bpmn:exclusiveGateway id="g"/><bpmn:endEvent id="e"/><bpmn:endEvent id="no"/>'
     + "".join(f'<bpmn:task id="{name}"/>' for name in ("write", "decide", "mend"))
-    + line("s", "write", "decide", "g") + line("g", "write") + line("g", "mend", "decide") + line("g", "no")
-)  # fmt: skip
+    + line("s", "write", "decide", "g")
+    + line("g", "write")
+    + line("g", "mend", "decide")
+    + line("g", "no")
+)
 
 
 @pytest.mark.parametrize(

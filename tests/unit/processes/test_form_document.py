@@ -65,8 +65,13 @@ def test_fields_move_among_their_neighbours_into_groups_and_out() -> None:
     found.move_into(found.parts()[1], group.id)
 
     assert [(part.component["type"], part.depth) for part in found.parts()] == [
-        ("table", 0), ("group", 0), ("checkbox", 1), ("textarea", 1), ("textfield", 1), ("text", 0),
-    ]  # fmt: skip
+        ("table", 0),
+        ("group", 0),
+        ("checkbox", 1),
+        ("textarea", 1),
+        ("textfield", 1),
+        ("text", 0),
+    ]
     assert len({part.id for part in found.parts()}) == 6
 
 
@@ -104,12 +109,15 @@ def test_an_option_keeps_its_value_and_what_else_it_says_when_it_is_called_other
     }
     row = {"explain": "", "quiet": False}
 
-    write_options(radio, [
-        {"label": "ห้า", "code": "5", "reason": False, **row},
-        {"label": "อนุมัติ", "code": "approve", "reason": True, **row},
-        {"label": "ส่งกลับแก้ไข", "code": None, "reason": True, **row},
-        {"label": None, "code": None},
-    ])  # fmt: skip
+    write_options(
+        radio,
+        [
+            {"label": "ห้า", "code": "5", "reason": False, **row},
+            {"label": "อนุมัติ", "code": "approve", "reason": True, **row},
+            {"label": "ส่งกลับแก้ไข", "code": None, "reason": True, **row},
+            {"label": None, "code": None},
+        ],
+    )
 
     assert radio["values"] == [
         {"label": "ห้า", "value": 5},

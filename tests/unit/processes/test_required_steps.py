@@ -95,8 +95,14 @@ CHANGES: dict[str, tuple[list[Edit], dict[str, str]]] = {
     "a check that sends to the beginning": (checker("must_consult consult", COMMITTEE, "decide_review"), {}),
     "a check of corrections": (checker("substance committee_decided", SIGNATURE, "amend"), {}),
     "a check that sends to the drafter": (checker("draft", "must_consult", "draft"), {}),
-    "a check, and a wider exception": ([*BEFORE_COMMITTEE, swap("=needs_consultation = false", "=budget &lt; 5")], {CONSULTATION: "avoided"}),
-    "a check that leads past the committee": ([*BEFORE_COMMITTEE, add(flow("checked", SIGNATURE, "=fast"))], {COMMITTEE: "avoided", CONSULTATION: "avoided"}),
+    "a check, and a wider exception": (
+        [*BEFORE_COMMITTEE, swap("=needs_consultation = false", "=budget &lt; 5")],
+        {CONSULTATION: "avoided"},
+    ),
+    "a check that leads past the committee": (
+        [*BEFORE_COMMITTEE, add(flow("checked", SIGNATURE, "=fast"))],
+        {COMMITTEE: "avoided", CONSULTATION: "avoided"},
+    ),
     "amended before the choice": (checker("draft amend", "must_consult", "amend"), ANEW),
     "amended behind the choice": (checker("must_consult", CONSULTATION, "amend"), ANEW),
     "amended after a correction": (checker("correct", "substance", "amend"), ANEW),
@@ -104,27 +110,43 @@ CHANGES: dict[str, tuple[list[Edit], dict[str, str]]] = {
     "new plans are exempted": ([swap('kind = "new_plan" or ', "")], EXEMPTED),
     "a step less": ([lead("collect", "analysis", "survey"), without("analysis")], {}),
     "without the survey": ([lead("analysis", "survey", "draft"), without("survey")], {}),
-    "one committee for all": ([swap('committee@" + unit', 'committee@TH-52"')], {COMMITTEE: "unit", "decide_review": "unit"}),
-    "a worked out unit": ([swap('governor@" + unit', 'governor@" + "TH-52"')], {SIGNATURE: "unit", "sign_unchanged": "unit"}),
+    "one committee for all": (
+        [swap('committee@" + unit', 'committee@TH-52"')],
+        {COMMITTEE: "unit", "decide_review": "unit"},
+    ),
+    "a worked out unit": (
+        [swap('governor@" + unit', 'governor@" + "TH-52"')],
+        {SIGNATURE: "unit", "sign_unchanged": "unit"},
+    ),
     "a way back": ([add(flow("signed", "draft", "=again")), add(flow("signed", COMMITTEE, "=ask"))], {}),
     "a reminder": ([add(f'{TIMER}{TASK}<bpmn:endEvent id="e"/>' + line("t", "x", "e"))], {}),
     "a step beside": (
-        [lead("committee_decided", SIGNATURE, "a"), lead("substance", SIGNATURE, "a"), lead(SIGNATURE, "signed", "b", BESIDE)],
+        [
+            lead("committee_decided", SIGNATURE, "a"),
+            lead("substance", SIGNATURE, "a"),
+            lead(SIGNATURE, "signed", "b", BESIDE),
+        ],
         {},
     ),
     "no marks": ([lambda xml: re.sub(r' saanphaen:requiredBy="[^"]*"', "", xml)], {}),
     "taken out": ([swap(f'"{COMMITTEE}"', '"other"')], {COMMITTEE: "gone"}),
-    "given to others": ([swap("province_committee@", "province_strategy@")], {COMMITTEE: "gone", "decide_review": "gone"}),
+    "given to others": (
+        [swap("province_committee@", "province_strategy@")],
+        {COMMITTEE: "gone", "decide_review": "gone"},
+    ),
     "another call": ([swap('processId="consultation"', 'processId="other"')], {CONSULTATION: "gone"}),
     "a line past it": ([add(line(CONSULTATION, "committee_decided"))], {COMMITTEE: "avoided"}),
     "past the consultation": ([add(line("draft", COMMITTEE))], {CONSULTATION: "avoided"}),
     "another condition": ([swap("=needs_consultation = false", "=true")], {CONSULTATION: "avoided"}),
-    "in the second round": ([lead("amend", "must_consult", SIGNATURE)], {COMMITTEE: "avoided", CONSULTATION: "avoided"}),
+    "in the second round": (
+        [lead("amend", "must_consult", SIGNATURE)],
+        {COMMITTEE: "avoided", CONSULTATION: "avoided"},
+    ),
     "when its time is over": ([add(TIMER + line("t", SIGNATURE))], {COMMITTEE: "avoided"}),
     "sent unsigned": ([lead("committee_decided", "amend", "submit")], {SIGNATURE: "avoided"}),
     "sent by another step": ([add(SENDS + flow("committee_decided", "x", "=fast"))], {SIGNATURE: "avoided"}),
     "announced at once": ([add(line("submitted", "announce"))], {REVIEW: "avoided"}),
-}  # fmt: skip
+}
 
 
 @pytest.mark.parametrize("change", CHANGES)
@@ -166,11 +188,22 @@ def test_the_version_in_which_a_correction_said_it_alone_can_be_gone_back_to() -
 
 INSERTED = {
     "a task": '<bpmn:userTask id="in"/>' + line("in", "out"),
-    "a task for some": '<bpmn:exclusiveGateway id="in"/>' + TASK + flow("in", "x", "=big") + line("in", "out") + line("x", "out"),
-    "a check and its own correction": f'<bpmn:userTask id="in"/><bpmn:exclusiveGateway id="c"/>{TASK}' + line("in", "c", "out") + flow("c", "x", "=no") + line("x", "in"),
-    "a check that sends back": '<bpmn:userTask id="in"/><bpmn:exclusiveGateway id="c"/>' + line("in", "c", "out") + flow("c", "back", "=no"),
-    "two side by side": f'<bpmn:parallelGateway id="in"/><bpmn:parallelGateway id="j"/>{TASK}<bpmn:userTask id="y"/>' + line("in", "x", "j", "out") + line("in", "y", "j"),
-}  # fmt: skip
+    "a task for some": '<bpmn:exclusiveGateway id="in"/>'
+    + TASK
+    + flow("in", "x", "=big")
+    + line("in", "out")
+    + line("x", "out"),
+    "a check and its own correction": f'<bpmn:userTask id="in"/><bpmn:exclusiveGateway id="c"/>{TASK}'
+    + line("in", "c", "out")
+    + flow("c", "x", "=no")
+    + line("x", "in"),
+    "a check that sends back": '<bpmn:userTask id="in"/><bpmn:exclusiveGateway id="c"/>'
+    + line("in", "c", "out")
+    + flow("c", "back", "=no"),
+    "two side by side": f'<bpmn:parallelGateway id="in"/><bpmn:parallelGateway id="j"/>{TASK}<bpmn:userTask id="y"/>'
+    + line("in", "x", "j", "out")
+    + line("in", "y", "j"),
+}
 
 
 @pytest.mark.parametrize("process_id", PLANNING_CYCLE_PROCESSES)

@@ -103,10 +103,14 @@ def test_a_slip_an_unsigned_edition_and_a_late_file_are_told_and_hashed(story: R
     assert replaced["after"] == {one: accepted[one] for one in ("decision", "body", "outcome", "edition")}
     assert (went["removed"], went["added"], came["added"][0]["name"]) == (came["added"], [], "หลง.pdf")
     mark, lead, stood, late, letters, differences = said(
-        story, f"{LAST}/*[@data-way-in]", "(//*[@id='decisions-title']/../*[contains(@class, 'notice')])[1]",
-        f"{LAST}//*[@data-stood]", "//*[@id='files-title']/..//*[@data-after]", "//*[@id='letters-title']/../ul",
+        story,
+        f"{LAST}/*[@data-way-in]",
+        "(//*[@id='decisions-title']/../*[contains(@class, 'notice')])[1]",
+        f"{LAST}//*[@data-stood]",
+        "//*[@id='files-title']/..//*[@data-after]",
+        "//*[@id='letters-title']/../ul",
         "//*[@id='differences']",
-    )  # fmt: skip
+    )
     assert mark.startswith(OPENED)
     assert mark.endswith(f"ผู้ออกใบแจ้งลิงก์: {name(product, FIRST)} · {WAS_ALONE}")
     assert lead.startswith("ฉบับที่ 2 ส่งโดยไม่มีการลงนาม และผ่านการกลั่นกรองแล้ว ฉบับล่าสุดที่มีการลงนามคือฉบับที่ 1")

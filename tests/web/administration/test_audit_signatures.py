@@ -133,9 +133,16 @@ def test_the_report_sums_up_what_was_accepted_and_marks_two_books_and_a_late_nam
         for earlier in uow.session.scalars(select(ActingOrder.id).filter_by(position=position)).all():
             withdraw_order(uow.session, earlier, end=uow.now, reason="กลับมาแล้ว", actor=uow.actor)
         order = issue_acting_order(
-            uow.session, DEPUTY, position, kind=ActingKind("in_place"), number="77/2569", dated=None, start=uow.now,
-            actor=Actor(GOVERNOR, position), now=uow.now,
-        )  # fmt: skip
+            uow.session,
+            DEPUTY,
+            position,
+            kind=ActingKind("in_place"),
+            number="77/2569",
+            dated=None,
+            start=uow.now,
+            actor=Actor(GOVERNOR, position),
+            now=uow.now,
+        )
         signer = Actor(DEPUTY, f"{position}#{order.id}")
     product.engine.complete(story.task("sign_submission", LAMPANG).id, SIGNED, signer, outcome="sign")
     add(story, "แผน.pdf", "attachment", keep="plan")
@@ -146,10 +153,16 @@ def test_the_report_sums_up_what_was_accepted_and_marks_two_books_and_a_late_nam
 
     readers, signature = "//*[@id='readers-title']/..", f"{LAST}/preceding-sibling::li[*[@data-signed]]"
     upshot, fold, late, books, right, caveat, book, namesake = said(
-        story, "//*[@id='upshot']", f"{LAST}//summary", f"{LAST}//*[@data-stood]//li[contains(., '{AFTER}')]",
-        f"{signature}/*[@data-rival-books]", f"{signature}/*[@data-right]", f"{readers}/p", f"{readers}//li[1]",
+        story,
+        "//*[@id='upshot']",
+        f"{LAST}//summary",
+        f"{LAST}//*[@data-stood]//li[contains(., '{AFTER}')]",
+        f"{signature}/*[@data-rival-books]",
+        f"{signature}/*[@data-right]",
+        f"{readers}/p",
+        f"{readers}//li[1]",
         f"{readers}//li[2]",
-    )  # fmt: skip
+    )
     assert "คือฉบับที่ 1 (ทีมบูรณาการกลาง · เห็นชอบ · " in upshot
     assert f"เป็นฉบับเดียวกับที่ลงนามโดย {name(product, DEPUTY)} · ผู้ว่าราชการจังหวัดลำปาง (รักษาราชการแทน" in upshot
     assert (fold.endswith(f"{AFTER} 1 ไฟล์"), late.count("SHA-256"), "เอกสารประกอบอื่น" in late) == (True, 1, True)
@@ -188,9 +201,11 @@ def test_each_signature_lists_its_own_files_and_a_correction_says_why_no_committ
         product.browser(GOVERNOR).get(f"{address}/files/{book.id}").close()
 
     earlier, signed, gone, later, differences = said(
-        story, "(//*[@data-signed])[1]", *(f"{LAST}/*[@data-{one}]" for one in ("signed", "superseded", "later")),
+        story,
+        "(//*[@data-signed])[1]",
+        *(f"{LAST}/*[@data-{one}]" for one in ("signed", "superseded", "later")),
         "//*[@id='differences']",
-    )  # fmt: skip
+    )
     assert hashes(earlier) == [books[0].sha256, first.sha256]
     assert hashes(signed) == [books[1].sha256, second.sha256]
     assert (hashes(gone), hashes(later), differences) == ([first.sha256], [third.sha256], "")
@@ -200,9 +215,11 @@ def test_each_signature_lists_its_own_files_and_a_correction_says_why_no_committ
         (first.sha256, [second.sha256]),
     ]
     late, readers, why = said(
-        story, f"//*[@id='files-title']/..//li[contains(., '{AFTER}')]", "//*[@id='readers-title']/..",
+        story,
+        f"//*[@id='files-title']/..//li[contains(., '{AFTER}')]",
+        "//*[@id='readers-title']/..",
         "//*[@id='unresolved'][contains(@class, 'notice-due')]",
-    )  # fmt: skip
+    )
     assert hashes(late) == [third.sha256]
     for listed in (readers, words(story.browser(PLANNER).get(f"{address}/files/readers"), "//main")):
         assert sorted(re.findall(r"แผน.pdf · ฉบับที่ (\d)", listed)) == ["1", "2"]

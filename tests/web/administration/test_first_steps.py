@@ -127,9 +127,15 @@ def test_offices_that_come_after_the_plan_was_opened_are_asked_too(product: Prod
 def test_who_opens_a_cycle_hears_which_provinces_would_ask_nobody(empty) -> None:
     engine, browser = empty
     cycle = {
-        "v:fiscal_year": "2571", "v:kind": "new_plan", "v:criteria": "announced", "v:plan_from": "2571",
-        "v:plan_to": "2575", "v:cabinet_verb": "approve", "v:notice_days": "3", "unit": ["TH-52", "TH-51"],
-    }  # fmt: skip
+        "v:fiscal_year": "2571",
+        "v:kind": "new_plan",
+        "v:criteria": "announced",
+        "v:plan_from": "2571",
+        "v:plan_to": "2575",
+        "v:cabinet_verb": "approve",
+        "v:notice_days": "3",
+        "unit": ["TH-52", "TH-51"],
+    }
     with engine.unit_of_work() as uow:
         add_office(uow.session, "TH-51", kind=UnitKind.AGENCY, name_th="สำนักงานเกษตรจังหวัดลำพูน")
 

@@ -108,10 +108,19 @@ def test_mail_that_does_not_arrive_is_no_work_that_is_done(office: Office) -> No
     HeartbeatWriter(office.engine)(office.clock.now())
     now = office.clock.now()
     letter = {
-        "notification_id": 1, "person_id": "ann", "channel": "email", "kind": "overdue", "state": "waiting",
-        "digest": False, "created_at": now, "due_at": now + dt.timedelta(minutes=9), "attempts": 2, "trouble": "away",
-        "texts": "", "packed_at": now - dt.timedelta(minutes=7),
-    }  # fmt: skip
+        "notification_id": 1,
+        "person_id": "ann",
+        "channel": "email",
+        "kind": "overdue",
+        "state": "waiting",
+        "digest": False,
+        "created_at": now,
+        "due_at": now + dt.timedelta(minutes=9),
+        "attempts": 2,
+        "trouble": "away",
+        "texts": "",
+        "packed_at": now - dt.timedelta(minutes=7),
+    }
     with office.engine.unit_of_work() as uow:
         uow.session.execute(insert(Delivery), [letter])
     administrator = office.browser("admin")

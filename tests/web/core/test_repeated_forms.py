@@ -85,10 +85,17 @@ def test_a_run_goes_on_once(office: Office, admin: Browser) -> None:
 @pytest.fixture
 def stuck(office: Office) -> str:
     plan = (
-        process("budget", "ตรวจงบประมาณ").start().exclusive("which").flow_if("= budget > 10")
-        .user_task("approve", name="อนุมัติงบประมาณ", groups=GOVERNOR).end()
-        .at("which").flow_if("= budget <= 10").user_task("sign", name="ลงนาม", groups=PLANNERS).end("signed")
-    )  # fmt: skip
+        process("budget", "ตรวจงบประมาณ")
+        .start()
+        .exclusive("which")
+        .flow_if("= budget > 10")
+        .user_task("approve", name="อนุมัติงบประมาณ", groups=GOVERNOR)
+        .end()
+        .at("which")
+        .flow_if("= budget <= 10")
+        .user_task("sign", name="ลงนาม", groups=PLANNERS)
+        .end("signed")
+    )
     office.engine.deploy(plan.file())
     return office.engine.start("budget", {"budget": None}, "plan:TH-52").id
 

@@ -87,7 +87,11 @@ def test_only_what_the_owner_previewed_is_public_until_it_is_withdrawn(product):
     assert rows(product, "value", "status") == [("0", "final"), ("", "no_data"), ("1200", "final")]
     assert all(text in fetch(product, PAGE).text for text in ("1,200", SOURCE, "CC BY 4.0"))
     assert "/p/data?unit=TH-52" in html.fromstring(fetch(product, "/p/TH-52").text).xpath("//main//@href")
-    assert [NAME in fetch(product, f"/p/data?{it}").text for it in ("q=เที่ยว", "q=%25", "unit=TH-51")] == [True, False, False]  # fmt: skip
+    assert [NAME in fetch(product, f"/p/data?{it}").text for it in ("q=เที่ยว", "q=%25", "unit=TH-51")] == [
+        True,
+        False,
+        False,
+    ]
 
     release(product, provisional=True)
     assert rows(product, "value", "status")[2:4] == [("1250", "final"), ("1300", "provisional")]
@@ -103,7 +107,12 @@ def test_files_are_exact_safe_and_cacheable_and_keep_their_urls(product):
     record(product, {"2022": number, "2023": None}, unit="บาท", dimensions={"value": "=1+1"}, fiscal=True)
     release(product)
     assert fetch(product, f"{PAGE}.csv").data.startswith(b"\xef\xbb\xbf")
-    assert rows(product, "value", "dimension_value", "period_kind", "year_be")[0] == (number, "'=1+1", "fiscal_year", "2565")  # fmt: skip
+    assert rows(product, "value", "dimension_value", "period_kind", "year_be")[0] == (
+        number,
+        "'=1+1",
+        "fiscal_year",
+        "2565",
+    )
     data = json.loads(fetch(product, f"{PAGE}.json").data, parse_float=Decimal)
     assert [one["value"] for one in data["values"]] == [Decimal(number), None]
     etags = {url: {"If-None-Match": fetch(product, url).headers["ETag"]} for url in (*FORMATS, CATALOGUE)}

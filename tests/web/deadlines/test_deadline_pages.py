@@ -21,8 +21,12 @@ from workflows.notifications.messages import list_notifications
 
 CYCLE = "FY2571-NEW"
 NESDC, HEAD, PLANNER, NEIGHBOUR, AUDITOR = (
-    "demo-th-nesdc", "demo-th52-head", "demo-th52-planner", "demo-th51-planner", "demo-th-auditor",
-)  # fmt: skip
+    "demo-th-nesdc",
+    "demo-th52-head",
+    "demo-th52-planner",
+    "demo-th51-planner",
+    "demo-th-auditor",
+)
 
 
 @pytest.fixture(scope="module")

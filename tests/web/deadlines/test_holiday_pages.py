@@ -55,9 +55,12 @@ def hours(product: Product, area: str) -> dict[str, str]:
     begins = product.clock.now()
     parts = {"day": str(begins.day), "month": str(begins.month), "year": str(begins.year + 543)}
     return {f"v:valid_from:{name}": value for name, value in parts.items()} | {
-        "v:area": area, "v:opens:time": "08:00", "v:closes:time": "15:30", "v:due_at": "business",
+        "v:area": area,
+        "v:opens:time": "08:00",
+        "v:closes:time": "15:30",
+        "v:due_at": "business",
         "v:note": "คำสั่งจังหวัด",
-    }  # fmt: skip
+    }
 
 
 def seen(page: str) -> str:

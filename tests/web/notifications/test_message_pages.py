@@ -208,15 +208,31 @@ def summary(product: Product, task: Task, *processes: str, tasks: int = 9) -> st
     facts = {"business_key": KEY, "rung": -3, "due": now.isoformat()}
     messages = (
         NotificationMessage(
-            id=n, kind=MessageKind.DUE_SOON, created_at=now, read_at=None,
-            facts={**facts, "task_id": f"90000{n}" if 0 < n < tasks else task.id, "name": f"{task.name} {n}", "process_id": process},
+            id=n,
+            kind=MessageKind.DUE_SOON,
+            created_at=now,
+            read_at=None,
+            facts={
+                **facts,
+                "task_id": f"90000{n}" if 0 < n < tasks else task.id,
+                "name": f"{task.name} {n}",
+                "process_id": process,
+            },
         )
         for n, process in enumerate(processes)
-    )  # fmt: skip
+    )
     parcel = Parcel(
-        id=1, key=uuid.UUID(int=1), person=product.holder(PLANNER).actor.id, channel=Channel.EMAIL, language="th",
-        digest=True, attempts=1, since=now, until=now, messages=tuple(messages),
-    )  # fmt: skip
+        id=1,
+        key=uuid.UUID(int=1),
+        person=product.holder(PLANNER).actor.id,
+        channel=Channel.EMAIL,
+        language="th",
+        digest=True,
+        attempts=1,
+        since=now,
+        until=now,
+        messages=tuple(messages),
+    )
     with product.app.test_request_context(), product.engine.reading() as read:
         return render_parcel(read, parcel).subject
 

@@ -52,9 +52,15 @@ def browser(prepared: Product, person: str) -> Browser:
 
 def test_what_is_chosen_counts_and_is_shown_again(prepared: Product, person: str, browser: Browser) -> None:
     answer = browser.post(
-        PAGE, {"tell": ["overdue:email", "due_soon:line", "x:y"], "quiet_from": "12:00", "quiet_to": "13:00", "language": "en",
-             "new_tasks": "morning"}
-    )  # fmt: skip
+        PAGE,
+        {
+            "tell": ["overdue:email", "due_soon:line", "x:y"],
+            "quiet_from": "12:00",
+            "quiet_to": "13:00",
+            "language": "en",
+            "new_tasks": "morning",
+        },
+    )
 
     with prepared.engine.reading() as read:
         wishes = get_preferences(read.session, person)

@@ -60,7 +60,12 @@ def typed(form: TaskForm, variables: Mapping[str, Any], **dates: str) -> Typed:
     """Return what the page sends when nothing but some dates was changed."""
     known = dict(form.open(variables).controls[0].shown)
     sent = {name: list(texts) for name, texts in known.items()} | {"v:basis": ["มติ ก.น.บ."]}
-    due = next(child for entry in parse_form((FOLDER / "cycle-criteria.form").read_bytes()).walk() for child in entry.children if child.key == "due")  # fmt: skip
+    due = next(
+        child
+        for entry in parse_form((FOLDER / "cycle-criteria.form").read_bytes()).walk()
+        for child in entry.children
+        if child.key == "due"
+    )
     for step, date in dates.items():
         for name, texts in value_to_inputs(due, dt.date.fromisoformat(date)).items():
             sent[f"{PLACES[step]}:{name.rpartition(':')[2]}"] = texts

@@ -173,9 +173,15 @@ def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(produ
     assert undone.startswith(f"ดึงงานกลับ: {step} “ชื่อผิด”")
     assert product.holder(PLANNER).name in undone
 
-    product.act(key, "answer", {"answers": [
-        {"id": one["id"], "disposition": "accepted"} for one in product.engine.task(new).variables["unanswered"]
-    ]})  # fmt: skip
+    product.act(
+        key,
+        "answer",
+        {
+            "answers": [
+                {"id": one["id"], "disposition": "accepted"} for one in product.engine.task(new).variables["unanswered"]
+            ]
+        },
+    )
     planner, amending = begin(product, key, "amend_draft", PLANNER)
     amended, form = product.engine.task(amending), html.fromstring(planner.get(f"/tasks/{amending}").text)
     (warning,) = form.xpath("//*[@data-concerns]//*[@data-unamended]")

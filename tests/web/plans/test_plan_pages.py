@@ -262,9 +262,16 @@ def test_an_addendum_is_told_from_input_in_time(drafting: Product) -> None:
     with drafting.engine.unit_of_work(SYSTEM) as uow:
         cluster = uow.session.scalars(select(Document).where(Document.unit == "NU1")).one()
         late = ClusterInput(
-            document_id=cluster.id, province="TH-51", projects="ถนน", summary="", received_at=uow.now, sent_by="x",
-            late=True, state="addendum", comment="",
-        )  # fmt: skip
+            document_id=cluster.id,
+            province="TH-51",
+            projects="ถนน",
+            summary="",
+            received_at=uow.now,
+            sent_by="x",
+            late=True,
+            state="addendum",
+            comment="",
+        )
         uow.session.add(late)
 
     page = words(as_(drafting, "demo-nu1-office").get(f"{NU1}?tab=data").text)

@@ -264,9 +264,14 @@ def test_approved_projects_are_summed_by_district(unstaffed):
     assert read(unstaffed, YEAR, "//h1") == ["ประกาศใช้แผนแล้ว"]
     assert read(unstaffed, YEAR, "//ol/li[not(@class)]") == ["รับฟังประชาชน ไม่ได้จัดในรอบนี้"]
     assert read(unstaffed, f"{YEAR}/projects", "//p[@class='turn'] | //th | //td") == [
-        "3 โครงการ · 13 ล้านบาท", "อ.งาว", "12.5 ล้านบาท 2 โครงการ", "อ.เถิน", "2.5 ล้านบาท 1 โครงการ",
-        "ทั้งพื้นที่ หรือไม่ระบุอำเภอ", "500,000 บาท 1 โครงการ",
-    ]  # fmt: skip
+        "3 โครงการ · 13 ล้านบาท",
+        "อ.งาว",
+        "12.5 ล้านบาท 2 โครงการ",
+        "อ.เถิน",
+        "2.5 ล้านบาท 1 โครงการ",
+        "ทั้งพื้นที่ หรือไม่ระบุอำเภอ",
+        "500,000 บาท 1 โครงการ",
+    ]
     assert read(unstaffed, f"{YEAR}/projects?district=5205&q=ถนน", "//h2") == [ROAD]
     assert "ถามหัวหน้า" not in get(unstaffed, f"{YEAR}/projects").text
 

@@ -176,4 +176,7 @@ def test_last_years_plan_keeps_its_ids_and_a_clusters_copy_names_its_origin(stor
         2028,
         (Money(year=2028, satang=900_000),),
     )
-    assert [(one.year, one.actual, one.target) for one in moved[indicator.uid].body.values] == [(2023, 4, None), (2028, None, 5)]  # fmt: skip
+    assert [(one.year, one.actual, one.target) for one in moved[indicator.uid].body.values] == [
+        (2023, 4, None),
+        (2028, None, 5),
+    ]

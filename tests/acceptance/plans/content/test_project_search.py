@@ -63,8 +63,9 @@ def test_the_newest_readable_edition_of_each_plan_is_searched(story: Story) -> N
         assert [(one.name, among[one.sha256].document.unit) for one in found] == [("ฝายน้ำล้น B", "TH-50")]
         alike = find_similar_in_sealed(session, among, "โครงการฝายน้ำล้น B")
         assert ([one.name for one in alike], find_similar_in_sealed(session, among, "ถนนลาดยาง")) == (
-            ["ฝายน้ำล้น B"] * 2 + ["ฝายน้ำล้น A"] * 2, [],
-        )  # fmt: skip
+            ["ฝายน้ำล้น B"] * 2 + ["ฝายน้ำล้น A"] * 2,
+            [],
+        )
         own = get_search_scope(session, Sight("TH-52"), "governor@TH-52", cycle="another")
         assert (own.sources, len(own.cycles)) == ({}, 1)
         assert list(queries.working_copy(uow, document.plan_key).map_projects(summary_of)) == ["a", "b"]

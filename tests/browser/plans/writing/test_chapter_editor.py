@@ -45,12 +45,17 @@ def test_a_chapter_survives_loading_cutting_and_copying(editor: Editor) -> None:
     random, kinds = Random(1), [BlockKind.PARAGRAPH, BlockKind.BULLET, *[BlockKind.NUMBERED] * 4]
     items = [
         paragraph(
-            "สอง  ช่อง\nบรรทัดใหม่", f"i{n}", kind=random.choice(kinds), level=random.randrange(3),
-            number_format=random.choice(list(NumberFormat)), pattern=random.choice(["", "%1.%2", "(%3)"]),
-            start=random.choice([None, None, 0, 49]), continues=random.random() < 0.5,
+            "สอง  ช่อง\nบรรทัดใหม่",
+            f"i{n}",
+            kind=random.choice(kinds),
+            level=random.randrange(3),
+            number_format=random.choice(list(NumberFormat)),
+            pattern=random.choice(["", "%1.%2", "(%3)"]),
+            start=random.choice([None, None, 0, 49]),
+            continues=random.random() < 0.5,
         )
         for n in range(40)
-    ]  # fmt: skip
+    ]
     blocks = (*rich_blocks(None), *items)
     editor.open(blocks)
     assert editor.labels() == list_labels(blocks)
@@ -244,9 +249,14 @@ def test_paste_from_word(editor: Editor) -> None:
         "section_break",
     )
     assert text.runs == (
-        Run(text="ฝุ่น PM"), Run(text="2.5", subscript=True), Run(text=" ≥ 37.5"), Run(footnote="ค่าเฉลี่ย 24 ชั่วโมง"),
-        Run(text=" "), Run(text="รายงาน", link="https://example.org/pm"), Run(text="ฉบับเต็ม"),
-    )  # fmt: skip
+        Run(text="ฝุ่น PM"),
+        Run(text="2.5", subscript=True),
+        Run(text=" ≥ 37.5"),
+        Run(footnote="ค่าเฉลี่ย 24 ชั่วโมง"),
+        Run(text=" "),
+        Run(text="รายงาน", link="https://example.org/pm"),
+        Run(text="ฉบับเต็ม"),
+    )
     assert (list_labels(items), items[1].pattern, items[4].continues) == (
         ["๓.", "๓.๑", "(ง)", "✓", "๔."],
         "%1.%2",

@@ -129,14 +129,18 @@ def _the_cluster_joins(stage: Stage) -> None:
     desk, phone, product = stage.desk, stage.phone, stage.product
     offers = []
     for unit, name, area, baht in (
-        ("TH-52", FIRE, "5208", 1_000_000), ("TH-51", f"{FIRE} บ้านก้อ", "5104", 2_000_000), ("TH-50", ROAD, "5001", 5_000_000),
-    ):  # fmt: skip
+        ("TH-52", FIRE, "5208", 1_000_000),
+        ("TH-51", f"{FIRE} บ้านก้อ", "5104", 2_000_000),
+        ("TH-50", ROAD, "5001", 5_000_000),
+    ):
         side = PlanDrafters(product, f"{CYCLE}/{unit}", "province_strategy")
         offers.append(side.offer(side.write(name, area, baht)))
     stage.opens(desk, "cluster_office@NU1", f"/plans/{CLUSTER}/offers")
     expect(desk.locator("[data-waiting]")).to_have_text("ข้อเสนอที่รอพิจารณา 3 โครงการ")
     assert_accessible(desk, "offers-received")
-    for offer, outcome, reason in zip(offers, ("taken", "merged", "declined"), ("ไฟข้ามจังหวัด", "แนวเดียวกัน", "อยู่ในจังหวัดเดียว"), strict=True):  # fmt: skip
+    for offer, outcome, reason in zip(
+        offers, ("taken", "merged", "declined"), ("ไฟข้ามจังหวัด", "แนวเดียวกัน", "อยู่ในจังหวัดเดียว"), strict=True
+    ):
         desk.goto(f"{stage.site}/plans/{CLUSTER}/offers/{offer}")
         desk.check(f"#outcome-{outcome}")
         desk.fill("#reason", reason)
@@ -147,7 +151,9 @@ def _the_cluster_joins(stage: Stage) -> None:
         desk.wait_for_selector("#messages *")
     assert _baht(PlanDrafters(product, CLUSTER, "cluster_office")) == {FIRE: 3_000_000}
     stage.opens(phone, "province_strategy@TH-50", f"/plans/{CYCLE}/TH-50/offers")
-    expect(phone.locator("[data-offers] li:has([data-offer-state=declined]) [data-reason]")).to_have_text("เหตุผล: อยู่ในจังหวัดเดียว")  # fmt: skip
+    expect(phone.locator("[data-offers] li:has([data-offer-state=declined]) [data-reason]")).to_have_text(
+        "เหตุผล: อยู่ในจังหวัดเดียว"
+    )
     assert_accessible(phone, "offers-sent")
 
 

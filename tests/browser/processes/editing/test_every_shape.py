@@ -15,9 +15,17 @@ from tests.support.web import Office
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 NOT_OURS = {"Powered by bpmn.io", "Ctrl+Z", "Ctrl+Y", "Ctrl+F"}  # the mark has to stay as it is
 NOT_RUN = {
-    "not_executed", "event_position", "multiple_event", "sub_process_start", "event_sub_process_start",
-    "error_non_interrupting", "cancel_outside", "instantiate", "parallel_event_gateway", "data_association",
-}  # fmt: skip
+    "not_executed",
+    "event_position",
+    "multiple_event",
+    "sub_process_start",
+    "event_sub_process_start",
+    "error_non_interrupting",
+    "cancel_outside",
+    "instantiate",
+    "parallel_event_gateway",
+    "data_association",
+}
 # Only scripts read and change these; they stay in the page, and the browser need not style ten thousand elements.
 UNDRAWN = """() => {
   const sheet = new CSSStyleSheet();

@@ -34,8 +34,20 @@ def test_a_sound_installation_is_status_0(healthy: Installation, tmp_path: Path)
     assert answer.exit_code == 0, answer.output
     assert all(line.startswith("✓ ") for line in answer.stdout.splitlines())
     assert {line.split()[1].rstrip(":") for line in answer.stdout.splitlines()} >= {
-        "database", "migrations", "clock", "search", "worker", "oldest_job", "stuck", "secret_key", "data_dir", "disk", "mail", "anchors_key", "calendar",
-    }  # fmt: skip
+        "database",
+        "migrations",
+        "clock",
+        "search",
+        "worker",
+        "oldest_job",
+        "stuck",
+        "secret_key",
+        "data_dir",
+        "disk",
+        "mail",
+        "anchors_key",
+        "calendar",
+    }
     assert healthy.rows() == before
     assert json.loads(healthy("doctor", "--json").stdout)["status"] == "good"
 
@@ -136,9 +148,18 @@ def test_a_job_that_waits_too_long_is_found(healthy: Installation) -> None:
 def test_messages_that_did_not_arrive_are_found(healthy: Installation) -> None:
     now = SystemClock().now()
     waiting = {
-        "notification_id": 1, "person_id": "ann", "channel": "email", "kind": "overdue", "state": "waiting",
-        "digest": False, "created_at": now, "due_at": now - dt.timedelta(hours=1), "attempts": 0, "trouble": "", "texts": "",
-    }  # fmt: skip
+        "notification_id": 1,
+        "person_id": "ann",
+        "channel": "email",
+        "kind": "overdue",
+        "state": "waiting",
+        "digest": False,
+        "created_at": now,
+        "due_at": now - dt.timedelta(hours=1),
+        "attempts": 0,
+        "trouble": "",
+        "texts": "",
+    }
     engine = healthy.open()
     with engine.unit_of_work() as uow:
         uow.session.execute(insert(Delivery), [waiting])

@@ -58,10 +58,15 @@ def test_root_serves_as_the_account_of_the_service(open_place: Path) -> None:
         shutil.chown(path, "nobody", "nogroup")
     port = free_port()
     environment = {
-        "PATH": os.environ["PATH"], "PYTHONPATH": os.pathsep.join([str(ROOT), sysconfig.get_path("purelib")]),
-        "SAANPHAEN_SETTINGS": "", "SAANPHAEN_DATABASE_URL": url, "SAANPHAEN_DATA_DIR": str(open_place / "data"),
-        "SAANPHAEN_SECRET_KEY": "k" * 40, "SAANPHAEN_PORT": str(port), "SAANPHAEN_WORKERS": "1",
-    }  # fmt: skip
+        "PATH": os.environ["PATH"],
+        "PYTHONPATH": os.pathsep.join([str(ROOT), sysconfig.get_path("purelib")]),
+        "SAANPHAEN_SETTINGS": "",
+        "SAANPHAEN_DATABASE_URL": url,
+        "SAANPHAEN_DATA_DIR": str(open_place / "data"),
+        "SAANPHAEN_SECRET_KEY": "k" * 40,
+        "SAANPHAEN_PORT": str(port),
+        "SAANPHAEN_WORKERS": "1",
+    }
     for name in ("serve", "worker"):
         with (open_place / f"{name}.log").open("wb") as log:
             program = subprocess.Popen([python, "-m", "web.cli", name], env=environment, cwd=ROOT, stderr=log)
@@ -128,12 +133,15 @@ def test_whatever_the_service_may_not_use_is_named_with_the_command_that_mends_i
         lines = "\n".join(f'{name} = "{value}"' for name, value in named.items())
         files["providers.toml"].write_text(f"[office]\n{lines}\n", "utf-8")
         environment = {
-            **no_pages, "SAANPHAEN_SITE_URL": "https://plans.example.go.th",
+            **no_pages,
+            "SAANPHAEN_SITE_URL": "https://plans.example.go.th",
             "SAANPHAEN_SIGN_IN_PROVIDERS": str(files["providers.toml"]),
-            "SAANPHAEN_AUDIT_KEY": str(files["anchors.pem"]), "SAANPHAEN_PUSH_KEY": str(files["push.pem"]),
-            "SAANPHAEN_BACKUP_DIR": str(open_place / "backups"), "SAANPHAEN_SECRET_KEY": "k" * 40,
+            "SAANPHAEN_AUDIT_KEY": str(files["anchors.pem"]),
+            "SAANPHAEN_PUSH_KEY": str(files["push.pem"]),
+            "SAANPHAEN_BACKUP_DIR": str(open_place / "backups"),
+            "SAANPHAEN_SECRET_KEY": "k" * 40,
             "PGSSLROOTCERT": str(files["office-ca.pem"]),
-        }  # fmt: skip
+        }
         installation = Installation(sqlite_url, open_place / "data", environment)
 
         with acting_as(pwd.getpwnam("nobody")), pytest.raises(ValueError, match=r"account nobody .*chgrp nogroup"):

@@ -71,9 +71,12 @@ def test_the_command_that_starts_the_services_names_units_that_are_there(
     written: set[str] = set()
 
     start = write_services(
-        tmp_path / "environment", replace(SETTINGS, backup_dir=backup_dir), account="root", units=str(tmp_path),
+        tmp_path / "environment",
+        replace(SETTINGS, backup_dir=backup_dir),
+        account="root",
+        units=str(tmp_path),
         report_file=lambda _what, where, **_about: written.add(Path(str(where)).name),
-    )  # fmt: skip
+    )
 
     started = [name.replace("@1", "@") for name in start.split() if name.startswith("saanphaen-")]
     assert {name if name.endswith(".timer") else f"{name}.service" for name in started} <= written
@@ -162,9 +165,10 @@ def test_a_new_machine_gives_the_database_the_password_of_the_settings(tmp_path:
     lines = (DOCS / "administration" / "backups.md").read_text("utf-8").splitlines()
     (at,) = [at for at, line in enumerate(lines) if line == ". /etc/saanphaen/environment"]
     wishes = InstallationChoices(
-        database_url="postgresql://saanphaen:se-cr_et@localhost/saanphaen", data_dir=tmp_path / "ข้อมูล แผน",
+        database_url="postgresql://saanphaen:se-cr_et@localhost/saanphaen",
+        data_dir=tmp_path / "ข้อมูล แผน",
         site_url="https://plans.example.go.th",
-    )  # fmt: skip
+    )
     (tmp_path / "environment").write_text(settings_text(wishes, audit_key=tmp_path / "key.pem"), "utf-8")
     script = "\n".join(lines[at : at + 3]).replace("/etc/saanphaen", str(tmp_path)).partition(" | ")[0]
 

@@ -28,10 +28,17 @@ from workflows.organization.positions.appointments import appoint, register_pers
 VISITOR = "127.0.0.77"  # the client's source address, which differs from the servers' address
 SECRET = "4K7M-92PX-A3TD"
 SECRET_URLS = (
-    f"/p/receipt/{SECRET}", f"//p/receipt/{SECRET}", f"/P/receipt/{SECRET}", f"/feeds/{SECRET}.ics",
-    f"/check/{SECRET}", f"/check/?code={SECRET}", f"/sign-in?next=/feeds/{SECRET}.ics", f"/tasks?kept_page={SECRET}",
-    f"/{SECRET}", f"/static/{SECRET}",
-)  # fmt: skip
+    f"/p/receipt/{SECRET}",
+    f"//p/receipt/{SECRET}",
+    f"/P/receipt/{SECRET}",
+    f"/feeds/{SECRET}.ics",
+    f"/check/{SECRET}",
+    f"/check/?code={SECRET}",
+    f"/sign-in?next=/feeds/{SECRET}.ics",
+    f"/tasks?kept_page={SECRET}",
+    f"/{SECRET}",
+    f"/static/{SECRET}",
+)
 
 
 @dataclass

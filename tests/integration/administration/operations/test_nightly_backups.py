@@ -28,10 +28,16 @@ def place(folder: Path, days_ago: int, *, is_sound: bool = True) -> Path:
         audit = AuditState(chains=0, lines=0, heads="", verified=is_sound)
         writer.close_with(
             Manifest(
-                made_at=made_at.isoformat(), product="1", store="sqlite", store_version="3", revision="r", audit=audit,
-                counts={}, members=(member,),
+                made_at=made_at.isoformat(),
+                product="1",
+                store="sqlite",
+                store_version="3",
+                revision="r",
+                audit=audit,
+                counts={},
+                members=(member,),
             )
-        )  # fmt: skip
+        )
     source.unlink()
     return path
 
@@ -55,8 +61,13 @@ def test_the_last_good_ones_stay_whatever_their_age(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize(
     ("days", "status", "words"),
-    [([0, 9], "good", ": 2."), ([2], "warning", "48 hours old"), ([8], "failing", "192 hours old"), ([], "failing", "no good")],
-)  # fmt: skip
+    [
+        ([0, 9], "good", ": 2."),
+        ([2], "warning", "48 hours old"),
+        ([8], "failing", "192 hours old"),
+        ([], "failing", "no good"),
+    ],
+)
 @pytest.mark.repeats_sql
 def test_the_doctor_tells_when_the_last_good_one_is_too_old(
     installation: Installation, tmp_path: Path, days: list[int], status: str, words: str

@@ -47,8 +47,9 @@ def next_night(found: DoctorFinding) -> dt.datetime:
 
 def test_cron_that_was_stopped_and_jobs_that_were_taken_away_are_found(machine: Path) -> None:
     assert look(machine) == (
-        "warning", "There will be no backup tonight: nothing on this machine starts it. As root: `saanphaen init`",
-    )  # fmt: skip
+        "warning",
+        "There will be no backup tonight: nothing on this machine starts it. As root: `saanphaen init`",
+    )
     jobs = machine / "CRON"
     jobs.write_text(cron_file(MACHINE))
     (machine / "CRON_INIT_SCRIPT").touch()

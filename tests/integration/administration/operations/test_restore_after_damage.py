@@ -44,7 +44,9 @@ def tables(content: bytes) -> bytes:
     return content[:100] + b"\x07" * 60_000 + content[60_100:]
 
 
-@pytest.mark.parametrize("damage", [first_page, tables, lambda content: content[:50_000]], ids=["first page", "tables", "cut off"])  # fmt: skip
+@pytest.mark.parametrize(
+    "damage", [first_page, tables, lambda content: content[:50_000]], ids=["first page", "tables", "cut off"]
+)
 def test_a_damaged_database_is_replaced_where_it_is_meant(path: Path, damage: Callable[[bytes], bytes]) -> None:
     installation = Installation(f"sqlite:///{path}", path.parent / "data")
     broken = damage(path.read_bytes())
@@ -60,7 +62,9 @@ def test_a_damaged_database_is_replaced_where_it_is_meant(path: Path, damage: Ca
 
 
 def test_a_damaged_database_in_use_is_refused(path: Path) -> None:
-    with subprocess.Popen([sys.executable, "-c", HOLDS, str(path)], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as other:  # fmt: skip
+    with subprocess.Popen(
+        [sys.executable, "-c", HOLDS, str(path)], stdin=subprocess.PIPE, stdout=subprocess.PIPE
+    ) as other:
         assert other.stdout is not None
         other.stdout.readline()
         with path.open("r+b") as file:

@@ -84,9 +84,19 @@ def leave_traces(product: Product, name: str) -> None:
         session = uow.session
         document = session.scalars(select(Document).where(Document.unit == "TH-52")).one()
         consultation = Consultation(
-            document_id=document.id, round=1, edition_number=None, process_instance_id=None, meeting_date=None,
-            place="", channel="", letter_number="", held_on=None, summary=f"{bare} ชี้แจง", opened_at=uow.now, closed_at=None,
-        )  # fmt: skip
+            document_id=document.id,
+            round=1,
+            edition_number=None,
+            process_instance_id=None,
+            meeting_date=None,
+            place="",
+            channel="",
+            letter_number="",
+            held_on=None,
+            summary=f"{bare} ชี้แจง",
+            opened_at=uow.now,
+            closed_at=None,
+        )
         session.add(consultation)
         session.flush()
         session.add(

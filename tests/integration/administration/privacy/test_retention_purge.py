@@ -122,7 +122,7 @@ def test_bytes_in_use_stay_and_lost_ones_go_after_a_day(product: Product, store:
         edition = get_or_start_draft(uow.session, document, actor=SYSTEM, now=uow.now)
         add_file(
             uow.session, document, used, name="a.pdf", role=FileRole.PLAN, actor=SYSTEM, now=uow.now, edition=edition
-        )  # fmt: skip
+        )
     for stored in (used, lost):
         age(store.path_of(stored.sha256))
     crashed = store.receive(io.BytesIO(office({"a.xml": b"<a/>"})))

@@ -52,9 +52,14 @@ def test_a_new_number_reopens_the_choice_and_agreement_closes_it(data):
 
 
 def test_an_unnamed_source_is_never_a_second_source(data):
-    assert [data.outcomes({"2022": number}, source)[0] for number, source in [(1, ""), (1, "A"), (1, "B"), (2, "")]] == [
-        "new", "revised", "unchanged", "revised",
-    ]  # fmt: skip
+    assert [
+        data.outcomes({"2022": number}, source)[0] for number, source in [(1, ""), (1, "A"), (1, "B"), (2, "")]
+    ] == [
+        "new",
+        "revised",
+        "unchanged",
+        "revised",
+    ]
 
 
 def test_undo_restores_earlier_numbers_and_keeps_later_ones(data):

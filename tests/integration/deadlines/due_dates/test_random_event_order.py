@@ -311,9 +311,13 @@ class AnyOrder(RuleBasedStateMachine):
         if audience == "owner" and clock.assignee is not None:
             return [clock.assignee]
         chains = {
-            "owner": [PLANNER, HEAD, GOVERNOR], "group": [PLANNER, HEAD, GOVERNOR], "superior": [HEAD, GOVERNOR],
-            "second_superior": [GOVERNOR], "role:governor": [GOVERNOR], "role:nesdc": [DESK],
-        }  # fmt: skip
+            "owner": [PLANNER, HEAD, GOVERNOR],
+            "group": [PLANNER, HEAD, GOVERNOR],
+            "superior": [HEAD, GOVERNOR],
+            "second_superior": [GOVERNOR],
+            "role:governor": [GOVERNOR],
+            "role:nesdc": [DESK],
+        }
         holders = self.work.office.holders
         return next((holders[group] for group in chains.get(audience, []) if holders.get(group)), [])
 
@@ -328,7 +332,10 @@ def test_whatever_happens_everybody_is_told_what_they_must_be_and_once(sqlite_te
     run_state_machine_as_test(
         Here,
         settings=settings(
-            max_examples=12, stateful_step_count=25, deadline=None, derandomize=True,
+            max_examples=12,
+            stateful_step_count=25,
+            deadline=None,
+            derandomize=True,
             suppress_health_check=[HealthCheck.too_slow, HealthCheck.filter_too_much],
         ),
-    )  # fmt: skip
+    )

@@ -37,32 +37,88 @@ def with_subprocess():
 
 
 DIAGRAMS = {
-    "periods": begun().user_task("a", due="calendar-days:4").user_task("b", due="months:1")
-        .user_task("c", due="P5D").user_task("undated").user_task("d", **days(1)).end(),
+    "periods": begun()
+    .user_task("a", due="calendar-days:4")
+    .user_task("b", due="months:1")
+    .user_task("c", due="P5D")
+    .user_task("undated")
+    .user_task("d", **days(1))
+    .end(),
     "fixed dates": begun().user_task("a", due="2026-05-12").user_task("past", due="2026-04-20").end(),
-    "expressions": begun().script("set", "=4", "n").user_task("a", due='="working-days:" + string(n)')
-        .user_task("b", due="=add working days(today(), 6, unit)").user_task("c", due="cycle:draft").end(),
-    "days off": begun().user_task("a", due="2026-04-18").user_task("b", due="cycle:draft:working-days:-2")
-        .user_task("c", due="P2W").user_task("d", due="P4D").user_task("past", due="2026-04-20").end(),
-    "parallel": begun().parallel("split").user_task("a", **days(2)).parallel("join").user_task("last", **days(1)).end()
-        .at("split").user_task("b", **days(7)).to("join"),
-    "return by default": begun().user_task("check", **days(2)).exclusive("ok").flow_if('=outcome = "approve"').end()
-        .at("ok").otherwise().user_task("fix", **days(30)).to("check"),
-    "rejection": begun().exclusive("ok").otherwise().user_task("a", **days(2)).end()
-        .at("ok").flow_if('=outcome = "reject"').user_task("tell", **days(30)).end("stop", terminate="yes"),
-    "known choice": begun().exclusive("where").flow_if('=unit = "TH"').user_task("a", **days(2)).end()
-        .at("where").otherwise().user_task("b", **days(30)).to("end"),
-    "timers": begun().catch("wait", timer="P10D").user_task("a", **days(2))
-        .catch("until", date='=today() + duration("P15D")').user_task("b", **days(1)).end(),
-    "timeout": begun().user_task("a", **days(60)).user_task("last", **days(2)).end()
-        .boundary("a", "enough", timer="P12D").to("last"),
-    "reply or timeout": begun().event_gateway("wait").catch("reply", message="reply", key_="=unit")
-        .user_task("last", **days(2)).end().at("wait").catch("enough", timer="P12D").to("last"),
+    "expressions": begun()
+    .script("set", "=4", "n")
+    .user_task("a", due='="working-days:" + string(n)')
+    .user_task("b", due="=add working days(today(), 6, unit)")
+    .user_task("c", due="cycle:draft")
+    .end(),
+    "days off": begun()
+    .user_task("a", due="2026-04-18")
+    .user_task("b", due="cycle:draft:working-days:-2")
+    .user_task("c", due="P2W")
+    .user_task("d", due="P4D")
+    .user_task("past", due="2026-04-20")
+    .end(),
+    "parallel": begun()
+    .parallel("split")
+    .user_task("a", **days(2))
+    .parallel("join")
+    .user_task("last", **days(1))
+    .end()
+    .at("split")
+    .user_task("b", **days(7))
+    .to("join"),
+    "return by default": begun()
+    .user_task("check", **days(2))
+    .exclusive("ok")
+    .flow_if('=outcome = "approve"')
+    .end()
+    .at("ok")
+    .otherwise()
+    .user_task("fix", **days(30))
+    .to("check"),
+    "rejection": begun()
+    .exclusive("ok")
+    .otherwise()
+    .user_task("a", **days(2))
+    .end()
+    .at("ok")
+    .flow_if('=outcome = "reject"')
+    .user_task("tell", **days(30))
+    .end("stop", terminate="yes"),
+    "known choice": begun()
+    .exclusive("where")
+    .flow_if('=unit = "TH"')
+    .user_task("a", **days(2))
+    .end()
+    .at("where")
+    .otherwise()
+    .user_task("b", **days(30))
+    .to("end"),
+    "timers": begun()
+    .catch("wait", timer="P10D")
+    .user_task("a", **days(2))
+    .catch("until", date='=today() + duration("P15D")')
+    .user_task("b", **days(1))
+    .end(),
+    "timeout": begun()
+    .user_task("a", **days(60))
+    .user_task("last", **days(2))
+    .end()
+    .boundary("a", "enough", timer="P12D")
+    .to("last"),
+    "reply or timeout": begun()
+    .event_gateway("wait")
+    .catch("reply", message="reply", key_="=unit")
+    .user_task("last", **days(2))
+    .end()
+    .at("wait")
+    .catch("enough", timer="P12D")
+    .to("last"),
     "sequential": begun().user_task("a", **days(2), each="=[1, 2, 3]", item="one", sequential="true").end(),
     "link": begun().throw("go", link="on").catch("come", link="on").user_task("a", **days(2)).end(),
     "terminated subprocess": with_subprocess(),
     "call": begun().call("ask", "child").user_task("last", **days(2)).end(),
-}  # fmt: skip
+}
 
 
 @pytest.fixture

@@ -91,11 +91,19 @@ def test_many_children_run_at_once_and_their_results_keep_the_order_of_the_items
         process("child").start().user_task("work").end(),
         process("parent")
         .start()
-        .call("ask", "child", each="= units", item="unit", collect="answers", result="= answer",
-              inputs={"unit": "= unit"}, outputs={"answer": "= answer"})
+        .call(
+            "ask",
+            "child",
+            each="= units",
+            item="unit",
+            collect="answers",
+            result="= answer",
+            inputs={"unit": "= unit"},
+            outputs={"answer": "= answer"},
+        )
         .user_task("after")
         .end(),
-    )  # fmt: skip
+    )
     parent = driver.start("parent", {"units": ["TH-50", "TH-52", "TH-51"]})
     children = {str(driver.variables(run)["unit"]): run for run in driver.engine.instances(parent_id=parent.id)}
 

@@ -176,8 +176,9 @@ def _stuck(driver: Driver) -> Instance:
 def test_a_key_that_cannot_be_read_stops_only_those_who_wait_for_it(driver: Driver):
     run = _stuck(driver)
     assert {(each.element_id, each.code) for each in driver.engine.incidents()} == {
-        ("first", "expression_error"), ("second", "expression_error"),
-    }  # fmt: skip
+        ("first", "expression_error"),
+        ("second", "expression_error"),
+    }
     assert driver.open(run) == ["more"]
 
     driver.engine.set_variables(run.id, {"correlation_orders": "7"})

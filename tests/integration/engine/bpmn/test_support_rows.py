@@ -209,14 +209,20 @@ def test_each_executed_timer_runs(office: Office, position: EventPosition, kind:
 # Where the diagram of the gate's test is not enough to meet the element: two tokens, a throw, something to wait for.
 RUN_AS = {
     "start or completion quantity above 1": bpmn_file(
-        START + '<bpmn:parallelGateway id="g"/>' + activity(ElementKind.TASK, attributes='startQuantity="2"') + END
-        + line("start", "g") + flow("g", "x", flow_id="one") + flow("g", "x", flow_id="two") + line("x", "end")
+        START
+        + '<bpmn:parallelGateway id="g"/>'
+        + activity(ElementKind.TASK, attributes='startQuantity="2"')
+        + END
+        + line("start", "g")
+        + flow("g", "x", flow_id="one")
+        + flow("g", "x", flow_id="two")
+        + line("x", "end")
     ),
     "compensation activity (isForCompensation)": undone_at(EventPosition.BOUNDARY),
     "event sub-process (triggeredByEvent)": caught_at(
         EventKind.SIGNAL, EventPosition.EVENT_SUB_PROCESS_START, DEFINITIONS[EventKind.SIGNAL]
     ),
-}  # fmt: skip
+}
 GIVEN = {
     "sequential multi-instance": {"a": [1, 2]},
     "multi-instance that throws events (behavior None, One or Complex)": {"a": True},

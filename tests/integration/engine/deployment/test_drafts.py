@@ -183,7 +183,12 @@ def test_of_two_approvals_at_one_instant_the_second_is_overtaken(postgres_url: s
     driver.deploy(_approval())
     first, second = (_propose(driver, _begin(driver, _approval(steps=steps))) for steps in (2, 3))
     driver.clock.advance(minutes=1)
-    look, waits = Proposals.overtaken, text("SELECT 1 FROM pg_locks JOIN pg_database ON oid = database WHERE NOT granted AND datname = current_database()")  # fmt: skip
+    look, waits = (
+        Proposals.overtaken,
+        text(
+            "SELECT 1 FROM pg_locks JOIN pg_database ON oid = database WHERE NOT granted AND datname = current_database()"
+        ),
+    )
 
     def look_and_linger(proposals: Proposals, draft_id: int) -> object:
         found = look(proposals, draft_id)

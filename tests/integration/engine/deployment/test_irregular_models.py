@@ -26,9 +26,12 @@ def play(body):
         ('<bpmn:subProcess id="x"><bpmn:task id="y"/></bpmn:subProcess>' + UNHANDLED, "compensation_handler"),
         ('<bpmn:adHocSubProcess id="x"/>', "ad_hoc_empty"),
         (f'<bpmn:adHocSubProcess id="x">{TWICE}</bpmn:adHocSubProcess>', "ad_hoc_empty"),
-        ('<bpmn:adHocSubProcess id="x"><bpmn:completionCondition>=false</bpmn:completionCondition></bpmn:adHocSubProcess>', "ad_hoc_empty"),
+        (
+            '<bpmn:adHocSubProcess id="x"><bpmn:completionCondition>=false</bpmn:completionCondition></bpmn:adHocSubProcess>',
+            "ad_hoc_empty",
+        ),
     ],
-)  # fmt: skip
+)
 @pytest.mark.parametrize("target", ["", 'activityRef="x"'])
 def test_a_step_with_nothing_to_do_warns_and_completes(step, rule, target):
     undo = (
@@ -97,13 +100,21 @@ LOGIC = {
     "null entry": context("Plan.Years", feel("null"), feel("if Plan.Years = null then 6 else 0")),
     "quoted": context("Plan.Years", feel("if `Plan.Years` = null then 6 else 0"), feel("Plan.Years")),
     "member": context("Plan.Years", feel("[{Plan: Plan}].Plan.Years[1] + 1"), feel("Plan.Years")),
-    "keyword": context("P", feel('{"Years in force": 6}'), context("P.Years in force", feel("P.Years in force"), feel("P.Years in force"))),
+    "keyword": context(
+        "P",
+        feel('{"Years in force": 6}'),
+        context("P.Years in force", feel("P.Years in force"), feel("P.Years in force")),
+    ),
     "precedence": context("Plan.Years-1", feel("Plan.Years-1 * -1"), feel("Plan.Years-1")),
     "field after a range": context("rows", ROWS, feel("rows[1 in (0..2] and Plan.Years = 6][1].Plan.Years")),
     "output": table('name="Plan.Years"'),
     "column": context("rows", ROWS, feel("rows[Plan.Years = 6][1].Plan.Years + Plan.Years - 5")),
-    "iterator": context("all", f'<for iteratorVariable="Plan.Years"><in>{feel("[Plan.Years + 1]")}</in><return>{feel("Plan.Years")}</return></for>', feel("all[1]")),
-}  # fmt: skip
+    "iterator": context(
+        "all",
+        f'<for iteratorVariable="Plan.Years"><in>{feel("[Plan.Years + 1]")}</in><return>{feel("Plan.Years")}</return></for>',
+        feel("all[1]"),
+    ),
+}
 
 
 @pytest.mark.parametrize("logic", LOGIC)

@@ -89,13 +89,37 @@ def jump(name: str, target: str) -> bytes:
     ("data", "rule", "visited"),
     [
         (around('<bpmn:task id="x"/>', XPATH), "setting_without_effect", "s x e"),
-        (around('<bpmn:userTask id="x"><bpmn:resourceRole name="told"/></bpmn:userTask>'), "setting_without_effect", "s x e"),
-        (around('<bpmn:transaction id="x" method="compensate" protocol="WS-BA"><bpmn:task id="t"/></bpmn:transaction>'), "setting_without_effect", "s x t e"),
-        (around('<bpmn:parallelGateway id="x" gatewayDirection="Sideways"/><bpmn:endEvent id="z"/>' + line("x", "z")), "gateway_direction", "s x z e"),
+        (
+            around('<bpmn:userTask id="x"><bpmn:resourceRole name="told"/></bpmn:userTask>'),
+            "setting_without_effect",
+            "s x e",
+        ),
+        (
+            around(
+                '<bpmn:transaction id="x" method="compensate" protocol="WS-BA"><bpmn:task id="t"/></bpmn:transaction>'
+            ),
+            "setting_without_effect",
+            "s x t e",
+        ),
+        (
+            around(
+                '<bpmn:parallelGateway id="x" gatewayDirection="Sideways"/><bpmn:endEvent id="z"/>' + line("x", "z")
+            ),
+            "gateway_direction",
+            "s x z e",
+        ),
         (around('<bpmn:task id="x"/>' + LINK + line("l", "e")), "unreachable", "s x e"),
         (around(f'<bpmn:task id="x">{repeated(TWICE + ITEMS)}</bpmn:task>'), None, "s x x x e"),
-        (around('<bpmn:task id="x">' + repeated(TWICE, 'c:elementVariable="i"') + "</bpmn:task>"), "setting_without_effect", "s x x x e"),
-        (around(TASK + PAPER + '<bpmn:association id="a" sourceRef="x" targetRef="gone"/>'), "dangling_reference", "s x e"),
+        (
+            around('<bpmn:task id="x">' + repeated(TWICE, 'c:elementVariable="i"') + "</bpmn:task>"),
+            "setting_without_effect",
+            "s x x x e",
+        ),
+        (
+            around(TASK + PAPER + '<bpmn:association id="a" sourceRef="x" targetRef="gone"/>'),
+            "dangling_reference",
+            "s x e",
+        ),
         (around('<bpmn:task id="x"><bpmn:incoming>gone</bpmn:incoming></bpmn:task>'), "dangling_reference", "s x e"),
         (around(TASK, POOLS), "dangling_reference", "s x e"),
         (around(TASK, XPATH[XPATH.index("<bpmn:collaboration") :]), "dangling_reference", "s x e"),
@@ -105,12 +129,35 @@ def jump(name: str, target: str) -> bytes:
         (around(done_by("performer")), "dangling_reference", "s x e"),
         (around(done_by("resourceRole"), '<bpmn:resource id="r" name="told"/>'), "setting_without_effect", "s x e"),
         (around(done_by("potentialOwner", OWN)), "dangling_reference", "s x e"),
-        (bpmn_file('<bpmn:startEvent id="s"/>' + TASK + UNDOES_X + line("s", "x", "u")), "compensation_target", "s x u"),
+        (
+            bpmn_file('<bpmn:startEvent id="s"/>' + TASK + UNDOES_X + line("s", "x", "u")),
+            "compensation_target",
+            "s x u",
+        ),
         (around(CALLED_OFF), "error_non_interrupting", "s x t z b e"),
     ],
-    ids=["idle key", "role", "transaction", "direction", "lone link", "items", "element", "loose ends", "listed flow", "pools", "empty key", "drawing", "notes",
-         "link by name", "performer", "role of a resource", "owner beside ours", "nothing to undo", "cancel"],
-)  # fmt: skip
+    ids=[
+        "idle key",
+        "role",
+        "transaction",
+        "direction",
+        "lone link",
+        "items",
+        "element",
+        "loose ends",
+        "listed flow",
+        "pools",
+        "empty key",
+        "drawing",
+        "notes",
+        "link by name",
+        "performer",
+        "role of a resource",
+        "owner beside ours",
+        "nothing to undo",
+        "cancel",
+    ],
+)
 def test_what_changes_nothing_refuses_nothing(play: Play, data: bytes, rule: str | None, visited: str) -> None:
     run = play(data, automatic=True)
 
@@ -218,9 +265,14 @@ CALL = '<bpmn:callActivity id="x" calledElement="q">{}</bpmn:callActivity>'
         (f'<bpmn:task id="x">{repeated(OURS + "<bpmn:loopDataInputRef>b</bpmn:loopDataInputRef>")}</bpmn:task>', True),
         (f'<bpmn:task id="x">{repeated(OURS + "<bpmn:loopDataInputRef>a</bpmn:loopDataInputRef>")}</bpmn:task>', False),
         (CALL.format(ext('<zeebe:calledElement processId="q"/><c:in variables="all"/>')), False),
-        (CALL.format(ext('<zeebe:calledElement processId="q" propagateAllChildVariables="false"/><c:out variables="all"/>')), True),
+        (
+            CALL.format(
+                ext('<zeebe:calledElement processId="q" propagateAllChildVariables="false"/><c:out variables="all"/>')
+            ),
+            True,
+        ),
     ],
-)  # fmt: skip
+)
 def test_only_a_true_difference_between_two_engines_is_told(play: Play, node: str, differs: bool) -> None:
     assert ("said_otherwise" in warned(play(around(node, CHILD), {"a": []}))) == differs
 

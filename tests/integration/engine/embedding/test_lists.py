@@ -166,11 +166,14 @@ def test_runs_are_found_by_what_people_know_of_them(board: Driver) -> None:
             "SELECT id FROM bpm_message WHERE state = 'buffered' AND name = 'm' AND correlation_key = 'k' ORDER BY id",
             "ix_bpm_message_buffered",
         ),
-        ("SELECT id FROM bpm_subscription WHERE kind = 'message' AND name = 'm' AND correlation_key = 'k'", "ix_bpm_subscription_name"),
+        (
+            "SELECT id FROM bpm_subscription WHERE kind = 'message' AND name = 'm' AND correlation_key = 'k'",
+            "ix_bpm_subscription_name",
+        ),
         ("SELECT id FROM bpm_process_instance WHERE parent_id = 5", "ix_bpm_process_instance_parent_id"),
         ("SELECT * FROM bpm_history WHERE instance_id = 5 AND seq > 3 ORDER BY seq", "PRIMARY KEY"),
     ],
-)  # fmt: skip
+)
 def test_growing_queries_use_their_index(sqlite_url: str, query: str, index: str) -> None:
     engine = open_database(sqlite_url)
     with engine.connect() as connection:

@@ -64,9 +64,14 @@ def test_every_job_operation_asks_the_policy(engine):
         job, timer = (one.id for one in read.jobs.find())
 
     for name, *arguments in (
-        ("fetch", "work"), ("extend", job), ("finish", job), ("fail", job, "x"), ("throw_error", job, "x"),
-        ("run", timer), ("record_failure", timer, JobFailure("job_failed", "x")),
-    ):  # fmt: skip
+        ("fetch", "work"),
+        ("extend", job),
+        ("finish", job),
+        ("fail", job, "x"),
+        ("throw_error", job, "x"),
+        ("run", timer),
+        ("record_failure", timer, JobFailure("job_failed", "x")),
+    ):
         with pytest.raises(NotAuthorized), engine.unit_of_work(Actor("outsider")) as uow:
             getattr(uow.jobs, name)(*arguments)
     with pytest.raises(NotAuthorized), engine.unit_of_work(Actor("outsider")) as uow:

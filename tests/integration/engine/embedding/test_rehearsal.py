@@ -10,10 +10,21 @@ from engine import BpmnError, InstanceState, NotFound, Rehearsal
 from tests.support.engine.bpmn import process
 
 ORDER = (
-    process("order").start().user_task("approve").service_task("pay", type="payments").exclusive("ok")
-    .flow_if("= paid").catch("goods", message="delivered", key_="= order").catch("wait", timer="P2D").end("done")
-    .at("ok").otherwise().end("unpaid").boundary("pay", "refused", error="no-money").end("poor")
-)  # fmt: skip
+    process("order")
+    .start()
+    .user_task("approve")
+    .service_task("pay", type="payments")
+    .exclusive("ok")
+    .flow_if("= paid")
+    .catch("goods", message="delivered", key_="= order")
+    .catch("wait", timer="P2D")
+    .end("done")
+    .at("ok")
+    .otherwise()
+    .end("unpaid")
+    .boundary("pay", "refused", error="no-money")
+    .end("poor")
+)
 
 
 def test_a_run_goes_as_far_as_it_is_answered_and_tells_its_way() -> None:
@@ -55,9 +66,15 @@ def test_a_message_or_signal_may_begin_the_run() -> None:
 
 def test_time_stops_on_its_way_at_whatever_falls_due() -> None:
     slow = (
-        process("slow").start().user_task("act").end()
-        .boundary("act", "late", interrupting=False, timer="P1D").catch("pause", timer="P1D").user_task("ask").end("asked")
-    )  # fmt: skip
+        process("slow")
+        .start()
+        .user_task("act")
+        .end()
+        .boundary("act", "late", interrupting=False, timer="P1D")
+        .catch("pause", timer="P1D")
+        .user_task("ask")
+        .end("asked")
+    )
     play = Rehearsal(slow.file()).start()
     begun = play.now
 

@@ -229,8 +229,17 @@ def test_a_handler_may_throw_a_business_error(driver: Driver) -> None:
 
 def test_an_expression_that_fails_is_an_incident_at_once_and_goes_on_after_repair(driver: Driver) -> None:
     driver.deploy(
-        process("p").start().user_task("ask").exclusive("g").flow_if("= size > 3").end("big").at("g").flow_if("= size <= 3").user_task("small").end("e2")
-    )  # fmt: skip
+        process("p")
+        .start()
+        .user_task("ask")
+        .exclusive("g")
+        .flow_if("= size > 3")
+        .end("big")
+        .at("g")
+        .flow_if("= size <= 3")
+        .user_task("small")
+        .end("e2")
+    )
     run = driver.start("p")
 
     driver.complete("ask", {"size": "no number"}, "ann")

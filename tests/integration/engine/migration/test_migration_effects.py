@@ -129,10 +129,18 @@ def test_what_the_new_version_says_otherwise_of_a_task_holds_and_what_people_did
 
 def test_a_diagram_that_was_wrong_is_repaired_under_a_run_that_is_stuck(driver: Driver) -> None:
     old, new = (
-        process("p").start().user_task("a").exclusive("x").flow_if(condition).user_task("b").end()
-        .at("x").otherwise().end("e2")
+        process("p")
+        .start()
+        .user_task("a")
+        .exclusive("x")
+        .flow_if(condition)
+        .user_task("b")
+        .end()
+        .at("x")
+        .otherwise()
+        .end("e2")
         for condition in ("= amount > 5", "= size > 5")
-    )  # fmt: skip
+    )
     moving = plan(driver, old, new)
     run = driver.start("p", {"size": 7}, version=1)
     driver.complete("a")

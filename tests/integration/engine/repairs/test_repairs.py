@@ -376,8 +376,11 @@ def test_of_a_step_that_is_done_for_each_of_several_every_token_says_for_which(d
 
     found = driver.engine.tokens(run.id)
     assert [(one.whole, one.items) for one in found] == [
-        (True, ()), (False, ("เกษตรจังหวัด",)), (False, ("TH-51",)), (False, ("3",)),
-    ]  # fmt: skip
+        (True, ()),
+        (False, ("เกษตรจังหวัด",)),
+        (False, ("TH-51",)),
+        (False, ("3",)),
+    ]
     tasks = {task.id: task.created_at for task in driver.engine.tasks(instance_id=run.id)}
     assert {one.task: one.since for one in found[1:]} == tasks
 

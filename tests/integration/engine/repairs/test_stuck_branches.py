@@ -137,8 +137,9 @@ def test_a_join_that_cannot_decide_stops_only_its_own_scope(driver: Driver, kind
     driver.complete("a")
     driver.complete("c")
     assert (_only(driver).element_id, _only(driver).code) == (
-        "j", "dead_join" if kind == "parallel" else "expression_error",
-    )  # fmt: skip
+        "j",
+        "dead_join" if kind == "parallel" else "expression_error",
+    )
 
     driver.complete("b1")
     assert driver.open(run) == ["b2"]

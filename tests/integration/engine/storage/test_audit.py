@@ -42,14 +42,17 @@ def tamper(driver: Driver, act: Callable[[Connection], object]) -> None:
     [
         ("UPDATE bpm_history SET actor = 'eve' WHERE instance_id = :run AND seq = 3", 3),
         ("UPDATE bpm_history SET details = '{}' WHERE instance_id = :run AND seq = 1", 1),
-        ("UPDATE bpm_history SET at = (SELECT max(at) FROM bpm_history) , element_id = 'x' WHERE instance_id = :run AND seq = 2", 2),
+        (
+            "UPDATE bpm_history SET at = (SELECT max(at) FROM bpm_history) , element_id = 'x' WHERE instance_id = :run AND seq = 2",
+            2,
+        ),
         ("DELETE FROM bpm_history WHERE instance_id = :run AND seq = 2", 2),
         ("DELETE FROM bpm_history WHERE instance_id = :run AND seq = 1", 1),
         ("DELETE FROM bpm_history WHERE instance_id = :run AND seq >= 5", 5),
         ("DELETE FROM bpm_history WHERE instance_id = :run", 1),
     ],
     ids=["actor", "details", "element", "removed", "first removed", "tail cut", "all removed"],
-)  # fmt: skip
+)
 def test_a_changed_line_is_named(driver: Driver, runs: list[str], statement: str, seq: int) -> None:
     tamper(driver, lambda connection: connection.execute(text(statement), {"run": int(runs[1])}))
 

@@ -93,8 +93,14 @@ def test_a_process_runs_from_deployment_to_its_end(driver: Driver) -> None:
     assert ended.state == "completed"
     assert ended.variables == {"title": "แผนพัฒนาจังหวัด", "approved": True}
     assert driver.path(run) == [
-        "start", "draft", "complete_enough", "draft", "complete_enough", "sign", "end",
-    ]  # fmt: skip
+        "start",
+        "draft",
+        "complete_enough",
+        "draft",
+        "complete_enough",
+        "sign",
+        "end",
+    ]
     assert driver.engine.verify_audit().verified
 
 

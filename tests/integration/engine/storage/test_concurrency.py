@@ -27,9 +27,19 @@ class Hand:
         self.engine = ProcessEngine.open(driver.url, clock=driver.clock, ports=Ports(handlers={"print": self._print}))
         self.odd: list[str] = []
         self.acts: list[Callable[[], object]] = [
-            self._start, self._complete, self._complete, self._complete, self._correlate, self._correlate,
-            self._broadcast, self._wait, self._work, self._hold, self._cancel, self._repair,
-        ]  # fmt: skip
+            self._start,
+            self._complete,
+            self._complete,
+            self._complete,
+            self._correlate,
+            self._correlate,
+            self._broadcast,
+            self._wait,
+            self._work,
+            self._hold,
+            self._cancel,
+            self._repair,
+        ]
 
     def act(self, until: float) -> None:
         """Do this and that; that somebody was faster is to be expected, anything else is not."""

@@ -116,7 +116,9 @@ def test_a_database_that_goes_away_and_comes_back_is_survived(postgres: Postgres
     run = driver.start("p")
 
     with driver.engine.reading() as reading:
-        kill = text("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid <> pg_backend_pid() AND datname = current_database()")  # fmt: skip
+        kill = text(
+            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid <> pg_backend_pid() AND datname = current_database()"
+        )
         reading.session.execute(kill)
     task = driver.task("work", run)
 
@@ -162,8 +164,17 @@ def test_a_long_loop_goes_on_in_several_transactions(memory_driver: Driver) -> N
 def test_an_endless_loop_becomes_an_incident_and_keeps_what_the_person_did(memory_driver: Driver) -> None:
     driver = memory_driver.configure(step_budget=50, steps_without_wait=500)
     driver.deploy(
-        process("p").start().user_task("go").script("count", "= n + 1", "n").exclusive("g").flow_if("= n < 0").end().at("g").otherwise().to("count")
-    )  # fmt: skip
+        process("p")
+        .start()
+        .user_task("go")
+        .script("count", "= n + 1", "n")
+        .exclusive("g")
+        .flow_if("= n < 0")
+        .end()
+        .at("g")
+        .otherwise()
+        .to("count")
+    )
     run = driver.start("p", {"n": 0})
 
     driver.complete("go", actor="ann")

@@ -92,12 +92,15 @@ JAVA = '<c:inputOutput><c:inputParameter name="n">{}</c:inputParameter></c:input
         (_task("userTask", FORM, 'c:formKey="embedded:app:form.html"'), True),
         (_task("userTask", MAPPED + JAVA.format("${v}")), False),
         (_task("userTask", MAPPED + JAVA.format("other")), True),
-        (_task("scriptTask", SCRIPT, 'scriptFormat="groovy" c:resultVariable="r"', "<bpmn:script>1</bpmn:script>"), False),
+        (
+            _task("scriptTask", SCRIPT, 'scriptFormat="groovy" c:resultVariable="r"', "<bpmn:script>1</bpmn:script>"),
+            False,
+        ),
         (_task("scriptTask", SCRIPT, 'scriptFormat="groovy"', "<bpmn:script>2</bpmn:script>"), True),
         (_task("callActivity", '<zeebe:calledElement processId="shipping"/>', 'calledElement="shipping"'), False),
         (_task("callActivity", '<zeebe:calledElement processId="shipping"/>', 'calledElement="other"'), True),
     ],
-)  # fmt: skip
+)
 def test_of_two_engines_ours_counts_and_a_difference_is_told(data: bytes, differs: bool) -> None:
     assert told(data, "error") == set()
     assert ("x", "said_otherwise") in told(data, "warning") or not differs

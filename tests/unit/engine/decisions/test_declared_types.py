@@ -29,12 +29,15 @@ def collecting(kind: str, more: str = "") -> str:
         (typed("1", "a type that nobody knows"), 1),
         (f'<list typeRef="number">{literal("1")}</list>', 1),
         (f"<list>{typed('[1]', 'number')}</list>", [1]),
-        (f'<for iteratorVariable="n"><in typeRef="{NUMBERS}">{literal("2")}</in><return>{literal("n")}</return></for>', [2]),
+        (
+            f'<for iteratorVariable="n"><in typeRef="{NUMBERS}">{literal("2")}</in><return>{literal("n")}</return></for>',
+            [2],
+        ),
         (collecting(NUMBERS), [7]),
         (collecting("number"), [7]),
         (collecting("number", 'aggregation="SUM"'), 7),
     ],
-)  # fmt: skip
+)
 def test_a_value_is_converted_to_the_declared_type(logic: str, value: object) -> None:
     outcome = ask(read(decision("d", logic)), "d")
 
@@ -48,10 +51,13 @@ def test_a_value_is_converted_to_the_declared_type(logic: str, value: object) ->
         (typed("[1, 2]", "number"), None),
         (f'<list typeRef="{NUMBERS}">{literal("true")}</list>', None),
         (f'<context><contextEntry><variable name="a"/>{typed("1", "string")}</contextEntry></context>', {"a": None}),
-        (f'<context><contextEntry><variable name="a" typeRef="date"/>{literal("1")}</contextEntry></context>', {"a": None}),
+        (
+            f'<context><contextEntry><variable name="a" typeRef="date"/>{literal("1")}</contextEntry></context>',
+            {"a": None},
+        ),
         (collecting("string"), None),
     ],
-)  # fmt: skip
+)
 def test_a_value_of_another_type_is_null_and_told(logic: str, value: object) -> None:
     outcome = ask(read(decision("d", logic)), "d")
 

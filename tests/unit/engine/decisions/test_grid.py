@@ -16,9 +16,10 @@ from tests.unit.engine.decisions.models import ask, decision, dmn, input_data, l
 TABLE = table(["amount", "kind"], ["who"], [["< 10", '"a"', '"head"'], ["-", "-", '"governor"']], policy="FIRST")
 FILE = dmn(
     '<!-- ours --><extensionElements><x:y xmlns:x="urn:x" z="1"/></extensionElements>'
-    + input_data("amount", "number") + decision("level", TABLE, needs=needs("input:amount"))
+    + input_data("amount", "number")
+    + decision("level", TABLE, needs=needs("input:amount"))
     + decision("twice", literal("amount * 2"), needs=needs("input:amount"))
-)  # fmt: skip
+)
 
 
 def canonical(data: bytes) -> bytes:
@@ -64,22 +65,26 @@ def test_columns_and_rules_are_added_moved_and_taken_out_with_their_cells() -> N
     first, last = grid.rules
     new = GridColumn(label="ปี", text="year", type="number")
 
-    grids.write(replace(
-        grid,
-        inputs=(kind, new, amount),
-        rules=(
-            replace(last, inputs=("", "", ""), remark="ที่เหลือ"),
-            GridRule(inputs=("", "> 2570", ""), outputs=('"cabinet"',)),
-            replace(first, inputs=('"a"', "", "< 10")),
-        ),
-    ))  # fmt: skip
+    grids.write(
+        replace(
+            grid,
+            inputs=(kind, new, amount),
+            rules=(
+                replace(last, inputs=("", "", ""), remark="ที่เหลือ"),
+                GridRule(inputs=("", "> 2570", ""), outputs=('"cabinet"',)),
+                replace(first, inputs=('"a"', "", "< 10")),
+            ),
+        )
+    )
     text = grids.written()
 
     (again,) = DecisionGrids(text).grids()
     assert [column.text for column in again.inputs] == ["kind", "year", "amount"]
     assert [(rule.inputs, rule.remark) for rule in again.rules] == [
-        (("-", "-", "-"), "ที่เหลือ"), (("-", "> 2570", "-"), ""), (('"a"', "-", "< 10"), ""),
-    ]  # fmt: skip
+        (("-", "-", "-"), "ที่เหลือ"),
+        (("-", "> 2570", "-"), ""),
+        (('"a"', "-", "< 10"), ""),
+    ]
     assert again.rules[0].id == last.id
     assert b"<!-- ours -->" in text
     assert b'z="1"' in text
@@ -102,12 +107,15 @@ def test_a_problem_is_told_at_its_cell() -> None:
 def test_a_new_decision_is_dmn_15_and_decides_once_it_has_rules() -> None:
     grids = DecisionGrids(new_decision("who", 'Who "signs" & <why>'))
     (grid,) = grids.grids()
-    text = written(grids, replace(
-        grid,
-        inputs=(GridColumn(text="อำเภอ", type="string"),),
-        outputs=(GridColumn(text="ผู้ลงนาม", type="string", values='"ผู้ว่า","นายอำเภอ"'),),
-        rules=(GridRule(inputs=('"เมือง"',), outputs=('"ผู้ว่า"',)),),
-    ))  # fmt: skip
+    text = written(
+        grids,
+        replace(
+            grid,
+            inputs=(GridColumn(text="อำเภอ", type="string"),),
+            outputs=(GridColumn(text="ผู้ลงนาม", type="string", values='"ผู้ว่า","นายอำเภอ"'),),
+            rules=(GridRule(inputs=('"เมือง"',), outputs=('"ผู้ว่า"',)),),
+        ),
+    )
 
     assert 'xmlns="https://www.omg.org/spec/DMN/20230324/MODEL/"' in text
     assert ask(read(text.encode()), "who", {"อำเภอ": "เมือง"}).value == "ผู้ว่า"

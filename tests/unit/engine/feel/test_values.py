@@ -154,8 +154,16 @@ FUNCTION_TYPES = [
     ("(function() function(x) x) instance of function<> -> function<number, number> -> Any", False),
 ]
 TABLE = [
-    *LOGIC, *COMPARISON, *COLLECTIONS, *POSITIONS, *FUNCTION_TYPES, *NO_BOOLEANS, *DOTTED_NAMES, *ZONES, *ROUNDED,
-]  # fmt: skip
+    *LOGIC,
+    *COMPARISON,
+    *COLLECTIONS,
+    *POSITIONS,
+    *FUNCTION_TYPES,
+    *NO_BOOLEANS,
+    *DOTTED_NAMES,
+    *ZONES,
+    *ROUNDED,
+]
 
 
 @pytest.mark.parametrize(("text", "expected"), TABLE, ids=[text for text, _ in TABLE])

@@ -47,9 +47,15 @@ def test_a_join_behind_a_fork_fires_though_there_are_decisions_between():
 
 def test_a_join_that_a_loop_leads_to_again_and_again_may_fire():
     loop = (
-        nodes("exclusiveGateway", "in", "x") + nodes("parallelGateway", "f") + nodes("task", "again", "done")
-        + line("s", "in", "x") + flow("x", "f", "=more") + flow("x", "done", "=not(more)")
-        + line("f", "in") + line("f", "again", "j") + line("done", "j")
-    )  # fmt: skip
+        nodes("exclusiveGateway", "in", "x")
+        + nodes("parallelGateway", "f")
+        + nodes("task", "again", "done")
+        + line("s", "in", "x")
+        + flow("x", "f", "=more")
+        + flow("x", "done", "=not(more)")
+        + line("f", "in")
+        + line("f", "again", "j")
+        + line("done", "j")
+    )
 
     assert ("unreachable", "j") not in told(loop + JOIN)

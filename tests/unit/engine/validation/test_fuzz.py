@@ -40,12 +40,26 @@ _SAID_TWICE = frozenset(
 ) | frozenset({"dataInputRefs", "dataOutputRefs", "inputSet", "outputSet", "to"})
 # What the standard says where an attribute is left out.
 _DEFAULTS = {
-    "startQuantity": "1", "completionQuantity": "1", "isSequential": "false", "cancelActivity": "true",
-    "isInterrupting": "true", "isExecutable": "false", "triggeredByEvent": "false", "parallelMultiple": "false",
-    "instantiate": "false", "isForCompensation": "false", "eventGatewayType": "Exclusive", "behavior": "All",
-    "waitForCompletion": "true", "testBefore": "false", "cancelRemainingInstances": "true", "ordering": "Parallel",
-    "bindingType": "latest", "propagateAllParentVariables": "true", "propagateAllChildVariables": "true",
-}  # fmt: skip
+    "startQuantity": "1",
+    "completionQuantity": "1",
+    "isSequential": "false",
+    "cancelActivity": "true",
+    "isInterrupting": "true",
+    "isExecutable": "false",
+    "triggeredByEvent": "false",
+    "parallelMultiple": "false",
+    "instantiate": "false",
+    "isForCompensation": "false",
+    "eventGatewayType": "Exclusive",
+    "behavior": "All",
+    "waitForCompletion": "true",
+    "testBefore": "false",
+    "cancelRemainingInstances": "true",
+    "ordering": "Parallel",
+    "bindingType": "latest",
+    "propagateAllParentVariables": "true",
+    "propagateAllChildVariables": "true",
+}
 # What is only drawn of data moves nothing: docs/engine/bpmn-support.md.
 _DATA = {"ioSpecification", "dataInputAssociation", "dataOutputAssociation"}
 _WITHOUT_EFFECT = java_family.WITHOUT_EFFECT | jbpm.WITHOUT_EFFECT

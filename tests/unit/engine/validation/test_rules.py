@@ -13,8 +13,14 @@ from tests.support.processes.invalid_diagrams import CASES, E, S, boundary, catc
 
 ELSEWHERE = {
     # whole bundles: test_gate.py
-    "no_process_file", "too_many_files", "too_many_problems", "too_many_warnings", "duplicate_process",
-    "form_json", "duplicate_form", "decision_twice",
+    "no_process_file",
+    "too_many_files",
+    "too_many_problems",
+    "too_many_warnings",
+    "duplicate_process",
+    "form_json",
+    "duplicate_form",
+    "decision_twice",
     # files that cannot be opened: tests/web/cli/processes/test_validate.py
     "file_missing",
     # what only a deployment can find: tests/integration/engine/deployment/test_deployments.py
@@ -23,7 +29,7 @@ ELSEWHERE = {
     "starts_of_one_run",
     # proposals only: tests/integration/engine/deployment/test_stuck_versions.py
     "stuck_in_other_process",
-}  # fmt: skip
+}
 
 
 @pytest.mark.parametrize(("rule", "element_id", "data"), CASES, ids=[f"{n}-{case[0]}" for n, case in enumerate(CASES)])

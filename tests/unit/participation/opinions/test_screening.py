@@ -8,10 +8,21 @@ from workflows.core.personal_data.masking import PUBLIC, SCREENING
 @pytest.mark.parametrize(
     ("code", "written"),
     [
-        *(("phone", f"ถาม|{one}|นะ") for one in (
-            "0800000001", "๐๘๐-๐๐๐-๐๐๐๑", "０８００００００01", "080 – 000 – 0001", "0 8 0 0 0 0 0 0 0 1", "(054) 000 001",
-            "+66 (0)80 000 0001", "080/000/0001", "o8o-ooo-ooo1", "ศูนย์แปดศูนย์ ศูนย์ศูนย์ศูนย์ หนึ่งสองสามสี่",
-        )),
+        *(
+            ("phone", f"ถาม|{one}|นะ")
+            for one in (
+                "0800000001",
+                "๐๘๐-๐๐๐-๐๐๐๑",
+                "０８００００００01",
+                "080 – 000 – 0001",
+                "0 8 0 0 0 0 0 0 0 1",
+                "(054) 000 001",
+                "+66 (0)80 000 0001",
+                "080/000/0001",
+                "o8o-ooo-ooo1",
+                "ศูนย์แปดศูนย์ ศูนย์ศูนย์ศูนย์ หนึ่งสองสามสี่",
+            )
+        ),
         ("phone", "(|080-000-0001|)"),
         ("id_number", "เลข |1 - 9999 - 00000 - 00 - 1| ค่ะ"),
         ("email", "ส่งมาที่|som.chai@example.co.th|ได้"),
@@ -25,7 +36,7 @@ from workflows.core.personal_data.masking import PUBLIC, SCREENING
         ("name", "ติดต่อ|ป้ามาลี| ได้เลย"),
         ("threat", "ถ้าไม่ทำ|จะไปเผาศาลากลาง|"),
     ],
-)  # fmt: skip
+)
 def test_it_is_marked_where_it_stands(code, written):
     text, marked = written.replace("|", ""), written.split("|")[1]
     assert [one for one in SCREENING.split_by_data_kind(text) if one[1]] == [(marked, code)]

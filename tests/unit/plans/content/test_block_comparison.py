@@ -46,11 +46,14 @@ def test_only_changed_cells_are_listed_even_if_ids_follow_positions(rows, expect
 @pytest.mark.parametrize(
     ("change", "aspect"),
     [
-        ({"caption": "x"}, "caption"), ({"source": "x"}, "source"), ({"image": replace(MAP, alt="x")}, "alt"),
-        ({"image": replace(MAP, sha256="cd" * 32)}, "image"), ({"runs": (Run(text="a"), Run(footnote="x"))}, "footnote"),
+        ({"caption": "x"}, "caption"),
+        ({"source": "x"}, "source"),
+        ({"image": replace(MAP, alt="x")}, "alt"),
+        ({"image": replace(MAP, sha256="cd" * 32)}, "image"),
+        ({"runs": (Run(text="a"), Run(footnote="x"))}, "footnote"),
         ({"runs": (Run(text="a", link="https://example.org"),)}, "link"),
     ],
-)  # fmt: skip
+)
 def test_everything_that_a_block_says_is_compared_in_cells_too(change, aspect):
     old = paragraph("a", "b") if "runs" in change else Block(id="b", kind=BlockKind.IMAGE, image=MAP)
     new = replace(old, **change)

@@ -42,7 +42,11 @@ def chapters(order: str, **parents: str) -> Content:
 def test_only_what_left_its_place_has_moved() -> None:
     old, new = chapters("abcde"), chapters("xbcdae", e="b")
 
-    assert [(one.item.uid, one.act) for one in changes_between(old, new)] == [("x", "added"), ("a", "moved"), ("e", "moved")]  # fmt: skip
+    assert [(one.item.uid, one.act) for one in changes_between(old, new)] == [
+        ("x", "added"),
+        ("a", "moved"),
+        ("e", "moved"),
+    ]
     assert [find_action_on(old, new, uid) for uid in "abce"] == ["moved", "changed", None, "moved"]
 
 
@@ -88,8 +92,10 @@ def test_paragraphs_are_paired_by_id_or_text_and_figures_tell_their_difference()
         assert redlines(old, new, "issue") == redlines(old, new, "none") == []
 
     assert [(one.title, [text for text, edit in one.segments if edit is not Edit.KEPT]) for one in chapter.lines] == [
-        ("ย่อหน้าที่ 1 เดิม", ["ตัดออก"]), ("ย่อหน้าที่ 1", ["8", "9"]), ("ย่อหน้าที่ 3", ["เพิ่ม"]),
-    ]  # fmt: skip
+        ("ย่อหน้าที่ 1 เดิม", ["ตัดออก"]),
+        ("ย่อหน้าที่ 1", ["8", "9"]),
+        ("ย่อหน้าที่ 3", ["เพิ่ม"]),
+    ]
     assert indicator.figures[0][1] == [("พ.ศ. 2572", "6", "4.5", "-1.5"), ("พ.ศ. 2573", "", "7", "")]
 
 
@@ -128,6 +134,9 @@ def test_thresholds_are_settings() -> None:
 def test_sentences_round_no_money() -> None:
     with use_language("th"):
         assert [describe_amount(one) for one in (4 * 10**9, 598_000_000, 598_300_000, 5_000_000)] == [
-            "40 ล้านบาท", "5.98 ล้านบาท", "5,983,000 บาท", "50,000 บาท",
-        ]  # fmt: skip
+            "40 ล้านบาท",
+            "5.98 ล้านบาท",
+            "5,983,000 บาท",
+            "50,000 บาท",
+        ]
         assert summarize_changes(compared(plan(), plan())) == []

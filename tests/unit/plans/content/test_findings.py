@@ -103,13 +103,16 @@ def test_changes_are_told_by_project_and_an_answer_is_none() -> None:
 @pytest.mark.parametrize(
     ("file", "told"),
     [
-        (b"\xff", "UTF-8"), (b"[]", "from 1 to"), (b"[1]", "objects at the top"), (b"[" * 5000, "Expected JSON"),
+        (b"\xff", "UTF-8"),
+        (b"[]", "from 1 to"),
+        (b"[1]", "objects at the top"),
+        (b"[" * 5000, "Expected JSON"),
         (b'{"id": 1, "name": "a", "children": [{"id": 2}]}', "below '1'"),
         (b'{"id": 1, "name": "a", "children": [{"id": "1", "name": "b"}]}', "'1' appears twice"),
         (b'{"id": 1, "name": "a", "children": "b"}', "list of children"),
     ],
     ids=range(7),
-)  # fmt: skip
+)
 def test_what_is_no_tree_is_refused_with_its_place(file: bytes, told: str) -> None:
     with pytest.raises(TreeRefused, match=told):
         read_nodes(file)

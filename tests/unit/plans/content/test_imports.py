@@ -62,9 +62,18 @@ def exported(content: Content, *edits: tuple[str, object], copies: bool = False)
 def test_typed_names_are_matched_or_kept_and_other_numbers_are_another_indicator() -> None:
     file = workbook(
         HEADS,
-        ("สร้างฝาย", "แนวทางที่ ๑ ส่งเสริมการผลิตข้าวอินทรีย์ครบวงจร", "ผลผลิตข้าวอินทรีเพิ่มขึ้น ร้อยละ ๖", "สนง.เกษตรจังหวัด", "อ.งาว", 500_000, None, 500_000),
+        (
+            "สร้างฝาย",
+            "แนวทางที่ ๑ ส่งเสริมการผลิตข้าวอินทรีย์ครบวงจร",
+            "ผลผลิตข้าวอินทรีเพิ่มขึ้น ร้อยละ ๖",
+            "สนง.เกษตรจังหวัด",
+            "อ.งาว",
+            500_000,
+            None,
+            500_000,
+        ),
         ("ขุดสระ", "แผนงานเกษตรปลอดภัย", "ผลผลิตข้าวอินทรีย์เพิ่มขึ้นร้อยละ 20", "ชมรมชาวนา", "ดาวอังคาร", 500_000, None, 500_000),
-    )  # fmt: skip
+    )
 
     found = lay(plan(), file)
 
@@ -73,7 +82,11 @@ def test_typed_names_are_matched_or_kept_and_other_numbers_are_another_indicator
     assert [one.uid for one in found.after.every(Project)[1].body.links] == ["guideline", None], "nobody said yes"
     old, weir, pond = (one.body for one in lay(found.after, file, confirms=True).after.every(Project))
     assert old == plan().items["project"].body, "a missing row deletes nothing"
-    assert ([one.uid for one in weir.links], weir.parties[0].unit, weir.places[0].area) == (["guideline", "indicator"], "TH-52-AGRI", "5205")  # fmt: skip
+    assert ([one.uid for one in weir.links], weir.parties[0].unit, weir.places[0].area) == (
+        ["guideline", "indicator"],
+        "TH-52-AGRI",
+        "5205",
+    )
     assert [one.uid for one in pond.links] == ["programme", None]
     assert (pond.links[1].typed[-2:], pond.parties[0].name, pond.places[0].text) == ("20", "ชมรมชาวนา", "ดาวอังคาร")
 
@@ -90,7 +103,9 @@ def test_a_like_name_or_money_with_the_place_and_office_of_an_unlisted_project_i
 
     assert told(propose_list_import(content, renamed, AROUND)) == [("new", {"name": "renamed"})]
     same = replace(renamed, lines=[replace(renamed.lines[0], same_as=project.uid)])
-    assert [(one.uid, one.body.name) for one in propose_list_import(content, same, AROUND).after.every(Project)] == [(project.uid, new[0])]  # fmt: skip
+    assert [(one.uid, one.body.name) for one in propose_list_import(content, same, AROUND).after.every(Project)] == [
+        (project.uid, new[0])
+    ]
     for at, other in ((0, "ขุดลอกลำห้วย หมู่ที่ 2"), (0, name.replace("2", "3")), (1, "ชมรมชาวนา"), (2, "อ.เถิน")):
         assert (
             not propose_list_import(content, listed((*new[:at], other, *new[at + 1 :])), AROUND).lines[0].namesakes
@@ -137,13 +152,20 @@ def test_money_is_read_as_people_write_it_and_what_is_none_is_kept() -> None:
     found = lay(Content(FRAME, []), file)
 
     weir, pond, road = found.after.every(Project)
-    assert [found.after.money(one.uid) for one in (weir, pond, road)] == [{2028: 250_000_000}, {2028: 0, 2032: 250_000_000}, {}]  # fmt: skip
+    assert [found.after.money(one.uid) for one in (weir, pond, road)] == [
+        {2028: 250_000_000},
+        {2028: 0, 2032: 250_000_000},
+        {},
+    ]
     assert road.body.typed == (Typed(field="money.2028", text="รอสำรวจ"), Typed(field="money.2032", text="(500)"))
     assert [state for state, _cells in told(found)] == ["new", "new", "new", "left"]
     assert (told(found)[1][1], found.is_whole) == ({"total": "doubtful"}, False)
     assert [(one.difference, one.computed) for one in found.findings if one.difference] == [(10_000_000, 250_000_000)]
     of_money = [one for one in list_open_findings(found.after) if one.code in {Gap.SUM_MISMATCH, Gap.YEAR_OUTSIDE}]
-    assert [(one.uid, one.field, one.difference) for one in of_money] == [(pond.uid, "total", 10_000_000), (pond.uid, "money.2032", None)]  # fmt: skip
+    assert [(one.uid, one.field, one.difference) for one in of_money] == [
+        (pond.uid, "total", 10_000_000),
+        (pond.uid, "money.2032", None),
+    ]
     assert lay(found.after, exported(found.after)).items == []
 
 
@@ -208,7 +230,9 @@ def test_coordinates_a_misspelt_district_and_a_division_of_an_office_are_underst
     weir, typed = found.after.every(Project)[1].body, lay(plan(), file).after.every(Project)[1].body
     assert [(one.text, one.area) for one in typed.places] == [("บ้านป่า อ.ห้างฉัตต", None)]
     assert lay(found.after, file).items == [], "what was confirmed once stays"
-    assert weir.places == (Place(text="บ้านป่า อ.ห้างฉัตร", area="5212", latitude=Decimal("18.3123"), longitude=Decimal("99.3487")),)  # fmt: skip
+    assert weir.places == (
+        Place(text="บ้านป่า อ.ห้างฉัตร", area="5212", latitude=Decimal("18.3123"), longitude=Decimal("99.3487")),
+    )
     assert ([one.unit for one in weir.parties], told(found)[1][1]) == (["TH-52-AGRI"], {"point": "no_point"})
 
 
@@ -274,7 +298,9 @@ def test_a_workbook_changes_what_only_its_office_has_changed() -> None:
     assert (more.money("project"), more.items["project"].body.stated_total) == ({2028: 500, 2029: 700_000}, None)
     conflict = lay(meanwhile, exported(plan(), ("B2", "ปลูกข้าวหอม"), ("I2", 9_000)))
     assert (conflict.items, conflict.lines[0].state) == ([], "conflict")
-    assert [(one.field, one.old, one.new) for one in conflict.lines[0].cells if one.doubt] == [("money.2028", 500, 900_000)]  # fmt: skip
+    assert [(one.field, one.old, one.new) for one in conflict.lines[0].cells if one.doubt] == [
+        ("money.2028", 500, 900_000)
+    ]
     assert [
         told(lay(one, exported(plan(), ("R2", word))))[0] for one, word in ((plan(), "ไม่ลบ"), (meanwhile, "ลบ"))
     ] == [

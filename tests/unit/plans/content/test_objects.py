@@ -76,27 +76,79 @@ def test_sums_are_computed_by_stage_and_a_whole_plan_has_no_finding() -> None:
     ("content", "found"),
     [
         (plan(need={"links": ()}), "need:need_without_issue issue:issue_without_need"),
-        (plan(need={"links": ()}, issue={"links": (Link(kind=Kind.NEED, uid="need"),), "alignments": ()}), "issue:issue_not_aligned"),
-        (plan(without="project activity"), "guideline:guideline_without_project indicator:indicator_without_project set:set_without_project"),
-        (plan(without="guideline indicator"), "issue:issue_without_guideline issue:issue_without_indicator project:link_broken project:project_without_issue project:project_without_guideline project:project_without_indicator"),
-        (plan(indicator={"baseline": None, "source": "", "values": (YearValue(year=2028, target=Decimal(0)), YearValue(year=2031, target=Decimal(1)))}), "indicator:year_outside indicator:no_baseline indicator:no_source indicator:no_target"),
-        (plan(without="activity", project={"places": (), "parties": ()}), "project:project_without_activity project:no_office project:no_place project:no_money"),
-        (plan(activity={"money": (Money(year=2030, satang=5),)}, project={"stated_total": 9, "first_year": 2029, "last_year": 2028}), "project:period_reversed project:sum_mismatch project:year_outside activity:small_amount"),
-        (plan(project={"places": (Place(area="5206", latitude=Decimal("99.5"), longitude=Decimal("18.7")),)}), "project:point_swapped"),
-        (plan(activity={"name": " ", "parties": (Party(name="ใคร"),), "places": (Place(text="ที่ใด"),), "typed": (Typed(field="total", text="?"),)}), "activity:no_name activity:unreadable activity:unmatched activity:unmatched"),
+        (
+            plan(need={"links": ()}, issue={"links": (Link(kind=Kind.NEED, uid="need"),), "alignments": ()}),
+            "issue:issue_not_aligned",
+        ),
+        (
+            plan(without="project activity"),
+            "guideline:guideline_without_project indicator:indicator_without_project set:set_without_project",
+        ),
+        (
+            plan(without="guideline indicator"),
+            "issue:issue_without_guideline issue:issue_without_indicator project:link_broken project:project_without_issue project:project_without_guideline project:project_without_indicator",
+        ),
+        (
+            plan(
+                indicator={
+                    "baseline": None,
+                    "source": "",
+                    "values": (YearValue(year=2028, target=Decimal(0)), YearValue(year=2031, target=Decimal(1))),
+                }
+            ),
+            "indicator:year_outside indicator:no_baseline indicator:no_source indicator:no_target",
+        ),
+        (
+            plan(without="activity", project={"places": (), "parties": ()}),
+            "project:project_without_activity project:no_office project:no_place project:no_money",
+        ),
+        (
+            plan(
+                activity={"money": (Money(year=2030, satang=5),)},
+                project={"stated_total": 9, "first_year": 2029, "last_year": 2028},
+            ),
+            "project:period_reversed project:sum_mismatch project:year_outside activity:small_amount",
+        ),
+        (
+            plan(project={"places": (Place(area="5206", latitude=Decimal("99.5"), longitude=Decimal("18.7")),)}),
+            "project:point_swapped",
+        ),
+        (
+            plan(
+                activity={
+                    "name": " ",
+                    "parties": (Party(name="ใคร"),),
+                    "places": (Place(text="ที่ใด"),),
+                    "typed": (Typed(field="total", text="?"),),
+                }
+            ),
+            "activity:no_name activity:unreadable activity:unmatched activity:unmatched",
+        ),
         (plan(indicator={"direction": Direction.UP}), ""),
         (plan(indicator={"direction": Direction.DOWN}), "indicator:target_goes_back indicator:target_surpassed"),
         (plan(frame=replace(FRAME, unit="NU1", level="cluster")), "project:one_province"),
         (plan(frame=replace(FRAME, unit="NU1", level="cluster"), activity={"places": (Place(area="TH-50"),)}), ""),
-        (plan(Item(uid="data", body=Indicator(name="ประชากร")), Item(uid="empty", body=ProjectSet(name="ว่าง"))), "empty:set_without_project"),
-        (plan(chapter={"blocks": ()}, project={"reason": " ", "outcome": ""}), "chapter:empty_chapter project:brief_incomplete"),
-        (plan(indicator={"baseline": None, "typed": (Typed(field="baseline_year", text="2568"),)}), "indicator:no_baseline"),
+        (
+            plan(Item(uid="data", body=Indicator(name="ประชากร")), Item(uid="empty", body=ProjectSet(name="ว่าง"))),
+            "empty:set_without_project",
+        ),
+        (
+            plan(chapter={"blocks": ()}, project={"reason": " ", "outcome": ""}),
+            "chapter:empty_chapter project:brief_incomplete",
+        ),
+        (
+            plan(indicator={"baseline": None, "typed": (Typed(field="baseline_year", text="2568"),)}),
+            "indicator:no_baseline",
+        ),
         (plan(without="target programme"), "issue:plan_without_target"),
         (plan(without="need issue guideline indicator set project activity"), "target:plan_without_issue"),
-        (plan(without="need target programme issue guideline indicator", project={"links": ()}), "project:plan_only_projects project:project_without_guideline project:project_without_indicator"),
+        (
+            plan(without="need target programme issue guideline indicator", project={"links": ()}),
+            "project:plan_only_projects project:project_without_guideline project:project_without_indicator",
+        ),
     ],
     ids=range(19),
-)  # fmt: skip
+)
 def test_a_finding_names_the_missing_link_in_both_directions(content, found: str) -> None:
     assert [f"{one.uid}:{one.code}" for one in list_open_findings(content)] == found.split()
 

@@ -63,8 +63,10 @@ def test_a_whole_chapter_loses_nothing_and_imports_only_once() -> None:
         ("2.5", False),
     ]
     assert [found for one in blocks for run in one.runs if (found := run.footnote or run.link)] == [
-        "ข้อมูล ณ วันที่ 30 กันยายน 2569", LINK, "ประสบภัยแล้งสามปีติดต่อกัน",
-    ]  # fmt: skip
+        "ข้อมูล ณ วันที่ 30 กันยายน 2569",
+        LINK,
+        "ประสบภัยแล้งสามปีติดต่อกัน",
+    ]
     assert (figure.caption, figure.source, figure.image.width) == ("แผนที่ลุ่มน้ำของจังหวัด", "สำนักงานจังหวัด", 75)
     assert figure.image.alt == "แผนที่สามอำเภอและลำน้ำสายหลัก"
     assert list(filter(None, list_labels(blocks))) == ["๑.", "๑.๑", "(ก)", "(ข)", "๑.๒", "๒.", "4)", "5)"]
@@ -85,10 +87,13 @@ def test_a_whole_chapter_loses_nothing_and_imports_only_once() -> None:
         (picture("map.png", crop='l="50000" b="25000" r="-900"', turn='rot="5400000"'), (450, 450)),
         (picture("map.png", turn='rot="-5400000" flipH="1"'), (600, 900)),
         (picture("map.png", crop='l="100000" r="100000"'), (1, 600)),
-        ('<w:r><w:pict><v:shape style="width:12cm"><v:imagedata r:id="map.png" croptop="32768f"/></v:shape></w:pict></w:r>', (900, 300)),
+        (
+            '<w:r><w:pict><v:shape style="width:12cm"><v:imagedata r:id="map.png" croptop="32768f"/></v:shape></w:pict></w:r>',
+            (900, 300),
+        ),
     ],
     ids=["anchored", "cropped", "turned", "cropped away", "vml"],
-)  # fmt: skip
+)
 def test_only_the_visible_part_of_an_image_is_stored(drawing: str, size: tuple[int, int]) -> None:
     text = read_text(document(p("บท", drawing, style=1), related=MAP))
     image = text.passages[0].attached[0].image
@@ -210,8 +215,11 @@ def test_a_title_over_several_lines_is_one_heading() -> None:
     title = (bold(line, CENTRED) for line in ("ส่วนที่ ๑", "เป้าหมาย", "ของจังหวัด"))
 
     assert headings(*title, p(), bold("คำขวัญ", CENTRED), bold("๑) น้ำ"), TEXT, bold("(๑) ฝน"), bold("๒) ป่า")) == [
-        "# ส่วนที่ ๑ เป้าหมาย ของจังหวัด", "## ๑) น้ำ", "### (๑) ฝน", "## ๒) ป่า",
-    ]  # fmt: skip
+        "# ส่วนที่ ๑ เป้าหมาย ของจังหวัด",
+        "## ๑) น้ำ",
+        "### (๑) ฝน",
+        "## ๒) ป่า",
+    ]
 
 
 def test_personal_data_is_reported_by_column() -> None:

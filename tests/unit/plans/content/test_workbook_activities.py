@@ -20,11 +20,18 @@ def activity(uid, parent, *satang, **more):
     return Item(uid=uid, parent=parent, body=Activity(name=f"งาน {uid}", money=money, **more))
 
 
-PLAN = Content(FRAME, [
-    Item(uid="p", body=Project(name="ฝาย")), activity("a", "p", 10_000_001), activity("b", "p", 20_000_000),
-    Item(uid="q", body=Project(name="ถนน")), activity("c", "q", 30_000_000),
-    Item(uid="r", body=Project(name="ถนน")), activity("d", "r", 500_000, 600_000, typed=(Typed(field="money.2029", text="1.5"),)),
-])  # fmt: skip
+PLAN = Content(
+    FRAME,
+    [
+        Item(uid="p", body=Project(name="ฝาย")),
+        activity("a", "p", 10_000_001),
+        activity("b", "p", 20_000_000),
+        Item(uid="q", body=Project(name="ถนน")),
+        activity("c", "q", 30_000_000),
+        Item(uid="r", body=Project(name="ถนน")),
+        activity("d", "r", 500_000, 600_000, typed=(Typed(field="money.2029", text="1.5"),)),
+    ],
+)
 
 
 def edited(activities, projects=None, *, copy=0):

@@ -41,20 +41,33 @@ def said(passages) -> list:
 
 
 ACTUALS = tuple(YearValue(year=year, actual=Decimal(1_271_234_567)) for year in range(2022, 2027))
-FILE = as_file(plan(
-    Item(uid="empty", parent="chapter", body=kinds.Section(name=ODD)),
-    Item(uid="issues", body=kinds.Section(name="ประเด็นการพัฒนา", blocks=blocks(*["ยาว"] * 40, ODD, "ก | ข", f"{ODD} | 2"))),
-    Item(uid="data", body=kinds.Indicator(name="รายได้", unit="บาท", values=ACTUALS)),
-    Item(uid="later", body=kinds.ProjectSet(name="ชุดใหม่")),
-    chapter={"name": "ข้อมูล"},
-))  # fmt: skip
+FILE = as_file(
+    plan(
+        Item(uid="empty", parent="chapter", body=kinds.Section(name=ODD)),
+        Item(
+            uid="issues",
+            body=kinds.Section(name="ประเด็นการพัฒนา", blocks=blocks(*["ยาว"] * 40, ODD, "ก | ข", f"{ODD} | 2")),
+        ),
+        Item(uid="data", body=kinds.Indicator(name="รายได้", unit="บาท", values=ACTUALS)),
+        Item(uid="later", body=kinds.ProjectSet(name="ชุดใหม่")),
+        chapter={"name": "ข้อมูล"},
+    )
+)
 CONTENTS = [
-    "บทที่ ๑ ข้อมูล", f"๑.๑ {DocumentStyle().number(ODD)}", "บทที่ ๒ ประเด็นการพัฒนา", "๒.๑ เป้าหมายการพัฒนาจังหวัด", "เป้าหมายการพัฒนาจังหวัด ๒๐ ปี",
-    "๒.๒ ประเด็นและแนวทางการพัฒนา", "ประเด็นการพัฒนาที่ ๑ ยกระดับเกษตรปลอดภัย", "บทที่ ๓ ตัวชี้วัดข้อมูลเพื่อการพัฒนา",
-    "บทที่ ๔ สรุปปัญหาและความต้องการ", "บทที่ ๕ ชุดโครงการสำคัญ",
-    "บทที่ ๖ ความสอดคล้องกับแผนระดับชาติและระดับภาค", "ภาคผนวก ก แบบ จ.๑ สรุปแผนงานและโครงการสำคัญ",
+    "บทที่ ๑ ข้อมูล",
+    f"๑.๑ {DocumentStyle().number(ODD)}",
+    "บทที่ ๒ ประเด็นการพัฒนา",
+    "๒.๑ เป้าหมายการพัฒนาจังหวัด",
+    "เป้าหมายการพัฒนาจังหวัด ๒๐ ปี",
+    "๒.๒ ประเด็นและแนวทางการพัฒนา",
+    "ประเด็นการพัฒนาที่ ๑ ยกระดับเกษตรปลอดภัย",
+    "บทที่ ๓ ตัวชี้วัดข้อมูลเพื่อการพัฒนา",
+    "บทที่ ๔ สรุปปัญหาและความต้องการ",
+    "บทที่ ๕ ชุดโครงการสำคัญ",
+    "บทที่ ๖ ความสอดคล้องกับแผนระดับชาติและระดับภาค",
+    "ภาคผนวก ก แบบ จ.๑ สรุปแผนงานและโครงการสำคัญ",
     "ภาคผนวก ข แบบ จ.๑-๑ โครงการแบบย่อ",
-]  # fmt: skip
+]
 
 
 def test_the_objects_of_a_plan_stand_in_the_chapters_that_are_named_for_them_or_in_their_own() -> None:
@@ -90,7 +103,9 @@ def test_namesakes_have_their_area_data_no_empty_targets_and_an_issue_its_projec
 
     text = said(lay_out_book(as_file(plan(*data)), SEALED, DocumentStyle()).passages)
 
-    bare, title, measured = text[next(at for at, one in enumerate(text) if "ข้อมูลเพื่อการพัฒนา" in one and "ตัวชี้วัด" in one) + 2 :][:3]  # fmt: skip
+    bare, title, measured = text[
+        next(at for at, one in enumerate(text) if "ข้อมูลเพื่อการพัฒนา" in one and "ตัวชี้วัด" in one) + 2 :
+    ][:3]
     assert (bare[1:], title.split()[2]) == ([["รายได้ (เถิน)", "-", "๗\n(ปี ๒๕๖๙)"]], "ค่าที่วัดได้:")
     assert [row[0] for row in measured[2:]] == ["รายได้", "รายได้ (อ.งาว)"]
     assert "ประเด็นการพัฒนานี้มีโครงการ ๑ โครงการ งบประมาณรวม ๑,๐๐๐,๐๐๐.๕๐ บาท" in text

@@ -72,10 +72,13 @@ def test_as_it_was_printed_it_changes_nothing_and_gives_an_empty_plan_its_chapte
 
     assert ([one.item for one in same.chapters], same.changes, same.is_whole) == (list(CHAPTERS), [], True)
     assert [one.text for one in same.text.notes if one.code != "contents"] == [
-        "๒.๑ เป้าหมายการพัฒนาจังหวัด", "๒.๒ ประเด็นและแนวทางการพัฒนา", "บทที่ ๓ สรุปปัญหาและความต้องการ",
-        "บทที่ ๔ ชุดโครงการสำคัญ", "บทที่ ๕ ความสอดคล้องกับแผนระดับชาติและระดับภาค",
+        "๒.๑ เป้าหมายการพัฒนาจังหวัด",
+        "๒.๒ ประเด็นและแนวทางการพัฒนา",
+        "บทที่ ๓ สรุปปัญหาและความต้องการ",
+        "บทที่ ๔ ชุดโครงการสำคัญ",
+        "บทที่ ๕ ความสอดคล้องกับแผนระดับชาติและระดับภาค",
         *(one.title for one in LAID_OUT.appendices),
-    ]  # fmt: skip
+    ]
     assert list(texts(anew)) == ["1 ข้อมูล", "1.1 ว่าง", "1.1.1 ชั้นสาม", "2 ประเด็นการพัฒนา"]
     assert texts(anew)["1 ข้อมูล"][6:] == [
         "๑. พิมพ์เลขเอง",
@@ -90,18 +93,26 @@ def test_as_it_was_printed_it_changes_nothing_and_gives_an_empty_plan_its_chapte
 
 def test_changed_paragraphs_cells_and_names_replace_the_printed_ones() -> None:
     edited = back(
-        (">ฝนดี<", ">ฝนแล้ง<"), (">สอง<", "><"), (">เถิน<", ">แม่พริก<"), (">๑.๑ ว่าง<", ">๑.๑ น้ำ<"), (">เกริ่น<", "><"),
+        (">ฝนดี<", ">ฝนแล้ง<"),
+        (">สอง<", "><"),
+        (">เถิน<", ">แม่พริก<"),
+        (">๑.๑ ว่าง<", ">๑.๑ น้ำ<"),
+        (">เกริ่น<", "><"),
         (">ลึก</w:t></w:r></w:p>", f">ลึก</w:t></w:r></w:p>{p('ป่า', style='Heading2')}{p('มีมาก')}"),
-    )  # fmt: skip
+    )
 
     wide = WIDE[1].replace("เถิน", "แม่พริก")
     assert texts(edited) == {
         "1 ข้อมูล": ["หัวข้อ", "ฝนแล้ง", "หนึ่ง", "สาม", "ข้าว", TEXT[6], WIDE[0], wide, *TEXT[-3:]],
-        "1.1 น้ำ": [], "1.2 ป่า": ["มีมาก"], "2 ประเด็นการพัฒนา": [],
-    }  # fmt: skip
+        "1.1 น้ำ": [],
+        "1.2 ป่า": ["มีมาก"],
+        "2 ประเด็นการพัฒนา": [],
+    }
     assert [(one.id, one.kind) for one in edited.chapters[0].text.blocks[1:4]] == [
-        ("1", "paragraph"), ("2", "numbered"), ("4", "numbered")
-    ]  # fmt: skip
+        ("1", "paragraph"),
+        ("2", "numbered"),
+        ("4", "numbered"),
+    ]
     assert edited.chapters[1].old_name == "ว่าง"
 
 

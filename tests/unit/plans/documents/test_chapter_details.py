@@ -57,8 +57,9 @@ def test_mentions_are_checked_against_numbers_that_include_live_blocks() -> None
 
     assert findings(live, paragraph("ดังตารางที่ ๒", "p"), budget("5,000,000")) == []
     assert findings(live, paragraph("ดังตารางที่ 1 และภาพที่ 1-1", "p"), budget("5,000,000")) == [
-        ("stale_mention", "ตารางที่ 1"), ("stale_mention", "ภาพที่ 1-1"),
-    ]  # fmt: skip
+        ("stale_mention", "ตารางที่ 1"),
+        ("stale_mention", "ภาพที่ 1-1"),
+    ]
 
 
 def test_a_comparison_says_that_changed_tables_are_not_counted() -> None:
@@ -89,10 +90,12 @@ def test_live_blocks_follow_the_digits_of_the_template(digits: Digits, year: str
 
 def test_section_numbers_units_and_notes_return_from_word_unchanged() -> None:
     blocks = (
-        replace(paragraph("1.1.1 แผน 5 ปี", "h"), kind=BlockKind.HEADING), table([["ก", "ข"]], "bare"),
-        replace(paragraph("หน่วย: บาท", "u"), align=Align.RIGHT), table([["1,000,000"] * 12] * 2, caption="งบ"),
+        replace(paragraph("1.1.1 แผน 5 ปี", "h"), kind=BlockKind.HEADING),
+        table([["ก", "ข"]], "bare"),
+        replace(paragraph("หน่วย: บาท", "u"), align=Align.RIGHT),
+        table([["1,000,000"] * 12] * 2, caption="งบ"),
         paragraph("หมายเหตุ: เบื้องต้น", "n"),
-    )  # fmt: skip
+    )
     heading, _bare, caption, unit, _table, note = chapter_passages(blocks, DocumentStyle())
     book = lay_out_book(file_with(*blocks), SEALED, DocumentStyle())
     returned = read_text(as_word_book(book, DocumentStyle(), [1] * len(book.entries))).passages
@@ -117,10 +120,12 @@ def test_footnote_marks_and_table_notes_are_never_alone() -> None:
     for n in range(14, 24):
         last = build_cell([Block(runs=(Run(text="ก", link="https://example.org"),))])
         blocks += [
-            Block(id=f"w{n}", kind=BlockKind.SECTION_BREAK, landscape=True), table([["ก"]] * n + [[last]], f"t{n}", source="ข"),
+            Block(id=f"w{n}", kind=BlockKind.SECTION_BREAK, landscape=True),
+            table([["ก"]] * n + [[last]], f"t{n}", source="ข"),
             Block(id=f"n{n}", runs=(Run(text="หมายเหตุ", link="https://example.org"),)),
-            Block(id=f"b{n}", kind=BlockKind.SECTION_BREAK), paragraph("ก", f"e{n}"),
-        ]  # fmt: skip
+            Block(id=f"b{n}", kind=BlockKind.SECTION_BREAK),
+            paragraph("ก", f"e{n}"),
+        ]
     checks = """
 #context for it in query(footnote) { assert(it.location().position().x < 189mm, message: "no space for the mark") }
 #context for (row, note) in query(link.where(dest: "https://example.org")).chunks(2) {

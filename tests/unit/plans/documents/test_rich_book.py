@@ -140,11 +140,17 @@ def test_word_counts_lists_to_the_labels_of_the_editor() -> None:
     )
     blocks = [
         numbered(
-            "ข้อ", f"n{at}", level=chance.randrange(3), start=chance.choice([None] * 8 + [5]),
-            pattern=chance.choice(["%1.%2"] * 5 + [""]), number_format=chance.choices([*formats.values()], [6, 1])[0],
-        ) if at % 9 else paragraph("ข้อความ", f"p{at}")
+            "ข้อ",
+            f"n{at}",
+            level=chance.randrange(3),
+            start=chance.choice([None] * 8 + [5]),
+            pattern=chance.choice(["%1.%2"] * 5 + [""]),
+            number_format=chance.choices([*formats.values()], [6, 1])[0],
+        )
+        if at % 9
+        else paragraph("ข้อความ", f"p{at}")
         for at in range(150)
-    ]  # fmt: skip
+    ]
     book = lay_out_book(file_with(*blocks), SEALED, DocumentStyle())
     parts, counters, labels = parts_of(as_word_book(book, DocumentStyle(), [1] * len(book.entries))), {}, []
 
@@ -261,9 +267,11 @@ def test_only_the_pdf_reduces_an_image_to_print_resolution(kind: str, mode: str)
 
 def test_tiny_tables_and_outdated_mentions_are_warnings() -> None:
     file = file_with(
-        paragraph("ดังตารางที่ 1", "right"), table([["ก"]], "first", caption="แคบ"),
-        paragraph("ดังตารางที่ ๑ และภาพที่ 4", "wrong"), table([["1,000,000"] * 25], caption="กว้าง"),
-    )  # fmt: skip
+        paragraph("ดังตารางที่ 1", "right"),
+        table([["ก"]], "first", caption="แคบ"),
+        paragraph("ดังตารางที่ ๑ และภาพที่ 4", "wrong"),
+        table([["1,000,000"] * 25], caption="กว้าง"),
+    )
 
     assert [(one.trouble, one.said) for one in find_book_warnings(lay_out_book(file, SEALED, DocumentStyle()))] == [
         (PrintProblem.SMALL_TABLE, "ตารางที่ ๒ กว้าง"),

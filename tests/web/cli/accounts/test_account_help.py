@@ -47,9 +47,16 @@ class Users:
     def sign_in(self) -> str:
         with self.work() as (session, now):
             return sessions.open_session(
-                session, self.id, stage=SignInStage.FULL, capacity="", authority="", address="203.0.113.7",
-                browser="Firefox, Linux", now=now, settings=SETTINGS,
-            )[1]  # fmt: skip
+                session,
+                self.id,
+                stage=SignInStage.FULL,
+                capacity="",
+                authority="",
+                address="203.0.113.7",
+                browser="Firefox, Linux",
+                now=now,
+                settings=SETTINGS,
+            )[1]
 
     def is_open(self, token: str) -> bool:
         with self.work() as (session, now):

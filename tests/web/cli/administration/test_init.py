@@ -163,8 +163,15 @@ def test_what_the_environment_says_wins_over_what_is_usual(alone: Machine, monke
     assert not alone.settings.exists()
 
     port = str(free_port())
-    said = {"PORT": port, "HOST": "127.0.0.2", "TRUSTED_PROXIES": "2", "SECRET_KEY": "k" * 40, "WORKERS": "3",
-            "BACKUP_DIR": "nights", "SITE_URL": "https://other.example.go.th"}  # fmt: skip
+    said = {
+        "PORT": port,
+        "HOST": "127.0.0.2",
+        "TRUSTED_PROXIES": "2",
+        "SECRET_KEY": "k" * 40,
+        "WORKERS": "3",
+        "BACKUP_DIR": "nights",
+        "SITE_URL": "https://other.example.go.th",
+    }
     for name, value in said.items():
         monkeypatch.setenv(f"SAANPHAEN_{name}", value)
     assert alone.begin("--site-url", "https://plans.example.go.th:8162").exit_code == 0

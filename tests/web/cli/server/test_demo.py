@@ -226,8 +226,12 @@ def test_an_installed_product_runs_benchmarks_but_no_scenarios(installed: Path, 
 def test_an_installed_product_begins_an_installation(installed: Path, tmp_path: Path) -> None:
     said = subprocess.run(
         [installed, "--settings", tmp_path / "environment", "init", "--yes", "--admin-name", "นายสมมติ ใจดี"],
-        env=without_installation(os.environ), cwd=tmp_path, check=True, capture_output=True, text=True,
-    ).stdout  # fmt: skip
+        env=without_installation(os.environ),
+        cwd=tmp_path,
+        check=True,
+        capture_output=True,
+        text=True,
+    ).stdout
 
     assert re.search(r"/begin#\S+", said)
     assert (tmp_path / "data" / "saanphaen.db").is_file()

@@ -67,13 +67,17 @@ def test_the_day_of_the_meeting_is_not_taken_from_the_invitation() -> None:
         ("ไม่มา\r\nมา\r\nผู้แทน\r\n", "", ["absent", "attended", "represented"], 1),
         ("การมาประชุม\nไม่มา\n\nผู้แทน", "", ["absent", "attended", "represented"], 2),
         ("ไม่มา\nผู้แทน", "v:attendance:s1:status", ["attended", "absent", "represented"], 2),
-        (f"ที่\tหน่วยงาน\tการมาประชุม\n1\t{INVITED[2]}\tลา\n2\tสำนักงานเกษตร\tส่งผู้แทน\n3\tนายก{INVITED[1]}\tมา", "",
-         ["represented", "attended", "absent"], 0),
+        (
+            f"ที่\tหน่วยงาน\tการมาประชุม\n1\t{INVITED[2]}\tลา\n2\tสำนักงานเกษตร\tส่งผู้แทน\n3\tนายก{INVITED[1]}\tมา",
+            "",
+            ["represented", "attended", "absent"],
+            0,
+        ),
         ("ก\tไม่มา\nข\tไม่มา\nค\tไม่มา", "", ["attended"] * 3, 3),
         (f"{INVITED[1]}\tมาสาย", "", ["attended", "", "attended"], 2),
         (f"{INVITED[0]}\tไม่มา\n{INVITED[1]}\tมาสาย", "", ["absent", "", "attended"], 2),
     ],
-)  # fmt: skip
+)
 def test_who_came_is_pasted_by_name_or_in_order(pasted: str, at: str, expected: list[str], told: int) -> None:
     bound = minutes({"attendance:pasted": pasted, "attendance:pasted-at": at})
 
@@ -189,16 +193,28 @@ def test_one_answer_goes_to_the_ticked_or_the_unanswered_and_is_seen_first(
 @pytest.mark.parametrize(
     ("pasted", "expected", "told"),
     [
-        ("ลำดับ\tผู้เสนอ\tหน่วยงาน\tภาคส่วน\tความคิดเห็น\n1\tนายดี\tหอการค้า\tเอกชน\tขอฝาย",
-         ["business", "นายดี · หอการค้า", "", "ขอฝาย"], []),
-        ("ผู้เสนอ\tความเห็น\nนายดี\tขอฝาย", ["", "นายดี", "", "ขอฝาย"],
-         ["The pasted table has no column for “ภาคส่วน”: please fill it in."]),
-        ("No.\tประเด็น\tความคิดเห็น/ข้อเสนอแนะต่อร่างแผน\tชื่อ - สกุล\tภาคส่วน\tหมายเหตุ\n1\tน้ำ\tขอฝาย\tนายดี\tอปท.\tด่วน",
-         ["local", "นายดี", "น้ำ", "ขอฝาย"], ["Row 1: there is no column for “ด่วน”."]),
-        ("ประชาชน\tหน่วยงานในพื้นที่\tเรื่องน้ำ\tข้อเสนอให้สร้างฝาย",
-         ["citizen", "หน่วยงานในพื้นที่", "เรื่องน้ำ", "ข้อเสนอให้สร้างฝาย"], []),
+        (
+            "ลำดับ\tผู้เสนอ\tหน่วยงาน\tภาคส่วน\tความคิดเห็น\n1\tนายดี\tหอการค้า\tเอกชน\tขอฝาย",
+            ["business", "นายดี · หอการค้า", "", "ขอฝาย"],
+            [],
+        ),
+        (
+            "ผู้เสนอ\tความเห็น\nนายดี\tขอฝาย",
+            ["", "นายดี", "", "ขอฝาย"],
+            ["The pasted table has no column for “ภาคส่วน”: please fill it in."],
+        ),
+        (
+            "No.\tประเด็น\tความคิดเห็น/ข้อเสนอแนะต่อร่างแผน\tชื่อ - สกุล\tภาคส่วน\tหมายเหตุ\n1\tน้ำ\tขอฝาย\tนายดี\tอปท.\tด่วน",
+            ["local", "นายดี", "น้ำ", "ขอฝาย"],
+            ["Row 1: there is no column for “ด่วน”."],
+        ),
+        (
+            "ประชาชน\tหน่วยงานในพื้นที่\tเรื่องน้ำ\tข้อเสนอให้สร้างฝาย",
+            ["citizen", "หน่วยงานในพื้นที่", "เรื่องน้ำ", "ข้อเสนอให้สร้างฝาย"],
+            [],
+        ),
     ],
-)  # fmt: skip
+)
 def test_headings_are_read_as_offices_write_them(pasted: str, expected: list[str], told: list[str]) -> None:
     bound = minutes({"opinions:pasted": pasted})
 

@@ -48,8 +48,13 @@ SHEETS = {
     "morning and afternoon": (f"หน่วยงาน|ลายมือชื่อ|\n|เช้า|บ่าย\n{FARM}||ดี\n{HEALTH}||", "c___", "no signature"),
     "minutes": (MINUTES, "rc_a", "Everything from “เริ่มประชุมเวลา"),
     "minutes with tabs": (
-        (f"ผู้มาประชุม\n๑.|นายดี มีสุข|(แทน) เกษตรจังหวัดน่าน|กรรมการ\n๒.|นางมี ดี|{HEALTH}\n"
-         f"ผู้ไม่มาประชุม (ถ้ามี)\n๑.|นายมา ดี|ประธาน{TRADE}|ติดประชุมที่อื่น\n๒.|{TOWN}"), "rcaa", ""),
+        (
+            f"ผู้มาประชุม\n๑.|นายดี มีสุข|(แทน) เกษตรจังหวัดน่าน|กรรมการ\n๒.|นางมี ดี|{HEALTH}\n"
+            f"ผู้ไม่มาประชุม (ถ้ามี)\n๑.|นายมา ดี|ประธาน{TRADE}|ติดประชุมที่อื่น\n๒.|{TOWN}"
+        ),
+        "rcaa",
+        "",
+    ),
     "only the absent": (f"ผู้ไม่มาประชุม\n1. {FARM}\n2. {TOWN}", "acca", "No line for rows 2, 3"),
     "a title of the absent": (f"รายชื่อผู้ไม่มาประชุม\nที่|หน่วยงาน\n1|{FARM}", "accc", ""),
     "a column of the absent": (f"ที่|ผู้ไม่มาประชุม\n1|{FARM}", "accc", ""),
@@ -67,7 +72,11 @@ SHEETS = {
     "ticks under other words": (f"ที่|หน่วยงาน|แจ้งขัดข้อง\n1|{FARM}|✓", "_ccc", ""),
     "crosses as ticks": (f"หน่วยงาน|มา|ไม่มา\n{FARM}|x|\n{HEALTH}||x", "ca__", ""),
     "a cross beside ticks": (f"หน่วยงาน|มา\n{FARM}|✓\n{HEALTH}|x", "c___", "“x” is not understood"),
-    "two of one office": (f"นายดี|{FARM}|มา\nนางมี|{FARM}|ลา\nนายมา|{TOWN}|มา\nนางดี|{TOWN}|มา", "___c", "several answers"),
+    "two of one office": (
+        f"นายดี|{FARM}|มา\nนางมี|{FARM}|ลา\nนายมา|{TOWN}|มา\nนางดี|{TOWN}|มา",
+        "___c",
+        "several answers",
+    ),
     "an office of a like name": ("ผู้มาประชุม\n1. นายดี มี ประธานสภาเกษตรจังหวัดน่าน\n2. นางมี ดี สสจ.น่าน", "_c__", ""),
     "a section of one word": (f"ผู้มาประชุม\n1. {FARM}\nไม่มาประชุม\n1. {TOWN}\n2. {TRADE}", "c_aa", ""),
     "a section or a remark": (f"1. {HEALTH}\n2. {FARM}\nลาประชุม\n3. {TOWN}", "_c__", "The heading above"),
@@ -79,7 +88,7 @@ SHEETS = {
     "noughts and boxes": (f"{FARM}|0\n{TOWN} ☐ มา", "_cc_", "“0” is not understood"),
     "a column of ticks": ("✓\n✓\n\n✓", "cc_c", "filled in order"),
     "too few in order": ("ไม่มา\nมา\nมา", "cccc", "3 lines without names were pasted for 4 rows"),
-}  # fmt: skip
+}
 
 
 def told(bound: BoundForm) -> str:
@@ -119,15 +128,19 @@ ANSWERS = "ลำดับ|ผลการพิจารณา|เหตุผ�
         (f"{ANSWERS}1|รับ|\n2|ไม่รับ|แพง", 1, "_ y nแพง", "in order, starting at row 2, “ขอเพิ่มเที่ยวบิน”"),
         (f"{ANSWERS}๓|เห็นด้วย|\n๑|ไม่เห็นด้วย|แพง\n๒|บางส่วน|ปีหน้า", 2, "nแพง pปีหน้า y", "filled in order"),
         (f"{ANSWERS}1|รับ|\n2|รับ|\n4|รับ|", 0, "_ _ _", "the line numbers do not match the row numbers"),
-        (f"{ANSWERS}1|รับไว้พิจารณา|รองบ\n2||ดูก่อน\n3|รับทราบ|", 0, "_รองบ _ดูก่อน _",
-         "“รับไว้พิจารณา” is not understood as “ผลการพิจารณา”. Accepted values: รับ, รับบางส่วน, ไม่รับ."),
+        (
+            f"{ANSWERS}1|รับไว้พิจารณา|รองบ\n2||ดูก่อน\n3|รับทราบ|",
+            0,
+            "_รองบ _ดูก่อน _",
+            "“รับไว้พิจารณา” is not understood as “ผลการพิจารณา”. Accepted values: รับ, รับบางส่วน, ไม่รับ.",
+        ),
         ("รับ\nรอก่อน|รองบ\nไม่รับ เนื่องจากแพง", 0, "y _รองบ nเนื่องจากแพง", "“รอก่อน” is not understood"),
         (f"{ANSWERS}1|ไม่รับ|แพง\n1) ค่ารถ\n2|รับ|\n3|รับ|", 0, "nแพง\n1)_ค่ารถ y y", "further paragraphs"),
         ("ที่|รับ|ไม่รับ|เหตุผล\n1|✓||\n2||✓|แพง\n3|✓|✓|", 0, "y nแพง _", "several answers"),
         ("ผู้เสนอ|ผลการพิจารณา\nอบจ.น่าน|รับ", 0, "_ _ y", "was taken to mean “ซ่อมถนนสาย 1081”"),
         ("ประชาชน|ขอฝาย|ไม่รับ|แพง", 0, "_ _ _", "was not found among"),
     ],
-)  # fmt: skip
+)
 def test_an_answer_stands_at_its_opinion_or_nowhere(sheet: str, at: int, expected: str, said: str) -> None:
     known = {"unanswered": [{"id": who, "speaker": who, "text": text} for who, text in OPINIONS.items()]}
     sent = {"answers:pasted": sheet.replace("|", "\t"), "answers:pasted-at": f"v:answers:s{at}:disposition"}

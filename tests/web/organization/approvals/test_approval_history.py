@@ -109,9 +109,16 @@ def test_a_substitute_of_the_same_position_is_seen_as_one(drafting: Product) -> 
         uow.session.flush()
         appoint(uow.session, "mate", PLANNERS, start=uow.now, actor=SYSTEM, now=uow.now)
         record_absence(
-            uow.session, PLANNER, "mate", start=uow.now, end=uow.now + dt.timedelta(days=3), reason="ลาพักผ่อน",
-            dated=None, actor=Actor(PLANNER), now=uow.now,
-        )  # fmt: skip
+            uow.session,
+            PLANNER,
+            "mate",
+            start=uow.now,
+            end=uow.now + dt.timedelta(days=3),
+            reason="ลาพักผ่อน",
+            dated=None,
+            actor=Actor(PLANNER),
+            now=uow.now,
+        )
     task = drafting.task(LAMPANG, "draft")
     drafting.engine.complete(task.id, {"edition": 1}, Actor("mate", PLANNERS))
     auditor, told = drafting.browser(AUDITOR), f"ขณะนั้นปฏิบัติหน้าที่แทน{name(drafting, PLANNER)}"

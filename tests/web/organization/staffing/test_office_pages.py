@@ -252,9 +252,15 @@ def test_long_lists_end_nowhere_unseen(drafting: Product) -> None:
 
 def test_opening_a_cycle_names_where_nobody_could_act(drafting: Product) -> None:
     form = {
-        "v:fiscal_year": "2573", "v:kind": "revision", "v:plan_from": "2571", "v:plan_to": "2575", "v:notice_days": "3",
-        "v:cabinet_verb": "approve_with_observations", "v:criteria": "drafted", "unit": ["TH-52", "TH-81"],
-    }  # fmt: skip
+        "v:fiscal_year": "2573",
+        "v:kind": "revision",
+        "v:plan_from": "2571",
+        "v:plan_to": "2575",
+        "v:notice_days": "3",
+        "v:cabinet_verb": "approve_with_observations",
+        "v:criteria": "drafted",
+        "unit": ["TH-52", "TH-81"],
+    }
     with drafting.engine.unit_of_work(SYSTEM) as uow:
         assert uow.session.get(Unit, "TH-81") is not None
 

@@ -123,30 +123,58 @@ def test_one_project_cannot_fill_two_sets(drafting) -> None:
 
 
 def test_each_table_repairs_its_cause(drafting) -> None:
-    links = (Link(kind=Kind.ISSUE, uid="water"), Link(kind=Kind.GUIDELINE, uid="guideline"), Link(kind=Kind.PROGRAMME, uid="gone"))  # fmt: skip
+    links = (
+        Link(kind=Kind.ISSUE, uid="water"),
+        Link(kind=Kind.GUIDELINE, uid="guideline"),
+        Link(kind=Kind.PROGRAMME, uid="gone"),
+    )
     point = Place(area="5206", latitude=Decimal("99.5"), longitude=Decimal("18.7"))
     targets = tuple(YearValue(year=year, target=Decimal(year)) for year in (2028, 2029, 2040))
     content = plan(
         Item(uid="water", body=Issue()),
         Item(uid="empty", body=ProjectSet(name="ชุดน้ำ")),
-        Item(uid="weir", body=Project(name="สร้างฝาย", parties=(Party(name="ชมรม"),)).with_typed_text("money.2028", "รอ")),
+        Item(
+            uid="weir", body=Project(name="สร้างฝาย", parties=(Party(name="ชมรม"),)).with_typed_text("money.2028", "รอ")
+        ),
         Item(uid="twin", body=Project(name="สร้างฝาย")),
-        indicator={"source": "", "baseline": None, "values": targets, "typed": (Typed(field="baseline_year", text="2568"),)},
+        indicator={
+            "source": "",
+            "baseline": None,
+            "values": targets,
+            "typed": (Typed(field="baseline_year", text="2568"),),
+        },
         project={"links": links, "places": (point,), "first_year": 2030, "last_year": 2029, "stated_total": 7},
         activity={"money": (Money(year=2028, satang=250), Money(year=2040, satang=10**8))},
-    )  # fmt: skip
+    )
     fill(drafting, content.items.values())
     planner = drafting.browser(PLANNER)
     answers = {
-        "no_name": "น้ำ", "unreadable": "1 ล้าน", "small_amount": "2.5 ล้าน", "year_outside": "2030 remove",
-        "sum_mismatch": "use_sum", "period_reversed": "swap", "point_swapped": "swap", "link_broken": "remove",
-        "guideline_of_other_issue": "follow_guideline", "no_source": "สศก.", "no_baseline": "3,000",
-        "target_surpassed": "3,500", "no_target": "4,000", "issue_without_need": "need", "no_place": "5205",
-        "issue_without_guideline": "เก็บน้ำ", "no_office": "TH-52-AGRI", "set_without_project": "weir",
-        "project_without_issue": "issue", "project_without_guideline": "guideline", "no_money": "5,000",
-        "indicator_without_project": "project", "project_without_indicator": "indicator", "duplicate": "different",
+        "no_name": "น้ำ",
+        "unreadable": "1 ล้าน",
+        "small_amount": "2.5 ล้าน",
+        "year_outside": "2030 remove",
+        "sum_mismatch": "use_sum",
+        "period_reversed": "swap",
+        "point_swapped": "swap",
+        "link_broken": "remove",
+        "guideline_of_other_issue": "follow_guideline",
+        "no_source": "สศก.",
+        "no_baseline": "3,000",
+        "target_surpassed": "3,500",
+        "no_target": "4,000",
+        "issue_without_need": "need",
+        "no_place": "5205",
+        "issue_without_guideline": "เก็บน้ำ",
+        "no_office": "TH-52-AGRI",
+        "set_without_project": "weir",
+        "project_without_issue": "issue",
+        "project_without_guideline": "guideline",
+        "no_money": "5,000",
+        "indicator_without_project": "project",
+        "project_without_indicator": "indicator",
+        "duplicate": "different",
         "unmatched.unit": "ไม่ใช่หน่วยงานของรัฐ",
-    }  # fmt: skip
+    }
 
     for cause, answer in answers.items():
         url = f"{FINDINGS}/fix?cause={cause}"
@@ -174,7 +202,10 @@ def test_all_unknown_names_are_added_with_guidelines_under_their_projects_issue(
         planner.post(url, {"add_rest": at(planner, url, "//*[@name='add_rest']/@value")})
 
     content = do(drafting, queries.working_copy)
-    assert {one.body.name: content.parent_of(one).body.name for one in content.every(Guideline)} == {"ฝาย": "น้ำ", "ปลูก": "ป่า"}  # fmt: skip
+    assert {one.body.name: content.parent_of(one).body.name for one in content.every(Guideline)} == {
+        "ฝาย": "น้ำ",
+        "ปลูก": "ป่า",
+    }
     assert at(planner, FINDINGS, "//*[@data-cause='guideline_of_other_issue']//*[@data-count]") == ["(1)"]
 
 
@@ -186,11 +217,20 @@ def test_a_promise_causes_a_warning_only_once_it_is_due(drafting) -> None:
         document = get_document(uow.session, PLAN).id
         uow.session.add_all(
             Observation(
-                document_id=document, unit="TH-52", body=CONSULTATION_PROMISE_BODY, owner=WRITER, text=f"สัญญา{year}", about="p0",
-                due_fiscal_year=year, state="open", raised_at=uow.now, raised_on=1, proof="",
+                document_id=document,
+                unit="TH-52",
+                body=CONSULTATION_PROMISE_BODY,
+                owner=WRITER,
+                text=f"สัญญา{year}",
+                about="p0",
+                due_fiscal_year=year,
+                state="open",
+                raised_at=uow.now,
+                raised_on=1,
+                proof="",
             )
             for year in (2571, 2572)
-        )  # fmt: skip
+        )
     do(drafting, commands.add, Project(name="ฝาย"))
     with drafting.engine.reading() as read:
         file = queries.content_file(read, PLAN, 2)[1].id
@@ -202,7 +242,12 @@ def test_a_promise_causes_a_warning_only_once_it_is_due(drafting) -> None:
         announced = get_document(uow.session, PLAN)
         carry_over_open_remarks(uow.session, announced, CarriedBy.ANNOUNCEMENT, reason="", actor=uow.actor, now=uow.now)
         promise = remarks_for_plans(uow.session, [PLAN])[0].remarks[-1]
-    assert (promise.remark.text, promise.status, promise.was_open_at_announcement, promise.remark.carried) == ("สัญญา2572", "new", False, ())  # fmt: skip
+    assert (promise.remark.text, promise.status, promise.was_open_at_announcement, promise.remark.carried) == (
+        "สัญญา2572",
+        "new",
+        False,
+        (),
+    )
 
 
 def test_an_implausible_amount_is_confirmed_first(drafting) -> None:

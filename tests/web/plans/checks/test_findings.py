@@ -92,9 +92,16 @@ def test_what_blocks_stands_before_the_button_and_who_signs_reads_why_it_was_set
     assert len(at(planner, f"{LAMPANG}/projects", "//*[@data-to-mend]")) == 2
     long = planner.post(FINDINGS, {"finding": key, "reason": "ก" * 1_001})
     assert (long.status_code, "ก" * 1_001 in long.text) == (422, True)
-    assert [planner.post(FINDINGS, {"finding": one, "reason": why}).status_code for one, why in (
-        (key, " "), ("none", "เหตุผล"), (key, "รอราคากลาง"), (key, "รอราคากลาง"), (key, "อีกเหตุผล"),
-    )] == [422, 422, 303, 303, 422]  # fmt: skip
+    assert [
+        planner.post(FINDINGS, {"finding": one, "reason": why}).status_code
+        for one, why in (
+            (key, " "),
+            ("none", "เหตุผล"),
+            (key, "รอราคากลาง"),
+            (key, "รอราคากลาง"),
+            (key, "อีกเหตุผล"),
+        )
+    ] == [422, 422, 303, 303, 422]
     assert at(planner, f"/tasks/{task}", "//*[@data-blocking]") == []
 
     (warned,) = at(planner, f"/tasks/{task}", "//*[@data-warnings or @data-twice]")
@@ -115,7 +122,9 @@ def test_what_blocks_stands_before_the_button_and_who_signs_reads_why_it_was_set
     stricter = {"ask:duplicate": "required", "was:duplicate": "free", "everywhere": "on"}
     assert admin.post("/finding-rules", stricter).status_code == 303
     assert admin.post("/finding-rules", {"ask:duplicate": "free", "was:duplicate": "required"}).status_code == 422
-    assert at(admin, "/finding-rules?step=cluster-plan/amend", "//*[@id='ask-duplicate']/*[@selected]/@value") == ["required"]  # fmt: skip
+    assert at(admin, "/finding-rules?step=cluster-plan/amend", "//*[@id='ask-duplicate']/*[@selected]/@value") == [
+        "required"
+    ]
     for said, blocks in (({"likeness": "same"}, 1), ({"reopen": "1"}, 1), ({"likeness": "neighbours"}, 0)):
         assert planner.post(FINDINGS, {"finding": twice, **said}).status_code == 303
         assert len(at(planner, f"/tasks/{task}", "//*[@data-blocking]//li")) == blocks
@@ -129,7 +138,10 @@ def test_what_blocks_stands_before_the_button_and_who_signs_reads_why_it_was_set
     assert name.endswith("11 มีนาคม 2569")
     for address in (f"/tasks/{task}", summary):
         assert at(governor, address, "//*[@data-answer]")[0] == f"“รอราคากลาง” {name}", "it is sealed"
-    assert at(governor, summary, "//*[@data-holds] | //*[@data-decide]/@href") == ["2 โครงการ รวม 5,000,000 บาท", f"/tasks/{task}"]  # fmt: skip
+    assert at(governor, summary, "//*[@data-holds] | //*[@data-decide]/@href") == [
+        "2 โครงการ รวม 5,000,000 บาท",
+        f"/tasks/{task}",
+    ]
     with drafting.engine.reading() as read:
         newest = read.session.scalar(text("SELECT max(id) FROM plan_file WHERE role = 'content'"))
     assert at(governor, summary, "//*[@id='shortfalls']//li")[0].startswith("เอกสารที่ต้องส่งยังขาด: ")
@@ -139,7 +151,7 @@ def test_what_blocks_stands_before_the_button_and_who_signs_reads_why_it_was_set
     told = "//*[@data-sentences]/li | //*[@data-change]"
     title, *changes = at(governor, f"{LAMPANG}/files/{newest}/content/summary", f"//*[@id='changes']/h2 | {told}")
     assert ("plan_sending" in str(statements), "plan_cycle_due" in str(statements)) == (True, False), "not all the plan"
-    assert [title, *changes[:2]] == ["เทียบกับฉบับที่ 1", "งบประมาณรวมเพิ่มขึ้น 2.5 ล้านบาท เป็น 7.5 ล้านบาท", "เพิ่มโครงการ “ขุดสระ”"]  # fmt: skip
+    assert [title, *changes[:2]] == ["เทียบกับฉบับที่ 1", "งบประมาณรวมเพิ่มขึ้น 2.5 ล้านบาท เป็น 7.5 ล้านบาท", "เพิ่มโครงการ “ขุดสระ”"]
     assert [(one[:6], one[-13:]) for one in changes[2:]] == [("ขุดสระ", "2,500,000 บาท")]
     compared = f"{LAMPANG}/files/{newest}/content/compare"
     for asked in ("", "?since=1", "?page=9"):
@@ -165,8 +177,11 @@ def test_written_chapters_are_the_plan_book_and_who_signs_prints_them(drafting: 
     (summary,) = at(governor, f"/tasks/{task}", "//*[@data-summary]/@href")
     (book,) = at(governor, summary.removesuffix("/summary"), "//*[@data-book]/@href")
     assert at(governor, book, "//*[@data-chapters]/*")[-4:] == [
-        "2.2 ความเชื่อมโยงกับแผนระดับชาติและระดับภาค", "บทนี้ยังไม่มีเนื้อหา", "3 ภาคผนวก", "ฝุ่นเกินมาตรฐาน",
-    ]  # fmt: skip
+        "2.2 ความเชื่อมโยงกับแผนระดับชาติและระดับภาค",
+        "บทนี้ยังไม่มีเนื้อหา",
+        "3 ภาคผนวก",
+        "ฝุ่นเกินมาตรฐาน",
+    ]
     sign(drafting)
     assert taken(drafting, CYCLE, "screen")[0].get(book).status_code == 200
 
@@ -193,9 +208,16 @@ def test_a_screeners_remark_is_pinned_and_leads_the_writer_to_its_object(draftin
     screener, task = taken(drafting, CYCLE, "screen")
     (address,) = at(screener, f"/tasks/{task}", "//*[@data-pinning]/@href")
 
-    assert [screener.post(address, {"uid": one, "text": said}).status_code for one, said in (
-        (uid, ""), ("none", "ก"), (uid, "ผิด"), (uid, "ระบุพิกัด\nและผู้ดูแล"), (uid, "ผิด"),
-    )] == [422, 404, 303, 303, 303]  # fmt: skip
+    assert [
+        screener.post(address, {"uid": one, "text": said}).status_code
+        for one, said in (
+            (uid, ""),
+            ("none", "ก"),
+            (uid, "ผิด"),
+            (uid, "ระบุพิกัด\nและผู้ดูแล"),
+            (uid, "ผิด"),
+        )
+    ] == [422, 404, 303, 303, 303]
     wrong, _right = at(screener, address, "//*[@data-pin]//button/@value")
     screener.post(address, {"uid": uid, "remove": wrong})
     assert "ระบุพิกัด" not in planner.get(f"{LAMPANG}?tab=all").text
@@ -234,8 +256,10 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
     assert at(screener, search.replace("TH-52", "TH-50"), "//*[@data-row-link]") == []
     for page in (first, content):
         assert at(screener, page, "//*[@data-decide]/@href | //*[@id='by_source']//tbody/tr") == [
-            f"/tasks/{task}", "งบกรม 13,970,000", "ไม่ระบุแหล่งงบประมาณ 5,000,000",
-        ]  # fmt: skip
+            f"/tasks/{task}",
+            "งบกรม 13,970,000",
+            "ไม่ระบุแหล่งงบประมาณ 5,000,000",
+        ]
     (to_road,) = at(screener, content, f"//*[@id='object-{road.uid}']//*[@data-pinning]/@href")
     for page in (to_road, f"{pins}&q=ถนน", f"{pins}&area=5201", f"{pins}&least=3,000,000&most=ก"):
         assert at(screener, page, "//*[contains(@class, 'content-object')]/@id") == [f"object-{road.uid}"]
@@ -253,8 +277,10 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
         commands.remove(uow, PLAN, gone, revision=1, with_parts=True)
     planner, task = taken(drafting, PLAN, "correct")
     assert at(planner, f"/tasks/{task}", "//*[@data-concerns]//*[@data-became]//a/@href | //*[@data-write]/@href") == [
-        f"{LAMPANG}/projects/{road.uid}", f"{LAMPANG}/projects/{left}", f"{LAMPANG}/content",
-    ]  # fmt: skip
+        f"{LAMPANG}/projects/{road.uid}",
+        f"{LAMPANG}/projects/{left}",
+        f"{LAMPANG}/content",
+    ]
     assert "โปรดเพิ่มเล่มแผนใหม่" in at(planner, f"/tasks/{task}", "//*[@data-old-book]")[0]
     form = html.fromstring(planner.get(f"/tasks/{task}").text).get_element_by_id(f"task-form-{task}")
     typed = [(name, value) for name, value in form.form_values() if not name.endswith(("proof", "files_reason"))]
@@ -275,7 +301,9 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
     governor, task = taken(drafting, PLAN, "sign_submission")
     assert "19 มีนาคม 2569" in at(governor, f"/tasks/{task}", "//*[@data-wanted-back]")[0]
     assert at(governor, f"/tasks/{task}", "//*[@data-blocking or @data-open-findings]") == []
-    second, book, *_files, code = at(governor, f"/tasks/{task}", "//*[@data-summary]/@href | //*[@data-old-book or @data-code or @data-written]")  # fmt: skip
+    second, book, *_files, code = at(
+        governor, f"/tasks/{task}", "//*[@data-summary]/@href | //*[@data-old-book or @data-code or @data-written]"
+    )
     assert ("ยังเป็นไฟล์เดิม" in book, at(governor, second, "//*[@data-code]")) == (True, [code])
     assert at(governor, f"/check/{code}", "//*[@data-holds]") == ["2 โครงการ รวม 10,487,000 บาท"]
     assert all(
@@ -284,8 +312,9 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
     sign(drafting)
     screener, task = taken(drafting, CYCLE, "screen")
     assert at(screener, f"/tasks/{task}", "//*[@data-total or @data-untouched]") == [
-        "2 โครงการ รวม 10,487,000 บาท", "ข้อสังเกตที่ยังไม่มีการแก้ไขในแผน 1 ข้อ",
-    ]  # fmt: skip
+        "2 โครงการ รวม 10,487,000 บาท",
+        "ข้อสังเกตที่ยังไม่มีการแก้ไขในแผน 1 ข้อ",
+    ]
     assert at(screener, second, "//*[@id='returns']//li") == ["“แก้ไข” ทีมบูรณาการกลาง · ต่อฉบับที่ 1"]
     assert at(screener, f"/check/{code}", "//*[@data-standing]") == ["ฉบับนี้ลงนามแล้ว และเป็นฉบับล่าสุดของแผนนี้"]
     for page in (f"/tasks/{task}", second):
@@ -294,7 +323,9 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
         assert "“ทางเดิน” จาก 13,970,000 บาท เป็น 7,987,000 บาท" in screener.get(page).text, "in one unit"
         assert moved.startswith("ทางเดิน เคยได้รับข้อสังเกต โครงการ · เปลี่ยนแปลง 13,970,000 → 7,987,000 บาท")
     content = second.removesuffix("/summary")
-    assert at(screener, f"/tasks/{task}", "//*[@data-became]//a/@href") == [f"{content}#object-{one}" for one in (road.uid, left)]  # fmt: skip
+    assert at(screener, f"/tasks/{task}", "//*[@data-became]//a/@href") == [
+        f"{content}#object-{one}" for one in (road.uid, left)
+    ]
     assert at(screener, f"/pins/{task}", "//*[@data-became]/@data-became") == ["removed", "unchanged", "changed"]
     assert at(screener, content, "//*[@data-became]/@data-became | //*[@data-replaced]") == ["unchanged", "changed"]
     for page in ("content", "content/summary", "papers"):
@@ -311,8 +342,12 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
     for reader, page in ((screener, f"/tasks/{task}"), (planner, register)):
         assert at(reader, page, "//li[p//*[contains(@class, 'chip-done')]]/*/@data-became") == ["changed", "removed"]
         assert at(reader, page, "//*[@data-proof][@open]//*[self::del or self::ins or self::td]") == [
-            "ถนน", "ทางเดิน", "13,970,000", "7,987,000", "-5,983,000",
-        ]  # fmt: skip
+            "ถนน",
+            "ทางเดิน",
+            "13,970,000",
+            "7,987,000",
+            "-5,983,000",
+        ]
 
     drafting.act(CYCLE, "screen", {"comment": "ยังไม่ได้แก้", "fix_by": drafting.day(8)}, "return")
     assert at(planner, f"/check/{code}", "//*[@data-standing]") == ["ฉบับนี้ใช้ไม่ได้แล้ว เนื่องจากถูกส่งกลับแก้ไขหลังการลงนาม"]
@@ -333,7 +368,10 @@ def test_issues_are_made_in_the_order_in_which_projects_name_them(drafting: Prod
             commands.add(uow, PLAN, Project(name="งาน", links=(Link(kind=Kind.ISSUE, typed=name),)))
         offices = (Party(name="สำนักงานสหกรณ์จังหวัด"), Party(name="สนง.เกษตรและสหกรณ์จังหวัด"))
         commands.add(uow, PLAN, Project(name="ข้าว", parties=offices))
-    planner, wanted = drafting.browser(PLANNER), "//*[@data-names='issue']//select/@name | //*[@data-names]//*[@selected]/@value"  # fmt: skip
+    planner, wanted = (
+        drafting.browser(PLANNER),
+        "//*[@data-names='issue']//select/@name | //*[@data-names]//*[@selected]/@value",
+    )
     *keys, chosen = at(planner, f"{LAMPANG}/names", wanted)
     assert (len(keys), chosen) == (2, "TH-52-AGRI"), "a short name is chosen, a similar one is not"
 
@@ -366,14 +404,21 @@ def test_a_node_that_a_newer_tree_drops_stays_readable_and_is_a_finding(drafting
     assert "เป้าหมายการพัฒนาภาค · แผนพัฒนาเศรษฐกิจ" in at(planner, above, "//*[@data-no-tree]")[0]
     with drafting.engine.reading() as read:
         first = "nesd", "หมุดหมายที่ 1"
-        assert [trees_for(read.session, "TH-52", year, [first]).nodes[first].dropped for year in (2027, 2028)] == [False, True]  # fmt: skip
+        assert [trees_for(read.session, "TH-52", year, [first]).nodes[first].dropped for year in (2027, 2028)] == [
+            False,
+            True,
+        ]
     assert "Imported 3 nodes" in imported("nesd", 2566, "M1", "M2")
     assert "already" in imported("nesd", 2566, "M1", "M2")
     assert "Expected a region" in imported("region", 2571, "R1", region=("--region", "TH-52"))
     imported("south", 2571, "S1", region=("--region", "SOUTH"))
     imported("region", 2571, "R1", "R2", region=("--region", "NORTH"))
     assert at(planner, f"{above}&q=เป้าหมาย 1", "//input[@name='node']/@value") == ["region:R1", "nesd:M1"]
-    assert [planner.post(above, {"node": one}).status_code for one in ("nesd:0", "south:S1", "nesd:M1")] == [422, 422, 303]  # fmt: skip
+    assert [planner.post(above, {"node": one}).status_code for one in ("nesd:0", "south:S1", "nesd:M1")] == [
+        422,
+        422,
+        303,
+    ]
     assert found() == ["issue_not_regional"]
     judged = {"node": ["region:R1", "master:ประเด็นที่ 3"], "judgement": "สอดคล้องบางส่วน"}
     unreasoned = planner.post(above, judged)
@@ -384,8 +429,13 @@ def test_a_node_that_a_newer_tree_drops_stays_readable_and_is_a_finding(drafting
     assert planner.post(above, judged | {"judgement": "ดี", "reason": "ข้าว"}).status_code == 422
     planner.post(above, judged | {"reason": "ข้าว"})
     assert at(planner, above, "//*[@data-chain]//li[2]/div") == ["R1 เป้าหมาย R1 region · สอดคล้องบางส่วน · ข้าว"]
-    assert at(planner, f"{FINDINGS}/above", "//*[@data-tree='region']//*[contains(@class, 'chip')]") == ["แผนนี้รองรับแล้ว", "แผนนี้ยังไม่รองรับ"]  # fmt: skip
-    assert at(planner, f"{FINDINGS}/above", "//*[@data-no-tree] | //*[@data-tree='master']//li[3]/div") == ["ประเด็นที่ 3 การเกษตร 1. เกษตร"]  # fmt: skip
+    assert at(planner, f"{FINDINGS}/above", "//*[@data-tree='region']//*[contains(@class, 'chip')]") == [
+        "แผนนี้รองรับแล้ว",
+        "แผนนี้ยังไม่รองรับ",
+    ]
+    assert at(planner, f"{FINDINGS}/above", "//*[@data-no-tree] | //*[@data-tree='master']//li[3]/div") == [
+        "ประเด็นที่ 3 การเกษตร 1. เกษตร"
+    ]
     assert "R1 เป้าหมาย R1" in at(planner, f"{LAMPANG}/content/{above.rpartition('=')[2]}", "//*[@data-node]")
     imported("nesd", 2572, "M3")
     assert found() == [], "it holds from next year on"

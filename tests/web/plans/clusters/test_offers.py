@@ -102,8 +102,12 @@ def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_eac
             assert f"แบบ {form}.1" in " ".join(
                 html.fromstring(side.browser.get(f"/plans/{key}{page}").text).xpath(f"{path}//text()")
             )
-    assert cluster.reads("//*[@data-own-copy]//a/@href | //select[@id='into']", first) == [f"/plans/{CLUSTER}/projects/{shared}"]  # fmt: skip
-    assert cluster.reads("//*[@id='into']/option[@value != '']", third) == [f"{FIRE} (ลำปาง · แม่ฮ่องสอน · 1,000,000 บาท)"]  # fmt: skip
+    assert cluster.reads("//*[@data-own-copy]//a/@href | //select[@id='into']", first) == [
+        f"/plans/{CLUSTER}/projects/{shared}"
+    ]
+    assert cluster.reads("//*[@id='into']/option[@value != '']", third) == [
+        f"{FIRE} (ลำปาง · แม่ฮ่องสอน · 1,000,000 บาท)"
+    ]
     assert "ครบทุกโครงการแล้ว" in lamphun.reads("//*[@id='offering']")[0]
     _merged_and_declined(cluster, lamphun, third, shared)
     refused = cluster.answer(third, "merged", "แนวเดียวกัน")
@@ -114,7 +118,10 @@ def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_eac
     assert refuses(cluster.answer(second, "taken", turn="0"), 409, "ระหว่างนี้")
     assert refuses(cluster.answer(first, "declined"), 422, "ยังอยู่ในแผน")
     assert refuses(lampang.send(f"{lampang.offers}/{second}/withdraw", {}), 409, "ระหว่างนี้")
-    assert (lampang.reads(STATES), lampang.reads("//*[@data-reason]")[1]) == (["taken", "declined"], "เหตุผล: อยู่ในจังหวัดเดียว")  # fmt: skip
+    assert (lampang.reads(STATES), lampang.reads("//*[@data-reason]")[1]) == (
+        ["taken", "declined"],
+        "เหตุผล: อยู่ในจังหวัดเดียว",
+    )
     whence = "(โครงการของกลุ่มจังหวัดดังกล่าวรับมาจากจังหวัดลำปาง)"
     assert f"รวม “{FIRE} บ้านก้อ” เข้ากับโครงการของกลุ่มจังหวัดชื่อ “{FIRE}” แล้ว {whence}" in lamphun.told()
     assert lamphun.reads("//*[@data-into-from]/..", third) == [f"รวมเข้ากับโครงการของกลุ่มจังหวัด: {FIRE} {whence}"]
@@ -129,12 +136,17 @@ def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_eac
     cluster.browser.post(
         page, form_in(cluster.browser.get(page), shared) | {"province.TH-50": "1", "province.TH-58": ""}
     )
-    assert at(cluster.browser, page, "//*[@id='project-served'] | //*[@id='sum-all']") == ["จังหวัดที่ได้รับประโยชน์: เชียงใหม่ · ลำพูน · ลำปาง", "3,000,000"]  # fmt: skip
+    assert at(cluster.browser, page, "//*[@id='project-served'] | //*[@id='sum-all']") == [
+        "จังหวัดที่ได้รับประโยชน์: เชียงใหม่ · ลำพูน · ลำปาง",
+        "3,000,000",
+    ]
     assert len(at(cluster.browser, page, "//*[@data-held]/a")) == 2
     assert at(cluster.browser, page, "//*[@data-whose]") == ["เสนอโดยจังหวัดลำปาง", "เสนอโดยจังหวัดลำพูน"]
     assert [one for one in _brief(cluster.content()) if "เสนอโดย" in one or "ได้รับประโยชน์" in one] == [
-        "จังหวัดที่ได้รับประโยชน์: จ.เชียงใหม่ จ.ลำพูน จ.ลำปาง", "เสนอโดย: จ.ลำปาง", "เสนอโดย: จ.ลำพูน",
-    ]  # fmt: skip
+        "จังหวัดที่ได้รับประโยชน์: จ.เชียงใหม่ จ.ลำพูน จ.ลำปาง",
+        "เสนอโดย: จ.ลำปาง",
+        "เสนอโดย: จ.ลำพูน",
+    ]
 
     anew = lampang.offer(fire)
     assert cluster.reads("//*[@data-again]/../input/@value", anew) == ["taken"]
@@ -170,11 +182,15 @@ def _merged_and_declined(cluster: PlanDrafters, lamphun: PlanDrafters, offer: in
     assert (lamphun.reads("//*[@data-bare]"), stands()[0]) == ([], {2028: 300_000_000})
     whole, other = stands(), cluster.write(ROAD, "5206", 0)
     for outcome, into, with_parts, expected in (
-        ("merged", shared, "", (before[0], whole[1])), ("merged", shared, "", (before[0], whole[1])),
-        ("merged", shared, "1", whole), ("merged", shared, "1", whole), ("merged", other, "", before),
-        ("merged", other, "1", (whole[0], before[1])), ("merged", shared, "", (before[0], whole[1])),
+        ("merged", shared, "", (before[0], whole[1])),
+        ("merged", shared, "", (before[0], whole[1])),
+        ("merged", shared, "1", whole),
+        ("merged", shared, "1", whole),
+        ("merged", other, "", before),
+        ("merged", other, "1", (whole[0], before[1])),
+        ("merged", shared, "", (before[0], whole[1])),
         ("taken", "", "1", (whole[0], before[1])),
-    ):  # fmt: skip
+    ):
         cluster.product.clock.advance(seconds=5)
         said = {"outcome": outcome, "reason": "ทบทวน", "into": into, "with_parts": with_parts}
         said = {name: value for name, value in said.items() if value}
@@ -198,7 +214,9 @@ def _merged_and_declined(cluster: PlanDrafters, lamphun: PlanDrafters, offer: in
         cluster.product.clock.advance(seconds=5)
         unticked = form_in(cluster.browser.get(address), address) | {"outcome": outcome}
         unticked.pop("with_parts", None)
-        left = at(cluster.browser, cluster.browser.post(address, unticked).location, "//*[@data-left]//*[self::a or self::li]")  # fmt: skip
+        left = at(
+            cluster.browser, cluster.browser.post(address, unticked).location, "//*[@data-left]//*[self::a or self::li]"
+        )
         assert left == [FIRE, "งานที่แก้ (2,000,000 บาท)"]
         assert (cluster.reads("//*[@data-left]//li", offer), cluster.strays()) == (left[1:], 1)
         assert cluster.reads("//*[@data-again]/../input/@value", offer) == ["merged"], "it would replace what stays"
@@ -239,8 +257,13 @@ def _late(cluster: PlanDrafters, lampang: PlanDrafters, lamphun: PlanDrafters, r
     assert at(cluster.browser, f"/plans/{CLUSTER}/projects/{made.uid}/remove", "//*[@data-held]/a") == [
         f"{ROAD} (ลำปาง)"
     ]
-    cluster.browser.post(remove := f"/plans/{CLUSTER}/projects/{made.uid}/remove", form_in(cluster.browser.get(remove), "/remove"))  # fmt: skip
-    assert (len(cluster.reads("//*[@data-gone]")), cluster.reads("//*[@data-waiting]")) == (1, ["ข้อเสนอที่รอพิจารณา 1 โครงการ"])  # fmt: skip
+    cluster.browser.post(
+        remove := f"/plans/{CLUSTER}/projects/{made.uid}/remove", form_in(cluster.browser.get(remove), "/remove")
+    )
+    assert (len(cluster.reads("//*[@data-gone]")), cluster.reads("//*[@data-waiting]")) == (
+        1,
+        ["ข้อเสนอที่รอพิจารณา 1 โครงการ"],
+    )
     assert (lampang.reads(STATES)[1], cluster.reads("//header//@data-offer-state", late)) == ("gone", ["gone"])
 
     kept = lamphun.offer(lamphun.write("โครงการขุดลอกลำน้ำ", "5101", 4_000))
@@ -259,7 +282,11 @@ def _late(cluster: PlanDrafters, lampang: PlanDrafters, lamphun: PlanDrafters, r
     product.act(CLUSTER, "settle_addendum", outcome="accept")
     assert cluster.answer(again, "taken")[0] == 303
     cards = [state for name, state, _names in cluster.inputs() if name == "ลำพูน"]
-    assert [(one.startswith("เก็บไว้"), "มาแทนแล้ว" in one) for one in cards[1:]] == [(False, True), (True, False), (False, False)]  # fmt: skip
+    assert [(one.startswith("เก็บไว้"), "มาแทนแล้ว" in one) for one in cards[1:]] == [
+        (False, True),
+        (True, False),
+        (False, False),
+    ]
     lines = "//*[@class='data-rows']//ul/li[starts-with(., 'โครงการขุดลอก')]//@data-offer-state"
     assert at(cluster.browser, f"/plans/{CLUSTER}?tab=data", lines) == ["replaced", "taken"]
     with product.engine.unit_of_work() as uow:
@@ -369,7 +396,10 @@ def test_a_task_that_repeats_the_offers_after_the_closing_makes_no_addendum(
         assert waiting == ["ข้อเสนอที่รอพิจารณา 1 โครงการ"]
     cluster.ask_for(copy, 500_000)
     assert [lampang.reads(resized, one) for one in ("", first)] == [[both("", "ฉบับที่ 2 ", 600)]] * 2
-    marks = (at(cluster.browser, f"/plans/{CLUSTER}?tab=documents", f"//*[@id='edition-{n}']//@data-partners") for n in (1, 2))  # fmt: skip
+    marks = (
+        at(cluster.browser, f"/plans/{CLUSTER}?tab=documents", f"//*[@id='edition-{n}']//@data-partners")
+        for n in (1, 2)
+    )
     assert list(map(set, marks)) == [{"submitted"}, {"now"}]
 
 

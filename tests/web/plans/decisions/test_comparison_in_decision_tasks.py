@@ -18,12 +18,23 @@ MILLIONS = {1: 1, 2: 2, 3: 4, 4: 8}
 """What the one project of each edition asks for."""
 WAY = (
     # the step; its outcome, or the edition that it sends on; the edition with which who decides there compares
-    ("draft", 1, None), ("plan_meeting", "", None), ("sign_invitation", "sign", 0),
-    ("hold_meeting", 2, None), ("amend_draft", 2, None), ("committee_resolution", "return", 1),
-    ("amend", 3, None), ("plan_meeting", "", None), ("sign_invitation", "sign", 1), ("hold_meeting", "", None),
-    ("committee_resolution", "approve", 2), ("sign_submission", "sign", 1), ("screen", "return", 2),
-    ("correct", 4, None), ("sign_submission", "sign", 3), ("screen", "approve", 3),
-)  # fmt: skip
+    ("draft", 1, None),
+    ("plan_meeting", "", None),
+    ("sign_invitation", "sign", 0),
+    ("hold_meeting", 2, None),
+    ("amend_draft", 2, None),
+    ("committee_resolution", "return", 1),
+    ("amend", 3, None),
+    ("plan_meeting", "", None),
+    ("sign_invitation", "sign", 1),
+    ("hold_meeting", "", None),
+    ("committee_resolution", "approve", 2),
+    ("sign_submission", "sign", 1),
+    ("screen", "return", 2),
+    ("correct", 4, None),
+    ("sign_submission", "sign", 3),
+    ("screen", "approve", 3),
+)
 ABOVE = ("regional_review", "policy_resolution", "cabinet_resolution")
 
 
@@ -51,10 +62,20 @@ def test_each_body_compares_with_the_edition_that_it_has_seen_last(
     monkeypatch.setattr(forms, "as_pdf", lambda *_given: b"%PDF-")
     day = drafting.day()
     said = {
-        **LETTER, "document_date": day, "meeting_no": "2/2569", "meeting_date": day, "comment": "ตามที่ประชุม",
-        "place": "หอประชุม", "channel": "onsite", "invitations": [{"sector": "local", "name": "เทศบาล"}],
-        "held_on": day, "opinions": [], "summary": "สรุป", "note": "ปรับแล้ว", "fix_by": drafting.day(8),
-    }  # fmt: skip
+        **LETTER,
+        "document_date": day,
+        "meeting_no": "2/2569",
+        "meeting_date": day,
+        "comment": "ตามที่ประชุม",
+        "place": "หอประชุม",
+        "channel": "onsite",
+        "invitations": [{"sector": "local", "name": "เทศบาล"}],
+        "held_on": day,
+        "opinions": [],
+        "summary": "สรุป",
+        "note": "ปรับแล้ว",
+        "fix_by": drafting.day(8),
+    }
     drafting.act(CLUSTER, "close_gathering")
     drafting.act(CLUSTER, "consolidate", {"note": "รวมแล้ว"})
     found, wanted = [], []

@@ -258,7 +258,9 @@ def test_a_returned_invitation_says_why_and_takes_another_edition(story: ReviewS
     with story.engine.reading() as read:
         sendings = read.session.execute(select(Sending.element_id, Sending.edition_number).order_by(Sending.id))
         assert sendings.all() == [("draft", 1), ("plan_meeting", 2)]
-    story.do("committee_resolution", {"meeting_no": "2/2569", "meeting_date": story.product.day()}, "approve", unit=LAMPANG)  # fmt: skip
+    story.do(
+        "committee_resolution", {"meeting_no": "2/2569", "meeting_date": story.product.day()}, "approve", unit=LAMPANG
+    )
     told = words(story.page(story.task("sign_submission", LAMPANG)), "//*[@data-unheard]")
     assert told.endswith("รอบที่ 1 ไม่มีผู้รับเชิญจาก ราชการส่วนกลาง, หน่วยงานอื่นของรัฐ")
 

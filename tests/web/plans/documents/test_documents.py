@@ -74,7 +74,9 @@ def test_forms_are_printed_of_a_draft_awaited_when_sealed_and_checked_by_anybody
             "1 โครงการ รวม 0 บาท",
         ]
     unknown = ("/check", "/check/", "/check?code=%00ก", check[:-1], f"{check}{'0' * 44}", f"/check/{'_' * 20}")
-    assert [(one.status_code, 'name="code"' in one.text) for one in map(anybody.get, unknown)] == [(200, True)] * 2 + [(404, True)] * 4  # fmt: skip
+    assert [(one.status_code, 'name="code"' in one.text) for one in map(anybody.get, unknown)] == [(200, True)] * 2 + [
+        (404, True)
+    ] * 4
     command = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path)
     command("content", "export", PLAN, "--format", "pdf", str(tmp_path / "out"))
     assert (tmp_path / "out").read_bytes() == paper

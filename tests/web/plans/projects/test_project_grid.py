@@ -32,12 +32,16 @@ def planner(drafting):
 
     club = (Party(name="ชมรมลับ"),)
     plan(
-        drafting, Item(uid="i", body=Issue(name="น้ำ")), Item(uid="s", body=ProjectSet(name="ชุด")),
+        drafting,
+        Item(uid="i", body=Issue(name="น้ำ")),
+        Item(uid="s", body=ProjectSet(name="ชุด")),
         Item(uid="p", parent="s", body=Project(name="ฝาย", links=(Link(kind=Kind.ISSUE, uid="i"),))),
-        activity("a", "p", 10_000_005, 2028), activity("b", "p", 20_000_005, 2028),
-        Item(uid="q", body=Project(name="ถนน", parties=club)), activity("c", "q", 50_000_000, 2028, 2029, 2032, parties=club),
+        activity("a", "p", 10_000_005, 2028),
+        activity("b", "p", 20_000_005, 2028),
+        Item(uid="q", body=Project(name="ถนน", parties=club)),
+        activity("c", "q", 50_000_000, 2028, 2029, 2032, parties=club),
         Item(uid="r", body=Project(name="เขื่อน")),
-    )  # fmt: skip
+    )
     return drafting.browser(PLANNER)
 
 
@@ -60,9 +64,13 @@ def state(product):
 
 def test_filters_order_and_totals(planner):
     for query, names in {
-        "sort=name": "เขื่อน ถนน ฝาย", "sort=-2028": "ถนน ฝาย เขื่อน", "sort=total": "เขื่อน ฝาย ถนน", "issue=i": "ฝาย",
-        "office=ชมรมลับ": "ถนน", "issue=none&office=none&sort=²": "เขื่อน",
-    }.items():  # fmt: skip
+        "sort=name": "เขื่อน ถนน ฝาย",
+        "sort=-2028": "ถนน ฝาย เขื่อน",
+        "sort=total": "เขื่อน ฝาย ถนน",
+        "issue=i": "ฝาย",
+        "office=ชมรมลับ": "ถนน",
+        "issue=none&office=none&sort=²": "เขื่อน",
+    }.items():
         assert said(planner.get(f"{PROJECTS}?{query}"), "//*[@data-row-link]") == names.split()
     totals = said(planner.get(PROJECTS), "//tfoot//*[@data-sum]")
     assert totals == ["800,000.10", "500,000", "0", "0", "500,000", "1,800,000.10"]
@@ -70,7 +78,14 @@ def test_filters_order_and_totals(planner):
 
 def test_errors_keep_all_edits_until_they_are_corrected(drafting, planner, office_name):
     before = state(drafting)
-    typed = {"cell:p:2028": "๖๐๐,๐๐๐.๒๐", "cell:p:2029": "5000", "cell:q:2028": "-", "cell:q:2030": "-5", "cell:q:office": "900", "cell:r:2028": "1.2 ล้าน"}  # fmt: skip
+    typed = {
+        "cell:p:2028": "๖๐๐,๐๐๐.๒๐",
+        "cell:p:2029": "5000",
+        "cell:q:2028": "-",
+        "cell:q:2030": "-5",
+        "cell:q:office": "900",
+        "cell:r:2028": "1.2 ล้าน",
+    }
     refused = planner.post(CELLS, cells(planner.get(PROJECTS)) | typed)
     assert (refused.status_code, state(drafting), len(said(refused, "//td/*[@aria-invalid]"))) == (422, before, 3)
     assert typed.items() <= cells(refused).items()
@@ -78,7 +93,11 @@ def test_errors_keep_all_edits_until_they_are_corrected(drafting, planner, offic
     assert planner.post(CELLS, corrected | {"cell:b:2029": "4000"}).status_code == 422
     saved, again = (planner.post(CELLS, corrected | {"cell:b:2029": "5000"}) for _ in range(2))
     content = plan(drafting)
-    assert [content.money(uid) for uid in "abr"] == [{2028: 20_000_010}, {2028: 40_000_010, 2029: 500_000}, {2028: 120_000_000}]  # fmt: skip
+    assert [content.money(uid) for uid in "abr"] == [
+        {2028: 20_000_010},
+        {2028: 40_000_010, 2029: 500_000},
+        {2028: 120_000_000},
+    ]
     assert {one.year: one.source for one in content.items["c"].body.money} == dict.fromkeys(
         (2029, 2030, 2032), "งบจังหวัด"
     )
@@ -148,7 +167,9 @@ def test_an_office_changes_only_its_own_projects(drafting, planner):
     assert (office.post(CHANGES, confirmation(planner, CUT)).status_code, state(drafting)) == (409, before)
     office.post(CHANGES, confirmation(office, CUT | {"uid": ["p", "q"]}))
     assert [plan(drafting).money(uid)[2028] for uid in "pq"] == [27_000_009, 50_000_000]
-    assert [cell.value for cell in load_workbook(io.BytesIO(office.get(f"{LAMPANG}/export").data))["กิจกรรม"]["B"][1:]] == ["a", "b"]  # fmt: skip
+    assert [
+        cell.value for cell in load_workbook(io.BytesIO(office.get(f"{LAMPANG}/export").data))["กิจกรรม"]["B"][1:]
+    ] == ["a", "b"]
 
 
 def test_edited_activities_are_imported(drafting, planner):

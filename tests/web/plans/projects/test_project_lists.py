@@ -131,7 +131,12 @@ def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_ag
         with drafting.engine.reading() as read:
             assert [one.body.places[0].area for one in working_copy(read, PLAN).every(Project)[2:]] == areas
     assert drafting.browser(drafting.holder("governor@TH-52").actor.id).get(address).status_code == 403
-    assert drafting.browser(drafting.holder("province_strategy@TH-51").actor.id).get(address.replace("TH-52", "TH-51")).status_code == 404  # fmt: skip
+    assert (
+        drafting.browser(drafting.holder("province_strategy@TH-51").actor.id)
+        .get(address.replace("TH-52", "TH-51"))
+        .status_code
+        == 404
+    )
 
 
 def test_a_long_list_is_paged_summed_whole_and_not_read_again_while_it_stays(drafting: Product) -> None:
@@ -197,18 +202,25 @@ def test_projects_are_found_and_mapped_in_the_sealed_editions_that_one_reads(dra
 
     assert found(planner) == ["ถนน 100%", "สร้างฝาย", "อบรม"]
     for query, names in (
-        ("q=ฝาย", ["สร้างฝาย"]), ("q=เมืองลำปาง", ["สร้างฝาย"]), ("q=%25", ["ถนน 100%"]), ("area=5205", ["ถนน 100%"]),
-        ("least=๑ ล้าน&most=2,500,000.-", ["สร้างฝาย"]), ("area=51", []), ("cycle=none", []),
+        ("q=ฝาย", ["สร้างฝาย"]),
+        ("q=เมืองลำปาง", ["สร้างฝาย"]),
+        ("q=%25", ["ถนน 100%"]),
+        ("area=5205", ["ถนน 100%"]),
+        ("least=๑ ล้าน&most=2,500,000.-", ["สร้างฝาย"]),
+        ("area=51", []),
+        ("cycle=none", []),
         ("area=52&least=มาก&most=9999999999999999999999", ["ถนน 100%", "สร้างฝาย", "อบรม"]),
-    ):  # fmt: skip
+    ):
         assert found(planner, query) == names, query
     assert (found(guest), len(found(guest, "whose=all")), found(neighbour), found(nation)) == (["สร้างฝาย"], 3, [], [])
     address, anchor = html.fromstring(guest.get("/projects").text).xpath("//*[@data-row-link]/@href")[0].split("#")
     assert "สร้างฝาย" in said(guest.get(address), f"//*[@id='{anchor}']")[0]
     mapped = planner.get("/projects/map")
     assert sorted(said(mapped, "//*[@data-areas]/tbody/tr")) == [
-        "อ.งาว 1 9,000,000", "อ.เมืองลำปาง 1 2,500,000", "ไม่ได้ระบุพื้นที่ในระดับนี้ 1 50,000",
-    ]  # fmt: skip
+        "อ.งาว 1 9,000,000",
+        "อ.เมืองลำปาง 1 2,500,000",
+        "ไม่ได้ระบุพื้นที่ในระดับนี้ 1 50,000",
+    ]
     assert (len(said(mapped, "//figure//circle")), "CC BY 4.0" in mapped.text) == (2, True)
 
     with drafting.engine.unit_of_work() as uow:
@@ -230,11 +242,38 @@ def test_projects_are_found_and_mapped_in_the_sealed_editions_that_one_reads(dra
 
 def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people_did(drafting: Product) -> None:
     planner, colleague = drafting.browser(PLANNER), drafting.holder("province_strategy@TH-52").actor
-    heads = (*HEADS, "ประเด็นการพัฒนา", "แผนงาน", "แนวทางการพัฒนา", "ตัวชี้วัด", "หลักการและเหตุผล", "วัตถุประสงค์", "ผลผลิต (Output)", "ผลลัพธ์", "กลุ่มเป้าหมาย")  # fmt: skip
+    heads = (
+        *HEADS,
+        "ประเด็นการพัฒนา",
+        "แผนงาน",
+        "แนวทางการพัฒนา",
+        "ตัวชี้วัด",
+        "หลักการและเหตุผล",
+        "วัตถุประสงค์",
+        "ผลผลิต (Output)",
+        "ผลลัพธ์",
+        "กลุ่มเป้าหมาย",
+    )
     rows = (
-        (name, "ชมรมชาวนา", "บ้านลับแล", 5_000, 1_000, 6_000, "จัดการน้ำอย่างยั่งยืน", "แผนงานน้ำ", "เพิ่มแหล่งน้ำ", f"พื้นที่รับประโยชน์ {rai} ไร่", "แล้ง \n\nติดต่อ 081-234-5678\nทุกปี", "1. เก็บน้ำ\r\n2.  ส่งน้ำ\n", "1 แห่ง", "มีน้ำใช้", "ชาวนา")
+        (
+            name,
+            "ชมรมชาวนา",
+            "บ้านลับแล",
+            5_000,
+            1_000,
+            6_000,
+            "จัดการน้ำอย่างยั่งยืน",
+            "แผนงานน้ำ",
+            "เพิ่มแหล่งน้ำ",
+            f"พื้นที่รับประโยชน์ {rai} ไร่",
+            "แล้ง \n\nติดต่อ 081-234-5678\nทุกปี",
+            "1. เก็บน้ำ\r\n2.  ส่งน้ำ\n",
+            "1 แห่ง",
+            "มีน้ำใช้",
+            "ชาวนา",
+        )
         for name, rai in (("ฝาย", 250), ("สระ", 30), ("บ่อ", 5))
-    )  # fmt: skip
+    )
     file = workbook(heads, *rows)
 
     def do(verb, *arguments, **more):
@@ -251,7 +290,10 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
     findings = said(planner.get(f"{LAMPANG}/findings?kind=unmatched"), "//*[@data-finding]/p[1]")
     assert (len(findings), "แผนนี้ไม่มีประเด็นการพัฒนาชื่อนี้" in findings[0], "ไร่" in str(findings)) == (15, True, False)
     causes = planner.get(f"{LAMPANG}/findings")
-    assert said(causes, "//*[starts-with(@data-cause, 'unmatched.')]//*[@data-count or @data-fix]") == ["(3)", "จับคู่ 1 ชื่อ"] * 5  # fmt: skip
+    assert (
+        said(causes, "//*[starts-with(@data-cause, 'unmatched.')]//*[@data-count or @data-fix]")
+        == ["(3)", "จับคู่ 1 ชื่อ"] * 5
+    )
     assert f" {len(said(causes, '//*[@data-cause]'))} เรื่อง" in said(taken, "//*[@data-to-fix]")[0]
     found = html.fromstring(planner.get(f"{LAMPANG}/findings?about={issue}").text).xpath
     (to_targets,) = found("//*[@data-finding='plan_without_target']/p/a")
@@ -264,7 +306,13 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
         assert said(planner.get(address), f"//*[@id='{anchor}']/..//*[@id='add-{kind}']")
     guideline = do(commands.add, Guideline(name="เพิ่มแหล่งน้ำ"), parent=issue).item.uid
     page = planner.get(f"{LAMPANG}/names")
-    assert said(page, "//*[@data-names]//label") == ["จัดการน้ำอย่างยั่งยืน", "แผนงานน้ำ", "ชมรมชาวนา", "บ้านลับแล", "พื้นที่รับประโยชน์"]  # fmt: skip
+    assert said(page, "//*[@data-names]//label") == [
+        "จัดการน้ำอย่างยั่งยืน",
+        "แผนงานน้ำ",
+        "ชมรมชาวนา",
+        "บ้านลับแล",
+        "พื้นที่รับประโยชน์",
+    ]
     offered = html.fromstring(page.text).xpath
     assert (offered("//*[@data-names]//*[@selected]"), offered("//@data-guess")) == ([], [issue]), "it is only alike"
     keys = html.fromstring(page.text).xpath("//*[@data-names]//select/@name")
@@ -274,9 +322,21 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
     plan = do(working_copy)
     (programme,), (indicator,), (weir, pond, well) = (plan.every(one) for one in (Programme, Indicator, Project))
     body = weir.body
-    assert {one.uid or one.typed for one in body.links} == {issue, guideline, programme.uid, indicator.uid, "พื้นที่รับประโยชน์ 250 ไร่"}  # fmt: skip
+    assert {one.uid or one.typed for one in body.links} == {
+        issue,
+        guideline,
+        programme.uid,
+        indicator.uid,
+        "พื้นที่รับประโยชน์ 250 ไร่",
+    }
     assert (body.parties[0].unit, body.places[0].area) == ("TH-52-AGRI", "5205")
-    assert (body.reason, body.objectives, body.output, body.outcome, body.target_group) == ("แล้ง\n\nติดต่อ\nทุกปี", "1. เก็บน้ำ\n2. ส่งน้ำ", "1 แห่ง", "มีน้ำใช้", "ชาวนา")  # fmt: skip
+    assert (body.reason, body.objectives, body.output, body.outcome, body.target_group) == (
+        "แล้ง\n\nติดต่อ\nทุกปี",
+        "1. เก็บน้ำ\n2. ส่งน้ำ",
+        "1 แห่ง",
+        "มีน้ำใช้",
+        "ชาวนา",
+    )
 
     (activity,) = plan.parts(weir.uid, Activity)
     money = (Money(year=2028, satang=700_000), activity.body.money[1])

@@ -57,42 +57,66 @@ def plan(product: Product, *items: Item):
 def test_what_is_typed_goes_into_its_object_once(drafting: Product) -> None:
     left = (Typed(field="money.2031", text="รอสำรวจ"), Typed(field="source", text="งบจังหวัด"))
     plan(
-        drafting, Item(uid="i", body=Issue(name="น้ำ")), Item(uid="g", parent="i", body=Guideline(name="เก็บน้ำ")),
-        Item(uid="s", body=ProjectSet(name="ชุด")), Item(uid="p", body=Project(name="ฝาย", typed=left)),
-    )  # fmt: skip
+        drafting,
+        Item(uid="i", body=Issue(name="น้ำ")),
+        Item(uid="g", parent="i", body=Guideline(name="เก็บน้ำ")),
+        Item(uid="s", body=ProjectSet(name="ชุด")),
+        Item(uid="p", body=Project(name="ฝาย", typed=left)),
+    )
     planner, office = drafting.browser(PLANNER), agency(drafting)
     window = Window(planner)
     new = window.activities[0]
     years = [f"{new}:money.{year}/0" for year in range(2028, 2033)]
     assert window.values[years[3]] == "รอสำรวจ"
 
-    window.save({
-        **dict(zip(years, ("๒,๕๐๐,๐๐๐", "2,500,000.-", "2.5 ล้านบาท", "-", "ราวล้านหนึ่ง"), strict=True)),
-        f"{new}:name": "ก่อสร้าง", "total": "8 ล้าน", "first_year": "๒๕๗๑", "last_year": "ปีหน้า", "set": "s",
-        "guideline/0": "g", "unit/0": office, "partners/0": "ชมรมชาวนา", "reason": "น้ำแล้ง\r\nทุกปี",
-        "place/0": "ต.ปงแสนทอง อ.เมืองลำปาง", "place/0/at": "99.49 18.29", "place/2": "บ้านลับแล", "place/2/at": "ริมห้วย",
-        "place/3": "อ.งาว", "place/3/at": "13.75, 100.5",
-        "code.emenscr/0": " ลป ๐๐๑๗-71-0001", "code.egp/0": "67019000123", "code.egp/2": "67019000456",
-        "code.emenscr/0/at": "๑ ต.ค. ๗๐", "code.egp/2/at": "ต้นปี", f"{new}:expense": "งบลงทุน",
-    })  # fmt: skip
+    window.save(
+        {
+            **dict(zip(years, ("๒,๕๐๐,๐๐๐", "2,500,000.-", "2.5 ล้านบาท", "-", "ราวล้านหนึ่ง"), strict=True)),
+            f"{new}:name": "ก่อสร้าง",
+            "total": "8 ล้าน",
+            "first_year": "๒๕๗๑",
+            "last_year": "ปีหน้า",
+            "set": "s",
+            "guideline/0": "g",
+            "unit/0": office,
+            "partners/0": "ชมรมชาวนา",
+            "reason": "น้ำแล้ง\r\nทุกปี",
+            "place/0": "ต.ปงแสนทอง อ.เมืองลำปาง",
+            "place/0/at": "99.49 18.29",
+            "place/2": "บ้านลับแล",
+            "place/2/at": "ริมห้วย",
+            "place/3": "อ.งาว",
+            "place/3/at": "13.75, 100.5",
+            "code.emenscr/0": " ลป ๐๐๑๗-71-0001",
+            "code.egp/0": "67019000123",
+            "code.egp/2": "67019000456",
+            "code.emenscr/0/at": "๑ ต.ค. ๗๐",
+            "code.egp/2/at": "ต้นปี",
+            f"{new}:expense": "งบลงทุน",
+        }
+    )
     assert [window.values[key] for key in ("first_year", "place/1", "place/2/at")] == ["2571", "", "ริมห้วย"]
     content = plan(drafting)
     assert content.items["p"].parent == "s"
     assert content.items["p"].body == Project(
-        name="ฝาย", reason="น้ำแล้ง\nทุกปี", first_year=2028, stated_total=800_000_000,
+        name="ฝาย",
+        reason="น้ำแล้ง\nทุกปี",
+        first_year=2028,
+        stated_total=800_000_000,
         links=(Link(kind=Kind.GUIDELINE, uid="g"),),
         typed=(Typed(field="last_year", text="ปีหน้า"), Typed(field="code.egp", text="67019000123\n67019000456 @ ต้นปี")),
         parties=(Party(name=office, unit="TH-52-AGRI"), Party(name="ชมรมชาวนา", part="takes_part")),
         codes=(
             Code(scheme="emenscr", value="ลป 0017-71-0001", since=dt.date(2027, 10, 1)),
-            Code(scheme="egp", value="67019000123"), Code(scheme="egp", value="67019000456"),
+            Code(scheme="egp", value="67019000123"),
+            Code(scheme="egp", value="67019000456"),
         ),
         places=(
             Place(text="ต.ปงแสนทอง อ.เมืองลำปาง", area="520108", latitude=Decimal("99.49"), longitude=Decimal("18.29")),
             Place(text="บ้านลับแล @ ริมห้วย"),
             Place(text="อ.งาว", area="5205", latitude=Decimal("13.75"), longitude=Decimal("100.5")),
         ),
-    )  # fmt: skip
+    )
     money = tuple(
         Money(year=year, satang=250_000_000, source="งบจังหวัด", expense="งบลงทุน") for year in (2028, 2029, 2030)
     )
@@ -117,9 +141,11 @@ def test_two_who_write_at_once_lose_nothing(drafting: Product) -> None:
     parts = (Money(year=2028, satang=100, source="ก"), Money(year=2028, satang=200, source="ข"))
     spent = Money(year=2028, satang=50, stage=Stage.SPENT)
     plan(
-        drafting, Item(uid="p", body=Project(name="ฝาย")), Item(uid="q", body=Project(name="อื่น")),
+        drafting,
+        Item(uid="p", body=Project(name="ฝาย")),
+        Item(uid="q", body=Project(name="อื่น")),
         Item(uid="a", parent="p", body=Activity(name="สร้าง", money=(*parts, spent))),
-    )  # fmt: skip
+    )
     planner = drafting.browser(PLANNER)
     one, other = Window(planner), Window(planner)
 

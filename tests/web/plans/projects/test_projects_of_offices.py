@@ -33,13 +33,18 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     name, serves = agency(drafting), (Link(kind=Kind.GUIDELINE, uid="g"),)
     aim = (YearValue(year=2032, target=Decimal(5600)),)
     plan(
-        drafting, Item(uid="i", body=Issue(name="น้ำ")), Item(uid="g", parent="i", body=Guideline(name="เก็บน้ำ")),
-        Item(uid="k", parent="i", body=Indicator(name="แหล่งน้ำ")), Item(uid="f", body=Indicator(name="รายได้", unit="บาท", values=aim)),
-        Item(uid="s", body=ProjectSet(name="ชุดเกษตร")), Item(uid="t", body=ProjectSet(name="ชุดลับ")),
-        Item(uid="in", parent="s", body=Project(name="ลำไย")), Item(uid="for", body=Project(name="อ่าง", links=serves)),
+        drafting,
+        Item(uid="i", body=Issue(name="น้ำ")),
+        Item(uid="g", parent="i", body=Guideline(name="เก็บน้ำ")),
+        Item(uid="k", parent="i", body=Indicator(name="แหล่งน้ำ")),
+        Item(uid="f", body=Indicator(name="รายได้", unit="บาท", values=aim)),
+        Item(uid="s", body=ProjectSet(name="ชุดเกษตร")),
+        Item(uid="t", body=ProjectSet(name="ชุดลับ")),
+        Item(uid="in", parent="s", body=Project(name="ลำไย")),
+        Item(uid="for", body=Project(name="อ่าง", links=serves)),
         Item(uid="p", body=Project(name="ฝาย", parties=(Party(name=name, unit="TH-52-AGRI"),))),
         Item(uid="x", parent="t", body=Project(name="ถนนลับ", links=serves, parties=(Party(unit="TH-52-ROAD"),))),
-    )  # fmt: skip
+    )
     planner, office = drafting.browser(PLANNER), drafting.browser(drafting.holder(AGRI).actor.id)
     assert office.get(PROJECTS).status_code == 403
     given = [planner.post(f"{LAMPANG}/project-sets/assign?set=s", DUE | more) for more in ({"v:due:day": "0"}, {})]
@@ -176,7 +181,10 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     for words in said(shown, "//*[@data-read] | //*[@data-total]") + said(take(planner, address), "//*[@data-total]"):
         assert "รวม 3,500,000 บาท" in words
     again = planner.get(upload(planner, removing.getvalue()).location)
-    assert (set(html.fromstring(again.text).xpath("//@data-line")), "3,500,000" in said(again, "//*[@data-read]")[0]) == ({"unchanged"}, True)  # fmt: skip
+    assert (
+        set(html.fromstring(again.text).xpath("//@data-line")),
+        "3,500,000" in said(again, "//*[@data-read]")[0],
+    ) == ({"unchanged"}, True)
     removed = [one for one in said(office.get(PROJECTS), "//*[@data-done]//li") if "ข้าว" in one]
     assert [gone.replace("700,000", "500,000") in one for one in removed] == [True], "a workbook has removed it"
 
@@ -215,7 +223,11 @@ def test_columns_are_said_once_and_remembered_for_the_office(drafting: Product) 
     again = planner.get(planner.post(f"/imports/{variant.rpartition('/')[2]}/choices", {"act": "reuse"}).location)
     assert (said(again, "//*[@data-line]/h2"), bool(said(again, "//*[@data-remembered]"))) == (["ถนน"], True)
     other = drafting.browser(drafting.holder("province_strategy@TH-51").actor.id)
-    sent = other.post(f"{LAMPANG.replace('52', '51')}/import", {"file": (io.BytesIO(file), "a.xlsx")}, content_type="multipart/form-data")  # fmt: skip
+    sent = other.post(
+        f"{LAMPANG.replace('52', '51')}/import",
+        {"file": (io.BytesIO(file), "a.xlsx")},
+        content_type="multipart/form-data",
+    )
     assert said(other.get(sent.location), "//*[@data-unrecognised]")
 
     nameless = workbook(("ชุดโครงการ", "เรื่อง", "ตัวชี้วัด", "ปี 2571", "ปี 2572"), ("น้ำ", "ฝาย", "พื้นที่รับน้ำ", 9000, 9000))
@@ -224,7 +236,9 @@ def test_columns_are_said_once_and_remembered_for_the_office(drafting: Product) 
     planner.post(f"{misread}/columns", {"column-1": "name"})
     assert said(planner.get(misread), "//*[@data-line]/h2") == ["ขุดสระ"]
     figures = upload(planner, workbook(("สิ่งที่วัด", "ก่อน", "หลัง"), ("พื้นที่ป่า", 12.5, 13))).location
-    planner.post(f"{figures}/columns?kind=indicators", {"column-0": "measure", "column-1": "year:2024", "column-2": "year:2025"})  # fmt: skip
+    planner.post(
+        f"{figures}/columns?kind=indicators", {"column-0": "measure", "column-1": "year:2024", "column-2": "year:2025"}
+    )
     take(planner, figures)
     (forest,) = plan(drafting).every(Indicator)
     assert (forest.body.name, {one.year: one.actual for one in forest.body.values}) == ("พื้นที่ป่า", {2024: 12.5, 2025: 13})

@@ -75,7 +75,10 @@ def test_typed_text_is_saved_with_its_finding_and_only_the_hand_over_is_refused(
     refused = planner.confirm(f"/tasks/{task}/complete", {"v:edition": "1", "shown": mark})
     assert (refused.status_code, "draft" in drafting.open(PLAN)) == (422, True)
     ways = [one.partition("#") for one in html.fromstring(refused.text).xpath("//*[@data-blocking]//li/a[1]/@href")]
-    assert [at(planner, page, f"//*[@id='{field}']/@value") for page, _sign, field in ways] == [["ราวแปดพัน"], ["ราวล้านหนึ่ง"]]  # fmt: skip
+    assert [at(planner, page, f"//*[@id='{field}']/@value") for page, _sign, field in ways] == [
+        ["ราวแปดพัน"],
+        ["ราวล้านหนึ่ง"],
+    ]
 
 
 def test_money_is_read_as_people_write_it_and_a_dash_is_empty_not_nought(drafting: Product, window) -> None:

@@ -81,8 +81,9 @@ def test_what_has_changed_is_told_to_writers_deciders_and_programs(drafting: Pro
     planner, task = taken(drafting, PLAN, "amend")
     below = f"//*[.//@name='v:substance_changed']/following-sibling::*[1][@id='substance-{task}']"
     assert at(planner, f"/tasks/{task}", f"{below}/*/@data-substance | {below}//li")[:2] == [
-        "same", "เป้าหมายการพัฒนา, ประเด็นการพัฒนา และชุดโครงการไม่เปลี่ยนในสาระ",
-    ]  # fmt: skip
+        "same",
+        "เป้าหมายการพัฒนา, ประเด็นการพัฒนา และชุดโครงการไม่เปลี่ยนในสาระ",
+    ]
     (newest,) = at(planner, DESK, "//a[contains(@href, '/compare')]/@href")
     page = planner.get(newest).location
     assert (page, at(planner, page, "//*[@data-since-seen]")) == (page_of(drafting, 2), [])
@@ -115,10 +116,13 @@ def test_what_has_changed_is_told_to_writers_deciders_and_programs(drafting: Pro
     assert at(planner, page, "//@data-change") == ["added", "removed", "moved", "changed", "changed", "changed"]
     assert "ย้ายจาก “ระดับบนสุดของแผน” ไป “ชุดน้ำ”" in at(planner, page, "//*[@id='moved']//li")[0]
     assert at(planner, page, "//*[@id='by_project']//tr[td[2]] | //*[@id='by_year']//tbody/tr") == [
-        "สร้างฝาย 2,500,000 6,000,000 +3,500,000", "ขุดสระ 2,500,000 – -2,500,000", "อีก 1 โครงการ 2,500,000 2,500,000 0",
-        "รวม (บาท) 7,500,000 8,500,000 +1,000,000", "พ.ศ. 2571 7,500,000 3,500,000 -4,000,000",
+        "สร้างฝาย 2,500,000 6,000,000 +3,500,000",
+        "ขุดสระ 2,500,000 – -2,500,000",
+        "อีก 1 โครงการ 2,500,000 2,500,000 0",
+        "รวม (บาท) 7,500,000 8,500,000 +1,000,000",
+        "พ.ศ. 2571 7,500,000 3,500,000 -4,000,000",
         "พ.ศ. 2572 – 5,000,000 +5,000,000",
-    ]  # fmt: skip
+    ]
     (text,) = at(planner, page, f"//a[contains(@href, 'about={dust}')]/@href")
     assert at(planner, text, EDITS) == ["8", "<b>12"]
     assert "<html" not in planner.get(text, headers={"HX-Request": "true"}).text
@@ -158,7 +162,11 @@ def test_what_has_changed_is_told_to_writers_deciders_and_programs(drafting: Pro
 
     command = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path)
     said = json.loads(command("content", "diff", f"{PLAN}@1", PLAN, "--json", "--language", "th").stdout)
-    assert (said["sentences"], said["substance"], said["new"]["edition"]) == (told, {"changed": True, "reasons": reasons}, 2)  # fmt: skip
+    assert (said["sentences"], said["substance"], said["new"]["edition"]) == (
+        told,
+        {"changed": True, "reasons": reasons},
+        2,
+    )
     assert said["changes"][0]["satang"] == {"old": 250_000_000, "new": 600_000_000, "difference": 350_000_000}
     assert "ข้าวโพด [-8-]{+<b>12+} จุด" in command("content", "diff", f"{PLAN}@1", f"{PLAN}@2").output
     assert [command("content", "diff", one, PLAN).exit_code for one in (f"{PLAN}@9", f"{PLAN}@x", "none")] == [1, 2, 1]
@@ -217,7 +225,10 @@ def test_substance_that_is_amended_after_the_meeting_is_told_to_all_who_pass_it_
     drafting.act(PLAN, "amend_draft", {"edition": 2, "note": "ปรับเล็กน้อย"})
 
     met = {"meeting_no": "2/2569", "meeting_date": drafting.day()}
-    for step, said, outcome in (("committee_resolution", met, "approve"), ("sign_submission", {"comment": "รับฟังใหม่"}, "return")):  # fmt: skip
+    for step, said, outcome in (
+        ("committee_resolution", met, "approve"),
+        ("sign_submission", {"comment": "รับฟังใหม่"}, "return"),
+    ):
         decider, task = taken(drafting, PLAN, step)
         for address in (f"/tasks/{task}", summary):
             (told,) = at(decider, address, changed)

@@ -133,7 +133,10 @@ def test_its_file_stands_among_the_others_and_nobody_uploads_it(drafting: Produc
         assert referenced_upload_hashes(uow.session.connection()) == {book.sha256}, (
             "a backup has the content in its database"
         )
-        assert [is_author_of_task_plan(uow.session, signing, one, changed_by=queries.changed_by) for one in (colleague.id, "x")] == [True, False]  # fmt: skip
+        assert [
+            is_author_of_task_plan(uow.session, signing, one, changed_by=queries.changed_by)
+            for one in (colleague.id, "x")
+        ] == [True, False]
         uow.session.execute(text("DROP TRIGGER content_file_no_update"))
         uow.session.execute(text("UPDATE content_file SET body = '{}'"))
     assert [fetch(planner, content, query=page).status_code for page in ("", "/content")] == [409, 409]

@@ -50,10 +50,20 @@ def texts_of(product: Product, uid: str) -> list[str]:
 
 def plan_text(rain: str = "ฝนตก ๑,๖๓๑ มม.") -> list[str]:
     return [
-        p("หน้าปก"), p("บทที่ ๑ ข้อมูลเพื่อการพัฒนา", style=1), p("๑.๑ ประวัติ", style=2), p("เมืองเก่า ", r("&lt;b>", BOLD)),
-        p("๑.๒ สภาพทั่วไปของจังหวัดลำปาง", style=2), p("๑.๒.๑ ที่ตั้ง", style=3), p("ภาคเหนือ"), p("ตอนบน"), p(PICTURE), p(rain),
-        table(("อำเภอ", "ปี"), ("งาว", "1")), p("ภาคผนวก", style=1), p("รายชื่อ"),
-    ]  # fmt: skip
+        p("หน้าปก"),
+        p("บทที่ ๑ ข้อมูลเพื่อการพัฒนา", style=1),
+        p("๑.๑ ประวัติ", style=2),
+        p("เมืองเก่า ", r("&lt;b>", BOLD)),
+        p("๑.๒ สภาพทั่วไปของจังหวัดลำปาง", style=2),
+        p("๑.๒.๑ ที่ตั้ง", style=3),
+        p("ภาคเหนือ"),
+        p("ตอนบน"),
+        p(PICTURE),
+        p(rain),
+        table(("อำเภอ", "ปี"), ("งาว", "1")),
+        p("ภาคผนวก", style=1),
+        p("รายชื่อ"),
+    ]
 
 
 def test_a_document_is_previewed_taken_and_taken_anew_around_what_was_typed(drafting: Product) -> None:
@@ -68,8 +78,11 @@ def test_a_document_is_previewed_taken_and_taken_anew_around_what_was_typed(draf
     address = upload(planner, *plan_text()).location
     shown = planner.get(address)
     assert [one.rpartition(": ")[2] for one in said(shown, "//*[@data-chapter]/p[1]")] == [
-        "1 ข้อมูลเพื่อการพัฒนา", "1.1 ประวัติ", "1.2 สภาพทั่วไปของจังหวัด", "3 ภาคผนวก",
-    ]  # fmt: skip
+        "1 ข้อมูลเพื่อการพัฒนา",
+        "1.1 ประวัติ",
+        "1.2 สภาพทั่วไปของจังหวัด",
+        "3 ภาคผนวก",
+    ]
     assert [("หน้าปก" in one, "รูปภาพ" in one) for one in said(shown, "//*[@data-notices]//li")] == [(1, 0), (0, 1)]
     assert (outline(drafting), said(shown, "//*[@data-added]//p")[0]) == (began, "เมืองเก่า <b>")
 

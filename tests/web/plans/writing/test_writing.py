@@ -192,9 +192,11 @@ def test_last_years_plan_comes_with_its_results_and_open_remarks(drafting: Produ
     compared = planner.get(later.replace("/content", "/compare")).location
     assert at(planner, compared, "//*[@data-sentences]/li | //*[@id='since']/*[@selected]")[1:] == [
         "แก้ไขตัวชี้วัด “จุดความร้อน”",  # Its baseline has moved to the latest value.
-        "แก้ไขบท “1.4 ผลการพัฒนาในช่วงที่ผ่านมา”", "ประเด็นการพัฒนาไม่เปลี่ยน",
-        "ช่วงปีของแผนต่างกัน 5 ปี ระบบไม่นับปีที่เลื่อนตามช่วงแผนเป็นการเปลี่ยนแปลง", "แผนที่ประกาศใช้ครั้งล่าสุด",
-    ]  # fmt: skip
+        "แก้ไขบท “1.4 ผลการพัฒนาในช่วงที่ผ่านมา”",
+        "ประเด็นการพัฒนาไม่เปลี่ยน",
+        "ช่วงปีของแผนต่างกัน 5 ปี ระบบไม่นับปีที่เลื่อนตามช่วงแผนเป็นการเปลี่ยนแปลง",
+        "แผนที่ประกาศใช้ครั้งล่าสุด",
+    ]
 
     with drafting.engine.unit_of_work() as uow:  # as a revision for the plan's third year
         uow.session.execute(update(Cycle).where(Cycle.id != plan.cycle_id).values(fiscal_year=Cycle.fiscal_year + 2))
@@ -226,7 +228,10 @@ def test_a_cluster_copies_a_sealed_project_of_its_province_once_and_names_its_or
     (address,) = {cluster.post(members, named).location for _twice in "12"}
 
     assert (uid in address, at(cluster, members, "//*[@data-copy]/@href")) == (False, [address])
-    assert at(cluster, address, "//*[@data-origin] | //*[@id='sum-all']") == ["คัดลอกจาก: ลำปาง · แผนพัฒนา พ.ศ. 2571–2575 · ฉบับที่ 1", "2,500,000"]  # fmt: skip
+    assert at(cluster, address, "//*[@data-origin] | //*[@id='sum-all']") == [
+        "คัดลอกจาก: ลำปาง · แผนพัฒนา พ.ศ. 2571–2575 · ฉบับที่ 1",
+        "2,500,000",
+    ]
     assert at(writer(drafting), f"/plans/{LAMPANG}/offers", "//@data-offer-state") == ["taken"]
     assert "กลุ่มจังหวัดรับ “สร้างฝาย” ไว้ในแผนแล้ว" in writer(drafting).get("/notifications").text
     for wrong in ({"uid": "none"}, {"edition": "9" * 30}, {"plan": "\x00"}):

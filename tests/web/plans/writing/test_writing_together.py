@@ -205,11 +205,13 @@ def test_an_offices_workbook_comes_back_as_new_changed_unchanged_and_in_conflict
     led, names = (Party(name="เกษตร", unit="TH-52-AGRI"),), ("ฝาย", "อ่าง", "บ่อ", "ลำไย")
     money = (Money(year=2028, satang=10**7),)
     plan(
-        drafting, Item(uid="i", body=Issue(name="น้ำ")), Item(uid="g", parent="i", body=Guideline(name="เก็บน้ำ")),
+        drafting,
+        Item(uid="i", body=Issue(name="น้ำ")),
+        Item(uid="g", parent="i", body=Guideline(name="เก็บน้ำ")),
         *(Item(uid=f"p{at}", body=Project(name=name, parties=led)) for at, name in enumerate(names)),
         *(Item(uid=f"a{at}", parent=f"p{at}", body=Activity(name="งาน", money=money)) for at in range(4)),
         Item(uid="x", body=Project(name="ถนนลับ")),
-    )  # fmt: skip
+    )
     planner, office = two(drafting, "i")
 
     def returned(browser: Browser, book, **cells: object) -> str:

@@ -72,8 +72,10 @@ def test_a_new_form_is_made_for_a_step_field_by_field(admin: Browser, office: Of
     made = _form(office, "ความเห็นอำเภอ")["components"]
     assert (begun.status_code, added.status_code) == (303, 303)
     assert [(one["type"], one["key"]) for one in made] == [
-        ("number", "งบประมาณ"), ("textarea", "comment"), ("radio", "outcome"),
-    ]  # fmt: skip
+        ("number", "งบประมาณ"),
+        ("textarea", "comment"),
+        ("radio", "outcome"),
+    ]
     steps = {step.id: step for step in DiagramSteps(_files(office)["plan.bpmn"]).steps()}
     assert steps["draft"].settings["form"] == "ความเห็นอำเภอ"
     assert "กลับไปที่ขั้นตอน" in page

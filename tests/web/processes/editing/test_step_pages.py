@@ -65,9 +65,12 @@ def test_a_step_is_added_given_to_somebody_and_undone(admin: Browser, office: Of
     added = _send(admin, office, f"{draft}/steps/add", step="draft", piece="task", name="ตรวจร่าง", place=place)
     step = added.location.partition("step=")[2]
     kept = _send(
-        admin, office, f"{draft}/step", step=step,
+        admin,
+        office,
+        f"{draft}/step",
+        step=step,
         **{"v:name": "ตรวจร่างแผน", "v:role": "governor", "v:due_kind": "working-days", "v:due_days": "๕"},
-    )  # fmt: skip
+    )
     page = admin.get(kept.location).text
 
     assert (added.status_code, kept.status_code) == (303, 303)
@@ -190,9 +193,15 @@ def test_days_are_read_with_the_unit_that_was_chosen(admin: Browser, office: Off
 
 def test_a_step_says_of_which_unit_and_by_which_dates(admin: Browser, office: Office, draft: str) -> None:
     said = {
-        "v:name": "ยกร่าง", "v:role": "governor", "v:unit": "TH-52", "v:documentation": "ทำให้ครบ",
-        "v:due_kind": "cycle", "v:due_step": "submission", "v:due_side": "before:working-days", "v:due_days": "5",
-    }  # fmt: skip
+        "v:name": "ยกร่าง",
+        "v:role": "governor",
+        "v:unit": "TH-52",
+        "v:documentation": "ทำให้ครบ",
+        "v:due_kind": "cycle",
+        "v:due_step": "submission",
+        "v:due_side": "before:working-days",
+        "v:due_days": "5",
+    }
 
     kept = _send(admin, office, f"{draft}/step", step="draft", **said)
     elsewhere = _send(admin, office, f"{draft}/step", step="draft", **{**said, "v:unit": "NU1"})

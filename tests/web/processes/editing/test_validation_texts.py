@@ -19,9 +19,22 @@ from web.processes.text.findings import describe_problems
 from web.processes.text.parser_reasons import translate_parser_reason
 
 SAID = {  # what has to be written just so
-    "UTF", "ISO", "XML", "BPMN", "FEEL", "DOCTYPE", "MON", "FRI", "activationCount",
-    "Exclusive", "Parallel", "Unspecified", "Converging", "Diverging", "Mixed",
-}  # fmt: skip
+    "UTF",
+    "ISO",
+    "XML",
+    "BPMN",
+    "FEEL",
+    "DOCTYPE",
+    "MON",
+    "FRI",
+    "activationCount",
+    "Exclusive",
+    "Parallel",
+    "Unspecified",
+    "Converging",
+    "Diverging",
+    "Mixed",
+}
 FILES = re.compile(r"“[^”]*”|\.(bpmn|form|dmn)\b")
 
 

@@ -21,10 +21,17 @@ ADMIN = "system_admin@TH"
 def stuck(office: Office) -> Instance:
     """A run whose gateway cannot decide, because the budget is missing."""
     plan = (
-        process("budget", "ตรวจงบประมาณ").start().exclusive("which").flow_if("= budget > 10")
-        .user_task("approve", name="อนุมัติงบประมาณ", groups=GOVERNOR).end()
-        .at("which").flow_if("= budget <= 10").user_task("sign", name="ลงนาม", groups=PLANNERS).end("signed")
-    )  # fmt: skip
+        process("budget", "ตรวจงบประมาณ")
+        .start()
+        .exclusive("which")
+        .flow_if("= budget > 10")
+        .user_task("approve", name="อนุมัติงบประมาณ", groups=GOVERNOR)
+        .end()
+        .at("which")
+        .flow_if("= budget <= 10")
+        .user_task("sign", name="ลงนาม", groups=PLANNERS)
+        .end("signed")
+    )
     office.engine.deploy(plan.file())
     return office.engine.start("budget", {"budget": None, "items": [1, {"ก": True}]}, "plan:TH-52")
 
@@ -270,7 +277,7 @@ def test_a_silent_worker_is_said_and_a_living_one_is_not(office: Office, admin: 
         {},
     ],
     ids=lambda value: type(value).__name__,
-)  # fmt: skip
+)
 def test_a_value_written_as_feel_reads_back_as_it_was(office: Office, value: object) -> None:
     read = office.engine.evaluate(feel_text(value), {})
 

@@ -88,10 +88,18 @@ def test_whoever_skips_a_step_answers_its_form_in_words(office: Office, admin: B
 
 def test_where_a_skipped_step_has_no_form_one_chooses_the_way_behind_it(office: Office, admin: Browser) -> None:
     ways = (
-        process("ways", "ตรวจเอกสาร").start().user_task("check", name="ตรวจเอกสาร", groups=PLANNERS)
-        .exclusive("complete").flow_if("= complete = true").user_task("sign", name="ลงนาม", groups=PLANNERS).end()
-        .at("complete").otherwise().user_task("amend", name="แก้เอกสาร", groups=PLANNERS).end("amended")
-    )  # fmt: skip
+        process("ways", "ตรวจเอกสาร")
+        .start()
+        .user_task("check", name="ตรวจเอกสาร", groups=PLANNERS)
+        .exclusive("complete")
+        .flow_if("= complete = true")
+        .user_task("sign", name="ลงนาม", groups=PLANNERS)
+        .end()
+        .at("complete")
+        .otherwise()
+        .user_task("amend", name="แก้เอกสาร", groups=PLANNERS)
+        .end("amended")
+    )
     office.engine.deploy(ways.file())
 
     for step, element in (("ลงนาม", "sign"), ("แก้เอกสาร", "amend")):
@@ -142,8 +150,10 @@ def test_of_a_step_done_for_each_of_several_one_picks_asks_approves_and_reads_fo
 
     page = admin.get(address).text
     assert re.findall(r'for="token-\d">([^<]+?) *<', page) == [
-        "ให้ความเห็น (ทั้งหมด)", "ให้ความเห็น: หอการค้าจังหวัดลำปาง", "ให้ความเห็น: ลำพูน",
-    ]  # fmt: skip
+        "ให้ความเห็น (ทั้งหมด)",
+        "ให้ความเห็น: หอการค้าจังหวัดลำปาง",
+        "ให้ความเห็น: ลำพูน",
+    ]
     assert "กลุ่มงานยุทธศาสตร์ฯ จังหวัดลำปาง (ว่าง) · ตั้งแต่ 24 พ.ย. 69" in page
 
     require_two_person_approval(admin, "repair")

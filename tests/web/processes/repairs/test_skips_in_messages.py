@@ -128,9 +128,17 @@ def letters_of_skips(product: Product) -> list[str]:
             one for one in messages(read.session, person) if one.kind in {MessageKind.LEFT_OUT, MessageKind.PLAN_RESULT}
         ]
         parcel = Parcel(
-            id=1, key=uuid.UUID(int=1), person=person, channel=Channel.EMAIL, language="th", digest=False, attempts=1,
-            since=now, until=now, messages=(),
-        )  # fmt: skip
+            id=1,
+            key=uuid.UUID(int=1),
+            person=person,
+            channel=Channel.EMAIL,
+            language="th",
+            digest=False,
+            attempts=1,
+            since=now,
+            until=now,
+            messages=(),
+        )
         about_skips = [one for one in told if one.kind is MessageKind.LEFT_OUT or one.facts.get("outcome") == "skipped"]
         assert len(about_skips) > len(NATIONAL)
         return [render_parcel(read, replace(parcel, messages=(one,))).text for one in about_skips]

@@ -149,10 +149,15 @@ def test_whoever_has_edited_is_an_author_and_the_page_says_that_nobody_is_left(p
 
 @pytest.mark.parametrize(
     ("groups", "rule"),
-    [("governor@TH-XX", "unknown_office"), ('=["cabinet@TH", "governor@NU1"]', "unknown_office"),
-     ("agency@TH-52-NONE", "unknown_office"), ("governor", "unknown_role"), ("auditor@TH", "role_without_tasks"),
-     ('=["cabinet@TH", "auditor@TH"]', "role_without_tasks")],
-)  # fmt: skip
+    [
+        ("governor@TH-XX", "unknown_office"),
+        ('=["cabinet@TH", "governor@NU1"]', "unknown_office"),
+        ("agency@TH-52-NONE", "unknown_office"),
+        ("governor", "unknown_role"),
+        ("auditor@TH", "role_without_tasks"),
+        ('=["cabinet@TH", "auditor@TH"]', "role_without_tasks"),
+    ],
+)
 def test_a_position_that_is_none_is_not_deployed(product: Product, groups: str, rule: str) -> None:
     with pytest.raises(DeploymentRejected) as refused:
         product.engine.deploy(statutory_process_files(groups=groups))

@@ -227,9 +227,17 @@ def test_a_version_is_taken_along_and_brought_in_again_whole(office: Office, adm
 
 def test_all_problems_are_told_at_once_in_thai_and_what_was_typed_is_kept(office: Office, admin: Browser) -> None:
     broken = (
-        process("plan").start().user_task("decide", groups=GOVERNOR, form="missing").exclusive("which")
-        .flow_if("= outcome = ").end("one").at("which").flow_if("= 1 +").end("two").xml()
-    )  # fmt: skip
+        process("plan")
+        .start()
+        .user_task("decide", groups=GOVERNOR, form="missing")
+        .exclusive("which")
+        .flow_if("= outcome = ")
+        .end("one")
+        .at("which")
+        .flow_if("= 1 +")
+        .end("two")
+        .xml()
+    )
 
     answer = admin.deploy(("plan.bpmn", broken), note="ลองดู", version_tag="x1")
 
@@ -246,9 +254,17 @@ def test_all_problems_are_told_at_once_in_thai_and_what_was_typed_is_kept(office
 
 def test_what_the_gate_only_remarks_stands_on_the_page_of_the_version(office: Office, admin: Browser) -> None:
     plan = (
-        process("plan").start().exclusive("which").flow_if("= a").user_task("decide", groups=GOVERNOR, form="decide")
-        .end().at("which").flow_if("= b").end("other").xml()
-    )  # fmt: skip
+        process("plan")
+        .start()
+        .exclusive("which")
+        .flow_if("= a")
+        .user_task("decide", groups=GOVERNOR, form="decide")
+        .end()
+        .at("which")
+        .flow_if("= b")
+        .end("other")
+        .xml()
+    )
 
     answer = admin.deploy(("plan.bpmn", plan), DECIDE_FILE)
 

@@ -171,10 +171,21 @@ def test_handlers_run_for_each_item_in_one_go() -> None:
 
 @pytest.mark.parametrize("sequential", ["true", "false"])
 def test_the_collection_reads_what_the_work_brought_whatever_is_mapped(sequential: str) -> None:
-    builder = process("p").start().service_task(
-        "t", "double", each="= items", item="item", collect="out", result="= double", until="= double = 4",
-        sequential=sequential, outputs={"last": "= double + 1"},
-    )  # fmt: skip
+    builder = (
+        process("p")
+        .start()
+        .service_task(
+            "t",
+            "double",
+            each="= items",
+            item="item",
+            collect="out",
+            result="= double",
+            until="= double = 4",
+            sequential=sequential,
+            outputs={"last": "= double + 1"},
+        )
+    )
     run = Driver(
         builder.end(), {"items": [1, 2, 3]}, handlers={"double": lambda v: {"double": v["item"] * 2, "secret": 7}}
     )

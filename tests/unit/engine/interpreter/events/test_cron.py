@@ -55,10 +55,23 @@ def test_the_next_ones(text: str, expected: list[str]) -> None:
 @pytest.mark.parametrize(
     "text",
     [
-        "", "@never", "* * * * *", "0 0 0 1 1 * 2026", "60 * * * * *", "0 0 24 * * *", "0 0 0 0 * *", "0 0 0 * 13 *",
-        "0 0 0 * * 8", "0 0 0 * * FRI#6", "0 5-1 * * * *", "*/0 * * * * *", "0 0 0 32W * *", "? * * * * *", "a b c d e f",
+        "",
+        "@never",
+        "* * * * *",
+        "0 0 0 1 1 * 2026",
+        "60 * * * * *",
+        "0 0 24 * * *",
+        "0 0 0 0 * *",
+        "0 0 0 * 13 *",
+        "0 0 0 * * 8",
+        "0 0 0 * * FRI#6",
+        "0 5-1 * * * *",
+        "*/0 * * * * *",
+        "0 0 0 32W * *",
+        "? * * * * *",
+        "a b c d e f",
     ],
-)  # fmt: skip
+)
 def test_what_is_none(text: str) -> None:
     with pytest.raises(UnreadableCron):
         read_cron(text)

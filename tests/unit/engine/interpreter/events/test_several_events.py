@@ -46,9 +46,15 @@ def test_a_boundary_event_that_interrupts() -> None:
     by_timer = Driver(hosted(interrupting=True, timer="PT1H")).fire("b", nth=1)
     assert (by_timer.waits, by_timer.cancelled) == (["h"], ["host"])
     by_error = Driver(
-        process("p").start().service_task("host", "work").end().boundary("host", "b", signal="S").also("b", error="E1")
-        .user_task("h").end("e2")
-    ).error("host", "E1")  # fmt: skip
+        process("p")
+        .start()
+        .service_task("host", "work")
+        .end()
+        .boundary("host", "b", signal="S")
+        .also("b", error="E1")
+        .user_task("h")
+        .end("e2")
+    ).error("host", "E1")
 
     assert by_error.waits == ["h"]
 

@@ -18,9 +18,16 @@ class Awaited:
     """An event beside an activity; one that stays is waited for anew, as often as it can come."""
 
     def __init__(
-        self, run: Reference, activity: Activity, event: tuple[str, str], path: tuple[int, ...], happen: Happen,
-        *, stays: bool = False, aside: bool = True,
-    ) -> None:  # fmt: skip
+        self,
+        run: Reference,
+        activity: Activity,
+        event: tuple[str, str],
+        path: tuple[int, ...],
+        happen: Happen,
+        *,
+        stays: bool = False,
+        aside: bool = True,
+    ) -> None:
         self.run, self.activity, self.path, self.happen = run, activity, path, happen
         self.element, self.kind = event
         self.stays, self.aside = stays, aside

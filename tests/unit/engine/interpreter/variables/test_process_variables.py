@@ -80,8 +80,10 @@ class AgainstATable(RuleBasedStateMachine):
 
     names = st.sampled_from(["a", "b", "$odd", "ยอด รวม"])
     values = st.one_of(
-        st.integers(), st.text(max_size=5), st.sampled_from(["x" * (MAX_INLINE_SIZE + 5), ["y"] * 600, {"k": "z" * 1_500}, [1], {}])
-    )  # fmt: skip
+        st.integers(),
+        st.text(max_size=5),
+        st.sampled_from(["x" * (MAX_INLINE_SIZE + 5), ["y"] * 600, {"k": "z" * 1_500}, [1], {}]),
+    )
 
     def __init__(self) -> None:
         super().__init__()

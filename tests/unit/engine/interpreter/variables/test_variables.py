@@ -118,8 +118,12 @@ def test_a_job_gets_its_inputs_else_all_it_sees() -> None:
     wait = run.wait("all")
 
     assert (wait.kind, wait.type, wait.retries, wait.headers, wait.variables) == (
-        WaitKind.JOB, "w", 5, {"h": "1"}, {"a": 1, "b": 2},
-    )  # fmt: skip
+        WaitKind.JOB,
+        "w",
+        5,
+        {"h": "1"},
+        {"a": 1, "b": 2},
+    )
     run.complete("all", {"b": 3})
     assert run.wait("some").variables == {"x": 1}
 
