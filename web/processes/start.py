@@ -6,7 +6,7 @@ Each case belongs to an area, such as a province. Endpoint and template names ca
 from __future__ import annotations
 
 import secrets
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from flask import abort, flash, redirect, render_template, request, url_for
@@ -53,7 +53,7 @@ class StartableProcess:
 def new_matter() -> str:
     """List the processes that the user may start or, given a process and an area, ask for the subject."""
     with reading() as read:
-        available = _startable_processes(read)
+        available = list(_startable_processes(read))
         if not request.args.get("process"):
             return _render_list(available)
         selected, area = _selected_process_and_area(available, request.args)
@@ -70,7 +70,7 @@ def new_matter() -> str:
 def start() -> Response | tuple[str, int]:
     """Start a case, and open its first task if that task is for the user."""
     with reading() as read:
-        available = _startable_processes(read)
+        available = list(_startable_processes(read))
         selected, area = _selected_process_and_area(available, request.form)
         if selected is None or not area:
             flash(_("Choose one of the processes that you may start."), "late")
@@ -116,7 +116,7 @@ def find_startable_process(read: Reading, definition: ProcessDefinition) -> Star
 def may_start_cases() -> bool:
     """Return whether the current user may start any process."""
     with current_or_new_reading() as read:
-        return bool(_startable_processes(read))
+        return any(_startable_processes(read))
 
 
 def find_case_subjects(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, TaskSubject]:  # noqa: ARG001
@@ -129,12 +129,11 @@ def _subject(title: str, unit: str) -> TaskSubject:
     return TaskSubject(translated(title) if is_generated_subject(title) else title, translated(unit))
 
 
-def _startable_processes(read: Reading) -> list[StartableProcess]:
-    definitions = read.deployments.find(latest_only=True, limit=MAX_CHOICES)
-    candidates = (
-        find_startable_process(read, definition) for definition in definitions if definition.key not in SHIPPED
-    )
-    return [candidate for candidate in candidates if candidate is not None]
+def _startable_processes(read: Reading) -> Iterator[StartableProcess]:
+    """Yield the processes that the user may start. The inbox needs only the first one."""
+    for definition in read.deployments.find(latest_only=True, limit=MAX_CHOICES):
+        if definition.key not in SHIPPED and (startable := find_startable_process(read, definition)):
+            yield startable
 
 
 def _selected_process_and_area(
