@@ -111,14 +111,13 @@ def drafted_plan(product: Product, year: int, projects: int) -> str:
 
 def _submit(tasks: TimedTasks, key: str) -> None:
     product = tasks.product
-    letter = {"document_number": f"ลป 0017.2/{key[2:6]}", "document_date": product.day()}
     tasks.edit_draft(key)
     tasks.do(key, "draft")
     tasks.do(key, "plan_meeting", meeting_date=product.day(28), place="หอประชุมศาลากลาง", channel="onsite")
-    tasks.do(key, "sign_invitation", "sign", **letter)
+    tasks.do(key, "sign_invitation", "sign")
     product.act(key, "hold_meeting", {"held_on": product.day(), "attendance": [], "opinions": [], "summary": "สรุป"})
     tasks.do(key, "committee_resolution", "approve", meeting_no="1/2569", meeting_date=product.day())
-    tasks.do(key, "sign_submission", "sign", **letter)
+    tasks.do(key, "sign_submission", "sign")
 
 
 def measure(run: BenchmarkRun) -> Iterator[Measurement]:
