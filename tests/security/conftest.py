@@ -44,7 +44,7 @@ def _build(empty: Path, folder: Path) -> None:
 
 
 @pytest.fixture(scope="session")
-def walls_of_session(
+def permission_site_of_session(
     sqlite_template: Path, shared_folder: Path, tmp_path_factory: pytest.TempPathFactory
 ) -> Iterator[PermissionSite]:
     """The prepared world, made once for all workers; each has a copy."""
@@ -59,9 +59,9 @@ def walls_of_session(
 
 
 @pytest.fixture
-def walls(walls_of_session: PermissionSite) -> Iterator[PermissionSite]:
+def permission_site(permission_site_of_session: PermissionSite) -> Iterator[PermissionSite]:
     """The world as it was prepared; each test leaves it as it found it."""
-    world = walls_of_session
+    world = permission_site_of_session
     signed_in = (dict(world.cookies), dict(world.tokens), dict(world.old_tokens))
     with _silent():
         yield world

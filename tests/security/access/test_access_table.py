@@ -88,16 +88,17 @@ def _without_what_was_asked(page: str) -> str:
     return _ASKED.sub("*", page)
 
 
-def is_kept_out(walls: PermissionSite, route: Route, who: Identity) -> bool:
+def is_kept_out(permission_site: PermissionSite, route: Route, who: Identity) -> bool:
     """Tell whether the view's declaration names other roles: it refuses before anybody looks at what is asked for."""
-    access = declared_access(walls.product.app, route.endpoint)
+    access = declared_access(permission_site.product.app, route.endpoint)
     return access.kind is AccessLevel.ROLE and who.standing != ANONYMOUS and role_now(who) not in access.roles
 
 
-def standing_at(walls: PermissionSite, route: Route, thing: AccessTarget, who: Identity) -> str:
+def standing_at(permission_site: PermissionSite, route: Route, thing: AccessTarget, who: Identity) -> str:
     """A page that asks for a role and names no record answers that role alike in every unit."""
     by_role = (
-        thing is AccessTarget.NOTHING and declared_access(walls.product.app, route.endpoint).kind is AccessLevel.ROLE
+        thing is AccessTarget.NOTHING
+        and declared_access(permission_site.product.app, route.endpoint).kind is AccessLevel.ROLE
     )
     return who.role if by_role and who.far else who.standing
 
@@ -117,28 +118,28 @@ def taking_part(route: Route) -> list[Identity]:
     return one_of_each(identities(), route.method + route.endpoint, kind=kind)
 
 
-def speakers(walls: PermissionSite, route: Route, line: AccessLine, chosen: list[Identity]) -> list[Identity]:
+def speakers(permission_site: PermissionSite, route: Route, line: AccessLine, chosen: list[Identity]) -> list[Identity]:
     """Return for each answer one who is let in to the first object, and one who is not; in full all."""
-    rule, first = rule_of(walls.product.app, route), route.lines[0]
+    rule, first = rule_of(permission_site.product.app, route), route.lines[0]
     return one_of_each(
-        (who for who in chosen if address_of(walls, who, rule, line.target)),
+        (who for who in chosen if address_of(permission_site, who, rule, line.target)),
         route.endpoint + route.method,
         kind=lambda who: (
             line.answer(who.standing),
             first.answer(who.standing) in LET_IN,
-            is_kept_out(walls, route, who),
+            is_kept_out(permission_site, route, who),
         ),
     )
 
 
-def asking(walls: PermissionSite, route: Route) -> Iterator[tuple[AccessLine, Identity]]:
+def asking(permission_site: PermissionSite, route: Route) -> Iterator[tuple[AccessLine, Identity]]:
     """Yield who asks for what. In short: for the first object each circle that is refused, for the others speakers."""
     chosen, first = taking_part(route), route.lines[0]
     let_in = [who for who in chosen if first.answer(who.standing) is ExpectedResponse.YES]
     resting = resting_of(let_in, route.endpoint + first.target, every=8) if len(let_in) > FEW else set()
     told_nothing: set[Identity] = set()
     for line in sorted(route.lines, key=lambda line: line.target in NOT_THERE):
-        wanted = set(speakers(walls, route, line, chosen))
+        wanted = set(speakers(permission_site, route, line, chosen))
         if line is first:
             wanted |= set(chosen) - resting
         if line.target in NOT_THERE:  # what they were told of the others is compared with this
@@ -153,17 +154,17 @@ def resting_of(cases: list[_Case], name: str, *, every: int) -> set[_Case]:
     return set(cases) - set(sample_cases(cases, name, every=every)) if cases else set()
 
 
-def ask(walls: PermissionSite, route: Route, line: AccessLine, who: Identity) -> TestResponse | None:
+def ask(permission_site: PermissionSite, route: Route, line: AccessLine, who: Identity) -> TestResponse | None:
     """Send a line's request as somebody; None where they have no such object."""
-    address = address_of(walls, who, rule_of(walls.product.app, route), line.target)
+    address = address_of(permission_site, who, rule_of(permission_site.product.app, route), line.target)
     if address is None:
         return None
-    form = form_of(walls, who, route.endpoint, line.target) if route.method == "POST" else None
-    return walls.ask(who.name, route.method, address, form)
+    form = form_of(permission_site, who, route.endpoint, line.target) if route.method == "POST" else None
+    return permission_site.ask(who.name, route.method, address, form)
 
 
-def test_every_method_of_every_address_stands_in_the_table(walls: PermissionSite) -> None:
-    known = methods_of(walls.product.app)
+def test_every_method_of_every_address_stands_in_the_table(permission_site: PermissionSite) -> None:
+    known = methods_of(permission_site.product.app)
 
     assert {f"{method} {endpoint}" for method, endpoint in known - routes_by_key().keys()} == set(), "without a row"
     assert {f"{method} {endpoint}" for method, endpoint in routes_by_key().keys() - known} == set(), "no such address"
@@ -180,16 +181,18 @@ def test_the_table_contradicts_itself_nowhere() -> None:
             assert set(named) <= EVERYBODY, (route.endpoint, line.target)
 
 
-def test_what_stands_in_an_address_has_a_line_for_what_is_unknown(walls: PermissionSite) -> None:
+def test_what_stands_in_an_address_has_a_line_for_what_is_unknown(permission_site: PermissionSite) -> None:
     for route in ROUTES:
-        named = re.sub(r"<any\(.*?\):\w+>", "", rule_of(walls.product.app, route))  # one of some words names no record
+        named = re.sub(
+            r"<any\(.*?\):\w+>", "", rule_of(permission_site.product.app, route)
+        )  # one of some words names no record
         if "<" in named:
             assert AccessTarget.UNKNOWN in {line.target for line in route.lines}, route.endpoint
 
 
 @pytest.mark.parametrize("route", ROUTES, ids=lambda route: f"{route.method}-{route.endpoint}")
-def test_the_answers_are_those_of_the_table(walls: PermissionSite, route: Route) -> None:
-    kept_out = [who for who in identities() if is_kept_out(walls, route, who)]
+def test_the_answers_are_those_of_the_table(permission_site: PermissionSite, route: Route) -> None:
+    kept_out = [who for who in identities() if is_kept_out(permission_site, route, who)]
     wrong = [
         f"{line.target} as {who.name}: {line.answer(who.standing)}, but none of them is let in"
         for line in route.lines
@@ -198,28 +201,28 @@ def test_the_answers_are_those_of_the_table(walls: PermissionSite, route: Route)
     ]
     unknown: dict[str, object] = {}
     foreign: list[tuple[Identity, AccessTarget, object]] = []
-    asked = list(asking(walls, route))
+    asked = list(asking(permission_site, route))
     # A declaration refuses roles whatever they ask for, wherever they are: those of these who ask take turns.
     refused = resting_of(sorted({role_now(who) for _, who in asked if who in kept_out}), route.endpoint, every=6)
-    rule = rule_of(walls.product.app, route)
+    rule = rule_of(permission_site.product.app, route)
     counts["matrix"] += sum(
-        bool(address_of(walls, who, rule, line.target)) for line in route.lines for who in identities()
+        bool(address_of(permission_site, who, rule, line.target)) for line in route.lines for who in identities()
     )
     for line, who in asked:
         if who in kept_out and role_now(who) in refused and not IN_FULL:
             continue
-        answer = ask(walls, route, line, who)
+        answer = ask(permission_site, route, line, who)
         if answer is None:
             continue
         counts["matrix_checked"] += 1
         check_headers(answer, secure=False)
-        got, expected = answered(route, answer), line.answer(standing_at(walls, route, line.target, who))
+        got, expected = answered(route, answer), line.answer(standing_at(permission_site, route, line.target, who))
         if got is ExpectedResponse.FORBIDDEN:
             refused.add(role_now(who))
         if got != expected:
             wrong.append(f"{line.target} as {who.name}: {got} ({answer.status_code}) instead of {expected}")
-        if walls.has_changed():
-            walls.restore()
+        if permission_site.has_changed():
+            permission_site.restore()
             if (route.method == "GET" and route.trace is None) or got not in LET_IN:
                 allowed = (
                     got is ExpectedResponse.CONFLICT and route.endpoint == "tasks.complete"

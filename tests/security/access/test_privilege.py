@@ -25,7 +25,7 @@ Flow = tuple[str, str, Address, Form]
 
 
 def task(who: str, kind: str, act: str) -> Callable[[PermissionSite], str]:
-    return lambda walls: f"/tasks/{walls.tasks[who, kind]}/{act}"
+    return lambda permission_site: f"/tasks/{permission_site.tasks[who, kind]}/{act}"
 
 
 def a_file() -> dict[str, Any]:
@@ -50,13 +50,15 @@ def _flows() -> Iterator[Flow]:
         yield (
             "close another's remark",
             PLANNER,
-            lambda walls, plan=plan, part=part: f"/plans/{plan}/observations/{walls.remarks[part]}/close",
+            lambda permission_site, plan=plan, part=part: (
+                f"/plans/{plan}/observations/{permission_site.remarks[part]}/close"
+            ),
             {"edition": "1", "proof": "x"},
         )
         yield (
             "take out another's file",
             PLANNER,
-            lambda walls, plan=plan, part=part: f"/plans/{plan}/files/{walls.files[part]}/remove",
+            lambda permission_site, plan=plan, part=part: f"/plans/{plan}/files/{permission_site.files[part]}/remove",
             {},
         )
     # --- to approve what one has made oneself, or do the step of another office
@@ -70,12 +72,22 @@ def _flows() -> Iterator[Flow]:
     for who in (PLANNER, GOVERNOR, "home-nesdc", "home-cabinet", AUDITOR, "acting-governor", "expired-system_admin"):
         yield "deploy", who, "/processes/deploy", lambda _walls: dict(a_version())
         for act in ("suspend", "resume", "cancel"):
-            yield f"{act} a run", who, lambda walls, act=act: f"/processes/runs/{walls.run}/{act}", {"reason": "x"}
+            yield (
+                f"{act} a run",
+                who,
+                lambda permission_site, act=act: f"/processes/runs/{permission_site.run}/{act}",
+                {"reason": "x"},
+            )
         for act in ("retry", "resolve", "repair"):
             typed = {"name": "budget", "kind": "number", "value": "1", "reason": "x"}
-            yield f"{act} a case", who, lambda walls, act=act: f"/operations/{walls.case}/{act}", typed
+            yield (
+                f"{act} a case",
+                who,
+                lambda permission_site, act=act: f"/operations/{permission_site.case}/{act}",
+                typed,
+            )
         for act in ("sessions/end", "second-factor/reset", "waiting/clear"):
-            yield f"users: {act}", who, lambda walls, act=act: f"/users/{walls.account}/{act}", {}
+            yield f"users: {act}", who, lambda permission_site, act=act: f"/users/{permission_site.account}/{act}", {}
     for who in (
         PLANNER,
         GOVERNOR,
@@ -119,18 +131,18 @@ def test_there_are_as_many_attempts_as_the_plan_of_tests_asks() -> None:
 
 
 def test_every_attempt_is_refused_changes_nothing_and_is_logged_without_a_name(
-    walls: PermissionSite, log: io.StringIO
+    permission_site: PermissionSite, log: io.StringIO
 ) -> None:
     wrong = []
     for name, who, address, form in FLOWS:
-        where = address(walls) if callable(address) else address
-        typed = form(walls) if callable(form) else form
-        answer = walls.ask(who, "POST", where, typed)
+        where = address(permission_site) if callable(address) else address
+        typed = form(permission_site) if callable(form) else form
+        answer = permission_site.ask(who, "POST", where, typed)
         told = [line for line in lines(log) if line["event"] == "access_denied"]
         if answer.status_code not in REFUSED:
             wrong.append(f"{name} as {who}: {answer.status_code}")
-        if walls.has_changed():
-            walls.restore()
+        if permission_site.has_changed():
+            permission_site.restore()
             wrong.append(f"{name} as {who}: something was written")
         if len(told) != 1 or told[0]["level"] != "warning" or "actor" not in told[0] or not told[0]["endpoint"]:
             wrong.append(f"{name} as {who}: told as {told}")
@@ -143,18 +155,20 @@ def test_every_attempt_is_refused_changes_nothing_and_is_logged_without_a_name(
 @pytest.mark.parametrize(
     "whom", ["wall-home-system_admin", "wall-far-governor", "wall-home-deputy_governor", "nobody", "system"]
 )
-def test_work_is_handed_to_nobody_who_may_not_do_it(walls: PermissionSite, log: io.StringIO, whom: str) -> None:
-    own = walls.tasks[GOVERNOR, "own"]
+def test_work_is_handed_to_nobody_who_may_not_do_it(
+    permission_site: PermissionSite, log: io.StringIO, whom: str
+) -> None:
+    own = permission_site.tasks[GOVERNOR, "own"]
 
-    walls.ask(GOVERNOR, "POST", f"/tasks/{own}/hand-over", {"colleague": whom, "reason": "x"})
+    permission_site.ask(GOVERNOR, "POST", f"/tasks/{own}/hand-over", {"colleague": whom, "reason": "x"})
 
-    assert walls.product.engine.task(own).assignee == "wall-home-governor"
+    assert permission_site.product.engine.task(own).assignee == "wall-home-governor"
     assert [line["code"] for line in lines(log) if line["event"] == "access_denied"] == ["no_colleague"]
 
 
 @pytest.mark.parametrize("asked", ["system_admin@TH", "governor@TH-81", "governor@TH-52#1"])
-def test_signing_in_chooses_no_position_that_one_has_not(walls: PermissionSite, asked: str) -> None:
-    client = walls.product.app.test_client()
+def test_signing_in_chooses_no_position_that_one_has_not(permission_site: PermissionSite, asked: str) -> None:
+    client = permission_site.product.app.test_client()
     page = client.get("/sign-in").text
     token = page.split('name="csrf-token" content="')[1].split('"')[0]
     form = {"person": "wall-home-agency", "capacity": asked, "csrf_token": token}
@@ -164,39 +178,39 @@ def test_signing_in_chooses_no_position_that_one_has_not(walls: PermissionSite, 
     assert client.get(f"/plans/{KRABI}").status_code == 404
 
 
-def test_a_plan_that_is_finished_takes_nothing_more(walls: PermissionSite) -> None:
-    before = walls.dump()
+def test_a_plan_that_is_finished_takes_nothing_more(permission_site: PermissionSite) -> None:
+    before = permission_site.dump()
 
-    upload = walls.ask(PLANNER, "POST", f"/plans/{FINISHED}/files", a_file())
-    walls.ask(PLANNER, "POST", f"/plans/{FINISHED}/files/{walls.files['decided']}/remove", {})
+    upload = permission_site.ask(PLANNER, "POST", f"/plans/{FINISHED}/files", a_file())
+    permission_site.ask(PLANNER, "POST", f"/plans/{FINISHED}/files/{permission_site.files['decided']}/remove", {})
 
     assert upload.status_code == 422
-    assert walls.dump() == before
+    assert permission_site.dump() == before
 
 
-def test_steps_are_done_in_their_order_and_once(walls: PermissionSite) -> None:
-    engine, planner = walls.product.engine, Actor("wall-home-province_strategy")
-    first = walls.product.task(LAMPANG, "work_plan")
+def test_steps_are_done_in_their_order_and_once(permission_site: PermissionSite) -> None:
+    engine, planner = permission_site.product.engine, Actor("wall-home-province_strategy")
+    first = permission_site.product.task(LAMPANG, "work_plan")
     engine.claim(first.id, planner)
     later = str(int(first.id) + 100_000)
     known = {found.id for found in engine.tasks(business_key=LAMPANG)}
 
-    assert walls.ask(PLANNER, "POST", f"/tasks/{later}/complete", {"v:note": "x"}).status_code == 404
+    assert permission_site.ask(PLANNER, "POST", f"/tasks/{later}/complete", {"v:note": "x"}).status_code == 404
     typed = {"v:note": "แผนงาน", "v:questions": "ข้อมูล"}
-    assert walls.ask(PLANNER, "POST", f"/tasks/{first.id}/complete", typed).status_code == 303
+    assert permission_site.ask(PLANNER, "POST", f"/tasks/{first.id}/complete", typed).status_code == 303
     opened = {found.id for found in engine.tasks(business_key=LAMPANG)} - known
-    again = walls.ask(PLANNER, "POST", f"/tasks/{first.id}/complete", typed)
+    again = permission_site.ask(PLANNER, "POST", f"/tasks/{first.id}/complete", typed)
     assert again.status_code == 409
     assert {found.id for found in engine.tasks(business_key=LAMPANG)} - known == opened
 
 
 def test_who_lost_the_position_while_the_page_was_open_finishes_nothing(
-    walls: PermissionSite, log: io.StringIO
+    permission_site: PermissionSite, log: io.StringIO
 ) -> None:
-    own = walls.tasks["expired-governor", "own"]
+    own = permission_site.tasks["expired-governor", "own"]
 
-    answer = walls.ask("expired-governor", "POST", f"/tasks/{own}/complete", {"v:note": "x"})
+    answer = permission_site.ask("expired-governor", "POST", f"/tasks/{own}/complete", {"v:note": "x"})
 
     assert answer.status_code == 404
-    assert walls.product.engine.task(own).completed_by is None
+    assert permission_site.product.engine.task(own).completed_by is None
     assert "access_denied" in {line["event"] for line in lines(log)}

@@ -58,7 +58,7 @@ _LEAVES_A_TRACE = re.compile(r"/notifications/\d+$|/plans/.+/files/\d+")  # thei
 MOST_PAGES: Final = 40
 
 
-def crawl(walls: PermissionSite, who: str, doors: Iterable[str] = DOORS) -> dict[str, str]:
+def crawl(permission_site: PermissionSite, who: str, doors: Iterable[str] = DOORS) -> dict[str, str]:
     """Return every page that somebody reaches by links, without what is new in each answer."""
     found: dict[str, str] = {}
     waiting = list(doors)
@@ -66,7 +66,7 @@ def crawl(walls: PermissionSite, who: str, doors: Iterable[str] = DOORS) -> dict
         address = waiting.pop(0)
         if address in found or address.startswith(_LEFT_OUT) or _LEAVES_A_TRACE.match(address):
             continue
-        answer = walls.ask(who, "GET", address)
+        answer = permission_site.ask(who, "GET", address)
         text = _read(answer)
         found[address] = f"{answer.status_code} {answer.location or ''}\n{_NEW.sub('*', text)}"
         waiting += [unescape(link) for link in _LINK.findall(text)]
@@ -81,23 +81,23 @@ def _read(answer: TestResponse) -> str:
     return "\n".join(str(cell) for sheet in sheets for row in sheet.values for cell in row)
 
 
-def test_what_happens_beyond_a_wall_changes_no_page_before_it(walls: PermissionSite) -> None:
-    plant(walls, "TH-52")
+def test_what_happens_beyond_a_wall_changes_no_page_before_it(permission_site: PermissionSite) -> None:
+    plant(permission_site, "TH-52")
     # From far to near; each looks again when all has happened that they must learn nothing of.
     behind = {"TH-81": REGION, "TH-57": CLUSTER, "TH-51": (*PROVINCE, *NONE)}
-    pages = {who: crawl(walls, who) for who in HIDDEN}
+    pages = {who: crawl(permission_site, who) for who in HIDDEN}
     assert sum(len(found) for found in pages.values()) > 100, "too little was looked at"
     assert CANARIES["TH-52"] in "".join(pages["home-province_strategy"].values()), "what is their own is not found"
 
     for unit, people in behind.items():
-        plant(walls, unit)
-        send_to_review(walls, unit)
+        plant(permission_site, unit)
+        send_to_review(permission_site, unit)
         for who in people:
-            again = crawl(walls, who)
+            again = crawl(permission_site, who)
             changed = [address for address, page in again.items() if page != pages[who].get(address)]
             assert (changed, len(again)) == ([], len(pages[who])), f"{who} learns something of {HIDDEN[who]}"
 
-    pages |= {who: crawl(walls, who) for who in (*CLUSTER, *REGION)}  # some of it is theirs
+    pages |= {who: crawl(permission_site, who) for who in (*CLUSTER, *REGION)}  # some of it is theirs
     for who, hidden in HIDDEN.items():
         words = [CANARIES[unit] for unit in hidden]
         told = {word: address for address, page in pages[who].items() for word in words if word in page}
@@ -106,12 +106,12 @@ def test_what_happens_beyond_a_wall_changes_no_page_before_it(walls: PermissionS
     assert CANARIES["TH-57"] in "".join(pages["home-regional_subcommittee"].values())
 
 
-def test_searches_and_filters_find_nothing_beyond_a_wall(walls: PermissionSite) -> None:
+def test_searches_and_filters_find_nothing_beyond_a_wall(permission_site: PermissionSite) -> None:
     for unit in CANARIES:
-        plant(walls, unit)
+        plant(permission_site, unit)
 
     def found(who: str, address: str, text: str) -> str:
-        page = walls.ask(who, "GET", address.format(quote(text))).text
+        page = permission_site.ask(who, "GET", address.format(quote(text))).text
         return _NEW.sub("*", page).replace(text, "?").replace(quote(text), "?")
 
     for who, hidden in HIDDEN.items():
@@ -127,13 +127,15 @@ def test_searches_and_filters_find_nothing_beyond_a_wall(walls: PermissionSite) 
             nothing = found(who, address, "ไม่มีคำนี้ที่ใดเลย")
             for unit in hidden:
                 assert found(who, address, CANARIES[unit]) == nothing, (who, address)
-    south, nowhere = (walls.ask("home-governor", "GET", f"/plans?region={code}").text for code in ("SOUTH", "NOWHERE"))
+    south, nowhere = (
+        permission_site.ask("home-governor", "GET", f"/plans?region={code}").text for code in ("SOUTH", "NOWHERE")
+    )
     assert _NEW.sub("*", south).replace("SOUTH", "?") == _NEW.sub("*", nowhere).replace("NOWHERE", "?")
 
 
-def test_parts_of_a_foreign_plan_are_nowhere_to_be_had(walls: PermissionSite) -> None:
-    plant(walls, "TH-81")
-    with walls.product.engine.reading() as read:
+def test_parts_of_a_foreign_plan_are_nowhere_to_be_had(permission_site: PermissionSite) -> None:
+    plant(permission_site, "TH-81")
+    with permission_site.product.engine.reading() as read:
         file = read.session.scalars(select(PlanFile).where(PlanFile.name == f"{CANARIES['TH-81']}.pdf")).one()
         remark = read.session.scalars(select(Observation).where(Observation.unit == "TH-81")).first()
         assert remark is not None
@@ -148,87 +150,89 @@ def test_parts_of_a_foreign_plan_are_nowhere_to_be_had(walls: PermissionSite) ->
             f"/cycles/{FAR_CYCLE}",
         )
 
-    tasks = [task.id for task in walls.product.engine.tasks(business_key=KRABI)]
+    tasks = [task.id for task in permission_site.product.engine.tasks(business_key=KRABI)]
     assert tasks
 
     addresses = (*parts, *(f"/tasks/{task}" for task in tasks), *(f"/tasks/{task}/diagram.bpmn" for task in tasks))
     for who in HIDDEN:
         for address in addresses:
             for headers in ({}, {"If-None-Match": etag}, {"Range": "bytes=0-10"}):
-                answer = walls.ask(who, "GET", address, headers=headers)
+                answer = permission_site.ask(who, "GET", address, headers=headers)
                 assert answer.status_code == 404, (who, address, headers)
                 assert not {"ETag", "Last-Modified", "Content-Range"} & set(answer.headers.keys())
                 assert CANARIES["TH-81"] not in answer.text
-        pane = walls.ask(who, "GET", f"/tasks?task={tasks[0]}")
-        none = walls.ask(who, "GET", f"/tasks?task={UNKNOWN_ID}")
+        pane = permission_site.ask(who, "GET", f"/tasks?task={tasks[0]}")
+        none = permission_site.ask(who, "GET", f"/tasks?task={UNKNOWN_ID}")
         assert _NEW.sub("*", pane.text).replace(tasks[0], "?") == _NEW.sub("*", none.text).replace(UNKNOWN_ID, "?")
 
 
-def tasks_on(walls: PermissionSite, address: str) -> set[str] | None:
+def tasks_on(permission_site: PermissionSite, address: str) -> set[str] | None:
     """Return the tasks that a page leads to; None where the continuation is refused."""
-    answer = walls.ask("home-governor", "GET", address)
+    answer = permission_site.ask("home-governor", "GET", address)
     assert answer.status_code in {200, 422}
     return set(re.findall(r"[?&;/]tasks?[=/](\d+)", answer.text)) if answer.status_code == 200 else None
 
 
-def test_a_cursor_of_somebody_else_continues_only_the_own_list(walls: PermissionSite) -> None:
-    plant(walls, "TH-81")
+def test_a_cursor_of_somebody_else_continues_only_the_own_list(permission_site: PermissionSite) -> None:
+    plant(permission_site, "TH-81")
     far = InboxFilter(person="wall-far-governor", groups=frozenset({"governor@TH-81"}))
-    with walls.product.engine.reading() as read:
+    with permission_site.product.engine.reading() as read:
         theirs = read.inbox.page(TaskList.TAKEABLE, far, limit=1)
     assert theirs.next is not None
     tabs = ("mine", "takeable", "waiting", "done")
-    own = {task for tab in tabs for task in tasks_on(walls, f"/tasks?tab={tab}") or ()}
+    own = {task for tab in tabs for task in tasks_on(permission_site, f"/tasks?tab={tab}") or ()}
     assert own
     assert theirs.items[0].id not in own
 
-    assert tasks_on(walls, f"/tasks?tab=takeable&after={quote(theirs.next)}") is not None, "it is a cursor"
-    for cursor in (theirs.next, f"~{theirs.items[0].id}", f"{walls.product.clock.now().isoformat()}~0", "~0"):
+    assert tasks_on(permission_site, f"/tasks?tab=takeable&after={quote(theirs.next)}") is not None, "it is a cursor"
+    for cursor in (theirs.next, f"~{theirs.items[0].id}", f"{permission_site.product.clock.now().isoformat()}~0", "~0"):
         for tab in tabs:
-            assert (tasks_on(walls, f"/tasks?tab={tab}&after={quote(cursor)}") or set()) <= own
-    for before in (walls.messages["home-cabinet"], walls.messages["far-governor"], 10**9):
-        told = walls.ask("home-governor", "GET", f"/notifications?before={before}").text
-        assert set(re.findall(r'href="/notifications/(\d+)"', told)) <= {str(walls.messages["home-governor"])}
+            assert (tasks_on(permission_site, f"/tasks?tab={tab}&after={quote(cursor)}") or set()) <= own
+    for before in (permission_site.messages["home-cabinet"], permission_site.messages["far-governor"], 10**9):
+        told = permission_site.ask("home-governor", "GET", f"/notifications?before={before}").text
+        assert set(re.findall(r'href="/notifications/(\d+)"', told)) <= {str(permission_site.messages["home-governor"])}
 
 
-def test_who_goes_to_another_province_leaves_its_work_behind(walls: PermissionSite) -> None:
-    plant(walls, "TH-52")
-    planner, engine = "wall-home-province_strategy", walls.product.engine
-    before, now = "province_strategy@TH-52", walls.product.clock.now()
+def test_who_goes_to_another_province_leaves_its_work_behind(permission_site: PermissionSite) -> None:
+    plant(permission_site, "TH-52")
+    planner, engine = "wall-home-province_strategy", permission_site.product.engine
+    before, now = "province_strategy@TH-52", permission_site.product.clock.now()
     actor = Actor(planner, before, frozenset({before}))
-    task = walls.product.task(LAMPANG, "draft")
+    task = permission_site.product.task(LAMPANG, "draft")
     engine.claim(task.id, actor)
     run = engine.start("wall", {"who": before, "next": "governor@TH-52", "word": CANARIES["TH-52"]}, LAMPANG)
     done = engine.complete(engine.tasks(instance_id=run.id)[0].id, {}, actor)
     waiting = engine.tasks(instance_id=run.id)[0]
     own = (task, done, waiting)
-    assert {walls.ask("home-province_strategy", "GET", f"/tasks/{one.id}").status_code for one in own} == {200}
+    assert {permission_site.ask("home-province_strategy", "GET", f"/tasks/{one.id}").status_code for one in own} == {
+        200
+    }
     with engine.unit_of_work(SYSTEM) as uow:
         holding = uow.session.scalars(select(PositionAppointment).where(PositionAppointment.person_id == planner)).one()
         end_appointment(uow.session, holding.id, end=now, reason="transferred", actor=SYSTEM)
         appoint(uow.session, planner, "province_strategy@TH-81", start=now, actor=SYSTEM, now=now)
-    walls.sign_in("home-province_strategy")
+    permission_site.sign_in("home-province_strategy")
 
-    pages = crawl(walls, "home-province_strategy")
+    pages = crawl(permission_site, "home-province_strategy")
 
     assert CANARIES["TH-52"] not in "".join(pages.values())
     for one in own:
-        assert walls.ask("home-province_strategy", "GET", f"/tasks/{one.id}").status_code == 404
+        assert permission_site.ask("home-province_strategy", "GET", f"/tasks/{one.id}").status_code == 404
         assert not [address for address, page in pages.items() if f"/tasks/{one.id}" in page]
-    assert walls.ask("home-province_strategy", "GET", f"/plans/{LAMPANG}").status_code == 404
-    assert walls.ask("home-province_strategy", "GET", f"/plans/{KRABI}").status_code == 200
+    assert permission_site.ask("home-province_strategy", "GET", f"/plans/{LAMPANG}").status_code == 404
+    assert permission_site.ask("home-province_strategy", "GET", f"/plans/{KRABI}").status_code == 200
 
 
-def test_a_part_in_the_review_of_a_cycle_shows_no_other_region(walls: PermissionSite) -> None:
-    engine, person = walls.product.engine, "wall-home-regional_subcommittee"
+def test_a_part_in_the_review_of_a_cycle_shows_no_other_region(permission_site: PermissionSite) -> None:
+    engine, person = permission_site.product.engine, "wall-home-regional_subcommittee"
     run = engine.start("wall", {"who": "regional_subcommittee@NORTH", "next": "regional_subcommittee@SOUTH"}, CYCLE)
     own = engine.tasks(instance_id=run.id)[0]
     engine.complete(own.id, {}, Actor(person))
     foreign = engine.tasks(instance_id=run.id)[0]
 
-    page = walls.ask("home-regional_subcommittee", "GET", "/tasks?tab=waiting")
+    page = permission_site.ask("home-regional_subcommittee", "GET", "/tasks?tab=waiting")
 
-    assert walls.ask("home-regional_subcommittee", "GET", f"/tasks/{foreign.id}").status_code == 404
+    assert permission_site.ask("home-regional_subcommittee", "GET", f"/tasks/{foreign.id}").status_code == 404
     assert f"/tasks/{foreign.id}" not in page.text
-    assert walls.ask("home-regional_subcommittee", "GET", f"/tasks/{own.id}").status_code == 200
+    assert permission_site.ask("home-regional_subcommittee", "GET", f"/tasks/{own.id}").status_code == 200
     assert LAMPHUN not in page.text

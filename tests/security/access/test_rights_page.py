@@ -29,19 +29,19 @@ from web.core.permissions.access_terms import (
 LINES = [line for route in ROUTES for line in route.lines]
 
 
-def all_pages(walls: PermissionSite, who: str, url: str) -> list[str]:
-    pages = [walls.ask(who, "GET", url).text]
+def all_pages(permission_site: PermissionSite, who: str, url: str) -> list[str]:
+    pages = [permission_site.ask(who, "GET", url).text]
     while following := re.search(r'rel="next" href="([^"]+)"', pages[-1]):
-        pages.append(walls.ask(who, "GET", unescape(following[1])).text)
+        pages.append(permission_site.ask(who, "GET", unescape(following[1])).text)
     return pages
 
 
-def test_no_page_of_the_table_is_large(walls: PermissionSite) -> None:
-    assert max(len(page.encode()) for page in all_pages(walls, "home-auditor", "/rights")) < 500_000
+def test_no_page_of_the_table_is_large(permission_site: PermissionSite) -> None:
+    assert max(len(page.encode()) for page in all_pages(permission_site, "home-auditor", "/rights")) < 500_000
 
 
-def test_each_heading_has_a_link_to_the_page_where_it_starts(walls: PermissionSite) -> None:
-    pages = all_pages(walls, "home-auditor", "/rights?who=governor")
+def test_each_heading_has_a_link_to_the_page_where_it_starts(permission_site: PermissionSite) -> None:
+    pages = all_pages(permission_site, "home-auditor", "/rights?who=governor")
     starts: dict[str, int] = {}
     for number, page in enumerate(pages, start=1):
         for anchor in re.findall(r'<h2 id="(room-[^"]+)"', page):
@@ -58,10 +58,12 @@ def answers_on(page: str) -> list[str]:
 
 
 @pytest.mark.parametrize("who", ["home-auditor", "home-system_admin", "acting-system_admin"])
-def test_auditors_and_administrators_read_every_address_and_every_line(walls: PermissionSite, who: str) -> None:
-    page = unescape("".join(all_pages(walls, who, "/rights")))
+def test_auditors_and_administrators_read_every_address_and_every_line(
+    permission_site: PermissionSite, who: str
+) -> None:
+    page = unescape("".join(all_pages(permission_site, who, "/rights")))
 
-    for rule in walls.product.app.url_map.iter_rules():
+    for rule in permission_site.product.app.url_map.iter_rules():
         for method in (rule.methods or set()) - {"HEAD", "OPTIONS"}:
             assert f"{method} {rule.rule}<" in page
     assert page.count("<td data-head=") == 2 * len(LINES)
@@ -69,29 +71,29 @@ def test_auditors_and_administrators_read_every_address_and_every_line(walls: Pe
 
 
 @pytest.mark.parametrize("who", ["governor", "auditor", "elsewhere", "no_position", "anonymous"])
-def test_cut_to_one_role_the_page_says_what_the_table_answers_it(walls: PermissionSite, who: str) -> None:
-    page = "".join(all_pages(walls, "home-auditor", f"/rights?who={who}"))
+def test_cut_to_one_role_the_page_says_what_the_table_answers_it(permission_site: PermissionSite, who: str) -> None:
+    page = "".join(all_pages(permission_site, "home-auditor", f"/rights?who={who}"))
 
     assert answers_on(page) == [line.answer(who).value for line in LINES]
 
 
-def test_a_role_that_there_is_not_counts_as_not_said(walls: PermissionSite) -> None:
-    page = "".join(all_pages(walls, "home-auditor", "/rights?who=%3Cscript%3E"))
+def test_a_role_that_there_is_not_counts_as_not_said(permission_site: PermissionSite) -> None:
+    page = "".join(all_pages(permission_site, "home-auditor", "/rights?who=%3Cscript%3E"))
 
     assert "<script>" not in page.split("<main")[1]
     assert len(answers_on(page)) > len(LINES)
 
 
-def test_everybody_is_told_once_on_each_line(walls: PermissionSite) -> None:
-    with walls.product.app.test_request_context("/"):
+def test_everybody_is_told_once_on_each_line(permission_site: PermissionSite) -> None:
+    with permission_site.product.app.test_request_context("/"):
         for line in LINES:
             groups = {answer: {who for who in EVERYBODY if line.answer(who) is answer} for answer in ExpectedResponse}
             assert sum(map(len, groups.values())) == len(EVERYBODY)
             assert all(describe_user_categories(members) for members in groups.values() if members)
 
 
-def test_sets_of_roles_are_told_by_the_name_of_their_group(walls: PermissionSite) -> None:
-    with walls.product.app.test_request_context("/"):
+def test_sets_of_roles_are_told_by_the_name_of_their_group(permission_site: PermissionSite) -> None:
+    with permission_site.product.app.test_request_context("/"):
         known = user_category_labels()
 
         assert describe_user_categories(EVERYBODY) == "ทุกคน"
@@ -108,6 +110,6 @@ def test_every_term_of_the_table_has_words() -> None:
     assert {route.heading for route in ROUTES} == HEADINGS.keys()
 
 
-def test_the_page_has_its_place_among_the_administration(walls: PermissionSite) -> None:
-    assert 'href="/rights"' in walls.ask("home-auditor", "GET", "/tasks").text
-    assert 'href="/rights"' not in walls.ask("home-governor", "GET", "/tasks").text
+def test_the_page_has_its_place_among_the_administration(permission_site: PermissionSite) -> None:
+    assert 'href="/rights"' in permission_site.ask("home-auditor", "GET", "/tasks").text
+    assert 'href="/rights"' not in permission_site.ask("home-governor", "GET", "/tasks").text

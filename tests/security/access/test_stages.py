@@ -72,32 +72,32 @@ def hand_in(session: Session, document: Document, now: dt.datetime) -> None:
     document.submitted_at = now
 
 
-def book_of(walls: PermissionSite, plan: str, kind: FileRole = FileRole.PLAN) -> str:
+def book_of(permission_site: PermissionSite, plan: str, kind: FileRole = FileRole.PLAN) -> str:
     """Return the address of the plan book; the cluster writes its own when it is first asked for."""
-    engine = walls.product.engine
+    engine = permission_site.product.engine
     books = select(PlanFile.id).join(Document, Document.id == PlanFile.document_id).where(Document.plan_key == plan)
     with engine.reading() as read:
         book = read.session.scalar(books.where(PlanFile.role == kind))
     if book is None:
-        stored = walls.product.app.extensions["saanphaen"].files.put(io.BytesIO(PDF))
+        stored = permission_site.product.app.extensions["saanphaen"].files.put(io.BytesIO(PDF))
         with engine.unit_of_work(SYSTEM) as uow:
             book = attach_file(uow, plan, stored, name=f"{kind}.pdf", role=kind).file_id
     return f"/plans/{plan}/files/{book}"
 
 
-def reads_the_draft(walls: PermissionSite, role: str, plan: str, kind: FileRole = FileRole.PLAN) -> bool:
+def reads_the_draft(permission_site: PermissionSite, role: str, plan: str, kind: FileRole = FileRole.PLAN) -> bool:
     """Ask for the file, and whether the page of the plan leads to it: both say the same."""
-    address = book_of(walls, plan, kind)
-    answer = walls.ask(f"home-{role}", "GET", address)
+    address = book_of(permission_site, plan, kind)
+    answer = permission_site.ask(f"home-{role}", "GET", address)
     assert answer.status_code in {200, 404}
-    assert (address in walls.ask(f"home-{role}", "GET", f"/plans/{plan}?tab=documents").text) == (
+    assert (address in permission_site.ask(f"home-{role}", "GET", f"/plans/{plan}?tab=documents").text) == (
         answer.status_code == 200
     )
     return answer.status_code == 200
 
 
-def reads_names(walls: PermissionSite, role: str, plan: str) -> bool:
-    page = walls.ask(f"home-{role}", "GET", f"/plans/{plan}?tab=consultations").text
+def reads_names(permission_site: PermissionSite, role: str, plan: str) -> bool:
+    page = permission_site.ask(f"home-{role}", "GET", f"/plans/{plan}?tab=consultations").text
     assert "ขอเพิ่มพื้นที่สีเขียว" in page
     return SPEAKER in page
 
@@ -108,8 +108,8 @@ def collect(session: Session, document: Document, now: dt.datetime) -> None:
     session.add(DataReturn(document_id=document.id, unit="TH-52-OTHER", name="สำนักงานสมมติ", **said))
 
 
-def reads_data(walls: PermissionSite, role: str, _plan: str) -> bool:
-    return DATA in walls.ask(f"home-{role}", "GET", f"/plans/{LAMPANG}?tab=all").text
+def reads_data(permission_site: PermissionSite, role: str, _plan: str) -> bool:
+    return DATA in permission_site.ask(f"home-{role}", "GET", f"/plans/{LAMPANG}?tab=all").text
 
 
 def withhold(session: Session, document: Document, now: dt.datetime) -> None:
@@ -119,18 +119,20 @@ def withhold(session: Session, document: Document, now: dt.datetime) -> None:
     session.add(Withholding(document_id=document.id, withholds=True, at=now, **said))
 
 
-def reads_withheld(walls: PermissionSite, role: str, plan: str) -> bool:
-    reads = reads_the_draft(walls, role, plan, FileRole.ATTACHMENT)
-    assert (walls.ask(f"home-{role}", "GET", book_of(walls, plan)).status_code == HTTPStatus.OK) == reads
+def reads_withheld(permission_site: PermissionSite, role: str, plan: str) -> bool:
+    reads = reads_the_draft(permission_site, role, plan, FileRole.ATTACHMENT)
+    assert (
+        permission_site.ask(f"home-{role}", "GET", book_of(permission_site, plan)).status_code == HTTPStatus.OK
+    ) == reads
     return reads
 
 
-def opens_invitation(walls: PermissionSite, role: str, plan: str) -> bool:
-    return walls.ask(f"home-{role}", "GET", f"/plans/{plan}/invitation").status_code == HTTPStatus.OK
+def opens_invitation(permission_site: PermissionSite, role: str, plan: str) -> bool:
+    return permission_site.ask(f"home-{role}", "GET", f"/plans/{plan}/invitation").status_code == HTTPStatus.OK
 
 
-def explains(walls: PermissionSite, role: str, plan: str) -> bool:
-    with walls.product.engine.reading() as read:
+def explains(permission_site: PermissionSite, role: str, plan: str) -> bool:
+    with permission_site.product.engine.reading() as read:
         try:
             Authority(Directory()).check_unit(
                 read.session, "explain", Actor(f"wall-home-{role}"), read.now, unit=plan.partition("/")[2]
@@ -140,9 +142,10 @@ def explains(walls: PermissionSite, role: str, plan: str) -> bool:
     return True
 
 
-def reads_rules(walls: PermissionSite, role: str, _plan: str) -> bool:
+def reads_rules(permission_site: PermissionSite, role: str, _plan: str) -> bool:
     found = {
-        walls.ask(f"home-{role}", "GET", page).status_code for page in ("/processes", "/processes/repairs", "/ladders")
+        permission_site.ask(f"home-{role}", "GET", page).status_code
+        for page in ("/processes", "/processes/repairs", "/ladders")
     }
     assert found in ({HTTPStatus.OK}, {HTTPStatus.FORBIDDEN})
     return found == {HTTPStatus.OK}
@@ -176,12 +179,12 @@ def test_the_table_has_these_lines_and_no_other() -> None:
 @pytest.mark.parametrize(
     ("what", "plan"), [(what, plan) for what in LINES for plan in WHO if (what, plan) != (OF_PROVINCES, CLUSTER)]
 )
-def test_everybody_is_answered_as_the_manual_says(walls: PermissionSite, what: str, plan: str) -> None:
+def test_everybody_is_answered_as_the_manual_says(permission_site: PermissionSite, what: str, plan: str) -> None:
     stage, sees = LINES[what]
     for kind in (FileRole.PLAN, FileRole.ATTACHMENT, *PERSONAL_DATA_FILE_ROLES):
-        book_of(walls, plan, kind)
+        book_of(permission_site, plan, kind)
     if stage is not None:
-        with walls.product.engine.unit_of_work(SYSTEM) as uow:
+        with permission_site.product.engine.unit_of_work(SYSTEM) as uow:
             document = uow.session.scalars(select(Document).where(Document.plan_key == plan)).one()
             stage(uow.session, document, uow.now)
 
@@ -190,17 +193,17 @@ def test_everybody_is_answered_as_the_manual_says(walls: PermissionSite, what: s
         for who, roles in (WHO[plan] | _ABOVE).items()
     }
 
-    found = {who: {sees(walls, role, plan) for role in roles} for who, roles in asked.items()}
+    found = {who: {sees(permission_site, role, plan) for role in roles} for who, roles in asked.items()}
 
     assert found == {who: {said} for who, said in read_table()[what].items()}
 
 
-def test_whoever_a_cluster_consults_opens_its_plan_with_day_place_and_draft(walls: PermissionSite) -> None:
+def test_whoever_a_cluster_consults_opens_its_plan_with_day_place_and_draft(permission_site: PermissionSite) -> None:
     """The chamber of Lampang is invited by the cluster; the network of its rivers is not."""
     page, asked = f"/plans/{CLUSTER}", ("home-business", "home-civil_society")
-    book = book_of(walls, CLUSTER)
-    before = [walls.ask(who, "GET", address).status_code for who in asked for address in (page, book)]
-    with walls.product.engine.unit_of_work(SYSTEM) as uow:
+    book = book_of(permission_site, CLUSTER)
+    before = [permission_site.ask(who, "GET", address).status_code for who in asked for address in (page, book)]
+    with permission_site.product.engine.unit_of_work(SYSTEM) as uow:
         session, now = uow.session, uow.now
         document = session.scalars(select(Document).where(Document.plan_key == CLUSTER)).one()
         send_on(session, document, now)
@@ -216,23 +219,23 @@ def test_whoever_a_cluster_consults_opens_its_plan_with_day_place_and_draft(wall
             now=now,
         )
 
-    after = [walls.ask(who, "GET", f"{page}?tab=all") for who in asked]
+    after = [permission_site.ask(who, "GET", f"{page}?tab=all") for who in asked]
 
     assert before == [404] * 4
     assert [answer.status_code for answer in after] == [200, 404]
     assert "หอประชุมเชียงใหม่" in after[0].text
     assert "19 มีนาคม 2569" in after[0].text
     assert book in after[0].text
-    assert [walls.ask(who, "GET", book).status_code for who in asked] == [200, 404]
+    assert [permission_site.ask(who, "GET", book).status_code for who in asked] == [200, 404]
     for role in ("business", "province_strategy"):
-        assert closed_doors(walls, role, [f"{page}?tab=all"]) == {}, role
+        assert closed_doors(permission_site, role, [f"{page}?tab=all"]) == {}, role
 
 
-def closed_doors(walls: PermissionSite, role: str, pages: Iterable[str]) -> dict[str, int]:
+def closed_doors(permission_site: PermissionSite, role: str, pages: Iterable[str]) -> dict[str, int]:
     """Open pages and whatever they lead to; return what does not open, by the page and the address on it."""
     closed, known = {}, {}
     for page in pages:
-        answer = walls.ask(f"home-{role}", "GET", page)
+        answer = permission_site.ask(f"home-{role}", "GET", page)
         content = html.fromstring(answer.text).xpath("//main")[0]
         known[page] = answer.status_code
         links = sorted({*content.xpath(".//a/@href"), *content.xpath(".//*/@hx-get")})
@@ -241,45 +244,49 @@ def closed_doors(walls: PermissionSite, role: str, pages: Iterable[str]) -> dict
             if not asked.startswith("/"):
                 continue
             if asked not in known:
-                known[asked] = walls.ask(f"home-{role}", "GET", asked).status_code
+                known[asked] = permission_site.ask(f"home-{role}", "GET", asked).status_code
             if known[asked] >= HTTPStatus.BAD_REQUEST:
                 closed[f"{page} → {address}"] = known[asked]
     return closed
 
 
 @pytest.mark.parametrize("role", ["agency", "governor", "cluster_office", "nesdc", "auditor"])
-def test_no_page_leads_to_what_its_reader_may_not_open(walls: PermissionSite, role: str) -> None:
+def test_no_page_leads_to_what_its_reader_may_not_open(permission_site: PermissionSite, role: str) -> None:
     pages = [
         "/tasks?tab=waiting",
-        f"/tasks/{walls.tasks[f'home-{role}', 'own']}",
+        f"/tasks/{permission_site.tasks[f'home-{role}', 'own']}",
         "/plans",
         f"/plans/{LAMPANG}?tab=all",
         "/deadlines",
-        f"/deadlines/{walls.deadlines[LAMPANG]}",
+        f"/deadlines/{permission_site.deadlines[LAMPANG]}",
         f"/cycles/{CYCLE}",
         f"/cycles/{CYCLE}/calendar",
         "/positions",
         "/away",
     ]
 
-    assert closed_doors(walls, role, pages) == {}
+    assert closed_doors(permission_site, role, pages) == {}
 
 
-def test_auditors_read_versions_repairs_ladders_and_orders_and_are_offered_no_change(walls: PermissionSite) -> None:
+def test_auditors_read_versions_repairs_ladders_and_orders_and_are_offered_no_change(
+    permission_site: PermissionSite,
+) -> None:
     pages = [
         "/processes",
-        f"/processes/{walls.definition}",
-        f"/processes/{walls.definition}/compare",
+        f"/processes/{permission_site.definition}",
+        f"/processes/{permission_site.definition}/compare",
         "/processes/repairs",
-        f"/processes/repairs/{walls.request}",
+        f"/processes/repairs/{permission_site.request}",
         "/ladders",
         "/ladders/ahead",
         f"/ladders/{DEFAULT}",
         "/positions?unit=TH-52",
-        f"/clocks/{walls.tasks['governor', 'far']}",
-        f"/processes/{walls.definition}/history",
+        f"/clocks/{permission_site.tasks['governor', 'far']}",
+        f"/processes/{permission_site.definition}/history",
     ]
 
-    assert closed_doors(walls, "auditor", pages) == {}
+    assert closed_doors(permission_site, "auditor", pages) == {}
     for page in pages:
-        assert '<form method="post"' not in walls.ask("home-auditor", "GET", page).text.split("<main")[1], page
+        assert '<form method="post"' not in permission_site.ask("home-auditor", "GET", page).text.split("<main")[1], (
+            page
+        )

@@ -71,7 +71,7 @@ LEFT_BY: Final = {
     "plans.returns.download": LEFT_BY_DOWNLOADING,
     "feeds.feed": {("note_address", "used_at")},
 }
-NOT_IN_THE_WALLS: Final = {
+WITHOUT_PREPARED_RECORD: Final = {
     "ranking.sealed",
     "imports.show",
     "imports.rejected",
@@ -113,16 +113,16 @@ def able(route: Route) -> tuple[Identity, AccessTarget]:
     return known[f"home-{MOST_ABLE[0]}"], route.lines[0].target  # who is signed in, and told that there is nothing
 
 
-def addressed(walls: PermissionSite, route: Route) -> tuple[Identity, str, dict[str, Any]]:
+def addressed(permission_site: PermissionSite, route: Route) -> tuple[Identity, str, dict[str, Any]]:
     who, thing = able(route)
-    rules = walls.product.app.url_map.iter_rules(route.endpoint)
+    rules = permission_site.product.app.url_map.iter_rules(route.endpoint)
     rule = next(rule.rule for rule in rules if route.method in (rule.methods or set()))
-    address = address_of(walls, who, rule, thing)
+    address = address_of(permission_site, who, rule, thing)
     assert address is not None
-    return who, address, dict(form_of(walls, who, route.endpoint, thing)) if route.method == "POST" else {}
+    return who, address, dict(form_of(permission_site, who, route.endpoint, thing)) if route.method == "POST" else {}
 
 
-def forged(walls: PermissionSite, who: str) -> dict[str, str | None]:
+def forged(permission_site: PermissionSite, who: str) -> dict[str, str | None]:
     """Return tokens that are none of the own session; None is not sent at all."""
     elsewhere = URLSafeTimedSerializer("another secret of forty characters, at least", salt="wtf-csrf-token")
     signed = elsewhere.dumps("x")
@@ -130,38 +130,38 @@ def forged(walls: PermissionSite, who: str) -> dict[str, str | None]:
     return {
         "without": None,
         "empty": "",
-        "foreign": walls.tokens["home-cabinet"],
-        "of a visitor": walls.tokens["anonymous" if who != "anonymous" else "no-position"],
-        "old": walls.old_tokens[who],
-        "cut": walls.tokens[who][:-1],
+        "foreign": permission_site.tokens["home-cabinet"],
+        "of a visitor": permission_site.tokens["anonymous" if who != "anonymous" else "no-position"],
+        "old": permission_site.old_tokens[who],
+        "cut": permission_site.tokens[who][:-1],
         "signed elsewhere": signed,
     }
 
 
 @pytest.mark.parametrize("route", WRITES, ids=name_of)
-def test_nothing_is_done_without_the_token_of_the_own_session(walls: PermissionSite, route: Route) -> None:
-    who, address, _form = addressed(walls, route)
+def test_nothing_is_done_without_the_token_of_the_own_session(permission_site: PermissionSite, route: Route) -> None:
+    who, address, _form = addressed(permission_site, route)
     answers = {}
 
-    without, *others = forged(walls, who.name).items()
+    without, *others = forged(permission_site, who.name).items()
     for name, token in (without, *sample_cases(others, route.endpoint, every=3)):  # one guard reads them for all views
-        typed = form_of(walls, who, route.endpoint, able(route)[1])  # anew each time: files are read once
-        answers[name] = walls.send(who.name, "POST", address, {**typed, "csrf_token": token}).status_code
-    in_address = f"{address}?csrf_token={walls.tokens[who.name]}"
-    answers["in the address"] = walls.send(who.name, "POST", in_address, {}).status_code
-    foreign = {"X-CSRFToken": walls.tokens["home-cabinet"]}
-    answers["foreign, as a header"] = walls.send(who.name, "POST", address, {}, headers=foreign).status_code
+        typed = form_of(permission_site, who, route.endpoint, able(route)[1])  # anew each time: files are read once
+        answers[name] = permission_site.send(who.name, "POST", address, {**typed, "csrf_token": token}).status_code
+    in_address = f"{address}?csrf_token={permission_site.tokens[who.name]}"
+    answers["in the address"] = permission_site.send(who.name, "POST", in_address, {}).status_code
+    foreign = {"X-CSRFToken": permission_site.tokens["home-cabinet"]}
+    answers["foreign, as a header"] = permission_site.send(who.name, "POST", address, {}, headers=foreign).status_code
 
     assert set(answers.values()) == {400}, answers
-    assert not walls.has_changed()
+    assert not permission_site.has_changed()
 
 
-def test_the_token_counts_over_https_only_from_a_page_of_our_own(walls: PermissionSite) -> None:
+def test_the_token_counts_over_https_only_from_a_page_of_our_own(permission_site: PermissionSite) -> None:
     secure = {"base_url": "https://plans.example", "headers": {"Referer": "https://evil.example/tasks"}}
     ours = {"base_url": "https://plans.example", "headers": {"Referer": "https://plans.example/tasks"}}
 
-    assert walls.ask("home-governor", "POST", "/preferences/shortcuts", {}, **secure).status_code == 400
-    assert walls.ask("home-governor", "POST", "/preferences/shortcuts", {}, **ours).status_code == 303
+    assert permission_site.ask("home-governor", "POST", "/preferences/shortcuts", {}, **secure).status_code == 400
+    assert permission_site.ask("home-governor", "POST", "/preferences/shortcuts", {}, **ours).status_code == 303
     for status, headers in (
         (303, {"Origin": "https://plans.example"}),
         (303, {"Origin": "null", "Sec-Fetch-Site": "same-origin"}),
@@ -170,7 +170,10 @@ def test_the_token_counts_over_https_only_from_a_page_of_our_own(walls: Permissi
         (400, {}),
     ):
         without_referer = secure | {"headers": headers}
-        assert walls.ask("home-governor", "POST", "/preferences/shortcuts", {}, **without_referer).status_code == status
+        assert (
+            permission_site.ask("home-governor", "POST", "/preferences/shortcuts", {}, **without_referer).status_code
+            == status
+        )
 
 
 @pytest.mark.parametrize(
@@ -184,88 +187,90 @@ def test_the_token_counts_over_https_only_from_a_page_of_our_own(walls: Permissi
         for route in routes
     ],
 )
-def test_reading_leaves_the_database_as_it_was(walls: PermissionSite, route: Route, method: str) -> None:
-    who, address, _form = addressed(walls, route)
+def test_reading_leaves_the_database_as_it_was(permission_site: PermissionSite, route: Route, method: str) -> None:
+    who, address, _form = addressed(permission_site, route)
     allowed = LEFT_BY_READING | (LEFT_BY[route.endpoint] if route.trace is not None else set())
-    walls.product.clock.advance(minutes=3)
-    before = walls.dump()
+    permission_site.product.clock.advance(minutes=3)
+    before = permission_site.dump()
 
-    answer = walls.ask(who.name, method, address)
-    walls.product.clock.advance(minutes=-3)
+    answer = permission_site.ask(who.name, method, address)
+    permission_site.product.clock.advance(minutes=-3)
 
     is_there = {line.target for line in route.lines} != {
         AccessTarget.UNKNOWN
     }  # of what this installation has not set up
-    is_there = is_there and route.endpoint not in NOT_IN_THE_WALLS
+    is_there = is_there and route.endpoint not in WITHOUT_PREPARED_RECORD
     refusal = NOTHING_TO_SHOW.get(route.endpoint)
     expected = {refusal} if refusal else {200, 204, 303} if is_there else {404}
     assert answer.status_code in expected
     assert method == "GET" or answer.text == ""
-    assert set(differences(walls, before)) <= allowed
+    assert set(differences(permission_site, before)) <= allowed
 
 
-def test_reading_a_project_a_list_or_an_offer_leaves_the_database_as_it_was(walls: PermissionSite) -> None:
+def test_reading_a_project_a_list_or_an_offer_leaves_the_database_as_it_was(permission_site: PermissionSite) -> None:
     who, plan = "home-province_strategy", f"/plans/{LAMPANG}"
-    project = walls.ask(who, "POST", f"{plan}/projects", {"name": "ฝาย"}).location
-    file = io.BytesIO(walls.ask(who, "GET", f"{plan}/export").data)
-    sent = walls.ask(who, "POST", f"{plan}/import", {"file": (file, "a.xlsx")}).location
+    project = permission_site.ask(who, "POST", f"{plan}/projects", {"name": "ฝาย"}).location
+    file = io.BytesIO(permission_site.ask(who, "GET", f"{plan}/export").data)
+    sent = permission_site.ask(who, "POST", f"{plan}/import", {"file": (file, "a.xlsx")}).location
     listed = io.BytesIO("ชื่อโครงการ,งบประมาณ 2571\nสระ,500000\n".encode())
-    theirs = walls.ask(who, "POST", f"{plan}/import", {"file": (listed, "b.csv")}).location
-    text = walls.ask(who, "POST", f"{plan}/import/text", {"file": (io.BytesIO(document(p("ก"))), "c.docx")}).location
-    walls.ask(who, "POST", f"{plan}/offers", {"uid": project.rpartition("/")[2], "note": "น้ำ"})
-    before = walls.dump()
-    (offer,) = (row[walls.columns("content_offer").index("id")] for row in before["content_offer"])
+    theirs = permission_site.ask(who, "POST", f"{plan}/import", {"file": (listed, "b.csv")}).location
+    text = permission_site.ask(
+        who, "POST", f"{plan}/import/text", {"file": (io.BytesIO(document(p("ก"))), "c.docx")}
+    ).location
+    permission_site.ask(who, "POST", f"{plan}/offers", {"uid": project.rpartition("/")[2], "note": "น้ำ"})
+    before = permission_site.dump()
+    (offer,) = (row[permission_site.columns("content_offer").index("id")] for row in before["content_offer"])
 
     for reader, its in ((who, plan), ("home-cluster_office", plan.replace("TH-52", "NU1"))):
         for address in (f"{its}/offers", f"{its}/offers/{offer}"):
-            shown = walls.ask(reader, "GET", address)
+            shown = permission_site.ask(reader, "GET", address)
             assert (shown.status_code, "ฝาย" in shown.text) == (200, True), address
     for address in (project, f"{project}/remove", text, sent, f"{sent}/returned"):
-        assert walls.ask(who, "GET", address).status_code == 200, address
-    assert walls.ask(who, "GET", f"{theirs}/columns").status_code == 200
-    assert set(differences(walls, before)) <= LEFT_BY_READING
+        assert permission_site.ask(who, "GET", address).status_code == 200, address
+    assert permission_site.ask(who, "GET", f"{theirs}/columns").status_code == 200
+    assert set(differences(permission_site, before)) <= LEFT_BY_READING
 
 
 @pytest.mark.parametrize(
     "route", sample_cases(ROUTES, "methods", every=12), ids=name_of
 )  # the router is the same for all
-def test_no_other_method_and_no_header_makes_an_address_do_more(walls: PermissionSite, route: Route) -> None:
-    who, address, _form = addressed(walls, route)
-    rules = list(walls.product.app.url_map.iter_rules())
+def test_no_other_method_and_no_header_makes_an_address_do_more(permission_site: PermissionSite, route: Route) -> None:
+    who, address, _form = addressed(permission_site, route)
+    rules = list(permission_site.product.app.url_map.iter_rules())
     matched = {method for rule in rules if rule.endpoint == route.endpoint for method in rule.methods or ()}
-    shared = {"POST", "GET"} if {"GET", "POST"} <= methods_at(walls, address) else matched
+    shared = {"POST", "GET"} if {"GET", "POST"} <= methods_at(permission_site, address) else matched
 
     others = sorted({"PUT", "PATCH", "DELETE", "TRACE", "PROPFIND", "GET", "POST"} - shared - matched)
-    assert not methods_at(walls, address).intersection(others)
+    assert not methods_at(permission_site, address).intersection(others)
     turn = others[
         ROUTES.index(route) % len(others)
     ]  # the router refuses all of them alike: each address is asked with one
-    assert walls.ask(who.name, turn, address).status_code == 405, turn
-    asked = walls.ask(who.name, "OPTIONS", address)
+    assert permission_site.ask(who.name, turn, address).status_code == 405, turn
+    asked = permission_site.ask(who.name, "OPTIONS", address)
     assert asked.status_code == 200
     assert asked.text == ""
-    plain = walls.ask(who.name, "GET", address)
+    plain = permission_site.ask(who.name, "GET", address)
     overridden = dict.fromkeys(("X-HTTP-Method-Override", "X-HTTP-Method", "X-Method-Override"), route.method)
-    in_address = f"{address}?_method={route.method}&csrf_token={walls.tokens[who.name]}"
-    tricked = walls.ask(who.name, "GET", in_address, headers=overridden)  # by whichever of them
+    in_address = f"{address}?_method={route.method}&csrf_token={permission_site.tokens[who.name]}"
+    tricked = permission_site.ask(who.name, "GET", in_address, headers=overridden)  # by whichever of them
     assert tricked.status_code == plain.status_code
     if route.trace is None:
-        assert not walls.has_changed()
+        assert not permission_site.has_changed()
 
 
-def methods_at(walls: PermissionSite, address: str) -> set[str]:
+def methods_at(permission_site: PermissionSite, address: str) -> set[str]:
     """Return what an address takes, of whatever endpoint."""
-    adapter = walls.product.app.url_map.bind("localhost")
+    adapter = permission_site.product.app.url_map.bind("localhost")
     return set(adapter.allowed_methods(address.split("?", maxsplit=1)[0]))
 
 
-def differences(walls: PermissionSite, before: dict[str, list[tuple[Any, ...]]]) -> Iterator[tuple[str, str]]:
+def differences(permission_site: PermissionSite, before: dict[str, list[tuple[Any, ...]]]) -> Iterator[tuple[str, str]]:
     """Yield the columns in which rows differ; a new or missing row differs in all of its columns."""
-    after = walls.dump()
+    after = permission_site.dump()
     for table, rows in after.items():
         if rows == before[table]:
             continue
-        columns = walls.columns(table)
+        columns = permission_site.columns(table)
         if len(rows) != len(before[table]):
             yield from ((table, column) for column in columns)
             continue
@@ -273,12 +278,12 @@ def differences(walls: PermissionSite, before: dict[str, list[tuple[Any, ...]]])
             yield from ((table, column) for column, one, other in zip(columns, old, new, strict=True) if one != other)
 
 
-def test_the_comparison_of_databases_finds_a_changed_cell_and_a_new_row(walls: PermissionSite) -> None:
-    before = walls.dump()
+def test_the_comparison_of_databases_finds_a_changed_cell_and_a_new_row(permission_site: PermissionSite) -> None:
+    before = permission_site.dump()
 
-    answer: TestResponse = walls.ask("home-governor", "POST", "/notifications/read", {})
+    answer: TestResponse = permission_site.ask("home-governor", "POST", "/notifications/read", {})
 
     assert answer.status_code == 303
-    assert set(differences(walls, before)) == LEFT_BY_FOLLOWING
-    walls.ask("anonymous", "POST", "/sign-in", {"login": "nobody", "password": "x"})
-    assert {table for table, _column in differences(walls, before)} > {"note_notification"}
+    assert set(differences(permission_site, before)) == LEFT_BY_FOLLOWING
+    permission_site.ask("anonymous", "POST", "/sign-in", {"login": "nobody", "password": "x"})
+    assert {table for table, _column in differences(permission_site, before)} > {"note_notification"}

@@ -16,13 +16,17 @@ QUERIES = (
 
 
 @pytest.mark.parametrize("query", QUERIES, ids=["negative", "superscript", "largest ID", "many digits", "many words"])
-def test_absurd_list_parameters_cause_no_server_error(walls, query):
+def test_absurd_list_parameters_cause_no_server_error(permission_site, query):
     statuses = {}
     for route in (route for route in ROUTES if route.method == "GET"):
-        line, rule = route.lines[0], rule_of(walls.product.app, route)
+        line, rule = route.lines[0], rule_of(permission_site.product.app, route)
         for who in identities():
-            if line.answer(who.standing) is ExpectedResponse.YES and (url := address_of(walls, who, rule, line.target)):
-                statuses[url] = walls.ask(who.name, "GET", f"{url}{'&' if '?' in url else '?'}{query}").status_code
+            if line.answer(who.standing) is ExpectedResponse.YES and (
+                url := address_of(permission_site, who, rule, line.target)
+            ):
+                statuses[url] = permission_site.ask(
+                    who.name, "GET", f"{url}{'&' if '?' in url else '?'}{query}"
+                ).status_code
                 break
 
     assert list(statuses.values()).count(200) > 100

@@ -139,19 +139,21 @@ def _keys(components: list[dict[str, Any]]) -> list[str]:
     return [*(part["key"] for part in components if "key" in part), *inner]
 
 
-def after(walls: PermissionSite, who: str, address: str, data: Any, **options: Any) -> tuple[int, dict[str, Any]]:
+def after(
+    permission_site: PermissionSite, who: str, address: str, data: Any, **options: Any
+) -> tuple[int, dict[str, Any]]:
     """Send a form; return the status and the whole database after it, and take it back."""
-    answer = walls.send(who, "POST", address, data, **options)
-    found = {table: _without(walls, table, rows) for table, rows in walls.dump().items()}
-    walls.restore()
+    answer = permission_site.send(who, "POST", address, data, **options)
+    found = {table: _without(permission_site, table, rows) for table, rows in permission_site.dump().items()}
+    permission_site.restore()
     return answer.status_code, found
 
 
-def _without(walls: PermissionSite, table: str, rows: list[tuple[Any, ...]]) -> list[tuple[Any, ...]]:
+def _without(permission_site: PermissionSite, table: str, rows: list[tuple[Any, ...]]) -> list[tuple[Any, ...]]:
     fresh = FRESH.get(table)
     if fresh is None:
         return rows
-    kept = [position for position, column in enumerate(walls.columns(table)) if column not in fresh]
+    kept = [position for position, column in enumerate(permission_site.columns(table)) if column not in fresh]
     return [tuple(row[position] for position in kept) for row in rows]
 
 
@@ -167,31 +169,31 @@ def differing(one: Mapping[str, Any], other: Mapping[str, Any]) -> dict[str, Any
 
 
 @pytest.mark.parametrize("route", WRITES, ids=name_of)
-def test_entries_that_a_form_does_not_ask_are_refused_or_ignored(walls: PermissionSite, route: Route) -> None:
-    who, address, _form = addressed(walls, route)
-    token = {"csrf_token": walls.tokens[who.name]}
-    asked = set(honest_form(walls, route)) | {"v:note"} | OWN_NAMES.get(route.endpoint, set())
+def test_entries_that_a_form_does_not_ask_are_refused_or_ignored(permission_site: PermissionSite, route: Route) -> None:
+    who, address, _form = addressed(permission_site, route)
+    token = {"csrf_token": permission_site.tokens[who.name]}
+    asked = set(honest_form(permission_site, route)) | {"v:note"} | OWN_NAMES.get(route.endpoint, set())
 
-    status, honest = after(walls, who.name, address, honest_form(walls, route) | token)
+    status, honest = after(permission_site, who.name, address, honest_form(permission_site, route) | token)
     plain, *others = poisons()
     for names in (plain, *(names for at, names in enumerate(others) if is_sampled(f"{at} {route.endpoint}", every=6))):
         added = {name: value for name, value in names.items() if name not in asked}
-        poisoned, found = after(walls, who.name, address, added | honest_form(walls, route) | token)
+        poisoned, found = after(permission_site, who.name, address, added | honest_form(permission_site, route) | token)
 
         if poisoned == status:
             assert differing(honest, found) == {}
         else:
             assert poisoned in {400, 422}
-            assert found == unchanged(walls)
+            assert found == unchanged(permission_site)
 
 
-def honest_form(walls: PermissionSite, route: Route) -> dict[str, Any]:
+def honest_form(permission_site: PermissionSite, route: Route) -> dict[str, Any]:
     who, thing = able(route)
-    return dict(form_of(walls, who, route.endpoint, thing))
+    return dict(form_of(permission_site, who, route.endpoint, thing))
 
 
-def unchanged(walls: PermissionSite) -> dict[str, Any]:
-    return {table: _without(walls, table, rows) for table, rows in walls.dump().items()}
+def unchanged(permission_site: PermissionSite) -> dict[str, Any]:
+    return {table: _without(permission_site, table, rows) for table, rows in permission_site.dump().items()}
 
 
 OWN_NAMES: Final[dict[str, set[str]]] = {
@@ -206,23 +208,23 @@ OWN_NAMES: Final[dict[str, set[str]]] = {
 @pytest.mark.parametrize(
     "route", sample_cases(WRITES, "bodies", every=12), ids=name_of
 )  # Flask reads them alike for all
-def test_json_and_other_bodies_count_as_an_empty_form(walls: PermissionSite, route: Route) -> None:
-    who, address, _form = addressed(walls, route)
-    header = {"X-CSRFToken": walls.tokens[who.name]}
-    typed = {name: value for name, value in honest_form(walls, route).items() if isinstance(value, str)}
+def test_json_and_other_bodies_count_as_an_empty_form(permission_site: PermissionSite, route: Route) -> None:
+    who, address, _form = addressed(permission_site, route)
+    header = {"X-CSRFToken": permission_site.tokens[who.name]}
+    typed = {name: value for name, value in honest_form(permission_site, route).items() if isinstance(value, str)}
     body = json.dumps({**typed, **dict.fromkeys(POISON, True), "csrf_token": header["X-CSRFToken"]})
 
-    _status, empty = after(walls, who.name, address, {}, headers=header)
+    _status, empty = after(permission_site, who.name, address, {}, headers=header)
     for kind in ("application/json", *sample_cases(("text/plain", "application/xml"), route.endpoint, every=2)):
-        answer = walls.send_raw(who.name, address, body, content_type=kind, headers=header)
-        found = unchanged(walls)
-        walls.restore()
+        answer = permission_site.send_raw(who.name, address, body, content_type=kind, headers=header)
+        found = unchanged(permission_site)
+        permission_site.restore()
         assert answer.status_code < 500
         assert differing(empty, found) == {}, kind
 
 
 @pytest.mark.parametrize("element", ["work_plan", "analysis", "survey"])
-def test_a_step_of_the_plan_takes_its_own_fields_and_no_others(walls: PermissionSite, element: str) -> None:
+def test_a_step_of_the_plan_takes_its_own_fields_and_no_others(permission_site: PermissionSite, element: str) -> None:
     honest = {
         "work_plan": {"v:note": "แผนงาน", "v:questions": "ข้อมูล", "v:document_number": "ว 1"},
         "analysis": {
@@ -230,60 +232,60 @@ def test_a_step_of_the_plan_takes_its_own_fields_and_no_others(walls: Permission
         },
         "survey": {"v:respondents": "10", "v:summary": "สำรวจ"},
     }
-    bring_to(walls, element)
-    task = walls.product.task(LAMPANG, element)
-    walls.product.engine.claim(task.id, Actor("wall-home-province_strategy"))
+    bring_to(permission_site, element)
+    task = permission_site.product.task(LAMPANG, element)
+    permission_site.product.engine.claim(task.id, Actor("wall-home-province_strategy"))
     address, typed = f"/tasks/{task.id}/complete", honest[element]
-    token = {"csrf_token": walls.tokens["home-province_strategy"]}
+    token = {"csrf_token": permission_site.tokens["home-province_strategy"]}
     foreign = {f"v:{key}": EVIL for key in keys_of_all_steps() if f"v:{key}" not in typed}
 
-    with walls.starting_here():
-        status, plain = after(walls, "home-province_strategy", address, typed | token)
+    with permission_site.starting_here():
+        status, plain = after(permission_site, "home-province_strategy", address, typed | token)
         for added in (foreign, *poisons(), {"outcome": "approve", "v:outcome": "approve", "v:approved": EVIL}):
             data = {name: value for name, value in added.items() if name not in typed}
-            poisoned, found = after(walls, "home-province_strategy", address, data | typed | token)
+            poisoned, found = after(permission_site, "home-province_strategy", address, data | typed | token)
             assert (status, poisoned) == (303, 303)
             assert differing(plain, found) == {}
         for first, second in (("evil", ""), ("", "evil")):
             repeated = MultiDict([(name, value) for name, value in (typed | token).items()])
             for name in typed:
                 repeated.setlist(name, [first or typed[name], second or typed[name]])
-            answer, found = after(walls, "home-province_strategy", address, repeated)
+            answer, found = after(permission_site, "home-province_strategy", address, repeated)
             assert answer in {303, 422}
             if answer == 422:  # what was refused is kept as the draft, and nothing else
                 (draft,) = found["web_task_draft"]
                 assert json.loads(draft[3]) == {name: repeated.getlist(name) for name in typed}
-                assert found | {"web_task_draft": []} == unchanged(walls)
+                assert found | {"web_task_draft": []} == unchanged(permission_site)
 
 
-def bring_to(walls: PermissionSite, element: str) -> None:
-    act = walls.product.act
+def bring_to(permission_site: PermissionSite, element: str) -> None:
+    act = permission_site.product.act
     if element != "work_plan":
         act(LAMPANG, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
-        if "close_collection" in walls.product.open(LAMPANG):
+        if "close_collection" in permission_site.product.open(LAMPANG):
             act(LAMPANG, "close_collection", {"comment": "ปิดรับ"})
     if element == "survey":
         act(LAMPANG, "analysis", {"summary": "วิเคราะห์"})
 
 
-def test_a_draft_keeps_the_fields_of_its_form_and_nothing_else(walls: PermissionSite) -> None:
-    address = f"/tasks/{walls.tasks['home-governor', 'own']}/draft"
-    token = {"csrf_token": walls.tokens["home-governor"]}
+def test_a_draft_keeps_the_fields_of_its_form_and_nothing_else(permission_site: PermissionSite) -> None:
+    address = f"/tasks/{permission_site.tasks['home-governor', 'own']}/draft"
+    token = {"csrf_token": permission_site.tokens["home-governor"]}
 
-    _status, honest = after(walls, "home-governor", address, {"v:note": "ก", **token})
+    _status, honest = after(permission_site, "home-governor", address, {"v:note": "ก", **token})
     for names in poisons():
         added = {name: value for name, value in names.items() if name != "v:note"}
-        status, found = after(walls, "home-governor", address, added | {"v:note": "ก", **token})
+        status, found = after(permission_site, "home-governor", address, added | {"v:note": "ก", **token})
         assert status == 200
         assert differing(honest, found) == {}
     assert "ก" in repr(found["web_task_draft"])
 
 
-def test_the_comparison_finds_what_an_asked_field_changes(walls: PermissionSite) -> None:
-    address = f"/tasks/{walls.tasks['home-governor', 'own']}/complete"
-    token = {"csrf_token": walls.tokens["home-governor"]}
+def test_the_comparison_finds_what_an_asked_field_changes(permission_site: PermissionSite) -> None:
+    address = f"/tasks/{permission_site.tasks['home-governor', 'own']}/complete"
+    token = {"csrf_token": permission_site.tokens["home-governor"]}
 
-    _status, one = after(walls, "home-governor", address, {"v:note": "ก", **token})
-    _status, other = after(walls, "home-governor", address, {"v:note": "ข", **token})
+    _status, one = after(permission_site, "home-governor", address, {"v:note": "ก", **token})
+    _status, other = after(permission_site, "home-governor", address, {"v:note": "ข", **token})
 
     assert differing(one, other)

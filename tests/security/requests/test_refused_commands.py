@@ -30,13 +30,13 @@ TOO_LONG = f"{BEGINNING} {'x' * 60_000} {END}"
 SAYS_WHAT = "//*[@data-error-summary or contains(@class, 'field-error') or (@role='alert' and not(@hidden))]"
 
 
-def sender(walls: PermissionSite, route: Route) -> tuple[Identity, str, str] | None:
+def sender(permission_site: PermissionSite, route: Route) -> tuple[Identity, str, str] | None:
     """Return somebody whom the table lets in, with the address and what it is about."""
     for wanted in (ExpectedResponse.YES, ExpectedResponse.CHECKED):
         for line in route.lines:
             for who in identities():
                 if who.standing != ANONYMOUS and line.answer(who.standing) is wanted:
-                    address = address_of(walls, who, rule_of(walls.product.app, route), line.target)
+                    address = address_of(permission_site, who, rule_of(permission_site.product.app, route), line.target)
                     if address is not None:
                         return who, address, line.target
     return None
@@ -56,11 +56,11 @@ def wrong_forms(honest: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
     return {how: form for how, form in wrong.items() if how == "empty" or form != honest}
 
 
-def fault_of(walls: PermissionSite, answer: TestResponse, address: str, how: str) -> str:
+def fault_of(permission_site: PermissionSite, answer: TestResponse, address: str, how: str) -> str:
     if answer.status_code >= 500:
         return "an accident"
-    if how == "too long" and walls.has_changed():
-        kept = repr(walls.dump())
+    if how == "too long" and permission_site.has_changed():
+        kept = repr(permission_site.dump())
         if kept.count(BEGINNING) != kept.count(END):
             return "cut in silence"
     if answer.status_code not in {400, 413, 422} or answer.mimetype != "text/html":
@@ -75,8 +75,8 @@ def fault_of(walls: PermissionSite, answer: TestResponse, address: str, how: str
 
 
 @pytest.mark.parametrize("route", COMMANDS, ids=lambda route: route.endpoint)
-def test_no_command_ends_on_a_bare_page_or_cuts_what_was_typed(walls: PermissionSite, route: Route) -> None:
-    found = sender(walls, route)
+def test_no_command_ends_on_a_bare_page_or_cuts_what_was_typed(permission_site: PermissionSite, route: Route) -> None:
+    found = sender(permission_site, route)
     if found is None:
         assert not any(line.answers.get(ExpectedResponse.YES, set()) - {ANONYMOUS} for line in route.lines), (
             "nobody was found"
@@ -84,7 +84,7 @@ def test_no_command_ends_on_a_bare_page_or_cuts_what_was_typed(walls: Permission
         return
     who, address, thing = found
     faults = {}
-    page = {"proof_from": address} if "GET" in methods_at(walls, address) else {}  # as a browser names it
+    page = {"proof_from": address} if "GET" in methods_at(permission_site, address) else {}  # as a browser names it
     if route.endpoint in {"budget.withdraw", "project_changes.withdraw", "surveys.delete", "stakeholders.remove"}:
         page = {"proof_from": address.rpartition("/")[0]}
     if route.endpoint == "invitations.walk_in":
@@ -93,17 +93,20 @@ def test_no_command_ends_on_a_bare_page_or_cuts_what_was_typed(walls: Permission
         page = {"proof_from": "/partnerships/1"}
     if not page and any(part in address for part in ("/topics/", "/confirmations/", "/checks/")):  # on the parent page
         page = {"proof_from": address.rpartition("/")[0]}
-    for how in wrong_forms(form_of(walls, who, route.endpoint, thing)):
-        form = wrong_forms(form_of(walls, who, route.endpoint, thing))[how]  # files are read once
-        answer = walls.ask(who.name, "POST", address, {**form, **page})
-        if fault := fault_of(walls, answer, address, how):
+    for how in wrong_forms(form_of(permission_site, who, route.endpoint, thing)):
+        form = wrong_forms(form_of(permission_site, who, route.endpoint, thing))[how]  # files are read once
+        answer = permission_site.ask(who.name, "POST", address, {**form, **page})
+        if fault := fault_of(permission_site, answer, address, how):
             faults[how] = f"{answer.status_code}: {fault}"
-        if walls.has_changed():
-            walls.restore()
+        if permission_site.has_changed():
+            permission_site.restore()
     if route.endpoint not in SIGNED_OTHERWISE and is_sampled(route.endpoint, every=4):  # refused before any view
-        stale = {**form_of(walls, who, route.endpoint, thing), "csrf_token": walls.old_tokens[who.name]}
-        answer = walls.send(who.name, "POST", address, stale, headers={"Referer": "http://localhost/tasks"})
-        if answer.status_code != 400 or "data-error-message" in answer.text or walls.has_changed():
+        stale = {
+            **form_of(permission_site, who, route.endpoint, thing),
+            "csrf_token": permission_site.old_tokens[who.name],
+        }
+        answer = permission_site.send(who.name, "POST", address, stale, headers={"Referer": "http://localhost/tasks"})
+        if answer.status_code != 400 or "data-error-message" in answer.text or permission_site.has_changed():
             faults["stale token"] = str(answer.status_code)
 
     assert faults == {}

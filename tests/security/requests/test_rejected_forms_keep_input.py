@@ -32,21 +32,23 @@ WITH_SECRETS = (
 )  # of their forms nothing is shown again
 
 
-def somebody(walls: PermissionSite, route: Route) -> tuple[str, str]:
+def somebody(permission_site: PermissionSite, route: Route) -> tuple[str, str]:
     """Return who is let in, and where; for what nobody can do in this world an administrator, at an unknown record."""
-    if found := sender(walls, route):
+    if found := sender(permission_site, route):
         return found[0].name, found[1]
     admin = next(who for who in identities() if who.standing == "system_admin")
-    rule = rule_of(walls.product.app, route)
-    return admin.name, address_of(walls, admin, rule, route.lines[0].target) or ""
+    rule = rule_of(permission_site.product.app, route)
+    return admin.name, address_of(permission_site, admin, rule, route.lines[0].target) or ""
 
 
-def test_no_refused_command_ends_on_the_page_of_errors(walls: PermissionSite, monkeypatch: pytest.MonkeyPatch) -> None:
-    views, wrong = walls.product.app.view_functions, {}
+def test_no_refused_command_ends_on_the_page_of_errors(
+    permission_site: PermissionSite, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    views, wrong = permission_site.product.app.view_functions, {}
     # The public site has no session; test_sending_opinions asks how its forms come back.
     commands = (one for one in ROUTES if one.method == "POST" and not one.endpoint.startswith("public."))
     for route in one_of_each(commands, "refused", kind=lambda one: one.endpoint.rpartition(".")[0]):  # of each room
-        who, address = somebody(walls, route)
+        who, address = somebody(permission_site, route)
 
         @wraps(views[route.endpoint])
         def refuses(_view: object = views[route.endpoint], **arguments: object) -> object:
@@ -56,13 +58,13 @@ def test_no_refused_command_ends_on_the_page_of_errors(walls: PermissionSite, mo
 
         monkeypatch.setitem(views, route.endpoint, refuses)
         # The worst case: no `Referer`, and the form names an address that may be none that can be opened.
-        answer = walls.ask(who, "POST", address, {"typed": TYPED, SENT_FROM: address})
+        answer = permission_site.ask(who, "POST", address, {"typed": TYPED, SENT_FROM: address})
         told = html.fromstring(answer.text).xpath("string(//*[@data-refused])")
         is_kept = (TYPED in told) != route.endpoint.startswith(WITH_SECRETS)
         if answer.status_code != 409 or "การจัดทำแผนนี้สิ้นสุดแล้ว" not in told or not is_kept:
             wrong[route.endpoint] = (answer.status_code, " ".join(told.split()))
-        if walls.has_changed():
+        if permission_site.has_changed():
             wrong[route.endpoint] = (answer.status_code, "something was written")
-            walls.restore()
+            permission_site.restore()
 
     assert wrong == {}

@@ -23,24 +23,26 @@ CANARIES: Final = {"TH-52": "ขมิ้นน้อย", "TH-51": "กระ�
 """The markers of Lampang and of a province in the same cluster, the same region and another region."""
 
 
-def plant(walls: PermissionSite, unit: str) -> None:
+def plant(permission_site: PermissionSite, unit: str) -> None:
     """Work on a province's plan, writing its marker word into every text."""
     word = CANARIES[unit]
     key = f"{CYCLE}/{unit}"
-    planner = _planner(walls, unit)
-    act = walls.product.act
+    planner = _planner(permission_site, unit)
+    act = permission_site.product.act
     act(key, "work_plan", {"note": f"แผนงาน {word}", "questions": f"ข้อมูล {word}"})
-    if "close_collection" in walls.product.open(key):  # where agencies owe data
+    if "close_collection" in permission_site.product.open(key):  # where agencies owe data
         act(key, "close_collection", {"comment": f"ปิดรับ {word}"})
     act(key, "analysis", {"summary": f"วิเคราะห์ {word}"})
     act(key, "survey", {"respondents": 10, "summary": f"สำรวจ {word}"})
-    walls.product.engine.start("wall", {"who": f"governor@{unit}", "next": f"governor@{unit}", "word": word}, key)
-    drafting = walls.product.task(key, "draft")
-    with walls.product.engine.unit_of_work(SYSTEM) as uow:
+    permission_site.product.engine.start(
+        "wall", {"who": f"governor@{unit}", "next": f"governor@{unit}", "word": word}, key
+    )
+    drafting = permission_site.product.task(key, "draft")
+    with permission_site.product.engine.unit_of_work(SYSTEM) as uow:
         session = uow.session
         now = uow.now
         document = session.scalars(select(Document).where(Document.plan_key == key)).one()
-        stored = walls.product.app.extensions["saanphaen"].files.put(io.BytesIO(PDF + word.encode()))
+        stored = permission_site.product.app.extensions["saanphaen"].files.put(io.BytesIO(PDF + word.encode()))
         edition = file_copies.get_or_start_draft(session, document, actor=planner, now=now)
         files.add_file(
             session, document, stored, name=f"{word}.pdf", role=FileRole.PLAN, edition=edition, actor=planner, now=now
@@ -62,21 +64,21 @@ def plant(walls: PermissionSite, unit: str) -> None:
         )
         typed = {"v:note": [f"ร่าง {word}"]}
         save_draft(session, drafting.id, typed, person_id=planner.id, version=0, force=True, now=now)
-    with walls.product.engine.unit_of_work(walls.product.holder("nesdc@TH").actor) as uow:
+    with permission_site.product.engine.unit_of_work(permission_site.product.holder("nesdc@TH").actor) as uow:
         commands.reissue_due(
             uow,
             CYCLE,
             step="consultation",
-            due=walls.product.day(60),
+            due=permission_site.product.day(60),
             reason=f"อุทกภัย {word}",
             order_ref=word,
             unit=unit,
         )
 
 
-def send_to_review(walls: PermissionSite, unit: str) -> None:
+def send_to_review(permission_site: PermissionSite, unit: str) -> None:
     """Add an open national screening step for a province's plan."""
-    with walls.product.engine.unit_of_work(SYSTEM) as uow:
+    with permission_site.product.engine.unit_of_work(SYSTEM) as uow:
         cycle = uow.session.scalars(select(Cycle).where(Cycle.code == CYCLE)).one()
         uow.session.add(
             PlanStep(
@@ -95,10 +97,10 @@ def send_to_review(walls: PermissionSite, unit: str) -> None:
         )
 
 
-def _planner(walls: PermissionSite, unit: str) -> Actor:
+def _planner(permission_site: PermissionSite, unit: str) -> Actor:
     """Return the planner of a province, after giving the office to somebody where nobody has it."""
     office = f"province_strategy@{unit}"
-    with walls.product.engine.unit_of_work(SYSTEM) as uow:
+    with permission_site.product.engine.unit_of_work(SYSTEM) as uow:
         if not holders_of(uow.session, office, uow.now):
             register_person(uow.session, f"นักวางแผน {CANARIES[unit]}", person_id=f"planner-{unit}")
             appoint(uow.session, f"planner-{unit}", office, start=uow.now, actor=SYSTEM, now=uow.now)
