@@ -118,6 +118,13 @@ def test_the_announcement_publishes_the_plan_at_the_offered_address(office):
     (link,) = found(citizen, path, "//*[@data-progress-link]/@href")
     assert link == f"/p/TH-55/delivery/2571/projects/{activity.project_id}"
 
+    for url in ("/p/TH-55", path):
+        assert "ประกาศเมื่อวันที่" in citizen.get(url).text
+    with office.engine.unit_of_work() as uow:
+        get_document(uow.session, office.key).announced_on = None
+    assert "ประกาศเมื่อวันที่" not in found(citizen, "/p/TH-55", "string(//*[@data-action-plans])")
+    assert "ประกาศเมื่อวันที่" not in citizen.get(path).text
+
 
 @pytest.mark.parametrize(
     ("name", "lead", "is_open"),

@@ -6,6 +6,7 @@ import re
 from dataclasses import replace
 from decimal import Decimal
 
+import pytest
 from lxml import html
 from sqlalchemy import event
 from werkzeug.datastructures import MultiDict
@@ -148,6 +149,21 @@ def test_an_announced_plan_is_finished_although_a_side_task_is_open(drafting):
     assert "รอ" not in texts(page, "//*[@class='answer is-done']")[0]
     assert not page.xpath("//*[@data-main-action or @aria-current='step']")
     assert len(page.xpath("//*[@data-side-tasks]//li")) == 1
+
+
+@pytest.mark.parametrize("is_recorded", [True, False])
+def test_the_list_dates_an_announcement_only_if_its_day_is_recorded(drafting, is_recorded):
+    with drafting.engine.unit_of_work() as uow:
+        document = get_document(uow.session, LAMPANG)
+        document.state = "announced"
+        document.announced_on = drafting.day() if is_recorded else None
+        uow.session.query(PlanStep).filter_by(element_id="draft").update({"state": "done", "done_at": uow.now})
+    browser = drafting.browser(PLANNER)
+    browser.post("/preferences/language", {"language": "en"})
+
+    (row,) = texts(html.fromstring(browser.get("/plans").text), f"//li[a/@href='/plans/{LAMPANG}']")
+
+    assert ("Announced on" in row) is is_recorded
 
 
 def test_the_day_of_the_meeting_is_the_headline(drafting):
