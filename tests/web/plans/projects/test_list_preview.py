@@ -44,6 +44,14 @@ def test_only_a_new_version_of_the_whole_list_lacks_projects(planner):
         assert planner.get(find(page, "//*[@data-lacking]//@href")[0]).status_code == 200
 
 
+def test_one_unmatched_name_is_reported_in_the_singular(planner):
+    page = preview(planner, (*HEADS, "แผนงาน"), (*ROWS[0], "แผนงานที่ไม่มีในแผน"))
+
+    (notice,) = said(take(planner, page.request.path), "//*[@data-unmatched]")
+
+    assert notice.startswith("1 name has not been matched yet.")
+
+
 def test_undated_money_links_to_the_period(planner):
     rows = [(name, f"ปี 2571: {baht:,} บาท") for name, baht in ROWS]
     page = preview(planner, ("ชื่อโครงการ", "งบประมาณ"), *rows, ("ถนน", "70,000 บาท"))
