@@ -56,9 +56,7 @@ def _complete_in_browser(pages: TaskPages, figures: list[tuple[str, str, float]]
     click_counter.open_from_inbox()
     page = pages.measure(task)
     milliseconds = _server_time(pages, task)
-    # The signing pages do not ask for the letter's number and date.
-    answers = {} if task.element_id in {"sign_invitation", "sign_submission"} else scene.variables
-    click_counter.complete(scene.outcome, {**answers, "comment": scene.comment})
+    click_counter.complete(scene.outcome, {**scene.variables, "comment": scene.comment})
     values = (
         page.start,
         page.desk_height,

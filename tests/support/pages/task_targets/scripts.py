@@ -232,7 +232,7 @@ def _letter(run):
 
 def _invite(run, key):
     run.do(key, "plan_meeting", meeting_date=run.day(15), place="หอประชุมศาลากลาง", channel="onsite", invitations=[])
-    run.do(key, "sign_invitation", "sign", **_letter(run))
+    run.do(key, "sign_invitation", "sign")
 
 
 def _finish_consultation(run, key):
@@ -255,7 +255,7 @@ def _answer_opinions(uow, key):
 
 def _submit(run, key):
     run.do(key, "committee_resolution", "approve", **_meeting(run))
-    run.do(key, "sign_submission", "sign", **_letter(run))
+    run.do(key, "sign_submission", "sign")
 
 
 def _meet(run, element, decision, cycle=CYCLE, **remarks):
