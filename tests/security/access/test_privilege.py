@@ -43,9 +43,9 @@ def _flows() -> Iterator[Flow]:
         for act in ("claim", "release", "hand-over", "complete", "draft"):
             yield f"{act} at home", who, task(f"home-{role}", "own", act), {"v:note": "x", "reason": "x"}
     for address in (f"/plans/{LAMPHUN}", f"/plans/{KRABI}", f"/plans/{CYCLE}/NU1"):
-        yield "attach to another's plan", PLANNER, f"{address}/files", lambda _walls: a_file()
-    yield "attach for the governor", GOVERNOR, f"/plans/{LAMPANG}/files", lambda _walls: a_file()
-    yield "attach as an administrator", ADMIN, f"/plans/{LAMPANG}/files", lambda _walls: a_file()
+        yield "attach to another's plan", PLANNER, f"{address}/files", lambda _site: a_file()
+    yield "attach for the governor", GOVERNOR, f"/plans/{LAMPANG}/files", lambda _site: a_file()
+    yield "attach as an administrator", ADMIN, f"/plans/{LAMPANG}/files", lambda _site: a_file()
     for plan, part in ((LAMPHUN, "neighbour"), (KRABI, "far"), (LAMPANG, "far")):
         yield (
             "close another's remark",
@@ -70,7 +70,7 @@ def _flows() -> Iterator[Flow]:
         yield f"{act} for the planner", ADMIN, task(PLANNER, "own", act), {"v:note": "x"}
     # --- what only administrators and the secretariat do
     for who in (PLANNER, GOVERNOR, "home-nesdc", "home-cabinet", AUDITOR, "acting-governor", "expired-system_admin"):
-        yield "deploy", who, "/processes/deploy", lambda _walls: dict(a_version())
+        yield "deploy", who, "/processes/deploy", lambda _site: dict(a_version())
         for act in ("suspend", "resume", "cancel"):
             yield (
                 f"{act} a run",
