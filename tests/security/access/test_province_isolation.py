@@ -204,9 +204,8 @@ def test_who_goes_to_another_province_leaves_its_work_behind(permission_site: Pe
     done = engine.complete(engine.tasks(instance_id=run.id)[0].id, {}, actor)
     waiting = engine.tasks(instance_id=run.id)[0]
     own = (task, done, waiting)
-    assert {permission_site.ask("home-province_strategy", "GET", f"/tasks/{one.id}").status_code for one in own} == {
-        200
-    }
+    for own_task in own:
+        assert permission_site.ask("home-province_strategy", "GET", f"/tasks/{own_task.id}").status_code == 200
     with engine.unit_of_work(SYSTEM) as uow:
         holding = uow.session.scalars(select(PositionAppointment).where(PositionAppointment.person_id == planner)).one()
         end_appointment(uow.session, holding.id, end=now, reason="transferred", actor=SYSTEM)
@@ -216,9 +215,9 @@ def test_who_goes_to_another_province_leaves_its_work_behind(permission_site: Pe
     pages = crawl(permission_site, "home-province_strategy")
 
     assert CANARIES["TH-52"] not in "".join(pages.values())
-    for one in own:
-        assert permission_site.ask("home-province_strategy", "GET", f"/tasks/{one.id}").status_code == 404
-        assert not [address for address, page in pages.items() if f"/tasks/{one.id}" in page]
+    for own_task in own:
+        assert permission_site.ask("home-province_strategy", "GET", f"/tasks/{own_task.id}").status_code == 404
+        assert not [address for address, page in pages.items() if f"/tasks/{own_task.id}" in page]
     assert permission_site.ask("home-province_strategy", "GET", f"/plans/{LAMPANG}").status_code == 404
     assert permission_site.ask("home-province_strategy", "GET", f"/plans/{KRABI}").status_code == 200
 
