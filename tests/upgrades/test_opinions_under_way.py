@@ -11,7 +11,7 @@ from engine import SYSTEM, open_database
 from tests.support.participation.answers import answer_all
 from tests.upgrades import planning
 from tests.upgrades.conftest import Released, early_releases
-from tests.upgrades.test_released_databases import _downgrade, _upgrade
+from tests.upgrades.schema import downgrade_schema, upgrade_schema
 from workflows.install import open_engine
 from workflows.participation.opinions.errors import OpinionsUnanswered
 from workflows.participation.opinions.process.closing import open_rounds
@@ -39,8 +39,8 @@ def test_opinions_move_over_unchanged_and_a_round_is_migrated_at_its_answers(lon
     with closing(open_engine(url, clock=clock, migrate=True)) as engine:
         (amending,) = engine.tasks(element_id="amend_draft")
         engine.complete(amending.id, {"edition": 1}, SYSTEM)
-    _downgrade(url, long_released.manifest["revision"])  # so that the release has a finished round too
-    _upgrade(url)
+    downgrade_schema(url, long_released.manifest["revision"])  # so that the release has a finished round too
+    upgrade_schema(url)
     assert (len(before), stored(url)) == (3, before)
 
     with closing(open_engine(url, clock=clock)) as engine:

@@ -8,33 +8,14 @@ from pathlib import Path
 
 import pytest
 
-from engine import (
-    DatabaseUnavailable,
-    ProcessEngine,
-    current_revision,
-    downgrade,
-    head_revision,
-    open_database,
-    upgrade,
-)
+from engine import DatabaseUnavailable, ProcessEngine, current_revision, head_revision, open_database
 from tests.support.files.letters import letters_of_all
 from tests.upgrades import filling, planning
 from tests.upgrades.conftest import EARLY, ON_POSTGRESQL, ON_SQLITE, Released
+from tests.upgrades.schema import downgrade_schema, upgrade_schema
 from tests.upgrades.story import Stage
 from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.install import open_engine, rules
-
-
-def _upgrade(url: str, revision: str = "head") -> None:
-    database = open_database(url)
-    upgrade(database, revision)
-    database.dispose()
-
-
-def _downgrade(url: str, revision: str) -> None:
-    database = open_database(url)
-    downgrade(database, revision)
-    database.dispose()
 
 
 def _revision(url: str) -> str | None:
@@ -94,7 +75,7 @@ def test_once_upgraded_every_wait_stands_where_it_stood_and_everything_runs_to_i
 def test_a_planning_year_goes_on_from_its_middle_to_its_end(long_released: Released) -> None:
     told = long_released.manifest["planning"]
     url = long_released.load("planning")
-    _upgrade(url)
+    upgrade_schema(url)
     assert planning.standing(url) == told["stands"]
 
     steps = [list(step) for step in told["ends"]["steps"]]
@@ -111,11 +92,11 @@ def test_a_planning_year_goes_on_from_its_middle_to_its_end(long_released: Relea
 def test_a_database_goes_down_to_its_release_and_up_again(long_released: Released) -> None:
     told = long_released.manifest["waits"]
     url = long_released.load("waits")
-    _upgrade(url)
+    upgrade_schema(url)
 
-    _downgrade(url, long_released.manifest["revision"])
+    downgrade_schema(url, long_released.manifest["revision"])
     assert _revision(url) == long_released.manifest["revision"]
-    _upgrade(url)
+    upgrade_schema(url)
 
     stage, runs = Stage(url, told["moment"]), dict(told["runs"])
     try:
@@ -133,9 +114,9 @@ def test_whatever_people_have_written_survives_the_way_up_and_down(long_released
     tables = filling.fill(url, "old")
     before = filling.rows(url, tables)
 
-    _upgrade(url)
+    upgrade_schema(url)
     filling.fill(url, "new", _LATER_WORDS)
-    _downgrade(url, long_released.manifest["revision"])
+    downgrade_schema(url, long_released.manifest["revision"])
 
     after = filling.rows(url, tables)
     given_up = _GIVEN_UP.get(long_released.folder.name, set())
@@ -146,7 +127,7 @@ def test_whatever_people_have_written_survives_the_way_up_and_down(long_released
         _LATER_WORDS.values()
     )  # an early release could not read its own tables with these; the others keep them
     assert written & later == (set() if long_released.folder.name in EARLY else later)
-    _upgrade(url)
+    upgrade_schema(url)
 
 
 def test_what_was_deployed_once_can_be_deployed_again(release: Path) -> None:

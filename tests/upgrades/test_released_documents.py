@@ -16,7 +16,7 @@ from tests.support.plans.writing import texts_of
 from tests.support.product import Product
 from tests.upgrades import documents, planning
 from tests.upgrades.build import RELEASES
-from tests.upgrades.test_released_databases import _downgrade, _upgrade
+from tests.upgrades.schema import downgrade_schema, upgrade_schema
 from workflows.install import open_engine
 from workflows.participation.opinions.errors import EffectsLost
 
@@ -27,8 +27,8 @@ WITH_DOCUMENTS = sorted(file.parent.name for file in RELEASES.glob(f"*/{document
 def test_documents_open_whole_after_an_upgrade_and_the_plan_goes_on(released, tmp_path):
     expected = json.loads((released.folder / documents.EXPECTED).read_text("utf-8"))[released.kind]
     url = released.load("documents")
-    _upgrade(url)
-    _downgrade(url, released.manifest["revision"])
+    upgrade_schema(url)
+    downgrade_schema(url, released.manifest["revision"])
     open_engine(url, clock=ManualClock(expected["moment"]), migrate=True, deploy=True).close()
 
     with closing(Product(url, tmp_path, morning=expected["moment"], prepared=True)) as product:
@@ -52,7 +52,7 @@ def test_documents_open_whole_after_an_upgrade_and_the_plan_goes_on(released, tm
 def test_a_plan_on_the_released_diagram_needs_a_reason_for_a_lost_effect(released, tmp_path):
     moment = json.loads((released.folder / documents.EXPECTED).read_text("utf-8"))[released.kind]["moment"]
     url = released.load("documents")
-    _upgrade(url)
+    upgrade_schema(url)
 
     with closing(Product(url, tmp_path, morning=moment, prepared=True)) as product:
         sign(product, "return")
