@@ -77,7 +77,7 @@ setup(
                 "web.benchmarks.scenarios",
                 "web.frontend.*",
                 "web.prebuilt*",
-                "web.release",
+                "web.release*",
                 "web.static.dist-*",
             ],
         ),
