@@ -105,7 +105,7 @@ PYTEST = $(BIN)/python -m pytest -n $(WORKERS) --dist loadscope --no-loadscope-r
 
 .PHONY: test
 test: setup system ## set up, then run the checks and the core tests of every area, with the main browser journeys
-	@$(MAKE) --no-print-directory $(PARALLEL) types form compiled
+	@$(MAKE) --no-print-directory $(PARALLEL) types lint compiled
 	$(PYTEST) --suite core
 
 .PHONY: test-extended
@@ -127,22 +127,23 @@ screenshots: setup system ## regenerate the manual's pictures from a fresh demo
 system: $(VENV)/.ready # Chromium, PostgreSQL and its pool for the tests: installed where this may be done, else said loudly
 	@$(BIN)/python tests/support/system_packages.py pgbouncer nginx systemd logrotate poppler-utils
 
-.PHONY: check
-check: $(VENV)/.ready catalogues ## check formatting, lint, types, imports, spelling, templates and translations
-	@$(MAKE) --no-print-directory $(PARALLEL) types form
+.PHONY: check types lint
+check: $(VENV)/.ready catalogues ## check formatting, lint, types, imports, spelling, templates, translations and new scripts
+	@$(MAKE) --no-print-directory $(PARALLEL) types lint
 
-.PHONY: types form compiled
-types: # by itself longer than all of `form`
+types:
 	$(BIN)/mypy
 
-form:
+lint:
 	$(BIN)/ruff format --check .
 	$(BIN)/ruff check .
 	$(BIN)/lint-imports --no-cache
 	$(BIN)/codespell README.md CHANGELOG.md CONTRIBUTING.md docs engine workflows web migrations tests
 	$(BIN)/djlint --lint --quiet web/templates
 	$(BIN)/python -m web.release.translations check
+	$(BIN)/python -m web.release.script_checks
 
+.PHONY: compiled
 compiled: # on the core that `form` leaves: else each worker compiles all tests and the product for itself
 	@$(BIN)/python -m pytest --collect-only -qq >/dev/null || true  # what cannot be collected is told by the run
 

@@ -25,15 +25,12 @@ def main(arguments: list[str]) -> int:
     digest = sources_digest()
     if "--force" not in arguments and STAMP.is_file() and STAMP.read_text() == digest:
         return 0
-    node, npm = find_node()
-    environment = {**os.environ, "PATH": os.pathsep.join([str(Path(node).parent), os.environ.get("PATH", "")])}
-    if not packages_installed():
-        run_build_command([*npm, "ci", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"], environment)
-        installed_stamp().write_text(lock_digest())
+    install_packages(HERE)
+    node, _npm = find_node()
     # Build in a temporary folder and swap it in, so that a running application can serve the old files meanwhile.
     build_folder = Path(tempfile.mkdtemp(prefix="dist-", dir=OUT.parent))
     try:
-        run_build_command([node, "build.mjs", str(build_folder)], environment)
+        run_build_command([node, "build.mjs", str(build_folder)], HERE, node)
         build_folder.chmod(0o755)
         (build_folder / STAMP.name).write_text(digest)
         replace_folder(OUT, build_folder)
@@ -95,24 +92,21 @@ def node_version(node: str) -> int:
     return int(number) if number.isdigit() else 0
 
 
-def packages_installed() -> bool:
-    """Return whether node_modules was installed from the current lock file."""
-    return installed_stamp().is_file() and installed_stamp().read_text() == lock_digest()
+def install_packages(folder: Path) -> None:
+    """Install the packages of the lock file in `folder`, unless they were installed from that same lock file."""
+    stamp = folder / "node_modules" / ".lock-digest"
+    digest = hashlib.sha256((folder / "package-lock.json").read_bytes()).hexdigest()
+    if stamp.is_file() and stamp.read_text() == digest:
+        return
+    node, npm = find_node()
+    run_build_command([*npm, "ci", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"], folder, node)
+    stamp.write_text(digest)
 
 
-def installed_stamp() -> Path:
-    """Return the file that records the hash of the lock file from which the packages were installed."""
-    return HERE / "node_modules" / ".lock-digest"
-
-
-def lock_digest() -> str:
-    """Hash the lock file."""
-    return hashlib.sha256((HERE / "package-lock.json").read_bytes()).hexdigest()
-
-
-def run_build_command(command: list[str], environment: dict[str, str]) -> None:
-    """Run a build command, and exit if it fails."""
-    result = subprocess.run(command, cwd=HERE, env=environment, check=False)  # noqa: S603  # our own commands
+def run_build_command(command: list[str], folder: Path, node: str) -> None:
+    """Run a build command in `folder` with `node` first on the path, and exit if it fails."""
+    environment = {**os.environ, "PATH": os.pathsep.join([str(Path(node).parent), os.environ.get("PATH", "")])}
+    result = subprocess.run(command, cwd=folder, env=environment, check=False)  # noqa: S603  # our own commands
     if result.returncode:
         raise SystemExit(f"Expected `{' '.join(command)}` to succeed, but it ended with {result.returncode}.")
 

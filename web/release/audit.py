@@ -17,7 +17,7 @@ from pathlib import Path
 from shutil import copyfile
 from typing import Any, Final
 
-from web.release.parts import FRONT_END_LOCK, PYTHON_LOCK, front_end_packages, python_packages
+from web.release.parts import FRONT_END_LOCK, NPM_LOCKS, PYTHON_LOCK, front_end_packages, python_packages
 
 CLEAN = 0
 VULNERABLE = 1
@@ -60,16 +60,16 @@ def audit_python(*, osv_url: str | None = None) -> AuditResult:
     return read_python(*_run_command(command, Path.cwd()))
 
 
-def audit_front_end(npm: Sequence[str], *, registry: str | None = None) -> AuditResult:
-    """Audit the front end's lock file, including build tools, against the npm registry."""
+def audit_front_end(npm: Sequence[str], lock: Path, *, registry: str | None = None) -> AuditResult:
+    """Audit an npm lock file, including build tools, against the npm registry."""
     command = [*npm, "audit", "--json", "--package-lock-only", "--fetch-retries=0", "--fetch-timeout=10000"]
     if registry is not None:
         command.append(f"--registry={registry}")
     # Work on copies in an empty folder, because npm would otherwise inspect node_modules.
     with tempfile.TemporaryDirectory(prefix="audit-") as folder:
-        for name in ("package.json", FRONT_END_LOCK.name):
-            copyfile(FRONT_END_LOCK.with_name(name), Path(folder) / name)
-        return read_front_end(*_run_command(command, Path(folder)))
+        for name in ("package.json", lock.name):
+            copyfile(lock.with_name(name), Path(folder) / name)
+        return read_front_end(*_run_command(command, Path(folder)), lock)
 
 
 def read_python(stdout: str, stderr: str) -> AuditResult:
@@ -90,9 +90,9 @@ def read_python(stdout: str, stderr: str) -> AuditResult:
     return result
 
 
-def read_front_end(stdout: str, stderr: str) -> AuditResult:
+def read_front_end(stdout: str, stderr: str, lock: Path = FRONT_END_LOCK) -> AuditResult:
     """Parse the report of `npm audit`. Output without a report version is an error message."""
-    result = AuditResult("Front end", len(front_end_packages()))
+    result = AuditResult("Front end" if lock == FRONT_END_LOCK else "Script checks", len(front_end_packages(lock)))
     report = _parse_report(stdout)
     if "auditReportVersion" not in report or "vulnerabilities" not in report:
         result.unchecked_reason = str(report.get("message") or _last_line(stderr))
@@ -139,16 +139,17 @@ def _run_command(command: Sequence[str], folder: Path) -> tuple[str, str]:
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Audit both lock files, print the results and return the exit status."""
+    """Audit the lock files, print the results and return the exit status."""
     from web.frontend.build import find_node
 
     parser = argparse.ArgumentParser(prog="make audit", description="Look for known weaknesses in all parts.")
     parser.add_argument("--osv-url", help="a service that speaks OSV, in place of the package index's data")
     parser.add_argument("--npm-registry", help="a registry of npm other than the configured one")
     options = parser.parse_args(arguments)
-    sys.stderr.write("Looking up the parts of both locks; this takes up to a minute …\n")
+    sys.stderr.write("Looking up the packages of the lock files; this takes up to a minute …\n")
     _node, npm = find_node()
-    results = [audit_python(osv_url=options.osv_url), audit_front_end(npm, registry=options.npm_registry)]
+    results = [audit_python(osv_url=options.osv_url)]
+    results += [audit_front_end(npm, lock, registry=options.npm_registry) for lock in NPM_LOCKS]
     status = verdict(results)
     for findings in results:
         sys.stdout.write("\n".join(findings.lines()) + "\n")

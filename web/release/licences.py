@@ -16,7 +16,7 @@ from typing import Any, Final
 from license_expression import ExpressionError, get_spdx_licensing
 from packaging.utils import canonicalize_name
 
-from web.release.parts import ROOT, LockedPackage, front_end_packages, python_packages
+from web.release.parts import NPM_LOCKS, ROOT, LockedPackage, front_end_packages, python_packages
 
 PAGE: Final = ROOT / "docs" / "reference" / "licences.md"
 _PERMISSIVE: Final = "Permissive terms allow use and redistribution"
@@ -43,6 +43,7 @@ DEVELOPMENT: Final[Mapping[str, str]] = {
     "GPL-3.0-or-later": _TOOL,
     "LGPL-2.1-or-later": _TOOL,
     "BSD-4-Clause": _TOOL,
+    "BlueOak-1.0.0": _PERMISSIVE,
     "CNRI-Python": _PERMISSIVE,
 }
 # Packages whose metadata has no exact SPDX identifier. Each entry comes from the package's own licence text.
@@ -141,9 +142,11 @@ def python_licences() -> list[LicensedPackage]:
 
 
 def front_end_licences() -> list[LicensedPackage]:
-    """Return the licences of the front end's packages, as its lock states them."""
+    """Return the licences of the packages of the front end and its checks, as their lock files state them."""
     return [
-        LicensedPackage(part, LICENCE_OVERRIDES.get(part.name, part.licence or "")) for part in front_end_packages()
+        LicensedPackage(part, LICENCE_OVERRIDES.get(part.name, part.licence or ""))
+        for lock in NPM_LOCKS
+        for part in front_end_packages(lock)
     ]
 
 
@@ -158,8 +161,8 @@ def _page_lines(python: Sequence[LicensedPackage], front_end: Sequence[LicensedP
         "",
         "Saanphaen is licensed under Apache-2.0. This page lists its dependencies by licence.",
         "",
-        "`make licences` generates this page from the lock files `constraints.txt` and",
-        "`web/frontend/package-lock.json`, which give the exact versions. `make sbom` writes a software bill of",
+        "`make licences` generates this page from `constraints.txt` and the two `package-lock.json` files in",
+        "`web/frontend/`, which give the exact versions. `make sbom` writes a software bill of",
         "materials with the version and licence of each shipped package.",
         "",
         "The application serves the licence texts of its browser libraries as `third-party-licences.txt`. Python",
@@ -171,12 +174,13 @@ def _page_lines(python: Sequence[LicensedPackage], front_end: Sequence[LicensedP
         ("Python packages used only in development", python, False),
         ("Front-end packages used only for building and testing", front_end, False),
     ):
-        names_by_licence: dict[str, list[str]] = {}
+        names_by_licence: dict[str, set[str]] = {}
         for package in packages:
             if package.locked.shipped is shipped:
-                names_by_licence.setdefault(package.licence or "none stated", []).append(package.locked.name)
+                names_by_licence.setdefault(package.licence or "none stated", set()).add(package.locked.name)
         yield from ("", f"## {heading}", "")
-        yield from (f"- **{licence}**: {', '.join(names_by_licence[licence])}" for licence in sorted(names_by_licence))
+        for licence, names in sorted(names_by_licence.items()):
+            yield f"- **{licence}**: {', '.join(sorted(names))}"
     yield from ("", "## Third-party data and fonts in the repository", "")
     yield from (f"- **{licence}**: {description}" for licence, description in COPIED.items())
     reasons: dict[str, list[str]] = {}

@@ -18,6 +18,9 @@ from packaging.utils import canonicalize_name
 ROOT: Final = Path(__file__).resolve().parents[2]
 PYTHON_LOCK: Final = ROOT / "constraints.txt"
 FRONT_END_LOCK: Final = ROOT / "web" / "frontend" / "package-lock.json"
+SCRIPT_CHECKS: Final = FRONT_END_LOCK.parent / "checks"
+# ESLint and TypeScript have a lock file of their own, so that building the product does not install them.
+NPM_LOCKS: Final = (FRONT_END_LOCK, SCRIPT_CHECKS / FRONT_END_LOCK.name)
 PRODUCT: Final = "saanphaen"
 SHIPPED_EXTRAS: Final = ("postgres", "push")
 _PIN = re.compile(
@@ -56,9 +59,9 @@ def python_packages() -> list[LockedPackage]:
     ]
 
 
-def front_end_packages() -> list[LockedPackage]:
-    """Return the packages of the front end's lock file by name, without optional platform-specific builds."""
-    packages = json.loads(FRONT_END_LOCK.read_text("utf-8"))["packages"]
+def front_end_packages(lock: Path = FRONT_END_LOCK) -> list[LockedPackage]:
+    """Return the packages of an npm lock file by name, without optional platform-specific builds."""
+    packages = json.loads(lock.read_text("utf-8"))["packages"]
     return [
         LockedPackage(
             name=path.rpartition("node_modules/")[2],

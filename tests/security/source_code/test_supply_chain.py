@@ -17,7 +17,7 @@ from packaging.utils import canonicalize_name
 from web.core.http.assets import DIST
 from web.frontend.build import find_node
 from web.release import audit, licences, sbom
-from web.release.parts import FRONT_END_LOCK, PYTHON_LOCK, ROOT, front_end_packages, python_packages
+from web.release.parts import NPM_LOCKS, PYTHON_LOCK, ROOT, front_end_packages, python_packages
 from web.release.shipped import PRODUCT_LOCK, locks
 
 
@@ -50,15 +50,16 @@ def test_every_python_package_is_pinned_and_hashed() -> None:
     assert not [line for line in text.splitlines() if line.startswith("-")], "no options: no index, no address"
 
 
-def test_every_package_of_the_front_end_has_its_digest_and_no_address() -> None:
-    packages = json.loads(FRONT_END_LOCK.read_text("utf-8"))["packages"]
+@pytest.mark.parametrize("lock", NPM_LOCKS, ids=["front end", "script checks"])
+def test_every_package_of_the_front_end_has_its_digest_and_no_address(lock) -> None:
+    packages = json.loads(lock.read_text("utf-8"))["packages"]
     named = {name: package for name, package in packages.items() if name}
 
     assert len(named) > 20
     assert not [name for name, package in named.items() if not package.get("integrity", "").startswith("sha512-")]
     assert not [name for name, package in named.items() if "resolved" in package]
-    wanted = json.loads((FRONT_END_LOCK.parent / "package.json").read_text("utf-8"))
-    versions = [*wanted["dependencies"].values(), *wanted["devDependencies"].values()]
+    wanted = json.loads((lock.parent / "package.json").read_text("utf-8"))
+    versions = [*wanted.get("dependencies", {}).values(), *wanted["devDependencies"].values()]
     assert all(re.fullmatch(r"\d+\.\d+\.\d+", version) for version in versions), "exact versions, no ranges"
 
 
@@ -192,7 +193,7 @@ def test_data_that_cannot_be_reached_are_told_and_are_no_pass(nowhere: str, caps
 
     told = capsys.readouterr().out
     assert status == audit.INCOMPLETE
-    assert told.count("NOT CHECKED: the data on weaknesses could not be reached") == 2
+    assert told.count("NOT CHECKED: the data on weaknesses could not be reached") == 3
     assert "NOT PROVEN" in told
 
 
