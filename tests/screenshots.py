@@ -7,9 +7,8 @@ from urllib.parse import urljoin
 
 from playwright.sync_api import expect, sync_playwright
 
-from tests.browser.deadlines.test_deadline_impact import open_sample_proposal
-from tests.browser.simulation.test_demo_tour import click
 from tests.support.pages.browser import launch
+from tests.support.pages.demo_controls import click, open_sample_proposal
 from tests.support.simulation.demo import running_demo
 
 IMAGES = Path(__file__).resolve().parents[1] / "docs" / "images"

@@ -13,13 +13,9 @@ import grimp
 import pytest
 import waitress
 
+from tests.support.environment.repository import PACKAGES, ROOT, SOURCES
 from tests.support.speedups.longest_first import LONGEST_FIRST
 
-ROOT = Path(__file__).resolve().parents[2]
-PACKAGES = ("engine", "workflows", "web")
-SOURCES = sorted(
-    path for package in PACKAGES for path in (ROOT / package).rglob("*.py") if "node_modules" not in path.parts
-)
 TESTS = sorted((ROOT / "tests").rglob("*.py"))
 
 

@@ -2,7 +2,7 @@
 
 import re
 
-from tests.architecture.test_conventions import ROOT, SOURCES
+from tests.support.environment.repository import ROOT, SOURCES
 
 
 def modules_with(pattern, *, outside=("web/benchmarks/",)):

@@ -4,7 +4,7 @@ from collections import Counter
 
 import pytest
 
-from tests.architecture.test_conventions import ROOT, SOURCES
+from tests.support.environment.repository import ROOT, SOURCES
 
 AREAS = {
     "administration",

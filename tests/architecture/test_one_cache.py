@@ -2,7 +2,7 @@
 
 import re
 
-from tests.architecture.test_conventions import ROOT, SOURCES
+from tests.support.environment.repository import ROOT, SOURCES
 
 EVICTS = re.compile(r"move_to_end|popitem\(last=False\)|del \S+\[next\(iter\(|if len\((\S+)\) [>=].*\n\s+\1\.clear\(\)")
 

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from tests.architecture.test_conventions import ROOT, SOURCES
+from tests.support.environment.repository import ROOT, SOURCES
 
 CORE = ROOT / "workflows" / "core"
 FEATURE_FILES = [

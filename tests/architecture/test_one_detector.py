@@ -2,7 +2,7 @@
 
 import re
 
-from tests.architecture.test_conventions import ROOT, SOURCES
+from tests.support.environment.repository import ROOT, SOURCES
 
 DETECTS = re.compile(r"\\\+\??66|\[689\]|\\d\)?\{+1[23]\}|11 - \w+ % 11")
 

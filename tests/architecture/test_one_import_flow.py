@@ -2,7 +2,7 @@
 
 from importlib import import_module
 
-from tests.architecture.test_one_pager import files_with
+from tests.support.environment.repository import files_with
 from web.imports.importer import IMPORTERS
 from workflows.imports.models import ImportKind
 

@@ -2,7 +2,7 @@
 
 import re
 
-from tests.architecture.test_conventions import ROOT
+from tests.support.environment.repository import ROOT
 
 
 def files_with(pattern):

@@ -1,15 +1,6 @@
 """Lists use the shared pagination, and their search fields fit in a URL."""
 
-import re
-
-from tests.architecture.test_conventions import ROOT
-
-WEB = ROOT / "web"
-
-
-def files_with(pattern, suffix):
-    paths = (path for path in WEB.rglob(f"*.{suffix}") if "frontend" not in path.parts)
-    return [path.relative_to(WEB).as_posix() for path in paths if re.search(pattern, path.read_text("utf-8"))]
+from tests.support.environment.repository import files_with
 
 
 def test_only_the_macro_renders_a_pager():

@@ -8,9 +8,9 @@ import pytest
 from sqlalchemy import select
 
 from engine import SYSTEM, Actor, Base, NotAuthorized, RepairAct, RepairPlan, RepairStep
-from tests.architecture.test_conventions import ROOT
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
+from tests.support.environment.repository import ROOT
 from tests.support.organization.approval_cases import CASES, PLANNER
 from tests.support.security.permissions import A_FORM
 from workflows import install

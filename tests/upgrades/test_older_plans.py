@@ -10,9 +10,9 @@ from sqlalchemy import select
 
 from engine import ObstacleCode
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
-from tests.acceptance.plans.test_no_stalled_plans import stuck
 from tests.acceptance.story import LETTER, Story
 from tests.support.files.letters import letters_of_all
+from tests.support.plans.approval_steps import stuck
 from tests.upgrades.build import RELEASES
 from workflows.install import deploy_definitions
 from workflows.plans.models import Cycle

@@ -12,11 +12,13 @@ from sqlalchemy import select
 
 from tests.support.imports.list_files import workbook
 from tests.support.imports.old_imports import migrate_in
+from tests.support.imports.project_lists import upload
+from tests.support.organization.demo_people import PLANNER
+from tests.support.pages.page_text import texts_at as said
 from tests.support.participation.opinion_pages import DESK
 from tests.support.participation.opinions import open_hearing
+from tests.support.plans.plan_pages import LAMPANG
 from tests.support.plans.writing import form_in
-from tests.web.plans.projects.test_project_lists import said, upload
-from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from workflows.imports.models import StoredImport
 from workflows.plans.models import Opinion
 

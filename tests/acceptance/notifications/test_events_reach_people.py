@@ -9,10 +9,10 @@ from pathlib import Path
 
 import pytest
 
-from tests.acceptance.plans.test_consistent_plan_status import FARMS, GOVERNOR, HEAD, PLANNERS, news, part, story
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.notifications.sending import SITE
 from tests.support.participation.answers import single_form_consultation
+from tests.support.plans.plan_status import FARMS, GOVERNOR, HEAD, PLANNERS, news, part, story
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import Product
 from tests.support.servers.http_receiver_process import Receiver, receiver

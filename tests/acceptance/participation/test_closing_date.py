@@ -11,23 +11,23 @@ import pytest
 from lxml import html
 
 from engine import SYSTEM, NotAuthorized, RepairAct, RepairStep, downgrade, open_database, upgrade
-from tests.acceptance.participation.test_opinion_precondition import (
+from tests.acceptance.story import A_PDF, LETTER, MEETING
+from tests.support.participation.answers import consultation_without_answering
+from tests.support.participation.comment_period import wait_for_closing
+from tests.support.participation.consultation_steps import (
     PLAN,
     UNIT,
-    day,
+    day_ahead,
     invite,
     meet,
     of_round,
     repair,
-    send,
+    send_opinion,
 )
-from tests.acceptance.processes.test_protected_committee_decisions import Station
-from tests.acceptance.processes.test_skipped_decisions import BOB
-from tests.acceptance.story import A_PDF, LETTER, MEETING
-from tests.support.participation.answers import consultation_without_answering
-from tests.support.participation.comment_period import wait_for_closing
 from tests.support.plans.paper_records import ADOPTED, LoneOffice
 from tests.support.processes.diagram_edits import deploy_without_contracts
+from tests.support.processes.protected_decisions import Station
+from tests.support.processes.skipped_steps import BOB
 from web.core.task_forms.schema_reader import parse_form
 from web.core.task_forms.translation import translated_form
 from workflows.core.calendar import end_of
@@ -58,12 +58,12 @@ def test_early_minutes_close_nothing_and_later_opinions_need_an_answer(story):
     with story.engine.unit_of_work() as uow:
         uow.reopenings.reopen(task, reason="จดผิด")
     meet(story, early=True)
-    assert of_round(story, "window_closes_at") == end_of(day(story, 7))
+    assert of_round(story, "window_closes_at") == end_of(day_ahead(story, 7))
 
     story.clock.advance(days=7)
     story.engine.run_due()
     assert (story.open(UNIT), open_round(story)) == ([], 1)
-    send(story, "ขอฝาย")
+    send_opinion(story, "ขอฝาย")
     wait_for_closing(story.engine, story.clock, PLAN)
     with pytest.raises(OpinionsUnanswered):
         story.do("answer", unit=UNIT)
@@ -85,7 +85,7 @@ def test_the_committee_waits_for_the_date_however_the_plan_reached_it(story, way
     else:
         if way == "another round":
             repair(story, "consult", "move", "draft")
-            invite(story, last_day=day(story, 0))
+            invite(story, last_day=day_ahead(story, 0))
         meet(story, early=True)
     story.clock.advance(days=1)
     story.engine.run_due()
@@ -100,11 +100,11 @@ def test_the_committee_waits_for_the_date_however_the_plan_reached_it(story, way
 
 @pytest.mark.repeats_sql
 def test_neither_an_earlier_meeting_nor_dropping_the_revision_ends_the_period(story):
-    invite(story, last_day=day(story, 20))
+    invite(story, last_day=day_ahead(story, 20))
     repair(story, "hearing", "move", "plan_meeting")
-    story.do("plan_meeting", {"meeting_date": day(story, 7), "invitations": []}, unit=UNIT)
+    story.do("plan_meeting", {"meeting_date": day_ahead(story, 7), "invitations": []}, unit=UNIT)
     story.do("sign_invitation", LETTER, "sign", unit=UNIT)
-    assert of_round(story, "window_closes_at") == end_of(day(story, 20))
+    assert of_round(story, "window_closes_at") == end_of(day_ahead(story, 20))
 
     repair(story, "consult", "move", "decide_review")
     story.do("decide_review", MEETING, "no_change", unit=UNIT, comment="ยังเหมาะสม")

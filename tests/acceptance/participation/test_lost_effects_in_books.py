@@ -6,18 +6,18 @@ import pytest
 from sqlalchemy import delete
 
 from engine import RepairRefused
-from tests.acceptance.participation.test_opinion_precondition import (
+from tests.acceptance.story import A_PDF, MEETING
+from tests.support.participation.answers import answer_all
+from tests.support.participation.consultation_steps import (
     ACCEPTED,
     PLAN,
     UNIT,
-    day,
+    day_ahead,
     invite,
     meet,
     to_the_announcement,
 )
-from tests.acceptance.processes.test_skipped_decisions import leave_out
-from tests.acceptance.story import A_PDF, MEETING
-from tests.support.participation.answers import answer_all
+from tests.support.processes.skipped_steps import leave_out
 from workflows.participation.opinions.answers.effects import add_effect
 from workflows.participation.opinions.answers.lost_effects import explain_losses
 from workflows.participation.opinions.answers.report import answer_rows
@@ -67,9 +67,9 @@ def test_neither_a_repair_nor_the_announcement_passes_a_loss_without_a_reason(st
     to_the_announcement(story)
     forget_reasons(story)
     with pytest.raises(EffectsLost):
-        story.do("announce", {"announced_on": day(story, 0)}, unit=UNIT)
+        story.do("announce", {"announced_on": day_ahead(story, 0)}, unit=UNIT)
     explain(story)
-    story.do("announce", {"announced_on": day(story, 0)}, unit=UNIT)
+    story.do("announce", {"announced_on": day_ahead(story, 0)}, unit=UNIT)
 
     found = status(story)
     assert (found.state, found.edition, found.is_approved, story.engine.incidents()) == ("reverted", 1, True, [])

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import datetime as dt
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 
@@ -10,10 +9,7 @@ import pytest
 from sqlalchemy import select, text
 
 from engine import DecidedByOthers, ObstacleCode, RepairAct, RepairPlan, RepairRefused, RepairStep, StateConflict
-from tests.acceptance.plans.test_no_stalled_plans import stuck
-from tests.acceptance.processes.test_protected_committee_decisions import Station, deploy_again
-from tests.acceptance.processes.test_skipped_decisions import ANN, BOB, WHY, leave_out
-from tests.acceptance.story import LETTER, MEETING, Story
+from tests.acceptance.story import MEETING, Story
 from tests.soak.harness.site import wait_for
 from tests.support.participation.answers import (
     answer_all,
@@ -21,59 +17,32 @@ from tests.support.participation.answers import (
     single_form_consultation,
     with_effects,
 )
-from tests.support.participation.comment_period import wait_for_closing
+from tests.support.participation.consultation_steps import (
+    ACCEPTED,
+    PLAN,
+    UNIT,
+    add_opinion,
+    day_ahead,
+    invite,
+    meet,
+    of_round,
+    repair,
+    send_opinion,
+    to_the_announcement,
+)
+from tests.support.plans.approval_steps import stuck
 from tests.support.processes.diagram_edits import deploy_without_contracts
-from workflows.core.calendar import day_of, end_of
+from tests.support.processes.protected_decisions import Station, deploy_again
+from tests.support.processes.skipped_steps import ANN, BOB, NO_QUORUM, leave_out
+from workflows.core.calendar import end_of
 from workflows.participation.opinions.errors import EffectsMissing, OpinionsUnanswered, RoundNotOpen, WindowOpen
 from workflows.participation.opinions.process.waivers import waiver_of
 from workflows.participation.opinions.public_queries import skipped_consultation_steps
-from workflows.participation.opinions.register import NewOpinion, add_opinions
 from workflows.participation.opinions.rounds import get_round
 from workflows.plans.models import Opinion
-from workflows.plans.states import OpinionChannel, OpinionState
+from workflows.plans.states import OpinionState
 
-UNIT = "TH-52"
-PLAN = f"FY2570-REV/{UNIT}"
-DECLINED, ACCEPTED = ("declined", "เกินกรอบงบประมาณ"), ("accepted", "ปรับในบทที่ 3")
-
-
-def invite(story: Story, **meeting) -> None:
-    if not story.cycle:
-        story.open_cycle(UNIT)
-        story.to_draft(UNIT)
-    (writing,) = story.open(UNIT)
-    story.do(writing, {"edition": story.upload(UNIT), "substance_changed": True}, unit=UNIT)
-    story.do("plan_meeting", {"meeting_date": day(story, 7), "invitations": [], **meeting}, unit=UNIT)
-    story.do("sign_invitation", LETTER, "sign", unit=UNIT)
-
-
-def day(story: Story, ahead: int) -> dt.date:
-    return day_of(story.clock.now()) + dt.timedelta(days=ahead)
-
-
-def meet(story: Story, *spoken: str, early: bool = False) -> str:
-    if not early:
-        wait_for_closing(story.engine, story.clock, PLAN)
-    task = story.task("hold_meeting", UNIT)
-    minutes = {"held_on": day(story, 0), "opinions": [{"sector": "civil", "text": one} for one in spoken]}
-    with story.engine.unit_of_work(story.actor(task)) as uow, uow.reopenings.keeping(task.id):
-        uow.tasks.complete(task.id, minutes)
-    return task.id
-
-
-def put(uow, said: str, **more) -> None:
-    new = NewOpinion(text=said, way=OpinionChannel.PUBLIC, channel="site", given_at=uow.now, **more)
-    add_opinions(uow.session, get_round(uow.session, PLAN), [new])
-
-
-def send(story: Story, said: str, **more) -> None:
-    with story.engine.unit_of_work() as uow:
-        put(uow, said, **more)
-
-
-def of_round(story: Story, name: str, key: str = PLAN):
-    with story.engine.reading() as read:
-        return getattr(get_round(read.session, key).consultation, name)
+DECLINED = ("declined", "เกินกรอบงบประมาณ")
 
 
 def register(story: Story) -> list[tuple[str, str | None]]:
@@ -81,27 +50,11 @@ def register(story: Story) -> list[tuple[str, str | None]]:
         return [(one.text, one.disposition) for one in read.session.scalars(select(Opinion).order_by(Opinion.id))]
 
 
-def repair(story: Story, here: str, act: str, to: str = "") -> None:
-    at = Station.at(story, here, UNIT)
-    with story.engine.unit_of_work(BOB) as uow:
-        at.repair(RepairStep(RepairAct(act), (at.token.id,), to))(uow)
-    story.engine.run_due()
-
-
-def to_the_announcement(story: Story) -> None:
-    story.do("committee_resolution", MEETING, "approve", unit=UNIT)
-    story.do("sign_submission", LETTER, "sign", unit=UNIT)
-    story.do("screen", {}, "approve", plan=UNIT)
-    for body in ("regional_review", "policy_resolution", "cabinet_resolution"):
-        story.body(body, "approve")
-    story.do("circulate", LETTER)
-
-
 def test_a_round_ends_only_with_every_answer_and_effect_and_what_is_late_enters_the_next(story: Story) -> None:
     invite(story)
-    assert of_round(story, "window_closes_at") == end_of(day(story, 7))
-    send(story, "ขอฝาย")
-    send(story, "น่าสงสัย", state=OpinionState.HELD)
+    assert of_round(story, "window_closes_at") == end_of(day_ahead(story, 7))
+    send_opinion(story, "ขอฝาย")
+    send_opinion(story, "น่าสงสัย", state=OpinionState.HELD)
     meet(story, "ขอถนน")
     assert of_round(story, "window_closes_at") == story.clock.now()
 
@@ -114,8 +67,8 @@ def test_a_round_ends_only_with_every_answer_and_effect_and_what_is_late_enters_
         uow.session.scalars(select(Opinion).filter_by(state="held")).one().state = OpinionState.WITHHELD
     story.do("answer", unit=UNIT)
     with pytest.raises(RoundNotOpen):
-        send(story, "มาช้า")
-    send(story, "มาช้า", state=OpinionState.NEXT)
+        send_opinion(story, "มาช้า")
+    send_opinion(story, "มาช้า", state=OpinionState.NEXT)
     story.do("amend_draft", {"edition": 1}, unit=UNIT)
     with pytest.raises(EffectsMissing):
         story.do("publish_answers", {}, "skipped", unit=UNIT)
@@ -133,7 +86,7 @@ def test_a_round_ends_only_with_every_answer_and_effect_and_what_is_late_enters_
 
 @pytest.mark.repeats_sql
 def test_a_day_that_the_public_was_promised_is_kept(story: Story) -> None:
-    invite(story, last_day=day(story, 10))
+    invite(story, last_day=day_ahead(story, 10))
     meet(story, early=True)
     repair(story, "window_closes", "skip")
     assert (story.open(UNIT), stuck(story)) == ([], [])
@@ -145,7 +98,7 @@ def test_a_day_that_the_public_was_promised_is_kept(story: Story) -> None:
     story.clock.advance(days=10)
     story.engine.run_due()
     assert story.open(UNIT) == []
-    send(story, "ขอฝาย")
+    send_opinion(story, "ขอฝาย")
     story.clock.advance(days=1)
     story.engine.run_due()
     assert story.task("answer", UNIT).variables["opinion_count"] == 1
@@ -164,7 +117,7 @@ def test_minutes_are_taken_back_with_the_report_and_answers_stay(story: Story) -
     task = meet(story)
     assert (story.open(UNIT), of_round(story, "published_at")) == (["committee_resolution"], story.clock.now())
     take_back(task)
-    assert (of_round(story, "published_at"), of_round(story, "window_closes_at")) == (None, end_of(day(story, 0)))
+    assert (of_round(story, "published_at"), of_round(story, "window_closes_at")) == (None, end_of(day_ahead(story, 0)))
 
     meet(story, *(f"ความเห็นข้อที่ {number}" for number in range(1_000)))
     with_many = bytes_of_state()
@@ -172,7 +125,7 @@ def test_minutes_are_taken_back_with_the_report_and_answers_stay(story: Story) -
     meet(story, "ขอฝาย", "จดเกิน")
     assert abs(with_many - bytes_of_state()) < 50, "the run does not grow with them"
 
-    send(story, "จากเว็บ")
+    send_opinion(story, "จากเว็บ")
     answer_all(story.engine, PLAN, DECLINED)
     take_back(task)
     meet(story, "ขอตลาด", "ขอฝาย")
@@ -194,10 +147,10 @@ def test_no_repair_and_no_migration_leads_past_it(story: Story) -> None:
     with pytest.raises(RepairRefused):
         repair(story, "consult", "skip")
     with pytest.raises(StateConflict), story.engine.unit_of_work() as uow:
-        uow.instances.cancel(run, reason=WHY)
+        uow.instances.cancel(run, reason=NO_QUORUM)
     with pytest.raises(DecidedByOthers), story.engine.unit_of_work() as uow:
-        uow.instances.set_variables(run, {"consultation": 99}, reason=WHY)
-    story.engine.repair(RepairPlan(run, (RepairStep(RepairAct.SET, variables={"opinion_count": 0}),)), reason=WHY)
+        uow.instances.set_variables(run, {"consultation": 99}, reason=NO_QUORUM)
+    story.engine.repair(RepairPlan(run, (RepairStep(RepairAct.SET, variables={"opinion_count": 0}),)), reason=NO_QUORUM)
     stays_at("answer", "any_opinions")
     deploy_again(story)
     past = story.engine.plan_migration("consultation", 1, 2)
@@ -233,9 +186,9 @@ def test_the_plan_asks_for_what_its_round_has_not(story: Story, way: str) -> Non
     answer_all(story.engine, f"{PLAN}/1", ACCEPTED)
     to_the_announcement(story)
     with pytest.raises(EffectsMissing):
-        story.do("announce", {"announced_on": day(story, 0)}, unit=UNIT)
+        story.do("announce", {"announced_on": day_ahead(story, 0)}, unit=UNIT)
     with_effects(story.engine, f"{PLAN}/1")
-    story.do("announce", {"announced_on": day(story, 0)}, unit=UNIT)
+    story.do("announce", {"announced_on": day_ahead(story, 0)}, unit=UNIT)
 
     assert (story.document(UNIT).state, story.engine.incidents()) == ("announced", [])
     assert of_round(story, "published_at", f"{PLAN}/1") == story.clock.now()
@@ -254,13 +207,13 @@ def test_an_emergency_passes_it_and_stands_on_record(story: Story, steps: list[s
     if is_published := steps == ["answer"]:
         story.publish(UNIT)
     to_the_announcement(story)
-    story.do("announce", {"announced_on": day(story, 0)}, unit=UNIT)
+    story.do("announce", {"announced_on": day_ahead(story, 0)}, unit=UNIT)
 
     with story.engine.reading() as read:
         waiver = waiver_of(read.session, get_round(read.session, PLAN))
         public = [(one.reason, one.round) for one in skipped_consultation_steps(read.session, story.document(UNIT))]
-    assert public == [(WHY, 1)] * len(steps)
-    assert (waiver.element_id, waiver.reason, waiver.people) == (steps[-1], WHY, (ANN.id, BOB.id))
+    assert public == [(NO_QUORUM, 1)] * len(steps)
+    assert (waiver.element_id, waiver.reason, waiver.people) == (steps[-1], NO_QUORUM, (ANN.id, BOB.id))
     assert (story.document(UNIT).state, bool(of_round(story, "published_at"))) == ("announced", is_published)
 
 
@@ -270,7 +223,7 @@ def test_the_form_of_an_older_diagram_answers_and_what_came_since_is_asked_for(s
     meet(story, "ขอฝาย")
     task = story.task("answer", UNIT)
     answers = {"answers": [{"id": row["id"], "disposition": "accepted"} for row in task.variables["unanswered"]]}
-    send(story, "มาทีหลัง")
+    send_opinion(story, "มาทีหลัง")
 
     with pytest.raises(OpinionsUnanswered) as refused:
         story.do("answer", answers, unit=UNIT)
@@ -300,7 +253,7 @@ def test_a_sender_who_races_the_gate_is_counted_or_told(story: Story) -> None:
     task = story.task("answer", UNIT)
     with ThreadPoolExecutor(2) as others:
         with story.engine.unit_of_work() as uow:
-            put(uow, "ทันพอดี")
+            add_opinion(uow, "ทันพอดี")
             closing = others.submit(story.do, "answer", unit=UNIT)
             others.submit(wait_for, one_waits, "the gate").result()
         assert isinstance(closing.exception(), OpinionsUnanswered)
@@ -308,7 +261,7 @@ def test_a_sender_who_races_the_gate_is_counted_or_told(story: Story) -> None:
         answer_all(story.engine, PLAN, DECLINED)
         with story.engine.unit_of_work(story.actor(task)) as uow:
             uow.tasks.complete(task.id)
-            sending = others.submit(send, story, "ช้าไปนิด")
+            sending = others.submit(send_opinion, story, "ช้าไปนิด")
             others.submit(wait_for, one_waits, "the sender").result()
         assert isinstance(sending.exception(), RoundNotOpen)
 

@@ -4,55 +4,29 @@ from __future__ import annotations
 
 import datetime as dt
 import re
-from collections.abc import Iterator
-from pathlib import Path
 
-import pytest
 from sqlalchemy import select, update
 
 from engine import SYSTEM
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.pages.inbox_rows import duplicate_inbox_rows, inbox_row_texts, strip_markup
+from tests.support.plans.plan_status import FARMS, GOVERNOR, HEAD, PLANNERS, news, part, story
 from tests.support.plans.reviewing_bodies import ReviewStory
-from tests.support.product import NESDC, Product
+from tests.support.product import NESDC
 from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import NotificationMessage, list_notifications, mark_all_read
+from workflows.notifications.messages import NotificationMessage
 from workflows.organization import geography
 from workflows.plans.models import CycleDue, PlanStep
 
-PLANNERS, GOVERNOR, HEAD = "province_strategy@TH-52", "governor@TH-52", "province_office_head@TH-52"
-TEAM, FARMS = "central_team@TH", "agency@TH-52-AGRI"
+__all__ = ["story"]
 
 
-@pytest.fixture
-def story(sqlite_url: str, tmp_path: Path) -> Iterator[ReviewStory]:
-    product = Product(sqlite_url, tmp_path)
-    yield ReviewStory(product, tmp_path / "files")
-    product.close()
-
-
-def news(story: ReviewStory, *offices: str) -> list[list[NotificationMessage]]:
-    """Return what each of these has not read, and let them read it."""
-    story.engine.run_due()
-    people = [story.product.holder(office).actor.id for office in offices]
-    with story.engine.unit_of_work() as uow:
-        found = [list_notifications(uow.session, person, unread=True) for person in people]
-        for person in people:
-            mark_all_read(uow.session, person, now=uow.now)
-    story.clock.advance(seconds=1)
-    return found
+TEAM = "central_team@TH"
 
 
 def kinds(told: list[list[NotificationMessage]]) -> list[list[str]]:
     return [[str(message.kind) for message in messages] for messages in told]
-
-
-def part(story: ReviewStory, address: str, pattern: str, office: str = NESDC) -> str:
-    """Return the words of a part of a page."""
-    found = re.search(pattern, story.browser(office).get(address).text, re.DOTALL)
-    assert found, (address, pattern)
-    return strip_markup(found[0])
 
 
 def everywhere(story: ReviewStory, stage: str) -> list[str]:

@@ -8,9 +8,8 @@ import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
-from tests.acceptance.plans.content.test_plan_content import doing
-from tests.acceptance.plans.test_sealed_editions import LAMPANG, at_once, edition
 from tests.acceptance.story import MEETING, Story
+from tests.support.plans.editions import LAMPANG, at_once, doing, edition
 from workflows.core.jobs.leases import LEASE
 from workflows.plans.content import commands
 from workflows.plans.content.objects.kinds import Project

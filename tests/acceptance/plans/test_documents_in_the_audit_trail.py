@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import hashlib
 import io
-import json
-from typing import Any
 
 import pytest
 
-from tests.acceptance.plans.test_sealed_editions import LAMPANG, PLANNER, document, edition
 from tests.acceptance.story import A_PDF, LETTER, Story
+from tests.support.administration.audit import exported
+from tests.support.plans.editions import LAMPANG, PLANNER, document, edition
 from workflows.plans import commands
 from workflows.plans.editions import lifecycle
 from workflows.plans.editions.submission_package import plan_level_files
@@ -20,16 +19,6 @@ from workflows.plans.review import corrections
 from workflows.plans.states import FileRole
 
 BOOKS = {1: hashlib.sha256(A_PDF).hexdigest(), 2: hashlib.sha256(A_PDF + b"%mended\n").hexdigest()}
-
-
-def exported(story: Story, kind: str) -> list[dict[str, Any]]:
-    """Read lines as an outsider does."""
-    assert not story.engine.verify_audit().findings
-    file = io.BytesIO()
-    story.engine.export_history(file)
-    lines = [json.loads(line.partition(b" ")[2]) for line in file.getvalue().splitlines()]
-    found = [json.loads(one[7]) | {"by": one[4], "at": one[6]} for one in lines if one[5] == kind]
-    return sorted(found, key=lambda one: one.get("decision", 0))
 
 
 def keep(story: Story, name: str) -> int:

@@ -18,11 +18,11 @@ from engine import NotAuthorized
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.files.pdf_text import bare
 from tests.support.plans import seals
+from tests.support.plans.content_files import example
 from tests.support.plans.exchange import Installation, connect, data_in, texts
 from tests.support.plans.live_blocks import cited_indicator, live, recorded
 from tests.support.plans.paper_records import ADOPTED, NAMES, LoneOffice
-from tests.unit.plans.test_exchange_format import example
-from tests.web.plans.seals.test_verification import countersigned
+from tests.support.plans.seal_checks import countersigned
 from web.plans.exchange import forms
 from web.plans.paper_records.letter_fields import scan_field
 from workflows.budget.action_plans.proposals.copy_projects import list_candidate_projects

@@ -5,12 +5,11 @@ from __future__ import annotations
 import pytest
 
 from tests.acceptance.story import LETTER, MEETING, NESDC, UNITS, Story
+from tests.support.plans.approval_steps import announce, approve, screen
 from workflows.plans.errors import CalendarRefused, CycleRefused
 from workflows.plans.process.join_open_cycle import join_cycle, proposed_dates
 from workflows.plans.schedule.cycles import get_cycle
 from workflows.plans.tracking.waiting_for import find_pending_steps
-
-MEETINGS = ("regional_review", "policy_resolution", "cabinet_resolution")
 
 
 def join(story: Story, *units: str, calendar: object = None) -> None:
@@ -19,21 +18,6 @@ def join(story: Story, *units: str, calendar: object = None) -> None:
         join_cycle(
             uow, story.cycle, [one for one in UNITS if one.unit in units], dates if calendar is None else calendar
         )
-
-
-def screen(story: Story, unit: str) -> None:
-    story.to_review(unit)
-    story.do("screen", {}, "approve", plan=unit)
-
-
-def approve(story: Story) -> None:
-    for meeting in MEETINGS:
-        story.body(meeting, "approve")
-    story.do("circulate", LETTER)
-
-
-def announce(story: Story, unit: str) -> None:
-    story.do("announce", {"announced_on": story.clock.now().date(), "url": "https://example.go.th"}, unit=unit)
 
 
 def keep_unchanged(story: Story, unit: str) -> None:

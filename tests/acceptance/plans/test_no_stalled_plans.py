@@ -2,18 +2,17 @@
 
 from __future__ import annotations
 
-import datetime as dt
 import random
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 from sqlalchemy import select
-from sqlalchemy.orm import Session
 
 from engine import Actor, Task
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
 from tests.acceptance.story import LETTER, MEETING, NESDC, UNITS, Story
+from tests.support.plans.approval_steps import OVER_AT_ONCE, stuck
 from tests.support.speedups.sampling import rounds
 from workflows.core.form_values import rows
 from workflows.plans import commands
@@ -30,25 +29,11 @@ LATE = ("NU1", "TH-52")
 ACTS = 600
 """More than any order of acts has needed; a cycle that takes longer goes in circles."""
 
-OVER_AT_ONCE = b"""<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" targetNamespace="x">
-<process id="national-review" isExecutable="true"><startEvent id="a" /><endEvent id="b" />
-<sequenceFlow id="c" sourceRef="a" targetRef="b" /></process></definitions>"""
-"""A review that takes no plans any more, as older ones could be closed."""
-
-
-def everybody(_session: Session, groups: Collection[str], _at: dt.datetime) -> Collection[str]:
-    return groups
-
 
 @pytest.fixture
 def story(sqlite_url: str, tmp_path: Path) -> Iterator[Story]:
     with begun_story(sqlite_url, tmp_path, calendar=EveryDayWorks(), working_days=days_between) as story:
         yield story
-
-
-def stuck(story: Story) -> list[str]:
-    with story.engine.reading() as read:
-        return [f"{one.plan_key}: {one.wait_kind}" for one in find_pending_steps(read, everybody) if one.is_stuck]
 
 
 class Officials:

@@ -10,6 +10,7 @@ import pytest
 
 from engine import SYSTEM, NotAuthorized
 from tests.support.plans.paper_records import ADOPTED, AGENCY, LoneOffice, ago, decided
+from tests.support.plans.registration import refusal
 from web.organization.accounts.unattended_tasks import find_unattended_tasks
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
@@ -39,21 +40,9 @@ APPROVED = decided("cabinet", "approve")
 
 
 @pytest.fixture
-def nan(database_url, tmp_path):
-    with closing(LoneOffice(database_url, tmp_path)) as office:
-        yield office
-
-
-@pytest.fixture
 def submitted(nan):
     nan.start_after("submission")
     return nan
-
-
-def refusal(office, command, by="planner"):
-    with pytest.raises(DomainError) as raised:
-        office.submit(command, by)
-    return raised.value.code, raised.value.facts.get("field")
 
 
 def national(office):

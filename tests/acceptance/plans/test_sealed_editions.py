@@ -3,40 +3,24 @@
 from __future__ import annotations
 
 import io
-from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor, wait
 from dataclasses import replace
-from threading import Barrier
-from typing import TypeVar
 
 import pytest
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
-from sqlalchemy.orm import Session
 
 from engine import Actor
 from tests.acceptance.story import A_PDF, LETTER, MEETING, Story
+from tests.support.plans.editions import LAMPANG, PLANNER, at_once, document, edition
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans import commands
-from workflows.plans.editions.lifecycle import files_of, get_document, get_edition, hash_files
+from workflows.plans.editions.lifecycle import files_of, get_edition, hash_files
 from workflows.plans.errors import EditionFrozen, ReasonRequired
 from workflows.plans.handover.seal_on_send import find_pending_return
 from workflows.plans.handover.shown_content import ShownChanged, editions_shown_by_task, ensure_shown_editions_unchanged
-from workflows.plans.models import Decision, Document, Edition, PlanFile, Sending
+from workflows.plans.models import Decision, PlanFile, Sending
 from workflows.plans.states import EditionState, FileRole
-
-LAMPANG = "TH-52"
-PLANNER = Actor("planner", "province_strategy@TH-52")
-T = TypeVar("T")
-
-
-def edition(story: Story, number: int) -> Edition:
-    with story.engine.reading() as read:
-        return get_edition(read.session, document(story, read.session), number)
-
-
-def document(story: Story, session: Session) -> Document:
-    return get_document(session, story.key(LAMPANG))
 
 
 def take_out(story: Story, number: int) -> None:
@@ -46,21 +30,6 @@ def take_out(story: Story, number: int) -> None:
     for file in files:
         with story.engine.unit_of_work(PLANNER) as uow:
             commands.detach_file(uow, file.id)
-
-
-def at_once(*acts: Callable[[], T]) -> list[T | Exception]:
-    """Do acts at the same moment, each in a thread of its own; returns what came of each."""
-    ready = Barrier(len(acts))
-
-    def begin(act: Callable[[], T]) -> T | Exception:
-        ready.wait(timeout=30)
-        try:
-            return act()
-        except Exception as error:  # noqa: BLE001 - what one of the two is told is looked at
-            return error
-
-    with ThreadPoolExecutor(len(acts)) as pool:
-        return list(pool.map(begin, acts))
 
 
 @pytest.mark.repeats_sql

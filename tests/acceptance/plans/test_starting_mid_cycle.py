@@ -8,15 +8,13 @@ from dataclasses import replace
 
 import pytest
 
-from tests.acceptance.plans.test_paper_records import nan, refusal
 from tests.support.plans.paper_records import ADOPTED, AGENCY, LoneOffice, ago, decided
+from tests.support.plans.registration import refusal
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
 from workflows.notifications.models import Notification
 from workflows.plans.models import Consultation, Decision, PaperRecord, PlanFile, PlanStep
 from workflows.plans.states import CycleKind
-
-__all__ = ["nan"]
 
 
 def changed(command, stage, **fields):

@@ -8,46 +8,34 @@ from __future__ import annotations
 import datetime as dt
 import re
 from collections.abc import Callable, Iterator
-from contextlib import suppress
-from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 
 import pytest
-from sqlalchemy import func, select
+from sqlalchemy import select
 
 from engine import (
     DecidedByOthers,
     Element,
-    EngineError,
     HandlerContext,
-    Instance,
     ObstacleCode,
     Process,
     RepairAct,
-    RepairPlan,
     RepairRefused,
     RepairStep,
-    TimeChoice,
-    Token,
-    UnitOfWork,
 )
 from tests.acceptance.conftest import EveryDayWorks, NoParties, begun_story, days_between
-from tests.acceptance.processes.test_skipped_decisions import ANN, BASIS, BOB, WHY, leave_out
 from tests.acceptance.story import LETTER, MEETING, Story
+from tests.support.processes.protected_decisions import BODIES, CLUSTER, PROVINCE, SHIPPED, Does, Station, deploy_again
+from tests.support.processes.skipped_steps import ANN, BASIS, BOB, NO_QUORUM, leave_out
 from tests.support.speedups.sampling import sample_cases
 from workflows.organization.bodies import DecisionOutcome
-from workflows.plans.models import Consultation, Decision, Document, PlanStep, SkippedPlanStep
+from workflows.plans.models import Document, PlanStep, SkippedPlanStep
 from workflows.plans.process.handlers import Handlers
 from workflows.plans.queries.registers import decisions_of
 from workflows.plans.rules.steps import usual_calendar
-from workflows.plans.signing.decision_steps import ReservedDecisionSteps
 from workflows.plans.states import DocumentState
-from workflows.processes.deploy_rules.required_steps import legally_protected_steps
 
-BODIES = ReservedDecisionSteps(legally_protected_steps)
-SHIPPED = ("planning-cycle", "provincial-plan", "cluster-plan", "consultation", "national-review")
-PROVINCE, CLUSTER = "TH-52", "NU1"
 ALWAYS = {  # also in the short form: each is stopped by a rule of its own
     ("criteria_resolution", "move to keep_announced"),
     ("answer_postponement", "move to announce"),
@@ -57,7 +45,6 @@ ALWAYS = {  # also in the short form: each is stopped by a rule of its own
     ("cabinet_resolution", "migrate to circulate"),
     ("announce", "skip announce"),
 }
-Does = Callable[[UnitOfWork], object]
 
 
 @pytest.fixture
@@ -129,82 +116,6 @@ def a_year(story: Story) -> Iterator[tuple[str, str | None]]:
         yield from does("sign_unchanged", unit, LETTER, "sign")
 
 
-def on_record(uow: UnitOfWork) -> set[object]:
-    """Return all that stands as the word of a body, or has come of one; a plan may be sent back to its beginning."""
-    facts = (
-        select(func.count(Decision.id)),
-        select(Document.id, Document.state).where(Document.state != DocumentState.DRAFTING),
-        select(Document.id, Document.review_stage, Document.submitted_at, Document.announced_on),
-        select(Consultation.id, Consultation.meeting_date).where(Consultation.meeting_date.is_not(None)),
-    )
-    return {tuple(row) for one in facts for row in uow.session.execute(one)}
-
-
-@dataclass
-class Station:
-    """A run that waits at a step, and all that administrators could ask for there."""
-
-    story: Story
-    run: Instance
-    process: Process
-    token: Token
-    tokens: list[Token]
-    got_through: list[str] = field(default_factory=list)
-
-    @classmethod
-    def at(cls, story: Story, step: str, unit: str | None) -> Station:
-        runs = story.engine.instances(business_key=story.key(unit), limit=100)
-        tokens = {run.id: list(story.engine.tokens(run.id)) for run in runs if run.state == "active"}
-        run, token = next((run, one) for run, own in tokens.items() for one in own if one.element_id == step)
-        found = story.engine.instance(run)
-        with story.engine.reading() as read:
-            return cls(story, found, read.deployments.process(found.definition_id), token, tokens[run])
-
-    def repair(self, *steps: RepairStep) -> Does:
-        plan = RepairPlan(self.run.id, steps, dict.fromkeys(self.process.elements, TimeChoice.RESTART))
-        return lambda uow: uow.repairs.approve(plan, reason=WHY, asked_by=ANN.id)
-
-    def migration(self, to: str) -> Does:
-        engine, here = self.story.engine, self.token.element_id
-        version = self.run.version
-        plan = engine.plan_migration(self.process.id, version, 3 - version)
-        plan = plan.edited({to: None, here: to}, {to: "restart"})
-
-        def does(uow: UnitOfWork) -> None:
-            if not uow.migrations.migrate(plan, self.run.id).moves:
-                raise EngineError
-
-        return does
-
-    def tries(self, what: str, does: Does, *, may_be: bool = False) -> None:
-        """Note it where something is done that must be refused, or where what may be done has decided anything."""
-        with suppress(EngineError), self.story.engine.trying(BOB) as uow:
-            before = on_record(uow)
-            does(uow)
-            now = {one.element_id for one in uow.instances.tokens(self.run.id)}
-            past = (now - {one.element_id for one in self.tokens}) & behind_a_body(self.process, self.token.element_id)
-            if not may_be or past or on_record(uow) - before:
-                self.got_through.append(f"{self.process.id} at {self.token.element_id}: {what}")
-
-
-def behind_a_body(process: Process, here: str) -> set[str]:
-    """Return the steps that lie ahead, and to which no way leads but over the word of a body."""
-    words = set(BODIES.steps(process))
-
-    def reach(begins: set[str], stops: set[str]) -> set[str]:
-        found, todo = set(begins), list(begins - stops)
-        while todo:
-            one = process.elements[todo.pop()]
-            new = {*(process.flows[flow].target for flow in one.outgoing), *one.boundary} - found
-            found |= new
-            todo += new - stops
-        return found
-
-    leads_back = {one for one in process.elements if here in reach({one}, set())}
-    unconsulted = {"committee_resolution"} if here == "draft" else set()  # only the gateway leads around that
-    return (reach({here}, set()) - reach({here}, words) - leads_back) | unconsulted
-
-
 def values_of(process: Process) -> list[str]:
     """Return what a body says, and what says who decides, on what, and what plans are told of it."""
     return sorted({*BODIES.subjects(process), *(name for own in BODIES.steps(process).values() for name in own)})
@@ -235,15 +146,6 @@ def attempts(at: Station) -> Iterator[tuple[str, Callable[[], Does], bool]]:
 
 def scopes_of(process: Process, step: Element) -> list[str]:
     return [step.scope, *scopes_of(process, process.elements[step.scope])] if step.scope in process.elements else []
-
-
-def deploy_again(story: Story) -> None:
-    """Let each shipped process have a second version that differs in a comment."""
-    for key in SHIPPED:
-        with story.engine.reading() as read:
-            old = read.deployments.latest(key)
-            files = read.deployments.files(old.id)
-        story.engine.deploy({**files, old.file: files[old.file] + b"<!-- again -->"})
 
 
 def test_what_no_repair_sets_is_read_off_the_diagrams(story: Story) -> None:
@@ -357,7 +259,9 @@ def test_each_deciding_step_can_be_skipped_and_stands_only_as_that(story: Story)
             with story.engine.reading() as read:
                 row = read.session.scalars(select(SkippedPlanStep).where(SkippedPlanStep.task_id == task.id)).one()
                 outcome = read.session.scalar(select(PlanStep.outcome).where(PlanStep.task_id == task.id))
-            assert (row.asked_by, row.approved_by, row.reason, row.legal_basis) == (ANN.id, BOB.id, WHY, BASIS), place
+            assert (row.asked_by, row.approved_by, row.reason, row.legal_basis) == (ANN.id, BOB.id, NO_QUORUM, BASIS), (
+                place
+            )
             assert outcome == DecisionOutcome.SKIPPED, place
 
     assert skipped == deciding

@@ -9,8 +9,8 @@ import pytest
 
 from engine import ObstacleCode, RepairAct, RepairPlan, RepairStep, TimeChoice
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
-from tests.acceptance.processes.test_protected_committee_decisions import CLUSTER, PROVINCE, Station
 from tests.acceptance.story import MEETING, Story
+from tests.support.processes.protected_decisions import CLUSTER, PROVINCE, Station
 from workflows.plans.rules.steps import usual_calendar
 
 

@@ -9,8 +9,8 @@ import pytest
 from sqlalchemy import select
 
 from engine import Actor, DecidedByOthers, ObstacleCode, RepairAct, RepairPlan, RepairStep
-from tests.acceptance.processes.test_skipped_decisions import ANN
 from tests.acceptance.story import LETTER, MEETING, Story
+from tests.support.processes.skipped_steps import ANN
 from workflows.plans.models import Decision, Document
 from workflows.plans.states import DecisionSubject
 

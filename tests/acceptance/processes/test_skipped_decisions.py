@@ -22,6 +22,7 @@ from engine import (
 )
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
 from tests.acceptance.story import LETTER, MEETING, Story
+from tests.support.processes.skipped_steps import ANN, BASIS, BOB, NO_QUORUM, approve_repair, leave_out, repair_at
 from workflows.organization.bodies import DecisionOutcome
 from workflows.plans.queries import CellState, board, plan_page
 from workflows.plans.queries.path import StageState
@@ -29,10 +30,6 @@ from workflows.plans.queries.registers import decisions_of
 from workflows.plans.review import decisions
 from workflows.plans.signing.decision_steps import ReservedDecisionSteps
 from workflows.plans.states import DocumentState
-
-ANN, BOB = Actor("ann"), Actor("bob")
-BASIS = "พ.ร.ฎ. ว่าด้วยการบริหารงานเชิงพื้นที่แบบบูรณาการ พ.ศ. 2565"
-WHY = "ไม่มีองค์ประชุมตามประกาศภัยพิบัติ"
 
 
 @pytest.fixture
@@ -42,45 +39,28 @@ def story(database_url: str, tmp_path: Path) -> Iterator[Story]:
         yield story
 
 
-def at(story: Story, act: str, element: str, unit: str | None = None, **more: object) -> RepairPlan:
-    """Return a repair of the run that waits at an element."""
-    found = story.engine.tasks(business_key=unit and story.key(unit), limit=1_000)
-    task = next(one for one in found if one.element_id == element)
-    tokens = [one.id for one in story.engine.tokens(task.instance_id) if one.element_id == element]
-    return RepairPlan(task.instance_id, (RepairStep(RepairAct(act), tuple(tokens), **more),))
-
-
-def leave_out(story: Story, element: str, unit: str | None = None) -> None:
-    approve(story, at(story, "leave_out", element, unit, basis=BASIS))
-
-
-def approve(story: Story, plan: RepairPlan) -> None:
-    with story.engine.unit_of_work(BOB) as uow:
-        uow.repairs.approve(plan, reason=WHY, asked_by=ANN.id)
-
-
 @pytest.mark.repeats_sql
 def test_no_repair_and_no_command_says_what_a_body_says(story: Story) -> None:
     story.to_committee("TH-52")
     engine, run = story.engine, story.task("committee_resolution", "TH-52").instance_id
     said = {"outcome": "approve", "meeting_no": "1/2569"}
     refused = {
-        "its answer": at(story, "skip", "committee_resolution", variables=said),
-        "no answer": at(story, "skip", "committee_resolution"),
+        "its answer": repair_at(story, "skip", "committee_resolution", variables=said),
+        "no answer": repair_at(story, "skip", "committee_resolution"),
         "its data": RepairPlan(run, (RepairStep(RepairAct.SET, variables={"committee": said}),)),
         "a signature ahead": RepairPlan(
             run, (RepairStep(RepairAct.SET, variables={"signature": {"outcome": "sign"}}),)
         ),
-        "the work behind it": at(story, "move", "committee_resolution", to="record_committee"),
-        "the next signature": at(story, "move", "committee_resolution", to="sign_submission"),
-        "the end": at(story, "move", "committee_resolution", to="announce"),
+        "the work behind it": repair_at(story, "move", "committee_resolution", to="record_committee"),
+        "the next signature": repair_at(story, "move", "committee_resolution", to="sign_submission"),
+        "the end": repair_at(story, "move", "committee_resolution", to="announce"),
     }
 
     for what, plan in refused.items():
         verdict = engine.preview_repair(plan)
         assert [one.code for one in verdict.obstacles] == [ObstacleCode.DECIDED_THERE], what
         with pytest.raises(RepairRefused), engine.unit_of_work(BOB) as uow:
-            uow.repairs.approve(plan, reason=WHY, asked_by=ANN.id)
+            uow.repairs.approve(plan, reason=NO_QUORUM, asked_by=ANN.id)
     with pytest.raises(DecidedByOthers):
         engine.set_variables(run, {"committee": said}, actor=ANN)
     with pytest.raises(DecidedByOthers):
@@ -90,7 +70,7 @@ def test_no_repair_and_no_command_says_what_a_body_says(story: Story) -> None:
 
     assert story.open("TH-52") == ["committee_resolution"]
     for back in ("draft", "amend", "work_plan"):
-        verdict = engine.preview_repair(at(story, "move", "committee_resolution", to=back))
+        verdict = engine.preview_repair(repair_at(story, "move", "committee_resolution", to=back))
         assert {one.code for one in verdict.obstacles} <= {ObstacleCode.TIME_UNDECIDED}, back
     engine.set_variables(run, {"note": "x"}, actor=ANN)
 
@@ -111,7 +91,11 @@ def test_a_plan_goes_on_without_decisions_and_each_stands_as_left_out_where_it_w
     for one in plan:
         assert one.outcome == DecisionOutcome.SKIPPED
         assert one.left_out is not None
-        assert (one.left_out.people, one.left_out.reason, one.left_out.legal_basis) == ((ANN.id, BOB.id), WHY, BASIS)
+        assert (one.left_out.people, one.left_out.reason, one.left_out.legal_basis) == (
+            (ANN.id, BOB.id),
+            NO_QUORUM,
+            BASIS,
+        )
     assert story.document("TH-52").state == DocumentState.APPROVED
     with story.engine.reading() as read:
         about = {"now": read.now, "working_days": days_between}
@@ -125,11 +109,11 @@ def test_a_plan_goes_on_without_decisions_and_each_stands_as_left_out_where_it_w
 @pytest.mark.repeats_sql
 def test_only_a_decision_is_left_out_and_only_by_a_rule(story: Story) -> None:
     engine = story.engine
-    without = engine.preview_repair(at(story, "leave_out", "decide_review"))
+    without = engine.preview_repair(repair_at(story, "leave_out", "decide_review"))
     assert [one.code for one in without.obstacles] == [ObstacleCode.NO_BASIS]
     leave_out(story, "decide_review")
     assert story.open("TH-52") == ["work_plan"], "the plan is revised unless the committee says otherwise"
-    other = engine.preview_repair(at(story, "leave_out", "work_plan", basis=BASIS))
+    other = engine.preview_repair(repair_at(story, "leave_out", "work_plan", basis=BASIS))
     assert [one.code for one in other.obstacles] == [ObstacleCode.CANNOT_SKIP]
 
 
@@ -147,11 +131,11 @@ def test_who_signs_while_the_signature_is_left_out_is_either_first_or_told_so(st
         except EngineError as error:
             refused.append(error.code)
 
-    plan = at(story, "leave_out", "sign_submission", basis=BASIS)
+    plan = repair_at(story, "leave_out", "sign_submission", basis=BASIS)
     task = story.task("sign_submission", "TH-52")
     with ThreadPoolExecutor() as threads:
         signs = partial(story.engine.complete, task.id, LETTER | {"outcome": "sign"}, Actor("governor"), outcome="sign")
-        skips = partial(approve, story, plan)
+        skips = partial(approve_repair, story, plan)
         list(threads.map(act, [signs if rival == "signs" else skips, skips]))
 
     with story.engine.reading() as read:
@@ -203,7 +187,7 @@ def test_no_repair_exchanges_the_edition_or_has_a_decision_recorded_anew(
     monkeypatch.setattr("engine.repair.service.find_forged_decisions", lambda *_all: ())
     for to in ("submit", "record_committee"):
         with pytest.raises(RepairRefused, match="not on record yet"):
-            approve(story, moved(story, run, "await_outcome", to))
+            approve_repair(story, moved(story, run, "await_outcome", to))
     assert signatures(story) == signed
 
 

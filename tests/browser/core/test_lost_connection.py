@@ -9,8 +9,8 @@ from playwright.sync_api import Page, Route, expect
 
 from tests.soak.harness.site import wait_for
 from tests.support.pages.browser import assert_accessible, served, sign_in
+from tests.support.plans.task_steps import PLANNER, to_the_draft
 from tests.support.product import Product
-from tests.web.plans.decisions.test_shown_editions import PLANNER, to_the_draft
 
 pytestmark = pytest.mark.browser
 

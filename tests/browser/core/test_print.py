@@ -8,18 +8,23 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from engine import SYSTEM
-from tests.browser.plans.test_plan_page import PLANNER, product  # noqa: F401
+from tests.acceptance.story import LETTER
 from tests.support.pages.browser import sign_in
+from tests.support.pages.drafting_site import PLANNER, product
 from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.plan_pages import send, taken
+from tests.support.plans.working_copy import WRITER
 from tests.support.product import Product
 from tests.support.web import Office
-from tests.web.plans.checks.test_findings import LETTER, WRITER, send, taken
 from web.benchmarks.workloads import content_plans as plans
 from workflows.plans.content.objects.kinds import Activity, Target
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.queries import content_file
 from workflows.plans.content.storage.working_copy import edit_working_copy
+
+__all__ = ["product"]
+
 
 pytestmark = pytest.mark.browser
 
@@ -67,7 +72,7 @@ def test_lines_lists_and_tables_keep_their_shape_in_print(office: Office, addres
     assert field.evaluate("field => field.scrollHeight - field.clientHeight") <= 1  # no line is scrolled away
 
 
-def signed_at_short_notice(product: Product) -> None:  # noqa: F811
+def signed_at_short_notice(product: Product) -> None:
     product.act(LAMPANG, "draft", {"edition": 1})
     invited = [{"sector": "local", "name": "เทศบาล"}]
     meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": invited}
@@ -79,7 +84,7 @@ def signed_at_short_notice(product: Product) -> None:  # noqa: F811
     product.act(LAMPANG, "sign_submission", LETTER | why, "sign")
 
 
-def test_an_edition_of_sixty_projects_with_changes_is_one_sheet(product: Product, address: str, desk: Page) -> None:  # noqa: F811
+def test_an_edition_of_sixty_projects_with_changes_is_one_sheet(product: Product, address: str, desk: Page) -> None:
     send(taken(product, LAMPANG, "draft")[0])
     writer, sources = product.holder(WRITER).actor, ("งบจังหวัด", "กระทรวงเกษตรและสหกรณ์", "อบจ.", "งบกลุ่มจังหวัด", "เอกชน")
     with product.engine.unit_of_work(writer) as uow, edit_working_copy(uow, LAMPANG) as copy:

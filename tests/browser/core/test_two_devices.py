@@ -9,8 +9,8 @@ from playwright.sync_api import Page, expect
 
 from tests.support.pages.browser import served, sign_in
 from tests.support.participation.answers import single_form_consultation
+from tests.support.plans.task_steps import PLANNER, to_the_draft
 from tests.support.product import Product
-from tests.web.plans.decisions.test_shown_editions import PLANNER, to_the_draft
 
 pytestmark = pytest.mark.browser
 

@@ -7,8 +7,8 @@ from playwright.sync_api import Page, expect
 
 from tests.support.files.letters import docx_text
 from tests.support.pages.browser import assert_accessible, served, sign_in
+from tests.support.plans.task_steps import PLANNER, to_the_draft
 from tests.support.product import Product
-from tests.web.plans.decisions.test_shown_editions import PLANNER, to_the_draft
 
 pytestmark = pytest.mark.browser
 ADDRESS = f"https://example.go.th/{'a' * 150}"

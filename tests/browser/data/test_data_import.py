@@ -3,15 +3,19 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.plans.test_plan_page import product, site  # noqa: F401
+from tests.support.data.statistics import HOTELS, UNNAMED, URL
+from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.browser import assert_accessible, flaws, sign_in
-from tests.web.data.test_data_import import HOTELS, PLANNER, UNNAMED, URL
+from tests.support.pages.drafting_site import product, site
+
+__all__ = ["product", "site"]
+
 
 pytestmark = pytest.mark.browser
 
 
 @pytest.mark.parametrize("screen", ["desk", "phone"])
-def test_several_files_are_imported(site, screen, request):  # noqa: F811
+def test_several_files_are_imported(site, screen, request):
     page = request.getfixturevalue(screen)
     button = page.locator("main .btn-primary").first
     tables = (HOTELS, HOTELS.replace("130", "13000"), UNNAMED)
@@ -41,7 +45,7 @@ def test_several_files_are_imported(site, screen, request):  # noqa: F811
 
 
 @pytest.mark.parametrize("screen", ["desk", "phone"])
-def test_a_table_is_corrected_below_its_sentences(site, screen, request):  # noqa: F811
+def test_a_table_is_corrected_below_its_sentences(site, screen, request):
     page = request.getfixturevalue(screen)
     table = (
         "มันสำปะหลังโรงงานในเขตชลประทาน : เนื้อที่เก็บเกี่ยว และผลผลิต ปี 2567\n"

@@ -3,16 +3,19 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.plans.test_plan_page import product, site  # noqa: F401
+from tests.support.data.open_data import EMAIL, record
+from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.browser import assert_accessible, flaws, sign_in
-from tests.web.data.test_open_data import EMAIL, record
-from tests.web.plans.test_plan_pages import PLANNER
+from tests.support.pages.drafting_site import product, site
+
+__all__ = ["product", "site"]
+
 
 pytestmark = pytest.mark.browser
 
 
 @pytest.mark.parametrize("screen", ["desk", "phone"])
-def test_an_owner_releases_a_measure_and_a_citizen_reads_it(site, product, screen, request):  # noqa: F811
+def test_an_owner_releases_a_measure_and_a_citizen_reads_it(site, product, screen, request):
     page = request.getfixturevalue(screen)
     for area, start in {"TH-52": 900, "5201": 500, "5202": 300, "5203": 97, "5204": 3}.items():
         measure = record(product, {str(2012 + at): start * (at + 1) for at in range(11)}, area=area)

@@ -5,18 +5,11 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.simulation.test_demo_tour import click, switch_to
 from tests.support.pages.browser import assert_accessible, flaws, served
+from tests.support.pages.demo_controls import click, open_sample_proposal
 from tests.support.simulation.demo import demo_app
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]  # it loads the demo data first
-
-
-def open_sample_proposal(page):
-    click(page, "Change a diagram")
-    switch_to(page, "Admin 2")
-    click(page, "My work", "link")
-    click(page, "Add a legal review", "link")
 
 
 def test_the_approver_sees_the_missed_submission_date_and_its_critical_path(desk, tmp_path_factory):

@@ -3,10 +3,13 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.plans.test_plan_page import PLANNER, product, site  # noqa: F401
+from tests.support.imports.project_lists import UNITLESS
 from tests.support.pages.browser import ConsoleErrors, flaws, sign_in
+from tests.support.pages.drafting_site import PLANNER, product, site
 from tests.support.plans.drafting import LAMPANG
-from tests.web.imports.test_sheet_preview import UNITLESS
+
+__all__ = ["product", "site"]
+
 
 pytestmark = pytest.mark.browser
 
@@ -19,7 +22,7 @@ def open_preview(page, url):
     expect(page.locator("[data-sheet-question]")).to_be_visible()
 
 
-def test_the_question_the_controls_and_an_error_are_accessible_on_a_phone(site, phone):  # noqa: F811
+def test_the_question_the_controls_and_an_error_are_accessible_on_a_phone(site, phone):
     complaints = ConsoleErrors(phone)
     open_preview(phone, site)
     assert (flaws(phone), complaints.serious()) == ([], [])
@@ -32,7 +35,7 @@ def test_the_question_the_controls_and_an_error_are_accessible_on_a_phone(site, 
     assert flaws(phone) == []
 
 
-def test_a_file_is_corrected_by_keyboard_without_scripts(site, own_page):  # noqa: F811
+def test_a_file_is_corrected_by_keyboard_without_scripts(site, own_page):
     page = own_page("desk", java_script_enabled=False)
     open_preview(page, site)
 

@@ -3,14 +3,17 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.plans.test_plan_page import PLANNER, product, site  # noqa: F401
 from tests.support.imports.import_cases import CASES
 from tests.support.pages.browser import flaws, sign_in
+from tests.support.pages.drafting_site import PLANNER, product, site
+
+__all__ = ["product", "site"]
+
 
 pytestmark = pytest.mark.browser
 
 
-def test_an_import_is_undone_on_a_phone(site, phone):  # noqa: F811
+def test_an_import_is_undone_on_a_phone(site, phone):
     case = CASES["projects"]
     sign_in(phone, site, PLANNER)
     phone.goto(site + case.url)

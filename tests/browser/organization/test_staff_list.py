@@ -7,9 +7,10 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
+from tests.support.organization.demo_people import ADMIN
+from tests.support.organization.staff_list_pages import GOOD, NAN, UNCLEAR, workbook
 from tests.support.pages.browser import ConsoleErrors, flaws, served, sign_in
 from tests.support.product import Product
-from tests.web.organization.staffing.test_staff_list_pages import ADMIN, GOOD, NAN, UNCLEAR, workbook
 
 pytestmark = pytest.mark.browser
 

@@ -5,13 +5,12 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.plans.test_provincial_plan_journey import write_date
-from tests.support.pages.browser import ConsoleErrors, assert_accessible, flaws, served, sign_in
+from tests.support.pages.browser import ConsoleErrors, assert_accessible, flaws, served, sign_in, write_date
 from tests.support.pages.clipboards import Flavours, from_excel, from_word, press_paste
 from tests.support.pages.thai_marks import clipped_pixel_rows
 from tests.support.participation.answers import single_form_consultation
+from tests.support.plans.task_steps import PLANNER, to_the_draft
 from tests.support.product import Product
-from tests.web.plans.decisions.test_shown_editions import PLANNER, to_the_draft
 
 pytestmark = pytest.mark.browser
 INVITED = [f"สำนักงานสมมติที่ {number} จังหวัดลำพูน" for number in range(1, 9)]

@@ -5,11 +5,10 @@ from contextlib import closing
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.plans.test_provincial_plan_journey import write_date
-from tests.integration.participation.opinions.test_report import REPORT, to_amending, write
 from tests.support.budget.promises import BEFORE, WHY, promise, resolve, set_budget, submit
-from tests.support.pages.browser import assert_accessible, sign_in, violations
+from tests.support.pages.browser import assert_accessible, sign_in, violations, write_date
 from tests.support.pages.unsaved_warning import warns_on_reload
+from tests.support.participation.answers import REPORT, to_amending, write_chapter
 from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
 from tests.support.participation.opinions import CHAPTER, WEIR, enter_opinions, group_opinions, open_hearing, uid_of
 from tests.support.plans.drafting import LAMPANG
@@ -64,7 +63,7 @@ def test_an_effect_is_chosen_and_the_public_reads_the_changed_line(product, addr
     weir = group_opinions(product, "ฝาย", enter_opinions(product, "ขอฝาย"), "accepted")
     group_opinions(product, "ไฟถนน", enter_opinions(product, "ไฟดับ"), "passed_on")
     to_amending(product)
-    write(product, 15)
+    write_chapter(product, 15)
     sign_in(desk, address, person=product.holder(WRITERS).actor.id)
     desk.goto(f"{address}{DESK}/topics/{weir}/effects")
     assert_accessible(desk, "opinions-effect")
@@ -115,7 +114,7 @@ def test_outcomes_differ_in_colour_icon_and_words_in_both_themes(product, addres
         for n, code in enumerate(codes)
     ]
     to_amending(product)
-    write(product, 15)
+    write_chapter(product, 15)
     for topic in topics[:2]:
         me.send(me.open(f"/topics/{topic}/effects"), "/effects", changed=uid_of(product, CHAPTER))
     product.act(LAMPANG, "amend_draft", {"edition": 2})

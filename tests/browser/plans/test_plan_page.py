@@ -3,36 +3,25 @@
 from __future__ import annotations
 
 import gc
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from pathlib import Path
 
 import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.files.hostile_files import office
-from tests.support.pages.browser import ConsoleErrors, flaws, served, sign_in
-from tests.support.plans.drafting import CYCLE, LAMPANG, open_drafting
+from tests.support.pages.browser import ConsoleErrors, flaws, sign_in
+from tests.support.pages.drafting_site import PLANNER, product, site
+from tests.support.plans.drafting import CYCLE, LAMPANG
 from tests.support.product import Product
+
+__all__ = ["product", "site"]
+
 
 pytestmark = pytest.mark.browser
 
-PLANNER = "กลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำปาง"
 A_PDF = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
 TABS = ("tasks", "history", "observations", "consultations", "data", "diagram", "dates")
-
-
-@pytest.fixture
-def product(prepared: Path, tmp_path: Path) -> Iterator[Product]:
-    product = open_drafting(prepared, tmp_path)
-    yield product
-    product.close()
-
-
-@pytest.fixture
-def site(product: Product) -> Iterator[str]:
-    """Where the product is served."""
-    with served(product.app) as url:
-        yield url
 
 
 def choose(page: Page, file: tuple[str, bytes] | Path) -> None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import datetime as dt
 from collections.abc import Iterator
 from urllib.parse import quote
 
@@ -21,6 +20,7 @@ from tests.support.pages.browser import (
     sign_in,
     submit_task,
     violations,
+    write_date,
 )
 from tests.support.product import Product
 from workflows.plans.models import Decision, Document, Edition, Opinion
@@ -78,13 +78,6 @@ class Desk:
         )
         panel.locator('button[type="submit"]').first.click()
         expect(self.page.get_by_role("link", name=name, exact=True)).to_be_visible()
-
-
-def write_date(form: Locator, legend: str, day: dt.date) -> None:
-    group = form.get_by_role("group", name=legend).last
-    group.locator("input.day").fill(str(day.day))
-    group.locator("select.month").select_option(str(day.month))
-    group.locator("input.year").fill(str(day.year + 543))
 
 
 @pytest.fixture

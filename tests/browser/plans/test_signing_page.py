@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.simulation.test_demo_tour import click, complete_first_task, switch_to
 from tests.support.pages.browser import assert_accessible, flaws, served
+from tests.support.pages.demo_controls import click, complete_first_task, switch_to
 from tests.support.simulation.demo import demo_app
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]  # it loads the demo data first

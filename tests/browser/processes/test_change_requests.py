@@ -3,10 +3,10 @@
 import pytest
 from playwright.sync_api import expect
 
+from tests.support.organization.approvals import LEVEL
+from tests.support.organization.staff_list_pages import GOOD, HEAD, SECRETARY, officers, request_import
 from tests.support.pages.browser import assert_accessible, sign_in
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from tests.web.organization.approvals.test_approval_pages import LEVEL, SECRETARY, officers, request_import
-from tests.web.organization.staffing.test_staff_list_pages import GOOD, HEAD
 
 pytestmark = pytest.mark.browser
 

@@ -6,8 +6,8 @@ from playwright.sync_api import Page, expect
 
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import flaws, sign_in
+from tests.support.processes.drafts import RISKS
 from tests.support.web import DECIDE_FILE, Office, plan_diagram
-from tests.web.processes.versions.test_process_pages import RISKS
 
 LINES = """(cell) => {
   const text = document.createRange();

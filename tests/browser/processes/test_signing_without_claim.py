@@ -7,8 +7,8 @@ from playwright.sync_api import expect
 
 from tests.support.pages.browser import assert_accessible, flaws, served, sign_in
 from tests.support.plans.signatures import LAMPANG, returned_twice
+from tests.support.plans.signing_files import story
 from tests.support.web import PLANNERS, Office
-from tests.web.plans.decisions.test_files_for_signing import story
 
 __all__ = ["story"]
 pytestmark = [pytest.mark.browser, pytest.mark.slow]

@@ -7,10 +7,9 @@ import json
 from playwright.sync_api import Page, expect
 
 from engine import DiagramSteps
-from tests.browser.processes.editing.test_every_shape import LATIN, NOT_OURS
-from tests.browser.processes.editing.test_insert_step import MIDDLE, has_room
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import assert_accessible, select_element, sign_in, violations
+from tests.support.pages.diagram_editor import LATIN, MIDDLE, NOT_OURS, has_room
 from tests.support.web import DECIDE_FORM, GOVERNOR, PLANNERS, Office
 
 IMPACT = "กระทบเรื่องที่กำลังดำเนินการ 3 เรื่อง"

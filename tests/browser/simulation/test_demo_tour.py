@@ -6,29 +6,11 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.pages.browser import assert_accessible, flaws, served, submit_task
+from tests.support.pages.demo_controls import click, complete_first_task, switch_to
 from tests.support.simulation.demo import demo_app
 from workflows.organization.translations.catalogue import has_thai
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]  # it loads the demo data first
-
-
-def click(page, name, role="button"):
-    page.get_by_role(role, name=name).first.click()
-
-
-def switch_to(page, person):
-    page.locator(".demo-toolbar").get_by_role("button", name=person).click()
-    expect(page.locator(".demo-toolbar [aria-current]")).to_have_text(person)
-    expect(page.locator("html")).to_have_attribute("lang", "en")
-
-
-def complete_first_task(page):
-    # The inbox may still be loading its preview, which would replace the button under the pointer.
-    page.goto(page.locator("[data-row-link]").first.evaluate("link => link.href"))
-    task = page.locator("[data-task]").get_attribute("data-task")
-    submit_task(page, page.locator(".outcome .btn-primary"))
-    expect(page.locator("#messages .notice-done")).to_be_visible()
-    expect(page.locator(f"#task-form-{task}")).to_have_count(0)
 
 
 def work_an_inbox(page, engine):

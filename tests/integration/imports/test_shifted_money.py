@@ -6,8 +6,8 @@ import pytest
 from flask import Flask
 from flask_babel import Babel
 
-from tests.integration.imports.test_undo_in_plans import HEADINGS, POND, edit, import_list
 from tests.support.imports.list_files import workbook
+from tests.support.imports.project_lists import HEADINGS, POND, edit, import_list
 from tests.support.participation.opinions import open_hearing, round_transaction
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import content_of

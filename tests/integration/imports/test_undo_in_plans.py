@@ -2,13 +2,13 @@
 
 import re
 from contextlib import closing
-from dataclasses import replace
 
 import pytest
 from sqlalchemy import select
 
 from engine import NotAuthorized
 from tests.support.imports.list_files import workbook
+from tests.support.imports.project_lists import POND, edit, import_list
 from tests.support.imports.undo import dependencies, undo
 from tests.support.participation.opinions import (
     CHAPTER,
@@ -22,7 +22,7 @@ from tests.support.participation.opinions import (
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import WRITERS, add_content_object, content_of
 from web.participation.opinions.import_store import OpinionReader, apply_opinions
-from web.plans.projects.importing.store import ListReader, apply_list, apply_text, load_list
+from web.plans.projects.importing.store import apply_text
 from workflows.imports.models import ImportKind
 from workflows.imports.readers.formats.docx.passages import Passage, PassageKind, Text, TextFragment
 from workflows.imports.readers.formats.format_detection import open_file
@@ -32,9 +32,7 @@ from workflows.imports.undo import AlreadyUndone, ImportInUse, NothingToUndo
 from workflows.install import UNDO_COMMANDS
 from workflows.participation.opinions.intake.importing import imports_of, withhold_imported_opinions
 from workflows.participation.opinions.intake.public_text import release_as_proposed
-from workflows.plans.content import commands
 from workflows.plans.content.editing.comments import add_comment, settle_comment
-from workflows.plans.content.imports.applying import frame_for_list
 from workflows.plans.content.imports.chapters import TextImportChoices
 from workflows.plans.content.models import Offer
 from workflows.plans.content.objects.kinds import Activity, Project
@@ -42,25 +40,13 @@ from workflows.plans.content.objects.values import Kind, Link, Money
 from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.models import Edition, Opinion, OpinionGroup
 
-POND, INCOME, HEADINGS = "ขุดสระเก็บน้ำ", "รายได้เฉลี่ย", ("ชื่อโครงการ", "ปี 2571 (บาท)")
+INCOME = "รายได้เฉลี่ย"
 
 
 @pytest.fixture
 def product(database_url, tmp_path):
     with closing(open_hearing(database_url, tmp_path)) as opened:
         yield opened
-
-
-def import_list(product, *rows, headings=HEADINGS, overrides=False):
-    with round_transaction(product) as (uow, round_):
-        reader = ListReader(frame_for_list(uow, LAMPANG), None)
-        parsed = read_table(uow.session, reader, open_file(workbook(headings, *rows)), {})
-        stored, listed = (
-            add_import(uow, ImportKind.CONTENT, str(round_.document.id), "a.xlsx", parsed),
-            load_list(parsed.content),
-        )
-        apply_list(uow, stored, LAMPANG, listed, overriding=[one.at for one in listed.lines if overrides])
-        return stored.id
 
 
 def import_projects(product):
@@ -104,12 +90,6 @@ def state(product):
 
 def without_ids(value):
     return re.sub(r"\bid='[^']*'|[0-9a-f-]{36}", "", repr(value))
-
-
-def edit(product, uid, **values):
-    item = content_of(product).items[uid]
-    with round_transaction(product) as (uow, _):
-        commands.change(uow, LAMPANG, uid, replace(item.body, **values), revision=item.revision)
 
 
 def test_every_kind_has_one_command():

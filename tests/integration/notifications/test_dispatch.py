@@ -4,21 +4,26 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterator
-from contextlib import contextmanager
 
 import pytest
-from sqlalchemy import Engine, text
+from sqlalchemy import text
 from sqlalchemy.exc import OperationalError
 from sqlalchemy.orm import Session
 
-from engine import Actor, open_database
-from workflows.core.calendar import BANGKOK, CalendarChange, Hours, change_calendar, seed_holidays
+from engine import Actor
+from tests.support.notifications.deliveries import (
+    EMAIL,
+    january_at,
+    lease_parcels,
+    open_office_database,
+    parcel_contents,
+)
+from workflows.core.calendar import CalendarChange, Hours, change_calendar
 from workflows.core.jobs.backoff import DEFAULT_BACKOFF
 from workflows.notifications.channels import Channel
 from workflows.notifications.delivery.dispatch import (
     LEASE,
     MAX_RETRY_PERIOD,
-    Parcel,
     drop_parcel,
     lease_due_parcels,
     mark_sent,
@@ -40,32 +45,13 @@ from workflows.notifications.messages import Notice, notify
 from workflows.notifications.preference_commands import save_preferences
 from workflows.notifications.preferences import NotificationPreferences, QuietHours
 from workflows.notifications.states import DeliveryState
-from workflows.organization.models import Person
 
-EMAIL = Channel.EMAIL
 ADMIN = Actor("admin", "system_admin@TH")
-
-
-def at(time: str, day: int = 7) -> dt.datetime:
-    """A moment in January 2027 in Thailand; the 7th is a Thursday, the 8th a working day, the 11th the next Monday."""
-    return dt.datetime.combine(dt.date(2027, 1, day), dt.time.fromisoformat(time), BANGKOK)
-
-
-@contextmanager
-def office(url: str) -> Iterator[Engine]:
-    opened = open_database(url)
-    with Session(opened) as session:
-        seed_holidays(session, at("00:00", 1))
-        for person in ("ann", "bob"):
-            session.add(Person(id=person, name=person, email=f"{person}@example.go.th"))
-        session.commit()
-    yield opened
-    opened.dispose()
 
 
 @pytest.fixture
 def session(database_url: str) -> Iterator[Session]:
-    with office(database_url) as database, Session(database) as opened:
+    with open_office_database(database_url) as database, Session(database) as opened:
         yield opened
 
 
@@ -79,62 +65,52 @@ def tell(session: Session, person: str, *keys: str, now: dt.datetime, urgent: bo
     session.commit()
 
 
-def took(session: Session, now: dt.datetime, limit: int = 20) -> list[Parcel]:
-    found = lease_due_parcels(session, EMAIL, now=now, limit=limit)
-    session.commit()
-    return found
-
-
-def inside(parcels: list[Parcel]) -> list[tuple[str, list[str]]]:
-    return [(parcel.person, [str(message.facts["name"]) for message in parcel.messages]) for parcel in parcels]
-
-
 def states(session: Session) -> list[str]:
     return [row.state for row in reversed(find_deliveries(session, LogFilter()))]
 
 
 @pytest.mark.repeats_sql
 def test_what_is_urgent_leaves_alone_and_is_lent_to_one(session: Session) -> None:
-    tell(session, "ann", "a", "b", now=at("10:00"))
+    tell(session, "ann", "a", "b", now=january_at("10:00"))
 
-    first = took(session, at("10:00"))
-    second = took(session, at("10:05"))
+    first = lease_parcels(session, january_at("10:00"))
+    second = lease_parcels(session, january_at("10:05"))
 
-    assert inside(first) == [("ann", ["a"]), ("ann", ["b"])]
+    assert parcel_contents(first) == [("ann", ["a"]), ("ann", ["b"])]
     assert second == []
 
 
 @pytest.mark.repeats_sql
 def test_what_a_dead_sender_had_goes_to_the_next_under_the_same_key(session: Session) -> None:
-    tell(session, "ann", "a", now=at("10:00"))
-    (lost,) = took(session, at("10:00"))
+    tell(session, "ann", "a", now=january_at("10:00"))
+    (lost,) = lease_parcels(session, january_at("10:00"))
 
-    (found,) = took(session, at("10:00") + LEASE)
+    (found,) = lease_parcels(session, january_at("10:00") + LEASE)
 
     assert (found.key, found.attempts, lost.attempts) == (lost.key, 2, 1)
 
 
 @pytest.mark.repeats_sql
 def test_what_has_left_is_never_lent_again(session: Session) -> None:
-    tell(session, "ann", "a", now=at("10:00"))
-    (parcel,) = took(session, at("10:00"))
+    tell(session, "ann", "a", now=january_at("10:00"))
+    (parcel,) = lease_parcels(session, january_at("10:00"))
 
-    mark_sent(session, parcel, now=at("10:01"), texts="shipped")
+    mark_sent(session, parcel, now=january_at("10:01"), texts="shipped")
     session.commit()
 
-    assert took(session, at("10:00", 20)) == []
+    assert lease_parcels(session, january_at("10:00", 20)) == []
     (row,) = find_deliveries(session, LogFilter())
-    assert (row.state, row.sent_at, row.texts, row.due_at) == (DeliveryState.SENT, at("10:01"), "shipped", None)
+    assert (row.state, row.sent_at, row.texts, row.due_at) == (DeliveryState.SENT, january_at("10:01"), "shipped", None)
 
 
 @pytest.mark.repeats_sql
 def test_a_slow_sender_that_got_through_is_believed_after_its_time_is_over(session: Session) -> None:
-    tell(session, "ann", "a", now=at("10:00"))
-    (slow,) = took(session, at("10:00"))
-    (fast,) = took(session, at("10:00") + LEASE)
+    tell(session, "ann", "a", now=january_at("10:00"))
+    (slow,) = lease_parcels(session, january_at("10:00"))
+    (fast,) = lease_parcels(session, january_at("10:00") + LEASE)
 
-    mark_sent(session, slow, now=at("10:11"))
-    record_delivery_failure(session, fast, "refused", now=at("10:12"))
+    mark_sent(session, slow, now=january_at("10:11"))
+    record_delivery_failure(session, fast, "refused", now=january_at("10:12"))
     session.commit()
 
     assert states(session) == ["sent"]
@@ -142,147 +118,162 @@ def test_a_slow_sender_that_got_through_is_believed_after_its_time_is_over(sessi
 
 @pytest.mark.repeats_sql
 def test_a_late_failure_does_not_disturb_who_has_the_parcel_now(session: Session) -> None:
-    tell(session, "ann", "a", now=at("10:00"))
-    (slow,) = took(session, at("10:00"))
-    (fast,) = took(session, at("10:00") + LEASE)
+    tell(session, "ann", "a", now=january_at("10:00"))
+    (slow,) = lease_parcels(session, january_at("10:00"))
+    (fast,) = lease_parcels(session, january_at("10:00") + LEASE)
 
-    record_delivery_failure(session, slow, "timeout", now=at("10:11"))
+    record_delivery_failure(session, slow, "timeout", now=january_at("10:11"))
     session.commit()
 
     assert next_delivery_time(session, EMAIL) == fast.until
 
 
-@pytest.mark.parametrize("told", [at("21:00", 8), at("00:05", 9), at("11:00", 10), at("07:30", 11)])
+@pytest.mark.parametrize(
+    "told", [january_at("21:00", 8), january_at("00:05", 9), january_at("11:00", 10), january_at("07:30", 11)]
+)
 @pytest.mark.repeats_sql
 def test_reminders_of_a_night_or_a_day_off_wait_for_the_next_working_morning(
     session: Session, told: dt.datetime
 ) -> None:
-    save_preferences(session, "bob", NotificationPreferences(digest=False, quiet=None), now=at("09:00"))
+    save_preferences(session, "bob", NotificationPreferences(digest=False, quiet=None), now=january_at("09:00"))
     tell(session, "ann", "a", "b", now=told)
     tell(session, "bob", "a", "b", now=told)
 
-    assert took(session, told) == took(session, at("08:00", 11)) == []
-    assert sorted(inside(took(session, at("08:32", 11)))) == [("ann", ["a", "b"]), ("bob", ["a"]), ("bob", ["b"])]
+    assert lease_parcels(session, told) == lease_parcels(session, january_at("08:00", 11)) == []
+    assert sorted(parcel_contents(lease_parcels(session, january_at("08:32", 11)))) == [
+        ("ann", ["a", "b"]),
+        ("bob", ["a"]),
+        ("bob", ["b"]),
+    ]
 
 
 @pytest.mark.repeats_sql
 def test_the_digest_of_a_morning_is_one_parcel_for_each_person(session: Session) -> None:
-    tell(session, "ann", "a", now=at("15:00", 6), urgent=False)
-    tell(session, "ann", "b", "c", now=at("08:30"), urgent=False)
-    tell(session, "bob", "a", now=at("08:30"), urgent=False)
+    tell(session, "ann", "a", now=january_at("15:00", 6), urgent=False)
+    tell(session, "ann", "b", "c", now=january_at("08:30"), urgent=False)
+    tell(session, "bob", "a", now=january_at("08:30"), urgent=False)
 
-    early = took(session, at("08:31"))
-    parcels = took(session, at("08:32"), limit=1) + took(session, at("08:32"))
+    early = lease_parcels(session, january_at("08:31"))
+    parcels = lease_parcels(session, january_at("08:32"), limit=1) + lease_parcels(session, january_at("08:32"))
 
     assert early == []
-    assert inside(parcels) == [("ann", ["a", "b", "c"]), ("bob", ["a"])]
+    assert parcel_contents(parcels) == [("ann", ["a", "b", "c"]), ("bob", ["a"])]
     assert parcels[0].digest
 
 
 def test_there_is_one_digest_a_day_and_what_comes_later_waits_for_the_next(session: Session) -> None:
-    tell(session, "ann", "a", now=at("08:30"), urgent=False)
-    mark_sent(session, took(session, at("08:32"))[0], now=at("08:32"))
-    tell(session, "ann", "b", now=at("09:00"), urgent=False)
+    tell(session, "ann", "a", now=january_at("08:30"), urgent=False)
+    mark_sent(session, lease_parcels(session, january_at("08:32"))[0], now=january_at("08:32"))
+    tell(session, "ann", "b", now=january_at("09:00"), urgent=False)
 
-    same_day = took(session, at("09:02"))
-    next_day = took(session, at("08:32", 8))
+    same_day = lease_parcels(session, january_at("09:02"))
+    next_day = lease_parcels(session, january_at("08:32", 8))
 
     assert same_day == []
-    assert inside(next_day) == [("ann", ["b"])]
+    assert parcel_contents(next_day) == [("ann", ["b"])]
 
 
 @pytest.mark.repeats_sql
 def test_no_digest_leaves_on_a_day_off(session: Session) -> None:
-    tell(session, "ann", "a", now=at("15:00", 8), urgent=False)  # Friday
+    tell(session, "ann", "a", now=january_at("15:00", 8), urgent=False)  # Friday
 
-    saturday = took(session, at("08:32", 9))
-    monday = took(session, at("08:32", 11))
+    saturday = lease_parcels(session, january_at("08:32", 9))
+    monday = lease_parcels(session, january_at("08:32", 11))
 
     assert saturday == []
-    assert inside(monday) == [("ann", ["a"])]
+    assert parcel_contents(monday) == [("ann", ["a"])]
 
 
 @pytest.mark.repeats_sql
 def test_what_an_outage_left_behind_does_not_leave_at_night(session: Session) -> None:
-    tell(session, "ann", "late", now=at("18:00", 6))
-    tell(session, "bob", "soon", now=at("08:30", 6), urgent=False)
+    tell(session, "ann", "late", now=january_at("18:00", 6))
+    tell(session, "bob", "soon", now=january_at("08:30", 6), urgent=False)
 
-    night = took(session, at("23:00", 6)) + took(session, at("02:00")) + took(session, at("06:59"))
-    morning = took(session, at("07:00")) + took(session, at("08:32"))
+    night = (
+        lease_parcels(session, january_at("23:00", 6))
+        + lease_parcels(session, january_at("02:00"))
+        + lease_parcels(session, january_at("06:59"))
+    )
+    morning = lease_parcels(session, january_at("07:00")) + lease_parcels(session, january_at("08:32"))
 
     assert night == []
-    assert sorted(inside(morning)) == [("ann", ["late"]), ("bob", ["soon"])]
+    assert sorted(parcel_contents(morning)) == [("ann", ["late"]), ("bob", ["soon"])]
     assert all(parcel.digest for parcel in morning)
 
 
 def test_a_digest_waits_for_the_end_of_quiet_hours_that_reach_into_the_morning(session: Session) -> None:
     save_preferences(
-        session, "ann", NotificationPreferences(quiet=QuietHours(dt.time(18, 0), dt.time(9, 30))), now=at("08:00")
+        session,
+        "ann",
+        NotificationPreferences(quiet=QuietHours(dt.time(18, 0), dt.time(9, 30))),
+        now=january_at("08:00"),
     )
-    tell(session, "ann", "a", now=at("08:30"), urgent=False)
+    tell(session, "ann", "a", now=january_at("08:30"), urgent=False)
 
-    assert took(session, at("08:32")) == []
-    assert inside(took(session, at("09:30"))) == [("ann", ["a"])]
+    assert lease_parcels(session, january_at("08:32")) == []
+    assert parcel_contents(lease_parcels(session, january_at("09:30"))) == [("ann", ["a"])]
 
 
 def test_the_digest_waits_for_offices_that_open_later(session: Session) -> None:
     late = Hours(
         area="TH", valid_from=dt.date(2027, 1, 1), opens=dt.time(9, 30), closes=dt.time(16, 30), due_at=dt.time(16, 30)
     )
-    change_calendar(session, CalendarChange(hours=[late]), actor=ADMIN.id, note="เวลาราชการช่วงพิเศษ", now=at("12:00", 5))
-    tell(session, "ann", "a", now=at("08:00"), urgent=False)
-    tell(session, "ann", "b", now=at("09:30"), urgent=False)
+    change_calendar(
+        session, CalendarChange(hours=[late]), actor=ADMIN.id, note="เวลาราชการช่วงพิเศษ", now=january_at("12:00", 5)
+    )
+    tell(session, "ann", "a", now=january_at("08:00"), urgent=False)
+    tell(session, "ann", "b", now=january_at("09:30"), urgent=False)
 
-    assert took(session, at("08:32")) == []
-    assert inside(took(session, at("09:32"))) == [("ann", ["a", "b"])]
+    assert lease_parcels(session, january_at("08:32")) == []
+    assert parcel_contents(lease_parcels(session, january_at("09:32"))) == [("ann", ["a", "b"])]
 
 
 def test_a_digest_that_failed_is_tried_again_as_it_was(session: Session) -> None:
-    tell(session, "ann", "a", "b", now=at("08:30"), urgent=False)
-    (parcel,) = took(session, at("08:32"))
-    record_delivery_failure(session, parcel, "mailbox_full", now=at("08:33"))
+    tell(session, "ann", "a", "b", now=january_at("08:30"), urgent=False)
+    (parcel,) = lease_parcels(session, january_at("08:32"))
+    record_delivery_failure(session, parcel, "mailbox_full", now=january_at("08:33"))
     session.commit()
-    tell(session, "ann", "c", now=at("08:33"), urgent=False)
+    tell(session, "ann", "c", now=january_at("08:33"), urgent=False)
 
-    (again,) = took(session, at("08:34"))
+    (again,) = lease_parcels(session, january_at("08:34"))
 
-    assert inside([again]) == [("ann", ["a", "b"])]
+    assert parcel_contents([again]) == [("ann", ["a", "b"])]
     assert again.key == parcel.key
 
 
 @pytest.mark.repeats_sql
 def test_what_did_not_arrive_for_five_days_is_a_dead_letter(session: Session) -> None:
-    save_preferences(session, "ann", NotificationPreferences(quiet=None), now=at("09:00"))
-    tell(session, "ann", "a", now=at("10:00"))
-    now = at("10:00")
+    save_preferences(session, "ann", NotificationPreferences(quiet=None), now=january_at("09:00"))
+    tell(session, "ann", "a", now=january_at("10:00"))
+    now = january_at("10:00")
     ends = []
 
     while not any(ends):
-        (parcel,) = took(session, now)
+        (parcel,) = lease_parcels(session, now)
         ends.append(record_delivery_failure(session, parcel, "timeout", now=now))
         session.commit()
         now += DEFAULT_BACKOFF.after(parcel.attempts)
 
-    assert MAX_RETRY_PERIOD < now - at("10:00") < MAX_RETRY_PERIOD + dt.timedelta(hours=8)
-    assert took(session, now + dt.timedelta(days=30)) == []
+    assert MAX_RETRY_PERIOD < now - january_at("10:00") < MAX_RETRY_PERIOD + dt.timedelta(hours=8)
+    assert lease_parcels(session, now + dt.timedelta(days=30)) == []
     assert count_abandoned_deliveries(session) == 1
 
 
 @pytest.mark.repeats_sql
 def test_what_nobody_could_take_counts_as_no_attempt(session: Session) -> None:
-    tell(session, "ann", "a", now=at("10:00"))
+    tell(session, "ann", "a", now=january_at("10:00"))
 
-    release_parcels(session, took(session, at("10:00")), at=at("10:05"))
+    release_parcels(session, lease_parcels(session, january_at("10:00")), at=january_at("10:05"))
     session.commit()
 
-    assert took(session, at("10:04")) == []
-    assert [parcel.attempts for parcel in took(session, at("10:05"))] == [1]
+    assert lease_parcels(session, january_at("10:04")) == []
+    assert [parcel.attempts for parcel in lease_parcels(session, january_at("10:05"))] == [1]
 
 
 @pytest.mark.repeats_sql
 def test_what_nobody_wants_any_more_is_dropped(session: Session) -> None:
-    tell(session, "ann", "a", now=at("10:00"))
-    (parcel,) = took(session, at("10:00"))
+    tell(session, "ann", "a", now=january_at("10:00"))
+    (parcel,) = lease_parcels(session, january_at("10:00"))
 
     drop_parcel(session, parcel, "no_address")
     session.commit()
@@ -292,16 +283,16 @@ def test_what_nobody_wants_any_more_is_dropped(session: Session) -> None:
 
 
 def test_a_dead_letter_is_sent_once_more_under_another_key(session: Session) -> None:
-    tell(session, "ann", "a", "b", now=at("08:30"), urgent=False)
-    (parcel,) = took(session, at("08:32"))
-    record_delivery_failure(session, parcel, "refused", now=at("08:32"), final=True)
+    tell(session, "ann", "a", "b", now=january_at("08:30"), urgent=False)
+    (parcel,) = lease_parcels(session, january_at("08:32"))
+    record_delivery_failure(session, parcel, "refused", now=january_at("08:32"), final=True)
     session.commit()
 
-    send_again(session, parcel.id, actor=ADMIN, now=at("14:00"))
+    send_again(session, parcel.id, actor=ADMIN, now=january_at("14:00"))
     session.commit()
-    (again,) = took(session, at("14:00"))
+    (again,) = lease_parcels(session, january_at("14:00"))
 
-    assert inside([again]) == [("ann", ["a", "b"])]
+    assert parcel_contents([again]) == [("ann", ["a", "b"])]
     assert again.key != parcel.key
     assert states(session) == ["repeated", "repeated", "waiting", "waiting"]
     assert count_abandoned_deliveries(session) == 0
@@ -309,19 +300,19 @@ def test_a_dead_letter_is_sent_once_more_under_another_key(session: Session) -> 
 
 @pytest.mark.repeats_sql
 def test_what_is_on_its_way_or_unknown_is_not_sent_once_more(session: Session) -> None:
-    tell(session, "ann", "a", now=at("10:00"))
+    tell(session, "ann", "a", now=january_at("10:00"))
     (row,) = find_deliveries(session, LogFilter())
 
     with pytest.raises(StillOnItsWay):
-        send_again(session, row.id, actor=ADMIN, now=at("10:00"))
+        send_again(session, row.id, actor=ADMIN, now=january_at("10:00"))
     with pytest.raises(DeliveryNotFound):
-        send_again(session, row.id + 1, actor=ADMIN, now=at("10:00"))
+        send_again(session, row.id + 1, actor=ADMIN, now=january_at("10:00"))
 
 
 def test_the_log_is_searched_page_by_page(session: Session) -> None:
-    tell(session, "ann", "a", "b", now=at("10:00"))
-    tell(session, "bob", "c", now=at("10:00"))
-    mark_sent(session, took(session, at("10:00"))[0], now=at("10:00"))
+    tell(session, "ann", "a", "b", now=january_at("10:00"))
+    tell(session, "bob", "c", now=january_at("10:00"))
+    mark_sent(session, lease_parcels(session, january_at("10:00"))[0], now=january_at("10:00"))
     session.commit()
 
     newest = find_deliveries(session, LogFilter(), limit=2)
@@ -330,12 +321,12 @@ def test_the_log_is_searched_page_by_page(session: Session) -> None:
     assert [row.person_id for row in (*newest, *rest)] == ["bob", "ann", "ann"]
     assert len(find_deliveries(session, LogFilter(state=DeliveryState.SENT, channel=EMAIL, persons=["ann"]))) == 1
     assert find_deliveries(session, LogFilter(channel=Channel.LINE)) == []
-    assert waiting_since(session, at("10:30")) == at("10:00")
-    assert waiting_since(session, at("09:00")) is None
+    assert waiting_since(session, january_at("10:30")) == january_at("10:00")
+    assert waiting_since(session, january_at("09:00")) is None
 
 
 def test_what_leaves_next_is_found_without_reading_what_has_left(session: Session) -> None:
-    tell(session, "ann", *(str(number) for number in range(50)), now=at("10:00"))
+    tell(session, "ann", *(str(number) for number in range(50)), now=january_at("10:00"))
     if session.connection().dialect.name == "postgresql":
         session.execute(text("SET LOCAL enable_seqscan = off"))
     explain = "EXPLAIN " if session.connection().dialect.name == "postgresql" else "EXPLAIN QUERY PLAN "
@@ -352,17 +343,17 @@ def test_what_leaves_next_is_found_without_reading_what_has_left(session: Sessio
 
 
 def test_two_senders_at_once_wait_for_each_other_and_share(postgres_url: str) -> None:
-    with office(postgres_url) as database, Session(database) as one, Session(database) as other:
-        tell(one, "ann", "a", now=at("08:30"), urgent=False)
-        tell(one, "bob", "a", "b", now=at("08:30"), urgent=False)
+    with open_office_database(postgres_url) as database, Session(database) as one, Session(database) as other:
+        tell(one, "ann", "a", now=january_at("08:30"), urgent=False)
+        tell(one, "bob", "a", "b", now=january_at("08:30"), urgent=False)
 
-        first = lease_due_parcels(one, EMAIL, now=at("08:32"), limit=1)
+        first = lease_due_parcels(one, EMAIL, now=january_at("08:32"), limit=1)
         other.execute(text("SET LOCAL lock_timeout = '200ms'"))
         with pytest.raises(OperationalError, match="lock timeout"):
-            lease_due_parcels(other, EMAIL, now=at("08:32"))
+            lease_due_parcels(other, EMAIL, now=january_at("08:32"))
         one.commit()
         other.rollback()
-        second = took(other, at("08:32"))
+        second = lease_parcels(other, january_at("08:32"))
 
-    assert inside(first) == [("ann", ["a"])]
-    assert inside(second) == [("bob", ["a", "b"])]
+    assert parcel_contents(first) == [("ann", ["a"])]
+    assert parcel_contents(second) == [("bob", ["a", "b"])]

@@ -15,20 +15,18 @@ from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.asymmetric.utils import encode_dss_signature
 
-from engine import SYSTEM, SystemClock
-from tests.support.notifications.sending import SITE, NotificationOffice
+from engine import SystemClock
+from tests.support.notifications.deliveries import LOOPBACK, Reaching
+from tests.support.notifications.sending import SITE
 from tests.support.servers.fake_dns import refusing_port
 from tests.support.servers.http_mocks import LineMock
 from tests.support.servers.http_receiver_process import Receiver, receiver
 from tests.support.servers.web_push import Subscriber, write_push_key
-from web.core.encryption import cipher_for_settings
 from web.core.outbound import http_client
 from web.notifications.delivery.http_transports import new_webhook_secret
 from web.notifications.delivery.web_push import public_key
 from workflows.notifications.channels import Channel
-from workflows.notifications.preference_commands import add_address, addresses_of
-
-LOOPBACK = frozenset({"127.0.0.1"})
+from workflows.notifications.preference_commands import addresses_of
 
 
 @pytest.fixture(scope="module")
@@ -41,26 +39,6 @@ def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Receiver]:
 def other(server: Receiver) -> Receiver:
     server.empty()
     return server
-
-
-class Reaching(NotificationOffice):
-    """An office of which one person is told by one channel."""
-
-    def __init__(self, url: str, channel: Channel, **settings: Any) -> None:
-        super().__init__(url, **settings)
-        self.channel = channel
-        self.employ("somchai", choices={"*": (channel,)})
-
-    def connect(self, address: str, secret: str = "") -> None:
-        sealed = cipher_for_settings(self.settings).seal(secret, purpose=str(self.channel))
-        with self.office.engine.unit_of_work(SYSTEM) as uow:
-            add_address(
-                uow.session, "somchai", self.channel, lookup=address, address=address, secret=sealed, now=uow.now
-            )
-
-    def deliver(self, *names: str) -> int:
-        self.tell("somchai", *names)
-        return self.courier.deliver(self.channel)
 
 
 @pytest.fixture

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 
-from tests.integration.notifications.test_http_deliveries import LOOPBACK, Reaching
+from tests.support.notifications.deliveries import LOOPBACK, Reaching
 from tests.support.notifications.sending import SITE
 from tests.support.organization.staffed_installation import StaffedInstallation
 from tests.support.servers.http_mocks import HttpMock, LineMock

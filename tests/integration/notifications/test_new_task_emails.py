@@ -8,7 +8,7 @@ from collections.abc import Iterator
 import pytest
 from sqlalchemy.orm import Session
 
-from tests.integration.notifications.test_dispatch import at, inside, office, took
+from tests.support.notifications.deliveries import january_at, lease_parcels, open_office_database, parcel_contents
 from workflows.notifications.delivery.dispatch import mark_sent
 from workflows.notifications.delivery.log import LogFilter, find_deliveries
 from workflows.notifications.kinds import MessageKind, NewTaskCause
@@ -19,7 +19,7 @@ from workflows.notifications.preferences import NewTaskTiming, NotificationPrefe
 
 @pytest.fixture
 def session(database_url: str) -> Iterator[Session]:
-    with office(database_url) as database, Session(database) as opened:
+    with open_office_database(database_url) as database, Session(database) as opened:
         yield opened
 
 
@@ -51,22 +51,22 @@ def remind(session: Session, now: dt.datetime) -> None:
 
 @pytest.mark.repeats_sql
 def test_a_cycle_that_opens_is_one_letter(session: Session) -> None:
-    come(session, *range(90), now=at("10:00"))
-    come(session, *range(90, 94), now=at("10:04"))
+    come(session, *range(90), now=january_at("10:00"))
+    come(session, *range(90, 94), now=january_at("10:04"))
 
-    early, letters = took(session, at("10:04")), took(session, at("10:05"))
+    early, letters = lease_parcels(session, january_at("10:04")), lease_parcels(session, january_at("10:05"))
 
     assert early == []
-    assert [(person, len(names)) for person, names in inside(letters)] == [("ann", 94)]
+    assert [(person, len(names)) for person, names in parcel_contents(letters)] == [("ann", 94)]
     assert unread_count(session, "ann") == 1
 
 
 def test_no_more_than_two_letters_of_new_tasks_leave_in_an_hour(session: Session) -> None:
     left = []
     for minute in range(0, 120, 2):
-        moment = at("10:00") + dt.timedelta(minutes=minute)
+        moment = january_at("10:00") + dt.timedelta(minutes=minute)
         come(session, minute, now=moment)
-        for parcel in took(session, moment):
+        for parcel in lease_parcels(session, moment):
             mark_sent(session, parcel, now=moment)
             left.append(f"{moment:%H:%M}")
 
@@ -77,51 +77,51 @@ def test_no_more_than_two_letters_of_new_tasks_leave_in_an_hour(session: Session
 @pytest.mark.parametrize(
     "told",
     [
-        at("21:00"),  # Thursday, in quiet hours
-        at("07:30", 8),  # Friday, before the offices open
+        january_at("21:00"),  # Thursday, in quiet hours
+        january_at("07:30", 8),  # Friday, before the offices open
     ],
 )
 def test_what_comes_at_night_is_in_the_summary_of_the_next_morning(session: Session, told: dt.datetime) -> None:
     come(session, 1, now=told)
     remind(session, told)
-    night = [took(session, at(time, 8)) for time in ("07:35", "08:31")]
+    night = [lease_parcels(session, january_at(time, 8)) for time in ("07:35", "08:31")]
 
-    letters = took(session, at("08:32", 8))
+    letters = lease_parcels(session, january_at("08:32", 8))
 
     assert night == [[], []]
-    assert inside(letters) == [("ann", ["1", "a"])]
+    assert parcel_contents(letters) == [("ann", ["1", "a"])]
 
 
 def test_what_comes_on_a_saturday_waits_for_monday(session: Session) -> None:
-    come(session, 1, now=at("10:00", 9), urgent=True)
+    come(session, 1, now=january_at("10:00", 9), urgent=True)
 
-    weekend = [took(session, at("10:05", day)) for day in (9, 10)]
+    weekend = [lease_parcels(session, january_at("10:05", day)) for day in (9, 10)]
 
     assert weekend == [[], []]
-    assert inside(took(session, at("08:32", 11))) == [("ann", ["1"])]
+    assert parcel_contents(lease_parcels(session, january_at("08:32", 11))) == [("ann", ["1"])]
 
 
 @pytest.mark.repeats_sql
 def test_what_the_person_has_seen_needs_no_letter(session: Session) -> None:
-    come(session, 1, now=at("10:00"))
-    mark_all_read(session, "ann", now=at("10:02"))
-    come(session, 2, now=at("10:03"))
+    come(session, 1, now=january_at("10:00"))
+    mark_all_read(session, "ann", now=january_at("10:02"))
+    come(session, 2, now=january_at("10:03"))
 
-    assert inside(took(session, at("10:05"))) == [("ann", ["2"])]
+    assert parcel_contents(lease_parcels(session, january_at("10:05"))) == [("ann", ["2"])]
     assert [(row.state, row.trouble) for row in find_deliveries(session, LogFilter())][-1] == ("dropped", "read")
 
 
 def test_a_muted_plan_stays_quiet(session: Session) -> None:
-    mute(session, "ann", "plan:1", reason="รอมติ", until=dt.date(2027, 1, 20), now=at("09:00"))
+    mute(session, "ann", "plan:1", reason="รอมติ", until=dt.date(2027, 1, 20), now=january_at("09:00"))
 
-    come(session, 1, 2, now=at("10:00"))
+    come(session, 1, 2, now=january_at("10:00"))
 
-    assert inside(took(session, at("10:05"))) == [("ann", ["2"])]
+    assert parcel_contents(lease_parcels(session, january_at("10:05"))) == [("ann", ["2"])]
 
 
 def test_who_chose_before_there_was_this_choice_gets_new_tasks_with_all_the_rest(session: Session) -> None:
     for person, digest in (("ann", True), ("bob", False)):
-        save_preferences(session, person, NotificationPreferences(digest=digest), now=at("09:00"))
+        save_preferences(session, person, NotificationPreferences(digest=digest), now=january_at("09:00"))
     session.connection().exec_driver_sql("UPDATE note_preference SET new_tasks = NULL")
     session.expire_all()
 

@@ -9,7 +9,7 @@ import threading
 
 import pytest
 
-from tests.integration.notifications.test_http_deliveries import Reaching
+from tests.support.notifications.deliveries import Reaching
 from tests.support.servers.certificates import self_signed, server_context
 from tests.support.servers.fake_dns import refusing_port
 from tests.support.servers.http_mocks import HttpMock, ProxyMock

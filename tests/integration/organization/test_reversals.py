@@ -9,8 +9,8 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, ProcessEngine
 from tests.integration.organization.conftest import CLERK, NOW
-from tests.integration.organization.test_successions import a_planner, a_task_of
 from tests.support.clock import ManualClock
+from tests.support.organization.appointments import a_planner, a_task_of
 from workflows.organization.errors import PeriodRefused, PositionTaken
 from workflows.organization.models import ActingOrder, Person, PositionAppointment
 from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order

@@ -7,8 +7,8 @@ import pytest
 from sqlalchemy import delete, select
 
 from engine import Actor, Base, NotAuthorized
+from tests.support.organization.staff_list_pages import workbook
 from tests.support.organization.staffing_forms import IDS, PLANNERS, add_people
-from tests.web.organization.staffing.test_staff_list_pages import workbook
 from web.administration.first_steps.views import AddFirstColleague
 from web.administration.privacy.anonymisation import anonymise
 from web.administration.privacy.person import find_subject, named_subject

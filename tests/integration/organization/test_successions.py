@@ -7,10 +7,10 @@ from functools import partial
 
 import pytest
 
-from engine import SYSTEM, Actor, ProcessEngine
+from engine import SYSTEM, ProcessEngine
 from tests.integration.organization.conftest import CLERK, NOW
 from tests.support.clock import ManualClock
-from tests.support.engine.bpmn import process
+from tests.support.organization.appointments import STRATEGY, a_planner, a_task_of
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import list_notifications
 from workflows.organization.delegation.absences import absences_of, record_absence, substitutes_of_absent
@@ -23,29 +23,13 @@ from workflows.organization.positions.successions import appoint_successor
 
 DAY = dt.timedelta(days=1)
 OCTOBER = dt.datetime(2025, 9, 30, 17, tzinfo=dt.UTC)
-LAMPANG, CHIANG_MAI, STRATEGY = "governor@TH-52", "governor@TH-50", "province_strategy@TH-52"
+LAMPANG = "governor@TH-52"
+CHIANG_MAI = "governor@TH-50"
 
 
 def in_office(engine: ProcessEngine, position: str) -> str:
     with engine.reading() as read:
         return holders_of(read.session, position, read.now)[0].person
-
-
-def a_task_of(engine: ProcessEngine, position: str, person: str) -> str:
-    """Start a run whose only task is for a position, and let a person take it."""
-    key = position.partition("@")[0]
-    draft = process(key).start().user_task("draft", groups=position, form="f").end()
-    engine.deploy({f"{key}.bpmn": draft.xml(), "f.form": b'{"id": "f", "components": []}'})
-    (task,) = engine.tasks(instance_id=engine.start(key).id)
-    engine.claim(task.id, Actor(person))
-    return task.id
-
-
-def a_planner(engine: ProcessEngine, name: str) -> tuple[str, int]:
-    with engine.unit_of_work(CLERK) as uow:
-        person = register_person(uow.session, name).id
-        held = appoint(uow.session, person, STRATEGY, start=uow.now, actor=CLERK, now=uow.now)
-        return person, held.id
 
 
 @pytest.mark.repeats_sql

@@ -5,20 +5,20 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Iterator
 from contextlib import contextmanager
-from itertools import count
 
 import pytest
 from sqlalchemy import event
 from sqlalchemy.orm import Session
 
 from tests.integration.plans.conftest import NOW, PLANNER
+from tests.support.plans.approval_steps import add_step
 from workflows.core.calendar import end_of
 from workflows.core.form_values import as_day
 from workflows.organization import geography
 from workflows.organization.bodies import DecisionBody, DecisionOutcome
 from workflows.plans.access.visibility import Sight, seen_plans, sees_plan
 from workflows.plans.consultation.consultations import invite
-from workflows.plans.models import Consultation, Cycle, Document, PlanStep
+from workflows.plans.models import Consultation, Cycle, Document
 from workflows.plans.queries import (
     BoardCell,
     BoardRow,
@@ -34,8 +34,6 @@ from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle, create_cycle, issue, reschedule_step, set_calendar
 from workflows.plans.states import CycleKind, DocumentState, PlanLevel, StepState
 
-_ids = count(1)
-
 
 def calendar_days(_session: Session, start: dt.datetime, end: dt.datetime, _unit: str) -> int:
     return max(0, (as_day(end) - as_day(start)).days)
@@ -49,34 +47,6 @@ def row_of(session: Session, cycle: Cycle, unit: str, *, after: int = 0) -> Boar
 
 def cell_of(session: Session, cycle: Cycle, unit: str, stage: str, *, after: int = 0) -> BoardCell:
     return next(cell for cell in row_of(session, cycle, unit, after=after).cells if cell.stage == stage)
-
-
-def add_step(
-    session: Session, document: Document, stage: str, *, due: dt.date, state: StepState = StepState.OPEN, late: int = 0
-) -> None:
-    session.add(
-        PlanStep(
-            cycle_id=document.cycle_id,
-            document_id=document.id,
-            process_id="p",
-            element_id=stage,
-            stage=stage,
-            task_id=f"t{next(_ids)}",
-            name=f"งาน {stage}",
-            groups=f"province_strategy@{document.unit}",
-            due_step=stage,
-            state=state,
-            opened_at=NOW - dt.timedelta(days=30),
-            original_due=end_of(due),
-            due=end_of(due),
-            done_at=None,
-            actor=None,
-            capacity=None,
-            outcome=None,
-            working_days_late=late if state is StepState.DONE else None,
-        )
-    )
-    session.flush()
 
 
 @pytest.mark.parametrize(

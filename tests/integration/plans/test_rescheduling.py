@@ -9,7 +9,7 @@ from sqlalchemy import delete, update
 from sqlalchemy.orm import Session
 
 from tests.integration.plans.conftest import NOW, PLANNER
-from tests.integration.plans.test_board import add_step
+from tests.support.plans.approval_steps import add_step
 from workflows.core.calendar import (
     CalendarPeriod,
     CountedDate,

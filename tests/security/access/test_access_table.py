@@ -14,10 +14,11 @@ import pytest
 from flask import Flask
 from werkzeug.test import TestResponse
 
-from tests.security.requests.test_headers import check_headers
+from tests.support.security.headers import check_headers
 from tests.support.security.identities import ANONYMOUS, NO_POSITION, Identity, identities
 from tests.support.security.permission_requests import address_of, form_of
 from tests.support.security.permissions import PermissionSite
+from tests.support.security.route_requests import rule_of
 from tests.support.speedups.sampling import IN_FULL, counts, one_of_each, sample_cases
 from tests.support.web_areas import ROUTES, routes_by_key
 from web.core.permissions.access_terms import (
@@ -60,10 +61,6 @@ def methods_of(app: Flask) -> set[tuple[str, str]]:
         for rule in app.url_map.iter_rules()
         for method in (rule.methods or set()) - {"HEAD", "OPTIONS"}
     }
-
-
-def rule_of(app: Flask, route: Route) -> str:
-    return next(rule.rule for rule in app.url_map.iter_rules(route.endpoint) if route.method in (rule.methods or set()))
 
 
 def answered(route: Route, answer: TestResponse) -> ExpectedResponse | int:

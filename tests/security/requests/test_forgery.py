@@ -11,37 +11,14 @@ from itsdangerous import URLSafeTimedSerializer
 from werkzeug.test import TestResponse
 
 from tests.support.files.word_files import document, p
-from tests.support.security.identities import Identity, identities
-from tests.support.security.permission_requests import address_of, form_of
+from tests.support.security.permission_requests import form_of
 from tests.support.security.permissions import LAMPANG, PermissionSite
+from tests.support.security.route_requests import WRITES, able, addressed, methods_at, name_of
 from tests.support.speedups.sampling import sample_cases
 from tests.support.web_areas import ROUTES
-from web.core.permissions.access_terms import AccessTarget, ExpectedResponse, Route
+from web.core.permissions.access_terms import AccessTarget, Route
 from workflows.plans.models import FileRead
 
-MOST_ABLE: Final = (
-    "province_strategy",
-    "system_admin",
-    "nesdc",
-    "cluster_office",
-    "auditor",
-    "governor",
-    "central_team",
-)
-SIGNED_OTHERWISE: Final = {
-    "own_addresses.line_events",
-    "public.send",
-    "public.offer_support",
-    "public.send_survey",
-    "public.send_invited_survey",
-    "public.open_receipt",
-    "public.change",
-    "public.answer_invitation",
-}
-"""Without a session: machines sign each request (tests/web/notifications/test_own_addresses.py), and the public has tickets and
-receipts (tests/web/participation/opinions/test_sending_opinions.py)."""
-
-WRITES: Final = [route for route in ROUTES if route.method != "GET" and route.endpoint not in SIGNED_OTHERWISE]
 READS: Final = [route for route in ROUTES if route.method == "GET"]
 WITH_A_TRACE: Final = [route for route in READS if route.trace is not None]
 """That the others write nothing at all is seen by test_access_table.py, whoever asks."""
@@ -97,29 +74,6 @@ WITHOUT_PREPARED_RECORD: Final = {
 """The fixture has no object for these routes, so they answer 404. A test below reads a project, a list and an offer."""
 NOTHING_TO_SHOW: Final = {"findings.pins": 409, "processes.step_dialog": 422}
 """Refused, as the access table says: the fixture has no national decision on content, and the URL names no step."""
-
-
-def name_of(route: Route) -> str:
-    return f"{route.method}-{route.endpoint}"
-
-
-def able(route: Route) -> tuple[Identity, AccessTarget]:
-    """Return somebody who is let in, and the object: nothing but the token stands in the way."""
-    known = {who.name: who for who in identities()}
-    for line in route.lines:
-        for role in MOST_ABLE:
-            if line.answer(role) in {ExpectedResponse.YES, ExpectedResponse.CHECKED}:
-                return known[f"home-{role}"], line.target
-    return known[f"home-{MOST_ABLE[0]}"], route.lines[0].target  # who is signed in, and told that there is nothing
-
-
-def addressed(permission_site: PermissionSite, route: Route) -> tuple[Identity, str, dict[str, Any]]:
-    who, thing = able(route)
-    rules = permission_site.product.app.url_map.iter_rules(route.endpoint)
-    rule = next(rule.rule for rule in rules if route.method in (rule.methods or set()))
-    address = address_of(permission_site, who, rule, thing)
-    assert address is not None
-    return who, address, dict(form_of(permission_site, who, route.endpoint, thing)) if route.method == "POST" else {}
 
 
 def forged(permission_site: PermissionSite, who: str) -> dict[str, str | None]:
@@ -256,12 +210,6 @@ def test_no_other_method_and_no_header_makes_an_address_do_more(permission_site:
     assert tricked.status_code == plain.status_code
     if route.trace is None:
         assert not permission_site.has_changed()
-
-
-def methods_at(permission_site: PermissionSite, address: str) -> set[str]:
-    """Return what an address takes, of whatever endpoint."""
-    adapter = permission_site.product.app.url_map.bind("localhost")
-    return set(adapter.allowed_methods(address.split("?", maxsplit=1)[0]))
 
 
 def differences(permission_site: PermissionSite, before: dict[str, list[tuple[Any, ...]]]) -> Iterator[tuple[str, str]]:

@@ -5,33 +5,20 @@ Here over https; test_access_table.py checks the same of all that it is answered
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 from flask import Flask
-from werkzeug.test import TestResponse
 
 from tests.support.plans.drafting import LAMPANG, open_drafting, prepare_drafting
 from tests.support.product import Product
+from tests.support.security.headers import check_headers
 from tests.support.security.route_urls import addresses
 from tests.support.speedups.sampling import sample_cases
 from tests.support.web import Browser
 
 SECURE = "https://localhost"
-FORBIDDEN_IN_POLICY = (
-    "unsafe-inline",
-    "unsafe-eval",
-    "unsafe-hashes",
-    "*",
-    "http:",
-    "https:",
-    "blob:",
-    "strict-dynamic",
-)
-OF_A_DOWNLOAD = {"default-src": "'none'", "frame-ancestors": "'none'", "sandbox": ""}
-FEATURES = ("camera=()", "geolocation=()", "microphone=()")
 
 
 @pytest.fixture(scope="module")
@@ -55,49 +42,6 @@ def _addresses(app: Flask) -> Iterator[tuple[str, str]]:
         for method in ("GET", "POST", *sample_cases(("HEAD", "PUT", "DELETE", "OPTIONS"), address, every=4)):
             yield method, address
     yield from (("GET", address) for address in ("/nowhere", "/static/nowhere.js", "/plans/a/b/files/1/../x", "/%00"))
-
-
-def _policy(answer: TestResponse) -> dict[str, str]:
-    parts = [part.strip().partition(" ") for part in answer.headers["Content-Security-Policy"].split(";")]
-    return {name: value for name, _, value in parts}
-
-
-def check_headers(answer: TestResponse, *, secure: bool) -> None:
-    headers, what = answer.headers, f"{answer.request.method} {answer.request.path}"
-    policy = _policy(answer)
-    assert policy.get("frame-ancestors") == "'none'", what
-    assert policy.get("object-src", policy.get("default-src")) == "'none'", what
-    assert policy.get("script-src", policy.get("default-src")) in {"'self'", "'none'"}, what
-    if policy != OF_A_DOWNLOAD:
-        assert policy.get("base-uri") in {"'self'", "'none'"}, what
-        assert policy.get("form-action") in {"'self'", "'none'"}, what
-    loosened = policy.pop("style-src-attr", "")  # the editor of diagrams aligns its menus so; never a style sheet
-    assert not loosened or (loosened == "'unsafe-inline'" and re.search(r"/processes/drafts/\d+/edit", what)), what
-    assert not [word for value in policy.values() for word in value.split() if word in FORBIDDEN_IN_POLICY], what
-    assert headers["X-Content-Type-Options"] == "nosniff", what
-    assert headers["Referrer-Policy"] in {"same-origin", "no-referrer"}, what
-    is_check_in = answer.status_code == 200 and answer.request.path.endswith("/door")  # it scans QR codes
-    features = ("camera=(self)", *FEATURES[1:]) if is_check_in else FEATURES
-    assert all(feature in headers["Permissions-Policy"] for feature in features), what
-    assert headers["Cross-Origin-Opener-Policy"] == "same-origin", what
-    assert headers["Cross-Origin-Resource-Policy"] == "same-origin", what
-    assert ("Strict-Transport-Security" in headers) is secure, what
-    assert "Access-Control-Allow-Origin" not in headers, what
-    assert "Server" not in headers or "Python" not in headers["Server"], what
-    if "public" in headers.get("Cache-Control", ""):
-        is_for_all = answer.request.path.startswith("/p/") and headers["Cache-Control"] == "public, max-age=60"
-        assert is_for_all or answer.request.path == "/static/mark.svg", "caches keep built files and public pages"
-        assert answer.status_code in {200, 304}, what
-        assert "Set-Cookie" not in headers, f"{what}: a cache would hand the cookie to others"
-        assert b"csrf" not in answer.data, what
-    elif answer.mimetype == "text/calendar" and answer.request.path.startswith("/feeds/"):
-        assert headers["Cache-Control"] == "private, max-age=900", what
-    else:
-        assert headers["Cache-Control"] == "no-store", what
-    for cookie in headers.getlist("Set-Cookie"):
-        assert "HttpOnly" in cookie, what
-        assert "SameSite=Lax" in cookie or "SameSite=Strict" in cookie, what
-        assert ("Secure" in cookie) or not secure, what
 
 
 def test_every_answer_to_a_visitor_has_its_headers(product: Product) -> None:

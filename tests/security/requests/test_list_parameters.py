@@ -2,9 +2,9 @@
 
 import pytest
 
-from tests.security.access.test_access_table import rule_of
 from tests.support.security.identities import identities
 from tests.support.security.permission_requests import address_of
+from tests.support.security.route_requests import rule_of
 from tests.support.web_areas import ROUTES
 from web.core.permissions.access_terms import ExpectedResponse
 

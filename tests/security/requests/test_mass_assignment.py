@@ -12,9 +12,9 @@ import pytest
 from werkzeug.datastructures import MultiDict
 
 from engine import Actor
-from tests.security.requests.test_forgery import WRITES, able, addressed, name_of
 from tests.support.security.permission_requests import form_of
 from tests.support.security.permissions import LAMPANG, PermissionSite
+from tests.support.security.route_requests import WRITES, able, addressed, name_of
 from tests.support.speedups.sampling import is_sampled, sample_cases
 from web.core.permissions.access_terms import Route
 from workflows.organization.positions import appointments

@@ -20,37 +20,10 @@ from tests.support.engine.bpmn import process
 from tests.support.engine.bpmn_xml import bpmn_file, line
 from tests.support.plans.drafting import LAMPANG, open_drafting, prepare_drafting
 from tests.support.product import Product
+from tests.support.security.addresses import ADDRESSES
 from tests.support.security.side_effect_monitor import CONNECTS, monitor_side_effects
 from tests.support.speedups.sampling import sample_cases
 from tests.support.web import Browser
-
-ADDRESSES = [
-    "http://127.0.0.1:9/a",
-    "http://localhost:9/a",
-    "http://[::1]:9/a",
-    "http://0.0.0.0:9/a",
-    "http://2130706433:9/a",
-    "http://0x7f000001:9/a",
-    "http://0177.0.0.1:9/a",
-    "http://127.1:9/a",
-    "http://[::ffff:127.0.0.1]:9/a",
-    "http://192.0.2.1/latest/",
-    "http://inner.invalid/",
-    "http://user:pass@127.0.0.1:9/",
-    "http://example.org@127.0.0.1:9/",
-    "http://127.0.0.1:9#@example.org/",
-    "http://127.0.0.1.invalid:9/",
-    "https://127.0.0.1:9/",
-    "ftp://127.0.0.1:9/a",
-    "gopher://127.0.0.1:9/_a",
-    "file:///etc/passwd",
-    "dict://127.0.0.1:9/a",
-    "ldap://127.0.0.1:9/a",
-    "jar:http://127.0.0.1:9!/a",
-    "//127.0.0.1:9/a",
-    "\\\\127.0.0.1\\share\\a",
-    "http://①②⑦.⓪.⓪.①:9/",
-]
 
 
 @pytest.fixture(scope="module")

@@ -9,11 +9,10 @@ import pytest
 from lxml import html
 from werkzeug.test import TestResponse
 
-from tests.security.access.test_access_table import rule_of
-from tests.security.requests.test_forgery import SIGNED_OTHERWISE, methods_at
-from tests.support.security.identities import ANONYMOUS, Identity, identities
-from tests.support.security.permission_requests import address_of, form_of
+from tests.support.security.identities import ANONYMOUS
+from tests.support.security.permission_requests import form_of
 from tests.support.security.permissions import PermissionSite
+from tests.support.security.route_requests import SIGNED_OTHERWISE, methods_at, sender
 from tests.support.speedups.sampling import is_sampled
 from tests.support.web_areas import ROUTES
 from web.core.permissions.access_terms import ExpectedResponse, Route
@@ -28,18 +27,6 @@ USUAL = ("reason", "note", "v:reason", "v:note")  # sent to every command
 BEGINNING, END = "ต้นข้อความ", "ท้ายข้อความ"
 TOO_LONG = f"{BEGINNING} {'x' * 60_000} {END}"
 SAYS_WHAT = "//*[@data-error-summary or contains(@class, 'field-error') or (@role='alert' and not(@hidden))]"
-
-
-def sender(permission_site: PermissionSite, route: Route) -> tuple[Identity, str, str] | None:
-    """Return somebody whom the table lets in, with the address and what it is about."""
-    for wanted in (ExpectedResponse.YES, ExpectedResponse.CHECKED):
-        for line in route.lines:
-            for who in identities():
-                if who.standing != ANONYMOUS and line.answer(who.standing) is wanted:
-                    address = address_of(permission_site, who, rule_of(permission_site.product.app, route), line.target)
-                    if address is not None:
-                        return who, address, line.target
-    return None
 
 
 def is_written(name: str) -> bool:

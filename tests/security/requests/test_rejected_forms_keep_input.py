@@ -8,11 +8,10 @@ import pytest
 from flask import request
 from lxml import html
 
-from tests.security.access.test_access_table import rule_of
-from tests.security.requests.test_refused_commands import sender
 from tests.support.security.identities import identities
 from tests.support.security.permission_requests import address_of
 from tests.support.security.permissions import PermissionSite
+from tests.support.security.route_requests import rule_of, sender
 from tests.support.speedups.sampling import one_of_each
 from tests.support.web_areas import ROUTES
 from web.core.http.submitted_forms import SENT_FROM

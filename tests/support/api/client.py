@@ -60,3 +60,8 @@ def api(database_url: str, tmp_path: Path) -> Iterator[Api]:
     """The product with its API, on each database."""
     with closing(Product(database_url, tmp_path / "files", api=True)) as product:
         yield Api(product)
+
+
+def send_submission(client, body, key="first"):
+    kind = "values" if "source" in body else "progress"
+    return client.post(f"/api/v1/submissions/{kind}", json=body, headers={"Idempotency-Key": key})

@@ -40,3 +40,7 @@ OUTCOME = {
     "values": [{"label": "เห็นชอบ", "value": "approve"}, {"label": "ส่งกลับแก้ไข", "value": "return"}],
     "saanphaen": {"role": "outcome", "reason": "comment", "reasonRequiredFor": ["return"]},
 }
+
+
+def date_fields(key: str, day: dt.date) -> dict[str, str]:
+    return {f"v:{key}:day": str(day.day), f"v:{key}:month": str(day.month), f"v:{key}:year": str(day.year + 543)}

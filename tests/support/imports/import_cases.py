@@ -3,10 +3,11 @@
 from typing import NamedTuple
 
 from tests.support.imports.list_files import workbook
+from tests.support.organization.demo_people import PLANNER
 from tests.support.participation.opinion_pages import DESK
 from tests.support.participation.opinions import ROUND
 from tests.support.plans.drafting import LAMPANG as PLAN
-from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
+from tests.support.plans.plan_pages import LAMPANG
 
 ADMIN = "demo-th-system-admin"
 SECOND = "demo-th-second-admin"

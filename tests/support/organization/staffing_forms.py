@@ -3,7 +3,7 @@
 import datetime as dt
 
 from engine import SYSTEM
-from tests.web.organization.staffing.test_staff_list_pages import GOOD, fields, send, workbook
+from tests.support.organization.staff_list_pages import GOOD, fields, send, workbook
 from web.organization.accounts.models import Account, Identity, SecondFactor
 from workflows.organization.models import PositionAppointment
 from workflows.organization.positions.appointments import end_appointment, record_departure, register_person

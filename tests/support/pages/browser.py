@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import os
 import re
 import shutil
@@ -264,3 +265,16 @@ def assert_accessible(page: Page, name: str) -> None:
         page.screenshot(path=f"{os.environ['SHOTS']}/{name}-{page.viewport_size['width']}.png", full_page=True)
     assert (problems := violations(page)) == [], problems
     assert overflow(page) <= 0
+
+
+def write_date(form: Locator, legend: str, day: dt.date) -> None:
+    group = form.get_by_role("group", name=legend).last
+    group.locator("input.day").fill(str(day.day))
+    group.locator("select.month").select_option(str(day.month))
+    group.locator("input.year").fill(str(day.year + 543))
+
+
+def look_at_both_widths(page, name):
+    for width in (360, 1280):
+        page.set_viewport_size({"width": width, "height": 800})
+        assert_accessible(page, name)

@@ -2,16 +2,22 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from itertools import cycle
 from pathlib import Path
 
 from engine import ProcessEngine
+from tests.support.participation.opinions import CHAPTER, uid_of
+from tests.support.plans.drafting import CYCLE, LAMPANG
+from tests.support.plans.writing import chapter, content_of
 from workflows.participation.opinions.process.legacy_answers_form import rows_to_answer, store_form_answers
 from workflows.participation.opinions.rounds import get_round
+from workflows.plans.content import commands
 from workflows.processes.definitions import bundle
 from workflows.simulation.replay.opinion_answers import record_missing_effects
 
 FIXTURES = Path(__file__).parents[2] / "fixtures"
+REPORT = f"/p/TH-52/{CYCLE}/1/report"
 
 
 def answer_all(engine: ProcessEngine, key: str, *answers: tuple[str, str]) -> None:
@@ -44,3 +50,15 @@ def consultation_without_answering() -> dict[str, bytes]:
     drawn = files["consultation.bpmn"].replace(b"=opinion_count = 0", b"=opinion_count != null")
     drawn = drawn.replace(b">=must_amend<", b">=must_amend = true<")
     return files | {"consultation.bpmn": drawn.replace(b".close_answers", b".count_opinions")}
+
+
+def write_chapter(product, weirs):
+    item = content_of(product).items[uid_of(product, CHAPTER)]
+    with product.engine.unit_of_work() as uow:
+        body = replace(chapter(CHAPTER, f"จังหวัดมีฝาย {weirs} แห่ง", "หน้าแล้งน้ำไม่พอใช้"), writer="ภายใน")
+        commands.change(uow, LAMPANG, item.uid, body, revision=item.revision)
+
+
+def to_amending(product):
+    product.act(LAMPANG, "hold_meeting", {"held_on": product.day(), "summary": "สรุป"})
+    product.act(LAMPANG, "answer")

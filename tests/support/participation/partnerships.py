@@ -3,6 +3,8 @@
 import datetime as dt
 from dataclasses import replace
 
+from lxml import html
+
 from workflows.core.calendar import day_of
 from workflows.participation.opinions.intake.rate_limits import SubmissionSource
 from workflows.participation.partnerships import commands, deliveries, offers
@@ -42,3 +44,19 @@ def offered(uow, unit, key="offer"):
     fields = {"organisation": PARTNER, "contact": "054 000 000", "text": "ท่อส่งน้ำ", "amount": 0}
     offer = Offer(unit=unit, key=key, about="water", about_name="ก่อสร้างฝาย", **fields)
     return offers.receive(uow, offer, SubmissionSource(f"s{key}", f"n{key}", 5, 5), text_key=key, has_ticket=True)
+
+
+def fields(answer, **changes):
+    """Return the values of a page's form. A change names the end of a field's name."""
+    form = html.fromstring(answer.text).xpath("//main//form")[0]
+    for blank in form.xpath(".//template | .//noscript"):
+        blank.drop_tree()
+    values = {name: value for name, value in form.form_values() if name != "csrf_token"}
+    for end, value in changes.items():
+        (name,) = {name for name in form.xpath(".//@name") if f":{name}".endswith(f":{end}")}
+        values[name] = value
+    return values
+
+
+def dated(key):
+    return {f"{key}:day": "24", f"{key}:month": "11", f"{key}:year": "2569"}

@@ -9,11 +9,11 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
+from tests.support.pages.page_text import fetch_texts
+from tests.support.plans.plan_pages import send, taken
 from tests.support.plans.writing import form_in
 from tests.support.product import Product
 from tests.support.web import Browser
-from tests.web.plans.checks.test_findings import at, taken
-from tests.web.plans.test_plan_files import send
 from workflows.plans.content import commands, queries
 from workflows.plans.content.models import Offer
 from workflows.plans.content.objects.kinds import Activity, Project
@@ -22,6 +22,10 @@ from workflows.plans.content.objects.values import Money, Place
 from workflows.plans.documents import forms
 
 SEEKING = "//@data-seeking"
+CYCLE = "FY2571-NEW"
+CLUSTER, LAMPANG, LAMPHUN = (f"{CYCLE}/{unit}" for unit in ("NU1", "TH-52", "TH-51"))
+FIRE = "โครงการจัดทำแนวกันไฟป่าโดยชุมชน"
+ROAD = "โครงการถนนเชื่อมแหล่งท่องเที่ยว"
 
 
 class PlanDrafters:
@@ -70,9 +74,11 @@ class PlanDrafters:
     def reads(self, path: str, below: object = "") -> list[str]:
         """Return the texts at an XPath. If it concerns the duplicate search, also start that search."""
         address = f"{self.offers}/{below}".rstrip("/")
-        texts = at(self.browser, address, path)
+        texts = fetch_texts(self.browser, address, path)
         for order in (
-            at(self.browser, address, "//*[@id='seeking']//@hx-post") if "hx-get" in path or SEEKING in path else ()
+            fetch_texts(self.browser, address, "//*[@id='seeking']//@hx-post")
+            if "hx-get" in path or SEEKING in path
+            else ()
         ):
             assert self.browser.post(order, {}, headers={"HX-Request": "true"}).status_code == 204
         return texts
@@ -102,8 +108,8 @@ class PlanDrafters:
 
     def strays(self) -> int:
         """Return how many findings say that a part of an offer stays against its answer."""
-        return len(at(self.browser, f"/plans/{self.key}/findings?kind=left_of_offer", "//li[@data-finding]"))
+        return len(fetch_texts(self.browser, f"/plans/{self.key}/findings?kind=left_of_offer", "//li[@data-finding]"))
 
     def told(self) -> str:
         """Return the text of the notifications page."""
-        return " ".join(at(self.browser, "/notifications", "//main"))
+        return " ".join(fetch_texts(self.browser, "/notifications", "//main"))

@@ -6,7 +6,7 @@ from sqlalchemy import select
 
 from tests.acceptance.story import MEETING
 from tests.support.plans.reviewing_bodies import ReviewStory
-from tests.web.plans.decisions.test_files_for_signing import add
+from tests.support.plans.signing_files import add
 from workflows.plans.models import PlanFile
 
 LAMPANG = "TH-52"

@@ -2,11 +2,11 @@
 
 import pytest
 
+from tests.support.data.statistics import HOTELS
 from workflows.data.imports.reading import DataReader
 from workflows.data.imports.table import DataOptions, DataTable
 from workflows.imports.readers.formats.format_detection import open_file
 
-HOTELS = "รายการ,หน่วย,2565,2566\nโรงแรม,แห่ง,120,130\n"
 LONG = "ปี,รายการ,จำนวน,ที่มา\n2565,โรงแรม,120,กรม ก\n2566,โรงแรม,130,กรม ข\n"
 
 

@@ -2,17 +2,11 @@
 
 import pytest
 
-from tests.unit.data.test_statistics_workbooks import merged_workbook
-from workflows.data.imports.reader import read_indicators
+from tests.support.data.statistics import OUTPUT, codes, read_statistics
 from workflows.data.imports.reader.examples import pick_table_examples
 from workflows.imports.readers.errors import FileUnreadable
 
-OUTPUT = "จังหวัด|ผลผลิต (ตัน);ลำปาง|100;น่าน|200"
 COUNTS = "จังหวัด|จำนวน;ลำปาง|100;น่าน|200"
-
-
-def read(table, **options):
-    return read_indicators(merged_workbook(table.split(";")), province="TH-52", **options)
 
 
 def areas(found):
@@ -21,10 +15,6 @@ def areas(found):
 
 def questions(found):
     return [one.reason for one in found.interpretation.questions]
-
-
-def codes(found):
-    return [str(one.code) for one in found.findings]
 
 
 @pytest.mark.parametrize(
@@ -54,7 +44,7 @@ def codes(found):
     ],
 )
 def test_each_value_gets_the_area_on_which_the_evidence_agrees(table, expected, findings):
-    found = read(f"ผู้ป่วย ปี 2567;{table}")
+    found = read_statistics(f"ผู้ป่วย ปี 2567;{table}")
 
     assert (areas(found), codes(found)) == (expected, findings)
 
@@ -63,9 +53,9 @@ def test_each_value_gets_the_area_on_which_the_evidence_agrees(table, expected, 
 def test_a_code_that_contradicts_its_name_is_a_question(heading):
     table = f"ผู้ป่วย ปี 2567;{heading}|ชื่อจังหวัด|จำนวน;50|เชียงใหม่|5;51|ลำพูน|6;52|เลย|7"
 
-    assert (areas(read(table))[-1], questions(read(table))) == ("TH-42", ["codes_differ"])
+    assert (areas(read_statistics(table))[-1], questions(read_statistics(table))) == ("TH-42", ["codes_differ"])
     for answer, area in (("ignore", "TH-42"), ("area_code", "TH-52")):
-        found = read(table, choices={"column:A": answer})
+        found = read_statistics(table, choices={"column:A": answer})
         assert (areas(found), questions(found)) == (["TH-50", "TH-51", area], [])
 
 
@@ -77,18 +67,22 @@ def test_a_code_is_checked_against_a_province_that_an_office_mentions(heading, o
         rows = (f"{code}|{office.format(name)}|5" for code, name in zip(numbers, ("ลำปาง", "เลย"), strict=True))
         return ";".join([f"ผู้ป่วย ปี 2567;จังหวัด|{heading}|จำนวน", *rows])
 
-    assert questions(read(table(50, 52))) == ["codes_differ"]
-    for found in (read(table(50, 52), choices={"column:A": "ignore"}), read(table(52, 42)), read(table(1, 2))):
+    assert questions(read_statistics(table(50, 52))) == ["codes_differ"]
+    for found in (
+        read_statistics(table(50, 52), choices={"column:A": "ignore"}),
+        read_statistics(table(52, 42)),
+        read_statistics(table(1, 2)),
+    ):
         assert (areas(found), questions(found)) == (["TH-52", "TH-42"], [])
 
 
 def test_unofficial_codes_without_names_are_a_question():
-    assert questions(read("ผู้ป่วย ปี 2567;จังหวัด|จำนวน;1|5;2|6;52|7")) == ["codes_unknown"]
+    assert questions(read_statistics("ผู้ป่วย ปี 2567;จังหวัด|จำนวน;1|5;2|6;52|7")) == ["codes_unknown"]
 
 
 @pytest.mark.parametrize("table", ["อำเภอ|ตำบล|จำนวน;งาว|กขคง|6;เถิน|แม่วะ|7", "พื้นที่|จำนวน;ต.กขคง อ.งาว|6;ต.แม่วะ อ.เถิน|7"])
 def test_a_district_survives_a_misspelt_tambon(table):
-    assert read(f"ผู้ป่วย ปี 2567;{table}").lines[0].location.within == "5205"
+    assert read_statistics(f"ผู้ป่วย ปี 2567;{table}").lines[0].location.within == "5205"
 
 
 @pytest.mark.parametrize(
@@ -96,7 +90,7 @@ def test_a_district_survives_a_misspelt_tambon(table):
     [("อำเภอ", "รวม|500;", True), ("อำเภอ", "รวม|410;", False), ("อำเภอ", "", False), ("สำนักทะเบียน", "", True)],
 )
 def test_the_total_shows_whether_districts_include_their_municipalities(heading, total, is_part):
-    found = read(f"ประชากร ปี 2567;{heading}|จำนวน;{total}อำเภองาว|210;เทศบาลตำบลหลวงเหนือ|90;อำเภอเถิน|200")
+    found = read_statistics(f"ประชากร ปี 2567;{heading}|จำนวน;{total}อำเภองาว|210;เทศบาลตำบลหลวงเหนือ|90;อำเภอเถิน|200")
 
     (district,) = (line for line in found.lines if line.area == "5205")
     assert district.dimensions == ({"area_part": "ไม่รวมท้องถิ่น"} if is_part else {})
@@ -106,13 +100,15 @@ def test_the_total_shows_whether_districts_include_their_municipalities(heading,
 def test_a_tambon_that_two_offices_share_is_not_whole():
     rows = "อำเภองาว|หลวงเหนือ|5;อำเภองาว|บ้านโป่ง|6;ท้องถิ่นเทศบาลตำบลหลวงเหนือ|หลวงเหนือ|9"
 
-    found = read(f"ประชากร จังหวัดลำปาง ปี 2567;สำนักทะเบียน|ตำบล|จำนวน;{rows}")
+    found = read_statistics(f"ประชากร จังหวัดลำปาง ปี 2567;สำนักทะเบียน|ตำบล|จำนวน;{rows}")
 
     assert [line.area for line in found.lines if line.area and not line.dimensions] == ["520503"]
 
 
 def test_parts_that_exceed_their_whole_are_a_question():
-    assert questions(read("ประชากร ปี 2567;พื้นที่|จำนวน;จังหวัดลำปาง|300;อำเภองาว|210;อำเภอเถิน|200")) == ["mismatch"]
+    assert questions(read_statistics("ประชากร ปี 2567;พื้นที่|จำนวน;จังหวัดลำปาง|300;อำเภองาว|210;อำเภอเถิน|200")) == [
+        "mismatch"
+    ]
 
 
 @pytest.mark.parametrize(
@@ -127,7 +123,7 @@ def test_parts_that_exceed_their_whole_are_a_question():
     ],
 )
 def test_a_word_in_a_heading_does_not_overrule_the_numbers_below_it(table, expected):
-    found = read(f"ผลสำรวจ ปี 2567;{table}")
+    found = read_statistics(f"ผลสำรวจ ปี 2567;{table}")
 
     assert {line.label: line.values[2024] for line in found.lines if line.at == found.lines[0].at} == expected
     assert codes(found) == []
@@ -140,7 +136,7 @@ def test_a_footnote_does_not_split_a_series(heading, noted, row):
     header = row.format(year="ปี", note=heading, value="ค่า").replace("ลำปาง|อาหาร", "จังหวัด|รายการ")
     rows = [row.format(year=year, note="ตัวอย่างน้อย" * (year == noted), value=5) for year in (2565, 2566, 2567)]
 
-    found = read(";".join([header, *rows]))
+    found = read_statistics(";".join([header, *rows]))
 
     assert [(line.measure, len(line.values)) for line in found.lines] == [("อาหาร", 3)]
     assert codes(found) == ["column_unused"]
@@ -159,18 +155,18 @@ def test_a_footnote_does_not_split_a_series(heading, noted, row):
     ],
 )
 def test_the_subject_is_part_of_the_name(titles, name, source):
-    found = read(f"{titles};{OUTPUT}")
+    found = read_statistics(f"{titles};{OUTPUT}")
 
     (subject,) = (one for one in found.interpretation.choices if one.aspect == "subject")
     assert ({line.name for line in found.lines}, subject.source.address, codes(found)) == ({name}, source, [])
 
 
 def test_a_single_heading_row_gives_the_subject():
-    assert read("ปี 2567;จังหวัด|เนื้อที่|ผลผลิต;ข้าว;ลำปาง|1|2;น่าน|5|6").lines[1].name == "ผลผลิต (ข้าว)"
+    assert read_statistics("ปี 2567;จังหวัด|เนื้อที่|ผลผลิต;ข้าว;ลำปาง|1|2;น่าน|5|6").lines[1].name == "ผลผลิต (ข้าว)"
 
 
 def test_indicators_with_full_names_need_no_subject():
-    found = read("ตัวชี้วัดด้านสังคม จังหวัดลำปาง;ตัวชี้วัด|2566|2567;สัดส่วนคนจน|1|2;อัตราการว่างงาน|3|4")
+    found = read_statistics("ตัวชี้วัดด้านสังคม จังหวัดลำปาง;ตัวชี้วัด|2566|2567;สัดส่วนคนจน|1|2;อัตราการว่างงาน|3|4")
 
     assert [line.name for line in found.lines] == ["สัดส่วนคนจน", "อัตราการว่างงาน"]
 
@@ -195,12 +191,12 @@ def test_indicators_with_full_names_need_no_subject():
     ],
 )
 def test_the_date_of_an_edition_is_not_the_period(titles, period, other):
-    found = read(f"{titles};{COUNTS}")
+    found = read_statistics(f"{titles};{COUNTS}")
 
     assert [one.text for one in found.lines[0].figures] == [period]
     assert [one.choice.options for one in found.interpretation.questions] == ([(period, other)] if other else [])
     if other:
-        answered = read(f"{titles};{COUNTS}", choices={"period": other})
+        answered = read_statistics(f"{titles};{COUNTS}", choices={"period": other})
         assert ([one.text for one in answered.lines[0].figures], codes(answered)) == ([other], [])
 
 
@@ -208,7 +204,7 @@ def test_each_table_is_corrected_by_itself():
     table = "ข้าว ปี 2567;รายการ|ผลผลิต (ตัน)|เนื้อที่;นาปี|1|2;นาปรัง|5|6;อ้อย ปี 2567;จังหวัด|2566|2567;น่าน|3|4"
     choices = {"subject:2": "ข้าวเหนียว", "unit:2/ตัน": "kg", "unit:2/none": "ไร่", "area:2": "5205", "period:2": "2565"}
 
-    found = read(table, choices={f"{key}@Sheet": value for key, value in choices.items()})
+    found = read_statistics(table, choices={f"{key}@Sheet": value for key, value in choices.items()})
 
     assert [(line.name, line.unit, line.area, [*line.values]) for line in found.lines if line.at.row != 4] == [
         ("นาปี ผลผลิต (ข้าวเหนียว)", "kg", "5205", [2022]),
@@ -225,7 +221,7 @@ def test_each_table_is_corrected_by_itself():
 def test_page_headers_with_blank_cells_are_not_data():
     pages = "1|ลำปาง|11|12|5;ที่|จังหวัด|||บ้าน;||ชาย|หญิง;2|น่าน|13|14|6;||ชาย|หญิง;3|ตาก|1|2|3;ที่|จังหวัด;4|เลย|7|8|9"
 
-    found = read(f"ปี 2567;ที่|จังหวัด|ประชากร|<|บ้าน;^|^|ชาย|หญิง|^;{pages}")
+    found = read_statistics(f"ปี 2567;ที่|จังหวัด|ประชากร|<|บ้าน;^|^|ชาย|หญิง|^;{pages}")
 
     assert [line.values[2024] for line in found.lines if line.measure == "ประชากร หญิง"] == [12, 14, 2, 8]
     assert (len(found.lines), codes(found)) == (12, [])
@@ -236,11 +232,11 @@ def test_a_table_of_empty_series_is_refused(cell):
     rows = ";".join(f"ข้อกำหนดที่ {number}|ครั้ง|{cell}|{cell}" for number in range(30))
 
     with pytest.raises(FileUnreadable, match="indicators"):
-        read(f"รายการ|หน่วย|2566|2567;{rows}")
+        read_statistics(f"รายการ|หน่วย|2566|2567;{rows}")
 
 
 def test_other_provinces_are_left_out_on_request():
-    found = read(f"ข้าว ปี 2567;{OUTPUT}", choices={"other_provinces": "skip"})
+    found = read_statistics(f"ข้าว ปี 2567;{OUTPUT}", choices={"other_provinces": "skip"})
 
     assert (areas(found), codes(found)) == (["TH-52"], ["other_areas"])
 
@@ -248,7 +244,7 @@ def test_other_provinces_are_left_out_on_request():
 def test_one_correction_covers_all_pages_and_all_sheets_with_that_title():
     table = f"#ก;ข้าว ปี 2567;{OUTPUT};จังหวัด|ผลผลิต (ตัน);ตาก|300;#ข;ข้าว ปี 2568;{OUTPUT}"
 
-    found = read(table, choices={"subject:2@ก": "ข้าวเหนียว", "period:2@ก": "2566"})
+    found = read_statistics(table, choices={"subject:2@ก": "ข้าวเหนียว", "period:2@ก": "2566"})
 
     assert {line.name for line in found.lines} == {"ผลผลิต (ข้าวเหนียว)"}
     assert [[*line.values] for line in found.lines] == [[2023, 2025], [2023, 2025], [2023]]
@@ -258,7 +254,7 @@ def test_one_correction_covers_all_pages_and_all_sheets_with_that_title():
 def test_the_districts_of_other_provinces_raise_no_question_if_they_are_left_out(options):
     rows = "น่าน|รวม|9;น่าน|ปัว|2;น่าน|เวียงสา|3;น่าน|นาน้อย|4;ลำปาง|รวม|5;ลำปาง|งาว|2;ลำปาง|เถิน|3"
 
-    found = read(f"ผู้ป่วย ปี 2567;จังหวัด|อำเภอ|จำนวน;{rows}", **options)
+    found = read_statistics(f"ผู้ป่วย ปี 2567;จังหวัด|อำเภอ|จำนวน;{rows}", **options)
 
     assert areas(found) == ["TH-52", "5205", "5208"]
     assert [(one.code, one.text) for one in found.findings] == [("other_areas", "4")]
@@ -278,13 +274,13 @@ def series(found):
 )
 @pytest.mark.parametrize("heading", ["พืช", "ชนิดพืช"])
 def test_a_label_that_is_written_once_applies_to_its_group(heading, rows):
-    found = read(f"ปี|อำเภอ|{heading}|ผลผลิต;{rows}")
+    found = read_statistics(f"ปี|อำเภอ|{heading}|ผลผลิต;{rows}")
 
     assert (series(found), codes(found)) == ({("ข้าว ผลผลิต", "5205"): [1, 2], ("อ้อย ผลผลิต", "5208"): [3, 4]}, [])
 
 
 def test_an_empty_label_that_tells_rows_apart_is_not_filled():
-    found = read("ปี|อำเภอ|พืช|ผลผลิต;2565|งาว|ข้าว|1;2565|งาว|อ้อย|2;2565|งาว||3")
+    found = read_statistics("ปี|อำเภอ|พืช|ผลผลิต;2565|งาว|ข้าว|1;2565|งาว|อ้อย|2;2565|งาว||3")
 
     assert [line.measure for line in found.lines] == ["ข้าว ผลผลิต", "อ้อย ผลผลิต", "ผลผลิต"]
 
@@ -304,7 +300,7 @@ def noted(heading, *notes):
     ],
 )
 def test_footnotes_without_gaps_do_not_split_a_series(table, provisional):
-    found = read(table)
+    found = read_statistics(table)
 
     assert (series(found), questions(found)) == ({("อาหาร", "TH-52"): [5] * 3, ("ยา", "TH-52"): [5] * 3}, [])
     assert found.lines[0].provisional == provisional
@@ -314,9 +310,9 @@ def test_footnotes_without_gaps_do_not_split_a_series(table, provisional):
 def test_a_text_that_changes_with_the_years_is_a_question(notes):
     table = noted("วิธี", *notes)
 
-    assert questions(read(table)) == ["label_or_note"]
+    assert questions(read_statistics(table)) == ["label_or_note"]
     for answer, count in (("ignore", 2), ("dimension", 4)):
-        found = read(table, choices={"column:D": answer})
+        found = read_statistics(table, choices={"column:D": answer})
         assert (len(found.lines), questions(found)) == (count, [])
 
 
@@ -337,19 +333,19 @@ def test_a_text_that_changes_with_the_years_is_a_question(notes):
     ],
 )
 def test_a_column_for_comparison_belongs_to_its_larger_area(headings, expected):
-    found = read(f"ผู้ป่วย จังหวัดลำปาง;ปี|{headings};2565|411|312|213;2566|414|315|216")
+    found = read_statistics(f"ผู้ป่วย จังหวัดลำปาง;ปี|{headings};2565|411|312|213;2566|414|315|216")
 
     assert (areas(found), questions(found)) == (expected, [])
 
 
 def test_rows_for_comparison_belong_to_their_larger_areas():
-    found = read("คะแนน จังหวัดลำปาง;ระดับ|2565|2566;ระดับจังหวัด|41|42;ระดับภาค|43|44;ระดับประเทศ|45|46")
+    found = read_statistics("คะแนน จังหวัดลำปาง;ระดับ|2565|2566;ระดับจังหวัด|41|42;ระดับภาค|43|44;ระดับประเทศ|45|46")
 
     assert areas(found) == ["TH-52", "ภาค", "TH"]
 
 
 def test_a_national_figure_beside_each_district_is_read_once():
-    found = read("ปี 2567;อำเภอ|อัตราป่วย|อัตราป่วยของประเทศ;งาว|11|20;เถิน|12|20")
+    found = read_statistics("ปี 2567;อำเภอ|อัตราป่วย|อัตราป่วยของประเทศ;งาว|11|20;เถิน|12|20")
 
     assert series(found) == {("อัตราป่วย", "5205"): [11], ("อัตราป่วย", "TH"): [20], ("อัตราป่วย", "5208"): [12]}
     assert codes(found) == []
@@ -366,20 +362,20 @@ def test_a_national_figure_beside_each_district_is_read_once():
     ],
 )
 def test_areas_that_exclude_each_other_are_a_question(table, options):
-    (question,) = read(table).interpretation.questions
+    (question,) = read_statistics(table).interpretation.questions
 
     assert (question.reason, question.choice.options) == ("areas_differ", options)
     for answer in options:
-        found = read(table, choices={question.choice.key: answer})
+        found = read_statistics(table, choices={question.choice.key: answer})
         assert (areas(found)[0], questions(found)) == (answer, [])
 
 
 def test_districts_of_another_province_than_the_title_are_a_question():
     table = "ประชากร จังหวัดลำพูน ปี 2567;อำเภอ|จำนวน;เมือง|1;แม่เมาะ|2;เกาะคา|3"
 
-    assert questions(read(table)) == ["areas_differ"]
-    assert areas(read(table, choices={"area": "TH-52"})) == ["5201", "5202", "5203"]
-    assert {line.location.province for line in read(table, choices={"area": "TH-51"}).lines} == {"TH-51"}
+    assert questions(read_statistics(table)) == ["areas_differ"]
+    assert areas(read_statistics(table, choices={"area": "TH-52"})) == ["5201", "5202", "5203"]
+    assert {line.location.province for line in read_statistics(table, choices={"area": "TH-51"}).lines} == {"TH-51"}
 
 
 @pytest.mark.parametrize(
@@ -392,7 +388,7 @@ def test_districts_of_another_province_than_the_title_are_a_question():
     ],
 )
 def test_parts_comparisons_and_publishers_do_not_contradict_the_title(table):
-    assert questions(read(table)) == []
+    assert questions(read_statistics(table)) == []
 
 
 @pytest.mark.parametrize(
@@ -408,7 +404,7 @@ def test_parts_comparisons_and_publishers_do_not_contradict_the_title(table):
     ],
 )
 def test_a_further_page_with_a_blank_corner_has_its_own_periods(pages, periods):
-    found = read(f"ผู้ป่วย{' ปี 2567' * ('ม.ค.' in pages)};{pages}")
+    found = read_statistics(f"ผู้ป่วย{' ปี 2567' * ('ม.ค.' in pages)};{pages}")
 
     figures = [one for line in found.lines if line.area == "5205" for one in line.figures_by_date()]
     assert [(one.period.text, one.value) for one in figures] == list(zip(periods, (1, 2, 3, 4), strict=True))
@@ -416,7 +412,7 @@ def test_a_further_page_with_a_blank_corner_has_its_own_periods(pages, periods):
 
 
 def test_values_without_a_label_that_look_like_years_are_no_header():
-    found = read("ผู้ป่วย;อำเภอ|2565|2566;งาว|1|2;|2540|2571;เถิน|7|8")
+    found = read_statistics("ผู้ป่วย;อำเภอ|2565|2566;งาว|1|2;|2540|2571;เถิน|7|8")
 
     assert found.lines[-1].values == {2022: 7, 2023: 8}
 
@@ -427,23 +423,23 @@ def test_values_without_a_label_that_look_like_years_are_no_header():
 def test_a_rank_is_a_value_without_the_unit_of_the_table(heading, ranks, row):
     rows = [row.format(year=year, value=500, rank=rank) for year, rank in enumerate(ranks, 2565)]
 
-    found = read(";".join(["จังหวัดลำปาง (บาท)", row.format(year="ปี", value="รายได้", rank=heading), *rows]))
+    found = read_statistics(";".join(["จังหวัดลำปาง (บาท)", row.format(year="ปี", value="รายได้", rank=heading), *rows]))
 
     (line,) = (one for one in found.lines if one.label == heading)
     assert (tuple(line.values.values()), line.unit, codes(found)) == (ranks, None, [])
 
 
 def test_a_running_number_after_the_labels_is_no_rank():
-    assert {line.label for line in read("ปี 2567;อำเภอ|รายได้|ลำดับที่;งาว|50|1;เถิน|60|2").lines} == {"รายได้"}
+    assert {line.label for line in read_statistics("ปี 2567;อำเภอ|รายได้|ลำดับที่;งาว|50|1;เถิน|60|2").lines} == {"รายได้"}
 
 
 def test_only_the_year_that_a_title_forecasts_is_an_estimate():
-    found = read("ผลพยากรณ์ข้าว ปี 2568;จังหวัด|2567|2568;ลำปาง|1|2;น่าน|3|4")
+    found = read_statistics("ผลพยากรณ์ข้าว ปี 2568;จังหวัด|2567|2568;ลำปาง|1|2;น่าน|3|4")
 
     assert [one.is_estimate for one in found.lines[0].figures_by_date()] == [False, True]
 
 
 def test_rows_that_are_labelled_with_their_rank_keep_the_unit():
-    table = read("นักท่องเที่ยว จังหวัดลำปาง;หน่วย: คน;รายการ|2565|2566;อันดับ 1 จีน|410|420;อันดับ 2 ลาว|130|140")
+    table = read_statistics("นักท่องเที่ยว จังหวัดลำปาง;หน่วย: คน;รายการ|2565|2566;อันดับ 1 จีน|410|420;อันดับ 2 ลาว|130|140")
 
     assert [line.unit for line in table.lines] == ["คน", "คน"]

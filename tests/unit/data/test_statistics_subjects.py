@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.unit.data.test_statistics_evidence import OUTPUT, codes, read
+from tests.support.data.statistics import OUTPUT, codes, read_statistics
 
 SEXES = "อำเภอ|ชาย|หญิง;งาว|10|20;เถิน|30|40"
 CASES = "อำเภอ|ผู้ป่วย (ราย)|ผู้เสียชีวิต (ราย);งาว|10|2;เถิน|30|4"
@@ -28,7 +28,7 @@ def names(found):
     ],
 )
 def test_a_subject_can_follow_the_division_or_the_date(title):
-    found = read(f"{title};{OUTPUT}")
+    found = read_statistics(f"{title};{OUTPUT}")
 
     assert (names(found), codes(found)) == (["ผลผลิต (ลำไย)"], [])
 
@@ -51,11 +51,11 @@ def test_a_subject_can_follow_the_division_or_the_date(title):
     ],
 )
 def test_only_the_division_is_left_out_of_a_name(title, name):
-    assert names(read(f"{title} ปี 2567;{SEXES}")) == [name]
+    assert names(read_statistics(f"{title} ปี 2567;{SEXES}")) == [name]
 
 
 def test_heading_rows_keep_what_follows_their_division():
-    found = read("ปี 2567;อำเภอ|จำนวน;ผลผลิต รายอำเภอ (ข้าว);งาว|1;เถิน|2;ผลผลิต รายอำเภอ (อ้อย);งาว|3;เถิน|4")
+    found = read_statistics("ปี 2567;อำเภอ|จำนวน;ผลผลิต รายอำเภอ (ข้าว);งาว|1;เถิน|2;ผลผลิต รายอำเภอ (อ้อย);งาว|3;เถิน|4")
 
     assert names(found) == ["ผลผลิต ข้าว", "ผลผลิต อ้อย"]
 
@@ -77,12 +77,12 @@ def test_heading_rows_keep_what_follows_their_division():
     ],
 )
 def test_the_name_of_a_sheet_adds_what_the_title_does_not_say(table, expected):
-    assert names(read(table)) == expected
+    assert names(read_statistics(table)) == expected
 
 
 @pytest.mark.parametrize("sheet", ["ประชากร", "T-1.2", "export_1", "ข้อมูลดิบ", "รายอำเภอ", "ลำปาง", "สรุป (2)", "แผ่น1"])
 def test_a_sheet_that_names_no_subject_adds_nothing(sheet):
-    assert names(read(f"#{sheet};จำนวนประชากร ปี 2567;{SEXES}")) == ["จำนวนประชากร"]
+    assert names(read_statistics(f"#{sheet};จำนวนประชากร ปี 2567;{SEXES}")) == ["จำนวนประชากร"]
 
 
 @pytest.mark.parametrize(
@@ -96,13 +96,13 @@ def test_a_sheet_that_names_no_subject_adds_nothing(sheet):
     ],
 )
 def test_indicators_get_the_subject_of_their_title_unless_it_names_a_collection(title, name):
-    assert names(read(f"{title} จังหวัดลำปาง;{INDICATORS}"))[1] == name
+    assert names(read_statistics(f"{title} จังหวัดลำปาง;{INDICATORS}"))[1] == name
 
 
 @pytest.mark.parametrize(("sheets", "other"), [(("ข้าว", "อ้อย"), "ผลผลิต (พืชไร่ อ้อย)"), (("1", "2"), "ผลผลิต (พืชไร่)")])
 def test_a_correction_does_not_rename_another_subject_with_the_same_title(sheets, other):
     table = ";".join(f"#{sheet};พืชไร่ ปี 2567;{OUTPUT}" for sheet in sheets)
 
-    found = read(table, choices={f"subject:2@{sheets[0]}": "ข้าว"})
+    found = read_statistics(table, choices={f"subject:2@{sheets[0]}": "ข้าว"})
 
     assert {(line.at.sheet, line.name) for line in found.lines} == {(sheets[0], "ผลผลิต (ข้าว)"), (sheets[1], other)}

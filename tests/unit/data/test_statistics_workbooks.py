@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import io
-
 import pytest
-from openpyxl import Workbook
 
+from tests.support.data.statistics import merged_workbook
 from workflows.data.imports.reader import read_indicators
 
 CASES = {
@@ -269,28 +267,6 @@ CASES = {
         (20, "จำนวนบุคลากร ทางการแพทย์ Number of personnel แพทย์ Physician", "คน", "5507", "2023"),
     ),
 }
-
-
-def merged_workbook(rows):
-    """`#` begins a sheet. `<` merges a cell with the one to its left, and `^` with the one above it."""
-    book, file = Workbook(), io.BytesIO()
-    sheet, row, origins, ends = book.active, 0, {}, {}
-    for line in rows:
-        row += 1
-        if line.startswith("#"):
-            sheet, row = book.create_sheet(line[1:]), 0
-            continue
-        for column, text in enumerate(line.split("|"), 1):
-            origins[row, column] = (row, column)
-            if text in ("<", "^"):
-                origins[row, column] = origins[row - (text == "^"), column - (text == "<")]
-                ends[sheet, origins[row, column]] = (row, column)
-            elif text:
-                sheet.cell(row, column, int(text) if text.isdecimal() else text)
-    for (sheet, origin), end in ends.items():
-        sheet.merge_cells(None, *origin, *end)
-    book.save(file)
-    return file.getvalue()
 
 
 @pytest.mark.parametrize(("rows", "expected"), CASES.values(), ids=CASES)

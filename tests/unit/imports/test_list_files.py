@@ -10,6 +10,7 @@ import pytest
 
 from tests.support.imports.list_files import (
     HEADS,
+    OLE,
     PEOPLE,
     delimited_text,
     open_document,
@@ -24,7 +25,6 @@ from workflows.imports.readers.sheets import MAX_ROWS, CellRange, Value
 from workflows.organization.staff_import.reader import read_staff
 
 TEXT = delimited_text(HEADS, *PEOPLE)
-OLE = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1" + bytes(504)
 GARBLED = "".join(bytes([byte]).decode("cp874", "ignore") or chr(byte) for byte in TEXT.encode())
 """What Excel shows, and saves, of a UTF-8 file without a mark."""
 LOST = "".join("?" if "\x80" <= char < "\xa0" else char for char in GARBLED)

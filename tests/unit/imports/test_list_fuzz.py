@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import io
-import os
 import random
 import time
 from contextlib import suppress
@@ -17,6 +16,7 @@ import pytest
 from tests.support.budget.budget_files import EXTRACT, PRINTED
 from tests.support.budget.progress_files import FIRST
 from tests.support.budget.spending import report_file, report_rows
+from tests.support.files.fuzzing import LONGEST, RUNS, SEED, damaged
 from tests.support.imports.formatted_files import FORMATTED, STRAY_QUOTES
 from tests.support.imports.list_files import (
     HEADS,
@@ -41,10 +41,7 @@ from workflows.organization.staff_import.reader import read_staff
 from workflows.participation.readers.opinions import read_opinions
 from workflows.plans.content.project_reader import read_projects
 
-RUNS = int(os.environ.get("FUZZ_RUNS", "300"))
-SEED = int(os.environ.get("FUZZ_SEED", "1"))
 BLOCKS = 3
-LONGEST = 5.0  # seconds of this process for one file
 ROWS = [
     ("บัญชีรายชื่อ",),
     ("ลำดับ", "ชื่อ - สกุล", "ตำแหน่ง", "สังกัด", "อีเมล", "ระยะเวลา", None, "โทรศัพท์"),
@@ -106,31 +103,6 @@ PLAIN = (
     "วันที่;ชื่อวันหยุด\n13-15 เม.ย. 2570;วันสงกรานต์\n".encode(),
     b"BEGIN:VCALENDAR\nBEGIN:VEVENT\nDTSTART:20270413\nRRULE:FREQ=YEARLY\nSUMMARY:a\nEND:VEVENT\nEND:VCALENDAR\n",
 )
-ODD = (
-    b"",
-    b"0",
-    b"-1",
-    b"99999999999999999999",
-    b"\xff",
-    b"\x00",
-    b"&#0;",
-    b'"',
-    b"<",
-    b">",
-    b"1e999",
-    b"nan",
-    "ํา".encode(),
-)
-
-
-def damaged(data: bytes, chance: random.Random) -> bytes:
-    """Return a text with pieces cut, doubled, moved or replaced by odd ones."""
-    for _ in range(chance.randint(1, 8)):
-        start = chance.randrange(len(data) + 1)
-        end = min(len(data), start + chance.choice((1, 2, 5, 30, 300)))
-        piece = chance.choice((b"", data[start:end] * 2, chance.choice(ODD), data[-end:][: end - start]))
-        data = data[:start] + piece + data[end:]
-    return data
 
 
 def damaged_file(chance: random.Random) -> bytes:

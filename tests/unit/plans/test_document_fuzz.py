@@ -12,12 +12,12 @@ import re
 import time
 from zipfile import ZIP_DEFLATED, ZipFile
 
+from tests.support.files.fuzzing import LONGEST, SEED, damaged
 from tests.support.files.word_files import BOLD, PICTURE, document, p, r, table
+from tests.support.files.word_text import GALLERY, TEXT, begun, bold, field
 from tests.support.plans.word_chapter import thai_chapter
-from tests.unit.imports.test_list_fuzz import LONGEST, SEED, damaged
+from tests.support.plans.word_import import BOOK, CHAPTERS
 from tests.unit.plans.content.plans import FRAME
-from tests.unit.plans.documents.test_book_back import BOOK, CHAPTERS
-from tests.unit.plans.test_document_reader import GALLERY, TEXT, begun, bold, field
 from web.cli.language import use_language
 from web.core.text.imports.word_documents import describe_unreadable_document
 from web.plans.projects.importing.store import dump_text

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.support.files.word_files import BOLD, PICTURE, document, p, r, table
+from tests.support.files.word_text import GALLERY, TEXT, begun, bold, field, headings, lines, notes
 from tests.support.imports.list_files import HEADS, open_document, rewritten, strict, workbook
 from web.cli.language import use_language
 from web.core.text.imports.word_documents import describe_note, describe_unreadable_document
@@ -14,34 +15,7 @@ from workflows.imports.readers.formats.docx.passages import NoteCode, PassageNot
 from workflows.plans.content.document_reader.reader import is_document, read_text
 
 OLD = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
-GALLERY = '<w:docPartGallery w:val="Table of Contents"/>'
 CENTRED = '<w:jc w:val="center"/>'
-TEXT = p("จังหวัดมีภูเขาล้อมรอบ พื้นที่ราบอยู่ตามลำน้ำสายหลัก")
-
-
-def lines(*body: str, **parts: str) -> list[str]:
-    passages = read_text(document(*body, **parts)).passages
-    return [line for one in passages for line in one.lines or [f"{'#' * one.level or one.label} {one.text}".strip()]]
-
-
-def headings(*body: str) -> list[str]:
-    return [line for line in lines(*body) if line.startswith("#")]
-
-
-def notes(*body: str, **parts: str) -> list[tuple[str, int, str]]:
-    return [(one.code, one.block, one.text) for one in read_text(document(*body, **parts)).notes]
-
-
-def bold(text: str, said: str = "", size: int = 0) -> str:
-    return p(r(text, f'{BOLD}<w:szCs w:val="{size}"/>'), said=said)
-
-
-def field(step: str) -> str:
-    return f'<w:r><w:fldChar w:fldCharType="{step}"/></w:r>'
-
-
-def begun(instruction: str) -> str:
-    return f"{field('begin')}<w:r><w:instrText>{instruction}</w:instrText></w:r>{field('separate')}"
 
 
 def test_headings_are_known_by_their_style_or_by_one_that_it_stands_on() -> None:

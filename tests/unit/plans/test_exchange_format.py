@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import io
 from contextlib import suppress
-from pathlib import Path
 
 import orjson
 import pytest
 
 from tests.support.files.hostile_files import pdf
+from tests.support.plans.content_files import example
 from workflows.core.files.errors import FileRefused
 from workflows.core.files.kinds import SEALED_PDF
 from workflows.core.files.store import DirectoryStore
@@ -17,14 +17,7 @@ from workflows.plans.paper_records.exchange.errors import PackageMalformed, Pack
 from workflows.plans.paper_records.exchange.package import write_package
 from workflows.plans.paper_records.exchange.parsing import read_package
 
-MANUAL = Path(__file__).parents[3] / "docs/reference/exchange-format.md"
 CONTENT = ("offers", 0, "content")
-
-
-def example(uid="p1"):
-    """Return the manual's example."""
-    text = MANUAL.read_text("utf-8").partition("```json")[2].partition("```")[0]
-    return orjson.loads(text.replace('"p1"', f'"{uid}"'))
 
 
 def changed(path, value):

@@ -1,6 +1,5 @@
 """An outcome must not silently follow the default flow of another outcome."""
 
-import json
 from contextlib import closing
 
 import pytest
@@ -8,36 +7,19 @@ import pytest
 from engine import DiagramSteps
 from tests.support.engine.stuck_paths import joined_before
 from tests.support.processes.deletions import without
+from tests.support.processes.drafts import UNLAWFUL, problems, refused, with_outcome
 from workflows import install
 from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
 from workflows.processes.definitions import bundle
 from workflows.processes.step_edits import NewStep, insert_step
 
 PLAN, FILE = bundle("provincial-plan"), "provincial-plan.bpmn"
-UNLAWFUL = "ไม่ชอบด้วยกฎหมาย"
 
 
 @pytest.fixture(scope="module")
 def engine():
     with closing(install.open_engine("sqlite://", deploy=True)) as opened:
         yield opened
-
-
-def problems(engine, files, **options):
-    with engine.reading() as read:
-        return read.deployments.check_proposed(files, **options)
-
-
-def refused(engine, files, **options):
-    return [(one.rule, one.facts.get("name")) for one in problems(engine, files, **options) if one.severity == "error"]
-
-
-def with_outcome(files, name, value="unlawful", label=UNLAWFUL):
-    form = json.loads(files[name])
-    next(one for one in form["components"] if one.get("key") == "outcome")["values"].insert(
-        0, {"value": value, "label": label}
-    )
-    return {**files, name: json.dumps(form).encode()}
 
 
 def test_the_shipped_processes_pass(engine):

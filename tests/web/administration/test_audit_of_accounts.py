@@ -8,26 +8,28 @@ from lxml import html
 from sqlalchemy import select
 
 from engine import SYSTEM, Actor
-from tests.acceptance.plans.test_documents_in_the_audit_trail import exported
 from tests.acceptance.story import LETTER
+from tests.support.administration.audit import exported, search
+from tests.support.organization.appointments import SLIP, account, kept, name
+from tests.support.organization.approvals import WAS_ALONE
+from tests.support.organization.demo_people import AUDITOR, GOVERNOR
+from tests.support.pages.page_text import words_at
 from tests.support.plans.reviewing_bodies import ReviewStory
+from tests.support.plans.signing_files import (
+    LAMPANG,
+    LAST,
+    PLANNER,
+    TEAM,
+    add,
+    audit_texts,
+    story,
+    take_out,
+    to_signature,
+)
+from tests.support.processes.skipped_steps import BOTH, skip
 from tests.support.product import Product
 from tests.support.web import Browser
-from tests.web.administration.test_audit_page import search
-from tests.web.administration.test_audit_signatures import LAST, TEAM, said, to_signature
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from tests.web.organization.approvals.test_account_change_approval import (
-    AUDITOR,
-    GOVERNOR,
-    SLIP,
-    WAS_ALONE,
-    account,
-    kept,
-    name,
-)
-from tests.web.plans.decisions.test_files_for_signing import LAMPANG, PLANNER, add, story, take_out, words
-from tests.web.processes.repairs.test_skipped_signature_pages import BOTH
-from tests.web.processes.repairs.test_skips_in_messages import skip
 from web.organization.accounts.credentials.one_time_links import Purpose, new_link
 from web.organization.accounts.credentials.password_hashing import hash_password
 from web.organization.accounts.models import Account
@@ -68,20 +70,20 @@ def test_a_slip_an_unsigned_edition_and_a_late_file_are_told_and_hashed(story: R
     with product.engine.unit_of_work() as uow:
         disable_account(uow.session, uow.session.get_one(Account, other), now=uow.now)
     run = story.task("sign_submission", LAMPANG).instance_id
-    hint = words(product.browser(FIRST).get(f"/processes/runs/{run}/repair"), "//*[@id='basis-hint']")
+    hint = words_at(product.browser(FIRST).get(f"/processes/runs/{run}/repair"), "//*[@id='basis-hint']")
     assert ("ท่านดำเนินการคนเดียว" in hint, "อีกคนต้องอนุมัติ" in hint) == (True, False)
     skip(product, story.key(LAMPANG), "sign_submission")
     product.engine.work()
     slip = product.browser(FIRST).post(f"/users/{in_use(product, screener)}/link", SLIP)
     assert "ไม่มีบันทึกว่ามีการใช้ใบนี้" in search(product.browser(AUDITOR), "/accounts", act="slip")[0]
     story.clock.advance(minutes=2)
-    use(product, words(slip, "//main"))
+    use(product, words_at(slip, "//main"))
     used, task = story.clock.now(), story.task("screen")
 
     story.post(task, "/claim", {})
     form = story.page(task)
-    assert "ฉบับที่ 2 ยังขาด: หนังสือนำส่งที่ลงนามแล้ว" in words(form, "//form")
-    assert words(form, "//*[@data-severity='blocking']/*[@data-unsigned]").endswith(f"ผู้ว่าราชการจังหวัด: {BOTH}")
+    assert "ฉบับที่ 2 ยังขาด: หนังสือนำส่งที่ลงนามแล้ว" in words_at(form, "//form")
+    assert words_at(form, "//*[@data-severity='blocking']/*[@data-unsigned]").endswith(f"ผู้ว่าราชการจังหวัด: {BOTH}")
     assert story.send(task, {"v:outcome": "approve"}).status_code == 303
     (first,) = kept(product, select(PlanFile).filter_by(role="survey"))
     add(story, "สำรวจ.pdf", "survey", text="ใหม่", replaces=str(first.id))
@@ -90,7 +92,7 @@ def test_a_slip_an_unsigned_edition_and_a_late_file_are_told_and_hashed(story: R
     take_out(story, "หลง.pdf")
 
     history = story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=history")
-    assert words(history, "//li[contains(div, 'ไฟล์ที่เก็บไว้กับแผนเปลี่ยนไป')]/ul/li") == (
+    assert words_at(history, "//li[contains(div, 'ไฟล์ที่เก็บไว้กับแผนเปลี่ยนไป')]/ul/li") == (
         "นำไฟล์ออก: หลง.pdf เพิ่มไฟล์: หลง.pdf เพิ่มไฟล์: สำรวจ.pdf ไฟล์เดิมที่ถูกแทนที่: สำรวจ.pdf"
     )
     accepted = exported(story, "edition_decided")[-1]
@@ -102,7 +104,7 @@ def test_a_slip_an_unsigned_edition_and_a_late_file_are_told_and_hashed(story: R
     assert replaced["kept"][-1]["superseded_by"] == [second]
     assert replaced["after"] == {one: accepted[one] for one in ("decision", "body", "outcome", "edition")}
     assert (went["removed"], went["added"], came["added"][0]["name"]) == (came["added"], [], "หลง.pdf")
-    mark, lead, stood, late, letters, differences = said(
+    mark, lead, stood, late, letters, differences = audit_texts(
         story,
         f"{LAST}/*[@data-way-in]",
         "(//*[@id='decisions-title']/../*[contains(@class, 'notice')])[1]",
@@ -114,7 +116,7 @@ def test_a_slip_an_unsigned_edition_and_a_late_file_are_told_and_hashed(story: R
     assert mark.startswith(OPENED)
     assert mark.endswith(f"ผู้ออกใบแจ้งลิงก์: {name(product, FIRST)} · {WAS_ALONE}")
     assert lead.startswith("ฉบับที่ 2 ส่งโดยไม่มีการลงนาม และผ่านการกลั่นกรองแล้ว ฉบับล่าสุดที่มีการลงนามคือฉบับที่ 1")
-    assert "ซึ่งไม่มีการลงนาม ลงนามครั้งล่าสุด: ฉบับที่ 1 โดย" in said(story, "//*[@id='upshot']")[0]
+    assert "ซึ่งไม่มีการลงนาม ลงนามครั้งล่าสุด: ฉบับที่ 1 โดย" in audit_texts(story, "//*[@id='upshot']")[0]
     assert (first.sha256 in stood, second in stood, differences) == (True, False, "")
     assert late.startswith("เกิดขึ้นหลังผลการพิจารณา: ทีมบูรณาการกลาง · เห็นชอบ · ฉบับที่ 2 · ")
     assert letters.index(LETTER["document_number"]) < letters.index("ส่งโดยไม่มีการลงนาม")
@@ -126,7 +128,7 @@ def test_a_slip_an_unsigned_edition_and_a_late_file_are_told_and_hashed(story: R
     others = html.fromstring(auditor.get(f"/audit?v:person={FIRST}&v:act=edition_sent").text)
     assert f"/audit/accounts?v%3Aperson={FIRST}#lists" in others.xpath("//*[@id='elsewhere']/a/@href")
     auditor.post("/preferences/language", {"language": "en"})
-    assert "Central Integration Team Agree" in words(auditor.get(f"/audit/plans/{story.key(LAMPANG)}"), LAST)
+    assert "Central Integration Team Agree" in words_at(auditor.get(f"/audit/plans/{story.key(LAMPANG)}"), LAST)
 
 
 def test_of_two_administrators_both_are_named_and_after_a_month_nothing_is_marked(story: ReviewStory) -> None:
@@ -137,7 +139,7 @@ def test_of_two_administrators_both_are_named_and_after_a_month_nothing_is_marke
     to_signature(story)
     product.for_two()
     asked = product.browser(FIRST).post(f"/users/{in_use(product, GOVERNOR)}/link", SLIP).location
-    use(product, words(product.browser(SECOND).post(f"{asked}/approved"), "//main"))
+    use(product, words_at(product.browser(SECOND).post(f"{asked}/approved"), "//main"))
     used = story.clock.now()
     story.clock.advance(days=31)
     task = story.task("sign_submission", LAMPANG)
@@ -145,16 +147,18 @@ def test_of_two_administrators_both_are_named_and_after_a_month_nothing_is_marke
         task.id, LETTER | {"outcome": "sign", "comment": "ครบ"}, Actor(GOVERNOR, f"governor@{LAMPANG}"), outcome="sign"
     )
 
-    told, banner = said(story, f"{LAST}/*[@data-way-in]", "//*[@id='opened']")
+    told, banner = audit_texts(story, f"{LAST}/*[@data-way-in]", "//*[@id='opened']")
     assert told.startswith("การเข้าถึงบัญชี: มีการใช้ใบแจ้งลิงก์เข้าบัญชี · 2 มี.ค. 69")
     assert told.endswith(f"ผู้ขอ: {name(product, FIRST)} · ผู้อนุมัติ: {name(product, SECOND)}")
     assert banner == ""
-    assert "“somchai”" in said(story, f"{LAST}/*[@data-right]")[0], "as the list of appointments says it"
+    assert "“somchai”" in audit_texts(story, f"{LAST}/*[@data-right]")[0], "as the list of appointments says it"
 
     newcomer = product.holder(TEAM).actor
     use(
         product,
-        words(product.browser(FIRST).post(f"/users/{account(product, newcomer.id, used=False)}/link", SLIP), "//main"),
+        words_at(
+            product.browser(FIRST).post(f"/users/{account(product, newcomer.id, used=False)}/link", SLIP), "//main"
+        ),
     )
     with product.engine.reading() as read:
         assert authority_evidence_of(read.session, newcomer, read.now).account_access_events == (
@@ -181,6 +185,6 @@ def test_the_invitation_of_who_decides_is_redirected_by_two_and_marked_at_the_si
     signer, signed = Actor(GOVERNOR, f"governor@{LAMPANG}"), LETTER | {"outcome": "sign", "comment": "ครบ"}
     product.engine.complete(story.task("sign_submission", LAMPANG).id, signed, signer, outcome="sign")
 
-    (told,) = said(story, f"{LAST}/*[@data-way-in][span[contains(@class, 'chip-due')]]")
+    (told,) = audit_texts(story, f"{LAST}/*[@data-way-in][span[contains(@class, 'chip-due')]]")
     assert "มีการใช้คำเชิญที่ส่งไปยังอีเมลซึ่งถูกเปลี่ยน" in told
     assert told.endswith(f"ผู้เปลี่ยนอีเมล: ผู้ขอ: {name(product, FIRST)} · ผู้อนุมัติ: {name(product, SECOND)}")

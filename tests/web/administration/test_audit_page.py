@@ -14,16 +14,18 @@ from lxml import html
 from openpyxl import load_workbook
 from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
-from werkzeug.test import TestResponse
 
 from engine import SYSTEM, HistoryFilter, InvalidArgument, ProcessEngine, SigningKey
 from tests.acceptance.story import LETTER, MEETING
+from tests.support.administration.audit import found, search
+from tests.support.organization.appointments import account, name
+from tests.support.organization.demo_people import AUDITOR, GOVERNOR
+from tests.support.pages.page_text import words_at
 from tests.support.plans.reviewing_bodies import ReviewStory
+from tests.support.plans.signing_files import LAMPANG
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from tests.web.organization.approvals.test_account_change_approval import AUDITOR, GOVERNOR, account, name
-from tests.web.plans.decisions.test_files_for_signing import LAMPANG, words
 from web.administration.audit import verify_views, views
 from web.administration.audit.anchors.delivery import write_anchor
 from web.core.composition import EXTENSION
@@ -40,17 +42,6 @@ def auditor(drafting: Product) -> Browser:
     return drafting.browser(AUDITOR)
 
 
-def found(page: TestResponse) -> list[str]:
-    return [" ".join(row.text_content().split()) for row in html.fromstring(page.text).xpath("//*[@data-found]/li")]
-
-
-def search(auditor: Browser, below: str = "", **typed: str) -> list[str]:
-    query = "&".join(f"v:{key.replace('_', ':')}={value}" for key, value in typed.items())
-    page = auditor.get(f"/audit{below}?{query}")
-    assert page.status_code == 200, words(page, '//*[@class="error-summary"]')
-    return found(page)
-
-
 def days(first: int, last: int) -> dict[str, str]:
     ends = (("first", first), ("last", last))
     return {
@@ -59,7 +50,7 @@ def days(first: int, last: int) -> dict[str, str]:
 
 
 def proof(auditor: Browser) -> str:
-    return words(auditor.get("/audit"), '//*[@id="proof"]')
+    return words_at(auditor.get("/audit"), '//*[@id="proof"]')
 
 
 def test_all_histories_are_searched_by_plan_person_act_and_day(sqlite_url: str, tmp_path: Path, monkeypatch) -> None:
@@ -82,7 +73,7 @@ def test_all_histories_are_searched_by_plan_person_act_and_day(sqlite_url: str, 
     assert decided == [1, 2]
     for two, told in (((4, 9), "วันสุดท้ายที่ระบุได้คือ วันอังคารที่ 3 มีนาคม"), ((3, 2), "วันแรกที่ระบุได้คือ วันอังคารที่ 3 มีนาคม")):
         asked = {f"v:{name.replace('_', ':')}": text for name, text in days(*two).items()}
-        assert told in words(auditor.get("/audit", query_string=asked), '//*[@class="field-error"]')
+        assert told in words_at(auditor.get("/audit", query_string=asked), '//*[@class="field-error"]')
     hashes = html.fromstring(auditor.get("/audit?v:act=edition_decided").text).xpath('//text()[contains(., "SHA-256")]')
     assert any("แผน.pdf" in one for one in hashes)
     assert {one.getparent().xpath("string(ancestor::details[not(@open)]/summary/text())") for one in hashes} == {
@@ -213,7 +204,7 @@ def test_the_account_of_a_governor_is_closed_and_opened_by_two_with_a_reason_and
         second.post(f"{asked}/approved")
         assert is_closed() == closed
 
-    told = words(drafting.browser(GOVERNOR).get("/notifications"), "//main")
+    told = words_at(drafting.browser(GOVERNOR).get("/notifications"), "//main")
     assert f"{name(drafting, FIRST)} ปิดบัญชีของท่านแล้ว เหตุผล: “โทรศัพท์หาย” โดย {name(drafting, SECOND)}" in told
     assert "เปิดบัญชีของท่านอีกครั้งแล้ว เหตุผล: “ได้คืนแล้ว”" in told
     assert len(search(auditor, "/accounts", person=SECOND)) == 2

@@ -8,45 +8,29 @@ from pathlib import Path
 
 import pytest
 from lxml import html
-from sqlalchemy import select, text
+from sqlalchemy import select
 
 from engine import ObstacleCode, RepairAct, RepairPlan, RepairStep, SigningKey
 from tests.acceptance.story import LETTER
+from tests.support.administration.audit import SAME, behind_the_back, report
+from tests.support.organization.demo_people import AUDITOR
+from tests.support.pages.page_text import words
 from tests.support.plans.drafting import LAMPANG
 from tests.support.processes.repairs import WHY, hidden_preview_fields
+from tests.support.processes.skipped_steps import BASIS, BOTH, FIRST, skip_step, to_invitation, token_at
 from tests.support.product import Product
-from tests.web.organization.approvals.test_account_change_approval import AUDITOR
-from tests.web.plans.test_plan_pages import words
-from tests.web.processes.repairs.test_skipped_signature_pages import BASIS, BOTH, FIRST, _skip, _to_invitation, _token
 from web.core.composition import EXTENSION
 from web.core.forms.repair_fields import has_words
 from workflows.plans.models import Decision, PlanFile
 
-GREEN, SAME, NO_SKIP = "ไม่พบการแก้ไขประวัติ", "ไม่พบข้อแตกต่าง", "ไม่มีขั้นตอนที่ถูกข้าม"
-
-
-def report(product: Product) -> dict[str, str]:
-    page = html.fromstring(product.browser(AUDITOR).get(f"/audit/plans/{LAMPANG}").text)
-    parts = page.xpath('//main//section | //*[@id="differences" or @id="unfounded"]')
-    return {
-        (one.get("id") or one.get("aria-labelledby")).removesuffix("-title"): " ".join(one.text_content().split())
-        for one in parts
-    }
-
-
-def behind_the_back(product: Product, *statements: str) -> None:
-    with product.engine.unit_of_work() as uow:
-        guards = "SELECT name FROM sqlite_master WHERE type = 'trigger' AND tbl_name LIKE 'plan_%'"
-        for name in uow.session.scalars(text(guards)).all():
-            uow.session.execute(text(f"DROP TRIGGER {name}"))
-        for statement in statements:
-            uow.session.execute(text(statement))
+GREEN = "ไม่พบการแก้ไขประวัติ"
+NO_SKIP = "ไม่มีขั้นตอนที่ถูกข้าม"
 
 
 def test_skips_are_told_as_skips_and_the_report_is_held_against_the_history(drafting: Product) -> None:
-    run = _to_invitation(drafting)
-    _skip(drafting, run, "consult", basis=BASIS)
-    _skip(drafting, run, "committee_resolution", basis=BASIS)
+    run = to_invitation(drafting)
+    skip_step(drafting, run, "consult", basis=BASIS)
+    skip_step(drafting, run, "committee_resolution", basis=BASIS)
     task = words(
         drafting.browser("demo-th52-governor").get(f"/tasks/{drafting.task(LAMPANG, 'sign_submission').id}").text
     )
@@ -88,8 +72,8 @@ def test_skips_are_told_as_skips_and_the_report_is_held_against_the_history(draf
 
 
 def test_another_word_is_a_difference_and_a_decision_from_before_the_lines_is_none(drafting: Product) -> None:
-    run = _to_invitation(drafting)
-    _skip(drafting, run, "consult", basis=BASIS)
+    run = to_invitation(drafting)
+    skip_step(drafting, run, "consult", basis=BASIS)
     drafting.act(LAMPANG, "committee_resolution", {"meeting_no": "1/2569", "meeting_date": drafting.day()}, "approve")
     with drafting.engine.unit_of_work() as uow:
         decision = uow.session.scalars(select(Decision).where(Decision.edition_number == 1)).one()
@@ -112,7 +96,7 @@ def test_another_word_is_a_difference_and_a_decision_from_before_the_lines_is_no
 def test_what_a_repair_of_an_earlier_release_has_decided_is_pointed_out(
     drafting: Product, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    run = _to_invitation(drafting)
+    run = to_invitation(drafting)
     invitation = drafting.task(LAMPANG, "sign_invitation").instance_id
     for guard in ("find_decision_obstacles", "find_forged_decisions"):
         monkeypatch.setattr(f"engine.repair.service.{guard}", lambda *_all: ())
@@ -122,7 +106,7 @@ def test_what_a_repair_of_an_earlier_release_has_decided_is_pointed_out(
 
     def answer(run: str, step: str, **said: object) -> None:
         drafting.clock.advance(hours=1)
-        plan = RepairPlan(run, (RepairStep(RepairAct.SKIP, (_token(drafting, run, step),), variables=said),))
+        plan = RepairPlan(run, (RepairStep(RepairAct.SKIP, (token_at(drafting, run, step),), variables=said),))
         drafting.engine.repair(plan, reason=WHY, actor=FIRST)
 
     answer(invitation, "sign_invitation", outcome="sign", document_number="ลป 9")
@@ -139,7 +123,7 @@ def test_what_a_repair_of_an_earlier_release_has_decided_is_pointed_out(
 
 
 def test_an_altered_or_missing_file_is_named_and_not_handed_out(drafting: Product) -> None:
-    _to_invitation(drafting)
+    to_invitation(drafting)
     with drafting.engine.unit_of_work() as uow:
         number, sha256 = uow.session.execute(select(PlanFile.id, PlanFile.sha256)).one()
     path = drafting.app.extensions[EXTENSION].files.path_of(sha256)
@@ -166,7 +150,7 @@ def test_the_verdict_names_the_last_anchor_and_the_lines_behind_it(drafting: Pro
     assert "ครอบคลุมทุกรายการที่ตรวจ" in report(drafting)["proof"]
 
     drafting.clock.advance(days=1)
-    _to_invitation(drafting)
+    to_invitation(drafting)
     auditor = drafting.browser(AUDITOR)
     auditor.post("/audit/check")
 
@@ -187,8 +171,8 @@ def test_the_verdict_names_the_last_anchor_and_the_lines_behind_it(drafting: Pro
 
 
 def test_a_dash_is_neither_a_basis_nor_a_reason(drafting: Product) -> None:
-    run = _to_invitation(drafting)
-    admin, address, token = drafting.browser(FIRST), f"/processes/runs/{run}/repair", _token(drafting, run, "consult")
+    run = to_invitation(drafting)
+    admin, address, token = drafting.browser(FIRST), f"/processes/runs/{run}/repair", token_at(drafting, run, "consult")
     form = {"act": "skip", "token": token, "do": "preview"}
 
     assert 'id="basis-error"' in admin.post(address, {**form, "basis": "-"}).text

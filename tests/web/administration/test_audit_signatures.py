@@ -12,16 +12,16 @@ from dataclasses import replace
 from sqlalchemy import select
 
 from engine import SYSTEM, Actor
-from tests.acceptance.plans.test_documents_in_the_audit_trail import exported
-from tests.acceptance.story import LETTER, MEETING
+from tests.acceptance.story import LETTER
+from tests.support.administration.audit import behind_the_back, exported, search
+from tests.support.core.task_forms import date_fields
+from tests.support.organization.appointments import kept, name
+from tests.support.organization.demo_people import AUDITOR, DEPUTY, GOVERNOR
+from tests.support.pages.page_text import words_at
 from tests.support.plans.reviewing_bodies import ReviewStory
+from tests.support.plans.signing_files import AFTER, LAMPANG, LAST, PLANNER, TEAM, add, audit_texts, story, to_signature
 from tests.support.product import Product
-from tests.web.administration.test_audit_page import search
-from tests.web.administration.test_audit_report import behind_the_back
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from tests.web.organization.approvals.test_account_change_approval import AUDITOR, DEPUTY, GOVERNOR, kept, name
-from tests.web.organization.approvals.test_two_person_approval import day
-from tests.web.plans.decisions.test_files_for_signing import AFTER, LAMPANG, PLANNER, add, story, words
 from workflows.organization.models import ActingOrder, PositionAppointment
 from workflows.organization.positions.acting_orders import ActingKind, issue_acting_order, withdraw_order
 from workflows.organization.positions.appointments import appoint
@@ -32,22 +32,8 @@ from workflows.plans.signing.authority_evidence import AuthorityEvidence, GrantO
 
 __all__ = ["story"]
 
-TEAM = "central_team@TH"
 WAS_ADMINISTRATOR, BY_SELF = "เป็นผู้ดูแลระบบในขณะนั้น", "แต่งตั้งหรือออกคำสั่งให้ตนเองโดยลำพัง"
 SIGNED = LETTER | {"outcome": "sign", "comment": "ครบ"}
-LAST = "//section[@aria-labelledby='decisions-title']/ol/li[last()]"
-
-
-def said(story: ReviewStory, *parts: str) -> list[str]:
-    page = story.product.browser(AUDITOR).get(f"/audit/plans/{story.key(LAMPANG)}")
-    assert page.status_code == 200
-    return [words(page, part) for part in parts]
-
-
-def to_signature(story: ReviewStory) -> None:
-    add(story, "แผน.pdf")
-    story.do("draft", {"edition": 1, "substance_changed": False}, unit=LAMPANG)
-    story.do("committee_resolution", MEETING, "approve", unit=LAMPANG)
 
 
 def test_an_administrator_who_appoints_himself_and_decides_is_marked_in_report_chain_and_export(
@@ -56,15 +42,17 @@ def test_an_administrator_who_appoints_himself_and_decides_is_marked_in_report_c
     product = story.product
     to_signature(story)
     story.do("sign_submission", LETTER, "sign", unit=LAMPANG, comment="ครบ")
-    assert said(story, "//*[@id='marked']") == [""]
-    form = {"act": "appoint", "v:person": FIRST, **day("start", product.day())}
+    assert audit_texts(story, "//*[@id='marked']") == [""]
+    form = {"act": "appoint", "v:person": FIRST, **date_fields("start", product.day())}
     assert product.browser(FIRST).post(f"/positions/{TEAM}", form).status_code == 303
     entered = story.clock.now()
     story.clock.advance(seconds=44)
     values = {"outcome": "return", "comment": "ไม่ครบ"}
     product.engine.complete(story.task("screen").id, values, Actor(FIRST, TEAM), outcome="return")
 
-    right, banner, repairs = said(story, f"{LAST}/*[@data-right]", "//*[@id='marked']", "//*[@id='repairs-title']/..")
+    right, banner, repairs = audit_texts(
+        story, f"{LAST}/*[@data-right]", "//*[@id='marked']", "//*[@id='repairs-title']/.."
+    )
     assert right.startswith(f"{WAS_ADMINISTRATOR} {BY_SELF} ")
     assert right.endswith(f"{name(product, FIRST)} · ดำเนินการคนเดียว ไม่มีผู้อนุมัติคนที่สอง")
     assert "ขณะเป็นผู้ดูแลระบบ" in banner
@@ -85,8 +73,8 @@ def test_an_administrator_who_appoints_himself_and_decides_is_marked_in_report_c
     assert (row["asked_by"], row["approved_by"], row["given"]) == (FIRST, "", "by_self")
 
     behind_the_back(product, f"UPDATE org_holding SET recorded_by = '{SECOND}' WHERE position = '{TEAM}'")
-    assert said(story, f"{LAST}/*[@data-right]") == [right], "it is read from the chain"
-    (unproved,) = said(story, "//*[@id='decisions-title']/../ol/li[1]/*[@data-right]")
+    assert audit_texts(story, f"{LAST}/*[@data-right]") == [right], "it is read from the chain"
+    (unproved,) = audit_texts(story, "//*[@id='decisions-title']/../ol/li[1]/*[@data-right]")
     assert unproved.endswith("(ตามทะเบียนปัจจุบัน ไม่มีรหัสตรวจสอบยืนยัน)"), "a decision on no edition has no line"
 
 
@@ -104,7 +92,7 @@ def test_of_two_administrators_one_who_had_a_hand_in_it_is_told_from_one_who_had
         (DEPUTY, GrantOrigin.BY_TWO),
     ):
         drafting.clock.advance(minutes=1)
-        form = {"act": "appoint", "v:person": person, **day("start", drafting.day())}
+        form = {"act": "appoint", "v:person": person, **date_fields("start", drafting.day())}
         asked = drafting.browser(FIRST).post(f"/positions/{TEAM}", form).location
         assert warrant(person) == AuthorityEvidence(person != DEPUTY, GrantOrigin.UNKNOWN), "one alone appoints nobody"
         drafting.browser(SECOND).post(f"{asked}/approved")
@@ -152,7 +140,7 @@ def test_the_report_sums_up_what_was_accepted_and_marks_two_books_and_a_late_nam
     story.do("screen", {}, "approve", plan=LAMPANG)
 
     readers, signature = "//*[@id='readers-title']/..", f"{LAST}/preceding-sibling::li[*[@data-signed]]"
-    upshot, fold, late, books, right, caveat, book, namesake = said(
+    upshot, fold, late, books, right, caveat, book, namesake = audit_texts(
         story,
         "//*[@id='upshot']",
         f"{LAST}//summary",
@@ -192,7 +180,7 @@ def test_each_signature_lists_its_own_files_and_a_correction_says_why_no_committ
     second = survey("2")
     add(story, "แผน.pdf", text="สอง")
     story.do("correct", {"edition": 2, "substance_changed": False}, unit=LAMPANG)
-    told = words(story.page(story.task("sign_submission", LAMPANG)), "//*[@data-later-file]")
+    told = words_at(story.page(story.task("sign_submission", LAMPANG)), "//*[@data-later-file]")
     assert re.findall(r"“สำรวจ.pdf \(เพิ่มเมื่อ [^”]+ (\w{8})\)”", told) == [first.sha256[:8], second.sha256[:8]]
     story.do("sign_submission", LETTER, "sign", unit=LAMPANG, comment="ครบ")
     third = survey("3")
@@ -200,7 +188,7 @@ def test_each_signature_lists_its_own_files_and_a_correction_says_why_no_committ
     for book in books:
         product.browser(GOVERNOR).get(f"{address}/files/{book.id}").close()
 
-    earlier, signed, gone, later, differences = said(
+    earlier, signed, gone, later, differences = audit_texts(
         story,
         "(//*[@data-signed])[1]",
         *(f"{LAST}/*[@data-{one}]" for one in ("signed", "superseded", "later")),
@@ -214,14 +202,14 @@ def test_each_signature_lists_its_own_files_and_a_correction_says_why_no_committ
         (second.sha256, None),
         (first.sha256, [second.sha256]),
     ]
-    late, readers, why = said(
+    late, readers, why = audit_texts(
         story,
         f"//*[@id='files-title']/..//li[contains(., '{AFTER}')]",
         "//*[@id='readers-title']/..",
         "//*[@id='unresolved'][contains(@class, 'notice-due')]",
     )
     assert hashes(late) == [third.sha256]
-    for listed in (readers, words(story.browser(PLANNER).get(f"{address}/files/readers"), "//main")):
+    for listed in (readers, words_at(story.browser(PLANNER).get(f"{address}/files/readers"), "//main")):
         assert sorted(re.findall(r"แผน.pdf · ฉบับที่ (\d)", listed)) == ["1", "2"]
     assert "ก.บ.จ. เห็นชอบฉบับที่ 1 ไว้แล้ว" in why
     assert re.search(
@@ -229,12 +217,12 @@ def test_each_signature_lists_its_own_files_and_a_correction_says_why_no_committ
         why,
     )
 
-    assert said(story, "//*[@id='upshot']")[0].startswith("ยังไม่มีฉบับที่ผ่านการพิจารณาของส่วนกลาง ลงนามครั้งล่าสุด: ฉบับที่ 2")
+    assert audit_texts(story, "//*[@id='upshot']")[0].startswith("ยังไม่มีฉบับที่ผ่านการพิจารณาของส่วนกลาง ลงนามครั้งล่าสุด: ฉบับที่ 2")
 
-    dates, decisions = said(story, "//*[@id='lateness-title']/..", "//*[@id='decisions-title']/..")
+    dates, decisions = audit_texts(story, "//*[@id='lateness-title']/..", "//*[@id='decisions-title']/..")
     assert "ไม่มีการปรับกำหนดเวลา" not in dates
     assert "มีวันครบกำหนดต่างจากเดิม: ยกร่าง, ส่งแผน" in dates
     assert "วันครบกำหนดตามผลการพิจารณานี้: 12 มีนาคม 2569" in decisions
 
     behind_the_back(product, "UPDATE plan_file SET uploaded_at = (SELECT min(uploaded_at) FROM plan_file)")
-    assert said(story, "//*[@id='differences']")[0].count("รายการไฟล์ของการลงนาม") == 2
+    assert audit_texts(story, "//*[@id='differences']")[0].count("รายการไฟล์ของการลงนาม") == 2

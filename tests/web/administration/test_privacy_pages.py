@@ -8,10 +8,11 @@ import pytest
 from sqlalchemy import func, select, update
 
 from engine import SYSTEM
+from tests.support.organization.demo_people import PLANNER, as_
+from tests.support.pages.page_text import words
+from tests.support.plans.plan_pages import LAMPANG, LAMPHUN, fetch, files_of, send
 from tests.support.plans.reviewing_bodies import fields_of
 from tests.support.product import Product
-from tests.web.plans.test_plan_files import fetch, files_of, send
-from tests.web.plans.test_plan_pages import LAMPANG, LAMPHUN, PLANNER, as_, words
 from web.administration.privacy.models import PrivacyAction
 from workflows.organization.models import Person, PositionAppointment
 from workflows.plans.models import FileRead

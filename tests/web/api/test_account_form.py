@@ -4,8 +4,8 @@ from contextlib import closing
 
 from lxml import html
 
+from tests.support.administration.installation import set_scope
 from tests.support.budget.action_plans import ActionOffice
-from tests.web.organization.test_scope import set_scope
 
 
 def test_only_a_served_province_is_preselected(database_url, tmp_path):

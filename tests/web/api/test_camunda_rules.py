@@ -7,9 +7,8 @@ import pytest
 
 from tests.support.api.api_models import OTHER, OWN, files, post, search, start, upload
 from tests.support.api.client import api
+from tests.support.api.jobs import activate, deploy, own
 from tests.support.engine.bpmn import bundle
-from tests.web.api.test_jobs import activate
-from tests.web.api.test_statutory import deploy, own
 from workflows import install
 
 __all__ = ["api"]

@@ -5,11 +5,9 @@ import datetime as dt
 import pytest
 
 from tests.support.api.client import api as api  # noqa: PLC0414
-from tests.support.engine.bpmn import bundle, process
+from tests.support.api.jobs import ACTIVATION, ASK, activate, report, start
 from tests.support.processes.customising import without_contracts
 
-ACTIVATION = "/v2/jobs/activation"
-ASK = {"type": "external.file", "timeout": 60_000, "maxJobsToActivate": 10, "requestTimeout": -1}
 COMMANDS = [
     ("POST", "/completion", {}),
     ("POST", "/failure", {}),
@@ -17,23 +15,6 @@ COMMANDS = [
     ("PATCH", "", {"changeset": {"retries": 2}}),
     ("PATCH", "", {"changeset": {"timeout": 2}}),
 ]
-
-
-def start(api, tenant="TH-52", key="filing", **task):
-    diagram = process(key).start().service_task("file", "external.file", **task).end()
-    api.engine.deploy(bundle(diagram.boundary("file", "full", error="FULL").end("refused")))
-    with api.engine.unit_of_work() as uow:
-        return uow.instances.start(key, {"title": "แผน", "pages": 3}, tenant=tenant).id
-
-
-def activate(client, **options):
-    response = client.post(ACTIVATION, json=ASK | options)
-    assert response.status_code == 200, response.text
-    return response.json["jobs"]
-
-
-def report(client, job, action, **body):
-    return client.post(f"/v2/jobs/{job['jobKey']}/{action}", json=body).status_code
 
 
 def update(client, job, **changes):

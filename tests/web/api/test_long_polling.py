@@ -9,12 +9,14 @@ from sqlalchemy import update
 
 from tests.support.api.api_models import files
 from tests.support.api.client import api as api  # noqa: PLC0414
-from tests.unit.core.test_request_scheduling import house as house  # noqa: PLC0414
-from tests.web.api.test_jobs import ACTIVATION, ASK, activate, start
+from tests.support.api.jobs import ACTIVATION, ASK, activate, start
+from tests.support.servers.request_scheduling import house
 from web.api.v2 import waiting
 from web.api.v2.waiting import EXTENSION, WaiterQuota, Watcher
 from web.core.runtime.cpu_slots import ABANDONED
 from workflows.administration.service_accounts.models import ServiceAccount
+
+__all__ = ["house"]
 
 
 @pytest.fixture

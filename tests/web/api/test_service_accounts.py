@@ -18,7 +18,7 @@ from tests.support.command import Command
 from tests.support.engine import camunda_modeler
 from tests.support.imports.import_cases import ADMIN, SECOND
 from tests.support.product import Product
-from tests.web.api.test_v2_sdk import configuration, house, sdk, strategy
+from tests.support.servers.request_scheduling import house
 from web import create_app
 from web.api.common import authentication
 from web.api.common.limits import MAX_BODY
@@ -27,7 +27,7 @@ from web.core.display.people_directory import OrganizationDirectory
 from workflows.administration.service_accounts.commands import AddServiceAccount, add_as_operator, revoke
 from workflows.administration.service_accounts.models import ServiceAccount
 
-__all__ = ["api", "configuration", "house", "sdk", "strategy"]
+__all__ = ["api", "house"]
 
 ADD = ("service-accounts", "add", "records", "--unit", "TH", "--scopes", "read,start,jobs,messages,operate,deploy")
 

@@ -5,7 +5,7 @@ import pytest
 from engine import Actor, NotAuthorized, NotFound
 from tests.support.api.api_models import DESK, OTHER, OWN, files, post, search, start, upload
 from tests.support.api.client import api
-from tests.support.engine import camunda_modeler
+from tests.support.api.jobs import ANSWER, FORM, deploy, own
 from tests.support.engine.bpmn import bundle, process
 from tests.support.processes.customising import without_contracts
 from web.api.v2.keys import KeyKind, encode_key
@@ -17,17 +17,6 @@ from workflows.plans.states import CycleKind
 __all__ = ["api"]
 
 PLAN = f"FY2571-NEW/{OWN}"
-FORM = {"check.form": camunda_modeler.FORM.encode()}
-ANSWER = {"outcome": "approve"}
-
-
-def own(name="own"):
-    return process(name).start()
-
-
-def deploy(client, builder):
-    response = upload(client, bundle(builder))
-    assert response.status_code == 200, response.text
 
 
 def refusal(client, resources, status=403):

@@ -2,9 +2,8 @@
 
 from tests.support.api.api_models import DESK, OWN, files, post, search, start
 from tests.support.api.client import api
+from tests.support.api.jobs import ANSWER, FORM, activate, deploy, own, report
 from tests.support.engine.bpmn import bundle, process
-from tests.web.api.test_jobs import activate, report
-from tests.web.api.test_statutory import ANSWER, FORM, deploy, own
 
 __all__ = ["api"]
 

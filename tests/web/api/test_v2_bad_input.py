@@ -7,8 +7,8 @@ import pytest
 
 from tests.support.api.api_models import DESK, FORM, OWN, files, post, search, start, upload
 from tests.support.api.client import api as api  # noqa: PLC0414
+from tests.support.api.jobs import ASK, activate
 from tests.support.speedups.sampling import sample_cases
-from tests.web.api.test_jobs import ASK, activate
 
 NOISE = "".join(map(chr, random.Random(1).choices(range(0x10000, 0x10FFFF), k=3000)))  # it cannot be compressed
 PLAIN = (None, True, -1, 2**31 - 1, 2**63, 1.5, "", "\0", "9" * 19, NOISE, [None], [[""]], {"": {"$date": 1}})

@@ -4,10 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import json
-import os
 import re
 import runpy
-import threading
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -15,54 +13,11 @@ from typing import Any
 import pytest
 
 from tests.support.api.api_models import DESK, FORM, OWN, files, post, start
-from tests.support.api.client import Api, api, credentials
+from tests.support.api.client import Api, api
 from tests.support.engine.bpmn import bundle, process
-from tests.unit.core.test_request_scheduling import House, house
+from tests.support.servers.request_scheduling import house
 
 __all__ = ["api", "house"]
-
-
-@pytest.fixture
-def strategy() -> str:
-    return "BASIC"
-
-
-@pytest.fixture
-def configuration(api: Api, strategy: str, house: House, monkeypatch: pytest.MonkeyPatch) -> Iterator[dict[str, str]]:
-    """Serve the API. Both addresses are explicit, because the SDK's defaults point to other servers."""
-    for name in list(os.environ):
-        if name.startswith(("CAMUNDA_", "ZEEBE_")) or name.lower().endswith("_proxy"):
-            monkeypatch.delenv(name)
-    house.app, port = api.product.app, house.door.getsockname()[1]
-    house.open()
-
-    def serve() -> None:
-        while house.server.closed_at or any(line.requests for line in house.server.lines()):
-            house.server.poll_connections()
-
-    thread = threading.Thread(target=serve)
-    thread.start()
-    name, secret = credentials(api.token())
-    yield {
-        "CAMUNDA_AUTH_STRATEGY": strategy,
-        "CAMUNDA_REST_ADDRESS": f"http://127.0.0.1:{port}/v2",
-        "CAMUNDA_OAUTH_URL": f"http://127.0.0.1:{port}/oauth/token",
-        "CAMUNDA_BASIC_AUTH_USERNAME": name,
-        "CAMUNDA_BASIC_AUTH_PASSWORD": secret,
-        "CAMUNDA_CLIENT_ID": name,
-        "CAMUNDA_CLIENT_SECRET": secret,
-        "CAMUNDA_TOKEN_DISK_CACHE_DISABLE": "true",
-    }
-    house.server.closed_at = 0
-    thread.join()
-
-
-@pytest.fixture
-def sdk() -> Any:
-    """Import the SDK only when a test needs it, because that takes seconds."""
-    import camunda_orchestration_sdk
-
-    return camunda_orchestration_sdk
 
 
 @pytest.fixture

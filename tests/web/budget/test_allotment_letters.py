@@ -7,8 +7,7 @@ import pytest
 
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.budget_files import BILL
-from tests.web.budget.test_budget_files import submit, upload
-from tests.web.budget.test_budget_pages import ENTRY, planner_with_year, send, total
+from tests.support.budget.budget_pages import ENTRY, planner_with_year, send, submit, total, upload
 from web.cli.doctor.allotments import allotment_letters
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement, withdraw_statement
 from workflows.budget.ledger.states import StatementKind

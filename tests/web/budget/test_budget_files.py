@@ -1,16 +1,14 @@
 """A lone province imports its budget files, compares them and matches their lines."""
 
 from contextlib import closing
-from io import BytesIO
 
 import pytest
 from lxml import html
-from werkzeug.datastructures import MultiDict
 
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.budget_files import ACT, BILL, FARMING, SERVICES
+from tests.support.budget.budget_pages import submit, upload
 from tests.support.budget.ledger import MILLION, funded_year
-from tests.support.imports.list_files import workbook
 from workflows.budget.ledger.balances import load_year_position
 from workflows.budget.ledger.funds import Move, move_funds, reserve_funds
 from workflows.budget.ledger.lines import Portion
@@ -32,15 +30,6 @@ def office(database_url, tmp_path):
 def position(office):
     with office.engine.reading() as read:
         return load_year_position(read.session, 1)
-
-
-def submit(browser, url, ending, **values):
-    form = next(one for one in html.fromstring(browser.get(url).text).forms if (one.action or "").endswith(ending))
-    return browser.post(form.action, MultiDict(form.form_values()).to_dict(flat=False) | values)
-
-
-def upload(browser, stage, rows):
-    return browser.post("/budget/1/import", {"stage": stage, "file": (BytesIO(workbook(*rows)), f"{stage}.xlsx")})
 
 
 def imported(browser, stage, rows):

@@ -7,39 +7,14 @@ import pytest
 from lxml import html
 
 from tests.support.budget.action_plans import ActionOffice
-from tests.support.budget.ledger import MILLION, PROJECTS, funded_year
-from workflows.budget.ledger.balances import load_year_position
-
-ENTRY = "/budget/1/statements/new"
+from tests.support.budget.budget_pages import ENTRY, named, planner_with_year, send, total
+from tests.support.budget.ledger import MILLION, PROJECTS
 
 
 @pytest.fixture
 def office(database_url, tmp_path):
     with closing(ActionOffice(database_url, tmp_path, opened=False)) as made:
         yield made
-
-
-def planner_with_year(office, **options):
-    with office.engine.unit_of_work() as uow:
-        funded_year(uow, office.unit, 2570, owner="TH-55-A1", **options)
-    return office.browser("planner")
-
-
-def total(office):
-    with office.engine.reading() as read:
-        return load_year_position(read.session, 1).total
-
-
-def named(values):
-    return {key if key == "revision" else f"v:{key}": value for key, value in values.items()}
-
-
-def send(browser, *amounts, day=20, url=ENTRY, **values):
-    """Fill in the entry form, with the amounts in its first rows."""
-    (form,) = html.fromstring(browser.get(url).text).xpath("//main//form")
-    typed = dict(zip(form.xpath(".//td/input/@name"), amounts, strict=False))
-    date = {"as_of:day": day, "as_of:month": 10, "as_of:year": 2568}
-    return browser.post(form.action, dict(form.form_values()) | typed | named(date | values))
 
 
 def test_the_entry_leads_each_reader_to_what_they_may_see(office):

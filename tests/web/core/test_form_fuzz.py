@@ -14,10 +14,9 @@ from flask import Flask
 from werkzeug.datastructures import FileStorage
 from werkzeug.test import encode_multipart
 
+from tests.support.core.entry_tables import ANSWERS, OPINIONS, SHEETS, attendance, minutes, shipped
 from tests.support.core.task_forms import typed
-from tests.unit.imports.test_list_fuzz import RUNS, SEED, damaged
-from tests.web.core.task_forms.test_entry_tables import minutes, shipped
-from tests.web.core.task_forms.test_office_sheets import ANSWERS, OPINIONS, SHEETS, attendance
+from tests.support.files.fuzzing import RUNS, SEED, damaged
 from web.core.http import oversized_forms
 
 PASTES = (

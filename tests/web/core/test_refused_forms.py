@@ -13,10 +13,10 @@ from lxml import html
 from lxml.html import HtmlElement
 
 import web
+from tests.support.core.task_forms import date_fields
+from tests.support.plans.task_steps import PLANNER
 from tests.support.product import Product
 from tests.support.web import Office, token_of
-from tests.web.core.task_forms.test_date_limits import parts
-from tests.web.plans.decisions.test_shown_editions import PLANNER
 from web.core.error_pages.field_errors import Refusal
 from web.core.form_redisplay.refill import refill_page
 from web.core.http import request_limits
@@ -112,7 +112,7 @@ def test_every_form_that_is_posted_says_where_it_stands() -> None:
 def test_a_form_of_the_position_before_comes_back_with_its_text_and_the_way_on(product: Product) -> None:
     person = product.holder("system_admin@TH").actor.id
     admin, today = product.browser(person, "system_admin@TH"), product.day(0)
-    appointed = {"act": "appoint", "v:person": person} | parts("start", today)
+    appointed = {"act": "appoint", "v:person": person} | date_fields("start", today)
     assert admin.post(f"/positions/{PLANNER}", appointed).status_code == 303
     with product.app.test_request_context():
         address = url_for("staffing.create_office", unit="TH-52")

@@ -1,6 +1,5 @@
 """The pages that import statistical tables."""
 
-import io
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -8,18 +7,15 @@ from lxml import html
 from sqlalchemy import update
 
 from engine import Actor
+from tests.support.data.open_data import release
+from tests.support.data.statistics import HOTELS, UNNAMED, URL, form_of, imported, upload
+from tests.support.organization.demo_people import PLANNER
 from tests.support.plans.data_requests import texts_at_xpath
 from tests.support.product import Product
-from tests.unit.data.test_data_reader import HOTELS
-from tests.web.data.test_open_data import release
-from tests.web.plans.test_plan_pages import PLANNER
 from workflows.data.imports import jobs
 from workflows.data.imports.exporting import exported_rows
 from workflows.data.models import Measure
 from workflows.data.permissions import access_of
-
-URL = "/data/import"
-UNNAMED = "อำเภอ,2565,2566\nเกาะคา,100,110\nเถิน,200,210\n"
 
 
 @pytest.fixture
@@ -27,21 +23,6 @@ def product(database_url, tmp_path):
     product = Product(database_url, tmp_path / "data")
     yield product
     product.close()
-
-
-def upload(user, *tables):
-    return user.post(URL, {"file": [(io.BytesIO(one.encode()), f"{n}.csv") for n, one in enumerate(tables)]})
-
-
-def form_of(page, **fields):
-    form = html.fromstring(page.text).xpath("//form[@data-import]")[0]
-    return form.action, dict(form.form_values()) | fields
-
-
-def imported(user, table):
-    url = upload(user, table).location
-    assert user.post(*form_of(user.get(url))).status_code == 303
-    return url
 
 
 def values(product):

@@ -6,10 +6,10 @@ import pytest
 from click.testing import CliRunner
 from lxml import html
 
+from tests.support.data.statistics import form_of, imported, upload
+from tests.support.organization.demo_people import PLANNER
 from tests.support.plans.data_requests import texts_at_xpath
 from tests.support.product import Product
-from tests.web.data.test_data_import import form_of, imported, upload
-from tests.web.plans.test_plan_pages import PLANNER
 from web.cli.importing.read import command
 from workflows.data.imports import reading
 from workflows.data.imports.exporting import exported_rows

@@ -4,7 +4,6 @@ import csv
 import io
 import json
 import re
-from dataclasses import replace
 from decimal import Decimal
 
 import pytest
@@ -12,15 +11,15 @@ from lxml import etree, html
 
 from engine import NotAuthorized
 from tests.support.data.catalogue import NAME, SOURCE, Catalogue, months, observations, record_values
+from tests.support.data.open_data import EMAIL, fetch, fields_of, record, release
+from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.plans.data_requests import texts_at_xpath
 from tests.support.product import Product
-from tests.web.plans.test_plan_pages import PLANNER
 from web.public.data import dcat
 from workflows.data.calculations.formulas import Formula
 from workflows.data.calculations.queries import calculate_figures
 from workflows.data.errors import MeasureNotFound
-from workflows.data.models import Measure
 from workflows.data.observations import ObservationOrigin
 from workflows.data.releases import commands, preview
 from workflows.data.states import Channel
@@ -28,7 +27,6 @@ from workflows.imports.readers.values.name_titles import split_title
 from workflows.organization.models import Person
 from workflows.plans.content.baselines.catalogue import calculated_values, released_calculations
 
-EMAIL = "data@example.org"
 FORM, PAGE, CATALOGUE = "/data/measures/1/release", "/p/data/1", "/p/data/catalog.rdf"
 FORMATS = (PAGE, f"{PAGE}.csv", f"{PAGE}.json")
 
@@ -40,29 +38,8 @@ def product(database_url, tmp_path):
     product.close()
 
 
-def record(product, values, **fields):
-    product.clock.advance(seconds=1)
-    with product.engine.unit_of_work() as uow:
-        return record_values(uow.session, values, now=uow.now, **fields).measure_id
-
-
-def release(product, measure_id=1, office=None, **terms):
-    with product.engine.unit_of_work(*([product.holder(office).actor] if office else [])) as uow:
-        defaults = preview.default_terms(uow.session, uow.session.get(Measure, measure_id))
-        return commands.release(uow, measure_id, replace(defaults, contact_email=EMAIL, **terms)).id
-
-
-def fields_of(answer):
-    form = next(one for one in html.fromstring(answer.text).forms if "/release" in one.action)
-    return dict(form.form_values()) | {"seen": form.xpath("string(.//button[@name='seen']/@value)")}
-
-
 def previewed(owner, email=EMAIL):
     return owner.post(FORM, fields_of(owner.get(FORM)) | {"v:contact_email": email})
-
-
-def fetch(product, url, **headers):
-    return product.app.test_client().get(url, headers=headers, buffered=True)
 
 
 def rows(product, *columns):

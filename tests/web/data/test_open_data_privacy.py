@@ -5,11 +5,11 @@ import io
 
 import pytest
 
+from tests.support.data.open_data import EMAIL, fetch, fields_of, release
+from tests.support.data.statistics import imported
+from tests.support.organization.demo_people import PLANNER
 from tests.support.plans.data_requests import texts_at_xpath
 from tests.support.product import Product
-from tests.web.data.test_data_import import imported
-from tests.web.data.test_open_data import EMAIL, fetch, fields_of, release
-from tests.web.plans.test_plan_pages import PLANNER
 from workflows.data.releases.errors import RowsAreIndividuals
 from workflows.data.releases.suppression import are_individuals
 

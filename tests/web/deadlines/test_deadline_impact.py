@@ -9,10 +9,10 @@ import csv
 import io
 from contextlib import closing
 
-import lxml.html
 import pytest
 
 from tests.support.engine import bpmn
+from tests.support.pages.page_text import element_texts, fetch_page
 from tests.support.plans.drafting import LAMPANG, open_drafting
 from tests.support.simulation.demo import demo_app
 from tests.support.web import new_browser
@@ -42,18 +42,8 @@ def english(app, person):
     return browser
 
 
-def page_of(browser, url):
-    answer = browser.get(url)
-    assert answer.status_code == 200
-    return lxml.html.fromstring(answer.text)
-
-
-def texts(page, path):
-    return [" ".join(one.text_content().split()) for one in page.xpath(path)]
-
-
 def verdict(page):
-    return texts(page, "//*[@data-deadline-verdict]")[0]
+    return element_texts(page, "//*[@data-deadline-verdict]")[0]
 
 
 def files_of(product, process=PLAN):
@@ -68,27 +58,29 @@ def with_step(product, due, *, name="Review", process=PLAN, before="sign_submiss
 def authors_page(product, files):
     with product.engine.unit_of_work() as uow:
         draft = uow.drafts.create(files)
-    return page_of(english(product.app, ADMINISTRATOR), f"/processes/drafts/{draft.id}")
+    return fetch_page(english(product.app, ADMINISTRATOR), f"/processes/drafts/{draft.id}")
 
 
 def test_the_approver_sees_that_a_60_day_review_misses_the_submission_date(drafting):
     url = f"/processes/drafts/{add_sample_proposal(drafting.engine).id}"
 
-    assert "แผนจะเกินกำหนดเวลาส่งแผน 56 วันทำการ" in verdict(page_of(drafting.browser(APPROVER), url))
-    page = page_of(english(drafting.app, APPROVER), url)
+    assert "แผนจะเกินกำหนดเวลาส่งแผน 56 วันทำการ" in verdict(fetch_page(drafting.browser(APPROVER), url))
+    page = fetch_page(english(drafting.app, APPROVER), url)
 
-    (above_button,) = texts(page, "//form[contains(@action, '/approve')]/preceding-sibling::*[@data-deadline-verdict]")
+    (above_button,) = element_texts(
+        page, "//form[contains(@action, '/approve')]/preceding-sibling::*[@data-deadline-verdict]"
+    )
     assert above_button.startswith(f"{MISSED} They reach it on 5 August 2026; the deadline is 11 May 2026.")
     # The review starts after 5 May. Its 60 working days skip 13 May, 1 and 3 June, and 28 to 30 July.
     (row,) = page.xpath("//*[@data-milestone='submission']")
     assert row.xpath(".//time/@datetime") == ["2026-05-11", "2026-05-05", "2026-08-05"]
-    assert texts(row, "td/small") == ["4 working days of slack", "56 working days late"]
+    assert element_texts(row, "td/small") == ["4 working days of slack", "56 working days late"]
     assert page.xpath("//*[@data-milestone='committee']//time/@datetime") == ["2026-05-05"] * 3
-    assert texts(page, "//*[@data-milestone='cabinet']/td[2]/small") == ["At risk: follows a delay"]
+    assert element_texts(page, "//*[@data-milestone='cabinet']/td[2]/small") == ["At risk: follows a delay"]
     assert "Running cases keep their version unless they are migrated." in above_button
     # The meeting is possible from 20 April and due on the 27th, but the answers need it to be held by the 22nd.
-    assert texts(page, "//*[@data-milestone='consultation']/td[1]/small") == ["2 working days of slack"]
-    review = texts(page, "//*[@data-critical-path]//li")[-2]
+    assert element_texts(page, "//*[@data-milestone='consultation']/td[1]/small") == ["2 working days of slack"]
+    review = element_texts(page, "//*[@data-critical-path]//li")[-2]
     assert review.startswith("Legal review 5 May")
     assert review.endswith("60 working days")
     assert page.xpath("//@data-basis") == ["due"], "there is no history yet"
@@ -132,7 +124,7 @@ def test_the_advised_period_is_the_longest_that_raises_no_warning(drafting, befo
 def test_a_draft_that_changes_no_date_gets_one_line(drafting):
     page = authors_page(drafting, files_of(drafting))
 
-    assert texts(page, "//*[@data-deadline-verdict]") == ["This draft changes no milestone date."]
+    assert element_texts(page, "//*[@data-deadline-verdict]") == ["This draft changes no milestone date."]
     assert not page.xpath("//*[@id='deadline-impact']")
 
 
@@ -185,7 +177,7 @@ def test_the_preview_of_a_rollback_has_the_verdict(drafting):
         slow = read.deployments.latest(PLAN)
     drafting.engine.deploy(original)
 
-    assert MISSED in verdict(page_of(english(drafting.app, ADMINISTRATOR), f"/processes/{slow.id}/put-back"))
+    assert MISSED in verdict(fetch_page(english(drafting.app, ADMINISTRATOR), f"/processes/{slow.id}/put-back"))
 
 
 @pytest.mark.parametrize(("days", "waits"), [(2, False), (60, True)])
@@ -201,17 +193,17 @@ def test_a_single_administrators_upload_waits_if_it_misses_a_deadline(drafting_t
 
 def test_history_adds_the_same_comparison_with_observed_durations(tmp_path_factory):
     with demo_app(tmp_path_factory) as app:
-        page = page_of(english(app, APPROVER), "/processes/drafts/1")
+        page = fetch_page(english(app, APPROVER), "/processes/drafts/1")
 
     assert page.xpath("//@data-basis") == ["due", "median", "p90"]
     for part in page.xpath("//details[@data-basis]"):
-        assert "plans miss the submission date" in texts(part, "summary")[0]
+        assert "plans miss the submission date" in element_texts(part, "summary")[0]
         deadline, before, after = part.xpath(".//*[@data-milestone='submission']//time/@datetime")
         assert after > max(before, deadline)
 
 
 def test_a_plan_lists_the_latest_safe_dates_of_open_and_remaining_steps(drafting):
-    page = page_of(english(drafting.app, PLANNER), f"/plans/{LAMPANG}?tab=dates")
+    page = fetch_page(english(drafting.app, PLANNER), f"/plans/{LAMPANG}?tab=dates")
 
     dates = {row.get("data-safe-step"): row.xpath(".//@datetime")[0] for row in page.xpath("//*[@data-safe-step]")}
 
@@ -220,14 +212,14 @@ def test_a_plan_lists_the_latest_safe_dates_of_open_and_remaining_steps(drafting
     assert dates["draft"] == "2026-04-07"
     assert "analysis" not in dates
     assert not page.xpath("//*[@data-past-pace]")
-    assert "Finish by 7 April 2026 at the latest" in texts(page, "//*[@data-outlook]")[0]
+    assert "Finish by 7 April 2026 at the latest" in element_texts(page, "//*[@data-outlook]")[0]
 
 
 @pytest.mark.parametrize(("days", "has_passed"), [(27, False), (28, True)])
 def test_every_page_says_when_the_latest_safe_date_has_passed(drafting, days, has_passed):
     drafting.clock.advance(days=days)  # to 7 or 8 April
     browser = english(drafting.app, PLANNER)
-    (row,) = page_of(browser, "/deadlines?show=all&step=draft").xpath("//tr[.//*[@data-safe-date]]")
+    (row,) = fetch_page(browser, "/deadlines?show=all&step=draft").xpath("//tr[.//*[@data-safe-date]]")
     task = f"/tasks/{drafting.task(LAMPANG, 'draft').id}?detail=about"
 
     assert ("has passed" in row.text_content()) is has_passed
@@ -240,6 +232,6 @@ def test_every_page_says_when_the_latest_safe_date_has_passed(drafting, days, ha
 
 
 def test_a_step_that_is_its_own_milestone_names_its_date_once(product):
-    page = page_of(english(product.app, PLANNER), f"/plans/{product.open_cycle(['TH-52'])}/TH-52")
+    page = fetch_page(english(product.app, PLANNER), f"/plans/{product.open_cycle(['TH-52'])}/TH-52")
 
-    assert texts(page, "//*[@data-outlook]") == ["Plan the work: The latest safe date is 9 March 2026."]
+    assert element_texts(page, "//*[@data-outlook]") == ["Plan the work: The latest safe date is 9 March 2026."]

@@ -11,24 +11,19 @@ import pytest
 from openpyxl import Workbook
 
 from engine import Task
+from tests.support.deadlines.calendar_forms import a_day, hours, seen
 from tests.support.deadlines.earlier_calendar import make_calendar_earlier
 from tests.support.engine.bpmn import process
+from tests.support.organization.demo_people import ADMIN, switched_browser
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.product import Product
-from tests.support.web import Browser
 from workflows.core.calendar import BANGKOK, CalendarChange, day_of, moment_of
 from workflows.deadlines.recalculation import announce
 from workflows.plans.commands import reissue_due
 
 FORM = b'{"type":"default","id":"f","components":[{"type":"textfield","key":"a","label":"A"}]}'
-ADMIN, PLANNER = "demo-th-system-admin", "demo-th52-planner"
+PLANNER = "demo-th52-planner"
 LAMPHUN = "FY2571-NEW/TH-51"
-
-
-def as_(product: Product, person: str) -> Browser:
-    browser = Browser(product.app.test_client())
-    assert browser.post("/demo/switch", {"person": person, "capacity": ""}).status_code == 303
-    return browser
 
 
 def ask(product: Product) -> Task:
@@ -40,36 +35,6 @@ def ask(product: Product) -> Task:
     return product.engine.tasks(instance_id=run.id)[0]
 
 
-def a_day(product: Product, after: int = 2, **changed: str) -> dict[str, str]:
-    """Fill in the form of a day off on a coming weekday."""
-    day = day_of(product.clock.now()) + dt.timedelta(days=after)
-    while day.weekday() > 4:
-        day += dt.timedelta(days=1)
-    parts = {"day": str(day.day), "month": str(day.month), "year": str(day.year + 543)}
-    typed = {f"v:date:{name}": value for name, value in parts.items()}
-    return typed | {"v:name": "วันหยุดพิเศษทดสอบ", "v:kind": "special", "v:area": "TH", "v:source": "มติ ครม."} | changed
-
-
-def hours(product: Product, area: str) -> dict[str, str]:
-    """Fill in the form of working hours: from today on it is closed, and over, at 15:30."""
-    begins = product.clock.now()
-    parts = {"day": str(begins.day), "month": str(begins.month), "year": str(begins.year + 543)}
-    return {f"v:valid_from:{name}": value for name, value in parts.items()} | {
-        "v:area": area,
-        "v:opens:time": "08:00",
-        "v:closes:time": "15:30",
-        "v:due_at": "business",
-        "v:note": "คำสั่งจังหวัด",
-    }
-
-
-def seen(page: str) -> str:
-    """Return what the form remembers of what was looked at."""
-    found = re.search(r'name="seen" value="(\d+)"', page)
-    assert found, page
-    return found[1]
-
-
 def due(product: Product, task: Task) -> dt.date:
     moment = product.engine.task(task.id).due_at
     assert moment is not None
@@ -77,21 +42,23 @@ def due(product: Product, task: Task) -> dt.date:
 
 
 def test_everybody_looks_days_off_up_and_only_administrators_change_them(drafting: Product) -> None:
-    planner, admin = (as_(drafting, person).get("/holidays?year=2570&area=TH-52") for person in (PLANNER, ADMIN))
+    planner, admin = (
+        switched_browser(drafting, person).get("/holidays?year=2570&area=TH-52") for person in (PLANNER, ADMIN)
+    )
 
     for page in (planner, admin):
         assert "วันอังคารที่ 13 เมษายน 2570" in page.text
         assert "ยังไม่ยืนยันวันที่" in page.text
-    assert "ยังไม่ประกาศ" in as_(drafting, PLANNER).get("/holidays?year=2571").text
+    assert "ยังไม่ประกาศ" in switched_browser(drafting, PLANNER).get("/holidays?year=2571").text
     assert "/holidays/new" in admin.text
-    assert "/holidays/announced" in as_(drafting, ADMIN).get("/holidays?year=2568").text
+    assert "/holidays/announced" in switched_browser(drafting, ADMIN).get("/holidays?year=2568").text
     assert "/holidays/new" not in planner.text
 
 
 def test_a_day_off_is_looked_at_then_announced_and_due_dates_follow(drafting: Product) -> None:
     task = ask(drafting)
     before = due(drafting, task)
-    browser = as_(drafting, ADMIN)
+    browser = switched_browser(drafting, ADMIN)
 
     shown = browser.post("/holidays/new", a_day(drafting))
     untouched = due(drafting, task)
@@ -103,11 +70,11 @@ def test_a_day_off_is_looked_at_then_announced_and_due_dates_follow(drafting: Pr
     assert done.status_code == 303
     assert due(drafting, task) > before
     assert "วันครบกำหนดเปลี่ยนแล้ว" in browser.get(done.location).text
-    assert "วันหยุดพิเศษทดสอบ" in as_(drafting, PLANNER).get("/notifications").text
+    assert "วันหยุดพิเศษทดสอบ" in switched_browser(drafting, PLANNER).get("/notifications").text
 
 
 def test_who_has_looked_at_another_calendar_looks_again(drafting: Product) -> None:
-    browser = as_(drafting, ADMIN)
+    browser = switched_browser(drafting, ADMIN)
     first = seen(browser.post("/holidays/new", a_day(drafting)).text)
     browser.post("/holidays/new", a_day(drafting, 9, act="confirm", seen=first))
 
@@ -122,7 +89,7 @@ def test_who_has_looked_at_another_calendar_looks_again(drafting: Product) -> No
     [({"v:date:day": "32"}, "32"), ({"v:name": ""}, "v:name"), ({"v:date:year": "3500"}, "3500")],
 )
 def test_what_is_wrong_is_said_and_what_was_typed_stays(drafting: Product, changed: dict[str, str], words: str) -> None:
-    answer = as_(drafting, ADMIN).post("/holidays/new", a_day(drafting) | changed)
+    answer = switched_browser(drafting, ADMIN).post("/holidays/new", a_day(drafting) | changed)
 
     assert answer.status_code == 422
     assert words in answer.text
@@ -136,7 +103,7 @@ def test_an_office_has_working_hours_of_its_own(drafting: Product) -> None:
     for unit in ("TH-52-AGRI", "TH-52"):
         drafting.engine.start("ask", {"unit": unit}, unit)
     typed = {**hours(drafting, "TH-52-AGRI"), "of": "TH-52"}
-    browser = as_(drafting, ADMIN)
+    browser = switched_browser(drafting, ADMIN)
 
     shown = browser.post("/holidays/hours", typed)
     done = browser.post("/holidays/hours", typed | {"act": "confirm", "seen": seen(shown.text)})
@@ -152,7 +119,7 @@ def test_an_office_has_working_hours_of_its_own(drafting: Product) -> None:
 
 
 def test_a_step_of_the_cycle_is_due_when_the_offices_of_its_province_close(drafting: Product) -> None:
-    admin, typed = as_(drafting, ADMIN), hours(drafting, "TH-51")
+    admin, typed = switched_browser(drafting, ADMIN), hours(drafting, "TH-51")
     look = admin.post("/holidays/hours", typed)
     admin.post("/holidays/hours", typed | {"act": "confirm", "seen": seen(look.text)})
     drafting.act(LAMPHUN, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
@@ -170,7 +137,7 @@ def test_a_step_of_the_cycle_is_due_when_the_offices_of_its_province_close(draft
 
 
 def test_a_day_off_is_withdrawn_with_a_reason(drafting: Product) -> None:
-    browser = as_(drafting, ADMIN)
+    browser = switched_browser(drafting, ADMIN)
     page = browser.get("/holidays?year=2570").text
     address = re.findall(r"/holidays/\d+/withdraw", page)[0]
     look = browser.get(address).text
@@ -185,7 +152,7 @@ def test_a_day_off_is_withdrawn_with_a_reason(drafting: Product) -> None:
 
 @pytest.mark.parametrize("action", ["correct", "withdraw", "hours"])
 def test_a_change_that_was_previewed_before_a_colleagues_is_previewed_again(drafting: Product, action: str) -> None:
-    browser = as_(drafting, ADMIN)
+    browser = switched_browser(drafting, ADMIN)
     withdrawal = re.findall(r"/holidays/\d+/withdraw", browser.get("/holidays?year=2570").text)[0]
     address, typed = {
         "correct": (withdrawal.removesuffix("/withdraw"), a_day(drafting)),
@@ -204,7 +171,7 @@ def test_a_change_that_was_previewed_before_a_colleagues_is_previewed_again(draf
 
 
 def test_a_correction_of_a_holiday_that_a_colleague_replaced_keeps_what_was_typed(drafting: Product) -> None:
-    browser = as_(drafting, ADMIN)
+    browser = switched_browser(drafting, ADMIN)
     address = re.findall(r"(/holidays/\d+)/withdraw", browser.get("/holidays?year=2570").text)[0]
     preview = OpenForm(browser, browser.post(address, a_day(drafting)), "v:note")
     assert preview.send({"act": "confirm"}).status_code == 303
@@ -216,7 +183,7 @@ def test_a_correction_of_a_holiday_that_a_colleague_replaced_keeps_what_was_type
 
 
 def test_the_announced_period_does_not_replace_the_one_that_a_colleague_saved(drafting: Product) -> None:
-    browser = as_(drafting, ADMIN)
+    browser = switched_browser(drafting, ADMIN)
     theirs, mine = (OpenForm(browser, "/holidays/announced", "v:note") for _copy in range(2))
     typed = {"v:until:day": "31", "v:until:month": "12", "v:note": "มติ ครม."}
     assert theirs.send(typed | {"v:until:year": "2571"}).status_code == 303
@@ -234,7 +201,7 @@ def ticked(page: str) -> list[str]:
 
 
 def test_a_file_is_shown_line_by_line_mended_and_taken(drafting: Product) -> None:
-    browser = as_(drafting, ADMIN)
+    browser = switched_browser(drafting, ADMIN)
     content = "วันที่;ชื่อวันหยุด\n3 มี.ค. 2570;วันหยุดพิเศษ\nไม่ทราบ;วันหยุดอื่น\n".encode("cp874")
 
     shown = browser.post("/holidays/import", {"file": (io.BytesIO(content), "a.csv")})
@@ -262,7 +229,11 @@ def test_a_workbook_is_read_as_the_table_that_it_shows(drafting: Product) -> Non
         book.active.append(row)
     book.save(file)
 
-    shown = as_(drafting, ADMIN).post("/holidays/import", {"file": (io.BytesIO(file.getvalue()), "a.xlsx")}).text
+    shown = (
+        switched_browser(drafting, ADMIN)
+        .post("/holidays/import", {"file": (io.BytesIO(file.getvalue()), "a.xlsx")})
+        .text
+    )
 
     assert "วันจันทร์ที่ 8 มีนาคม 2570" in shown
     assert "วันอังคารที่ 9 มีนาคม 2570" in shown
@@ -270,7 +241,7 @@ def test_a_workbook_is_read_as_the_table_that_it_shows(drafting: Product) -> Non
 
 @pytest.mark.parametrize("content", [b"", b"\x00\x01", b"PK\x03\x04"])
 def test_a_file_of_another_kind_is_refused_in_words(drafting: Product, content: bytes) -> None:
-    answer = as_(drafting, ADMIN).post("/holidays/import", {"file": (io.BytesIO(content), "a.csv")})
+    answer = switched_browser(drafting, ADMIN).post("/holidays/import", {"file": (io.BytesIO(content), "a.csv")})
 
     assert answer.status_code == 422
     assert "อ่านวันหยุดจากไฟล์นี้ไม่ได้" in answer.text
@@ -279,7 +250,7 @@ def test_a_file_of_another_kind_is_refused_in_words(drafting: Product, content: 
 def test_a_file_that_only_has_to_be_saved_anew_says_so(drafting: Product) -> None:
     old = b'<Workbook xmlns="urn:schemas-microsoft-com:office:spreadsheet">'
 
-    answer = as_(drafting, ADMIN).post("/holidays/import", {"file": (io.BytesIO(old), "วันหยุด.xls")})
+    answer = switched_browser(drafting, ADMIN).post("/holidays/import", {"file": (io.BytesIO(old), "วันหยุด.xls")})
 
     assert answer.status_code == 422
     assert "“วันหยุด.xls” เป็นไฟล์รูปแบบเก่า" in answer.text
@@ -298,7 +269,11 @@ def test_days_off_on_several_sheets_are_named_with_them(drafting: Product) -> No
     book["ร่าง"].sheet_state = "hidden"
     book.save(file)
 
-    shown = as_(drafting, ADMIN).post("/holidays/import", {"file": (io.BytesIO(file.getvalue()), "a.xlsx")}).text
+    shown = (
+        switched_browser(drafting, ADMIN)
+        .post("/holidays/import", {"file": (io.BytesIO(file.getvalue()), "a.xlsx")})
+        .text
+    )
 
     _heading, hidden, formula = lxml.html.fromstring(shown).xpath("//*[@data-unread-parts]//p//text()")
     assert "ประเทศ" in lxml.html.fromstring(shown).xpath("string(//*[@data-assumed])")
@@ -308,7 +283,7 @@ def test_days_off_on_several_sheets_are_named_with_them(drafting: Product) -> No
 
 
 def test_a_year_is_handed_out_as_a_file(drafting: Product) -> None:
-    browser = as_(drafting, PLANNER)
+    browser = switched_browser(drafting, PLANNER)
 
     table, calendar = (browser.get(f"/holidays/file?year=2570&as={kind}") for kind in ("csv", "ics"))
 
@@ -319,7 +294,7 @@ def test_a_year_is_handed_out_as_a_file(drafting: Product) -> None:
 def test_a_due_date_tells_its_sum(drafting: Product) -> None:
     task = ask(drafting)
 
-    page = as_(drafting, PLANNER).get(f"/tasks/{task.id}/due")
+    page = switched_browser(drafting, PLANNER).get(f"/tasks/{task.id}/due")
 
     assert "10 วันทำการ นับแต่วันถัดจาก" in page.text
     assert "ไม่นับ" in page.text
@@ -328,7 +303,7 @@ def test_a_due_date_tells_its_sum(drafting: Product) -> None:
 
 def test_each_row_of_the_inbox_leads_to_the_sum_of_its_due_date(drafting: Product) -> None:
     task = ask(drafting)
-    browser = as_(drafting, PLANNER)
+    browser = switched_browser(drafting, PLANNER)
 
     page = browser.get("/tasks?tab=takeable")
 
@@ -341,7 +316,7 @@ def test_each_row_of_the_inbox_leads_to_the_sum_of_its_due_date(drafting: Produc
 
 
 def test_a_file_whose_area_is_changed_is_shown_again_with_its_days_ticked(drafting: Product) -> None:
-    browser = as_(drafting, ADMIN)
+    browser = switched_browser(drafting, ADMIN)
     text = "วันที่;ชื่อวันหยุด\n3 มี.ค. 2570;งานประจำปี\n13 เม.ย. 2570;ปี๋ใหม่เมือง\n"
     shown = browser.post("/holidays/import", {"text": text}).text
     sent = {"text": text, "take": "2027-03-03|TH|งานประจำปี", "area": "TH-55"}
@@ -358,9 +333,9 @@ def test_the_holidays_of_an_upgrade_are_previewed_and_move_due_dates(drafting: P
     with drafting.engine.unit_of_work() as uow:
         make_calendar_earlier(uow.session)
     task = ask(drafting)
-    browser = as_(drafting, ADMIN)
+    browser = switched_browser(drafting, ADMIN)
     assert 'id="new-holidays"' in browser.get("/holidays").text
-    assert 'id="new-holidays"' not in as_(drafting, PLANNER).get("/holidays").text
+    assert 'id="new-holidays"' not in switched_browser(drafting, PLANNER).get("/holidays").text
 
     preview = browser.post("/holidays/import", {"act": "shipped"}).text
     assert [key[:10] for key in ticked(preview)] == ["2026-12-16", "2027-05-10"]

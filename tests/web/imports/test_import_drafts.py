@@ -5,7 +5,7 @@ from lxml import html
 from werkzeug.datastructures import MultiDict
 
 from tests.support.imports.import_cases import CASES, JOB, OFFICE
-from tests.web.imports.test_import_flow import correct, count, import_form, product, send, upload
+from tests.support.imports.import_pages import correct, count, import_form, product, send, upload
 
 __all__ = ["product"]
 

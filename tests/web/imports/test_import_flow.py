@@ -1,28 +1,26 @@
 """Every kind of table is uploaded, corrected and imported in the same way, on a page and by command."""
 
-import io
 import json
 import re
 import shlex
-from contextlib import closing
 from functools import partial
 
 import pytest
 from lxml import html
-from sqlalchemy import func, select, update
-from werkzeug.datastructures import MultiDict
+from sqlalchemy import select, update
 
 from tests.support.command import Command
 from tests.support.imports.import_cases import ADMIN, CASES, SECOND
+from tests.support.imports.import_pages import correct, count, every_kind, import_form, product, send, states, upload
 from tests.support.imports.list_files import workbook
 from tests.support.imports.undo import dependencies
-from tests.support.participation.opinions import open_hearing, uid_of
+from tests.support.organization.demo_people import PLANNER
+from tests.support.participation.opinions import uid_of
+from tests.support.plans.plan_pages import LAMPANG
 from tests.support.plans.writing import add_content_object, content_of
-from tests.web.plans.projects.test_projects_of_offices import AGRI, DUE
-from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
+from tests.support.plans.writing_pages import AGRI, DUE
 from web.administration.privacy.exports import export
 from web.administration.privacy.person import find_subject
-from web.administration.privacy.tables import table
 from workflows.imports.models import StoredImport
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.organization.models import PositionAppointment
@@ -31,47 +29,7 @@ from workflows.organization.positions.endings import end_term
 from workflows.plans.content.assignments.assign_parts import assignable_offices
 from workflows.plans.content.objects.kinds import ProjectSet
 
-every_kind = pytest.mark.parametrize("case", CASES.values(), ids=CASES)
-
-
-@pytest.fixture
-def product(sqlite_url, tmp_path):
-    with closing(open_hearing(sqlite_url, tmp_path)) as opened:
-        yield opened
-
-
-def count(product, name):
-    with product.engine.reading() as read:
-        return read.session.scalar(select(func.count()).select_from(table(name)))
-
-
-def states(product):
-    with product.engine.reading() as read:
-        return read.session.scalars(select(StoredImport.state).order_by(StoredImport.id)).all()
-
-
-def upload(browser, case, file):
-    answer = browser.post(case.url, {"file": (io.BytesIO(file), "list.xlsx")})
-    return browser.get(answer.location) if answer.location else answer
-
-
-def import_form(page, case):
-    assert page.status_code == 200
-    forms = html.fromstring(page.text).forms
-    return next((one for one in forms if one.method == "POST" and one.action.startswith(case.url)), None)
-
-
-def send(browser, case, page):
-    form = import_form(page, case)
-    return browser.client.post(form.action, data=MultiDict([*form.form_values(), ("act", case.act)]))
-
-
-def correct(browser, choices, **fields):
-    answer = browser.post(
-        "/imports/1/choices", {f"choice:{key}@รายชื่อ": value for key, value in choices.items()} | fields
-    )
-    assert answer.status_code == 303
-    return browser.get(answer.location)
+__all__ = ["product"]
 
 
 @every_kind

@@ -10,8 +10,8 @@ from sqlalchemy import delete, event, update
 
 from tests.support.command import Command
 from tests.support.imports.import_cases import ADMIN, CASES, SECOND
+from tests.support.imports.import_pages import count, every_kind, send, states, upload
 from tests.support.participation.opinions import group_opinions, open_hearing, round_transaction
-from tests.web.imports.test_import_flow import count, every_kind, send, states, upload
 from workflows.core.errors import DomainError
 from workflows.imports.models import StoredImport
 from workflows.participation.opinions.intake.importing import imports_of

@@ -2,8 +2,8 @@
 
 from tests.support.command import Command
 from tests.support.imports.import_cases import CASES, JOB
+from tests.support.imports.import_pages import count, product, send, upload
 from tests.support.imports.list_files import workbook
-from tests.web.imports.test_import_flow import count, product, send, upload
 
 __all__ = ["product"]
 STAFF = (("ที่", "ชื่อ - สกุล", "ตำแหน่ง", "Start date"), (1, "นายปลา ว่ายน้ำ", JOB, "1/25/2025"), (2, "นายปู ม้าลาย", JOB))

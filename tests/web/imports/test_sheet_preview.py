@@ -1,17 +1,27 @@
 """The sheet preview shows how a file is read, asks one question at a time, and takes corrections."""
 
 import pytest
-from lxml import html
 
 from tests.support.imports.list_files import workbook
-from tests.web.plans.projects.test_project_lists import said, take, upload
-from tests.web.plans.test_plan_pages import PLANNER
+from tests.support.imports.project_lists import (
+    QUESTION,
+    UNITLESS,
+    UNITLESS_HEADS,
+    UNITLESS_ROWS,
+    answer_sheet_question,
+    send_sheet_form,
+    sentence,
+    take,
+    upload,
+)
+from tests.support.organization.demo_people import PLANNER
+from tests.support.pages.page_text import find_elements, texts_at
 
-HEADS = ("ที่", "ชื่อโครงการ", "เจ้าเรื่อง", "ปี 2571")
-ROWS = ((1, "สร้างฝาย <b>", "ชลประทาน", 2.5), (2, "ขุดสระ", "เกษตร", 4))
-CLEAN = workbook(("หน่วย : ล้านบาท",), HEADS, *ROWS, (None, "รวม", None, 6.5), merged=["A1:D1"], sheet="S")
-UNITLESS = workbook(HEADS, *ROWS, sheet="S")
-SHEET, QUESTION, REMEMBERED = "//form[@id='sheet']", "//form[@data-sheet-question]", "//form[@data-remembered]"
+CLEAN = workbook(
+    ("หน่วย : ล้านบาท",), UNITLESS_HEADS, *UNITLESS_ROWS, (None, "รวม", None, 6.5), merged=["A1:D1"], sheet="S"
+)
+SHEET = "//form[@id='sheet']"
+REMEMBERED = "//form[@data-remembered]"
 
 
 @pytest.fixture
@@ -21,43 +31,25 @@ def planner(drafting):
     return browser
 
 
-def find(page, path):
-    return html.fromstring(page.text).xpath(path)
-
-
-def send(browser, page, form, entries):
-    (form,) = find(page, form)
-    answer = browser.post(form.action, dict(form.form_values()) | entries)
-    return browser.get(answer.location) if answer.status_code == 303 else answer
-
-
 def correct(browser, url, **values):
     entries = {f"choice:{key.replace('__', ':')}@S": value for key, value in values.items()}
-    return send(browser, browser.get(f"{url}?sheet_edit=1"), SHEET, entries)
-
-
-def answer(browser, page, value):
-    return send(browser, page, QUESTION, {find(page, f"{QUESTION}//input[@type='radio']/@name")[0]: value})
-
-
-def sentence(page):
-    return said(page, "//*[@data-sheet-summary]/p")[0]
+    return send_sheet_form(browser, browser.get(f"{url}?sheet_edit=1"), SHEET, entries)
 
 
 def test_a_clean_file_is_compared_and_marked_without_any_control(planner):
     page = planner.get(upload(planner, CLEAN).location)
 
     assert sentence(page).startswith("The file says 6,500,000 baht; we read 2 projects and 6,500,000")
-    assert find(page, "//tr/@data-role") == ["heading", "heading", "data", "data", "total"]
-    assert find(page, "//@data-column")[1:] == ["name", "ignore", "year:2028"]
-    assert "สร้างฝาย <b>" in said(page, f"{SHEET}//td")
-    assert not find(page, f"{QUESTION} | {SHEET}//select")
-    source = planner.get(find(page, "//*[@class='sheet-choices']//a[.='cell A1']/@href")[0])
-    assert said(source, "//td[@id='sheet-cell'][@colspan='4']") == ["หน่วย : ล้านบาท"]
+    assert find_elements(page, "//tr/@data-role") == ["heading", "heading", "data", "data", "total"]
+    assert find_elements(page, "//@data-column")[1:] == ["name", "ignore", "year:2028"]
+    assert "สร้างฝาย <b>" in texts_at(page, f"{SHEET}//td")
+    assert not find_elements(page, f"{QUESTION} | {SHEET}//select")
+    source = planner.get(find_elements(page, "//*[@class='sheet-choices']//a[.='cell A1']/@href")[0])
+    assert texts_at(source, "//td[@id='sheet-cell'][@colspan='4']") == ["หน่วย : ล้านบาท"]
 
 
 def test_a_file_without_figures_is_not_said_to_match(planner):
-    page = planner.get(upload(planner, workbook(HEADS[1:], ("สร้างฝาย", "ชลประทาน", 900_000))).location)
+    page = planner.get(upload(planner, workbook(UNITLESS_HEADS[1:], ("สร้างฝาย", "ชลประทาน", 900_000))).location)
 
     assert (
         sentence(page) == "We read 1 project and 900,000 baht. We found no count or total in the file to compare with."
@@ -67,46 +59,49 @@ def test_a_file_without_figures_is_not_said_to_match(planner):
 def test_an_answer_is_required_then_remembered_and_can_be_forgotten(planner):
     url = upload(planner, UNITLESS).location
     page = planner.get(url)
-    assert "6,500,000 baht" in said(page, QUESTION)[0]
-    assert not find(page, "//form[@id='take']")
-    assert send(planner, page, QUESTION, {}).status_code == 422
-    assert "6,500,000" in sentence(answer(planner, page, "million"))
-    assert not find(take(planner, url), SHEET)
+    assert "6,500,000 baht" in texts_at(page, QUESTION)[0]
+    assert not find_elements(page, "//form[@id='take']")
+    assert send_sheet_form(planner, page, QUESTION, {}).status_code == 422
+    assert "6,500,000" in sentence(answer_sheet_question(planner, page, "million"))
+    assert not find_elements(take(planner, url), SHEET)
 
     again = planner.get(upload(planner, UNITLESS).location)
-    assert (find(again, f"{QUESTION}//*[@checked]/@value"), find(again, "//form[@id='take']")) == (["million"], [])
-    again = send(planner, again, QUESTION, {})
-    assert "million" in said(again, REMEMBERED)[0].lower()
-    assert not find(again, QUESTION)
-    assert find(send(planner, again, REMEMBERED, {"act": "forget"}), QUESTION)
-    assert not find(planner.get(upload(planner, UNITLESS).location), f"{REMEMBERED} | {QUESTION}//*[@checked]")
+    assert (find_elements(again, f"{QUESTION}//*[@checked]/@value"), find_elements(again, "//form[@id='take']")) == (
+        ["million"],
+        [],
+    )
+    again = send_sheet_form(planner, again, QUESTION, {})
+    assert "million" in texts_at(again, REMEMBERED)[0].lower()
+    assert not find_elements(again, QUESTION)
+    assert find_elements(send_sheet_form(planner, again, REMEMBERED, {"act": "forget"}), QUESTION)
+    assert not find_elements(planner.get(upload(planner, UNITLESS).location), f"{REMEMBERED} | {QUESTION}//*[@checked]")
 
 
 def test_corrections_change_the_result_and_can_be_reset(planner):
     url = upload(planner, CLEAN).location
-    assert not find(correct(planner, url), "//button[@value='reset']"), "an unchanged form chooses nothing"
+    assert not find_elements(correct(planner, url), "//button[@value='reset']"), "an unchanged form chooses nothing"
 
     page = correct(planner, url, row__4="note", column__C="unit")
     assert "we read 1 project and 2,500,000 baht. Differs" in sentence(page)
-    assert find(page, "//@data-column")[2] == "unit"
-    assert "Matches the file" in sentence(send(planner, page, SHEET, {"act": "reset"}))
+    assert find_elements(page, "//@data-column")[2] == "unit"
+    assert "Matches the file" in sentence(send_sheet_form(planner, page, SHEET, {"act": "reset"}))
 
 
 def test_an_accepted_difference_is_asked_again_after_a_correction(planner):
     url = upload(planner, CLEAN).location
-    assert not find(answer(planner, correct(planner, url, row__4="note"), "accept"), QUESTION)
+    assert not find_elements(answer_sheet_question(planner, correct(planner, url, row__4="note"), "accept"), QUESTION)
 
-    assert find(correct(planner, url, row__4="", row__3="note"), QUESTION)
+    assert find_elements(correct(planner, url, row__4="", row__3="note"), QUESTION)
 
 
 def test_a_bad_value_is_refused_at_its_field_and_nothing_is_lost(planner):
     url = upload(planner, CLEAN).location
     for key, value in (("range", "top"), ("range", "A90:D99"), ("header_rows", "900"), ("header_rows", "9" * 5000)):
         page = correct(planner, url, column__C="unit", **{key: value})
-        (field,) = find(page, "//*[@aria-invalid]")
+        (field,) = find_elements(page, "//*[@aria-invalid]")
         assert (page.status_code, field.name, field.value) == (422, f"choice:{key}@S", value)
-        assert find(page, "//*[@data-error-summary]//a/@href") == [f"#{field.get('id')}"]
-        assert find(page, f"{SHEET}//option[@selected]/@value") == ["unit"]
+        assert find_elements(page, "//*[@data-error-summary]//a/@href") == [f"#{field.get('id')}"]
+        assert find_elements(page, f"{SHEET}//option[@selected]/@value") == ["unit"]
 
 
 def test_an_area_is_entered_by_name_and_a_period_in_the_buddhist_era(planner):
@@ -115,50 +110,57 @@ def test_an_area_is_entered_by_name_and_a_period_in_the_buddhist_era(planner):
     ).location
 
     assert correct(planner, url, area="Atlantis").status_code == 422
-    shown = said(correct(planner, url, area="อำเภอแม่ทะ", period="๒๕๖๖"), "//*[@class='sheet-choices']")[0]
+    shown = texts_at(correct(planner, url, area="อำเภอแม่ทะ", period="๒๕๖๖"), "//*[@class='sheet-choices']")[0]
     assert ("แม่ทะ" in shown, "2566" in shown) == (True, True)
-    assert said(correct(planner, url), "//*[@class='sheet-choices']") == [shown]
+    assert texts_at(correct(planner, url), "//*[@class='sheet-choices']") == [shown]
 
 
 def test_unknown_headings_open_the_controls_and_their_years_are_applied_next_time(planner):
     file = workbook(("งานที่จะทำ", "ก้อนแรก"), ("สร้างฝาย", 500_000), sheet="S")
     url = upload(planner, file).location
-    assert find(planner.get(url), f"{SHEET}//select")
+    assert find_elements(planner.get(url), f"{SHEET}//select")
     assert "500,000" in sentence(correct(planner, url, column__A="name", column__B="year:2028"))
-    assert not find(take(planner, url), SHEET)
+    assert not find_elements(take(planner, url), SHEET)
 
     page = planner.get(upload(planner, file).location)
     assert "500,000" in sentence(page)
-    assert find(page, REMEMBERED)
+    assert find_elements(page, REMEMBERED)
 
 
 def test_further_rows_of_a_record_are_marked_and_a_sheet_can_be_skipped(planner):
-    rows = (HEADS, (1, "สร้างฝาย", "ชลประทาน", 500_000), (None, "บ้านแม่ทะ"), (2, "ขุดสระ", "เกษตร", 400_000))
-    url = upload(planner, workbook(*rows, sheet="S", more={"T": [HEADS, (1, "ถนน", "แขวง", 700_000)]})).location
+    rows = (UNITLESS_HEADS, (1, "สร้างฝาย", "ชลประทาน", 500_000), (None, "บ้านแม่ทะ"), (2, "ขุดสระ", "เกษตร", 400_000))
+    url = upload(
+        planner, workbook(*rows, sheet="S", more={"T": [UNITLESS_HEADS, (1, "ถนน", "แขวง", 700_000)]})
+    ).location
 
-    assert said(planner.get(url), "//tr[@class='is-continued']/th") == ["3 ↳ Continued"]
+    assert texts_at(planner.get(url), "//tr[@class='is-continued']/th") == ["3 ↳ Continued"]
     assert "1 project and 700,000" in sentence(correct(planner, url, sheet="skip"))
 
 
 def test_a_large_sheet_is_paged_and_paging_keeps_corrections(planner):
     rows = [(number, f"ถนนสาย {number}", "แขวง", 100_000, *["x"] * 30) for number in range(1, 71)]
-    url = upload(planner, workbook(HEADS, *rows, (None, "รวม", None, 7_000_000), sheet="S")).location
+    url = upload(planner, workbook(UNITLESS_HEADS, *rows, (None, "รวม", None, 7_000_000), sheet="S")).location
     numbers = f"{SHEET}//tbody//th/span"
 
-    assert len(find(planner.get(f"{url}?sheet=x&sheet_rows=-1&sheet_cell=%00"), f"{SHEET}//td")) == 20 * 26
-    assert said(planner.get(f"{url}?sheet_role=total"), numbers) == ["1", "72"]
-    assert said(planner.get(f"{url}?sheet_cell=AB50"), "//*[@id='sheet-cell']/../th/span") == ["50"]
-    page = send(planner, planner.get(f"{url}?sheet_edit=1"), SHEET, {"choice:column:C@S": "unit", "sheet_rows": "2"})
-    assert (said(page, numbers)[:2], find(page, f"{SHEET}//option[@selected]/@value")) == (["1", "21"], ["unit"])
+    assert len(find_elements(planner.get(f"{url}?sheet=x&sheet_rows=-1&sheet_cell=%00"), f"{SHEET}//td")) == 20 * 26
+    assert texts_at(planner.get(f"{url}?sheet_role=total"), numbers) == ["1", "72"]
+    assert texts_at(planner.get(f"{url}?sheet_cell=AB50"), "//*[@id='sheet-cell']/../th/span") == ["50"]
+    page = send_sheet_form(
+        planner, planner.get(f"{url}?sheet_edit=1"), SHEET, {"choice:column:C@S": "unit", "sheet_rows": "2"}
+    )
+    assert (texts_at(page, numbers)[:2], find_elements(page, f"{SHEET}//option[@selected]/@value")) == (
+        ["1", "21"],
+        ["unit"],
+    )
 
 
 def test_an_undo_forgets_only_the_choices_first_made_in_its_import(planner):
-    for file in (UNITLESS, workbook(HEADS, (1, "ถนน", "แขวง", 3), sheet="S")):
+    for file in (UNITLESS, workbook(UNITLESS_HEADS, (1, "ถนน", "แขวง", 3), sheet="S")):
         url = upload(planner, file).location
-        answer(planner, planner.get(url), "million")
+        answer_sheet_question(planner, planner.get(url), "million")
         take(planner, url)
 
     for number, selected in ((2, ["million"]), (1, [])):
         assert planner.post(f"/imports/{number}/undo", {}).status_code == 303
         page = planner.get(upload(planner, UNITLESS).location)
-        assert find(page, f"{QUESTION}//*[@checked]/@value") == selected
+        assert find_elements(page, f"{QUESTION}//*[@checked]/@value") == selected

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from tests.support.notifications.deliveries import OVER, tell
 from tests.support.web import Office
-from tests.web.notifications.test_notifications import OVER, tell
 from workflows.notifications.kinds import MessageKind
 
 NEW = MessageKind.NEW_TASK

@@ -4,26 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-from engine import SYSTEM, Task
+from engine import Task
+from tests.support.notifications.deliveries import OVER, tell
 from tests.support.web import GOVERNOR, LAMPHUN, PLANNERS, Office
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, list_notifications, notify
 
-DUE = "2026-11-26T16:59:59+00:00"  # Thursday
 TODAY = "2026-11-24T16:59:59+00:00"
-OVER = "2026-11-23T16:59:59+00:00"
-
-
-def tell(
-    office: Office, person: str = "somchai", kind: MessageKind = MessageKind.DUE_SOON, *, key: str = "", **facts: object
-) -> int:
-    """Tell a person something; returns the message's id."""
-    known = {"task_id": "1", "name": "ยกร่างแผน", "business_key": "plan:TH-52", "unit": "TH-52", "due": DUE, "rung": -3}
-    told = known | {"working_days_late": 0, "as": "owner", "group": PLANNERS, "assignee": None} | facts
-    with office.engine.unit_of_work(SYSTEM) as uow:
-        key = key or f"{kind}:{uow.now.isoformat()}:{sorted(facts.items())}"
-        notify(uow.session, [Notice(person_id=person, kind=kind, key=key, facts=told)], now=uow.now)
-        return list_notifications(uow.session, person, limit=1)[0].id
 
 
 def about(task: Task, **facts: object) -> dict[str, object]:

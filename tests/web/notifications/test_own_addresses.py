@@ -14,8 +14,8 @@ from pathlib import Path
 import pytest
 
 from engine import SYSTEM
-from tests.security.requests.test_outgoing import ADDRESSES
 from tests.support.product import Product
+from tests.support.security.addresses import ADDRESSES
 from tests.support.security.side_effect_monitor import CONNECTS, monitor_side_effects
 from tests.support.web import Browser
 from web.notifications.preferences import LINE_CODE_LIFETIME

@@ -13,17 +13,17 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
-from tests.acceptance.plans.test_documents_in_the_audit_trail import exported
 from tests.acceptance.story import A_PDF, LETTER, MEETING
+from tests.support.administration.audit import exported
 from tests.support.files.letters import docx_text
+from tests.support.organization.approvals import approve
 from tests.support.plans.drafting import LAMPANG as DRAFTED
+from tests.support.plans.plan_pages import send
+from tests.support.plans.printing import PICTURE
 from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
 from tests.support.product import Product
 from tests.support.web import Browser
-from tests.unit.plans.documents.test_letters import PICTURE
 from tests.web.organization.approvals.conftest import SECOND
-from tests.web.organization.approvals.test_approval_bypass import approve
-from tests.web.plans.test_plan_files import send
 from workflows.plans.content import commands
 from workflows.plans.content.objects.kinds import Project
 from workflows.plans.documents import forms

@@ -5,12 +5,12 @@ from __future__ import annotations
 import pytest
 from lxml import html
 
-from engine import SYSTEM, Actor, NotAuthorized
+from engine import SYSTEM, NotAuthorized
+from tests.support.administration.installation import set_scope
 from tests.support.product import Product
 from workflows import install
 from workflows.organization.directory.vacancies import count_vacancies
 from workflows.organization.positions.appointments import appoint, register_person
-from workflows.organization.structure.installation_scope import set_served_unit
 from workflows.plans import commands
 from workflows.plans.errors import CalendarRefused, CycleRefused
 from workflows.plans.process.join_open_cycle import join_cycle
@@ -26,12 +26,6 @@ def product(sqlite_url, tmp_path):
     opened = Product(sqlite_url, tmp_path)
     yield opened
     opened.close()
-
-
-def set_scope(product, unit):
-    product.clock.advance(seconds=1)
-    with product.engine.unit_of_work() as uow:
-        set_served_unit(uow.session, unit, actor=Actor(SYSTEM.id, "somchai"), now=uow.now)
 
 
 def browser_of(product, position):

@@ -10,7 +10,7 @@ from tests.acceptance.story import A_PDF
 from tests.support.budget.ledger import funded_year
 from tests.support.budget.project_changes import ChangeOffice
 from tests.support.budget.proposals import register_plan
-from tests.support.participation.partnerships import PARTNER, deliver, pledge, proposed, recorded
+from tests.support.participation.partnerships import PARTNER, dated, deliver, fields, pledge, proposed, recorded
 from web.administration.backups.stores import referenced_upload_hashes
 from workflows.budget.monitoring.releases.commands import publish_year_progress
 from workflows.participation.partnerships.models import Commitment, Offer, Partnership, ProofFile
@@ -27,22 +27,6 @@ def office(database_url, tmp_path):
         with office.engine.unit_of_work() as uow:
             publish_year_progress(uow, office.year_id)
         yield office
-
-
-def fields(answer, **changes):
-    """Return the values of a page's form. A change names the end of a field's name."""
-    form = html.fromstring(answer.text).xpath("//main//form")[0]
-    for blank in form.xpath(".//template | .//noscript"):
-        blank.drop_tree()
-    values = {name: value for name, value in form.form_values() if name != "csrf_token"}
-    for end, value in changes.items():
-        (name,) = {name for name in form.xpath(".//@name") if f":{name}".endswith(f":{end}")}
-        values[name] = value
-    return values
-
-
-def dated(key):
-    return {f"{key}:day": "24", f"{key}:month": "11", f"{key}:year": "2569"}
 
 
 def link(answer, code):

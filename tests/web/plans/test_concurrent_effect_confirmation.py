@@ -14,8 +14,8 @@ from engine import Task
 from tests.acceptance.story import LETTER
 from tests.support.participation.comment_period import assume_meeting_day_over
 from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
+from tests.support.plans.task_steps import all_present, effects_mark, filled, names_in
 from tests.support.product import NESDC, Product
-from tests.web.plans.test_effect_confirmation import all_present, filled, mark_of, names_in
 from workflows.plans import commands
 from workflows.plans.models import Opinion
 
@@ -104,7 +104,7 @@ def test_a_date_is_not_taken_back_under_somebody_who_is_just_keeping_it(story: R
     assert [name for name in names_in(asked) if "ลำปาง" in name and "ยกร่างแผน" in name]
 
     refused = meets(
-        story, lambda: desk.post(address, typed | {"effects": mark_of(asked)}), story.task("draft", LAMPANG), draft
+        story, lambda: desk.post(address, typed | {"effects": effects_mark(asked)}), story.task("draft", LAMPANG), draft
     )
 
     assert refused.status_code == 422

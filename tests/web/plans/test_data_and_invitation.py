@@ -11,13 +11,24 @@ from lxml import html
 from sqlalchemy import select
 from werkzeug.datastructures import MultiDict
 
+from tests.support.core.task_forms import date_fields
 from tests.support.imports.list_files import workbook
+from tests.support.organization.demo_people import browser_in_position
+from tests.support.pages.page_text import texts_in
 from tests.support.participation.answers import answer_all
+from tests.support.plans.plan_pages import A_PDF
+from tests.support.plans.task_steps import (
+    GOVERNOR,
+    LAMPHUN,
+    PLANNER,
+    begin,
+    filled,
+    to_the_draft,
+    to_the_minutes,
+    upload,
+)
 from tests.support.product import Product
 from tests.support.web import Browser
-from tests.web.core.task_forms.test_date_limits import parts
-from tests.web.plans.decisions.test_shown_editions import A_PDF, GOVERNOR, LAMPHUN, PLANNER, to_the_draft, upload
-from tests.web.plans.test_effect_confirmation import begin, filled, to_the_minutes
 from web.administration.backups.stores import referenced_upload_hashes
 from workflows.core.calendar import day_of
 from workflows.organization.roles import UnitKind
@@ -38,14 +49,6 @@ def product(database_url: str, tmp_path: Path) -> Iterator[Product]:
     product.close()
 
 
-def words(page: str, path: str) -> list[str]:
-    return [" ".join(found.text_content().split()) for found in html.fromstring(page).xpath(path)]
-
-
-def at(product: Product, position: str) -> Browser:
-    return product.browser(product.holder(position).actor.id, position)
-
-
 def attach(browser: Browser, task: str, name: str, content: bytes = A_PDF) -> tuple[int, str]:
     sent = {"file": (io.BytesIO(content), name)}
     answer = browser.post(f"/plans/data/{task}/attach", sent, content_type="multipart/form-data", headers=SCRIPT)
@@ -60,7 +63,7 @@ def test_an_agency_attaches_takes_out_and_sends_and_the_planner_opens(
     product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
     own, theirs, *_rest = (one for one in product.engine.tasks(business_key=key) if one.element_id == "return_data")
     agency, other, planner = (
-        at(product, one) for one in (own.candidate_groups[0], theirs.candidate_groups[0], PLANNER)
+        browser_in_position(product, one) for one in (own.candidate_groups[0], theirs.candidate_groups[0], PLANNER)
     )
     assert attach(planner, own.id, "ไม่ใช่งานของตน.pdf")[0] == 403
     other.post(f"/tasks/{theirs.id}/claim")
@@ -84,12 +87,14 @@ def test_an_agency_attaches_takes_out_and_sends_and_the_planner_opens(
         (planner, f"/tasks/{closing}"),
         (agency, f"/tasks/{own.id}"),
     ):
-        assert words(reader.get(place).text, f'//a[contains(@href, "{key}/data/")]') == ["ลำไย.pdf"]
-    assert "ผลผลิตลำไย" in words(agency.get(f"/tasks/{own.id}").text, "//dd")
+        assert texts_in(reader.get(place).text, f'//a[contains(@href, "{key}/data/")]') == ["ลำไย.pdf"]
+    assert "ผลผลิตลำไย" in texts_in(agency.get(f"/tasks/{own.id}").text, "//dd")
     ended = planner.get(f"/tasks/{own.id}").text
-    assert "ผลผลิตลำไย" in words(ended, "//dd"), "who has waited for it reads how it ended"
-    assert product.holder(own.candidate_groups[0]).name in words(ended, "//div[@class='panel']/p")[0]
-    assert [reader.get(f"/tasks/{own.id}").status_code for reader in (other, at(product, GOVERNOR))] == [404, 404]
+    assert "ผลผลิตลำไย" in texts_in(ended, "//dd"), "who has waited for it reads how it ended"
+    assert product.holder(own.candidate_groups[0]).name in texts_in(ended, "//div[@class='panel']/p")[0]
+    assert [
+        reader.get(f"/tasks/{own.id}").status_code for reader in (other, browser_in_position(product, GOVERNOR))
+    ] == [404, 404]
     with planner.get(address) as answer:
         assert answer.data == A_PDF
     assert other.get(address).status_code == 404
@@ -102,12 +107,12 @@ def test_an_agency_attaches_takes_out_and_sends_and_the_planner_opens(
         assert kept in referenced_upload_hashes(read.session.connection())
 
     _status, panel = attach(other, theirs.id, "บัญชี.xlsx", workbook(("ชื่อโครงการ", "ปี 2571"), ("ฝาย", 500_000)))
-    assert "ผู้จัดทำแผนนำเข้า" in words(panel, "//*[@data-only-attached]")[0]
+    assert "ผู้จัดทำแผนนำเข้า" in texts_in(panel, "//*[@data-only-attached]")[0]
     other.post(f"/tasks/{theirs.id}/complete", SAID)
     (way,) = html.fromstring(planner.get(f"/plans/{key}?tab=data").text).xpath("//*[@data-into-plan]/@href")
     (listed,) = html.fromstring(planner.get(way).text).xpath("//*[@name='attached']/@value")
     shown = planner.get(planner.post(f"/plans/{key}/import", {"attached": listed}).location)
-    assert words(shown.text, "//*[@data-line]/h2") == ["ฝาย"]
+    assert texts_in(shown.text, "//*[@data-line]/h2") == ["ฝาย"]
 
 
 @pytest.mark.repeats_sql
@@ -118,8 +123,8 @@ def test_the_signer_sees_letter_and_invited_and_minutes_without_opinions_leave_n
     meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": invited * 2}
     product.act(key, "plan_meeting", meeting | {"comment": "โปรดลงนามวันนี้"})
 
-    page = at(product, GOVERNOR).get(f"/tasks/{product.task(key, 'sign_invitation').id}").text
-    (letter,) = words(page, "//*[@data-letter]")
+    page = browser_in_position(product, GOVERNOR).get(f"/tasks/{product.task(key, 'sign_invitation').id}").text
+    (letter,) = texts_in(page, "//*[@data-letter]")
     for said in (
         "แผนพัฒนาจังหวัดลำพูน",
         "12 มีนาคม 2569 เวลา ...",
@@ -128,8 +133,8 @@ def test_the_signer_sees_letter_and_invited_and_minutes_without_opinions_leave_n
         "ผู้ว่าราชการจังหวัดลำพูน",
     ):
         assert said in letter
-    assert "โปรดลงนามวันนี้" in words(page, "//*[@data-facts]/*[@data-signer-note]")[0]
-    assert words(page, "//*[@data-letter]//li") == ["เทศบาล", "กลุ่มผู้ใช้น้ำ"]
+    assert "โปรดลงนามวันนี้" in texts_in(page, "//*[@data-facts]/*[@data-signer-note]")[0]
+    assert texts_in(page, "//*[@data-letter]//li") == ["เทศบาล", "กลุ่มผู้ใช้น้ำ"]
     assert ("ยังไม่ได้จัดประชุม" in page, "ผู้เข้าร่วม 0 ราย" in page) == (True, False)
 
     product.act(key, "sign_invitation", {}, "sign")
@@ -139,22 +144,26 @@ def test_the_signer_sees_letter_and_invited_and_minutes_without_opinions_leave_n
     assert proposed(form) == "minutes"
     for pasted in ({"v:attendance:pasted": "เทศบาล\tมา\nนายจร มาเอง\tมา"}, {"v:opinions:pasted": "ความเห็น\nขอถนน"}, {}):
         form = planner.post(f"/tasks/{task}/complete", filled(form) | pasted).text
-        assert "“ผู้มาประชุมที่ไม่ได้รับเชิญ”: “นายจร มาเอง”" in words(form, "//*[@data-filled or @data-pasted-before]//li")[0]
+        assert (
+            "“ผู้มาประชุมที่ไม่ได้รับเชิญ”: “นายจร มาเอง”" in texts_in(form, "//*[@data-filled or @data-pasted-before]//li")[0]
+        )
     form = planner.post(f"/tasks/{task}/complete", filled(form) | {"v:attendance:pasted": "มา\nมา"}).text
     assert (form.count("นายจร"), filled(form)["v:uninvited:n0:name"]) == (1, "นายจร มาเอง")
     minutes = {name: value for name, value in filled(form).items() if not name.startswith("v:opinions")}
     minutes |= {"v:summary": "สรุป", "v:attendance:s1:status": "absent", "v:uninvited:row": ["n0", "n1", "n2"]}
-    minutes |= {"v:uninvited:n1:name": "ชมรมผู้สูงอายุ", "v:uninvited:n1:sector": "civil"} | parts("held_on", product.day())
+    minutes |= {"v:uninvited:n1:name": "ชมรมผู้สูงอายุ", "v:uninvited:n1:sector": "civil"} | date_fields(
+        "held_on", product.day()
+    )
     assert planner.post(f"/tasks/{task}/complete", minutes).status_code == 303
     assert not {"hold_meeting", "answer", "amend_draft"} & set(product.open(key))
     done = planner.get(f"/tasks/{task}").text
-    assert words(done, '//section[starts-with(@aria-labelledby, "answers")]//td[3]') == ["มา", "ไม่มา"]
+    assert texts_in(done, '//section[starts-with(@aria-labelledby, "answers")]//td[3]') == ["มา", "ไม่มา"]
     printed = planner.get(f"/plans/{key}?tab=all").text
-    assert words(printed, "//li[contains(span, 'ไม่ได้รับเชิญ')]") == [
+    assert texts_in(printed, "//li[contains(span, 'ไม่ได้รับเชิญ')]") == [
         "ชมรมผู้สูงอายุ ภาคประชาสังคม · มา · ไม่ได้รับเชิญ",
         "นายจร มาเอง ไม่ระบุภาคส่วน · มา · ไม่ได้รับเชิญ",
     ]
-    assert words(printed, "//tr[th='ไม่ระบุภาคส่วน']/td") == ["0", "1 (ไม่ได้รับเชิญ 1)"]
+    assert texts_in(printed, "//tr[th='ไม่ระบุภาคส่วน']/td") == ["0", "1 (ไม่ได้รับเชิญ 1)"]
 
     for shown in (page, done, planner.get(f"/plans/{key}?tab=history").text):
         hashes = html.fromstring(shown).xpath('//*[@class="hash"]')
@@ -174,12 +183,14 @@ def test_an_ended_task_opens_for_who_waited_and_answers_for_the_plans_unit(produ
     for task in (first, second):
         product.clock.advance(minutes=1)
         product.engine.complete(task.id, {"summary": "ลับเฉพาะจังหวัด"}, product.holder(task.candidate_groups[0]).actor)
-    waited = at(product, first.candidate_groups[0]).get(f"/tasks/{second.id}")
+    waited = browser_in_position(product, first.candidate_groups[0]).get(f"/tasks/{second.id}")
     assert (waited.status_code, "ลับเฉพาะจังหวัด" in waited.text) == (200, False)
-    assert at(product, second.candidate_groups[0]).get(f"/tasks/{first.id}").status_code == 404, "it never waited"
+    assert browser_in_position(product, second.candidate_groups[0]).get(f"/tasks/{first.id}").status_code == 404, (
+        "it never waited"
+    )
 
     product.act(key, "close_collection")
-    (told,) = words(at(product, PLANNER).get(f"/tasks/{third.id}").text, "//*[@data-withdrawn]")
+    (told,) = texts_in(browser_in_position(product, PLANNER).get(f"/tasks/{third.id}").text, "//*[@data-withdrawn]")
     assert all(said in told for said in ("2 มี", product.holder(PLANNER).name, "ปิดรับข้อมูล")), told
 
 
@@ -190,12 +201,12 @@ def test_who_asks_for_data_after_its_date_is_told_who_gives_another(product: Pro
     planner, task = begin(product, key, "work_plan", PLANNER)
     assert "data-passed-date" not in planner.get(f"/tasks/{task}").text
     product.clock.advance(days=200)
-    planner = at(product, PLANNER)
+    planner = browser_in_position(product, PLANNER)
 
     page = html.fromstring(planner.get(f"/tasks/{task}").text)
     (address,) = page.xpath("//*[@data-passed-date]//input/@value")
     assert "(สศช.)" in page.xpath("string(//*[@data-passed-date])")
-    form = html.fromstring(at(product, "nesdc@TH").get(address).text).get_element_by_id("reissue")
+    form = html.fromstring(browser_in_position(product, "nesdc@TH").get(address).text).get_element_by_id("reissue")
     assert (form.fields["v:step"], form.fields["v:unit"]) == ("data_returns", LAMPHUN)
 
     product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
@@ -231,46 +242,46 @@ def test_time_contact_and_date_of_the_letter_are_told_alike_and_minutes_show_wha
         asked = browser.post(f"/tasks/{task}/complete", sent | typed).text
         sure = {name: html.fromstring(asked).xpath(f"//input[@name='{name}']/@value") for name in ("sure", "effects")}
         assert browser.post(f"/tasks/{task}/complete", sent | typed | sure).status_code == 303
-        return " ".join(words(asked, "//*[contains(@class, 'field-question')]"))
+        return " ".join(texts_in(asked, "//*[contains(@class, 'field-question')]"))
 
     upload(product, key, "ร่างใหม่.pdf")
     page = planner.get(f"/tasks/{task}").text
-    assert words(page, "//select[@name='v:edition']/option[@value='2']") == ["ฉบับที่ 2 · ร่าง"]
-    assert "มีร่างที่ใหม่กว่าคือฉบับที่ 2" in " ".join(words(page, "//*[@data-concerns]"))
+    assert texts_in(page, "//select[@name='v:edition']/option[@value='2']") == ["ฉบับที่ 2 · ร่าง"]
+    assert "มีร่างที่ใหม่กว่าคือฉบับที่ 2" in " ".join(texts_in(page, "//*[@data-concerns]"))
     asked = send(planner, task, meeting)
     assert ("ยังไม่มีผู้รับเชิญจาก" in asked, "รับฟังความคิดเห็นต่อฉบับที่ 1 หรือไม่" in asked) == (True, True)
     product.clock.advance(days=2)
     governor, task = begin(product, key, "sign_invitation", GOVERNOR)
-    assert "6 มีนาคม 2569 เวลา 09:30 น. ณ หอประชุม จำนวน" in words(governor.get(f"/tasks/{task}").text, "//main")[0]
+    assert "6 มีนาคม 2569 เวลา 09:30 น. ณ หอประชุม จำนวน" in texts_in(governor.get(f"/tasks/{task}").text, "//main")[0]
     dated = {"v:document_date:day": "27", "v:document_date:month": "2", "v:document_date:year": "2569"}
     assert "27 กุมภาพันธ์ 2569 อยู่ก่อนวันที่นำไฟล์ของแผนฉบับนี้เข้าระบบ" in send(governor, task, dated | {"v:outcome": "sign"})
 
-    planner, when = at(product, PLANNER), "วันศุกร์ที่ 6 มีนาคม 2569 เวลา 09:30 น."
-    (letter,) = words(planner.get(f"/plans/{key}/invitation").text, "//*[@class='letter-sheet']")
+    planner, when = browser_in_position(product, PLANNER), "วันศุกร์ที่ 6 มีนาคม 2569 เวลา 09:30 น."
+    (letter,) = texts_in(planner.get(f"/plans/{key}/invitation").text, "//*[@class='letter-sheet']")
     assert letter.startswith("ศาลากลางจังหวัดลำพูน ลงวันที่27 กุมภาพันธ์ 2569")
     assert "ด้วยจังหวัดลำพูนได้จัดทำ" in letter
     assert "วันศุกร์ที่ 6 มีนาคม 2569 เวลา 09.30 น. ณ หอประชุม และผ่านสื่ออิเล็กทรอนิกส์" in letter
     assert letter.endswith("สำนักงานจังหวัดลำพูนโทร. 0 5351")
     giver, task = begin(product, key, "give_opinion", product.task(key, "give_opinion").candidate_groups[0])
-    assert "เวลา 09:30 น. ณ หอประชุม · ติดต่อ โทร. 0 5351" in words(giver.get(f"/tasks/{task}").text, "//main")[0]
+    assert "เวลา 09:30 น. ณ หอประชุม · ติดต่อ โทร. 0 5351" in texts_in(giver.get(f"/tasks/{task}").text, "//main")[0]
     theirs = giver.get(f"/plans/{key}/invitation").text
-    assert (words(theirs, "//*[@class='letter-sheet']"), "invited-list" in theirs) == ([letter], False)
+    assert (texts_in(theirs, "//*[@class='letter-sheet']"), "invited-list" in theirs) == ([letter], False)
     minutes = f"/tasks/{product.task(key, 'hold_meeting').id}"
-    assert words(planner.get(minutes).text, "//*[@data-written]") == []
+    assert texts_in(planner.get(minutes).text, "//*[@data-written]") == []
     product.act(
         key, "give_opinion", {"opinions": [{"on_what": "-", "text": "ขอฝาย"}, {"on_what": "ถนน", "text": "ขอไฟ"}]}
     )
 
     page = planner.get(minutes).text
-    assert words(page, "//*[@data-written-count]/strong") == ["ความเห็นที่ส่งผ่านระบบแล้ว (2)"]
-    first, second = words(page, "//*[@data-written]//li")
+    assert texts_in(page, "//*[@data-written-count]/strong") == ["ความเห็นที่ส่งผ่านระบบแล้ว (2)"]
+    first, second = texts_in(page, "//*[@data-written]//li")
     assert (first.endswith("ขอฝาย"), "เรื่อง" in first, second.endswith("เรื่อง ถนนขอไฟ")) == (True, False, True)
     product.clock.advance(days=2)
     product.act(key, "hold_meeting", {"held_on": product.day(0), "opinions": [], "summary": "สรุป"})
     for reader, place in ((PLANNER, f"/plans/{key}?tab=consultations"), ("auditor@TH", f"/audit/plans/{key}")):
-        shown = at(product, reader).get(place)
-        (told,) = words(shown.text, "//main")
-        assert words(shown.text, "//*[@data-dated]")[0].startswith("27 กุมภาพันธ์ 2569 (ระยะแจ้งล่วงหน้านับจาก")
+        shown = browser_in_position(product, reader).get(place)
+        (told,) = texts_in(shown.text, "//main")
+        assert texts_in(shown.text, "//*[@data-dated]")[0].startswith("27 กุมภาพันธ์ 2569 (ระยะแจ้งล่วงหน้านับจาก")
         for said in (when, "แจ้งเชิญในระบบเมื่อ 4 มีนาคม 2569", "แจ้งล่วงหน้าเพียง 2 วัน จากที่กำหนด 3 วัน"):
             assert said in told
         assert "เรื่อง -" not in told
@@ -288,15 +299,15 @@ def test_who_has_not_sent_is_named_and_an_upload_proposes_what_its_step_is_about
     planner, task = begin(product, key, "close_collection", PLANNER)
 
     def offices(state: str) -> list[str]:
-        return sorted(words(planner.get(f"/plans/{key}?tab=data").text, f"//tr[normalize-space(td)='{state}']/th"))
+        return sorted(texts_in(planner.get(f"/plans/{key}?tab=data").text, f"//tr[normalize-space(td)='{state}']/th"))
 
     def added(step: str, role: str) -> str:
         sent = {"role": role, "step": step, "beside": "1", "file": (io.BytesIO(A_PDF), f"{role}.pdf")}
         return planner.post(f"/plans/{key}/files", sent, headers=SCRIPT, content_type="multipart/form-data").text
 
     owing = offices("ยังไม่ส่ง")
-    assert sorted(words(planner.get(f"/tasks/{task}").text, "//*[@data-owing]//li")) == owing != []
-    assert words(planner.get(f"/plans/{key}").text, "//a[contains(@href, 'tab=data')]/*[@class='count']") == [
+    assert sorted(texts_in(planner.get(f"/tasks/{task}").text, "//*[@data-owing]//li")) == owing != []
+    assert texts_in(planner.get(f"/plans/{key}").text, "//a[contains(@href, 'tab=data')]/*[@class='count']") == [
         f"ส่งแล้ว 1/{len(owing) + 1}"
     ]
     product.act(key, "close_collection", {})
@@ -328,7 +339,7 @@ def test_a_drafter_whose_old_tab_knows_no_newer_draft_is_told_one_thing(product:
 
     refused = planner.post(f"/tasks/{task}/complete", old)
 
-    (told,) = words(refused.text, "//*[contains(@class, 'error-summary')]//li")
+    (told,) = texts_in(refused.text, "//*[contains(@class, 'error-summary')]//li")
     assert told.startswith("มีการเพิ่มหรือแก้ไขร่างฉบับที่ 2 หลังจากท่านเปิดหน้านี้ แต่ท่านเลือกฉบับที่ 1")
     assert "ส่งกลับ" not in told
 
@@ -343,12 +354,12 @@ def test_history_names_every_office_and_folds_what_repeats(product: Product) -> 
     for task in asked:
         if "-51-A" not in task.candidate_groups[0] or task.candidate_groups[0].endswith("AGRI"):  # somebody holds it
             product.engine.complete(task.id, {"summary": "ข้อมูล"}, product.holder(task.candidate_groups[0]).actor)
-    planner = at(product, PLANNER)
+    planner = browser_in_position(product, PLANNER)
 
     beside = planner.get(f"/tasks/{product.task(key, 'close_collection').id}").text
     for page in (beside, planner.get(f"/plans/{key}?tab=history").text):
-        assert words(page, "//li[@data-repeats]/details[not(@open)]/summary") == [f"{asked[0].name} · 3 รายการ"]
-        assert len({line.rpartition(" · ")[2] for line in words(page, "//li[@data-repeats]//li")}) == 3
-    waiting = words(beside, '//ol[@class="timeline"]/li/details/ul/li')
+        assert texts_in(page, "//li[@data-repeats]/details[not(@open)]/summary") == [f"{asked[0].name} · 3 รายการ"]
+        assert len({line.rpartition(" · ")[2] for line in texts_in(page, "//li[@data-repeats]//li")}) == 3
+    waiting = texts_in(beside, '//ol[@class="timeline"]/li/details/ul/li')
     assert len(waiting) == len(asked)
     assert "สำนักงานสมมติที่ 3" in waiting

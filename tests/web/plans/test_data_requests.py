@@ -8,12 +8,12 @@ import pytest
 from openpyxl import load_workbook
 
 from engine import SYSTEM
+from tests.support.core.task_forms import date_fields
 from tests.support.files.letters import docx_text
 from tests.support.imports.list_files import workbook
 from tests.support.plans.data_requests import PLANNER, WORK, Province, fields_of, texts_at_xpath
+from tests.support.plans.plan_pages import A_PDF
 from tests.support.product import Product
-from tests.web.core.task_forms.test_date_limits import parts
-from tests.web.plans.decisions.test_shown_editions import A_PDF
 from workflows.core.spreadsheets import workbook_bytes
 from workflows.data.decisions import withdraw_series
 from workflows.data.errors import UnconfirmedJump
@@ -152,7 +152,11 @@ def test_the_planner_records_a_letter_that_was_dated_in_time(province, task):
     planner = province.browser(PLANNER)
     (url,) = texts_at_xpath(planner.get("/data/requests/1"), "//a[contains(@href, 'from-paper')]/@href")
     assert len(texts_at_xpath(planner.get(url), CELLS)) == 4
-    letter = {"v:document_number": "ลพ 0009/1", "scan": (io.BytesIO(A_PDF), "a.pdf"), **parts("document_date", dated)}
+    letter = {
+        "v:document_number": "ลพ 0009/1",
+        "scan": (io.BytesIO(A_PDF), "a.pdf"),
+        **date_fields("document_date", dated),
+    }
     large = {f"v:figures:S9:{number}": "" for number in range(1_500)}
     fields = letter | large | SOURCE | {A24: "1100", "v:figures:all:rest": "คงเดิม"}
     assert planner.post(url, fields, content_type="multipart/form-data").status_code == 303

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import datetime as dt
-import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -12,17 +10,23 @@ from lxml import html
 from sqlalchemy import select
 
 from tests.support.participation.answers import single_form_consultation
+from tests.support.plans.task_steps import (
+    LAMPHUN,
+    PLANNER,
+    all_present,
+    begin,
+    effects_mark,
+    filled,
+    names_in,
+    to_the_draft,
+    to_the_minutes,
+)
 from tests.support.product import Product
-from tests.support.speedups.scenario_cache import cached_scenario_step
-from tests.support.web import Browser
-from tests.web.core.task_forms.test_date_limits import parts
-from tests.web.plans.decisions.test_shown_editions import to_the_draft
 from web.core.display.people_directory import OrganizationDirectory
 from web.processes.tasks.completion.confirmation import certain_next_step_name
 from workflows.plans.models import Consultation
 
-LAMPHUN = "TH-51"
-PLANNER, DESK = f"province_strategy@{LAMPHUN}", "nesdc@TH"
+DESK = "nesdc@TH"
 
 
 @pytest.fixture
@@ -30,47 +34,6 @@ def product(database_url: str, tmp_path: Path) -> Iterator[Product]:
     product = Product(database_url, tmp_path / "files")
     yield product
     product.close()
-
-
-def mark_of(page: str) -> str:
-    found = re.search(r'name="effects" value="([^"]+)"', page)
-    assert found is not None, page
-    return found[1]
-
-
-def names_in(page: str) -> list[str]:
-    rows = html.fromstring(page).xpath('//section[@class="preview"]//tbody/tr')
-    return [" ".join(row.text_content().split()) for row in rows]
-
-
-def filled(page: str) -> dict[str, str]:
-    """Return what the form of a task sends as it stands."""
-    (form,) = html.fromstring(page).xpath('//form[contains(@action, "/complete")]')
-    return {name: str(value) for name, value in form.form_values() if name != "csrf_token"}
-
-
-def all_present(page: str, day: dt.date) -> dict[str, str]:
-    """Return the fields of the minutes for a meeting that every invitee attended."""
-    names = html.fromstring(page).xpath("//input[@value='attended']/@name")
-    return filled(page) | parts("held_on", day) | dict.fromkeys(names, "attended")
-
-
-def begin(product: Product, key: str, element: str, position: str) -> tuple[Browser, str]:
-    """Let who holds a position take a task; returns their browser and the task."""
-    browser, task = product.browser(product.holder(position).actor.id, position), product.task(key, element).id
-    browser.post(f"/tasks/{task}/claim")
-    return browser, task
-
-
-@cached_scenario_step
-def to_the_minutes(product: Product) -> str:
-    """Return a plan whose meeting is in ten days, with nobody invited."""
-    key = to_the_draft(product)
-    product.act(key, "draft", {"edition": 1})
-    meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": []}
-    product.act(key, "plan_meeting", meeting)
-    product.act(key, "sign_invitation", {}, "sign")
-    return key
 
 
 @pytest.mark.repeats_sql
@@ -92,7 +55,7 @@ def test_closing_a_collection_names_who_has_not_answered_and_is_taken_back(produ
     assert f"/tasks/{task}/take-back" in planner.get(f"/tasks/{task}").text
     back = planner.post(f"/tasks/{task}/take-back", {"reason": "ปิดเร็วไป"})
     assert len(names_in(back.text)) == len(asked) - 1, "her own next task ends"
-    assert planner.post(f"/tasks/{task}/take-back", {"effects": mark_of(back.text)}).status_code == 303
+    assert planner.post(f"/tasks/{task}/take-back", {"effects": effects_mark(back.text)}).status_code == 303
     assert answered.id not in {one.id for one in product.engine.tasks(business_key=key)}
     assert len(product.open(key)) == len(asked) - 1
     with product.engine.reading() as read:
@@ -133,7 +96,7 @@ def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(produ
     said["sure"] = twice.xpath("//input[@name='sure']/@value")[0]
     assert before.count("give_opinion") == len(names_in(question.text)) > 0
     assert "ท่านดึงงานกลับได้" in question.text
-    planner.post(f"/tasks/{task}/complete", said | {"effects": mark_of(question.text)})
+    planner.post(f"/tasks/{task}/complete", said | {"effects": effects_mark(question.text)})
     assert product.open(key) == ["answer"]
     assert "สรุปการประชุม" in planner.get(f"/plans/{key}?tab=consultations").text
 
@@ -148,7 +111,7 @@ def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(produ
     back = planner.post(f"/tasks/{task}/take-back", {"reason": "ชื่อผิด"})
     assert "แถวที่ไม่ได้แก้ไข" in html.fromstring(back.text).xpath("string(//*[@data-answers-return])")
     assert "มีข้อความที่พิมพ์ค้างไว้" in names_in(back.text)[0]
-    planner.post(f"/tasks/{task}/take-back", {"effects": mark_of(back.text), "reason": "ชื่อผิด"})
+    planner.post(f"/tasks/{task}/take-back", {"effects": effects_mark(back.text), "reason": "ชื่อผิด"})
     assert product.open(key) == before
     assert "ชื่อผิด" in planner.get(f"/plans/{key}?tab=all").text
     assert "สรุปการประชุม" not in planner.get(f"/plans/{key}?tab=consultations").text

@@ -16,11 +16,12 @@ import pytest
 from sqlalchemy import select
 
 from tests.support.files import hostile_files as made
+from tests.support.organization.demo_people import PLANNER, as_
+from tests.support.pages.page_text import words
+from tests.support.plans.plan_pages import A_PDF, LAMPANG, fetch, files_of, send
 from tests.support.product import Product
 from tests.support.servers.clamd import clamd_at
 from tests.support.web import Browser
-from tests.web.plans.test_plan_files import fetch, files_of, send
-from tests.web.plans.test_plan_pages import A_PDF, LAMPANG, PLANNER, as_, words
 from web.core.composition import EXTENSION, Composition, file_store
 from web.core.config.settings import Settings
 from workflows.core.files.kinds import KIND_OF_TYPE, PDF

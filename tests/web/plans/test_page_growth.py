@@ -6,7 +6,7 @@ from tests.acceptance.story import LETTER, MEETING
 from tests.support.pages.crawl import Visitor, traced_statements
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.reviewing_bodies import story_after
-from tests.web.plans.test_plan_overview import write_plan
+from tests.support.plans.working_copy import write_plan
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.offices import add_office
 from workflows.plans.content import commands

@@ -10,9 +10,10 @@ from sqlalchemy import select, update
 
 from engine import SYSTEM, Task
 from tests.acceptance.story import LETTER
+from tests.support.pages.page_text import text_of
+from tests.support.plans.decisions import bodies, correct, corrections, once_screened
 from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
 from tests.support.product import NESDC
-from tests.web.plans.decisions.test_recording_decisions import bodies, correct, corrections, once_screened, text_of
 from workflows.core.calendar import day_of
 from workflows.notifications.messages import mark_all_read
 from workflows.plans.models import CycleDue, Document, PlanStep

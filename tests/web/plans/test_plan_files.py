@@ -7,24 +7,24 @@ import hashlib
 import io
 import json
 import zipfile
-from collections.abc import Sequence
 from pathlib import Path
 from urllib.parse import quote
 
 import pytest
 from sqlalchemy import select
-from werkzeug.test import TestResponse
 
 from engine import SYSTEM
+from tests.support.organization.demo_people import PLANNER, as_
+from tests.support.pages.page_text import words
+from tests.support.plans.plan_pages import A_PDF, LAMPANG, LAMPHUN, fetch, files_of, send
 from tests.support.product import Product
 from tests.support.web import Browser
-from tests.web.plans.test_plan_pages import A_PDF, LAMPANG, LAMPHUN, PLANNER, as_, words
 from web.core.composition import EXTENSION
 from workflows.core.files.kinds import DOCX
 from workflows.core.files.limits import Limits
 from workflows.core.files.store import DirectoryStore
 from workflows.plans.editions.lifecycle import seal_edition
-from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.models import Document, Edition
 from workflows.plans.states import DocumentState, EditionState
 
 THAI_NAME = "แผนพัฒนาจังหวัดลำปาง (ฉบับ ก.บ.จ.).pdf"
@@ -37,31 +37,6 @@ def an_office_file(main_part: str = "word/document.xml", *extra: str) -> bytes:
         for name in ("[Content_Types].xml", main_part, *extra):
             package.writestr(name, "<?xml version='1.0'?><x/>")
     return content.getvalue()
-
-
-def send(
-    browser: Browser,
-    content: bytes = A_PDF,
-    name: str = "เล่มแผน.pdf",
-    *,
-    address: str = LAMPANG,
-    headers: dict[str, str] | None = None,
-    **fields: str,
-) -> TestResponse:
-    data = {"file": (io.BytesIO(content), name), "role": "plan", **fields}
-    return browser.post(f"{address}/files", data, content_type="multipart/form-data", headers=headers)
-
-
-def files_of(product: Product) -> Sequence[PlanFile]:
-    with product.engine.reading() as read:
-        found = read.session.scalars(select(PlanFile).order_by(PlanFile.id)).all()
-        read.session.expunge_all()
-        return found
-
-
-def fetch(browser: Browser, file: PlanFile, address: str = LAMPANG, query: str = "") -> TestResponse:
-    """Download a file, wholly read and closed."""
-    return browser.get(f"{address}/files/{file.id}{query}", buffered=True)
 
 
 def close_edition(product: Product, state: EditionState) -> None:

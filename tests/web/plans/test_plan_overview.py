@@ -13,14 +13,13 @@ from werkzeug.datastructures import MultiDict
 
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.live_blocks import cited_indicator
-from tests.web.plans.decisions.test_signing import plan_meeting
-from tests.web.plans.test_plan_pages import upload
+from tests.support.plans.plan_pages import upload
+from tests.support.plans.task_steps import plan_meeting
+from tests.support.plans.working_copy import write_plan
 from workflows.deadlines.impact.diagrams import shipped_process
 from workflows.install import search_indexer
-from workflows.plans.content import commands
 from workflows.plans.content.baselines.trends import build_trend_charts
-from workflows.plans.content.objects.kinds import Activity, Indicator, Issue, Project, Target
-from workflows.plans.content.objects.values import Baseline, Kind, Link, Money, YearValue
+from workflows.plans.content.objects.values import YearValue
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import PlanStep
 from workflows.plans.tracking.main_line import side_elements
@@ -54,22 +53,6 @@ def test_the_only_button_leads_to_the_task_of_the_main_line(drafting):
 
 def texts(page, path):
     return [" ".join(" ".join(element.itertext()).split()) for element in page.xpath(path)]
-
-
-def write_plan(product):
-    with product.engine.unit_of_work(product.holder("province_strategy@TH-52").actor) as uow:
-
-        def add(body, parent=None):
-            return commands.add(uow, LAMPANG, body, parent=parent).item.uid
-
-        add(Target(name="เมืองเซรามิกน่าอยู่"))
-        water, forest = add(Issue(name="ประเด็นที่ 7 น้ำ")), add(Issue(name="ป่า"))
-        targets = (YearValue(year=2028, target=Decimal(50)), YearValue(year=2032, target=Decimal(90)))
-        add(Indicator(name="ฝาย", unit="แห่ง", baseline=Baseline(value=Decimal(40), year=2025), values=targets), water)
-        for millions, issues in ((1, [water]), (2, [water]), (4, [water, forest]), (8, [])):
-            links = tuple(Link(kind=Kind.ISSUE, uid=uid) for uid in issues)
-            project = add(Project(name=f"โครงการ {millions}", links=links))
-            add(Activity(name="ก่อสร้าง", money=(Money(year=2028, satang=millions * 10**8),)), project)
 
 
 def test_the_overview_shows_the_plan_only_to_those_who_may_read_its_edition(drafting):

@@ -11,26 +11,16 @@ import pytest
 from sqlalchemy import select, update
 
 from engine import SYSTEM
+from tests.support.organization.demo_people import PLANNER, as_
+from tests.support.pages.page_text import words
+from tests.support.plans.plan_pages import A_PDF, CYCLE, LAMPANG, LAMPHUN, upload
 from tests.support.product import Product
-from tests.support.web import Browser
 from workflows.plans.models import ClusterInput, Document, Observation, PlanStep
 from workflows.plans.queries import listing
 from workflows.plans.states import DocumentState, ObservationState, ReviewStage, StepState
 
-CYCLE = "FY2571-NEW"
-LAMPANG, LAMPHUN, NU1 = f"/plans/{CYCLE}/TH-52", f"/plans/{CYCLE}/TH-51", f"/plans/{CYCLE}/NU1"
-PLANNER = "demo-th52-planner"
-A_PDF = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
+NU1 = f"/plans/{CYCLE}/NU1"
 TABS = ("tasks", "documents", "history", "observations", "consultations", "data", "diagram", "dates", "proof")
-
-
-def as_(product: Product, person: str) -> Browser:
-    return product.browser(person)
-
-
-def words(page: str) -> str:
-    """Return what a page says, without its tags."""
-    return re.sub(r"\s+", " ", re.sub(r"<[^>]+>", " ", unescape(page)))
 
 
 def answer_of(page: str) -> str:
@@ -43,11 +33,6 @@ def answer_of(page: str) -> str:
 def listed(page: str) -> list[str]:
     """Return the addresses of the plans in the list, in order."""
     return re.findall(r'href="(/plans/[^"?#]+)" data-row-link', page)
-
-
-def upload(browser: Browser, address: str = LAMPANG, **fields: str) -> None:
-    data = {"file": (io.BytesIO(A_PDF), "เล่มแผน.pdf"), "role": "plan", **fields}
-    assert browser.post(f"{address}/files", data, content_type="multipart/form-data").status_code == 303
 
 
 def remark(product: Product, unit: str = "TH-52") -> int:

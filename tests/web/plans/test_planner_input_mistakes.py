@@ -13,17 +13,13 @@ from lxml import html
 from openpyxl import load_workbook
 
 import web
-from tests.support.core.task_forms import form, typed
+from tests.support.core.task_forms import date_fields, form, typed
+from tests.support.plans.plan_pages import A_PDF, fetch, files_of, send
+from tests.support.plans.task_steps import GOVERNOR, PLANNER, all_present, begin, filled, to_the_draft
 from tests.support.product import Product
 from tests.support.speedups.scenario_cache import cached_scenario_step
-from tests.web.core.task_forms.test_date_limits import parts
-from tests.web.plans.decisions.test_shown_editions import to_the_draft
-from tests.web.plans.test_effect_confirmation import LAMPHUN, PLANNER, all_present, begin, filled
-from tests.web.plans.test_plan_files import A_PDF, fetch, files_of, send
 from web.core.http.downloads import download_sheet
 from workflows.core.spreadsheets import ExportSheet
-
-GOVERNOR = f"governor@{LAMPHUN}"
 
 
 @cached_scenario_step
@@ -41,7 +37,7 @@ def said_of(product: Product, key: str, element: str, day: dt.date, more: Mappin
     """Send a task with a day; returns whether it is refused or asked about, and why."""
     planner, task = begin(product, key, element, product.task(key, element).candidate_groups[0])
     form = planner.get(f"/tasks/{task}").text
-    sent = all_present(form, day) if element == "hold_meeting" else filled(form) | parts("meeting_date", day)
+    sent = all_present(form, day) if element == "hold_meeting" else filled(form) | date_fields("meeting_date", day)
     sent |= more
     page = html.fromstring(planner.post(f"/tasks/{task}/complete", sent).text)
     (told,) = page.xpath("//fieldset/p[@class='field-error' or @class='field-question'] | //*[@data-questions]//li")

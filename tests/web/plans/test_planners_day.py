@@ -12,9 +12,10 @@ import pytest
 from lxml import html
 
 from tests.acceptance.story import MEETING
+from tests.support.pages.page_text import words_at
 from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
+from tests.support.plans.signing_files import LAMPANG, PLANNER, SIGN, add, opened, refusal
 from tests.support.product import Product
-from tests.web.plans.decisions.test_files_for_signing import LAMPANG, PLANNER, SIGN, add, opened, refusal, words
 
 SHAPED = "ให้ทบทวน\n\n- เกษตร\n  - ข้าว\nหน่วยงาน\tส่งแล้ว\nเกษตร\t1"
 
@@ -40,14 +41,14 @@ def test_what_was_typed_is_read_in_the_analysis_and_in_print(story: ReviewStory)
     story.do("work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"}, unit=LAMPANG)
     story.do("return_data", returned, unit=LAMPANG)
     story.do("close_collection", unit=LAMPANG, comment="ปิดรับ")
-    beside = words(story.page(story.task("analysis", LAMPANG)), "//*[@data-sent-files]")
+    beside = words_at(story.page(story.task("analysis", LAMPANG)), "//*[@data-sent-files]")
     story.do("analysis", {"summary": "จุดแข็งคือเซรามิก"}, unit=LAMPANG)
     story.do("survey", {"respondents": 1200, "summary": "ประชาชนห่วงฝุ่น"}, unit=LAMPANG)
     add(story, "หนึ่ง.pdf")
 
     printed = story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=all")
 
-    data = words(printed, '//section[@aria-labelledby="part-data"]')
+    data = words_at(printed, '//section[@aria-labelledby="part-data"]')
     assert [text for text in returned.values() if text not in beside or text not in data] == []
     assert data.endswith("ผลการวิเคราะห์ จุดแข็งคือเซรามิก ผลการสำรวจ ผู้ตอบ 1,200 คน ประชาชนห่วงฝุ่น")
     assert html.fromstring(printed.text).xpath("//*[@aria-labelledby='part-proof']//code[not(ancestor::details)]")
@@ -65,7 +66,7 @@ def test_what_was_typed_is_read_in_the_analysis_and_in_print(story: ReviewStory)
 
 def test_a_draft_begun_meanwhile_is_told_to_writer_signer_and_auditor(story: ReviewStory) -> None:
     def report(part: str) -> str:
-        return words(story.browser("auditor@TH").get(f"/audit/plans/{story.key(LAMPANG)}"), part)
+        return words_at(story.browser("auditor@TH").get(f"/audit/plans/{story.key(LAMPANG)}"), part)
 
     story.to_draft(LAMPANG)
     add(story, "หนึ่ง.pdf")
@@ -75,7 +76,7 @@ def test_a_draft_begun_meanwhile_is_told_to_writer_signer_and_auditor(story: Rev
     task, sent = opened(story, "sign_submission")
     add(story, "หนึ่ง.pdf", text="แก้ไข")
 
-    told = words(story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=documents"), "//*[@data-lies-with]")
+    told = words_at(story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=documents"), "//*[@data-lies-with]")
     asked = story.post(task, "/complete", {**sent, **SIGN})
 
     assert told.startswith("ฉบับที่ 1 ยังอยู่ที่")
@@ -85,7 +86,7 @@ def test_a_draft_begun_meanwhile_is_told_to_writer_signer_and_auditor(story: Rev
     assert "มีร่างที่ใหม่กว่าคือฉบับที่ 2" in refusal(asked)
     assert fields_of(asked)["v:document_number"] == SIGN["v:document_number"]
     assert story.submit(task, {**fields_of(asked), **SIGN}).status_code == 303
-    confirmed = words(story.browser(task.candidate_groups[0]).get(f"/tasks/{task.id}"), "//main")
+    confirmed = words_at(story.browser(task.candidate_groups[0]).get(f"/tasks/{task.id}"), "//main")
     assert f"เลขอ้างอิง {task.id} ขั้นต่อไป:" in confirmed
     assert report('//*[@id="unresolved"]') == ""
 

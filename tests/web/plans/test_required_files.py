@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import html
 
+from tests.support.plans.plan_pages import DRAFT_FORMS
+from tests.support.plans.task_steps import PLANNER, mark_of, to_the_draft, upload
 from tests.support.product import Product
-from tests.web.plans.decisions.test_shown_editions import PLANNER, mark_of, to_the_draft, upload
 
-DRAFT_FORMS = "ask:provincial-plan/draft:forms"
 MISSING = "<div data-missing>ยังขาด: แบบ"
 
 

@@ -9,12 +9,14 @@ from lxml import html
 from engine import NotAuthorized
 from tests.support.command import Command
 from tests.support.imports.import_cases import ADMIN
+from tests.support.imports.import_pages import TREE_FORM, TREE_ROWS, TREE_URL
 from tests.support.imports.list_files import workbook
+from tests.support.organization.demo_people import PLANNER
+from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.drafting import LAMPANG as PLAN
 from tests.support.plans.drafting import bring_to_draft
+from tests.support.plans.working_copy import FINDINGS, WRITER
 from tests.support.product import Product
-from tests.web.plans.checks.test_findings import FINDINGS, WRITER, at
-from tests.web.plans.test_plan_pages import PLANNER
 from web.core.composition import EXTENSION
 from workflows.plans.content import commands, queries
 from workflows.plans.content.checks.blocking_rules import open_findings
@@ -25,10 +27,6 @@ from workflows.plans.references.shipped import shipped_trees
 from workflows.plans.references.stored_imports import lock_trees
 from workflows.plans.references.trees import all_versions, trees_for
 
-URL = "/references/import"
-FORM = {"tree": "nesd", "title": "แผนสมมติ", "source": "ตัวอย่าง", "year": "๒๕๗๑", "area": "TH"}
-ROWS = ("รหัส", "ชื่อ"), (1, "เกษตร"), (1.1, "ข้าวอินทรีย์")
-
 
 @pytest.fixture
 def drafting(database_url, tmp_path):
@@ -38,18 +36,18 @@ def drafting(database_url, tmp_path):
     product.close()
 
 
-def upload(admin, rows=ROWS, **fields):
+def upload(admin, rows=TREE_ROWS, **fields):
     file = rows if isinstance(rows, bytes) else workbook(*rows)
-    return admin.post(URL, {**FORM, **fields, "file": (io.BytesIO(file), "tree.xlsx")})
+    return admin.post(TREE_URL, {**TREE_FORM, **fields, "file": (io.BytesIO(file), "tree.xlsx")})
 
 
 def form_of(admin, url):
-    return next(dict(one.form_values()) for one in html.fromstring(admin.get(url).text).forms if one.action == URL)
+    return next(dict(one.form_values()) for one in html.fromstring(admin.get(url).text).forms if one.action == TREE_URL)
 
 
-def imported(admin, rows=ROWS):
+def imported(admin, rows=TREE_ROWS):
     url = upload(admin, rows).location
-    admin.post(URL, form_of(admin, url))
+    admin.post(TREE_URL, form_of(admin, url))
     assert admin.get(url).status_code == 200
     return url
 
@@ -66,11 +64,11 @@ def test_a_plan_keeps_its_link_through_imports_and_undos(drafting):
     first = imported(admin)
     imported(admin)
     assert versions(drafting) == 1
-    assert "nesd:1.1" in at(planner, above, "//input[@name='node']/@value")
+    assert "nesd:1.1" in fetch_texts(planner, above, "//input[@name='node']/@value")
     assert planner.post(above, {"node": "nesd:1.1"}).status_code == 303
 
-    second = imported(admin, ROWS[:2])
-    assert "ข้าวอินทรีย์" in at(planner, above, "//*[@data-chain]")[0]
+    second = imported(admin, TREE_ROWS[:2])
+    assert "ข้าวอินทรีย์" in fetch_texts(planner, above, "//*[@data-chain]")[0]
     assert [admin.post(f"{url}/undo", {}).status_code for url in (first, second, first)] == [409, 303, 409]
 
     planner.post(above, {"remove": "nesd:1.1"})
@@ -90,10 +88,10 @@ def test_a_link_keeps_its_name_when_a_later_plan_reuses_the_code(drafting):
         with drafting.engine.reading() as read:
             found = open_findings(read, queries.edition_content(read, PLAN))
         reported = [one.text for one in found if one.code == "node_dropped"]
-        return at(planner, above, "//*[@data-chain]//*[@class='file-what']/span[1]"), reported
+        return fetch_texts(planner, above, "//*[@data-chain]//*[@class='file-what']/span[1]"), reported
 
     for new in ("พลังงานสะอาด", "เมืองน่าอยู่"):
-        imported(admin, (ROWS[0], (code, new)))
+        imported(admin, (TREE_ROWS[0], (code, new)))
         assert seen() == ([f"{code} {old}"], [f"{code} {old}"])
         planner.post(above, {"node": f"nesd:{code}"})
         assert seen() == ([f"{code} {new}"], [])
@@ -112,15 +110,15 @@ def test_bad_fields_open_questions_outdated_previews_and_planners_import_nothing
     admin, planner = drafting.browser(ADMIN), drafting.browser(PLANNER)
     for wrong in ({"year": "x"}, {"tree": ""}, {"tree": "region"}, {"area": "NORTH"}, {"source": ""}, {"rows": b"[{"}):
         refused = upload(admin, **wrong)
-        assert (refused.status_code, FORM["title"] in refused.text) == (422, True)
-    url = upload(admin, (*ROWS, (1.1, "ยาง"))).location
-    admin.post(URL, {"import_id": "1"})
+        assert (refused.status_code, TREE_FORM["title"] in refused.text) == (422, True)
+    url = upload(admin, (*TREE_ROWS, (1.1, "ยาง"))).location
+    admin.post(TREE_URL, {"import_id": "1"})
     assert versions(drafting) == 0
 
     admin.post(f"{url}/choices", {"choice:cell:A4@รายชื่อ": "1.10"})
     outdated = form_of(admin, url)
     done = imported(admin)
-    admin.post(URL, outdated)
+    admin.post(TREE_URL, outdated)
     assert {planner.get(url).status_code, planner.post(f"{done}/undo", {}).status_code} == {403}
     with pytest.raises(NotAuthorized), drafting.engine.unit_of_work(drafting.holder(WRITER).actor) as uow:
         lock_trees(uow)
@@ -129,14 +127,14 @@ def test_bad_fields_open_questions_outdated_previews_and_planners_import_nothing
 
 def test_unknown_headings_and_an_incomplete_row_are_corrected_on_the_page(drafting):
     admin = drafting.browser(ADMIN)
-    url = upload(admin, (("กก", "ขข"), *ROWS[1:], (2, None)), tree="master").location
-    assert at(admin, url, "//*[@data-unrecognised]")
+    url = upload(admin, (("กก", "ขข"), *TREE_ROWS[1:], (2, None)), tree="master").location
+    assert fetch_texts(admin, url, "//*[@data-unrecognised]")
     admin.post(f"{url}/choices", {"choice:column:A@รายชื่อ": "tree_code", "choice:column:B@รายชื่อ": "name"})
     question = html.fromstring(admin.get(url).text).xpath("//form[.//input[@value='rejected']]")[0]
     admin.post(question.action, dict(question.form_values()) | {"choice:row:4@รายชื่อ": "rejected"})
 
-    assert at(admin, url, "//@data-goal") == ["dropped"] * 23 + ["new"] * 2
-    admin.post(URL, form_of(admin, url))
+    assert fetch_texts(admin, url, "//@data-goal") == ["dropped"] * 23 + ["new"] * 2
+    admin.post(TREE_URL, form_of(admin, url))
     assert [admin.get(f"{url}/{page}").status_code for page in ("undo", "rejected")] == [200, 200]
     assert versions(drafting) == 1
 
@@ -144,8 +142,18 @@ def test_unknown_headings_and_an_incomplete_row_are_corrected_on_the_page(drafti
 def test_the_command_reads_the_same_file_and_lists_built_in_trees(drafting, tmp_path):
     command = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path)
     file = tmp_path / "tree.xlsx"
-    file.write_bytes(workbook(*ROWS))
-    options = (str(file), "--tree", "nesd", "--title", FORM["title"], "--source", FORM["source"], "--from", "2571")
+    file.write_bytes(workbook(*TREE_ROWS))
+    options = (
+        str(file),
+        "--tree",
+        "nesd",
+        "--title",
+        TREE_FORM["title"],
+        "--source",
+        TREE_FORM["source"],
+        "--from",
+        "2571",
+    )
 
     assert "1.1 · ข้าวอินทรีย์ · below 1" in command("references", "import", *options, "--dry-run").output
     assert "Imported 2 nodes" in command("references", "import", *options).output

@@ -9,8 +9,8 @@ from flask_babel import force_locale
 from werkzeug.test import TestResponse
 
 from tests.support.pages.edit_forms import OpenForm
+from tests.support.processes.drafts import BEGINNING, Trial
 from tests.support.web import Browser, Office
-from tests.web.simulation.test_trial_pages import BEGINNING, Trial
 from web.processes.test_runs.scenario_labels import difference_sentences
 from workflows.simulation.test_runs.outcomes import DifferenceKind, OutcomeDifference
 

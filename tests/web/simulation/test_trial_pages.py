@@ -6,47 +6,13 @@ import json
 import re
 
 from sqlalchemy import func, select
-from werkzeug.test import TestResponse
 
 from engine import Base, ProcessEngine
 from tests.support.engine.bpmn import Builder, process
+from tests.support.processes.drafts import BEGINNING, Trial
 from tests.support.product import Product
 from tests.support.web import DECIDE_FORM, PLANNERS, Browser, Office
 from workflows.simulation.test_runs.models import TrialRun
-
-BEGINNING = {
-    "v:day:day": "10",
-    "v:day:month": "4",
-    "v:day:year": "2569",
-    "v:unit": "TH-52",
-    "v:data:row": ["n0", "n1"],
-    "v:data:n0:name": "who",
-    "v:data:n0:kind": "text",
-    "v:data:n0:value": PLANNERS,
-    "v:data:n1:name": "due",
-    "v:data:n1:kind": "text",
-    "v:data:n1:value": "working-days:5",
-}
-
-
-class Trial:
-    """The trial of a draft in one browser."""
-
-    def __init__(self, browser: Browser, engine: ProcessEngine, process_id: str) -> None:
-        with engine.unit_of_work() as uow:
-            draft = uow.drafts.begin_from(uow.deployments.latest(process_id).id, title="ร่าง")
-        self.browser = browser
-        self.address = f"/processes/drafts/{draft.id}/try"
-
-    def page(self, query: str = "") -> str:
-        """Return the page as it stands."""
-        return self.browser.get(self.address + query, follow_redirects=True).text
-
-    def act(self, act: str = "", **typed: str) -> TestResponse:
-        """Send one of its forms, as the page of this moment does."""
-        mark = re.search(r'name="mark" value="(\w+)"', self.page(act if act.startswith("/system/") else ""))
-        data = {"mark": mark[1] if mark else "", **{name.replace("__", ":"): text for name, text in typed.items()}}
-        return self.browser.post(self.address + act, data, follow_redirects=True)
 
 
 def counted(engine: ProcessEngine) -> dict[str, int]:

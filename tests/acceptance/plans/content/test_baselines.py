@@ -6,60 +6,19 @@ from dataclasses import replace
 from decimal import Decimal
 
 import pytest
-from sqlalchemy import func, select
 
-from engine import SYSTEM
-from tests.acceptance.plans.content.test_plan_content import doing
-from tests.acceptance.plans.test_sealed_editions import LAMPANG
-from tests.support.data.catalogue import NAME, SOURCE, UNIT, record_values
-from workflows.data import decisions
+from tests.support.data.catalogue import NAME, SOURCE, UNIT
+from tests.support.plans.editions import Plan
 from workflows.data.errors import DataChanged, MeasureNotFound
 from workflows.data.models import Batch
 from workflows.plans.content import commands, queries
 from workflows.plans.content.baselines import choices
 from workflows.plans.content.baselines.commands import add_indicator, set_baseline_from_catalogue
 from workflows.plans.content.checks import finding_responses
-from workflows.plans.content.checks.blocking_rules import FindingsBlock, check_content_file
-from workflows.plans.content.checks.cited_baselines import baseline_updates
+from workflows.plans.content.checks.blocking_rules import FindingsBlock
 from workflows.plans.content.history.undo import undo
 from workflows.plans.content.models import ContentChange
 from workflows.plans.content.objects.kinds import Indicator
-
-
-class Plan:
-    def __init__(self, story):
-        story.open_cycle(LAMPANG)
-        story.to_draft(LAMPANG)
-        story.upload(LAMPANG)
-        self.story, self.do, self.year = story, doing(story), story.engine.clock.now().year
-
-    def record(self, number, years_ago=1, **fields):
-        """Record a number, and return the key of its series' latest value."""
-        with self.story.engine.unit_of_work() as uow:
-            series = record_values(uow.session, {str(self.year - years_ago): number}, now=uow.now, **fields)
-            return choices.latest_values_in_order(uow.session, [series.id])[0].key
-
-    def last(self, column):
-        return self.do(lambda uow, _key: uow.session.scalar(select(func.max(column))))
-
-    def undo_batch(self, batch):
-        self.do(lambda uow, _key: decisions.undo_batches(uow.session, [batch], actor=SYSTEM, now=uow.now))
-
-    def updates(self):
-        return self.do(lambda uow, key: baseline_updates(uow.session, queries.working_copy(uow, key)))
-
-    def offered(self):
-        return {finding.code: value and value.citation.value for finding, value in self.updates().items()}
-
-    def sealed_findings(self):
-        return self.do(lambda uow, key: check_content_file(uow.session, queries.content_file(uow, key, 1)[1])[1])
-
-    def submit(self):
-        self.story.do("draft", {"edition": 1, "substance_changed": False}, unit=LAMPANG)
-
-    @property
-    def body(self):
-        return self.do(queries.working_copy).items["k"].body
 
 
 @pytest.fixture

@@ -7,8 +7,8 @@ from dataclasses import replace
 
 from sqlalchemy import update
 
-from tests.acceptance.plans.test_sealed_editions import LAMPANG
 from tests.acceptance.story import Story
+from tests.support.plans.editions import LAMPANG
 from tests.unit.plans.content.plans import WHOLE
 from workflows.plans.content import queries
 from workflows.plans.content.checks.findings import list_open_findings

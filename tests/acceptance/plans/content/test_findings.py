@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from tests.acceptance.plans.content.test_plan_content import doing
-from tests.acceptance.plans.test_sealed_editions import LAMPANG
 from tests.acceptance.story import Story
+from tests.support.plans.editions import LAMPANG, doing
 from workflows.plans.content import commands, queries
 from workflows.plans.content.checks import finding_responses
 from workflows.plans.content.checks.blocking_rules import FindingsBlock, change_rule, open_findings

@@ -7,11 +7,10 @@ from dataclasses import replace
 
 import pytest
 
-from tests.acceptance.plans.content.test_baselines import Plan
-from tests.acceptance.plans.content.test_plan_content import announce, approve, doing, screen
-from tests.acceptance.plans.test_sealed_editions import LAMPANG
 from tests.acceptance.story import MEETING
 from tests.support.data.catalogue import NAME, SOURCE
+from tests.support.plans.approval_steps import announce, approve, screen
+from tests.support.plans.editions import LAMPANG, Plan, doing
 from tests.support.plans.live_blocks import live, recorded, rows_of
 from workflows.core.charts import from_json, standalone_svg
 from workflows.core.richtext.blocks import Block, Run

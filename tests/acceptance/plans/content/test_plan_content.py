@@ -3,18 +3,16 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Callable
 from dataclasses import replace
 from decimal import Decimal
-from typing import Any
 
 import pytest
 from sqlalchemy import func, select, text
 from sqlalchemy.exc import DBAPIError
 
-from tests.acceptance.plans.test_joining import announce, approve, screen
-from tests.acceptance.plans.test_sealed_editions import LAMPANG, at_once, edition
 from tests.acceptance.story import MEETING, NESDC, UNITS, Story
+from tests.support.plans.approval_steps import announce, approve, screen
+from tests.support.plans.editions import LAMPANG, at_once, doing, edition
 from workflows.plans import commands as plans
 from workflows.plans.content import commands, queries
 from workflows.plans.content.commands import StaleRevision
@@ -35,16 +33,6 @@ from workflows.plans.handover.shown_content import (
 )
 from workflows.plans.schedule.cycles import NewCycle
 from workflows.plans.states import CycleKind
-
-
-def doing(story: Story, unit: str = LAMPANG) -> Callable[..., Any]:
-    """Return what does a command or a query on a unit's plan, each in a transaction of its own."""
-
-    def do(verb: Callable[..., Any], *arguments: object, **more: object) -> Any:
-        with story.engine.unit_of_work() as uow:
-            return verb(uow, story.key(unit), *arguments, **more)
-
-    return do
 
 
 def test_the_working_copy_is_changed_by_revision_and_keeps_a_log(story: Story) -> None:

@@ -6,19 +6,14 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.data.catalogue import NAME, SOURCE
-from tests.support.pages.browser import assert_accessible, served, sign_in
+from tests.support.pages.browser import look_at_both_widths, served, sign_in
 from tests.support.plans.drafting import open_drafting
+from tests.support.plans.working_copy import FINDINGS
 from tests.support.plans.writing import DESK, WRITERS, add_content_object, save
-from tests.web.plans.writing.test_baselines import FINDINGS, record
+from tests.support.plans.writing_pages import record
 from workflows.plans.content.objects.kinds import Indicator
 
 pytestmark = pytest.mark.browser
-
-
-def look_at_both_widths(page, name):
-    for width in (360, 1280):
-        page.set_viewport_size({"width": width, "height": 800})
-        assert_accessible(page, name)
 
 
 def test_a_planner_picks_a_baseline_follows_it_to_its_source_and_types_over_it(prepared, tmp_path, desk):

@@ -5,15 +5,18 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.plans.test_plan_page import PLANNER, product, site  # noqa: F401
 from tests.support.pages.browser import assert_accessible, flaws, sign_in
+from tests.support.pages.drafting_site import PLANNER, product, site
 from tests.support.pages.unsaved_warning import warns_on_reload
-from tests.web.plans.checks.test_bulk_fixes import FINDINGS, fill, projects
+from tests.support.plans.working_copy import FINDINGS, fill, projects
+
+__all__ = ["product", "site"]
+
 
 pytestmark = pytest.mark.browser
 
 
-def test_selected_rows_get_one_value(product, site: str, phone: Page) -> None:  # noqa: F811
+def test_selected_rows_get_one_value(product, site: str, phone: Page) -> None:
     fill(product, projects(3, stated_total=10**8))
     sign_in(phone, site, PLANNER)
     phone.goto(site + FINDINGS)
@@ -32,7 +35,7 @@ def test_selected_rows_get_one_value(product, site: str, phone: Page) -> None:  
 
 
 @pytest.mark.parametrize(("other_pages", "left"), [(True, "(1)"), (False, "(3)")])
-def test_select_all_allows_exceptions_and_input_is_not_lost(product, site, phone, other_pages, left):  # noqa: F811
+def test_select_all_allows_exceptions_and_input_is_not_lost(product, site, phone, other_pages, left):
     fill(product, projects(52, stated_total=10**8))
     sign_in(phone, site, PLANNER)
     phone.goto(f"{site}{FINDINGS}/fix?cause=no_place")

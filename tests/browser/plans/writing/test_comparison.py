@@ -5,18 +5,21 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.plans.test_plan_page import PLANNER, product  # noqa: F401
 from tests.support.pages.browser import sign_in
+from tests.support.pages.drafting_site import PLANNER, product
 from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.plan_pages import send, taken
+from tests.support.plans.working_copy import TEXT, alter, consulted_and_returned, write
 from tests.support.plans.writing import add_content_object, chapter
 from tests.support.product import Product
-from tests.web.plans.checks.test_findings import send, taken, write
-from tests.web.plans.writing.test_comparison import TEXT, alter, consulted_and_returned
+
+__all__ = ["product"]
+
 
 pytestmark = pytest.mark.browser
 
 
-def test_from_the_question_to_the_words_that_changed(product: Product, address: str, desk: Page) -> None:  # noqa: F811
+def test_from_the_question_to_the_words_that_changed(product: Product, address: str, desk: Page) -> None:
     send(taken(product, LAMPANG, "draft")[0])
     dust = add_content_object(product, chapter("ฝุ่น", TEXT.format(8)))
     consulted_and_returned(product)

@@ -13,7 +13,8 @@ from tests.support.files.letters import docx_text
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.pages.browser import ConsoleErrors, assert_accessible, open_detail, served, sign_in
 from tests.support.plans.drafting import CYCLE, LAMPANG
-from tests.support.plans.offers import PlanDrafters
+from tests.support.plans.offers import CLUSTER, FIRE, ROAD, PlanDrafters
+from tests.support.plans.working_copy import alter, consulted_and_returned, page_of
 from tests.support.plans.writing import (
     DESK,
     WRITERS,
@@ -24,10 +25,8 @@ from tests.support.plans.writing import (
     texts_of,
     type_after,
 )
+from tests.support.plans.writing_pages import AGRI, two
 from tests.support.product import Product
-from tests.web.plans.clusters.test_offers import CLUSTER, FIRE, ROAD
-from tests.web.plans.writing.test_comparison import alter, consulted_and_returned, page_of
-from tests.web.plans.writing.test_writing_together import AGRI, two
 from workflows.plans.content.objects.kinds import Activity, Issue, Project
 from workflows.plans.content.objects.values import Money, Party
 from workflows.plans.documents.book_jobs import BookRenderer

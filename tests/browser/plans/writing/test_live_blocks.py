@@ -7,15 +7,14 @@ from dataclasses import replace
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.plans.writing.test_baselines import look_at_both_widths
 from tests.support.data.catalogue import NAME
-from tests.support.pages.browser import assert_accessible, served, sign_in
+from tests.support.pages.browser import assert_accessible, look_at_both_widths, served, sign_in
 from tests.support.participation.opinions import publish_draft
 from tests.support.plans.drafting import open_drafting
 from tests.support.plans.live_blocks import live, recorded
+from tests.support.plans.working_copy import FINDINGS
 from tests.support.plans.writing import DESK, WRITERS, add_content_object, content_of, save
-from tests.web.plans.checks.test_findings import FINDINGS
-from tests.web.plans.writing.test_chapter_images import PUBLIC
+from tests.support.plans.writing_pages import PUBLIC
 from workflows.plans.content.live.task_answers import SWOT, _analysis_blocks, _survey_blocks
 from workflows.plans.content.objects.kinds import Activity, Project, Section
 from workflows.plans.content.objects.values import Money

@@ -5,12 +5,15 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import expect
 
-from tests.browser.plans.test_plan_page import PLANNER, product, site  # noqa: F401
 from tests.support.pages.browser import ConsoleErrors, assert_accessible, flaws, sign_in
+from tests.support.pages.drafting_site import PLANNER, product, site
 from tests.support.plans.drafting import LAMPANG
-from tests.web.plans.projects.test_project_page import plan
+from tests.support.plans.writing_pages import plan
 from web.benchmarks.workloads.content_plans import objects
 from workflows.plans.content.objects.kinds import Project
+
+__all__ = ["product", "site"]
+
 
 pytestmark = pytest.mark.browser
 COUNT_CLICKS = "addEventListener('mousedown', () => (sessionStorage.clicks = Number(sessionStorage.clicks ?? 0) + 1))"
@@ -21,7 +24,7 @@ PASTE = """(text) => {
 }"""
 
 
-def test_thirty_projects_are_cut_with_four_clicks_and_restored_with_one(product, site, desk):  # noqa: F811
+def test_thirty_projects_are_cut_with_four_clicks_and_restored_with_one(product, site, desk):
     before = plan(product, *objects(30, chapters=0)).money()
     sign_in(desk, site, PLANNER)
     desk.goto(f"{site}/plans/{LAMPANG}/projects")
@@ -44,7 +47,7 @@ def test_thirty_projects_are_cut_with_four_clicks_and_restored_with_one(product,
     assert plan(product).money() == before
 
 
-def test_cells_are_pasted_corrected_and_saved_by_keyboard(product, site, desk):  # noqa: F811
+def test_cells_are_pasted_corrected_and_saved_by_keyboard(product, site, desk):
     uids, complaints = [one.uid for one in plan(product, *objects(2, chapters=0)).every(Project)], ConsoleErrors(desk)
     sign_in(desk, site, PLANNER)
     desk.goto(f"{site}/plans/{LAMPANG}/projects")

@@ -7,17 +7,20 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.plans.test_plan_page import PLANNER, product, site  # noqa: F401
 from tests.support.files.word_files import PICTURE, document, p
 from tests.support.imports.list_files import workbook
 from tests.support.pages.browser import ConsoleErrors, flaws, sign_in
+from tests.support.pages.drafting_site import PLANNER, product, site
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.word_chapter import thai_chapter
+
+__all__ = ["product", "site"]
+
 
 pytestmark = pytest.mark.browser
 
 
-def test_a_list_comes_in_and_its_project_saves_itself(site: str, phone: Page, tmp_path: Path) -> None:  # noqa: F811
+def test_a_list_comes_in_and_its_project_saves_itself(site: str, phone: Page, tmp_path: Path) -> None:
     complaints, file = ConsoleErrors(phone), tmp_path / "list.xlsx"
     file.write_bytes(
         workbook(("ชื่อโครงการ", "หน่วยงาน", "ปี 2571", "รวม"), ("สร้างฝาย", "ชมรมชาวนา", 2_500_000, 2_600_000))
@@ -58,7 +61,7 @@ def test_a_list_comes_in_and_its_project_saves_itself(site: str, phone: Page, tm
     assert (flaws(phone), complaints.serious()) == ([], [])
 
 
-def test_text_from_word_goes_into_the_chapter_that_is_chosen(site: str, phone: Page, tmp_path: Path) -> None:  # noqa: F811
+def test_text_from_word_goes_into_the_chapter_that_is_chosen(site: str, phone: Page, tmp_path: Path) -> None:
     file = tmp_path / "plan.docx"
     file.write_bytes(document(p("ฝนดี"), p(PICTURE)))
     sign_in(phone, site, PLANNER)
@@ -77,7 +80,7 @@ def test_text_from_word_goes_into_the_chapter_that_is_chosen(site: str, phone: P
     expect(phone.locator(".ProseMirror")).to_have_text("ฝนดี")
 
 
-def test_the_preview_of_a_word_chapter_shows_its_map_and_table(site: str, phone: Page, tmp_path: Path) -> None:  # noqa: F811
+def test_the_preview_of_a_word_chapter_shows_its_map_and_table(site: str, phone: Page, tmp_path: Path) -> None:
     file = tmp_path / "plan.docx"
     file.write_bytes(thai_chapter())
     sign_in(phone, site, PLANNER)

@@ -10,10 +10,10 @@ from playwright.sync_api import expect
 from tests.support.files.images import illustrated
 from tests.support.pages.browser import ConsoleErrors, assert_accessible, sign_in
 from tests.support.participation.opinions import publish_draft, write_draft
+from tests.support.plans.working_copy import revise
 from tests.support.plans.writing import DESK, WRITERS
+from tests.support.plans.writing_pages import PUBLIC, newest_file
 from tests.support.product import Product
-from tests.web.plans.writing.test_chapter_images import PUBLIC, newest_file
-from tests.web.plans.writing.test_reading_rich_chapters import revise
 
 pytestmark = pytest.mark.browser
 

@@ -22,7 +22,7 @@ from tests.support.plans.writing import (
     texts_of,
     type_after,
 )
-from tests.web.plans.writing.test_writing_together import AGRI, two
+from tests.support.plans.writing_pages import AGRI, two
 from workflows.core.richtext.blocks import TEXT_KINDS
 from workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Need
 from workflows.plans.content.objects.values import Baseline, Direction, YearValue

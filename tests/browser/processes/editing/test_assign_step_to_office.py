@@ -6,8 +6,9 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.pages.browser import assert_accessible, flaws, open_editor, select_element, sign_in
+from tests.support.plans.signing_files import LAMPANG
+from tests.support.processes.drafts import ADMIN, FILE
 from tests.support.product import Product
-from tests.web.processes.editing.test_added_checks import ADMIN, FILE, LAMPANG
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.offices import add_office
 

@@ -8,14 +8,11 @@ from playwright.sync_api import Page, expect
 from engine import SYSTEM, Actor, DiagramSteps, with_layout
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import open_editor, sign_in, violations
+from tests.support.pages.diagram_editor import RENAME
 from tests.support.web import DECIDE_FILE, PLANNERS, Office
 
 pytestmark = pytest.mark.browser
 FILE = "own.bpmn"
-RENAME = """([id, name]) => {
-  const { modeler } = window.saanphaenEditor;
-  modeler.get("modeling").updateProperties(modeler.get("elementRegistry").get(id), { name });
-}"""
 
 
 @pytest.fixture

@@ -9,11 +9,11 @@ from engine import with_layout
 from engine.validation import validate
 from tests.support.engine.every_shape import every_shape
 from tests.support.pages.browser import ConsoleErrors, edit_new_draft
+from tests.support.pages.diagram_editor import LATIN, NOT_OURS
 from tests.support.speedups.sampling import IN_FULL, rounds
 from tests.support.web import Office
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
-NOT_OURS = {"Powered by bpmn.io", "Ctrl+Z", "Ctrl+Y", "Ctrl+F"}  # the mark has to stay as it is
 NOT_RUN = {
     "not_executed",
     "event_position",
@@ -31,17 +31,6 @@ UNDRAWN = """() => {
   const sheet = new CSSStyleSheet();
   sheet.replaceSync(".editor-findings, .djs-container > svg, .djs-overlay-container { display: none !important; }");
   document.adoptedStyleSheets.push(sheet);
-}"""
-LATIN = """(place) => {
-  const walker = document.createTreeWalker(place, NodeFilter.SHOW_TEXT | NodeFilter.SHOW_ELEMENT);
-  const found = [];
-  for (let node = walker.currentNode; node; node = walker.nextNode()) {
-    if (node.parentElement?.closest("script, style, .cm-editor")) continue;
-    const named = ["title", "aria-label", "placeholder", "alt"].map((name) => node.getAttribute?.(name) ?? "");
-    const said = node.nodeType === Node.TEXT_NODE ? [node.data] : named;
-    found.push(...said.filter((text) => /[A-Za-z]{2}/.test(text) && !/[\u0e00-\u0e7f]/.test(text)));
-  }
-  return found.map((text) => text.trim());
 }"""
 HARVEST = (
     f"const latin = {LATIN};"

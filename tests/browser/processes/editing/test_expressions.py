@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Locator, Page, expect
 
-from tests.browser.processes.editing.test_every_shape import LATIN
 from tests.support.pages.browser import ConsoleErrors, edit_new_draft, select_element, violations
+from tests.support.pages.diagram_editor import LATIN
 from tests.support.web import Office
 from workflows.processes.definitions import bundle
 

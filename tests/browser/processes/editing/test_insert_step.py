@@ -2,31 +2,18 @@
 
 from __future__ import annotations
 
-import itertools
-
 import pytest
 from playwright.sync_api import Page, expect
 
 from engine import DiagramSteps, with_layout
 from tests.support.engine.bpmn import process
 from tests.support.pages.browser import edit_new_draft
+from tests.support.pages.diagram_editor import MIDDLE, has_room
 from tests.support.web import GOVERNOR, PLANNERS, Office
 from workflows.processes.definitions import bundle
 
 pytestmark = pytest.mark.browser
 
-MIDDLE = """(id) => {
-  const canvas = window.saanphaenEditor.modeler.get("canvas");
-  const { x, y, width, height, waypoints } = window.saanphaenEditor.modeler.get("elementRegistry").get(id);
-  const [from, to] = waypoints ?? [{ x, y }, { x: x + width, y: y + height }];
-  const { x: left, y: top, scale } = canvas.viewbox();
-  const box = canvas.getContainer().getBoundingClientRect();
-  return [box.x + ((from.x + to.x) / 2 - left) * scale, box.y + ((from.y + to.y) / 2 - top) * scale];
-}"""
-ROW = """() => window.saanphaenEditor.modeler.get("elementRegistry")
-  .filter((shape) => /Task$|Event$/.test(shape.type) && !shape.labelTarget)
-  .sort((one, other) => one.x - other.x)
-  .map(({ x, width }) => [x, x + width])"""
 
 SHOW = """(id) => {
   const { modeler } = window.saanphaenEditor;
@@ -39,11 +26,6 @@ BEHIND = """(id) => {
   const { x, width } = step.outgoing[0].target;
   return [step.x, [x, x + width]];
 }"""
-
-
-def has_room(page: Page) -> bool:
-    """Say whether each step of the row ends before the next begins."""
-    return all(end < begin for (_, end), (begin, _) in itertools.pairwise(page.evaluate(ROW)))
 
 
 def test_a_step_comes_between_two_others_and_finds_room(desk: Page, address: str, office: Office) -> None:

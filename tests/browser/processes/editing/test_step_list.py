@@ -8,8 +8,8 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from engine import SYSTEM, DiagramSteps, Step
-from tests.browser.processes.editing.test_editing_together import RENAME
 from tests.support.pages.browser import HOME, ConsoleErrors, open_editor, overflow, sign_in, violations
+from tests.support.pages.diagram_editor import RENAME
 from tests.support.web import Office
 
 pytestmark = pytest.mark.browser

@@ -10,9 +10,8 @@ from unittest.mock import patch
 from sqlalchemy import select
 
 from tests.integration.deadlines.impact.support import impact_of, milestones, noon, play, with_review
+from tests.support.plans.task_steps import LETTER, to_the_draft, to_the_signature
 from tests.support.product import Product
-from tests.web.plans.decisions.test_shown_editions import to_the_draft
-from tests.web.plans.decisions.test_signing import LETTER, to_the_signature
 from workflows.core.calendar import end_of, read_calendar
 from workflows.deadlines.analytics import Spread
 from workflows.deadlines.impact.results import PastPace

@@ -11,8 +11,8 @@ from engine.validation import validate
 from engine.validation.support_page import DATA
 from tests.support.engine.bpmn import process
 from tests.support.engine.correlation_diagrams import ANSWERING, ASKING, correlated
+from tests.support.engine.element_samples import OBJECTS, SPECIFICATION, moves
 from tests.support.engine.other_engine_diagrams import chain
-from tests.unit.engine.interpreter.variables.test_data import OBJECTS, SPECIFICATION, moves
 
 STORE: Final = '<bpmn:dataStoreReference id="STORE" name="archive"/>'
 LOOP: Final = (

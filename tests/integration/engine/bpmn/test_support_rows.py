@@ -16,8 +16,7 @@ from engine.validation.timers import TIMER_POSITIONS
 from engine.validation.whitelist import MARKERS, REJECTION_BY_EVENT_POSITION, REJECTION_BY_KIND, EventPosition, Marker
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn_xml import bpmn_file, flow, line
-from tests.unit.engine.decisions.models import decision, dmn, literal
-from tests.unit.engine.validation.test_whitelist import (
+from tests.support.engine.element_samples import (
     DEFINITIONS,
     END,
     MARKED,
@@ -28,6 +27,7 @@ from tests.unit.engine.validation.test_whitelist import (
     event_at,
     event_gateway,
 )
+from tests.unit.engine.decisions.models import decision, dmn, literal
 
 OTHER = bpmn_file('<bpmn:startEvent id="s"/>', process_id="other")
 DECISION = dmn(decision("d", literal("1")).replace('id="_d"', 'id="d"'))

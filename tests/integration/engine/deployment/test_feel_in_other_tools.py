@@ -9,7 +9,7 @@ import pytest
 from engine import Rehearsal
 from engine.bpmn.vocabulary import SAANPHAEN
 from engine.validation import validate
-from tests.integration.engine.deployment.test_other_tools import CAMUNDA, ENDS, FLOWABLE, ZEEBE, process
+from tests.support.engine.element_samples import CAMUNDA, ENDS, FLOWABLE, ZEEBE, process_file
 from tests.support.engine.other_engine_diagrams import chain
 
 
@@ -30,7 +30,7 @@ def test_feel_is_evaluated_wherever_another_engine_takes_a_value(space: str, pre
       <exclusiveGateway id="x" default="x-e"/>{chain("s", "v", "g", "x", "e")}{chain("t", "e")}
       <sequenceFlow id="f" sourceRef="x" targetRef="t"><conditionExpression language="groovy">= five = 5</conditionExpression></sequenceFlow>"""
 
-    play = Rehearsal({"a.bpmn": process(inside.replace("X:", f"{prefix}:"), space)}).start()
+    play = Rehearsal({"a.bpmn": process_file(inside.replace("X:", f"{prefix}:"), space)}).start()
 
     task = play.engine.task(play.tasks[0].id)
     assert (task.name, task.assignee, list(task.candidate_groups), task.priority) == ("Ask ann", "ann", ["annann"], 5)
@@ -40,7 +40,7 @@ def test_feel_is_evaluated_wherever_another_engine_takes_a_value(space: str, pre
 
 def test_what_begins_as_feel_and_is_none_is_refused() -> None:
     task = '<userTask id="t" camunda:assignee="= (who"/>'
-    assert rules(process(ENDS + task + chain("s", "t", "e"), CAMUNDA)) == {"feel_syntax"}
+    assert rules(process_file(ENDS + task + chain("s", "t", "e"), CAMUNDA)) == {"feel_syntax"}
 
 
 @pytest.mark.parametrize(("spaces", "condition"), [(f"{CAMUNDA} {ZEEBE}", "n == 1"), (ZEEBE, "= n = 1")])
@@ -48,7 +48,7 @@ def test_a_setting_of_ours_changes_nothing_of_how_the_rest_is_read(spaces: str, 
     inside = f"""{ENDS}<userTask id="t" name="Read ${{title}}"/><exclusiveGateway id="x" default="x-e"/>
       <serviceTask id="w"><extensionElements><zeebe:taskDefinition type="mail"/></extensionElements></serviceTask>
       <sequenceFlow id="f" sourceRef="x" targetRef="t"><conditionExpression>{condition}</conditionExpression></sequenceFlow>"""
-    data = process(inside + chain("s", "x", "e") + chain("t", "w", "e"), spaces)
+    data = process_file(inside + chain("s", "x", "e") + chain("t", "w", "e"), spaces)
 
     play = Rehearsal({"a.bpmn": data}).start({"title": "ก", "n": 1})
 
@@ -69,7 +69,7 @@ def test_a_setting_of_ours_changes_nothing_of_how_the_rest_is_read(spaces: str, 
 def test_a_timer_on_the_day_of_the_due_date_is_told(due: str, timer: str, said: str, warns: bool) -> None:
     inside = f"""{ENDS}<userTask id="t" flowable:dueDate="{due}"/><boundaryEvent id="b" attachedToRef="t" {said}>
       <timerEventDefinition><timeDate>{timer}</timeDate></timerEventDefinition></boundaryEvent>"""
-    data = process(inside.replace("OURS", SAANPHAEN) + chain("s", "t", "e") + chain("b", "e"), FLOWABLE)
+    data = process_file(inside.replace("OURS", SAANPHAEN) + chain("s", "t", "e") + chain("b", "e"), FLOWABLE)
 
     assert (rules(data), "timer_before_due" in rules(data, "warning")) == (set(), warns)
     if said:

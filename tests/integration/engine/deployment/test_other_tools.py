@@ -7,22 +7,15 @@ import json
 import pytest
 
 from engine import DeploymentRejected, Rehearsal
-from tests.support.engine.other_engine_diagrams import chain, definitions
+from tests.support.engine.element_samples import CAMUNDA, ENDS, FLOWABLE, ZEEBE, process_file
+from tests.support.engine.other_engine_diagrams import chain
 
-CAMUNDA = 'xmlns:camunda="http://camunda.org/schema/1.0/bpmn"'
-FLOWABLE = 'xmlns:flowable="http://flowable.org/bpmn"'
 SPIFFWORKFLOW = 'xmlns:spiffworkflow="http://spiffworkflow.org/bpmn/schema/1.0/core"'
-ZEEBE = 'xmlns:zeebe="http://camunda.org/schema/zeebe/1.0"'
-ENDS = '<startEvent id="s"/><endEvent id="e"/>'
 DISHES = """<definitions xmlns="https://www.omg.org/spec/DMN/20191111/MODEL/" id="d" name="d" namespace="x">
   <decision id="dish" name="dish"><decisionTable hitPolicy="{policy}"><input><inputExpression><text>guests</text></inputExpression>
   </input><output name="main"/><rule><inputEntry><text>&lt; 5</text></inputEntry><outputEntry><text>"fish"</text></outputEntry></rule>
   <rule><inputEntry><text>{second}</text></inputEntry><outputEntry><text>"rice"</text></outputEntry></rule></decisionTable></decision>
   </definitions>"""
-
-
-def process(inside: str, namespaces: str, *, roots: str = "") -> bytes:
-    return definitions(namespaces, f'<process id="p" isExecutable="true">{inside}</process>{roots}')
 
 
 def dishes(*, several: bool) -> bytes:
@@ -34,7 +27,7 @@ def test_camunda_7_names_tasks_by_expressions_and_loops_by_the_names_of_variable
     task = f"""<userTask id="ask" name="Ask ${{who}}, ${{count}} in all" camunda:assignee="${{who}}">
       <multiInstanceLoopCharacteristics>{loop}</multiInstanceLoopCharacteristics></userTask>"""
 
-    play = Rehearsal({"a.bpmn": process(ENDS + task + chain("s", "ask", "e"), CAMUNDA)})
+    play = Rehearsal({"a.bpmn": process_file(ENDS + task + chain("s", "ask", "e"), CAMUNDA)})
     play.start({"people": ["ann", "bo"], "count": 2})
 
     assert {(task.name, task.assignee) for task in play.tasks} == {
@@ -48,7 +41,9 @@ def test_a_filter_that_names_what_the_condition_reads_is_the_engines_own_way():
       camunda:variableName="ready" camunda:variableEvents="create, update"><condition>${ready == 'yes'}</condition>
       </conditionalEventDefinition></boundaryEvent>"""
 
-    play = Rehearsal({"a.bpmn": process(ENDS + watch + chain("s", "wait", "e") + chain("seen", "e"), CAMUNDA)}).start()
+    play = Rehearsal(
+        {"a.bpmn": process_file(ENDS + watch + chain("s", "wait", "e") + chain("seen", "e"), CAMUNDA)}
+    ).start()
     play.engine.set_variables(play.run.id, {"ready": "yes"}, actor="admin")
 
     assert play.visited == ["s", "wait", "seen", "e"]
@@ -68,7 +63,7 @@ def test_a_filter_that_names_what_the_condition_reads_is_the_engines_own_way():
 def test_camunda_7_takes_results_of_decisions_in_four_shapes(said: str, several: bool, result: object):
     shape = f'camunda:mapDecisionResult="{said}"' if said else ""
     task = f'<businessRuleTask id="cook" camunda:decisionRef="dish" camunda:resultVariable="menu" {shape}/>'
-    files = {"a.bpmn": process(ENDS + task + chain("s", "cook", "e"), CAMUNDA), "d.dmn": dishes(several=several)}
+    files = {"a.bpmn": process_file(ENDS + task + chain("s", "cook", "e"), CAMUNDA), "d.dmn": dishes(several=several)}
 
     play = Rehearsal(files).start({"guests": 3})
 
@@ -88,7 +83,7 @@ def test_flowable_fills_data_objects_counts_items_and_collects_variables():
       </extensionElements></multiInstanceLoopCharacteristics></userTask>{chain("ps", "rate", "pe")}</subProcess>"""
     data = holding("greeting", "string", "7") + holding("limit", "int", "7") + holding("given", "int", "1")
 
-    play = Rehearsal({"a.bpmn": process(data + ENDS + inside + chain("s", "part", "e"), FLOWABLE)})
+    play = Rehearsal({"a.bpmn": process_file(data + ENDS + inside + chain("s", "part", "e"), FLOWABLE)})
     play.start({"items": ["a", "b"], "given": 2})
     assert {task.name for task in play.tasks} == {"a 0 true", "b 1 true"}
     play.complete("rate", {"mark": 4}).complete("rate", {"mark": 5})
@@ -102,7 +97,7 @@ def test_the_java_engines_take_an_error_that_nobody_declares_by_its_reference():
       <sequenceFlow id="f" sourceRef="ps" targetRef="pe"/></subProcess><boundaryEvent id="caught" attachedToRef="part">
       <errorEventDefinition errorRef="late"/></boundaryEvent>"""
 
-    play = Rehearsal({"a.bpmn": process(ENDS + inside + chain("s", "part", "e") + chain("caught", "e"), FLOWABLE)})
+    play = Rehearsal({"a.bpmn": process_file(ENDS + inside + chain("s", "part", "e") + chain("caught", "e"), FLOWABLE)})
 
     assert play.start().visited == ["s", "part", "ps", "pe", "caught", "e"]
 
@@ -112,7 +107,7 @@ def test_spiffworkflow_loops_over_variables_and_puts_outputs_of_decisions_into_t
       <loopDataOutputRef>copies</loopDataOutputRef><inputDataItem id="item" name="item"/><outputDataItem id="item2" name="item"/>
       </multiInstanceLoopCharacteristics></task><businessRuleTask id="cook"><extensionElements>
       <spiffworkflow:calledDecisionId>dish</spiffworkflow:calledDecisionId></extensionElements></businessRuleTask>"""
-    files = {"a.bpmn": process(ENDS + inside + chain("s", "each", "cook", "e"), SPIFFWORKFLOW)}
+    files = {"a.bpmn": process_file(ENDS + inside + chain("s", "each", "cook", "e"), SPIFFWORKFLOW)}
 
     one = Rehearsal(files | {"d.dmn": dishes(several=False)}).start({"guests": 9, "items": [1, 2]})
     all_that_match = Rehearsal(files | {"d.dmn": dishes(several=True)}).start({"guests": 3, "items": []})
@@ -127,7 +122,7 @@ def test_conditions_in_the_standards_own_language_read_data_by_its_functions():
       not(b:getDataObject('ok')) and getDataObject("kind") = 'new'</conditionExpression></sequenceFlow>
       <sequenceFlow id="no" sourceRef="g" targetRef="e"/>"""
 
-    play = Rehearsal({"a.bpmn": process(ENDS + inside + chain("s", "g"), "")})
+    play = Rehearsal({"a.bpmn": process_file(ENDS + inside + chain("s", "g"), "")})
 
     assert play.start({"ok": False, "kind": "new"}).visited[-1] == "e2"
 
@@ -152,7 +147,7 @@ def test_forms_inside_a_diagram_are_forms_of_the_bundle():
       <userTask id="t"><extensionElements><zeebe:formDefinition formKey="camunda-forms:bpmn:form_1"/></extensionElements></userTask>"""
 
     def shown(inside: str, namespaces: str) -> list[dict[str, object]]:
-        return fields(Rehearsal({"a.bpmn": process(inside + ENDS + chain("s", "t", "e"), namespaces)}).start())
+        return fields(Rehearsal({"a.bpmn": process_file(inside + ENDS + chain("s", "t", "e"), namespaces)}).start())
 
     assert shown(camunda_7, CAMUNDA) == [
         {"type": "number", "decimalDigits": 0, "key": "sum", "label": "Sum", "defaultValue": 10}
@@ -182,7 +177,7 @@ def test_a_field_that_forms_do_not_have_is_refused(said: str):
     task = f'<userTask id="t"><extensionElements>{field}</extensionElements></userTask>'
 
     with pytest.raises(DeploymentRejected) as refused:
-        Rehearsal({"a.bpmn": process(task + ENDS + chain("s", "t", "e"), CAMUNDA)})
+        Rehearsal({"a.bpmn": process_file(task + ENDS + chain("s", "t", "e"), CAMUNDA)})
 
     assert [(problem.element_id, problem.rule) for problem in refused.value.problems] == [("t", "embedded_form")]
 
@@ -192,6 +187,6 @@ def test_what_a_task_of_camunda_7_is_completed_with_is_kept_beside_its_output_pa
       <camunda:outputParameter name="made">${own}${said}</camunda:outputParameter></camunda:inputOutput>"""
     task = f'<userTask id="t"><extensionElements>{parameters}</extensionElements></userTask>'
 
-    play = Rehearsal({"a.bpmn": process(task + ENDS + chain("s", "t", "e"), CAMUNDA)}).start()
+    play = Rehearsal({"a.bpmn": process_file(task + ENDS + chain("s", "t", "e"), CAMUNDA)}).start()
 
     assert play.complete("t", {"said": "yes", "own": "2"}).variables == {"said": "yes", "made": "2yes"}

@@ -1,7 +1,7 @@
 """The register is one queue: saving an item opens the next, without JavaScript."""
 
-from tests.integration.participation.opinions.test_report import to_amending, write
 from tests.support.pages.form_users import text_at_xpath
+from tests.support.participation.answers import to_amending, write_chapter
 from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
 from tests.support.participation.opinions import CHAPTER, enter_opinions, group_opinions, stored_opinion_values, uid_of
 from tests.support.plans.drafting import LAMPANG
@@ -70,9 +70,9 @@ def test_the_queue_stops_at_an_effect_that_the_submitted_edition_lacks(hearing):
         group_opinions(hearing, "ฝาย", enter_opinions(hearing, "ขอฝาย"), "accepted"),
     )
     to_amending(hearing)
-    write(hearing, "๑๒")
+    write_chapter(hearing, "๑๒")
     hearing.act(LAMPANG, "amend_draft", {"edition": 2})
-    write(hearing, 15)
+    write_chapter(hearing, 15)
 
     page = me.send(me.open(f"/topics/{topic}/effects"), "/effects", changed=uid_of(hearing, CHAPTER))
 

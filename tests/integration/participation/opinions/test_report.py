@@ -5,7 +5,6 @@ import datetime as dt
 import io
 import re
 import zipfile
-from dataclasses import replace
 
 import pytest
 from lxml import html
@@ -14,6 +13,7 @@ from sqlalchemy import select
 
 from tests.support.budget.promises import set_budget
 from tests.support.files.pdf_text import bare, bare_text_of
+from tests.support.participation.answers import REPORT, to_amending, write_chapter
 from tests.support.participation.opinion_pages import OpinionRegisterClient
 from tests.support.participation.opinions import (
     CHAPTER,
@@ -25,8 +25,7 @@ from tests.support.participation.opinions import (
     uid_of,
 )
 from tests.support.participation.public_client import post, public_page_text, rows, send_public_opinion
-from tests.support.plans.drafting import CYCLE, LAMPANG
-from tests.support.plans.writing import chapter, content_of
+from tests.support.plans.drafting import LAMPANG
 from workflows.participation.opinions.answers import report
 from workflows.participation.opinions.errors import EffectsMissing
 from workflows.plans.content import commands, queries
@@ -38,20 +37,6 @@ from workflows.plans.documents.rendering.style import DocumentStyle
 from workflows.plans.editions import lifecycle
 from workflows.plans.models import Observation, Opinion
 from workflows.plans.states import DocumentState, EditionState
-
-REPORT = f"/p/TH-52/{CYCLE}/1/report"
-
-
-def write(product, weirs):
-    item = content_of(product).items[uid_of(product, CHAPTER)]
-    with product.engine.unit_of_work() as uow:
-        body = replace(chapter(CHAPTER, f"จังหวัดมีฝาย {weirs} แห่ง", "หน้าแล้งน้ำไม่พอใช้"), writer="ภายใน")
-        commands.change(uow, LAMPANG, item.uid, body, revision=item.revision)
-
-
-def to_amending(product):
-    product.act(LAMPANG, "hold_meeting", {"held_on": product.day(), "summary": "สรุป"})
-    product.act(LAMPANG, "answer")
 
 
 def test_a_sender_follows_an_opinion_to_the_changed_line(hearing, monkeypatch):
@@ -68,12 +53,12 @@ def test_a_sender_follows_an_opinion_to_the_changed_line(hearing, monkeypatch):
     group_opinions(hearing, "ไม่มีใคร", [], "accepted")
     to_amending(hearing)
     page, uid = desk.open(f"/topics/{weir}/effects"), uid_of(hearing, CHAPTER)
-    write(hearing, "๑๒")
+    write_chapter(hearing, "๑๒")
     for claimed in ({"changed": uid}, {"project": f"{uid_of(hearing, WEIR)} 2029"}, {"project": [], "book": "หน้า 4"}):
         desk.send(page, "/effects", 422, **claimed)
 
     hearing.act(LAMPANG, "amend_draft", {"edition": 2})
-    write(hearing, 15)
+    write_chapter(hearing, 15)
     assert desk.open(f"/topics/{weir}/effects").xpath("//button[@name='changed']/@value") == [uid]
     assert desk.send(page, "/effects", changed=uid).xpath("//*[@data-unsent-effect]")
     with pytest.raises(EffectsMissing):
@@ -84,7 +69,7 @@ def test_a_sender_follows_an_opinion_to_the_changed_line(hearing, monkeypatch):
     hearing.act(LAMPANG, "publish_answers", {}, "amend")
     hearing.act(LAMPANG, "amend_draft", {"edition": 3})
     hearing.act(LAMPANG, "publish_answers", {}, "publish")
-    write(hearing, 99)
+    write_chapter(hearing, 99)
 
     for address in (receipt, f"{REPORT}/{weir}"):
         assert html.fromstring(visitor.get(address).text).xpath("//del/text() | //ins/text()") == ["12", "15"]
@@ -123,7 +108,7 @@ def test_the_report_says_what_the_approved_plan_has_kept(hearing):
         {"project": f"{road} 2028"},
         {"project": [], "observation": "ชลประทานจะสำรวจ"},
     )
-    write(hearing, 15)
+    write_chapter(hearing, 15)
     for project in (WEIR, ROAD):
         set_budget(hearing, 3_000_000, project)
     for topic, effect in zip("กขคง", named, strict=True):
@@ -135,7 +120,7 @@ def test_the_report_says_what_the_approved_plan_has_kept(hearing):
     to_amending(hearing)
     hearing.act(LAMPANG, "amend_draft", {"edition": 2})
     hearing.act(LAMPANG, "publish_answers", {}, "publish")
-    write(hearing, 13)
+    write_chapter(hearing, 13)
 
     with round_transaction(hearing) as (uow, round_):
         assert [row.effects[0][1] for row in report.answer_rows(uow.session, round_)] == [None] * 4

@@ -15,7 +15,7 @@ from engine import ChangeRefused, DiagramSteps, ElementKind, EventKind, with_lay
 from engine.bpmn.reader import read
 from engine.validation import validate
 from tests.support.engine.bpmn_xml import bpmn_file, flow, line
-from tests.unit.engine.bpmn.test_layout import SHIPPED, check, drawn, graph, is_inside
+from tests.support.engine.layout_checks import SHIPPED, check, drawn, graph, is_inside
 
 ENDS = '<bpmn:startEvent id="start"/><bpmn:endEvent id="next"/>'
 TASK = bpmn_file('<bpmn:userTask id="task"/>' + ENDS + line("start", "task", "next"))

@@ -291,3 +291,9 @@ def _same(what: str, found: list[Any], expected: list[Any]) -> None:
     pairs = enumerate(zip_longest(found, expected))
     at, pair = next((at, pair) for at, pair in pairs if pair[0] != pair[1])
     pytest.fail(f"other {what}, from number {at} on:\n  {str(pair[0])[:500]}\ninstead of\n  {str(pair[1])[:500]}")
+
+
+def complete_all(run: Driver, *names: str) -> Driver:
+    for name in names:
+        run.complete(name)
+    return run

@@ -15,16 +15,12 @@ from engine.migration.plan import TimeChoice
 from engine.migration.state import Route, migrate
 from engine.migration.step_changes import VersionAnalysis, step_changes
 from tests.support.engine.bpmn import process
+from tests.support.engine.builder_edits import with_a_branch_more, with_a_step_less, with_a_step_more
 from tests.support.speedups.sampling import rounds
 from tests.unit.engine.interpreter.driver import NOW
 from tests.unit.engine.interpreter.random_models.drawing import draw
 from tests.unit.engine.interpreter.random_models.random_blocks import Model
 from tests.unit.engine.interpreter.random_models.stored_run import CONTEXT, Run, answer
-from tests.unit.engine.interpreter.random_models.test_random_migrations import (
-    _with_a_branch_more,
-    _with_a_step_less,
-    _with_a_step_more,
-)
 
 REACHED = {StepOutlook.WILL: {True}, StepOutlook.MAY: {True, False}, StepOutlook.IF_RETURNED: {True, False}}
 """Whether the possible futures reach a step. For the other outlooks, none does."""
@@ -149,7 +145,7 @@ def test_no_future_contradicts_the_preview_with_any_kind_of_element():
         random = Random(seed)
         model = Model(random, random.randint(3, 25))
         changed = draw(model.body).builder
-        edit = random.choice([_with_a_step_more, _with_a_step_more, _with_a_branch_more, _with_a_step_less])
+        edit = random.choice([with_a_step_more, with_a_step_more, with_a_branch_more, with_a_step_less])
         edit(random, changed)
         run = Run(_model(draw(model.body).builder), model.variables(), model.begins)
         _play(run, random, model, random.randrange(6))
@@ -159,7 +155,7 @@ def test_no_future_contradicts_the_preview_with_any_kind_of_element():
         outlooks.update(preview.values())
         for _ in range(4):
             future = _copy(moved)
-            if edit is not _with_a_step_less:  # repeating a loop that has lost its only task would never end
+            if edit is not with_a_step_less:  # repeating a loop that has lost its only task would never end
                 _play(future, random, model, 12)
             future.finish(random, model.closing())
             for step, outlook in preview.items():

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import sys
-from collections.abc import Callable
 from pathlib import Path
 
 import pytest
@@ -11,8 +9,9 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from engine.validation import validate
-from tests.support.engine.bpmn_xml import bpmn_file, flow, line
+from tests.support.engine.bpmn_xml import bpmn_file
 from tests.support.engine.diagram_mutations import RICH
+from tests.support.engine.layout_checks import calls_of, chain, comb, ladder
 from tests.support.environment.reference_data import files_or_skip
 
 SHIPPED = Path(__file__).resolve().parents[4] / "workflows" / "processes" / "definitions"
@@ -57,31 +56,6 @@ def test_the_work_for_a_shipped_diagram_is_done_without_errors_of_the_gate_itsel
     answer(path.read_bytes())
 
 
-def chain(size: int) -> bytes:
-    ids = [f"t{number}" for number in range(size)]
-    return bpmn_file('<bpmn:startEvent id="s"/>' + "".join(f'<bpmn:task id="{i}"/>' for i in ids) + line("s", *ids))
-
-
-def ladder(size: int) -> bytes:
-    """Exclusive and parallel gateways in a row, each with two flows to the next: paths double at every step."""
-    tags = [("exclusiveGateway", "parallelGateway")[number % 2] for number in range(size)]
-    nodes = "".join(f'<bpmn:{tag} id="g{number}"/>' for number, tag in enumerate(tags))
-    flows = "".join(
-        flow(f"g{number}", f"g{number + 1}", None if number % 2 else f"=c{side}", f"f{number}_{side}")
-        for number in range(size - 1)
-        for side in (0, 1)
-    )
-    return bpmn_file('<bpmn:startEvent id="s"/>' + nodes + line("s", "g0") + flows)
-
-
-def comb(size: int) -> bytes:
-    """One gateway with flows to and from every task."""
-    tasks = "".join(f'<bpmn:task id="t{number}"/>' for number in range(size))
-    flows = "".join(line("a", f"t{number}", "j") for number in range(size))
-    both = '<bpmn:parallelGateway id="a"/><bpmn:parallelGateway id="j"/>'
-    return bpmn_file('<bpmn:startEvent id="s"/>' + both + tasks + line("s", "a") + flows)
-
-
 def same_ends(size: int) -> bytes:
     flows = '<bpmn:sequenceFlow sourceRef="s" targetRef="t"/>' * size
     return bpmn_file('<bpmn:startEvent id="s"/><bpmn:task id="t"/>' + flows)
@@ -89,23 +63,6 @@ def same_ends(size: int) -> bytes:
 
 def calls_for(data: bytes) -> int:
     return calls_of(lambda: validate({"a.bpmn": data}))
-
-
-def calls_of(work: Callable[[], object]) -> int:
-    """Count the calls of a piece of work: a measure that no other load of the machine changes."""
-    count = 0
-
-    def note(_frame: object, event: str, _argument: object) -> None:
-        nonlocal count
-        count += event in ("call", "c_call")
-
-    before = sys.getprofile()
-    sys.setprofile(note)
-    try:
-        work()
-    finally:
-        sys.setprofile(before)
-    return count
 
 
 @pytest.mark.parametrize("shape", [chain, ladder, comb, same_ends])

@@ -50,7 +50,7 @@ def test_the_gate_names_rule_and_element(rule: str, element_id: str | None, data
 
 
 def test_no_rule_is_left_without_a_case():
-    from tests.unit.engine.validation.test_whitelist import MARKERS, REJECTION_BY_EVENT_POSITION, REJECTION_BY_KIND
+    from engine.validation.whitelist import MARKERS, REJECTION_BY_EVENT_POSITION, REJECTION_BY_KIND
 
     rows = {
         rule.code

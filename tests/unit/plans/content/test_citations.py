@@ -7,9 +7,10 @@ from decimal import Decimal
 
 import pytest
 
+from tests.support.imports.list_files import workbook
+from tests.support.plans.content_files import exported, lay
+from tests.support.plans.printing import SEALED, as_file
 from tests.unit.plans.content.plans import plan
-from tests.unit.plans.content.test_imports import exported, lay, workbook
-from tests.unit.plans.documents.test_forms import SEALED, as_file
 from workflows.plans.content.document_reader.reader import read_text
 from workflows.plans.content.new_plan.copying import detach_with_parts, shift_years
 from workflows.plans.content.objects.citations import baseline_from

@@ -9,8 +9,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from tests.support.plans.content_files import as_file
 from tests.unit.plans.content.plans import WHOLE, plan
-from tests.unit.plans.content.test_side_by_side import as_file
 from web.cli.language import use_language
 from web.core.config.settings import Settings, SettingsError, read_variables
 from web.plans.checks.comparison.redlines import redlines

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from tests.support.plans.printing import SEALED
 from tests.unit.plans.content.plans import FRAME, plan
-from tests.unit.plans.documents.test_forms import SEALED
 from workflows.plans.content.checks.findings import Gap, list_open_findings
 from workflows.plans.content.objects.rows import file_of_items
 from workflows.plans.content.projects.served_provinces import provinces_in

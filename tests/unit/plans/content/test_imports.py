@@ -9,54 +9,16 @@ from decimal import Decimal
 from openpyxl import load_workbook
 
 from tests.support.imports.list_files import workbook
+from tests.support.plans.content_files import AROUND, exported, lay, proposal_lines
 from tests.unit.plans.content.plans import FRAME, OFFICE, plan
-from web.plans.projects.importing.exports import as_sheets
-from workflows.core.spreadsheets import as_workbook
-from workflows.organization.structure.office_names import unique_office_key
 from workflows.plans.content.checks.findings import Gap, list_open_findings
-from workflows.plans.content.imports.preview import ListImportProposal, propose_list_import
+from workflows.plans.content.imports.preview import propose_list_import
 from workflows.plans.content.imports.reading import read_list
-from workflows.plans.content.imports.workbook import build_export_sheets
 from workflows.plans.content.objects.kinds import Activity, Indicator, Project
-from workflows.plans.content.objects.name_matching import OfficeAndAreaMatcher
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Baseline, Money, Place, Typed
 
-AROUND = OfficeAndAreaMatcher("TH-52", {"TH-52": {unique_office_key(OFFICE, province="ลำปาง"): "TH-52-AGRI"}})
 HEADS = ("ชื่อโครงการ", "แผนงาน", "ตัวชี้วัด", "หน่วยงาน", "พื้นที่", "ปี 2571", "ปี 2572", "รวม")
-
-
-def lay(content: Content, file: bytes, *, confirms: bool = False) -> ListImportProposal:
-    """Propose a file; a second time it changes nothing."""
-    listed = read_list(file, FRAME)
-    if confirms:
-        listed = replace(
-            listed, confirmed={one.key for one, _lines in propose_list_import(content, listed, AROUND).guesses()}
-        )
-    proposal = propose_list_import(content, listed, AROUND)
-    assert propose_list_import(proposal.after, listed, AROUND).items == []
-    return proposal
-
-
-def told(proposal: ListImportProposal) -> list[tuple[str, dict[str, str]]]:
-    return [
-        (
-            line.state,
-            {cell.field: cell.doubt or cell.state for cell in line.cells if cell.state not in {"unchanged", "new"}},
-        )
-        for line in proposal.lines
-    ]
-
-
-def exported(content: Content, *edits: tuple[str, object], copies: bool = False) -> bytes:
-    book = load_workbook(io.BytesIO(as_workbook(as_sheets(build_export_sheets(content)))))
-    page = book.worksheets[0]
-    if copies:
-        page.append([cell.value for cell in page[2]])
-    for cell, value in edits:
-        page[cell] = value
-    book.save(written := io.BytesIO())
-    return written.getvalue()
 
 
 def test_typed_names_are_matched_or_kept_and_other_numbers_are_another_indicator() -> None:
@@ -78,7 +40,7 @@ def test_typed_names_are_matched_or_kept_and_other_numbers_are_another_indicator
     found = lay(plan(), file)
 
     kept = dict.fromkeys(("unit", "place"), "kept_as_typed")
-    assert told(found) == [("new", {"indicator": "guessed"}), ("new", kept)]
+    assert proposal_lines(found) == [("new", {"indicator": "guessed"}), ("new", kept)]
     assert [one.uid for one in found.after.every(Project)[1].body.links] == ["guideline", None], "nobody said yes"
     old, weir, pond = (one.body for one in lay(found.after, file, confirms=True).after.every(Project))
     assert old == plan().items["project"].body, "a missing row deletes nothing"
@@ -101,7 +63,7 @@ def test_a_like_name_or_money_with_the_place_and_office_of_an_unlisted_project_i
     content = propose_list_import(Content(FRAME, []), listed(old), AROUND).after
     (project,), renamed = content.every(Project), listed(new)
 
-    assert told(propose_list_import(content, renamed, AROUND)) == [("new", {"name": "renamed"})]
+    assert proposal_lines(propose_list_import(content, renamed, AROUND)) == [("new", {"name": "renamed"})]
     same = replace(renamed, lines=[replace(renamed.lines[0], same_as=project.uid)])
     assert [(one.uid, one.body.name) for one in propose_list_import(content, same, AROUND).after.every(Project)] == [
         (project.uid, new[0])
@@ -135,9 +97,9 @@ def test_what_a_plan_has_none_of_is_said_once_and_is_no_doubt_of_a_line() -> Non
     empty, written = lay(Content(FRAME, []), file), lay(plan(), file)
 
     assert (empty.missing_kinds, written.missing_kinds) == (["issue", "programme"], [])
-    assert told(empty) == [("new", {}), ("new", {"money.2028": "unreadable"})]
+    assert proposal_lines(empty) == [("new", {}), ("new", {"money.2028": "unreadable"})]
     assert [link.typed for link in empty.after.every(Project)[0].body.links] == ["ท่องเที่ยว", "เมืองเก่า"]
-    assert told(written)[0] == ("new", dict.fromkeys(("issue", "programme"), "kept_as_typed"))
+    assert proposal_lines(written)[0] == ("new", dict.fromkeys(("issue", "programme"), "kept_as_typed"))
 
 
 def test_money_is_read_as_people_write_it_and_what_is_none_is_kept() -> None:
@@ -158,8 +120,8 @@ def test_money_is_read_as_people_write_it_and_what_is_none_is_kept() -> None:
         {},
     ]
     assert road.body.typed == (Typed(field="money.2028", text="รอสำรวจ"), Typed(field="money.2032", text="(500)"))
-    assert [state for state, _cells in told(found)] == ["new", "new", "new", "left"]
-    assert (told(found)[1][1], found.is_whole) == ({"total": "doubtful"}, False)
+    assert [state for state, _cells in proposal_lines(found)] == ["new", "new", "new", "left"]
+    assert (proposal_lines(found)[1][1], found.is_whole) == ({"total": "doubtful"}, False)
     assert [(one.difference, one.computed) for one in found.findings if one.difference] == [(10_000_000, 250_000_000)]
     of_money = [one for one in list_open_findings(found.after) if one.code in {Gap.SUM_MISMATCH, Gap.YEAR_OUTSIDE}]
     assert [(one.uid, one.field, one.difference) for one in of_money] == [
@@ -175,7 +137,7 @@ def test_a_small_amount_keeps_its_digits_below_the_satang() -> None:
 
     found = lay(Content(FRAME, []), file)
 
-    assert told(found)[0] == ("new", {"money.2028": "small_amount", "total": "small_amount"})
+    assert proposal_lines(found)[0] == ("new", {"money.2028": "small_amount", "total": "small_amount"})
     small = [(one.field, one.text) for one in list_open_findings(found.after) if one.code is Gap.SMALL_AMOUNT]
     assert small == [("money.2028", "1.2345"), ("total", "1.2345"), ("money.2028", "1.20")]
     assert found.after.money() == {2028: 500_120}
@@ -207,14 +169,14 @@ def test_a_known_project_changes_by_cell_and_the_same_works_elsewhere_are_anothe
 
     found = lay(plan(), file)
 
-    assert told(found) == [("new", {}), ("changed", {"money.2028": "changed"})]
+    assert proposal_lines(found) == [("new", {}), ("changed", {"money.2028": "changed"})]
     assert found.after.items["project"] == plan().items["project"]
     spent = plan().items["activity"].body.money[1]
     assert found.after.items["activity"].body.money == (spent, Money(year=2029, satang=200_000, source="งบจังหวัด"))
 
     divided = plan(Item(uid="second", parent="project", body=Activity(money=(Money(year=2029, satang=1),))))
     found = lay(divided, file)
-    assert told(found)[1] == ("unchanged", {"money.2028": "divided", "money.2029": "divided"})
+    assert proposal_lines(found)[1] == ("unchanged", {"money.2028": "divided", "money.2029": "divided"})
     assert (found.after.money("project"), found.is_whole) == (divided.money("project"), False)
 
 
@@ -233,7 +195,7 @@ def test_coordinates_a_misspelt_district_and_a_division_of_an_office_are_underst
     assert weir.places == (
         Place(text="บ้านป่า อ.ห้างฉัตร", area="5212", latitude=Decimal("18.3123"), longitude=Decimal("99.3487")),
     )
-    assert ([one.unit for one in weir.parties], told(found)[1][1]) == (["TH-52-AGRI"], {"point": "no_point"})
+    assert ([one.unit for one in weir.parties], proposal_lines(found)[1][1]) == (["TH-52-AGRI"], {"point": "no_point"})
 
 
 def test_no_guess_of_an_area_or_a_guideline_enters_the_plan_unless_it_is_confirmed() -> None:
@@ -264,7 +226,7 @@ def test_figures_become_actuals_targets_and_the_baseline() -> None:
     first = lay(plan(), figures(20.5))
     found = lay(first.after, figures(21))
 
-    assert told(first) == [("new", {"values.2025": "unreadable"}), ("changed", {"targets.2028": "changed"})]
+    assert proposal_lines(first) == [("new", {"values.2025": "unreadable"}), ("changed", {"targets.2028": "changed"})]
     known, income = (one.body for one in found.after.every(Indicator))
     assert [(one.year, one.actual, one.target) for one in income.values] == [(2026, 21, None), (2028, None, 30)]
     assert (income.baseline, income.typed[0].text) == (Baseline(value=Decimal(21), year=2026), "รอผล")
@@ -281,7 +243,7 @@ def test_a_workbook_keeps_text_as_text_and_comes_back_unchanged() -> None:
     page = load_workbook(io.BytesIO(file)).worksheets[0]
     assert [(cell.value, cell.data_type) for cell in page["B"][2:6]] == [(name, "s") for name in names[:4]]
     assert page["I2"].value == 1_000_000.5
-    assert told(lay(content, file)) == [("unchanged", {})] * 7
+    assert proposal_lines(lay(content, file)) == [("unchanged", {})] * 7
 
 
 def test_a_workbook_changes_what_only_its_office_has_changed() -> None:
@@ -302,7 +264,8 @@ def test_a_workbook_changes_what_only_its_office_has_changed() -> None:
         ("money.2028", 500, 900_000)
     ]
     assert [
-        told(lay(one, exported(plan(), ("R2", word))))[0] for one, word in ((plan(), "ไม่ลบ"), (meanwhile, "ลบ"))
+        proposal_lines(lay(one, exported(plan(), ("R2", word))))[0]
+        for one, word in ((plan(), "ไม่ลบ"), (meanwhile, "ลบ"))
     ] == [
         ("left", {"remove": "no_removal"}),
         ("conflict", {"remove": "conflict"}),
@@ -311,8 +274,8 @@ def test_a_workbook_changes_what_only_its_office_has_changed() -> None:
     negative = lay(plan(), exported(plan(), ("I2", -500))).after
     assert negative.items["project"].body.typed == (Typed(field="money.2028", text="-500.00"),)
     assert negative.money("project") == plan().money("project")
-    assert told(lay(plan(without="project activity"), edited))[0][1]["name"] == "gone"
-    assert told(lay(plan(without="project activity"), exported(plan(), ("R2", "ลบ"))))[0] == ("unchanged", {})
+    assert proposal_lines(lay(plan(without="project activity"), edited))[0][1]["name"] == "gone"
+    assert proposal_lines(lay(plan(without="project activity"), exported(plan(), ("R2", "ลบ"))))[0] == ("unchanged", {})
     copied = lay(plan(), exported(plan(), ("B2", "ปลูกข้าวหอม"), copies=True))
     assert [(line.state, line.uid == "project") for line in copied.lines[:2]] == [("new", False), ("unchanged", True)]
 

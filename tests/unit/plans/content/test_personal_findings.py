@@ -4,9 +4,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.plans.printing import findings, table
 from tests.support.plans.rich_chapter import paragraph
-from tests.unit.plans.documents.test_chapter_details import findings
-from tests.unit.plans.documents.test_rich_book import table
 from workflows.core.richtext.blocks import Block, Run
 from workflows.simulation.demo import plan_book
 

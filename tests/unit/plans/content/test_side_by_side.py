@@ -4,30 +4,19 @@ from __future__ import annotations
 
 import random
 from dataclasses import fields, is_dataclass, replace
-from types import SimpleNamespace
 
 import pytest
 
+from tests.support.plans.content_files import as_file
 from web.benchmarks.workloads import content_plans as plans
 from workflows.plans.content.diff.comparison import changes_between, requested_satang
 from workflows.plans.content.diff.file_comparison import compare_content_files
-from workflows.plans.content.objects import kinds, rows, values
-from workflows.plans.content.objects.codec import dumps, to_plain
+from workflows.plans.content.objects import kinds, values
 from workflows.plans.content.objects.kinds import Activity, Indicator, Project
 from workflows.plans.content.objects.rows import content_from_file, item_from_entry, split_entries
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.projects.budget_totals import unread_amounts
-
-
-def as_file(items) -> bytes:
-    written = (
-        SimpleNamespace(
-            uid=one.uid, kind=one.body.kind, parent=one.parent, body=dumps(to_plain(one.body)), derived_from=None
-        )
-        for one in Content(plans.FRAME, items).subtree(None)
-    )
-    return rows.file_from_rows(plans.FRAME, written)
 
 
 def test_a_file_is_cut_only_where_an_object_begins() -> None:

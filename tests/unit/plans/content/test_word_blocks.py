@@ -9,6 +9,7 @@ import pytest
 from PIL import Image
 
 from tests.support.files.word_files import document, p, r, table
+from tests.support.files.word_text import TEXT, begun, bold, field, headings, lines, notes
 from tests.support.plans.word_chapter import (
     CENTRED,
     LINK,
@@ -21,35 +22,16 @@ from tests.support.plans.word_chapter import (
     section,
     thai_chapter,
 )
-from tests.unit.plans.content.plans import FRAME
-from tests.unit.plans.test_document_reader import TEXT, begun, bold, field, headings, lines, notes
+from tests.support.plans.word_import import IMAGE, MAP, SMALL, TITLE, imported, proposed
 from web.cli.importing.read_documents import text_as_json
 from web.cli.language import use_language
-from web.plans.projects.importing.store import dump_text, load_text
 from workflows.core.files import reencoding
-from workflows.core.richtext.blocks import Block
 from workflows.core.richtext.grid import grid
 from workflows.core.richtext.numbering import list_labels
 from workflows.core.richtext.walk import cell_text
 from workflows.imports.readers.formats.docx import body as word_body
 from workflows.plans.content.document_reader.reader import read_text
-from workflows.plans.content.imports.chapters import TextImportChoices, TextProposal, propose_text
 from workflows.plans.content.imports.paragraphs import text_of
-from workflows.plans.content.objects.tree import Content
-
-TITLE, MAP, SMALL = p("บท", style=1), {"map.png": map_png()}, table(("ก", "ข"), ("1", "2"))
-IMAGE = p(picture("map.png"))
-
-
-def proposed(file: bytes, *chapters) -> TextProposal:
-    text = load_text(dump_text(read_text(file)))
-    return propose_text(
-        Content(FRAME, chapters), text, TextImportChoices(), share=None, as_printed=lambda *_asked: None
-    )
-
-
-def imported(*body: str, **parts) -> tuple[Block, ...]:
-    return proposed(document(TITLE, *body, **{"related": MAP, "numbering": NUMBERING} | parts)).changes[0].text.blocks
 
 
 def test_a_whole_chapter_loses_nothing_and_imports_only_once() -> None:

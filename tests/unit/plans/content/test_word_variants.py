@@ -7,9 +7,9 @@ from dataclasses import replace
 import pytest
 
 from tests.support.files.word_files import document, p, r
+from tests.support.files.word_text import TEXT, bold, field, headings, lines, notes
 from tests.support.plans.word_chapter import CENTRED, item
-from tests.unit.plans.content.test_word_blocks import IMAGE, MAP, SMALL, TITLE, imported, proposed
-from tests.unit.plans.test_document_reader import TEXT, bold, field, headings, lines, notes
+from tests.support.plans.word_import import IMAGE, MAP, SMALL, TITLE, imported, proposed
 from web.cli.language import use_language
 from web.plans.projects.importing.word_preview import summarise_text_import
 from workflows.core.richtext.numbering import list_labels

@@ -8,8 +8,8 @@ from dataclasses import replace
 import pytest
 from openpyxl import load_workbook
 
+from tests.support.plans.content_files import exported, lay, proposal_lines
 from tests.unit.plans.content.plans import FRAME, OFFICE
-from tests.unit.plans.content.test_imports import exported, lay, told
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Money, Typed
@@ -70,7 +70,7 @@ def test_activities_are_edited_removed_and_added(projects):
 def test_a_copied_row_tells_projects_of_one_name_apart():
     found = lay(PLAN, edited({"B6": "ไฟทาง", "A7": "ถนน", "B7": "ป้าย"}, copy=4))
     assert [(one.parent, one.body.name) for one in found.items] == [("q", "ไฟทาง")]
-    assert told(found)[-1][1]["project"] == "no_project"
+    assert proposal_lines(found)[-1][1]["project"] == "no_project"
 
 
 def test_an_activity_follows_a_renamed_project_or_moves_to_it():
@@ -87,12 +87,12 @@ def test_a_new_project_does_not_count_its_activities_twice(stated, parts):
 @pytest.mark.parametrize(("project", "row"), [(2, 2), (3, 4)])
 def test_sheets_that_disagree_are_reported(project, row):
     found = lay(PLAN, edited({f"G{row}": 4000}, {f"I{project}": 5000}))
-    assert told(found)[project - 2][1]["money.2028"] in {"other_sheet", "divided"}
+    assert proposal_lines(found)[project - 2][1]["money.2028"] in {"other_sheet", "divided"}
     assert [one.body.money[0].satang for one in found.items] == [400_000]
 
 
 def test_changes_since_the_export_are_merged_by_cell():
     renamed = replace(PLAN.items["b"], body=replace(PLAN.items["b"].body, name="ชื่อใหม่"))
     found = lay(PLAN.with_replaced({"a": activity("a", "p", 700_000), "b": renamed}), edited({"G2": 4000, "G3": 5000}))
-    assert ("conflict", {"money.2028": "conflict"}) in told(found)
+    assert ("conflict", {"money.2028": "conflict"}) in proposal_lines(found)
     assert (found.after.money("p"), found.after.items["b"].body.name) == ({2028: 1_200_000}, "ชื่อใหม่")

@@ -10,12 +10,11 @@ from decimal import Decimal
 import pytest
 from lxml import etree
 
+from tests.support.plans.printing import DRAFT, NEXT_YEAR, ODD, SEALED, as_file, blocks, texts
 from tests.unit.plans.content.plans import plan
-from tests.unit.plans.documents.test_forms import DRAFT, ODD, SEALED, as_file, texts
-from tests.unit.plans.documents.test_layout import NEXT_YEAR
 from workflows.plans.content.objects import kinds
 from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Baseline, Block, BlockKind, Place, Run, YearValue
+from workflows.plans.content.objects.values import Baseline, Place, YearValue
 from workflows.plans.documents.errors import NotPrinted
 from workflows.plans.documents.forms import BookFormat, lay_out_book, render_book
 from workflows.plans.documents.plan_book.blocks import chapter_passages
@@ -23,14 +22,6 @@ from workflows.plans.documents.rendering.filled_forms import Table
 from workflows.plans.documents.rendering.layout import fields_by_section, parse_layout
 from workflows.plans.documents.rendering.paragraphs import Paragraph
 from workflows.plans.documents.rendering.style import Digits, DocumentStyle, MoneyUnit, shipped_layout, shipped_source
-
-
-def blocks(*lines: str) -> tuple[Block, ...]:
-    signs = {"#": BlockKind.HEADING, "-": BlockKind.BULLET, "+": BlockKind.NUMBERED}
-    return tuple(
-        Block(id=str(at), kind=signs.get(line[0], BlockKind.PARAGRAPH), runs=(Run(text=line.lstrip("#+-")),))
-        for at, line in enumerate(lines)
-    )
 
 
 def said(passages) -> list:

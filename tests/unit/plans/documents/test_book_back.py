@@ -11,60 +11,23 @@ from zipfile import ZipFile
 import pytest
 
 from tests.support.files.word_files import p, table
-from tests.support.imports.list_files import rewritten
+from tests.support.plans.printing import SEALED, as_file, blocks
 from tests.support.plans.rich_chapter import MAP, frozen_blocks, paragraph, rich_blocks
 from tests.support.plans.word_chapter import map_png, thai_chapter
-from tests.unit.plans.content.plans import FRAME, plan
-from tests.unit.plans.documents.test_book import blocks
-from tests.unit.plans.documents.test_forms import ODD, SEALED, as_file
+from tests.support.plans.word_import import BOLD, CHAPTERS, LAID_OUT, TEXT, WIDE, back, chapter, texts
+from tests.unit.plans.content.plans import plan
 from workflows.core.files.reencoding import reencode
 from workflows.core.richtext.blocks import Block, BlockKind, Run
 from workflows.core.richtext.grid import build_cell, build_table
 from workflows.core.richtext.walk import map_blocks
 from workflows.plans.content.document_reader.reader import read_text
-from workflows.plans.content.imports.chapters import TextImportChoices, TextProposal, propose_text
 from workflows.plans.content.imports.edited_book import make_chapter_bookmark
 from workflows.plans.content.imports.paragraphs import blocks_from_passages, text_of
 from workflows.plans.content.objects.kinds import Section
-from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.objects.tree import Item
 from workflows.plans.documents.forms import lay_out_book
 from workflows.plans.documents.plan_book.word import as_word_book
 from workflows.plans.documents.rendering.style import DocumentStyle
-
-WIDE = [" | ".join([name, *[cell] * 12]) for name, cell in (("อำเภอ", "ปี"), ("เถิน", "1,234,567"))]
-TEXT = ("#หัวข้อ", "ฝนดี", "+หนึ่ง", "+สอง", "+สาม", "-ข้าว", "1. พิมพ์เลขเอง", " ", *WIDE, "ที่มา", "ก | ข", "งาว | ")
-BOLD = Block(id="bold", runs=(Run(text="1.1 ", bold=True), Run(text="หนา ", bold=True), Run(text="เอน", italic=True)))
-
-
-def chapter(uid: str, parent: str | None, name: str, *text: Block) -> Item[Section]:
-    return Item(uid=uid, parent=parent, revision=1, body=Section(name=name, blocks=text))
-
-
-CHAPTERS = (
-    chapter("data", None, "ข้อมูล", *blocks(*TEXT)),
-    chapter("empty", "data", "ว่าง"),
-    chapter("third", "empty", "ชั้นสาม"),
-    chapter("fourth", "third", ODD, BOLD, *blocks("#ในชั้นสี่", "ลึก")),
-    chapter("issues", None, "ประเด็นการพัฒนา", *blocks("เกริ่น")),
-)
-LAID_OUT = lay_out_book(as_file(plan(*CHAPTERS, without="chapter")), SEALED, DocumentStyle())
-BOOK = as_word_book(LAID_OUT, DocumentStyle(), [1] * len(LAID_OUT.entries))
-
-
-def back(*edits: tuple[str, str], into=CHAPTERS, book=BOOK, source=CHAPTERS, **choices) -> TextProposal:
-    text = read_text(rewritten(book, *((old.encode(), new.encode()) for old, new in edits)))
-    was = {one.uid: one.body.blocks for one in source}
-    return propose_text(
-        Content(FRAME, into),
-        text,
-        TextImportChoices(**choices),
-        share=None,
-        as_printed=lambda one, _noted: was[one.uid],
-    )
-
-
-def texts(proposal: TextProposal) -> dict[str, list[str]]:
-    return {f"{one.number} {one.item.body.name}": list(map(text_of, one.text.blocks)) for one in proposal.changes}
 
 
 def test_as_it_was_printed_it_changes_nothing_and_gives_an_empty_plan_its_chapters() -> None:

@@ -9,17 +9,15 @@ from flask import Flask
 from flask_babel import Babel
 
 from tests.support.files.word_files import document, p
+from tests.support.plans.printing import SEALED, file_with, findings, table
 from tests.support.plans.rich_chapter import paragraph
 from tests.support.plans.word_chapter import item
 from tests.unit.plans.content.plans import plan
-from tests.unit.plans.documents.test_forms import SEALED
-from tests.unit.plans.documents.test_rich_book import file_with, table
 from web.plans.checks.comparison.substance_changes import SubstanceAssessment
 from web.plans.checks.comparison.summaries import summarize_changes
 from web.plans.writing.editor import editor_facts
 from workflows.core.richtext.blocks import Align, Block, BlockKind, Live, Run
 from workflows.core.richtext.grid import build_cell, build_table
-from workflows.plans.content.checks.findings import list_open_findings
 from workflows.plans.content.diff.file_comparison import compare_content_files
 from workflows.plans.content.diff.substance import has_changed_tables
 from workflows.plans.content.document_reader.reader import read_text
@@ -36,10 +34,6 @@ from workflows.plans.documents.rendering.text_widths import text_width
 def budget(amount: str) -> Block:
     rows = [["โครงการ", "บาท"], ["ถนน", build_cell(amount, rowspan=2)], ["ท่อ"], ["ฝาย", "100"], ["รวม", "5,000,100"]]
     return table(rows, caption="งบ")
-
-
-def findings(*blocks: Block) -> list[tuple[str, str]]:
-    return [(one.code, one.text) for one in list_open_findings(plan(chapter={"blocks": blocks}))]
 
 
 def test_an_edited_amount_makes_its_total_a_finding() -> None:

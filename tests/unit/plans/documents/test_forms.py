@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import datetime as dt
 import io
 import re
 import subprocess
@@ -15,42 +14,18 @@ import pytest
 from lxml import etree
 from openpyxl import load_workbook
 
+from tests.support.plans.printing import DRAFT, FILE, FONT, ODD, SEALED, as_file, texts
 from tests.unit.plans.content.plans import FRAME, OFFICE, plan
 from workflows.organization.geography import provinces
 from workflows.plans.content.objects import kinds
-from workflows.plans.content.objects.codec import dumps, to_plain
-from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Alignment, Kind, Link, Money, Typed
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.objects.values import Alignment, Kind, Link, Typed
 from workflows.plans.documents.errors import FontRefused, NotPrinted, PrintProblem
 from workflows.plans.documents.forms import Format, fill_forms, render_forms
 from workflows.plans.documents.rendering import pdf
 from workflows.plans.documents.rendering.filled_forms import Imprint
 from workflows.plans.documents.rendering.line_breaks import WORD_BOUNDARY, mark_word_boundaries
 from workflows.plans.documents.rendering.style import Digits, DocumentStyle, MoneyUnit, shipped_source
-
-DRAFT = Imprint(title="แผนพัฒนาจังหวัดลำปาง", unit="จังหวัดลำปาง", edition=2, day=dt.date(2026, 12, 26))
-SEALED = replace(DRAFT, code="ab12", address="https://plans.example/check/ab12")
-ODD = '=1+1 #panic("x") <w:p> & $ 15'
-FONT = Path(pdf.__file__).with_name("fonts") / "Sarabun-Bold.ttf"
-
-
-def as_file(content: Content) -> bytes:
-    objects = [
-        {"uid": one.uid, "kind": one.body.kind, "parent": one.parent, "derived_from": None, "body": to_plain(one.body)}
-        for one in content.items.values()
-    ]
-    return dumps({"schema": 1, "frame": to_plain(content.frame), "objects": objects}).encode()
-
-
-LOOSE = (
-    Item(uid="loose", body=kinds.Project(name=ODD)),
-    Item(uid="late", parent="loose", body=kinds.Activity(money=(Money(year=2035, satang=250_000_000),))),
-)
-FILE = as_file(plan(*LOOSE, set={"name": ODD}))
-
-
-def texts(rows) -> list[list[str]]:
-    return [[cell.text for cell in row] for row in rows]
 
 
 def test_the_summary_counts_each_project_once_and_its_rows_add_up() -> None:

@@ -9,8 +9,8 @@ import pytest
 from lxml import etree
 from openpyxl import load_workbook
 
+from tests.support.plans.printing import DRAFT, FILE, NEXT_YEAR, as_file, texts
 from tests.unit.plans.content.plans import plan
-from tests.unit.plans.documents.test_forms import DRAFT, FILE, as_file, texts
 from workflows.plans.content.objects import kinds
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind, Link
@@ -19,23 +19,6 @@ from workflows.plans.documents.forms import Format, fill_forms, render_forms
 from workflows.plans.documents.print_data import Manuscript
 from workflows.plans.documents.rendering.layout import fields_by_section, parse_layout
 from workflows.plans.documents.rendering.style import DocumentStyle, shipped_layout, shipped_source
-
-NEXT_YEAR = """[หน้าประเด็น]
-แบบ = แบบ {จ}.2
-กระดาษ = แนวตั้ง
-ตาราง = โครงการ
-ท้าย = ลงชื่อ <ผู้ว่า> & #x
-[โครงการ]
-คอลัมน์ = โครงการ | 3 | {ชื่อ}
-คอลัมน์ = เงิน > ปี {ปี} | 1 | {งบรายปี}
-คอลัมน์ = ที่ตั้ง | 2 | {พื้นที่}
-รวม = รวม
-[หน้าโครงการ]
-แบบ = แบบ {จ}.2-1
-กระดาษ = แนวนอน
-หัวตาราง = ข้อ | ความ
-แถว = 1. รหัส | {รหัส}
-"""
 
 
 def test_the_form_of_another_year_is_followed_by_all_three_files() -> None:

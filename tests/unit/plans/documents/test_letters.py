@@ -10,6 +10,7 @@ from dataclasses import replace
 import pytest
 
 from tests.support.files.letters import docx_text
+from tests.support.plans.printing import PICTURE
 from workflows.plans.documents.errors import EmblemRefused, NotPrinted, PrintProblem
 from workflows.plans.documents.forms import render_letter
 from workflows.plans.documents.official_letters.facts import format_letter_number
@@ -23,11 +24,9 @@ from workflows.plans.documents.rendering.letter_layout import (
     sample_facts,
 )
 from workflows.plans.documents.rendering.line_breaks import WORD_BOUNDARY, mark_word_boundaries
-from workflows.plans.documents.rendering.pdf import qr_code
 from workflows.plans.documents.rendering.style import Digits, DocumentStyle, shipped_source
 
 DAY = dt.date(2026, 3, 2)
-PICTURE = qr_code("an emblem")
 OWN = """[หนังสือขอข้อมูล]
 หัวหนังสือ = ที่ {เลขที่} | {ส่วนราชการ}
 บรรทัด = อ้างถึง | หนังสือของ{เจ้าของแผน} ที่ {หนังสือเวียน}

@@ -14,15 +14,13 @@ from lxml import etree
 from PIL import Image
 from pypdf import PdfReader
 
+from tests.support.plans.printing import ODD, SEALED, file_with, table
 from tests.support.plans.rich_chapter import MAP, frozen_blocks, numbered, paragraph, rich_blocks
 from tests.support.plans.word_chapter import map_png
-from tests.unit.plans.content.plans import plan
-from tests.unit.plans.documents.test_forms import ODD, SEALED
 from workflows.core.richtext.blocks import Block, BlockKind, NumberFormat
-from workflows.core.richtext.grid import build_cell, build_table
+from workflows.core.richtext.grid import build_cell
 from workflows.core.richtext.numbering import format_number, list_labels
 from workflows.plans.content.objects.issue_numbers import without_number
-from workflows.plans.content.objects.rows import file_of_items
 from workflows.plans.documents.errors import PrintProblem
 from workflows.plans.documents.form_versions import sample_facts
 from workflows.plans.documents.forms import BookFormat, Format, lay_out_book, render_book, render_forms, render_letter
@@ -45,15 +43,6 @@ ORDER = {  # from ECMA-376, reduced to the elements in use
     "settings": "embedTrueTypeFonts footnotePr compat",
     "lvl": "start numFmt lvlText lvlJc pPr",
 }
-
-
-def file_with(*blocks: Block, **changes) -> bytes:
-    content = plan(chapter={"name": "บทที่ 7 ข้อมูล", "blocks": blocks}, **changes)
-    return file_of_items(content.frame, content.items.values())
-
-
-def table(rows, block_id="t", **more) -> Block:
-    return Block(id=block_id, kind=BlockKind.TABLE, table=build_table(rows, header_rows=1), **more)
 
 
 def parts_of(docx: bytes) -> dict:

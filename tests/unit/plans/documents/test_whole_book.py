@@ -10,10 +10,9 @@ from zipfile import ZipFile
 import pytest
 from PIL import ImageFont
 
+from tests.support.plans.printing import SEALED, as_file, blocks
+from tests.support.plans.word_import import BOOK, back, chapter, texts
 from tests.unit.plans.content.plans import FRAME, plan
-from tests.unit.plans.documents.test_book import blocks
-from tests.unit.plans.documents.test_book_back import BOOK, back, chapter, texts
-from tests.unit.plans.documents.test_forms import SEALED, as_file
 from workflows.plans.content.checks.findings import Gap, list_open_findings
 from workflows.plans.content.objects.values import Alignment
 from workflows.plans.documents.forms import lay_out_book

@@ -8,8 +8,7 @@ import pytest
 from hypothesis import HealthCheck, Phase, given, seed, settings
 from lxml import html
 
-from tests.support.api.client import ALL
-from tests.web.api.v1.test_submissions import send
+from tests.support.api.client import ALL, send_submission
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import YearValue
@@ -32,9 +31,9 @@ def examples(office, client):
         indicator = Indicator(name="พื้นที่รับน้ำ", values=(YearValue(year=2028, target=Decimal(5)),))
         copy.add(Item(uid=derive_uid("indicator"), parent=project, body=indicator))
     office.play_to("sign_submission")
-    office.confirm(int(send(client, office.progress()).json["id"]), by="planner")
+    office.confirm(int(send_submission(client, office.progress()).json["id"]), by="planner")
     ids = {"plan_id": office.document_id, "number": 1, "year_id": office.year.id, "measure_id": office.rice}
-    ids["submission_id"] = send(client, office.values(), "second").json["id"]
+    ids["submission_id"] = send_submission(client, office.values(), "second").json["id"]
     bodies = {"/api/v1/submissions/values": office.values(), "/api/v1/submissions/progress": office.progress()}
     return {
         (method, path): (

@@ -10,7 +10,7 @@ from tests.support.api.client import Api
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.spending import register_indicators, report_file, submit, upload
 from tests.support.participation.opinions import open_hearing
-from tests.web.plans.writing.test_bad_content import alarmed
+from tests.support.plans.seal_checks import alarmed
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.ledger.states import StatementKind
 from workflows.data.observations import Observation, ObservationOrigin

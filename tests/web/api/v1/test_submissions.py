@@ -6,6 +6,7 @@ import pytest
 from lxml import html
 
 from engine import NotAuthorized
+from tests.support.api.client import send_submission
 from tests.support.budget.progress import report
 from workflows.administration.exchange.submissions import MAX_WAITING
 from workflows.administration.service_accounts.commands import revoke
@@ -18,17 +19,12 @@ def agency(office):
     return office.api.client("TH-55-A1", ["submit"])
 
 
-def send(client, body, key="first"):
-    kind = "values" if "source" in body else "progress"
-    return client.post(f"/api/v1/submissions/{kind}", json=body, headers={"Idempotency-Key": key})
-
-
 def numbers(office):
     return [one["number"] for one in office.items(f"measures/{office.rice}/values")]
 
 
 def test_values_count_once_a_planner_confirms_them(office, agency):
-    sent = send(agency, office.values())
+    sent = send_submission(agency, office.values())
     assert (sent.status_code, sent.json["state"]) == (202, "waiting")
     assert numbers(office) == ["10.5"]
     page, planner = f"/confirmations/{sent.json['id']}", office.browser("planner")
@@ -42,7 +38,7 @@ def test_values_count_once_a_planner_confirms_them(office, agency):
     assert "1,200.25" in shown
     assert "ต่างจาก 10.5 เกินสิบเท่า" in shown
     assert planner.get(planner.post(f"{page}/confirm").location).status_code == 200
-    assert send(agency, office.values()).json["state"] == "approved"
+    assert send_submission(agency, office.values()).json["state"] == "approved"
     assert numbers(office) == ["10.5", "1200.25"]
     assert len(office.items(f"measures/{office.rice}/series")) == 1
     assert [one.recorded_by for one in office.rows(Batch, Batch.channel == "api")] == ["planner"]
@@ -50,15 +46,17 @@ def test_values_count_once_a_planner_confirms_them(office, agency):
 
 def test_progress_is_returned_corrected_and_confirmed(office, agency):
     planner, projects = office.browser("planner"), f"budget-years/{office.year.id}/projects"
-    first = send(agency, office.progress(obstacles="<b>ฝนตก")).json["id"]
+    first = send_submission(agency, office.progress(obstacles="<b>ฝนตก")).json["id"]
     assert "&lt;b&gt;ฝนตก" in planner.get(f"/confirmations/{first}").text
     planner.post(f"/confirmations/{first}/refuse", {"note": "ระบุร้อยละ"})
     assert [one["note"] for one in agency.get("/api/v1/submissions?state=refused").json["items"]] == ["ระบุร้อยละ"]
-    second = send(agency, office.progress(percent=55), "second").json["id"]
+    second = send_submission(agency, office.progress(percent=55), "second").json["id"]
     assert office.items(projects)[0]["progress"] is None
     assert planner.get(planner.post(f"/confirmations/{second}/confirm").location).status_code == 200
     assert office.items(projects)[0]["progress"].items() >= {"percent": 55, "asOf": "2026-11-20"}.items()
-    assert "went back" in send(agency, office.progress(milestone="started", note=" "), "third").json["detail"]
+    assert (
+        "went back" in send_submission(agency, office.progress(milestone="started", note=" "), "third").json["detail"]
+    )
 
 
 def confirmation_form(page):
@@ -66,7 +64,9 @@ def confirmation_form(page):
 
 
 def test_a_confirmation_does_not_replace_a_value_that_its_page_did_not_show(office, agency):
-    first, second = (send(agency, office.values(number=number), number).json["id"] for number in ("23.5", "21"))
+    first, second = (
+        send_submission(agency, office.values(number=number), number).json["id"] for number in ("23.5", "21")
+    )
     planner, url = office.browser("planner"), f"/confirmations/{second}"
     opened = planner.get(url)
     office.confirm(int(first), by="planner")
@@ -78,7 +78,9 @@ def test_a_confirmation_does_not_replace_a_value_that_its_page_did_not_show(offi
 
 
 def test_a_confirmation_does_not_replace_progress_that_its_page_did_not_show(office, agency):
-    first, second = (send(agency, office.progress(percent=percent), str(percent)).json["id"] for percent in (55, 60))
+    first, second = (
+        send_submission(agency, office.progress(percent=percent), str(percent)).json["id"] for percent in (55, 60)
+    )
     planner, url = office.browser("planner"), f"/confirmations/{second}"
     opened = planner.get(url)
     office.confirm(int(first), by="planner")
@@ -89,16 +91,16 @@ def test_a_confirmation_does_not_replace_progress_that_its_page_did_not_show(off
 
 
 def test_a_key_names_one_submission_of_one_account_and_few_may_wait(office, agency):
-    first = send(agency, office.values()).json
-    assert send(agency, office.values(), "").json["code"] == "idempotency_key_required"
+    first = send_submission(agency, office.values()).json
+    assert send_submission(agency, office.values(), "").json["code"] == "idempotency_key_required"
     for other in (office.values(number="3"), office.progress()):
-        assert send(agency, other).json.items() >= {"status": 409, "code": "submission_key_reused"}.items()
-    assert send(office.api.client("TH-55"), office.values()).json["id"] != first["id"]
-    answers = [send(agency, office.values(), str(key)).status_code for key in range(MAX_WAITING)]
+        assert send_submission(agency, other).json.items() >= {"status": 409, "code": "submission_key_reused"}.items()
+    assert send_submission(office.api.client("TH-55"), office.values()).json["id"] != first["id"]
+    answers = [send_submission(agency, office.values(), str(key)).status_code for key in range(MAX_WAITING)]
     assert answers == [202] * (MAX_WAITING - 1) + [409]
-    assert send(agency, office.values()).json == first
+    assert send_submission(agency, office.values()).json == first
     assert agency.post(f"/api/v1/submissions/{first['id']}/withdrawal").json["state"] == "withdrawn"
-    assert send(agency, office.values(), "last").status_code == 202
+    assert send_submission(agency, office.values(), "last").status_code == 202
 
 
 def test_an_invalid_draft_is_refused_with_its_cause(office, agency):
@@ -121,15 +123,15 @@ def test_an_invalid_draft_is_refused_with_its_cause(office, agency):
         (office.progress() | {"asOf": "2026-11-25"}, 400, "asOf"),
         (office.progress() | {"entries": office.progress()["entries"] * 2}, 400, "twice"),
     ):
-        problem = send(agency, body).json
+        problem = send_submission(agency, body).json
         assert problem["status"] == status, body
         assert cause in problem["detail"]
     assert agency.get("/api/v1/submissions").json["items"] == []
-    assert send(agency, office.values(period="2027", status="estimate")).status_code == 202
+    assert send_submission(agency, office.values(period="2027", status="estimate")).status_code == 202
 
 
 def test_the_draft_of_a_revoked_account_cannot_be_confirmed(office, agency):
-    number, (account,) = send(agency, office.values()).json["id"], office.rows(ServiceAccount)
+    number, (account,) = send_submission(agency, office.values()).json["id"], office.rows(ServiceAccount)
     with office.engine.unit_of_work(office.actor("admin")) as uow:
         revoke(uow, account.id)
     assert office.browser("planner").post(f"/confirmations/{number}/confirm").status_code == 409
@@ -142,7 +144,9 @@ def progress(office):
 
 def test_a_confirmed_correction_closes_the_older_draft_of_the_same_day(office, agency):
     bodies = office.progress(percent=50) | {"asOf": "2026-11-19"}, *(office.progress(percent=n) for n in (60, 75, 80))
-    other_day, old, new, newest = (send(agency, body, str(key)).json["id"] for key, body in enumerate(bodies))
+    other_day, old, new, newest = (
+        send_submission(agency, body, str(key)).json["id"] for key, body in enumerate(bodies)
+    )
     planner = office.browser("planner")
     for number in (new, old, other_day):
         planner.post(f"/confirmations/{number}/confirm")
@@ -158,8 +162,8 @@ def test_a_confirmed_correction_closes_the_older_draft_of_the_same_day(office, a
 def test_the_uncorrected_reports_of_an_older_draft_are_still_recorded(office, agency):
     both = office.progress(milestone="started", percent=20)
     both["entries"] += office.progress(projectId=str(office.year.projects["water"]), percent=55)["entries"]
-    old = send(office.api.client("TH-55"), both).json["id"]
-    office.confirm(int(send(agency, office.progress(percent=75)).json["id"]), by="planner")
+    old = send_submission(office.api.client("TH-55"), both).json["id"]
+    office.confirm(int(send_submission(agency, office.progress(percent=75)).json["id"]), by="planner")
     assert "ระบบจะข้ามรายการต่อไปนี้" in office.browser("planner").get(f"/confirmations/{old}").text
     office.confirm(int(old), by="planner")
     assert [one["percent"] for one in progress(office)[:2]] == [75, 55]
@@ -170,7 +174,9 @@ def test_an_older_value_does_not_replace_its_correction(office, agency):
     both = office.values(number="60")
     both["entries"] += office.values(period="2023", number="9")["entries"]
     bodies = office.values() | {"source": "อบจ."}, both, office.values(number="75", seriesId=series["id"])
-    other_source, old, new = (int(send(agency, body, str(key)).json["id"]) for key, body in enumerate(bodies))
+    other_source, old, new = (
+        int(send_submission(agency, body, str(key)).json["id"]) for key, body in enumerate(bodies)
+    )
     office.confirm(new, by="planner")
     assert "ตัวเลขที่ยืนยันแล้ว" not in office.browser("planner").get(f"/confirmations/{old}").text
     office.confirm(old, by="planner")
@@ -179,7 +185,7 @@ def test_an_older_value_does_not_replace_its_correction(office, agency):
 
 
 def test_a_later_sheet_below_half_replaces_the_milestone(office, agency):
-    office.confirm(int(send(agency, office.progress(percent=60)).json["id"]), by="planner")
+    office.confirm(int(send_submission(agency, office.progress(percent=60)).json["id"]), by="planner")
     for said, expected in (
         ({"percent": 50}, ("half", 50)),
         ({"percent": 38}, ("started", 38)),

@@ -9,7 +9,7 @@ import pytest
 
 from tests.support.command import Command
 from tests.support.imports import list_files
-from tests.web.organization.staffing.test_staff_list_pages import CLERK, DRIVER, GOOD, HEAD, UNCLEAR, workbook
+from tests.support.organization.staff_list_pages import CLERK, DRIVER, GOOD, HEAD, UNCLEAR, workbook
 
 
 @pytest.fixture

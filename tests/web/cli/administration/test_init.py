@@ -16,6 +16,7 @@ from click.testing import CliRunner, Result
 
 from engine import SystemClock, open_database
 from tests.soak.harness.site import free_port
+from tests.support.administration.installation import Machine
 from tests.support.engine.bpmn import process
 from web.benchmarks.throwaway_postgres import Postgres
 from web.cli import cli
@@ -27,35 +28,6 @@ from web.organization.accounts import service
 from web.organization.accounts.credentials.one_time_links import LinkStatus, find_link, use_link
 from web.organization.accounts.credentials.password_hashing import hash_password
 from workflows.install import open_engine
-
-ADMINISTRATOR = ("--admin-name", "นายสมชาย  ใจดี (สมมติ)", "--admin-email", "Somchai@example.go.th")
-
-
-class Machine:
-    """An empty machine on which nothing of Saanphaen is, and its command."""
-
-    def __init__(self, folder: Path, url: str) -> None:
-        self.settings = folder / "etc" / "environment"
-        self.data = folder / "ข้อมูล แผน"
-        self.url = url
-
-    def __call__(self, *arguments: str, answers: str = "") -> Result:
-        found = CliRunner().invoke(cli, ["--settings", str(self.settings), *arguments], input=answers)
-        assert "Traceback" not in found.output, found.output
-        return found
-
-    def begin(self, *more: str) -> Result:
-        places = ("--database", self.url, "--data-dir", str(self.data))
-        return self("init", "--yes", "--language", "en", *places, *ADMINISTRATOR, *more)
-
-    def count(self) -> dict[str, int]:
-        from web.administration.backups.stores import count_rows_by_table
-
-        database = open_database(self.url)
-        with database.connect() as connection:
-            found = count_rows_by_table(connection)
-        database.dispose()
-        return {name: rows for name, rows in found.items() if name != "web_one_time_link"}
 
 
 @pytest.fixture(params=["sqlite", "postgresql"])

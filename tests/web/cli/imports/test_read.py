@@ -5,24 +5,18 @@ from __future__ import annotations
 import json
 from pathlib import Path
 
-from click.testing import CliRunner, Result
-
+from tests.support.imports.import_pages import run_read_command
 from tests.support.imports.list_files import HEADS, INDICATORS, PEOPLE, PROJECT_HEADS, PROJECTS, csv_text, workbook
-from web.cli import cli
 from web.cli.language import use_language
 from web.core.text.imports.spreadsheets import describe_import_finding
 from workflows.imports.readers.findings import Code, ReaderFinding
-
-
-def read(file: Path, *arguments: str, kind: str = "staff", province: str = "TH-52") -> Result:
-    return CliRunner().invoke(cli, ["read", kind, str(file), "--province", province, *arguments])
 
 
 def test_lines_and_findings_come_in_the_form_in_which_lists_are_compared(tmp_path: Path) -> None:
     file = tmp_path / "staff.xlsx"
     file.write_bytes(workbook(HEADS, PEOPLE[0], (2, "นายก ข", "นิติกร ๒", "สำนักงานจังหวัด", "a@x.example", None, None)))
 
-    answer = read(file, "--json", "--language", "th")
+    answer = run_read_command(file, "--json", "--language", "th")
 
     found = json.loads(answer.stdout)
     assert found.pop("interpretation")["roles"][0]["data"] == [2, 3]
@@ -70,7 +64,7 @@ def test_people_read_a_table_and_what_is_odd(tmp_path: Path) -> None:
     file = tmp_path / "staff.xlsx"
     file.write_bytes(workbook(HEADS, PEOPLE[0], (2, *PEOPLE[1][1:5], "เร็ว ๆ นี้", None)))
 
-    answer = read(file, "--language", "th")
+    answer = run_read_command(file, "--language", "th")
 
     assert answer.exit_code == 0
     assert "สมมติ ใจดี" in answer.stdout
@@ -81,7 +75,7 @@ def test_a_refusal_names_the_file_and_what_to_do(tmp_path: Path) -> None:
     file = tmp_path / "รายชื่อ.xls"
     file.write_bytes(b'<Workbook xmlns="urn:schemas-microsoft-com:office:spreadsheet">')
 
-    told, machine = read(file, "--language", "th"), read(file, "--json", "--language", "th")
+    told, machine = run_read_command(file, "--language", "th"), run_read_command(file, "--json", "--language", "th")
 
     assert (told.exit_code, machine.exit_code) == (1, 1)
     says = told.stderr.splitlines()
@@ -94,26 +88,26 @@ def test_projects_come_with_satang_for_machines_and_baht_for_people(tmp_path: Pa
     file = tmp_path / "projects.csv"
     file.write_text(csv_text(PROJECT_HEADS, (*PROJECTS[0][:7], "2,499,999.50")), "utf-8")
 
-    found = json.loads(read(file, "--json", kind="projects").stdout)
+    found = json.loads(run_read_command(file, "--json", kind="projects").stdout)
     (row,), (finding, assumed) = found["rows"], found["findings"]
-    told = read(file, "--language", "th", kind="projects").stdout
+    told = run_read_command(file, "--language", "th", kind="projects").stdout
 
     assert (row["area"], row["money"], row["total"]) == ("520902", {"2028": 250000000, "2029": None}, 249999950)
     assert (finding["code"], finding["at"], finding["difference"]) == ("sum_mismatch", {"sheet": None, "row": 2}, -50)
-    assert json.loads(read(file, "--json", kind="projects", province="NU1").stdout)["rows"] == [row]
+    assert json.loads(run_read_command(file, "--json", kind="projects", province="NU1").stdout)["rows"] == [row]
     assert (assumed["code"], assumed["text"]) == ("assumed", "baht")
     assert "2,499,999.50" in told
     assert "แถวที่ 2: ยอดรวมต่างจากผลรวมรายปี -0.50 บาท (ยอดรวมที่ระบุ " in told
-    assert "ไม่พบข้อมูลตัวชี้วัดใน “projects.csv”" in read(file, "--language", "th", kind="indicators").stderr
+    assert "ไม่พบข้อมูลตัวชี้วัดใน “projects.csv”" in run_read_command(file, "--language", "th", kind="indicators").stderr
 
 
 def test_indicators_come_with_their_values_and_status(tmp_path: Path) -> None:
     file = tmp_path / "indicators.csv"
     file.write_text(csv_text(INDICATORS[0], (*INDICATORS[3][:4], "66p"), (*INDICATORS[1][:4], "มาก")), "utf-8")
 
-    told = read(file, "--language", "th", kind="indicators").stdout
+    told = run_read_command(file, "--language", "th", kind="indicators").stdout
 
-    assert json.loads(read(file, "--json", kind="indicators").stdout)["rows"][0] == {
+    assert json.loads(run_read_command(file, "--json", kind="indicators").stdout)["rows"][0] == {
         "at": {"sheet": None, "row": 2},
         "measure": "ครัวเรือนที่มีโทรศัพท์",
         "unit": "ร้อยละ",
@@ -143,9 +137,9 @@ def test_holidays_without_a_year_get_it_from_an_option(tmp_path: Path) -> None:
     file = tmp_path / "holidays.csv"
     file.write_text("วันที่,ชื่อ\n13 เม.ย.,วันสงกรานต์\n", encoding="utf-8")
 
-    asked = json.loads(read(file, "--json", kind="holidays").stdout)
-    answered = json.loads(read(file, "--json", "--period", "2570", kind="holidays").stdout)
+    asked = json.loads(run_read_command(file, "--json", kind="holidays").stdout)
+    answered = json.loads(run_read_command(file, "--json", "--period", "2570", kind="holidays").stdout)
 
     assert [one["code"] for one in asked["findings"]] == ["question"]
     assert [(row["date"], row["area"]) for row in answered["rows"]] == [("2027-04-13", "TH-52")]
-    assert "2027-04-13" in read(file, "--period", "2570", kind="holidays").stdout
+    assert "2027-04-13" in run_read_command(file, "--period", "2570", kind="holidays").stdout

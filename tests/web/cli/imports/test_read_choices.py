@@ -5,8 +5,8 @@ import shlex
 
 import pytest
 
+from tests.support.imports.import_pages import run_read_command
 from tests.support.imports.list_files import workbook
-from tests.web.cli.imports.test_read import read
 from web.core.text.imports.interpretation_labels import ASPECTS, COMMON_VALUES, VALUES
 from workflows.imports.readers.interpretation.choices import Aspect
 from workflows.imports.readers.pipeline import validation
@@ -17,7 +17,7 @@ def run(tmp_path):
     def run(*options, name="ชื่อโครงการ"):
         file = tmp_path / "projects.xlsx"
         file.write_bytes(workbook(("ที่", name, 2571), (1, "โครงการถนน", 1.5), (2, "โครงการฝาย", 2.5), (None, "รวม", 4)))
-        return read(file, "--language", "en", *options, kind="projects")
+        return run_read_command(file, "--language", "en", *options, kind="projects")
 
     return run
 

@@ -9,10 +9,10 @@ import pytest
 from lxml import html
 
 from engine import SYSTEM, Actor, DiagramSteps
+from tests.support.administration.installation import Machine
 from tests.support.processes.customising import approve, days_of, drafts_of, in_force, plan, ship, with_renamed_task
+from tests.support.processes.drafts import send
 from tests.support.processes.statutory_step import FIRST, SECOND
-from tests.web.cli.administration.test_init import Machine
-from tests.web.processes.editing.test_overtaken_drafts import send
 from workflows import install
 from workflows.deadlines.due_dates.escalation_defaults import DEFAULT, SHIPPED_POLICIES
 from workflows.deadlines.due_dates.escalation_policy_changes import save_escalation_policy

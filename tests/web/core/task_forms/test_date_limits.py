@@ -17,7 +17,7 @@ from werkzeug.test import TestResponse
 
 import web
 from engine import compile_expression
-from tests.support.core.task_forms import DATE, NOON, TODAY, form, typed
+from tests.support.core.task_forms import DATE, NOON, TODAY, date_fields, form, typed
 from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
 from tests.support.product import Product
 from tests.support.web import Office
@@ -44,10 +44,6 @@ def evaluate(text: str, scope: Mapping[str, object]) -> object:
     return compile_expression(text).evaluate(scope, now=NOON, zone=dt.UTC)
 
 
-def parts(key: str, day: dt.date) -> dict[str, str]:
-    return {f"v:{key}:day": str(day.day), f"v:{key}:month": str(day.month), f"v:{key}:year": str(day.year + 543)}
-
-
 def limited(own: Mapping[str, Any]) -> TaskForm:
     components = [START, {**DATE, "validate": {"required": True}, "saanphaen": own}]
     schema = parse_form(json.dumps({"components": components}))
@@ -55,7 +51,7 @@ def limited(own: Mapping[str, Any]) -> TaskForm:
 
 
 def sent(own: Mapping[str, Any], day: str, **more: str) -> BoundForm:
-    said = parts("start", dt.date(2026, 12, 1)) | parts("meeting", dt.date.fromisoformat(day)) | more
+    said = date_fields("start", dt.date(2026, 12, 1)) | date_fields("meeting", dt.date.fromisoformat(day)) | more
     return limited(own).submit({}, {name: [text] for name, text in said.items()})
 
 
@@ -163,7 +159,7 @@ def test_the_form_of_a_run_from_before_the_limits_refuses_what_today_s_refuses()
 
     def said(form_id: str, content: bytes, day: dt.date) -> list[bool]:
         made = TaskForm(upgraded_form_schema(form_id, content), evaluate=evaluate, today=TODAY)
-        bound = made.submit({}, {name: [text] for name, text in parts("meeting_date", day).items()})
+        bound = made.submit({}, {name: [text] for name, text in date_fields("meeting_date", day).items()})
         return [one.asked for one in bound.walk() if one.field.key == "meeting_date" and one.error]
 
     tomorrow = TODAY + dt.timedelta(days=1)
@@ -246,7 +242,9 @@ def test_a_body_resolves_after_what_came_before_and_not_in_the_future(bodies: Re
 
     def on(element: str, day: int, key: str = "meeting_date") -> TestResponse:
         more = {"v:document_number": "นร 1/1"} | ({"v:outcomes:s0:decision": "approve"} if "cab" in element else {})
-        return bodies.submit(bodies.task(element), opened(element) | said | more | parts(key, dt.date(2026, 3, day)))
+        return bodies.submit(
+            bodies.task(element), opened(element) | said | more | date_fields(key, dt.date(2026, 3, day))
+        )
 
     assert "ก่อนวันที่ส่งแผน วันแรกที่ระบุได้คือ วันจันทร์ที่ 2 มีนาคม 2569" in marked(on("regional_review", 1))
     assert "หลังวันนี้ วันสุดท้ายที่ระบุได้คือ วันจันทร์ที่ 23 มีนาคม 2569" in marked(on("regional_review", 24))
@@ -255,7 +253,9 @@ def test_a_body_resolves_after_what_came_before_and_not_in_the_future(bodies: Re
     correction = html.fromstring(bodies.page(regional).text).xpath("//a[contains(@href, '/correction')]/@href")[0]
     below = correction.removeprefix(f"/tasks/{regional.id}")
     standing = fields_of(bodies.page(regional, below), r"decision=\d+") | {"v:reason": "พิมพ์ผิด"}
-    assert "วันที่ส่งแผน" in marked(bodies.post(regional, below, standing | parts("meeting_date", dt.date(2026, 3, 1))))
+    assert "วันที่ส่งแผน" in marked(
+        bodies.post(regional, below, standing | date_fields("meeting_date", dt.date(2026, 3, 1)))
+    )
     assert "วันอังคารที่ 10 มีนาคม" in marked(on("policy_resolution", 9))
     assert on("policy_resolution", 12).status_code == 303
     assert "ก.น.บ. มีมติ วันแรกที่ระบุได้คือ วันพฤหัสบดีที่ 12" in marked(on("cabinet_resolution", 11))
@@ -263,5 +263,5 @@ def test_a_body_resolves_after_what_came_before_and_not_in_the_future(bodies: Re
     assert "วันอังคารที่ 17 มีนาคม" in marked(on("circulate", 16, "document_date"))
     assert on("circulate", 18, "document_date").status_code == 303
     bodies.engine.run_due()
-    announcing = bodies.send(bodies.task("announce", "TH-52"), parts("announced_on", dt.date(2026, 3, 16)))
+    announcing = bodies.send(bodies.task("announce", "TH-52"), date_fields("announced_on", dt.date(2026, 3, 16)))
     assert "วันที่คณะรัฐมนตรีมีมติ" in marked(announcing)

@@ -2,57 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-
 import pytest
 
-from tests.support.core.task_forms import TEXT, TODAY, form, typed
-from tests.support.participation.answers import single_form_consultation
-from web.core.task_forms import BoundForm, TaskForm, parse_form
+from tests.support.core.entry_tables import INVITED, KNOWN, minutes, remarks, shipped, table
+from tests.support.core.task_forms import TEXT, form, typed
 
 pytestmark = pytest.mark.usefixtures("english")
-INVITED = ["สำนักงานเกษตรจังหวัดลำพูน", "เทศบาลเมืองลำพูน", "หอการค้าจังหวัดลำพูน"]
 SECTORS = (
     "Accepted values: ราชการส่วนกลาง, ราชการส่วนภูมิภาค, องค์กรปกครองส่วนท้องถิ่น, หน่วยงานอื่นของรัฐ, "
     "ภาคประชาสังคม, ภาคธุรกิจเอกชน, ประชาชน."
 )
-KNOWN = {
-    "meeting": {"date": TODAY},
-    "invited": [
-        {"id": number, "sector_name": "ราชการส่วนภูมิภาค", "name": name, "status": "attended"}
-        for number, name in enumerate(INVITED)
-    ],
-    "unanswered": [
-        {"id": number, "speaker": "ประชาชน", "on_what": f"บทที่ {number}", "text": "ขอให้ทบทวน " * 50}
-        for number in (1, 2, 3)
-    ],
-}
-
-
-def evaluate(text: str, scope: Mapping[str, object]) -> object:
-    """Enough for the sources of these forms: a path of names."""
-    name, _dot, rest = text.partition(".")
-    found = scope.get(name)
-    return evaluate(rest, found) if rest and isinstance(found, Mapping) else found
-
-
-def shipped(name: str) -> TaskForm:
-    schema = parse_form(single_form_consultation()[f"consultation-{name}.form"])
-    return TaskForm(schema, evaluate=evaluate, today=TODAY)
-
-
-def minutes(more: Mapping[str, str | list[str]]) -> BoundForm:
-    came = {f"attendance:s{row}:status": "attended" for row in range(3)}
-    return shipped("record").submit(KNOWN, typed(**{"opinions:row": ["n0"], **came, **more}))
-
-
-def table(bound: BoundForm, key: str) -> list[list[str]]:
-    (found,) = (control for control in bound.controls if control.field.key == key)
-    return [[cell.value() for cell in row.children if cell.field.has_value] for row in found.children]
-
-
-def remarks(bound: BoundForm) -> list[str]:
-    return [line for control in bound.controls if control.filled for line in control.filled.left]
 
 
 def test_the_day_of_the_meeting_is_not_taken_from_the_invitation() -> None:

@@ -7,12 +7,10 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
-from tests.support.core.task_forms import TODAY, form, typed
+from tests.support.core.entry_tables import KNOWN, evaluate, table
+from tests.support.core.task_forms import TODAY, date_fields, form, typed
+from tests.support.plans.task_steps import PLANNER, begin, filled, to_the_draft
 from tests.support.product import Product
-from tests.web.core.task_forms.test_date_limits import parts
-from tests.web.core.task_forms.test_entry_tables import KNOWN, evaluate, table
-from tests.web.plans.decisions.test_shown_editions import PLANNER, to_the_draft
-from tests.web.plans.test_effect_confirmation import begin, filled
 from web.core.task_forms import TaskForm, parse_form
 from web.processes.tasks.page_sections.older_forms import upgraded_form_schema
 from workflows.plans.models import Attendance
@@ -77,7 +75,7 @@ def test_attendance_is_recorded_only_when_every_invitee_is_marked(sqlite_url, tm
         product.clock.advance(days=10)
         planner, task = begin(product, key, "hold_meeting", PLANNER)
         url = f"/tasks/{task}/complete"
-        answers = parts("held_on", product.day()) | {"v:summary": "สรุป", "v:attendance:s0:status": "absent"}
+        answers = date_fields("held_on", product.day()) | {"v:summary": "สรุป", "v:attendance:s0:status": "absent"}
         assert [row["status"] for row in product.engine.task(task).variables["invited"]] == [None, None]
 
         refused = planner.post(url, filled(planner.get(f"/tasks/{task}").text) | answers).text

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from tests.support.core.entry_tables import remarks, shipped, table
 from tests.support.core.task_forms import TODAY, typed
-from tests.web.core.task_forms.test_entry_tables import remarks, shipped, table
 from web.core.task_forms import BoundForm
 
 pytestmark = pytest.mark.usefixtures("english")

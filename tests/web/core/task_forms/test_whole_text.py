@@ -12,9 +12,9 @@ from sqlalchemy import func, select
 from tests.support.core.task_forms import TEXT, form, typed
 from tests.support.participation.answers import single_form_consultation
 from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
+from tests.support.plans.task_steps import to_the_draft
 from tests.support.product import Product
 from tests.support.web import Office
-from tests.web.plans.decisions.test_shown_editions import to_the_draft
 from web.core.task_forms import binding, field_tree
 from web.core.task_forms.values import clean_text
 from web.core.text.typed_text import as_typed

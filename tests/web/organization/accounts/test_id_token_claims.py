@@ -6,12 +6,13 @@ import pytest
 
 from engine import SystemClock
 from tests.support.environment.captured_logs import capture_logs
+from tests.support.organization.single_sign_on import at_provider, come, prepared, site
 from tests.support.servers.openid_provider import CLIENT
-from tests.web.organization.accounts import test_office_accounts
-from tests.web.organization.accounts.test_office_accounts import at_provider, come
 from web.organization.accounts.authentication.provider_client import _visitor
 
-prepared, site = test_office_accounts.prepared, test_office_accounts.site
+__all__ = ["prepared", "site"]
+
+
 NUMBER = "1101700230708"
 
 

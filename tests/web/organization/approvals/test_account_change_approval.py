@@ -8,55 +8,27 @@ import re
 import pytest
 from sqlalchemy import select
 
+from tests.support.core.task_forms import date_fields
+from tests.support.organization.appointments import POSITION, SLIP, TODAY, account, holding, kept, name, order
+from tests.support.organization.approvals import ALONE, WAS_ALONE
 from tests.support.organization.change_forms import differences
+from tests.support.organization.demo_people import AUDITOR, DEPUTY, GOVERNOR, HEAD
+from tests.support.organization.staff_list_pages import fields, send, workbook
+from tests.support.pages.page_text import words
 from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.plan_pages import upload
 from tests.support.product import Product
 from tests.support.web import PASSWORD, Office
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from tests.web.organization.approvals.test_two_person_approval import TODAY, day
-from tests.web.organization.staffing.test_staff_list_pages import fields, send, workbook
-from tests.web.plans.test_plan_pages import upload, words
 from web.organization.accounts.credentials.one_time_links import LinkStatus, find_link
 from web.organization.accounts.models import Account, OneTimeLink, SecondFactor
-from web.organization.accounts.service import any_account, create_account, disable_account
+from web.organization.accounts.service import any_account, disable_account
 from workflows.organization.approvals.models import ChangeRequest
 from workflows.organization.models import ActingOrder, Person, PositionAppointment, Unit
 from workflows.organization.positions.capacities import holders_of
 from workflows.organization.safeguards.last_administrator import is_only_administrator
 from workflows.organization.safeguards.two_person_rule import save_rule
 from workflows.plans.models import PlanStep
-
-GOVERNOR, DEPUTY, HEAD, AUDITOR = "demo-th52-governor", "demo-th52-deputy", "demo-th52-head", "demo-th-auditor"
-POSITION = "/positions/governor@TH-52"
-SLIP = {"way": "paper", "here_only": "1"}
-ALONE, WAS_ALONE = "ท่านกำลังดำเนินการคนเดียว", "ดำเนินการคนเดียว ไม่มีผู้อนุมัติคนที่สอง"
-
-
-def account(product: Product, person: str, *, used: bool = True) -> int:
-    with product.engine.unit_of_work() as uow:
-        found = any_account(uow.session, person_id=person) or create_account(
-            uow.session, person_id=person, login=person, password_hash=None, now=uow.now
-        )
-        found.password_hash = "a hash" if used else None
-        return found.id
-
-
-def kept(product: Product | Office, question):
-    with product.engine.reading() as read:
-        return read.session.scalars(question).all()
-
-
-def name(product: Product, person: str) -> str:
-    return kept(product, select(Person.name).where(Person.id == person))[0]
-
-
-def holding(product: Product, person: str, position: str) -> int:
-    return kept(
-        product,
-        select(PositionAppointment.id).where(
-            PositionAppointment.person_id == person, PositionAppointment.position == position
-        ),
-    )[0]
 
 
 def is_alone(product: Product) -> bool:
@@ -162,10 +134,10 @@ def test_no_page_makes_an_administrator_the_only_one_without_the_other(two, firs
     ways = [
         (f"/users/{account(two, SECOND)}/closed", {"closed": "1", "reason": "ลาศึกษาต่อ"}),
         ("/positions/system_admin@TH", {"act": "end", "which": f"holding:{held}", **why}),
-        (person, {"act": "leave", **day("end", TODAY.replace(day=13)), **why}),
-        (person, {"act": "anything", **day("end", TODAY.replace(day=12)), **why}),
+        (person, {"act": "leave", **date_fields("end", TODAY.replace(day=13)), **why}),
+        (person, {"act": "anything", **date_fields("end", TODAY.replace(day=12)), **why}),
         (person, {"act": "call_off", "which": held}),
-        (person, {"act": "term", "which": held, **day("start", TODAY.replace(month=12))}),
+        (person, {"act": "term", "which": held, **date_fields("start", TODAY.replace(month=12))}),
     ]
 
     asked = [first.post(address, form).location for address, form in ways]
@@ -202,11 +174,6 @@ def test_whoever_is_alone_is_told_so_before_and_the_lists_say_so_afterwards(two,
     read = two.browser(AUDITOR).get(run).text
     assert f"{task.name} ข้าม" in words(read), "the list of the diagram does not call it done"
     assert f"{run}/" not in read, "an auditor is offered nothing to do"
-
-
-def order(person: str) -> dict[str, str]:
-    form = {"act": "order", "v:person": person, "v:kind": "on_behalf", "v:number": "77/2569"}
-    return form | day("dated", TODAY) | day("start", TODAY)
 
 
 def test_whoever_only_acts_in_a_position_does_not_pass_it_on(two) -> None:

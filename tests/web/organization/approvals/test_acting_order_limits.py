@@ -9,48 +9,37 @@ from lxml import html
 from sqlalchemy import select, update
 
 from engine import SYSTEM
-from tests.support.product import Product
-from tests.web.administration.test_audit_page import search
-from tests.web.organization.approvals.test_account_change_approval import (
-    AUDITOR,
-    DEPUTY,
-    GOVERNOR,
-    HEAD,
+from tests.support.administration.audit import search
+from tests.support.core.task_forms import date_fields
+from tests.support.organization.appointments import (
+    DAY,
+    DEPUTIES,
+    PLANNERS,
     POSITION,
+    TODAY,
+    UNCOVERED,
+    absence,
+    acts_for_governor,
     holding,
     kept,
     name,
     order,
+    without_orders,
 )
-from tests.web.organization.approvals.test_two_person_approval import TODAY, day
-from tests.web.plans.test_plan_pages import words
+from tests.support.organization.demo_people import AUDITOR, DEPUTY, GOVERNOR, HEAD
+from tests.support.pages.page_text import words
+from tests.support.product import Product
 from workflows.notifications.acting_orders import notify_of_moved_end
 from workflows.notifications.models import Delivery, Notification
 from workflows.organization.approvals.models import ChangeRequest
 from workflows.organization.delegation.absences import substitutes_of_absent
 from workflows.organization.delegation.legacy_terms import shorten_overlong_terms
 from workflows.organization.models import ActingOrder, Person, PositionAppointment, RegisterCorrection
-from workflows.organization.positions.acting_orders import withdraw_order
 from workflows.organization.positions.appointments import appoint, end_appointment
-from workflows.organization.positions.capacities import capacities_of, holders_of
+from workflows.organization.positions.capacities import capacities_of
 from workflows.organization.positions.dates import end_of_day
 from workflows.organization.positions.reversals import correct_appointment
 from workflows.organization.positions.successions import appoint_successor
-
-DEPUTIES, PLANNERS, DAY = "deputy_governor@TH-52", "province_strategy@TH-52", dt.timedelta(days=1)
-UNCOVERED = "ไม่มีผู้ปฏิบัติหน้าที่แทนท่านตั้งแต่วันที่"
-
-
-def absence(days: int) -> dict[str, str]:
-    form = {"v:substitute": DEPUTY, "v:reason": "ไปราชการ", "v:number": "9/2569"}
-    return form | day("start", TODAY) | day("end", TODAY + days * DAY)
-
-
-def without_orders(product: Product) -> None:
-    with product.engine.unit_of_work() as uow:
-        for one in uow.session.scalars(select(ActingOrder.id).where(ActingOrder.person_id == DEPUTY)).all():
-            withdraw_order(uow.session, one, end=uow.now, reason="กลับมาแล้ว", actor=SYSTEM)
-    product.clock.advance(minutes=1)
 
 
 def an_officer(product: Product) -> PositionAppointment:
@@ -89,14 +78,9 @@ def shorten(product: Product, person: str, position: str, days: int | None) -> N
     (form,) = html.fromstring(governor.get(f"/people/{person}?term={number}").text).xpath(
         '//form[input[@value="term"]]'
     )
-    last = day("end", TODAY + (days or 0) * DAY)
+    last = date_fields("end", TODAY + (days or 0) * DAY)
     sent = dict(form.form_values()) | (dict.fromkeys(last, "") if days is None else last)
     assert governor.post(f"/people/{person}", sent).status_code == 303
-
-
-def acts_for_governor(product: Product, at: dt.datetime) -> list[str]:
-    with product.engine.reading() as read:
-        return [one.person for one in holders_of(read.session, "governor@TH-52", at) if one.order]
 
 
 def test_an_order_ends_with_a_shortened_term_without_any_worker_and_comes_back_with_it(two) -> None:
@@ -167,7 +151,7 @@ def test_until_the_worker_lets_a_successor_stand_in_nobody_does_and_she_only_in_
 
 def test_a_planned_absence_shows_from_when_nobody_covers_it(two) -> None:
     without_orders(two)
-    governor, planned = two.browser(GOVERNOR), absence(29) | day("start", TODAY + 20 * DAY)
+    governor, planned = two.browser(GOVERNOR), absence(29) | date_fields("start", TODAY + 20 * DAY)
     assert governor.post("/away", planned).status_code == 303
 
     def gaps() -> list[str]:
@@ -189,7 +173,7 @@ def test_a_planned_absence_shows_from_when_nobody_covers_it(two) -> None:
     assert "ปฏิบัติหน้าที่แทนท่านได้ตามเดิม: 31 มี.ค. 69 – 9 เม.ย. 69" in words(governor.get("/notifications").text)
 
     shorten(two, DEPUTY, DEPUTIES, 24)
-    rest = planned | day("start", TODAY + 25 * DAY) | {"v:substitute": HEAD}
+    rest = planned | date_fields("start", TODAY + 25 * DAY) | {"v:substitute": HEAD}
     assert governor.post("/away", rest).status_code == 303
     shorten(two, DEPUTY, DEPUTIES, None)
     assert (gaps(), acts_for_governor(two, end_of_day(TODAY + 26 * DAY))) == ([], [HEAD]), "who was named since stays"
@@ -211,7 +195,7 @@ def test_nobody_is_named_beyond_the_end_of_their_position_nor_against_the_rule(t
 def test_a_head_sees_what_she_waits_for_and_takes_it_back(two, second) -> None:
     officer, head, planner = an_officer(two), two.browser(HEAD), "demo-th52-planner"
     move = {"act": "move", "v:holding": str(holding(two, planner, PLANNERS)), "v:position": officer.position}
-    head.post(f"/people/{planner}", move | day("start", TODAY + DAY) | {"v:reason": "ย้าย"})
+    head.post(f"/people/{planner}", move | date_fields("start", TODAY + DAY) | {"v:reason": "ย้าย"})
     withdraw = "/offices/requests/1/withdrawn"
 
     assert "พ้นจากตำแหน่งเดิม: กลุ่มงานยุทธศาสตร์" in words(second.get("/approvals/1").text)
@@ -233,7 +217,7 @@ def test_who_is_said_to_have_left_hears_of_it_and_of_its_undoing(two, second) ->
     with two.engine.unit_of_work() as uow:
         uow.session.get_one(Person, person).email = "officer@example.go.th"
     assert "มีผลเมื่อผู้ดูแลระบบอนุมัติแล้ว" in head.get(f"/people/{person}").text
-    form = {"act": "leave", "v:reason": "ลาออก", **day("end", TODAY - DAY)}
+    form = {"act": "leave", "v:reason": "ลาออก", **date_fields("end", TODAY - DAY)}
     (sure,) = html.fromstring(head.post(f"/people/{person}", form).text).xpath('//input[@name="sure"]')
     mails = select(Delivery.id).where(Delivery.person_id == person)
     assert head.post(f"/people/{person}", form | {sure.name: sure.get("value")}).status_code == 303
@@ -261,7 +245,7 @@ def test_an_extension_is_called_one_and_when_overtaken_speaks_of_no_form(two, se
     last_day(5)
     address = f"/people/{officer.person_id}"
     (form,) = html.fromstring(head.get(f"{address}?term={officer.id}").text).xpath('//form[input[@value="term"]]')
-    head.post(address, dict(form.form_values()) | day("end", TODAY + 30 * DAY))
+    head.post(address, dict(form.form_values()) | date_fields("end", TODAY + 30 * DAY))
     assert "/approvals/1/approved" in second.get("/approvals/1").text
     assert kept(two, select(PositionAppointment.valid_to).filter_by(id=officer.id)) == [end_of_day(TODAY + 5 * DAY)], (
         "it was only tried"
@@ -288,10 +272,10 @@ def test_who_only_acts_as_head_gives_herself_no_time_and_no_position_alone(two, 
         end_appointment(uow.session, held, end=last, reason="ย้าย", actor=SYSTEM, now=uow.now)
         (acting,) = (one for one in capacities_of(uow.session, DEPUTY, uow.now) if one.order)
     deputy = two.browser(DEPUTY, acting.capacity)
-    comes = {"v:person": DEPUTY, "v:reason": "ย้าย", **day("start", TODAY + DAY)}
+    comes = {"v:person": DEPUTY, "v:reason": "ย้าย", **date_fields("start", TODAY + DAY)}
     (form,) = html.fromstring(deputy.get(f"{address}?term={held}").text).xpath('//form[input[@value="term"]]')
 
-    deputy.post(address, dict(form.form_values()) | day("end", TODAY + 30 * DAY))
+    deputy.post(address, dict(form.form_values()) | date_fields("end", TODAY + 30 * DAY))
     deputy.post(address, {"act": "go_on", "which": str(held)})
     deputy.post(address, comes | {"act": "move", "v:holding": str(held), "v:position": committee})
     deputy.post(f"/positions/{committee}", comes | {"act": "appoint"})

@@ -3,28 +3,20 @@
 from __future__ import annotations
 
 import datetime as dt
-import re
 
 from sqlalchemy import select
 
 from engine import SYSTEM
+from tests.support.core.task_forms import date_fields
+from tests.support.deadlines.calendar_forms import hours, seen
+from tests.support.organization.appointments import AGENCY, DAY, FIRST_DAY, LAST_DAY, TODAY, held, placed, term
+from tests.support.organization.approvals import ALONE, approve, asked_as, day_off, days_off, waiting
 from tests.support.organization.change_forms import differences
+from tests.support.organization.demo_people import HEAD, PLANNER
+from tests.support.pages.page_text import words
 from tests.support.product import Product
 from tests.support.web import Browser
-from tests.web.deadlines.test_holiday_pages import hours, seen
 from tests.web.organization.approvals.conftest import SECOND
-from tests.web.organization.approvals.test_two_person_approval import (
-    AGENCY,
-    ALONE,
-    PLANNER,
-    TODAY,
-    day,
-    day_off,
-    days_off,
-    held,
-    waiting,
-)
-from tests.web.plans.test_plan_pages import words
 from workflows.core.calendar import day_of, moment_of
 from workflows.core.calendar.queries import working_hours_in_force
 from workflows.deadlines.due_dates.escalation_policy import EscalationLevel
@@ -32,43 +24,16 @@ from workflows.deadlines.due_dates.escalation_policy_changes import assign_escal
 from workflows.deadlines.due_dates.escalation_policy_lookup import PolicyTarget, read_escalation_policies
 from workflows.organization.approvals.change_queries import find_changes
 from workflows.organization.models import ActingOrder, Person, PositionAppointment
-from workflows.organization.positions.appointments import appoint, register_person
+from workflows.organization.positions.appointments import appoint
 
-GOVERNOR, HEAD, INSIDE = "demo-th52-governor", "demo-th52-head", "province_committee@TH-52"
-FIRST_DAY, LAST_DAY, DAY = dt.date(2026, 3, 2), dt.date(2026, 6, 30), dt.timedelta(days=1)
-
-
-def placed(product: Product, position: str = AGENCY) -> tuple[str, int]:
-    """Return the page of somebody new who holds a position from the first day to the last, and that holding."""
-    start, end = (moment_of(one, dt.time()) for one in (FIRST_DAY, LAST_DAY + DAY))
-    with product.engine.unit_of_work() as uow:
-        person = register_person(uow.session, "นายวาระ สมมติ").id
-        holding = appoint(uow.session, person, position, start=start, end=end, actor=SYSTEM, now=uow.now)
-        return f"/people/{person}", holding.id
+GOVERNOR = "demo-th52-governor"
+INSIDE = "province_committee@TH-52"
 
 
 def days(product: Product, holding: int) -> tuple[dt.date, dt.date]:
     with product.engine.reading() as read:
         row = read.session.get_one(PositionAppointment, holding)
         return day_of(row.valid_from), day_of(row.valid_to - dt.timedelta(seconds=1))
-
-
-def asked_as(product: Product) -> list[str]:
-    with product.engine.reading() as read:
-        return [one.act for one in find_changes(read.session, waiting=True)]
-
-
-def approve(product: Product, second: Browser, act: str = "appoint") -> str:
-    """Approve the one act that waits; returns what the approver has read."""
-    assert asked_as(product) == [act]
-    (number,) = waiting(product)
-    read = words(re.sub(r"</?(ins|del)>", "", second.get(f"/approvals/{number}").text))
-    second.post(f"/approvals/{number}/approved")
-    return read
-
-
-def term(holding: int, first: dt.date, last: dt.date) -> dict[str, str]:
-    return {"act": "term", "which": str(holding), **day("start", first), **day("end", last)}
 
 
 def test_a_head_shortens_and_lengthens_a_term_outside_with_an_administrator(two: Product, second: Browser) -> None:
@@ -90,7 +55,9 @@ def test_a_head_shortens_and_lengthens_a_term_outside_with_an_administrator(two:
     with two.engine.unit_of_work() as uow:
         start = moment_of(LAST_DAY + DAY, dt.time())
         next_one = appoint(uow.session, PLANNER, AGENCY, start=start, replaces=holding, actor=SYSTEM, now=uow.now).id
-    governor.post(f"/people/{PLANNER}", {"act": "term", "which": str(next_one), **day("start", LAST_DAY + 9 * DAY)})
+    governor.post(
+        f"/people/{PLANNER}", {"act": "term", "which": str(next_one), **date_fields("start", LAST_DAY + 9 * DAY)}
+    )
     assert days(two, holding) == before, "a successor who comes later would keep the other one there"
     approve(two, second)
     assert days(two, holding) == (FIRST_DAY, LAST_DAY + 8 * DAY)
@@ -101,8 +68,12 @@ def test_an_end_a_leaving_and_a_move_are_made_and_taken_back_outside_by_two(two:
     why, agency = {"v:reason": "ย้าย"}, words(two.browser(GOVERNOR).get(f"/positions/{AGENCY}").text.split("<h1>")[1])
     ways = [
         (f"/positions/{AGENCY}", {"act": "end", "which": f"holding:{holding}"}, "go_on"),
-        (page, {"act": "leave", **day("end", TODAY + DAY)}, "return"),
-        (page, {"act": "move", "v:holding": str(holding), "v:position": INSIDE, **day("start", TODAY)}, "call_off"),
+        (page, {"act": "leave", **date_fields("end", TODAY + DAY)}, "return"),
+        (
+            page,
+            {"act": "move", "v:holding": str(holding), "v:position": INSIDE, **date_fields("start", TODAY)},
+            "call_off",
+        ),
     ]
     for address, ends, back in ways:
         assert governor.post(address, ends | why).status_code == 303
@@ -115,7 +86,7 @@ def test_an_end_a_leaving_and_a_move_are_made_and_taken_back_outside_by_two(two:
         assert agency.split()[0] in approve(two, second), "whoever approves reads which position goes on"
         assert days(two, holding) == (FIRST_DAY, LAST_DAY)
 
-    comes = {"v:person": page.split("/")[-1], "v:present": "leaves", **day("start", TODAY + DAY), **why}
+    comes = {"v:person": page.split("/")[-1], "v:present": "leaves", **date_fields("start", TODAY + DAY), **why}
     governor.post("/offices/TH-52/people/new", comes | {"v:position": INSIDE})
     governor.post(f"/positions/{INSIDE}/successor", comes)
     governor.post(f"/offices/{AGENCY.partition('@')[2]}", {"act": "close", **why})
@@ -153,8 +124,14 @@ def test_a_head_renames_alone_only_those_below_in_the_own_office(two: Product, s
 
 def test_an_order_in_another_office_is_written_alone_only_by_its_superior(two: Product, second: Browser) -> None:
     person = placed(two, "province_strategy@TH-52")[0].split("/")[-1]
-    form = {"act": "order", "v:kind": "on_behalf", "v:number": "ลป 1/9", **day("dated", TODAY), **day("start", TODAY)}
-    form |= day("end", TODAY.replace(day=20))
+    form = {
+        "act": "order",
+        "v:kind": "on_behalf",
+        "v:number": "ลป 1/9",
+        **date_fields("dated", TODAY),
+        **date_fields("start", TODAY),
+    }
+    form |= date_fields("end", TODAY.replace(day=20))
 
     def acting() -> set[str]:
         with two.engine.reading() as read:

@@ -8,25 +8,18 @@ from lxml import html
 from sqlalchemy import select
 
 from engine import SYSTEM, Actor
+from tests.support.administration.audit import report, search
+from tests.support.core.task_forms import date_fields
+from tests.support.deadlines.calendar_forms import REISSUE, shown_effects, wanted
+from tests.support.organization.appointments import POSITION, TODAY, holding, kept, name, order
+from tests.support.organization.approvals import ask_for, send_text
+from tests.support.organization.demo_people import AUDITOR, DEPUTY, GOVERNOR, HEAD
+from tests.support.pages.page_text import words
 from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.plan_pages import upload
 from tests.support.product import Product
-from tests.web.administration.test_audit_page import search
-from tests.web.administration.test_audit_report import report
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from tests.web.organization.approvals.test_account_change_approval import (
-    AUDITOR,
-    DEPUTY,
-    GOVERNOR,
-    HEAD,
-    POSITION,
-    holding,
-    kept,
-    name,
-    order,
-)
-from tests.web.organization.approvals.test_two_person_approval import TODAY, ask_for, day, send_text
-from tests.web.plans.cycles.test_rescheduling import REISSUE, desk, seen, wanted
-from tests.web.plans.test_plan_pages import upload, words
+from tests.web.plans.cycles.board import desk
 from web.core.text.formatting import describe_finished_received_overdue
 from workflows.organization.approvals.models import ChangeRequest
 from workflows.organization.delegation.absences import record_absence
@@ -56,7 +49,7 @@ def vacate(product: Product, position: str) -> None:
 
 def test_ends_and_changes_by_two_name_both(two, first, second) -> None:
     at_once = {"act": "end", "which": f"holding:{holding(two, GOVERNOR, 'governor@TH-52')}", "v:reason": "ย้าย"}
-    later = {"act": "leave", "v:reason": "ลาออก", **day("end", TODAY + dt.timedelta(days=9))}
+    later = {"act": "leave", "v:reason": "ลาออก", **date_fields("end", TODAY + dt.timedelta(days=9))}
     for page, form in ((POSITION, at_once), (f"/people/{HEAD}", later)):
         second.post(f"{first.post(page, form).location}/approved")
         two.clock.advance(seconds=1)
@@ -78,7 +71,7 @@ def test_an_order_that_cannot_be_is_refused_at_once_and_a_lapsed_one_says_why(tw
     with two.engine.unit_of_work() as uow:
         for one in uow.session.scalars(select(ActingOrder.id).where(ActingOrder.person_id == DEPUTY)).all():
             withdraw_order(uow.session, one, end=uow.now, reason="กลับมาแล้ว", actor=SYSTEM)
-    tomorrow = order(DEPUTY) | day("start", TODAY + dt.timedelta(days=1))
+    tomorrow = order(DEPUTY) | date_fields("start", TODAY + dt.timedelta(days=1))
     asked = first.post(POSITION, tomorrow).location
     assert not kept(two, select(ActingOrder.id).where(ActingOrder.number == "77/2569")), "the trial leaves nothing"
     vacate(two, "governor@TH-52")
@@ -135,7 +128,7 @@ def test_the_report_tells_lateness_and_dates_given_anew(drafting: Product) -> No
     upload(drafting.browser(PLANNER), f"/plans/{LAMPANG}")
     before = report(drafting)
     browser, form = desk(drafting), wanted(**{"v:step": "draft", "v:due:month": "5"})
-    browser.post(REISSUE, form | {"act": "confirm", "effects": seen(browser.post(REISSUE, form).text)})
+    browser.post(REISSUE, form | {"act": "confirm", "effects": shown_effects(browser.post(REISSUE, form).text)})
     after = report(drafting)["lateness"]
 
     assert "ไม่มีการปรับกำหนดเวลา" in before["lateness"]

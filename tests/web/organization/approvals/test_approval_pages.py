@@ -4,32 +4,27 @@ from unittest.mock import Mock
 
 from lxml import html
 
+from tests.support.organization.approvals import LEVEL
 from tests.support.organization.change_forms import differences, send_all
-from tests.web.organization.staffing.test_staff_list_pages import GOOD, HEAD, fields, send, workbook
-from tests.web.plans.test_plan_pages import words
+from tests.support.organization.staff_list_pages import (
+    GOOD,
+    HEAD,
+    SECRETARY,
+    fields,
+    officers,
+    request_import,
+    send,
+    workbook,
+)
+from tests.support.pages.page_text import words
 from web.administration.operations import approvals
 from web.core.forms.change_commands import ACTION_LABELS
 from workflows.organization.approvals import changes
 from workflows.organization.approvals.change_queries import get_change
 
-SECRETARY = (8, "นายเลข ประชุมดี", "เลขานุการ ก.บ.จ.", "สำนักงานจังหวัดน่าน")
-LEVEL = {"v:rungs:row": "n0", "v:rungs:n0:days": "0", "v:rungs:n0:tells": "role:governor", "v:reason": "ปรับ"}
-
 
 def texts(response, path):
     return [" ".join(one.text_content().split()) for one in html.fromstring(response.text).xpath(path)]
-
-
-def officers(count):
-    names = [f"นาย{a}า{b}ี {b}ู{a}ะทดลอง" for a in "กขคงจชดตทนบ" for b in "ปพฟมยรลวสหอ"]
-    return [(10 + at, name, *GOOD[0][2:4], f"p{at}@nan.example") for at, name in enumerate(names[:count])]
-
-
-def request_import(browser, *rows):
-    address = send(browser, workbook(*rows)).location
-    asked = browser.post(address, {**fields(browser.get(address).text), "act": "take"}).location
-    assert asked.startswith("/approvals/")
-    return asked
 
 
 def stored(product, address):

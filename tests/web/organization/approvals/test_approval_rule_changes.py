@@ -7,22 +7,16 @@ import re
 
 from sqlalchemy import select
 
+from tests.support.core.task_forms import date_fields
+from tests.support.organization.appointments import POSITION, TODAY, account, kept, name, order
+from tests.support.organization.approvals import ALONE
+from tests.support.organization.demo_people import GOVERNOR, HEAD
+from tests.support.pages.page_text import words
 from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.plan_pages import upload
 from tests.support.processes.repairs import WHY, hidden_preview_fields
 from tests.support.product import Product
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from tests.web.organization.approvals.test_account_change_approval import (
-    ALONE,
-    GOVERNOR,
-    HEAD,
-    POSITION,
-    account,
-    kept,
-    name,
-    order,
-)
-from tests.web.organization.approvals.test_two_person_approval import TODAY, day
-from tests.web.plans.test_plan_pages import upload, words
 from web.core.text.formatting import bangkok_date
 from web.plans.plan_page.page import ALL_PARTS_TAB
 from workflows.organization.models import ActingOrder, Person, PositionAppointment
@@ -89,11 +83,13 @@ def test_an_order_that_begins_too_early_is_refused_with_the_first_day(two) -> No
         for held in uow.session.scalars(select(PositionAppointment).where(PositionAppointment.person_id == PLANNER)):
             held.valid_from = start_of_day(TODAY - dt.timedelta(days=2))
 
-    refused = two.browser(FIRST).post(OFFICE, order(PLANNER) | day("start", TODAY.replace(day=8)))
+    refused = two.browser(FIRST).post(OFFICE, order(PLANNER) | date_fields("start", TODAY.replace(day=8)))
 
     assert refused.status_code == 422
     assert re.search(r'href="#field-\d+-order-day">[^<]*ตั้งแต่วันที่ 9 มีนาคม 2569', refused.text)
-    assert two.browser(HEAD).post(OFFICE, order(PLANNER) | day("start", TODAY.replace(day=9))).status_code == 303
+    assert (
+        two.browser(HEAD).post(OFFICE, order(PLANNER) | date_fields("start", TODAY.replace(day=9))).status_code == 303
+    )
     assert kept(two, select(ActingOrder.person_id).where(ActingOrder.number == "77/2569")) == [PLANNER]
 
 

@@ -14,24 +14,16 @@ from sqlalchemy import delete, select
 
 from engine import SYSTEM, Actor
 from tests.acceptance.story import LETTER, MEETING
+from tests.support.administration.audit import found, search
+from tests.support.core.task_forms import date_fields
+from tests.support.organization.appointments import FIRST_DAY, POSITION, SLIP, kept, name, order, placed, term
+from tests.support.organization.approvals import waiting
+from tests.support.organization.demo_people import AUDITOR, DEPUTY, GOVERNOR, HEAD
+from tests.support.pages.page_text import words
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import Product
 from tests.support.web import Browser
-from tests.web.administration.test_audit_page import found, search
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from tests.web.organization.approvals.test_account_change_approval import (
-    AUDITOR,
-    DEPUTY,
-    GOVERNOR,
-    POSITION,
-    SLIP,
-    kept,
-    name,
-    order,
-)
-from tests.web.organization.approvals.test_approval_bypass import FIRST_DAY, HEAD, placed, term
-from tests.web.organization.approvals.test_two_person_approval import day, waiting
-from tests.web.plans.test_plan_pages import words
 from web.administration.audit import views
 from workflows.organization.models import ActingOrder, Person, RegisterCorrection
 from workflows.organization.positions.acting_orders import withdraw_order
@@ -116,7 +108,7 @@ def test_each_change_of_a_term_is_a_line_and_the_entry_stays_as_it_was(two: Prod
         record_import_operator(uow.session, UNIT, "somchai", actor=SYSTEM, now=uow.now)
     for form in (
         term(holding, FIRST_DAY, dt.date(2026, 9, 30)),
-        {"act": "leave", **day("end", dt.date(2026, 4, 30)), **why},
+        {"act": "leave", **date_fields("end", dt.date(2026, 4, 30)), **why},
         {"act": "return"},
         {"act": "call_off", "which": str(holding)},
     ):

@@ -6,30 +6,28 @@ from lxml import html
 from sqlalchemy import select
 
 from engine import SYSTEM, Actor
-from tests.support.plans.drafting import LAMPANG
-from tests.support.product import Product
-from tests.web.organization.approvals.conftest import FIRST, SECOND
-from tests.web.organization.approvals.test_account_change_approval import (
-    DEPUTY,
-    GOVERNOR,
-    HEAD,
+from tests.support.core.task_forms import date_fields
+from tests.support.organization.appointments import (
+    DAY,
+    DEPUTIES,
+    PLANNERS,
     POSITION,
+    TODAY,
+    UNCOVERED,
+    absence,
+    acts_for_governor,
     holding,
     kept,
     name,
     order,
-)
-from tests.web.organization.approvals.test_acting_order_limits import (
-    DAY,
-    DEPUTIES,
-    PLANNERS,
-    UNCOVERED,
-    absence,
-    acts_for_governor,
     without_orders,
 )
-from tests.web.organization.approvals.test_two_person_approval import TODAY, day
-from tests.web.plans.test_plan_pages import upload, words
+from tests.support.organization.demo_people import DEPUTY, GOVERNOR, HEAD
+from tests.support.pages.page_text import words
+from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.plan_pages import upload
+from tests.support.product import Product
+from tests.web.organization.approvals.conftest import FIRST, SECOND
 from web.cli.doctor.database import _check_stuck_work
 from workflows.notifications.models import Notification
 from workflows.organization.approvals.models import ChangeRequest
@@ -39,7 +37,7 @@ from workflows.organization.positions.capacities import capacities_of
 from workflows.organization.positions.dates import end_of_day
 
 BARRED, NOBODY_SIGNS = "จึงลงนามแทนในแผนนี้ไม่ได้", "แต่ไม่มีผู้ลงนามได้"
-IN_PLACE = order(HEAD) | {"v:kind": "in_place"} | day("end", TODAY + 40 * DAY)
+IN_PLACE = order(HEAD) | {"v:kind": "in_place"} | date_fields("end", TODAY + 40 * DAY)
 
 
 def to_the_invitation(product: Product, *, by_deputy: bool) -> str:
@@ -133,7 +131,9 @@ def test_the_governor_sees_who_acts_by_an_order_after_his_deputy_has_gone_and_en
     assert back_on() == [["data-uncovered"]]
     (link,) = html.fromstring(governor.get("/away").text).xpath("//tr[@data-uncovered]//a/@href")
     (form,) = html.fromstring(governor.get(link).text).xpath('//form[@id="go"]')
-    assert (day("start", TODAY) | day("end", TODAY + 9 * DAY)).items() <= dict(form.form_values()).items()
+    assert (date_fields("start", TODAY) | date_fields("end", TODAY + 9 * DAY)).items() <= dict(
+        form.form_values()
+    ).items()
 
     asked = first.post(POSITION, IN_PLACE).location
     heading = html.fromstring(second.get(asked).text).xpath("string(//h1)")
@@ -174,16 +174,18 @@ def test_who_only_acts_as_governor_removes_and_appoints_nobody_of_her_rank_or_ab
     assert (too_long.status_code, "ก" * 2_001 in too_long.text) == (422, True)
     head.post(f"/people/{DEPUTY}", {"act": "call_off", "which": str(held), "why": "บันทึกผิดคน"})
     head.post(f"/positions/{DEPUTIES}", {"act": "end", "which": f"holding:{held}", "v:reason": "ย้าย"})
-    head.post(f"/people/{DEPUTY}", {"act": "leave", "v:reason": "ลาออก", **day("end", TODAY + DAY)})
+    head.post(f"/people/{DEPUTY}", {"act": "leave", "v:reason": "ลาออก", **date_fields("end", TODAY + DAY)})
     head.post(f"/positions/{PLANNERS}", {"act": "end", "which": f"holding:{planner}", "v:reason": "ย้าย"})
 
     ended = select(PositionAppointment.id).where(
         PositionAppointment.id.in_([held, planner]), PositionAppointment.ended_by.is_not(None)
     )
     assert (kept(two, select(ChangeRequest.act)), kept(two, ended)) == (["dismiss"] * 3, [planner])
-    new = {"v:name": "นายสมมติ มาใหม่", **day("start", TODAY)}
+    new = {"v:name": "นายสมมติ มาใหม่", **date_fields("start", TODAY)}
     head.post("/offices/TH-52/people/new", new | {"v:position": DEPUTIES})
-    head.post(f"/positions/{DEPUTIES}", {"act": "appoint", "v:person": "demo-th52-planner", **day("start", TODAY)})
+    head.post(
+        f"/positions/{DEPUTIES}", {"act": "appoint", "v:person": "demo-th52-planner", **date_fields("start", TODAY)}
+    )
     head.post("/offices/TH-52/people/new", new | {"v:position": PLANNERS})
     assert kept(two, select(ChangeRequest.act).order_by(ChangeRequest.id))[3:] == ["appoint"] * 2
     assert kept(two, select(PositionAppointment.position).filter_by(recorded_by=HEAD)) == [PLANNERS]

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from tests.support.organization.change_forms import differences
+from tests.support.organization.staff_list_pages import GOOD, fields, people, send, workbook
 from tests.support.product import Product
 from tests.support.web import Browser
-from tests.web.organization.staffing.test_staff_list_pages import GOOD, fields, people, send, workbook
 from workflows.deadlines.due_dates import read_escalation_policies
 from workflows.organization.approvals.change_queries import find_changes
 

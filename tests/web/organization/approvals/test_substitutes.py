@@ -5,13 +5,14 @@ from __future__ import annotations
 import datetime as dt
 import re
 
+from tests.support.core.task_forms import date_fields
+from tests.support.organization.appointments import TODAY
 from tests.support.organization.change_forms import differences
 from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.page_text import words
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from tests.web.organization.approvals.test_two_person_approval import TODAY, day
-from tests.web.plans.test_plan_pages import words
 
 AGENCY = "agency@TH-52-PCD"
 NEXT_WEEK = TODAY + dt.timedelta(days=7)
@@ -22,14 +23,14 @@ def change(browser: Browser, role: str, start: dt.date, seen: int = 0, **may: st
     page = browser.get(f"/substitutes/{role}").text
     chosen = dict(re.findall(r'<select[^>]*name="(v:\w+)".*?value="(\w+)" selected', page, re.DOTALL))
     chosen |= {f"v:{other}": how for other, how in may.items()}
-    form = {**chosen, **day("start", start), "v:reason": "ตามหนังสือเวียน", "seen": str(seen)}
+    form = {**chosen, **date_fields("start", start), "v:reason": "ตามหนังสือเวียน", "seen": str(seen)}
     return browser.post(f"/substitutes/{role}", form).location
 
 
 def delegate(two: Product, start: dt.date) -> int:
     """Let the planner act on behalf of the governor, as the governor writes it."""
     form = {"act": "order", "v:person": "demo-th52-planner", "v:kind": "on_behalf", "v:number": "ลป 0017/9"}
-    form |= {**day("dated", TODAY), **day("start", start)}
+    form |= {**date_fields("dated", TODAY), **date_fields("start", start)}
     return two.browser("demo-th52-governor").post("/positions/governor@TH-52", form).status_code
 
 

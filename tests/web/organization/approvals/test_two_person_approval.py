@@ -2,20 +2,22 @@
 
 from __future__ import annotations
 
-import datetime as dt
 import html
 import re
 
 from sqlalchemy import select
 
 from engine import Actor
+from tests.support.core.task_forms import date_fields
+from tests.support.organization.appointments import AGENCY, TODAY, held
+from tests.support.organization.approvals import ALONE, ask_for, day_off, days_off, send_text, waiting
 from tests.support.organization.change_forms import differences
+from tests.support.organization.demo_people import PLANNER
+from tests.support.organization.staff_list_pages import names
+from tests.support.pages.page_text import words
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.organization.approvals.conftest import FIRST, SECOND
-from tests.web.organization.staffing.test_staff_list_pages import names
-from tests.web.plans.test_plan_pages import words
-from workflows.core.calendar.queries import holidays_between
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import list_notifications
 from workflows.notifications.template_commands import ChangeMessageText
@@ -27,21 +29,13 @@ from workflows.organization.positions.capacities import holders_of
 from workflows.plans.editions.required_files import SendingStep, file_rules_for_step
 from workflows.plans.states import FileRole
 
-TODAY = dt.date(2026, 3, 11)
-NEW_YEAR = dt.date(2026, 12, 30)
-AGENCY, PLANNER = "agency@TH-52-AGRI", "demo-th52-planner"
-ALONE, WAITS = "ท่านกำลังดำเนินการคนเดียว", "ยังไม่มีการเปลี่ยนแปลง"
+WAITS = "ยังไม่มีการเปลี่ยนแปลง"
 
 
 def text_of(product: Product) -> str:
     with product.engine.reading() as read:
         found = read.session.connection().exec_driver_sql("SELECT body FROM note_wording").scalars().all()
     return "|".join(found)
-
-
-def send_text(browser: Browser, body: str) -> str:
-    form = {"subject": "แจ้งงาน", "body": body, "seen": "0", "reason": "ตามหนังสือเวียน", "act": "save"}
-    return browser.post("/message-texts/edit?name=message&language=th", form).location
 
 
 def test_a_text_is_another_one_when_the_second_administrator_has_approved_it(
@@ -61,12 +55,6 @@ def test_a_text_is_another_one_when_the_second_administrator_has_approved_it(
     assert "ดำเนินการแล้ว" in words(first.get(asked).text)
     assert second.post(f"{asked}/approved").status_code == 303
     assert text_of(two) == "เรียน {{person}}", "it is done once"
-
-
-def ask_for(browser: Browser, demand: str) -> int:
-    """Ask for the plan book at the draft of a province as a page says that was opened before anything was changed."""
-    name = "ask:provincial-plan/draft:plan"
-    return browser.post("/enclosures", {name: demand, f"was:{name}": "required", "reason": "ตามมติ"}).status_code
 
 
 def test_which_files_a_step_asks_for_is_changed_by_two_and_not_over_the_change_of_another(
@@ -119,23 +107,6 @@ def test_approvals_are_found_by_words_and_names_a_page_at_a_time(two: Product, f
     assert not listed(first.post("/approvals", {"all": "1", "text": "100%"}).text)
 
 
-def day(name: str, when: dt.date) -> dict[str, str]:
-    return {f"v:{name}:day": str(when.day), f"v:{name}:month": str(when.month), f"v:{name}:year": str(when.year + 543)}
-
-
-def day_off(browser: Browser, area: str) -> str:
-    form = {"v:name": "วันหยุดพิเศษ", "v:kind": "special", "v:area": area, "v:note": "มติ ครม.", **day("date", NEW_YEAR)}
-    shown = browser.post("/holidays/new", form)
-    seen = re.search(r'name="seen" value="(\d+)"', shown.text)
-    assert seen, words(shown.text)
-    return browser.post("/holidays/new", {**form, "act": "confirm", "seen": seen[1]}).location
-
-
-def days_off(product: Product) -> set[str]:
-    with product.engine.reading() as read:
-        return {one.area for one in holidays_between(read.session, NEW_YEAR, NEW_YEAR)}
-
-
 def test_a_day_off_of_one_province_takes_one_and_that_of_the_country_two(
     two: Product, first: Browser, second: Browser
 ) -> None:
@@ -161,7 +132,7 @@ def test_what_has_changed_since_is_not_done_and_whoever_asked_hears_of_it(
 
 
 def appoint(browser: Browser, person: str, position: str) -> str:
-    form = {"act": "appoint", "v:person": person, **day("start", TODAY)}
+    form = {"act": "appoint", "v:person": person, **date_fields("start", TODAY)}
     return browser.post(f"/positions/{position}", form).location
 
 
@@ -183,19 +154,6 @@ def test_an_administrator_is_appointed_by_two_and_nobody_approves_their_own(
     second.post(f"{again}/refused", {"note": "ไม่จำเป็น"})
     assert admins() == {FIRST, SECOND, "demo-th52-planner"}
     assert "ไม่จำเป็น" in words(first.get(again).text)
-
-
-def waiting(product: Product) -> list[int]:
-    with product.engine.reading() as read:
-        return [one.id for one in find_changes(read.session, waiting=True)]
-
-
-def held(product: Product, person: str) -> dict[str, int]:
-    with product.engine.reading() as read:
-        lasting = select(PositionAppointment).where(
-            PositionAppointment.person_id == person, PositionAppointment.valid_to.is_(None)
-        )
-        return {one.position: one.id for one in read.session.scalars(lasting)}
 
 
 def test_a_head_appoints_alone_in_the_own_unit_and_with_an_administrator_outside(two: Product, second: Browser) -> None:
@@ -224,7 +182,7 @@ def test_every_form_of_a_head_that_appoints_outside_waits_and_does_no_more_than_
     head, page, before = two.browser("demo-th52-head"), f"/positions/{AGENCY}", names(two, AGENCY)
     with two.engine.reading() as read:
         (leaving,) = (one.person for one in holders_of(read.session, AGENCY, read.now))
-    stranger, start = "demo-th51-planner", {**day("start", TODAY), "v:reason": "ย้าย"}
+    stranger, start = "demo-th51-planner", {**date_fields("start", TODAY), "v:reason": "ย้าย"}
     follows = re.search(
         r'name="after" value="(\d+)"', head.get(f"{page}/successor?after={held(two, leaving)[AGENCY]}").text
     )
@@ -252,7 +210,7 @@ def test_whoever_holds_a_position_hears_of_every_order_that_lets_another_act_in_
     two: Product, first: Browser, second: Browser
 ) -> None:
     form = {"act": "order", "v:person": "demo-th52-planner", "v:kind": "on_behalf", "v:number": "ลป 0017/9"}
-    form |= {**day("dated", TODAY), **day("start", TODAY)}
+    form |= {**date_fields("dated", TODAY), **date_fields("start", TODAY)}
     asked = first.post("/positions/province_office_head@TH-52", form).location
     second.post(f"{asked}/approved")
 

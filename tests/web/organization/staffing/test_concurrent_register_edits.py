@@ -9,9 +9,11 @@ from html import unescape
 from lxml.html import fromstring
 from sqlalchemy import select
 
+from tests.support.core.task_forms import date_fields
+from tests.support.organization.appointments import AGENCY_PAGE, holders
+from tests.support.organization.demo_people import ADMIN, GOVERNOR, HEAD
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.product import Product
-from tests.web.organization.staffing.test_office_pages import ADMIN, AGENCY, GOVERNOR, HEAD, day, holders
 from web.core.text.formatting import bangkok_date
 from workflows.organization.approvals.change_queries import get_change
 from workflows.organization.approvals.commands import command_of
@@ -98,8 +100,8 @@ def test_an_older_client_sends_the_values_that_it_showed(drafting: Product) -> N
 
     merged = his.post(page, {**older, "v:name": name, "v:email": "new@lampang.example"})
     refused = his.post(page, {**older, "v:name": "นางสมศรี ใจดี"})
-    closed = hers.confirm(AGENCY, closing)
-    closed_again = his.post(AGENCY, closing)
+    closed = hers.confirm(AGENCY_PAGE, closing)
+    closed_again = his.post(AGENCY_PAGE, closing)
 
     assert [answer.status_code for answer in (merged, refused, closed, closed_again)] == [303, 409, 303, 409]
     assert f"{name_of(drafting, GOVERNOR)} แก้ไขข้อมูลนี้เป็น “นางสมศรี ใจงาม”" in refused.text
@@ -123,9 +125,9 @@ def test_a_waiting_correction_keeps_the_values_that_its_form_showed(drafting: Pr
 def test_a_last_day_does_not_replace_the_one_that_a_colleague_recorded(drafting: Product) -> None:
     page, his, hers = f"/people/{CLERK}", drafting.browser(HEAD), drafting.browser(GOVERNOR)
     leaving = {**shown(his.get(page).text, "leave"), "v:reason": "ลาออก"}
-    assert hers.post(page, {**leaving, **day("end", drafting.day(30))}).status_code == 303
+    assert hers.post(page, {**leaving, **date_fields("end", drafting.day(30))}).status_code == 303
 
-    refused = his.post(page, {**leaving, **day("end", drafting.day(20))})
+    refused = his.post(page, {**leaving, **date_fields("end", drafting.day(20))})
 
     assert refused.status_code == 409
     assert f"{name_of(drafting, GOVERNOR)} แก้ไขข้อมูลนี้เป็น" in refused.text
@@ -134,7 +136,7 @@ def test_a_last_day_does_not_replace_the_one_that_a_colleague_recorded(drafting:
 
 
 def test_a_page_that_showed_a_vacancy_ends_nobodys_term(drafting: Product) -> None:
-    typed = {"v:name": "นายใหม่ มาดี", "v:reason": "แต่งตั้ง", **day("start", drafting.day(30))}
+    typed = {"v:name": "นายใหม่ มาดี", "v:reason": "แต่งตั้ง", **date_fields("start", drafting.day(30))}
 
     refused = drafting.browser(ADMIN).post("/positions/governor@TH-52/successor", {**typed, "vacant": "1"})
 
@@ -148,8 +150,8 @@ def test_title_and_last_day_of_a_position_do_not_undo_each_other(drafting: Produ
     which = term(drafting, CLERK)
     opened = {**shown(his.get(f"{page}?term={which}").text, "term"), "which": which}
     with drafting.engine.reading() as read:
-        start = day("start", bangkok_date(read.session.get_one(PositionAppointment, int(which)).valid_from))
-    last = day("end", drafting.day(30))
+        start = date_fields("start", bangkok_date(read.session.get_one(PositionAppointment, int(which)).valid_from))
+    last = date_fields("end", drafting.day(30))
 
     ended = hers.post(page, {**opened, **start, **last, "v:title": ""})
     titled = his.post(page, {**opened, **start, "v:title": "นักวิชาการเกษตร"})
@@ -162,15 +164,15 @@ def test_title_and_last_day_of_a_position_do_not_undo_each_other(drafting: Produ
 
 def test_an_office_keeps_what_both_have_corrected_and_is_not_opened_by_closing_it_twice(drafting: Product) -> None:
     his, hers = drafting.browser(HEAD), drafting.browser(GOVERNOR)
-    page = his.get(AGENCY).text
+    page = his.get(AGENCY_PAGE).text
     opened, closing = shown(page, "correct"), shown(page, "close")
-    form = OpenForm(his, AGENCY, "v:name_th")
+    form = OpenForm(his, AGENCY_PAGE, "v:name_th")
     typed = {name: form[name] for name in ("v:name_th", "v:name_en", "v:sector")}
-    hers.post(AGENCY, {**opened, **typed, "v:name_en": "Office of farming", "v:owes_data": "true"})
+    hers.post(AGENCY_PAGE, {**opened, **typed, "v:name_en": "Office of farming", "v:owes_data": "true"})
 
-    named = his.post(AGENCY, {**opened, **typed, "v:name_th": "สำนักงานเกษตรลำปาง", "v:owes_data": "true"})
-    first = hers.confirm(AGENCY, {**closing, "v:reason": "ยุบรวม"})
-    second = his.post(AGENCY, {**closing, "v:reason": "ยุบรวมตามคำสั่ง"})
+    named = his.post(AGENCY_PAGE, {**opened, **typed, "v:name_th": "สำนักงานเกษตรลำปาง", "v:owes_data": "true"})
+    first = hers.confirm(AGENCY_PAGE, {**closing, "v:reason": "ยุบรวม"})
+    second = his.post(AGENCY_PAGE, {**closing, "v:reason": "ยุบรวมตามคำสั่ง"})
 
     assert (named.status_code, first.status_code, second.status_code) == (303, 303, 409)
     assert f"{name_of(drafting, GOVERNOR)} ปิดหน่วยงานนี้แล้ว" in second.text
@@ -184,15 +186,15 @@ def test_an_office_keeps_what_both_have_corrected_and_is_not_opened_by_closing_i
 def test_a_move_typed_while_somebody_records_the_leaving_stays_on_the_page(drafting: Product) -> None:
     page, his, hers = f"/people/{CLERK}", drafting.browser(HEAD), drafting.browser(GOVERNOR)
     move = {"act": "move", "v:holding": term(drafting, CLERK), "v:position": "local_government@TH-52-PAO"}
-    typed = {**move, "v:title": "นักวิชาการเกษตร", "v:reason": "ย้ายตามคำสั่งที่ 12", **day("start", drafting.day())}
+    typed = {**move, "v:title": "นักวิชาการเกษตร", "v:reason": "ย้ายตามคำสั่งที่ 12", **date_fields("start", drafting.day())}
     leaving = shown(his.get(page).text, "leave")
-    left = {**leaving, "v:reason": "ลาออก", **day("end", drafting.day(-1))}
+    left = {**leaving, "v:reason": "ลาออก", **date_fields("end", drafting.day(-1))}
     sure = re.search(r'name="sure" value="([^"]+)"', hers.post(page, left).text)
     assert sure is not None
     assert hers.post(page, {**left, "sure": sure[1]}).status_code == 303
 
     refused = his.post(page, typed)
-    again = his.post(page, {**leaving, "v:reason": "เกษียณอายุราชการ", **day("end", drafting.day(20))})
+    again = his.post(page, {**leaving, "v:reason": "เกษียณอายุราชการ", **date_fields("end", drafting.day(20))})
 
     assert (refused.status_code, again.status_code) == (422, 409)
     for answer, kept in ((refused, "ย้ายตามคำสั่งที่ 12"), (again, "เกษียณอายุราชการ")):
@@ -206,12 +208,12 @@ def test_the_history_says_from_what_to_what_and_by_whom(drafting: Product) -> No
     page, browser, was = f"/people/{CLERK}", drafting.browser(HEAD), name_of(drafting, CLERK)
 
     browser.post(page, {"act": "correct", "v:name": "นางสมศรี ใจดี", "v:email": "a@lampang.example"})
-    browser.post(AGENCY, {"act": "correct", "v:name_th": "สำนักงานเกษตรลำปาง", "v:sector": "none"})
+    browser.post(AGENCY_PAGE, {"act": "correct", "v:name_th": "สำนักงานเกษตรลำปาง", "v:sector": "none"})
 
     history = browser.get(page).text
     assert f"จาก “{was}” เป็น “นางสมศรี ใจดี”" in history
     assert f"แก้ไขโดย {name_of(drafting, HEAD)}" in history
-    assert "เป็น “สำนักงานเกษตรลำปาง”" in browser.get(AGENCY).text
+    assert "เป็น “สำนักงานเกษตรลำปาง”" in browser.get(AGENCY_PAGE).text
 
 
 def test_a_new_governor_is_led_to_the_page_for_successors_with_what_was_typed(drafting: Product) -> None:
@@ -223,7 +225,7 @@ def test_a_new_governor_is_led_to_the_page_for_successors_with_what_was_typed(dr
         "v:email": "mai@lampang.example",
     }
 
-    led = browser.post("/offices/TH-52/people/new", {**typed, **day("start", first)})
+    led = browser.post("/offices/TH-52/people/new", {**typed, **date_fields("start", first)})
 
     assert led.status_code == 422
     assert f"{name_of(drafting, GOVERNOR)} ดำรงตำแหน่งนี้อยู่" in led.text
@@ -231,7 +233,7 @@ def test_a_new_governor_is_led_to_the_page_for_successors_with_what_was_typed(dr
     sent = dict(re.findall(r'<input[^>]* name="(v:[^"]+)"[^>]* value="([^"]+)"', form.partition("</form>")[0]))
     assert {sent["v:name"], sent["v:title"], sent["v:email"]} == {typed["v:name"], typed["v:title"], typed["v:email"]}
     address = unescape(re.findall(r'action="([^"]+)"', form)[0])
-    follows = browser.post(address, {**typed, **day("start", first), "v:reason": "แต่งตั้ง"})
+    follows = browser.post(address, {**typed, **date_fields("start", first), "v:reason": "แต่งตั้ง"})
     assert follows.status_code == 303
     drafting.clock.advance(days=31)
     assert holders(drafting, "governor@TH-52")[0] == "นายใหม่ มาดี"

@@ -4,41 +4,24 @@ from __future__ import annotations
 
 import datetime as dt
 import re
-from typing import Any
 
 import pytest
 from sqlalchemy import select
 
 from engine import SYSTEM
+from tests.support.core.task_forms import date_fields
+from tests.support.organization.appointments import AGENCY_PAGE, holders, new_person
+from tests.support.organization.demo_people import ADMIN, GOVERNOR, HEAD
 from tests.support.product import Product
 from web.core.pagination import PAGE_SIZE
 from workflows.organization.models import Person, PositionAppointment, Unit
 from workflows.organization.positions.appointments import appoint, register_person
-from workflows.organization.positions.capacities import holders_of
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.offices import add_office
 
-ADMIN, GOVERNOR, HEAD, PLANNER = "demo-th-system-admin", "demo-th52-governor", "demo-th52-head", "demo-th52-planner"
-LAMPANG, AGENCY = "/offices/TH-52", "/offices/TH-52-AGRI"
+PLANNER = "demo-th52-planner"
+LAMPANG = "/offices/TH-52"
 HEALTH = "สำนักงานสาธารณสุขจังหวัดลำปาง"
-
-
-def day(name: str, value: dt.date) -> dict[str, str]:
-    """Return a day as the three fields of a form send it."""
-    return {
-        f"v:{name}:day": str(value.day),
-        f"v:{name}:month": str(value.month),
-        f"v:{name}:year": str(value.year + 543),
-    }
-
-
-def holders(product: Product, position: str, at: dt.datetime | None = None) -> list[str]:
-    with product.engine.reading() as read:
-        return [holder.name for holder in holders_of(read.session, position, at or read.now)]
-
-
-def new_person(name: str = "นายใหม่ มาดี", **more: str) -> dict[str, Any]:
-    return {"v:name": name, **{f"v:{key}": value for key, value in more.items()}}
 
 
 @pytest.mark.parametrize("who", [GOVERNOR, HEAD, ADMIN])
@@ -50,7 +33,7 @@ def test_heads_of_a_province_run_its_offices(drafting: Product, who: str) -> Non
 
     begins = browser.post(
         f"{office}/people/new",
-        {**new_person(email="mai@lampang.example", title="นักวิชาการสาธารณสุข"), **day("start", drafting.day())},
+        {**new_person(email="mai@lampang.example", title="นักวิชาการสาธารณสุข"), **date_fields("start", drafting.day())},
     )
 
     assert begins.status_code == 303
@@ -64,7 +47,7 @@ def test_heads_of_a_province_run_its_offices(drafting: Product, who: str) -> Non
 def test_others_are_refused_and_heads_stay_in_their_province(drafting: Product) -> None:
     for who, address in (
         (PLANNER, LAMPANG),
-        (PLANNER, AGENCY),
+        (PLANNER, AGENCY_PAGE),
         (GOVERNOR, "/offices/TH-51-AGRI"),
         (GOVERNOR, "/offices/TH"),
     ):
@@ -100,15 +83,15 @@ def test_a_corrected_name_and_a_closed_office_are_seen_everywhere(drafting: Prod
     browser = drafting.browser(HEAD)
     name = "สำนักงานเกษตรลำปาง"
 
-    browser.post(AGENCY, {"act": "correct", "v:name_th": name, "v:sector": "none", "v:reason": "พิมพ์ผิด"})
+    browser.post(AGENCY_PAGE, {"act": "correct", "v:name_th": name, "v:sector": "none", "v:reason": "พิมพ์ผิด"})
     corrected = drafting.browser("demo-th52-agency").get("/positions").text
-    nameless = browser.post(AGENCY, {"act": "close", "v:reason": ""})
-    closed = browser.confirm(AGENCY, {"act": "close", "v:reason": "ยุบรวม"})
+    nameless = browser.post(AGENCY_PAGE, {"act": "close", "v:reason": ""})
+    closed = browser.confirm(AGENCY_PAGE, {"act": "close", "v:reason": "ยุบรวม"})
 
     assert name in corrected
     assert (nameless.status_code, closed.status_code) == (422, 303)
     assert holders(drafting, "agency@TH-52-AGRI") == []
-    page = browser.get(AGENCY).text
+    page = browser.get(AGENCY_PAGE).text
     assert "หน่วยงานนี้ปิดเมื่อ" in page
     assert "สำนักงานเกษตรและสหกรณ์จังหวัดลำปาง" in page, "the earlier name, in what was corrected"
     assert name not in browser.get(LAMPANG).text
@@ -116,14 +99,14 @@ def test_a_corrected_name_and_a_closed_office_are_seen_everywhere(drafting: Prod
 
 
 def test_who_is_in_the_register_is_not_written_twice_unseen(drafting: Product) -> None:
-    browser, start = drafting.browser(HEAD), day("start", drafting.day())
+    browser, start = drafting.browser(HEAD), date_fields("start", drafting.day())
     with drafting.engine.reading() as read:
         known = read.session.get_one(Person, "demo-th52-agency").name.removesuffix(" (สมมติ)")
-    browser.post(f"{AGENCY}/people/new", {**new_person("นางสาวซ้ำ ชื่อ"), **start})
+    browser.post(f"{AGENCY_PAGE}/people/new", {**new_person("นางสาวซ้ำ ชื่อ"), **start})
 
-    typed = browser.post(f"{AGENCY}/people/new", {**new_person("นาง ซ้ำ  ชื่อ"), **start})
-    sure = browser.post(f"{AGENCY}/people/new", {**new_person("นาง ซ้ำ  ชื่อ", same="other"), **start})
-    nobody = browser.post(f"{AGENCY}/people/new", start)
+    typed = browser.post(f"{AGENCY_PAGE}/people/new", {**new_person("นาง ซ้ำ  ชื่อ"), **start})
+    sure = browser.post(f"{AGENCY_PAGE}/people/new", {**new_person("นาง ซ้ำ  ชื่อ", same="other"), **start})
+    nobody = browser.post(f"{AGENCY_PAGE}/people/new", start)
 
     assert known
     assert typed.status_code == 422
@@ -133,13 +116,13 @@ def test_who_is_in_the_register_is_not_written_twice_unseen(drafting: Product) -
 
 
 def test_a_new_person_counts_where_nobody_was_chosen_by_the_search_above(drafting: Product) -> None:
-    browser, start = drafting.browser(HEAD), day("start", drafting.day())
+    browser, start = drafting.browser(HEAD), date_fields("start", drafting.day())
     new = {**new_person("นางสาวมาใหม่ สมมติ"), **start}
 
-    sought = browser.post(f"{AGENCY}/people/new", {**new, "v:person": "", "v:person:text": "นาย"})
-    nobody = browser.post(f"{AGENCY}/people/new", {**start, "v:person:text": "นาย"})
+    sought = browser.post(f"{AGENCY_PAGE}/people/new", {**new, "v:person": "", "v:person:text": "นาย"})
+    nobody = browser.post(f"{AGENCY_PAGE}/people/new", {**start, "v:person:text": "นาย"})
     known = {"v:person": PLANNER, "v:present": "keeps"}
-    both = browser.post(f"{AGENCY}/people/new", {**new_person("นายอีกคน สมมติ"), **start, **known})
+    both = browser.post(f"{AGENCY_PAGE}/people/new", {**new_person("นายอีกคน สมมติ"), **start, **known})
 
     assert (sought.status_code, nobody.status_code, both.status_code) == (303, 422, 422)
     assert "นางสาวมาใหม่ สมมติ" in holders(drafting, "agency@TH-52-AGRI")
@@ -154,7 +137,7 @@ def test_a_governor_is_followed_on_the_first_of_october(drafting: Product) -> No
     with drafting.engine.reading() as read:
         names = {person: read.session.get_one(Person, person).name for person in (GOVERNOR, "demo-th50-governor")}
     form = browser.get(there).text
-    october = {**day("start", dt.date(2026, 10, 1)), "v:reason": "แต่งตั้งโยกย้าย"}
+    october = {**date_fields("start", dt.date(2026, 10, 1)), "v:reason": "แต่งตั้งโยกย้าย"}
     assert 'value="2569"' in form
     assert "หัวหน้ากลุ่มจังหวัดภาคเหนือตอนบน 1" in form, "which the governor of Chiang Mai is, too"
 
@@ -191,9 +174,9 @@ def test_a_person_is_corrected_moves_and_leaves(drafting: Product) -> None:
     wrong = browser.post(page, {"act": "correct", "v:name": "นางสมศรี ใจดี", "v:email": "ไม่ใช่อีเมล"})
     browser.post(page, {"act": "correct", "v:name": "นางสมศรี ใจดี", "v:email": "somsri@lampang.example"})
     moves = {"act": "move", "v:holding": str(held), "v:position": "local_government@TH-52-PAO", "v:reason": "ย้าย"}
-    elsewhere = browser.post(page, {**moves, "v:position": "agency@TH-51-AGRI", **day("start", tomorrow)})
-    moved = browser.post(page, {**moves, **day("start", tomorrow)})
-    leaves = browser.post(page, {"act": "leave", "v:reason": "เกษียณ", **day("end", drafting.day(30))})
+    elsewhere = browser.post(page, {**moves, "v:position": "agency@TH-51-AGRI", **date_fields("start", tomorrow)})
+    moved = browser.post(page, {**moves, **date_fields("start", tomorrow)})
+    leaves = browser.post(page, {"act": "leave", "v:reason": "เกษียณ", **date_fields("end", drafting.day(30))})
 
     assert (wrong.status_code, elsewhere.status_code) == (422, 422)
     assert "ไม่ใช่อีเมล" in wrong.text
@@ -221,7 +204,7 @@ def test_nobody_becomes_deputy_governor_in_a_hurry(drafting: Product) -> None:
     browser = drafting.browser(GOVERNOR)
 
     page = browser.get(f"{LAMPANG}/people/new").text
-    sent = browser.post(f"{LAMPANG}/people/new", {**new_person(), **day("start", drafting.day())})
+    sent = browser.post(f"{LAMPANG}/people/new", {**new_person(), **date_fields("start", drafting.day())})
 
     assert 'value="deputy_governor@TH-52"' in page
     assert not re.search(r'name="v:position"[^>]* checked', page)
@@ -240,7 +223,7 @@ def test_long_lists_end_nowhere_unseen(drafting: Product) -> None:
 
     for address, part, mark in (
         (LAMPANG, "page", "เทศบาลตำบลทดสอบ"),
-        (AGENCY, "people", "นายลำดับ"),
+        (AGENCY_PAGE, "people", "นายลำดับ"),
         ("/positions/agency@TH-52-AGRI", "page", "นายลำดับ"),
         ("/positions", "page", "เทศบาลตำบลทดสอบ"),
     ):

@@ -7,9 +7,11 @@ import datetime as dt
 from sqlalchemy import select
 
 from engine import SYSTEM
+from tests.support.core.task_forms import date_fields
+from tests.support.organization.appointments import AGENCY_PAGE, holders, new_person
+from tests.support.organization.demo_people import ADMIN, GOVERNOR, HEAD
 from tests.support.product import Product
 from tests.support.web import Browser
-from tests.web.organization.staffing.test_office_pages import ADMIN, AGENCY, GOVERNOR, HEAD, day, holders, new_person
 from workflows.organization.models import Person, PositionAppointment
 from workflows.organization.positions.appointments import appoint, end_appointment, record_departure, register_person
 
@@ -48,7 +50,7 @@ def confirm(browser: Browser, address: str, form: dict[str, str]) -> tuple[str, 
 def test_the_register_says_the_day_that_was_typed(drafting: Product) -> None:
     browser, october = drafting.browser(HEAD), drafting.day(-150)
 
-    answer = browser.post(f"{AGENCY}/people/new", {**new_person(), **day("start", october)})
+    answer = browser.post(f"{AGENCY_PAGE}/people/new", {**new_person(), **date_fields("start", october)})
 
     assert answer.status_code == 303
     assert "นายใหม่ มาดี" in holders(drafting, POSITION)
@@ -61,7 +63,7 @@ def test_the_register_says_the_day_that_was_typed(drafting: Product) -> None:
 
 def test_who_leaves_at_once_by_a_wrong_year_is_asked_about_once(drafting: Product) -> None:
     browser = drafting.browser(HEAD)
-    form = {"act": "leave", "v:reason": "เกษียณอายุราชการ", **day("end", drafting.day(-153))}
+    form = {"act": "leave", "v:reason": "เกษียณอายุราชการ", **date_fields("end", drafting.day(-153))}
 
     asked, answered = confirm(browser, PAGE, form)
 
@@ -74,11 +76,13 @@ def test_who_leaves_at_once_by_a_wrong_year_is_asked_about_once(drafting: Produc
 
 
 def test_a_beginning_far_away_and_an_end_before_it_are_told(drafting: Product) -> None:
-    browser, address = drafting.browser(HEAD), f"{AGENCY}/people/new"
+    browser, address = drafting.browser(HEAD), f"{AGENCY_PAGE}/people/new"
 
-    backwards = browser.post(address, {**new_person(), **day("start", drafting.day()), **day("end", drafting.day(-1))})
-    long_ago = browser.post(address, {**new_person(), **day("start", drafting.day(-9000))})
-    far_ahead = browser.post(address, {**new_person(), **day("start", drafting.day(400))})
+    backwards = browser.post(
+        address, {**new_person(), **date_fields("start", drafting.day()), **date_fields("end", drafting.day(-1))}
+    )
+    long_ago = browser.post(address, {**new_person(), **date_fields("start", drafting.day(-9000))})
+    far_ahead = browser.post(address, {**new_person(), **date_fields("start", drafting.day(400))})
 
     assert "วันสุดท้ายมาก่อนวันแรก" in backwards.text
     assert 'name="sure"' not in backwards.text
@@ -89,16 +93,16 @@ def test_a_beginning_far_away_and_an_end_before_it_are_told(drafting: Product) -
 
 def test_a_mistaken_leave_is_taken_back_and_who_left_comes_back(drafting: Product) -> None:
     browser, name = drafting.browser(HEAD), name_of(drafting)
-    leaves = {"act": "leave", "v:reason": "ลาออก", **day("end", drafting.day(-3))}
+    leaves = {"act": "leave", "v:reason": "ลาออก", **date_fields("end", drafting.day(-3))}
 
     confirm(browser, PAGE, leaves)
     gone = holders(drafting, POSITION)
     browser.post(PAGE, {"act": "return"})
     back = holders(drafting, POSITION)
     confirm(browser, PAGE, leaves)
-    typed = browser.post(f"{AGENCY}/people/new", {**new_person(name), **day("start", drafting.day())})
-    again = {**new_person(name, same="demo-th52-agency"), **day("start", drafting.day())}
-    returned = browser.post(f"{AGENCY}/people/new", again)
+    typed = browser.post(f"{AGENCY_PAGE}/people/new", {**new_person(name), **date_fields("start", drafting.day())})
+    again = {**new_person(name, same="demo-th52-agency"), **date_fields("start", drafting.day())}
+    returned = browser.post(f"{AGENCY_PAGE}/people/new", again)
 
     assert (name in gone, name in back) == (False, True)
     assert 'value="demo-th52-agency"' in typed.text
@@ -109,12 +113,13 @@ def test_a_mistaken_leave_is_taken_back_and_who_left_comes_back(drafting: Produc
 
 def test_who_has_left_is_found_when_somebody_is_appointed(drafting: Product) -> None:
     browser = drafting.browser(HEAD)
-    confirm(browser, PAGE, {"act": "leave", "v:reason": "ลาออก", **day("end", drafting.day(-3))})
+    confirm(browser, PAGE, {"act": "leave", "v:reason": "ลาออก", **date_fields("end", drafting.day(-3))})
     part = name_of(drafting).split()[0][-5:]
 
     found = browser.post(f"/positions/{POSITION}", {"act": "appoint", "v:person:text": part, "v:person:find": "1"})
     chosen = browser.post(
-        f"/positions/{POSITION}", {"act": "appoint", "v:person": "demo-th52-agency", **day("start", drafting.day())}
+        f"/positions/{POSITION}",
+        {"act": "appoint", "v:person": "demo-th52-agency", **date_fields("start", drafting.day())},
     )
 
     assert "demo-th52-agency" in found.text
@@ -127,7 +132,7 @@ def test_title_and_days_are_corrected_and_the_old_ones_stay_known(drafting: Prod
     form = browser.get(f"{PAGE}?term={holding.id}").text
     correct = {"act": "term", "which": str(holding.id), "v:title": "นักวิชาการเกษตรชำนาญการ"}
 
-    answer = browser.post(PAGE, {**correct, **day("start", drafting.day(-20))})
+    answer = browser.post(PAGE, {**correct, **date_fields("start", drafting.day(-20))})
 
     assert "ชื่อตำแหน่งตามคำสั่ง" in form
     assert answer.status_code == 303
@@ -139,7 +144,7 @@ def test_title_and_days_are_corrected_and_the_old_ones_stay_known(drafting: Prod
 
 def test_a_move_beyond_the_own_province_is_taken_back_by_who_heads_both(drafting: Product) -> None:
     (holding,) = held(drafting)
-    comes = {"v:person": "demo-th52-agency", "v:present": "leaves", **day("start", drafting.day())}
+    comes = {"v:person": "demo-th52-agency", "v:present": "leaves", **date_fields("start", drafting.day())}
     moved = drafting.browser(ADMIN).post("/offices/TH-51-AGRI/people/new", comes)
     go_on = {"act": "go_on", "which": str(holding.id)}
 
@@ -158,7 +163,7 @@ def test_a_move_beyond_the_own_province_is_taken_back_by_who_heads_both(drafting
 def test_a_successor_by_mistake_is_taken_back_and_the_governor_goes_on(drafting: Product) -> None:
     browser, page = drafting.browser(ADMIN), "/positions/governor@TH-52/successor"
     name, (governor, *_others) = name_of(drafting, GOVERNOR), held(drafting, GOVERNOR)
-    comes = {**new_person(), "v:reason": "แต่งตั้ง", **day("start", drafting.day(-1))}
+    comes = {**new_person(), "v:reason": "แต่งตั้ง", **date_fields("start", drafting.day(-1))}
     asked, answered = confirm(browser, page, comes)
     with drafting.engine.reading() as read:
         new = read.session.scalars(select(PositionAppointment).where(PositionAppointment.replaces == governor.id)).one()
@@ -187,7 +192,7 @@ def test_who_holds_nothing_any_more_can_leave_and_the_last_day_can_end_at_once(d
     offered = browser.get(PAGE).text
     account = drafting.browser(ADMIN).get("/users?person=demo-th52-agency", follow_redirects=True).text
 
-    confirm(browser, PAGE, {"act": "leave", "v:reason": "ลาออก", **day("end", drafting.day())})
+    confirm(browser, PAGE, {"act": "leave", "v:reason": "ลาออก", **date_fields("end", drafting.day())})
     told = browser.get(PAGE).text
     browser.post(PAGE, {"act": "at_once"})
 

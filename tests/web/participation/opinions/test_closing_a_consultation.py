@@ -6,11 +6,12 @@ from contextlib import closing
 
 from lxml import html
 
+from tests.support.organization.demo_people import browser_in_position
+from tests.support.pages.page_text import texts_in
 from tests.support.participation.answers import answer_all, consultation_without_answering
+from tests.support.plans.task_steps import PLANNER, begin, filled, to_the_draft, to_the_minutes
 from tests.support.processes.diagram_edits import deploy_without_contracts
 from tests.support.product import Product
-from tests.web.participation.opinions.test_partner_masking import as_
-from tests.web.plans.test_data_and_invitation import PLANNER, begin, filled, to_the_draft, to_the_minutes, words
 
 
 def test_the_pages_say_what_a_round_waits_for(sqlite_url: str, tmp_path) -> None:
@@ -30,17 +31,17 @@ def test_the_pages_say_what_a_round_waits_for(sqlite_url: str, tmp_path) -> None
         sent |= date("meeting_date", 10)
         for more in ({}, date("last_day", 14)):
             asked = planner.post(f"/tasks/{task}/complete", sent | more).text
-            assert sum("น้อยกว่า 15 วัน" in one for one in words(asked, "//*[@class='field-question']")) == 1
+            assert sum("น้อยกว่า 15 วัน" in one for one in texts_in(asked, "//*[@class='field-question']")) == 1
         sure = {"sure": html.fromstring(asked).xpath("//input[@name='sure']/@value")[0]}
         taken = planner.post(f"/tasks/{task}/complete", sent | more | sure)
-        assert taken.status_code == 303, words(taken.text, "//*[@data-error-summary]")
+        assert taken.status_code == 303, texts_in(taken.text, "//*[@data-error-summary]")
         product.act(key, "sign_invitation", {}, "sign")
         (office,) = product.act(key, "give_opinion", {"opinions": [{"text": "ขอฝาย"}]}).candidate_groups
         product.act(key, "hold_meeting", {"held_on": product.day(), "summary": "สรุป"})
 
         page = planner.get(f"/plans/{key}").text
-        assert "ครบกำหนดรับความเห็นจากประชาชน" in words(page, "//*[@data-side-tasks]")[0]
-        assert "รอคำตอบ 1 ข้อ" in words(page, "//p[contains(@class, 'answer')]")[0]
+        assert "ครบกำหนดรับความเห็นจากประชาชน" in texts_in(page, "//*[@data-side-tasks]")[0]
+        assert "รอคำตอบ 1 ข้อ" in texts_in(page, "//p[contains(@class, 'answer')]")[0]
         assert html.fromstring(page).xpath("//li[@aria-current='step']/@id") == ["stage-consultation"]
 
         product.clock.advance(days=15)
@@ -53,9 +54,9 @@ def test_the_pages_say_what_a_round_waits_for(sqlite_url: str, tmp_path) -> None
         assert planner.post(f"/tasks/{task}/complete", {}).status_code == 303
 
         planner, task = begin(product, key, "publish_answers", PLANNER)
-        assert "ตอบความเห็นของท่าน" not in as_(product, office).get("/notifications").text
+        assert "ตอบความเห็นของท่าน" not in browser_in_position(product, office).get("/notifications").text
         assert planner.post(f"/tasks/{task}/complete", {"v:outcome": "publish"}).status_code == 303
-        assert "ตอบความเห็นของท่าน" in as_(product, office).get("/notifications").text
+        assert "ตอบความเห็นของท่าน" in browser_in_position(product, office).get("/notifications").text
 
 
 def test_a_committee_is_told_which_round_holds_its_plan_up(sqlite_url: str, tmp_path) -> None:

@@ -6,16 +6,15 @@ from lxml import html
 from sqlalchemy import select
 
 from tests.support.files.hostile_files import jpeg
+from tests.support.organization.demo_people import browser_in_position
+from tests.support.pages.page_text import fetch_texts
 from tests.support.participation.answers import answer_all, single_form_consultation, with_effects
 from tests.support.participation.plan_page_crawl import pages_about
 from tests.support.plans.drafting import LAMPANG as PLAN
+from tests.support.plans.plan_pages import A_PDF, fetch, files_of, send, taken
+from tests.support.plans.task_steps import GOVERNOR, LAMPHUN, PLANNER, begin, filled, to_the_draft, upload
+from tests.support.plans.working_copy import WRITER, write
 from tests.support.product import Product
-from tests.support.web import Browser
-from tests.web.plans.checks.test_findings import WRITER, at, taken, write
-from tests.web.plans.decisions.test_shown_editions import LAMPHUN, to_the_draft, upload
-from tests.web.plans.test_effect_confirmation import PLANNER, begin, filled
-from tests.web.plans.test_plan_files import A_PDF, fetch, files_of, send
-from tests.web.plans.test_planner_input_mistakes import GOVERNOR
 from workflows.core.form_values import rows
 from workflows.core.personal_data.masking import NAME_PLACEHOLDER, NUMBER_PLACEHOLDER
 from workflows.plans.consultation.unamended_drafts import find_unamended_editions
@@ -27,13 +26,16 @@ OPINION = "ให้ความเห็นต่อร่างแผน"
 NAME, PHONE, LIST = "นายอินทร์ ดอยงาม", "089-555-0202", "รายชื่อผู้คัดค้าน.pdf"
 
 
-def as_(product: Product, position: str) -> Browser:
-    return product.browser(product.holder(position).actor.id, position)
-
-
 def to_the_meeting_with_a_list(product: Product) -> str:
     key = to_the_draft(product)
-    sent = send(as_(product, PLANNER), A_PDF + b"1", LIST, address=f"/plans/{key}", role="attachment", headers=PART)
+    sent = send(
+        browser_in_position(product, PLANNER),
+        A_PDF + b"1",
+        LIST,
+        address=f"/plans/{key}",
+        role="attachment",
+        headers=PART,
+    )
     assert "จะอ่านได้เมื่อ" in sent.text
     product.act(key, "draft", {"edition": 1})
     invited = [{"sector": "regional", "name": "สำนักงานสมมติ"}]
@@ -63,7 +65,7 @@ def test_texts_are_asked_about_once_and_partners_read_them_without_names(product
     book = next(file for file in files_of(product) if file.role == "plan")
     send(planner, A_PDF + b"2", "ปรับ.pdf", address=address, replaces=str(book.id), role="minutes", proposed="minutes")
     product.act(key, "amend_draft", {"edition": 2, "comment": f"ปรับตาม{NAME}"})
-    read = as_(product, PARTNER).get(f"{address}?tab=all").text
+    read = browser_in_position(product, PARTNER).get(f"{address}?tab=all").text
     assert [one for one in ("อินทร์", PHONE) if one in read] == []
     for text in (
         f"{NAME_PLACEHOLDER} คัดค้าน",
@@ -102,7 +104,7 @@ def test_no_page_of_a_partner_holds_a_typed_name_or_who_gave_an_opinion(product:
     invited = [seats[agency], seats[chamber], {"sector": "citizen", "name": NAME}]
     meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": invited}
     product.act(key, "plan_meeting", meeting | note)
-    browsers, found, seen = {seat: as_(product, seat) for seat in (agency, chamber)}, set(), set()
+    browsers, found, seen = {seat: browser_in_position(product, seat) for seat in (agency, chamber)}, set(), set()
 
     def sweep(*, open_only: bool = False) -> None:
         """Search what each partner can open; the agency is named with the data that it sent, so only elsewhere."""
@@ -129,7 +131,9 @@ def test_no_page_of_a_partner_holds_a_typed_name_or_who_gave_an_opinion(product:
         browsers[seat].post(f"/tasks/{task.id}/claim")
         if seat == chamber:
             sweep(open_only=True)
-            assert "ข้อความและภาคส่วนของท่าน" in at(browsers[seat], f"/tasks/{task.id}", "//*[@data-who-reads]")[0]
+            assert (
+                "ข้อความและภาคส่วนของท่าน" in fetch_texts(browsers[seat], f"/tasks/{task.id}", "//*[@data-who-reads]")[0]
+            )
             for own in (str(seats[seat]["name"]), product.holder(seat).name.removesuffix(" (สมมติ)")):
                 form = browsers[seat].get(f"/tasks/{task.id}").text
                 field = html.fromstring(form).xpath("//textarea[contains(@name, 'text')]/@name")[0]
@@ -142,15 +146,15 @@ def test_no_page_of_a_partner_holds_a_typed_name_or_who_gave_an_opinion(product:
     minutes = {"held_on": product.day(), "summary": said, "opinions": spoken}
     product.act(key, "hold_meeting", minutes)
     sweep(open_only=True)
-    planner = as_(product, PLANNER)
+    planner = browser_in_position(product, PLANNER)
     answer_all(product.engine, key, ("accepted", said))
     product.act(key, "answer")
     product.act(key, "amend_draft", {"edition": 1, **note})
     with_effects(product.engine, key)
     product.act(key, "publish_answers", {}, "publish")
     for seat, other in ((agency, chamber), (chamber, agency)):
-        (own,) = at(browsers[seat], f"/plans/{key}?tab=consultations", "//li[p/@class][.//@data-own-opinion]")
-        (answer,) = at(browsers[seat], given[seat], "//*[@data-answered]//li")
+        (own,) = fetch_texts(browsers[seat], f"/plans/{key}?tab=consultations", "//li[p/@class][.//@data-own-opinion]")
+        (answer,) = fetch_texts(browsers[seat], given[seat], "//*[@data-answered]//li")
         assert [wishes[seat] in one and f"ตามที่ {NAME_PLACEHOLDER}" in one for one in (own, answer)] == [True, True]
         assert "data-answered" not in browsers[seat].get(given[other]).text
     product.act(key, "committee_resolution", met | {"observations": said}, "return")
@@ -172,7 +176,7 @@ def test_no_page_of_a_partner_holds_a_typed_name_or_who_gave_an_opinion(product:
 
 def test_a_partner_is_led_to_the_text_and_an_attachment_amends_no_draft(drafting: Product) -> None:
     write(drafting)
-    planner = as_(drafting, WRITER)
+    planner = browser_in_position(drafting, WRITER)
     send(planner)
     drafting.act(PLAN, "draft", {"edition": 1})
     invited = rows(drafting.engine.task(drafting.task(PLAN, "plan_meeting").id).variables["suggested"])[:1]
@@ -180,8 +184,8 @@ def test_a_partner_is_led_to_the_text_and_an_attachment_amends_no_draft(drafting
     drafting.act(PLAN, "plan_meeting", meeting)
     drafting.act(PLAN, "sign_invitation", {}, "sign")
     partner, task = taken(drafting, PLAN, "give_opinion")
-    (address,) = at(partner, f"/tasks/{task}", "//article//a[contains(@class, 'btn-primary')]/@href")
-    assert at(partner, address, "//*[@id='projects']//h3") == ["โครงการ สร้างฝาย"]
+    (address,) = fetch_texts(partner, f"/tasks/{task}", "//article//a[contains(@class, 'btn-primary')]/@href")
+    assert fetch_texts(partner, address, "//*[@id='projects']//h3") == ["โครงการ สร้างฝาย"]
 
     drafting.act(PLAN, "give_opinion", {"opinions": [{"text": "ขอถนน"}]})
     drafting.act(PLAN, "hold_meeting", {"held_on": drafting.day(), "summary": "สรุป"})
@@ -190,7 +194,7 @@ def test_a_partner_is_led_to_the_text_and_an_attachment_amends_no_draft(drafting
     send(planner, A_PDF + b"3", "แนบ.pdf", role="attachment")
     planner, task = taken(drafting, PLAN, "amend_draft")
     sent = filled(planner.get(f"/tasks/{task}").text)
-    assert (sent["v:edition"], len(at(planner, f"/tasks/{task}", "//*[@data-unamended]"))) == ("2", 1)
+    assert (sent["v:edition"], len(fetch_texts(planner, f"/tasks/{task}", "//*[@data-unamended]"))) == ("2", 1)
     asked = html.fromstring(planner.post(f"/tasks/{task}/complete", sent).text)
     assert "ยังไม่ได้แก้ไข" in asked.xpath("string(//*[@class='field-question'])")
     assert len(asked.xpath("//*[@data-unamended]")) == 1
@@ -199,7 +203,7 @@ def test_a_partner_is_led_to_the_text_and_an_attachment_amends_no_draft(drafting
     with_effects(drafting.engine, PLAN)
     drafting.act(PLAN, "publish_answers", {}, "publish")
     secretary, task = taken(drafting, PLAN, "committee_resolution")
-    assert len(at(secretary, f"/tasks/{task}", "//*[@data-unamended]")) == 1
+    assert len(fetch_texts(secretary, f"/tasks/{task}", "//*[@data-unamended]")) == 1
     write(drafting, "สร้างถนน")
     with drafting.engine.reading() as read:
         run = str(read.session.scalar(select(Consultation.process_instance_id)))
@@ -208,7 +212,11 @@ def test_a_partner_is_led_to_the_text_and_an_attachment_amends_no_draft(drafting
 
 def test_a_misfiled_list_is_replaced_withheld_and_opened_again(product: Product) -> None:
     key = to_the_meeting_with_a_list(product)
-    address, planner, partner = f"/plans/{key}", as_(product, PLANNER), as_(product, PARTNER)
+    address, planner, partner = (
+        f"/plans/{key}",
+        browser_in_position(product, PLANNER),
+        browser_in_position(product, PARTNER),
+    )
     _book, first = files_of(product)
     act = f"{address}/files/{first.id}/partners"
 
@@ -233,7 +241,7 @@ def test_a_misfiled_list_is_replaced_withheld_and_opened_again(product: Product)
     assert (marks(), fetch(partner, first, address).status_code) == (["now", "never"], 404)
     assert [one for one in (LIST, "มีชื่อชาวบ้าน") if one in partner.get(f"{address}?tab=all").text] == []
     assert planner.get(f"{address}?tab=history").text.count("มีชื่อชาวบ้าน") == 1
-    assert fetch(as_(product, GOVERNOR), first, address).data == A_PDF + b"1"
+    assert fetch(browser_in_position(product, GOVERNOR), first, address).data == A_PDF + b"1"
 
     planner.post(act, {"act": "open", "reason": "ยินยอมแล้ว"})
     assert fetch(partner, first, address).status_code == 200

@@ -6,7 +6,8 @@ from contextlib import closing
 import pytest
 from lxml import html
 
-from tests.integration.participation.opinions.test_report import REPORT, to_amending
+from tests.support.organization.demo_people import PLANNER
+from tests.support.participation.answers import REPORT, to_amending
 from tests.support.participation.opinion_pages import OpinionRegisterClient
 from tests.support.participation.opinions import (
     ROAD,
@@ -18,7 +19,6 @@ from tests.support.participation.opinions import (
 )
 from tests.support.participation.public_client import post, public_page_text, rows, send_public_opinion
 from tests.support.plans.drafting import CYCLE, LAMPANG
-from tests.web.plans.test_plan_pages import PLANNER
 from workflows.core.personal_data.masking import PUBLIC
 from workflows.participation.opinions.answers.reason_templates import OnlyATemplate
 from workflows.participation.opinions.intake.exporting import export_opinions

@@ -10,12 +10,13 @@ from lxml import html
 from sqlalchemy import func, select
 
 from engine import NotAuthorized
+from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.drafting import LAMPANG as PLAN
+from tests.support.plans.plan_pages import LAMPANG, send
+from tests.support.plans.working_copy import FINDINGS, WRITER, do, fill, projects
 from tests.unit.plans.content.plans import plan
-from tests.web.plans.checks.test_findings import FINDINGS, WRITER, at
-from tests.web.plans.test_plan_files import send
-from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from workflows.plans.content import commands, queries
 from workflows.plans.content.checks.findings import list_open_findings
 from workflows.plans.content.checks.fixes.command import apply_bulk_fix
@@ -24,7 +25,6 @@ from workflows.plans.content.models import ContentChange
 from workflows.plans.content.objects.kinds import Activity, Guideline, Issue, Project, ProjectSet
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Baseline, Kind, Link, Money, Party, Place, Typed, YearValue
-from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Observation
 from workflows.plans.queries.remarks import remarks_for_plans
@@ -32,24 +32,9 @@ from workflows.plans.states import CarriedBy
 from workflows.plans.tracking.carried_remarks import CONSULTATION_PROMISE_BODY, carry_over_open_remarks
 
 
-def do(product, verb, *arguments, **more):
-    with product.engine.unit_of_work(product.holder(WRITER).actor) as uow:
-        return verb(uow, PLAN, *arguments, **more)
-
-
-def fill(product, items) -> None:
-    with product.engine.unit_of_work(product.holder(WRITER).actor) as uow, edit_working_copy(uow, PLAN) as copy:
-        for item in items:
-            copy.add(item)
-
-
-def projects(count: int, **fields) -> list[Item]:
-    return [Item(uid=f"p{n}", body=Project(name=f"งาน {n}", **fields)) for n in range(count)]
-
-
 def open_form(browser, cause: str):
     url = f"{FINDINGS}/fix?cause={cause}"
-    (seen,) = at(browser, url, "//*[@name='seen']/@value")
+    (seen,) = fetch_texts(browser, url, "//*[@name='seen']/@value")
     return lambda values: browser.post(url, {"seen": seen, **values})
 
 
@@ -58,7 +43,7 @@ def test_one_value_fixes_all_pages_and_is_undone_in_one_step(drafting) -> None:
     planner = drafting.browser(PLANNER)
     with drafting.engine.reading() as read:
         last = read.session.scalar(select(func.max(ContentChange.id)))
-    causes = at(planner, FINDINGS, "//@data-cause")
+    causes = fetch_texts(planner, FINDINGS, "//@data-cause")
     assert (causes[0], {"no_money", "project_without_activity"} & {*causes}) == ("sum_mismatch.no_years", set())
 
     saved = open_form(planner, causes[0])({"all": "on", "shared:correction": "spread", "p0:correction": "2029"})
@@ -198,15 +183,15 @@ def test_all_unknown_names_are_added_with_guidelines_under_their_projects_issue(
     planner = drafting.browser(PLANNER)
 
     for field in ("issue", "guideline"):
-        (url,) = at(planner, FINDINGS, f"//*[@data-cause='unmatched.{field}']/*[@data-fix]/@href")
-        planner.post(url, {"add_rest": at(planner, url, "//*[@name='add_rest']/@value")})
+        (url,) = fetch_texts(planner, FINDINGS, f"//*[@data-cause='unmatched.{field}']/*[@data-fix]/@href")
+        planner.post(url, {"add_rest": fetch_texts(planner, url, "//*[@name='add_rest']/@value")})
 
     content = do(drafting, queries.working_copy)
     assert {one.body.name: content.parent_of(one).body.name for one in content.every(Guideline)} == {
         "ฝาย": "น้ำ",
         "ปลูก": "ป่า",
     }
-    assert at(planner, FINDINGS, "//*[@data-cause='guideline_of_other_issue']//*[@data-count]") == ["(1)"]
+    assert fetch_texts(planner, FINDINGS, "//*[@data-cause='guideline_of_other_issue']//*[@data-count]") == ["(1)"]
 
 
 def test_a_promise_causes_a_warning_only_once_it_is_due(drafting) -> None:

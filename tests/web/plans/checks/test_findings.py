@@ -13,17 +13,16 @@ from sqlalchemy import event, select, text
 from werkzeug.datastructures import MultiDict
 
 from tests.support.command import Command
+from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.crawl import traced_statements
 from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.drafting import CYCLE
 from tests.support.plans.drafting import LAMPANG as PLAN
+from tests.support.plans.plan_pages import DRAFT_FORMS, LAMPANG, send, taken
+from tests.support.plans.working_copy import FINDINGS, WRITER, key_of, sign, to_signature, write
 from tests.support.plans.writing import DESK, add_content_object, chapter
 from tests.support.product import Product
-from tests.support.web import Browser
-from tests.web.administration.test_audit_report import BASIS, LETTER, _skip
-from tests.web.plans.test_plan_files import send
-from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
-from tests.web.plans.test_required_files import DRAFT_FORMS
 from web.core.composition import EXTENSION
 from workflows.plans.content import commands, queries
 from workflows.plans.content.checks.blocking_rules import FindingsBlock, open_findings
@@ -34,62 +33,21 @@ from workflows.plans.models import Observation
 from workflows.plans.references.trees import trees_for
 from workflows.plans.review.recalls import recall
 
-FINDINGS = f"{LAMPANG}/findings"
-WRITER = "province_strategy@TH-52"
-
-
-def write(product: Product, name: str = "สร้างฝาย", stated: int | None = None) -> str:
-    with product.engine.unit_of_work(product.holder(WRITER).actor) as uow:
-        body = Project(name=name, stated_total=stated, places=(Place(text="อำเภอแจ้ห่ม", area="5206"),))
-        uid = commands.add(uow, PLAN, body).item.uid
-        commands.add(uow, PLAN, Activity(name="งาน", money=(Money(year=2028, satang=250_000_000),)), parent=uid)
-    return uid
-
-
-def at(browser: Browser, address: str, path: str) -> list[str]:
-    answer = browser.get(address)
-    assert answer.status_code == 200
-    found = html.fromstring(answer.text).xpath(path)
-    return [one if isinstance(one, str) else " ".join(" ".join(one.itertext()).split()) for one in found]
-
-
-def key_of(browser: Browser, code: str) -> str:
-    return at(browser, f"{FINDINGS}?kind={code}", f"//li[@data-finding='{code}']/@id")[0].removeprefix("finding-")
-
-
-def taken(product: Product, key: str, element: str) -> tuple[Browser, str]:
-    task = product.task(key, element)
-    holder = product.holder(task.candidate_groups[0]).actor
-    browser = product.browser(holder.id, holder.capacity)
-    browser.post(f"/tasks/{task.id}/claim")
-    return browser, task.id
-
-
-def to_signature(product: Product) -> None:
-    product.act(PLAN, "draft", {"edition": 1})
-    run = product.task(PLAN, "plan_meeting").instance_id
-    with product.engine.reading() as read:
-        run = read.instances.get(run).parent_id
-    for step in ("consult", "committee_resolution"):
-        _skip(product, run, step, basis=BASIS)
-
-
-def sign(product: Product) -> None:
-    product.act(PLAN, "sign_submission", LETTER | {"document_date": product.day(), "comment": "ส่งตามที่มี"}, "sign")
-
 
 def test_what_blocks_stands_before_the_button_and_who_signs_reads_why_it_was_set_aside(drafting: Product) -> None:
     planner, task = taken(drafting, PLAN, "draft")
     send(planner)
-    assert at(planner, f"/tasks/{task}", "//*[@data-blocking]") == []
+    assert fetch_texts(planner, f"/tasks/{task}", "//*[@data-blocking]") == []
     uid, again = write(drafting, stated=260_000_000), write(drafting, "โครงการสร้างฝาย")
 
-    assert at(planner, f"/tasks/{task}", "//*[@data-blocking]//li/a[1]/@href") == [f"{LAMPANG}/projects/{uid}#total"]
+    assert fetch_texts(planner, f"/tasks/{task}", "//*[@data-blocking]//li/a[1]/@href") == [
+        f"{LAMPANG}/projects/{uid}#total"
+    ]
     with pytest.raises(FindingsBlock, match="sum_mismatch"):
         drafting.act(PLAN, "draft", {"edition": 1})
     key, twice = key_of(planner, "sum_mismatch"), key_of(planner, "duplicate")
-    assert at(planner, f"{LAMPANG}/projects", "//*[@data-double]") == ["อาจซ้ำกับโครงการอื่น"] * 2
-    assert len(at(planner, f"{LAMPANG}/projects", "//*[@data-to-mend]")) == 2
+    assert fetch_texts(planner, f"{LAMPANG}/projects", "//*[@data-double]") == ["อาจซ้ำกับโครงการอื่น"] * 2
+    assert len(fetch_texts(planner, f"{LAMPANG}/projects", "//*[@data-to-mend]")) == 2
     long = planner.post(FINDINGS, {"finding": key, "reason": "ก" * 1_001})
     assert (long.status_code, "ก" * 1_001 in long.text) == (422, True)
     assert [
@@ -102,18 +60,20 @@ def test_what_blocks_stands_before_the_button_and_who_signs_reads_why_it_was_set
             (key, "อีกเหตุผล"),
         )
     ] == [422, 422, 303, 303, 422]
-    assert at(planner, f"/tasks/{task}", "//*[@data-blocking]") == []
+    assert fetch_texts(planner, f"/tasks/{task}", "//*[@data-blocking]") == []
 
-    (warned,) = at(planner, f"/tasks/{task}", "//*[@data-warnings or @data-twice]")
+    (warned,) = fetch_texts(planner, f"/tasks/{task}", "//*[@data-warnings or @data-twice]")
     assert ("คำเตือน 2 ข้อ คำเตือนเหล่านี้" in warned, "ส่งแผนได้" in warned) == (True, False), warned
     assert warned.startswith("แผนนี้มีโครงการแล้ว แต่ยังไม่มีเป้าหมายการพัฒนาและประเด็นการพัฒนา")
     assert "1 ข้อที่อาจทำให้ยอดรวมเปลี่ยน โครงการที่อาจซ้ำกัน 1 คู่" in warned
-    assert at(planner, FINDINGS, "//@data-cause")[0] == "duplicate"
+    assert fetch_texts(planner, FINDINGS, "//@data-cause")[0] == "duplicate"
     planner.post(FINDINGS, {"finding": twice, "likeness": "same"})
     assert "งบประมาณจึงนับซ้ำ" in planner.get(FINDINGS).text
-    *ways, note = at(planner, f"{FINDINGS}?kind=duplicate", "//*[@data-remove]/@href | //*[@data-twice]")
+    *ways, note = fetch_texts(planner, f"{FINDINGS}?kind=duplicate", "//*[@data-remove]/@href | //*[@data-twice]")
     assert (ways, "นับซ้ำ" in note) == ([f"{LAMPANG}/projects/{one}/remove" for one in (again, uid)], True)
-    sends, pair, warned = at(planner, f"/tasks/{task}", "//*[@data-twice]//li | //*[@data-warnings or @data-sends]")
+    sends, pair, warned = fetch_texts(
+        planner, f"/tasks/{task}", "//*[@data-twice]//li | //*[@data-warnings or @data-sends]"
+    )
     assert (pair, "คำเตือน 1 ข้อ" in warned) == ("โครงการ: โครงการสร้างฝาย · “สร้างฝาย”", True)
     assert sends == "เนื้อหาแผน: 2 โครงการ รวม 5,000,000 บาท"
     planner.post(FINDINGS, {"finding": twice, "reopen": "1"})
@@ -122,41 +82,45 @@ def test_what_blocks_stands_before_the_button_and_who_signs_reads_why_it_was_set
     stricter = {"ask:duplicate": "required", "was:duplicate": "free", "everywhere": "on"}
     assert admin.post("/finding-rules", stricter).status_code == 303
     assert admin.post("/finding-rules", {"ask:duplicate": "free", "was:duplicate": "required"}).status_code == 422
-    assert at(admin, "/finding-rules?step=cluster-plan/amend", "//*[@id='ask-duplicate']/*[@selected]/@value") == [
-        "required"
-    ]
+    assert fetch_texts(
+        admin, "/finding-rules?step=cluster-plan/amend", "//*[@id='ask-duplicate']/*[@selected]/@value"
+    ) == ["required"]
     for said, blocks in (({"likeness": "same"}, 1), ({"reopen": "1"}, 1), ({"likeness": "neighbours"}, 0)):
         assert planner.post(FINDINGS, {"finding": twice, **said}).status_code == 303
-        assert len(at(planner, f"/tasks/{task}", "//*[@data-blocking]//li")) == blocks
+        assert len(fetch_texts(planner, f"/tasks/{task}", "//*[@data-blocking]//li")) == blocks
     to_signature(drafting)
     planner.post(FINDINGS, {"finding": key, "reopen": "1"})
     write(drafting, "ขุดสระ")
 
     governor, task = taken(drafting, PLAN, "sign_submission")
-    (summary,) = at(governor, f"/tasks/{task}", "//*[@data-summary]/@href")
-    name = "".join(at(planner, f"{FINDINGS}?kind=answered", "//*[@data-answer]/*[@class='muted']"))
+    (summary,) = fetch_texts(governor, f"/tasks/{task}", "//*[@data-summary]/@href")
+    name = "".join(fetch_texts(planner, f"{FINDINGS}?kind=answered", "//*[@data-answer]/*[@class='muted']"))
     assert name.endswith("11 มีนาคม 2569")
     for address in (f"/tasks/{task}", summary):
-        assert at(governor, address, "//*[@data-answer]")[0] == f"“รอราคากลาง” {name}", "it is sealed"
-    assert at(governor, summary, "//*[@data-holds] | //*[@data-decide]/@href") == [
+        assert fetch_texts(governor, address, "//*[@data-answer]")[0] == f"“รอราคากลาง” {name}", "it is sealed"
+    assert fetch_texts(governor, summary, "//*[@data-holds] | //*[@data-decide]/@href") == [
         "2 โครงการ รวม 5,000,000 บาท",
         f"/tasks/{task}",
     ]
     with drafting.engine.reading() as read:
         newest = read.session.scalar(text("SELECT max(id) FROM plan_file WHERE role = 'content'"))
-    assert at(governor, summary, "//*[@id='shortfalls']//li")[0].startswith("เอกสารที่ต้องส่งยังขาด: ")
+    assert fetch_texts(governor, summary, "//*[@id='shortfalls']//li")[0].startswith("เอกสารที่ต้องส่งยังขาด: ")
     statements = []
     with drafting.engine.reading() as read:
         event.listen(read.session.connection().engine, "before_cursor_execute", lambda *one: statements.append(one[2]))
     told = "//*[@data-sentences]/li | //*[@data-change]"
-    title, *changes = at(governor, f"{LAMPANG}/files/{newest}/content/summary", f"//*[@id='changes']/h2 | {told}")
+    title, *changes = fetch_texts(
+        governor, f"{LAMPANG}/files/{newest}/content/summary", f"//*[@id='changes']/h2 | {told}"
+    )
     assert ("plan_sending" in str(statements), "plan_cycle_due" in str(statements)) == (True, False), "not all the plan"
     assert [title, *changes[:2]] == ["เทียบกับฉบับที่ 1", "งบประมาณรวมเพิ่มขึ้น 2.5 ล้านบาท เป็น 7.5 ล้านบาท", "เพิ่มโครงการ “ขุดสระ”"]
     assert [(one[:6], one[-13:]) for one in changes[2:]] == [("ขุดสระ", "2,500,000 บาท")]
     compared = f"{LAMPANG}/files/{newest}/content/compare"
     for asked in ("", "?since=1", "?page=9"):
-        assert at(governor, compared + asked, told) == changes
-    assert [at(governor, f"{compared}?since={one}", "//*[@data-change]") for one in ("2", "x", "9" * 30)] == [[]] * 3
+        assert fetch_texts(governor, compared + asked, told) == changes
+    assert [fetch_texts(governor, f"{compared}?since={one}", "//*[@data-change]") for one in ("2", "x", "9" * 30)] == [
+        []
+    ] * 3
 
 
 def test_written_chapters_are_the_plan_book_and_who_signs_prints_them(drafting: Product) -> None:
@@ -169,14 +133,16 @@ def test_written_chapters_are_the_plan_book_and_who_signs_prints_them(drafting: 
     stale = planner.post(f"/tasks/{task}/complete", dict(seen))
     assert (stale.status_code, "มีการแก้ไขเนื้อหาแผนฉบับที่ 1 เมื่อ" in stale.text) == (409, True)
     assert "โปรดตรวจดูเนื้อหาแผนล่าสุด" in stale.text
-    warns, gaps, link = at(planner, f"/tasks/{task}", "//*[@data-write]/@href | //*[@data-warnings or @data-clerical]")
+    warns, gaps, link = fetch_texts(
+        planner, f"/tasks/{task}", "//*[@data-write]/@href | //*[@data-warnings or @data-clerical]"
+    )
     assert (link, gaps.endswith(": 6"), "ตรวจดู 8 ส่วน" in warns) == (DESK, True, True)
 
     to_signature(drafting)
     governor, task = taken(drafting, PLAN, "sign_submission")
-    (summary,) = at(governor, f"/tasks/{task}", "//*[@data-summary]/@href")
-    (book,) = at(governor, summary.removesuffix("/summary"), "//*[@data-book]/@href")
-    assert at(governor, book, "//*[@data-chapters]/*")[-4:] == [
+    (summary,) = fetch_texts(governor, f"/tasks/{task}", "//*[@data-summary]/@href")
+    (book,) = fetch_texts(governor, summary.removesuffix("/summary"), "//*[@data-book]/@href")
+    assert fetch_texts(governor, book, "//*[@data-chapters]/*")[-4:] == [
         "2.2 ความเชื่อมโยงกับแผนระดับชาติและระดับภาค",
         "บทนี้ยังไม่มีเนื้อหา",
         "3 ภาคผนวก",
@@ -206,7 +172,7 @@ def test_a_screeners_remark_is_pinned_and_leads_the_writer_to_its_object(draftin
     to_signature(drafting)
     sign(drafting)
     screener, task = taken(drafting, CYCLE, "screen")
-    (address,) = at(screener, f"/tasks/{task}", "//*[@data-pinning]/@href")
+    (address,) = fetch_texts(screener, f"/tasks/{task}", "//*[@data-pinning]/@href")
 
     assert [
         screener.post(address, {"uid": one, "text": said}).status_code
@@ -218,10 +184,10 @@ def test_a_screeners_remark_is_pinned_and_leads_the_writer_to_its_object(draftin
             (uid, "ผิด"),
         )
     ] == [422, 404, 303, 303, 303]
-    wrong, _right = at(screener, address, "//*[@data-pin]//button/@value")
+    wrong, _right = fetch_texts(screener, address, "//*[@data-pin]//button/@value")
     screener.post(address, {"uid": uid, "remove": wrong})
     assert "ระบุพิกัด" not in planner.get(f"{LAMPANG}?tab=all").text
-    (mark,) = at(screener, f"/tasks/{task}", "//input[@name='shown']/@value")
+    (mark,) = fetch_texts(screener, f"/tasks/{task}", "//input[@name='shown']/@value")
     decided = screener.confirm(f"/tasks/{task}/complete", {"v:outcome": "approve_with_observations", "shown": mark})
     assert decided.status_code == 303, "what is pinned need not be typed again"
 
@@ -229,9 +195,9 @@ def test_a_screeners_remark_is_pinned_and_leads_the_writer_to_its_object(draftin
         kept = read.session.execute(select(Observation.text, Observation.about)).all()
     assert kept == [("“สร้างฝาย”: ระบุพิกัด\nและผู้ดูแล", uid)]
     assert screener.post(address, {"uid": uid, "text": "ช้าไป"}).status_code == 409
-    (link,) = at(planner, f"{LAMPANG}?tab=observations", "//*[@data-about]/@href")
+    (link,) = fetch_texts(planner, f"{LAMPANG}?tab=observations", "//*[@data-about]/@href")
     assert planner.get(link).location == f"{LAMPANG}/projects/{uid}"
-    assert "ระบุพิกัด" in at(planner, f"{LAMPANG}/projects/{uid}", "//*[@data-pinned]")[0]
+    assert "ระบุพิกัด" in fetch_texts(planner, f"{LAMPANG}/projects/{uid}", "//*[@data-pinned]")[0]
     assert screener.get(FINDINGS).status_code == 403
     with drafting.engine.reading() as read:
         code = read.session.scalar(text("SELECT code FROM paper_printing"))
@@ -250,22 +216,24 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
     to_signature(drafting)
     sign(drafting)
     screener, task = taken(drafting, CYCLE, "screen")
-    first, search, pins = at(screener, f"/tasks/{task}", "//*[@data-summary or @data-pinning or @data-projects]/@href")
+    first, search, pins = fetch_texts(
+        screener, f"/tasks/{task}", "//*[@data-summary or @data-pinning or @data-projects]/@href"
+    )
     content = first.removesuffix("/summary")
-    assert len(at(screener, search, "//*[@data-row-link]")) == 3
-    assert at(screener, search.replace("TH-52", "TH-50"), "//*[@data-row-link]") == []
+    assert len(fetch_texts(screener, search, "//*[@data-row-link]")) == 3
+    assert fetch_texts(screener, search.replace("TH-52", "TH-50"), "//*[@data-row-link]") == []
     for page in (first, content):
-        assert at(screener, page, "//*[@data-decide]/@href | //*[@id='by_source']//tbody/tr") == [
+        assert fetch_texts(screener, page, "//*[@data-decide]/@href | //*[@id='by_source']//tbody/tr") == [
             f"/tasks/{task}",
             "งบกรม 13,970,000",
             "ไม่ระบุแหล่งงบประมาณ 5,000,000",
         ]
-    (to_road,) = at(screener, content, f"//*[@id='object-{road.uid}']//*[@data-pinning]/@href")
+    (to_road,) = fetch_texts(screener, content, f"//*[@id='object-{road.uid}']//*[@data-pinning]/@href")
     for page in (to_road, f"{pins}&q=ถนน", f"{pins}&area=5201", f"{pins}&least=3,000,000&most=ก"):
-        assert at(screener, page, "//*[contains(@class, 'content-object')]/@id") == [f"object-{road.uid}"]
+        assert fetch_texts(screener, page, "//*[contains(@class, 'content-object')]/@id") == [f"object-{road.uid}"]
     for uid in (road.uid, left, gone):
         screener.post(pins, {"uid": uid, "text": "ลดงบ"})
-    (mark,) = at(screener, f"/tasks/{task}", "//input[@name='shown']/@value")
+    (mark,) = fetch_texts(screener, f"/tasks/{task}", "//input[@name='shown']/@value")
     plain = screener.post(f"/tasks/{task}/complete", {"v:outcome": "approve", "shown": mark})
     assert (plain.status_code, "ฉบับของปีถัดไป" in plain.text, 'name="sure"' in plain.text) == (422, True, True)
     drafting.act(CYCLE, "screen", {"comment": "แก้ไข", "fix_by": drafting.day(8)}, "return")
@@ -276,12 +244,14 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
         commands.change(uow, PLAN, work.uid, less, revision=work.revision)
         commands.remove(uow, PLAN, gone, revision=1, with_parts=True)
     planner, task = taken(drafting, PLAN, "correct")
-    assert at(planner, f"/tasks/{task}", "//*[@data-concerns]//*[@data-became]//a/@href | //*[@data-write]/@href") == [
+    assert fetch_texts(
+        planner, f"/tasks/{task}", "//*[@data-concerns]//*[@data-became]//a/@href | //*[@data-write]/@href"
+    ) == [
         f"{LAMPANG}/projects/{road.uid}",
         f"{LAMPANG}/projects/{left}",
         f"{LAMPANG}/content",
     ]
-    assert "โปรดเพิ่มเล่มแผนใหม่" in at(planner, f"/tasks/{task}", "//*[@data-old-book]")[0]
+    assert "โปรดเพิ่มเล่มแผนใหม่" in fetch_texts(planner, f"/tasks/{task}", "//*[@data-old-book]")[0]
     form = html.fromstring(planner.get(f"/tasks/{task}").text).get_element_by_id(f"task-form-{task}")
     typed = [(name, value) for name, value in form.form_values() if not name.endswith(("proof", "files_reason"))]
     typed = [one for one in typed if not one[0].endswith("how")] + [("v:substance_changed", "false")]
@@ -299,49 +269,62 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
         "2,500,000 บาท โครงการ: ขุดสระ",
     ]
     governor, task = taken(drafting, PLAN, "sign_submission")
-    assert "19 มีนาคม 2569" in at(governor, f"/tasks/{task}", "//*[@data-wanted-back]")[0]
-    assert at(governor, f"/tasks/{task}", "//*[@data-blocking or @data-open-findings]") == []
-    second, book, *_files, code = at(
+    assert "19 มีนาคม 2569" in fetch_texts(governor, f"/tasks/{task}", "//*[@data-wanted-back]")[0]
+    assert fetch_texts(governor, f"/tasks/{task}", "//*[@data-blocking or @data-open-findings]") == []
+    second, book, *_files, code = fetch_texts(
         governor, f"/tasks/{task}", "//*[@data-summary]/@href | //*[@data-old-book or @data-code or @data-written]"
     )
-    assert ("ยังเป็นไฟล์เดิม" in book, at(governor, second, "//*[@data-code]")) == (True, [code])
-    assert at(governor, f"/check/{code}", "//*[@data-holds]") == ["2 โครงการ รวม 10,487,000 บาท"]
+    assert ("ยังเป็นไฟล์เดิม" in book, fetch_texts(governor, second, "//*[@data-code]")) == (True, [code])
+    assert fetch_texts(governor, f"/check/{code}", "//*[@data-holds]") == ["2 โครงการ รวม 10,487,000 บาท"]
     assert all(
-        part in one for part, one in zip(became, at(governor, f"/tasks/{task}", "//*[@data-became]"), strict=True)
+        part in one
+        for part, one in zip(became, fetch_texts(governor, f"/tasks/{task}", "//*[@data-became]"), strict=True)
     )
     sign(drafting)
     screener, task = taken(drafting, CYCLE, "screen")
-    assert at(screener, f"/tasks/{task}", "//*[@data-total or @data-untouched]") == [
+    assert fetch_texts(screener, f"/tasks/{task}", "//*[@data-total or @data-untouched]") == [
         "2 โครงการ รวม 10,487,000 บาท",
         "ข้อสังเกตที่ยังไม่มีการแก้ไขในแผน 1 ข้อ",
     ]
-    assert at(screener, second, "//*[@id='returns']//li") == ["“แก้ไข” ทีมบูรณาการกลาง · ต่อฉบับที่ 1"]
-    assert at(screener, f"/check/{code}", "//*[@data-standing]") == ["ฉบับนี้ลงนามแล้ว และเป็นฉบับล่าสุดของแผนนี้"]
+    assert fetch_texts(screener, second, "//*[@id='returns']//li") == ["“แก้ไข” ทีมบูรณาการกลาง · ต่อฉบับที่ 1"]
+    assert fetch_texts(screener, f"/check/{code}", "//*[@data-standing]") == ["ฉบับนี้ลงนามแล้ว และเป็นฉบับล่าสุดของแผนนี้"]
     for page in (f"/tasks/{task}", second):
-        total, moved, _removed = at(screener, page, "//*[@data-sentences]/li[1] | //*[@data-change]")
+        total, moved, _removed = fetch_texts(screener, page, "//*[@data-sentences]/li[1] | //*[@data-change]")
         assert total == "งบประมาณรวมลดลง 8,483,000 บาท เหลือ 10,487,000 บาท"
         assert "“ทางเดิน” จาก 13,970,000 บาท เป็น 7,987,000 บาท" in screener.get(page).text, "in one unit"
         assert moved.startswith("ทางเดิน เคยได้รับข้อสังเกต โครงการ · เปลี่ยนแปลง 13,970,000 → 7,987,000 บาท")
     content = second.removesuffix("/summary")
-    assert at(screener, f"/tasks/{task}", "//*[@data-became]//a/@href") == [
+    assert fetch_texts(screener, f"/tasks/{task}", "//*[@data-became]//a/@href") == [
         f"{content}#object-{one}" for one in (road.uid, left)
     ]
-    assert at(screener, f"/pins/{task}", "//*[@data-became]/@data-became") == ["removed", "unchanged", "changed"]
-    assert at(screener, content, "//*[@data-became]/@data-became | //*[@data-replaced]") == ["unchanged", "changed"]
+    assert fetch_texts(screener, f"/pins/{task}", "//*[@data-became]/@data-became") == [
+        "removed",
+        "unchanged",
+        "changed",
+    ]
+    assert fetch_texts(screener, content, "//*[@data-became]/@data-became | //*[@data-replaced]") == [
+        "unchanged",
+        "changed",
+    ]
     for page in ("content", "content/summary", "papers"):
         old, new = (one.replace("content/summary", page) for one in (first, second))
-        assert at(screener, old, "//*[@data-replaced]//a/@href") == [new]
-    assert len(at(planner, f"{LAMPANG}?tab=observations", "//*[@data-became]")) == 3
-    explained, waived = at(screener, second, "//*[@id='shortfalls']//li")
+        assert fetch_texts(screener, old, "//*[@data-replaced]//a/@href") == [new]
+    assert len(fetch_texts(planner, f"{LAMPANG}?tab=observations", "//*[@data-became]")) == 3
+    explained, waived = fetch_texts(screener, second, "//*[@id='shortfalls']//li")
     assert "“อยู่ในเล่ม”" in explained
     assert (waived.startswith("ส่งโดยไม่มี: "), "“ส่งตามที่มี” ผู้ว่าราชการจังหวัดลำปาง" in waived) == (True, True)
-    assert at(screener, second, "//*[@id='untouched']//*[@data-became]/@data-became") == ["unchanged"]
-    assert at(screener, f"/check/{code}", "//*[@data-signature]") == ["ผู้ว่าราชการจังหวัด: ลงนามแล้ว · 11 มีนาคม 2569"]
-    assert "เห็นชอบฉบับนี้ (ฉบับที่ 1: ข้ามโดย" in at(screener, f"/tasks/{task}", "//*[@data-unapproved]")[0]
+    assert fetch_texts(screener, second, "//*[@id='untouched']//*[@data-became]/@data-became") == ["unchanged"]
+    assert fetch_texts(screener, f"/check/{code}", "//*[@data-signature]") == [
+        "ผู้ว่าราชการจังหวัด: ลงนามแล้ว · 11 มีนาคม 2569"
+    ]
+    assert "เห็นชอบฉบับนี้ (ฉบับที่ 1: ข้ามโดย" in fetch_texts(screener, f"/tasks/{task}", "//*[@data-unapproved]")[0]
     register = f"{LAMPANG}?tab=observations"
     for reader, page in ((screener, f"/tasks/{task}"), (planner, register)):
-        assert at(reader, page, "//li[p//*[contains(@class, 'chip-done')]]/*/@data-became") == ["changed", "removed"]
-        assert at(reader, page, "//*[@data-proof][@open]//*[self::del or self::ins or self::td]") == [
+        assert fetch_texts(reader, page, "//li[p//*[contains(@class, 'chip-done')]]/*/@data-became") == [
+            "changed",
+            "removed",
+        ]
+        assert fetch_texts(reader, page, "//*[@data-proof][@open]//*[self::del or self::ins or self::td]") == [
             "ถนน",
             "ทางเดิน",
             "13,970,000",
@@ -350,10 +333,14 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
         ]
 
     drafting.act(CYCLE, "screen", {"comment": "ยังไม่ได้แก้", "fix_by": drafting.day(8)}, "return")
-    assert at(planner, f"/check/{code}", "//*[@data-standing]") == ["ฉบับนี้ใช้ไม่ได้แล้ว เนื่องจากถูกส่งกลับแก้ไขหลังการลงนาม"]
-    assert at(planner, register, "//*[@data-lapsed]") == ["เปิดอีกครั้ง เนื่องจากฉบับที่ 2 ถูกส่งกลับ คำตอบเดิม: ปรับลดแล้ว"] * 3
+    assert fetch_texts(planner, f"/check/{code}", "//*[@data-standing]") == [
+        "ฉบับนี้ใช้ไม่ได้แล้ว เนื่องจากถูกส่งกลับแก้ไขหลังการลงนาม"
+    ]
+    assert (
+        fetch_texts(planner, register, "//*[@data-lapsed]") == ["เปิดอีกครั้ง เนื่องจากฉบับที่ 2 ถูกส่งกลับ คำตอบเดิม: ปรับลดแล้ว"] * 3
+    )
     planner, correcting = taken(drafting, PLAN, "correct")
-    asked = at(planner, f"/tasks/{correcting}", f"//*[@id='task-form-{correcting}']//@name")
+    asked = fetch_texts(planner, f"/tasks/{correcting}", f"//*[@id='task-form-{correcting}']//@name")
     assert len({name for name in asked if name.endswith("proof")}) == 3
     with drafting.engine.reading() as read:
         returned, done = read.session.scalar(text("SELECT max(id) FROM plan_decision")), read.tasks.get(task)
@@ -372,7 +359,7 @@ def test_issues_are_made_in_the_order_in_which_projects_name_them(drafting: Prod
         drafting.browser(PLANNER),
         "//*[@data-names='issue']//select/@name | //*[@data-names]//*[@selected]/@value",
     )
-    *keys, chosen = at(planner, f"{LAMPANG}/names", wanted)
+    *keys, chosen = fetch_texts(planner, f"{LAMPANG}/names", wanted)
     assert (len(keys), chosen) == (2, "TH-52-AGRI"), "a short name is chosen, a similar one is not"
 
     planner.post(f"{LAMPANG}/names", dict.fromkeys(keys, "new:"))
@@ -399,9 +386,9 @@ def test_a_node_that_a_newer_tree_drops_stays_readable_and_is_a_finding(drafting
             findings = open_findings(read, queries.edition_content(read, PLAN, edition))
         return [f"{one.code} {one.text}".strip() for one in findings if one.field == "alignments"]
 
-    offered = Counter(one.partition(":")[0] for one in at(planner, above, "//input[@name='node']/@value"))
+    offered = Counter(one.partition(":")[0] for one in fetch_texts(planner, above, "//input[@name='node']/@value"))
     assert offered == {"strategy": 6, "master": 23}, "as shipped; the 13th plan ends with 2570"
-    assert "เป้าหมายการพัฒนาภาค · แผนพัฒนาเศรษฐกิจ" in at(planner, above, "//*[@data-no-tree]")[0]
+    assert "เป้าหมายการพัฒนาภาค · แผนพัฒนาเศรษฐกิจ" in fetch_texts(planner, above, "//*[@data-no-tree]")[0]
     with drafting.engine.reading() as read:
         first = "nesd", "หมุดหมายที่ 1"
         assert [trees_for(read.session, "TH-52", year, [first]).nodes[first].dropped for year in (2027, 2028)] == [
@@ -413,7 +400,7 @@ def test_a_node_that_a_newer_tree_drops_stays_readable_and_is_a_finding(drafting
     assert "Expected a region" in imported("region", 2571, "R1", region=("--region", "TH-52"))
     imported("south", 2571, "S1", region=("--region", "SOUTH"))
     imported("region", 2571, "R1", "R2", region=("--region", "NORTH"))
-    assert at(planner, f"{above}&q=เป้าหมาย 1", "//input[@name='node']/@value") == ["region:R1", "nesd:M1"]
+    assert fetch_texts(planner, f"{above}&q=เป้าหมาย 1", "//input[@name='node']/@value") == ["region:R1", "nesd:M1"]
     assert [planner.post(above, {"node": one}).status_code for one in ("nesd:0", "south:S1", "nesd:M1")] == [
         422,
         422,
@@ -428,15 +415,15 @@ def test_a_node_that_a_newer_tree_drops_stays_readable_and_is_a_finding(drafting
     )
     assert planner.post(above, judged | {"judgement": "ดี", "reason": "ข้าว"}).status_code == 422
     planner.post(above, judged | {"reason": "ข้าว"})
-    assert at(planner, above, "//*[@data-chain]//li[2]/div") == ["R1 เป้าหมาย R1 region · สอดคล้องบางส่วน · ข้าว"]
-    assert at(planner, f"{FINDINGS}/above", "//*[@data-tree='region']//*[contains(@class, 'chip')]") == [
+    assert fetch_texts(planner, above, "//*[@data-chain]//li[2]/div") == ["R1 เป้าหมาย R1 region · สอดคล้องบางส่วน · ข้าว"]
+    assert fetch_texts(planner, f"{FINDINGS}/above", "//*[@data-tree='region']//*[contains(@class, 'chip')]") == [
         "แผนนี้รองรับแล้ว",
         "แผนนี้ยังไม่รองรับ",
     ]
-    assert at(planner, f"{FINDINGS}/above", "//*[@data-no-tree] | //*[@data-tree='master']//li[3]/div") == [
+    assert fetch_texts(planner, f"{FINDINGS}/above", "//*[@data-no-tree] | //*[@data-tree='master']//li[3]/div") == [
         "ประเด็นที่ 3 การเกษตร 1. เกษตร"
     ]
-    assert "R1 เป้าหมาย R1" in at(planner, f"{LAMPANG}/content/{above.rpartition('=')[2]}", "//*[@data-node]")
+    assert "R1 เป้าหมาย R1" in fetch_texts(planner, f"{LAMPANG}/content/{above.rpartition('=')[2]}", "//*[@data-node]")
     imported("nesd", 2572, "M3")
     assert found() == [], "it holds from next year on"
 
@@ -460,7 +447,7 @@ def test_an_older_page_keeps_a_colleagues_reason_for_a_link(drafting: Product) -
     assert (refused.status_code, "ข้าว" in refused.text) == (409, True)
     assert OpenForm(planner, refused, "node").send().status_code == 303
     assert removing.send({"remove": node["node"]}).status_code == 409
-    assert at(planner, above, "//*[@data-chain]//li/div")[0].endswith("ลำไย")
+    assert fetch_texts(planner, above, "//*[@data-chain]//li/div")[0].endswith("ลำไย")
 
 
 def test_an_older_page_does_not_replace_a_colleagues_rule(drafting: Product) -> None:

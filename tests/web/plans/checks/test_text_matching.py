@@ -2,9 +2,10 @@
 
 import pytest
 
+from tests.support.organization.demo_people import browser_of
+from tests.support.pages.page_text import fetch_texts
+from tests.support.plans.working_copy import FINDINGS
 from tests.support.plans.writing import WRITERS, add_content_object, content_of
-from tests.web.plans.checks.test_findings import FINDINGS, at
-from tests.web.plans.writing.test_baselines import browser_of
 from workflows.plans.content.objects.kinds import Issue, Project
 from workflows.plans.content.objects.values import Party
 from workflows.plans.content.project_reader.duplicates import find_duplicates, project_identity
@@ -16,9 +17,9 @@ def test_national_links_are_suggested_until_a_person_confirms_them(drafting):
     page = f"{FINDINGS}/above?uid={add_content_object(drafting, Issue(name='เศรษฐกิจสร้างสรรค์ (การท่องเที่ยว)'))}"
     suggested = "//*[@data-suggested]//input[not(@checked)]/@value"
 
-    assert at(planner, page, suggested) == ["strategy:ด้านที่ 2", "master:ประเด็นที่ 5"]
+    assert fetch_texts(planner, page, suggested) == ["strategy:ด้านที่ 2", "master:ประเด็นที่ 5"]
     planner.post(page, {"node": "master:ประเด็นที่ 5"})
-    assert at(planner, page, suggested) == ["strategy:ด้านที่ 2"]
+    assert fetch_texts(planner, page, suggested) == ["strategy:ด้านที่ 2"]
 
 
 def test_only_the_same_college_counts_a_project_twice(drafting):

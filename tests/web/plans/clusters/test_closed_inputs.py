@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterator
-from pathlib import Path
 
-import pytest
 from lxml import html
 
 from tests.acceptance.story import MEETING, UNITS
 from tests.support.pages.form_users import text_at_xpath
+from tests.support.plans.cluster_inputs import INPUT, OFFICE, bodies, read
 from tests.support.plans.reviewing_bodies import ReviewStory
-from tests.support.product import NESDC, Product
+from tests.support.product import NESDC
 from workflows.core.form_values import as_day
 from workflows.plans import commands
 from workflows.plans.process.join_open_cycle import join_cycle, proposed_dates
@@ -21,20 +19,12 @@ from workflows.plans.queries.cycle import calendar_of
 from workflows.plans.schedule.cycles import get_cycle
 from workflows.plans.schedule.rescheduling import preview
 
-OFFICE, LAMPANG, CHIANG_MAI = "cluster_office@NU1", "province_strategy@TH-52", "province_strategy@TH-50"
-INPUT = {"projects": "เส้นทางเชื่อมสองจังหวัด", "summary": "ประโยชน์ร่วม"}
+__all__ = ["bodies"]
+
+
+LAMPANG = "province_strategy@TH-52"
+CHIANG_MAI = "province_strategy@TH-50"
 BOTH = "ทันกำหนด แต่กลุ่มจังหวัดปิดรับไปก่อนแล้ว"
-
-
-@pytest.fixture
-def bodies(sqlite_url: str, tmp_path: Path) -> Iterator[ReviewStory]:
-    product = Product(sqlite_url, tmp_path)
-    yield ReviewStory(product, tmp_path / "files")
-    product.close()
-
-
-def read(bodies: ReviewStory, office: str, address: str, part: str = "//main") -> str:
-    return text_at_xpath(html.fromstring(bodies.browser(office).get(address).text), part)
 
 
 def reissue(bodies: ReviewStory, step: str, day: dt.date, unit: str = "") -> int:

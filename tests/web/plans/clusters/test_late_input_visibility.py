@@ -8,8 +8,8 @@ from lxml import html
 
 from tests.acceptance.story import A_PDF, LETTER, MEETING
 from tests.support.pages.form_users import text_at_xpath
+from tests.support.plans.cluster_inputs import INPUT, OFFICE, bodies, read
 from tests.support.plans.reviewing_bodies import ReviewStory
-from tests.web.plans.clusters.test_closed_inputs import INPUT, OFFICE, bodies, read
 from workflows.plans.states import FileRole
 
 __all__ = ["bodies"]

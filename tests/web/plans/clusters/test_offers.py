@@ -12,11 +12,11 @@ from lxml import html
 from sqlalchemy import select, update
 
 from tests.support.command import Command
-from tests.support.plans.offers import SEEKING, PlanDrafters
+from tests.support.pages.page_text import fetch_texts
+from tests.support.plans.offers import CLUSTER, CYCLE, FIRE, LAMPANG, LAMPHUN, ROAD, SEEKING, PlanDrafters
+from tests.support.plans.printing import SEALED
 from tests.support.plans.writing import form_in
 from tests.support.product import Product
-from tests.unit.plans.documents.test_forms import SEALED
-from tests.web.plans.checks.test_findings import at
 from workflows.plans.content import commands, queries
 from workflows.plans.content.checks.findings import list_open_findings
 from workflows.plans.content.models import ContentChange
@@ -32,9 +32,6 @@ from workflows.plans.editions.lifecycle import get_document, get_edition, seal_e
 from workflows.plans.models import Document
 from workflows.plans.states import EditionState
 
-CYCLE = "FY2571-NEW"
-CLUSTER, LAMPANG, LAMPHUN = (f"{CYCLE}/{unit}" for unit in ("NU1", "TH-52", "TH-51"))
-FIRE, ROAD = "โครงการจัดทำแนวกันไฟป่าโดยชุมชน", "โครงการถนนเชื่อมแหล่งท่องเที่ยว"
 OFFERING = "เสนอโครงการแล้ว และยังเสนอเพิ่มได้"
 STATES, SUMMARY = "//*[@data-offers]//@data-offer-state", "//*[@data-error-summary]"
 
@@ -126,22 +123,22 @@ def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_eac
     assert f"รวม “{FIRE} บ้านก้อ” เข้ากับโครงการของกลุ่มจังหวัดชื่อ “{FIRE}” แล้ว {whence}" in lamphun.told()
     assert lamphun.reads("//*[@data-into-from]/..", third) == [f"รวมเข้ากับโครงการของกลุ่มจังหวัด: {FIRE} {whence}"]
     assert "แนวเดียวกัน" in lamphun.told()
-    link = at(lamphun.browser, "/notifications", "//main//a[contains(., 'เข้ากับ')]/@href")[0]
+    link = fetch_texts(lamphun.browser, "/notifications", "//main//a[contains(., 'เข้ากับ')]/@href")[0]
     assert lamphun.browser.get(link).location == f"{lamphun.offers}/{third}"
 
     assert (cluster.reads("//*[@data-left]", third), cluster.strays()) == ([], 0)
     page, listed = f"/plans/{CLUSTER}/projects/{shared}", f"/plans/{CLUSTER}/projects"
     assert [one.body.places for one in cluster.content().parts(shared, Activity)] == [(), (Place(area="5104"),)]
-    assert at(cluster.browser, listed, "//*[@data-serves]") == ["จังหวัดที่ได้รับประโยชน์: ลำพูน · ลำปาง · แม่ฮ่องสอน"]
+    assert fetch_texts(cluster.browser, listed, "//*[@data-serves]") == ["จังหวัดที่ได้รับประโยชน์: ลำพูน · ลำปาง · แม่ฮ่องสอน"]
     cluster.browser.post(
         page, form_in(cluster.browser.get(page), shared) | {"province.TH-50": "1", "province.TH-58": ""}
     )
-    assert at(cluster.browser, page, "//*[@id='project-served'] | //*[@id='sum-all']") == [
+    assert fetch_texts(cluster.browser, page, "//*[@id='project-served'] | //*[@id='sum-all']") == [
         "จังหวัดที่ได้รับประโยชน์: เชียงใหม่ · ลำพูน · ลำปาง",
         "3,000,000",
     ]
-    assert len(at(cluster.browser, page, "//*[@data-held]/a")) == 2
-    assert at(cluster.browser, page, "//*[@data-whose]") == ["เสนอโดยจังหวัดลำปาง", "เสนอโดยจังหวัดลำพูน"]
+    assert len(fetch_texts(cluster.browser, page, "//*[@data-held]/a")) == 2
+    assert fetch_texts(cluster.browser, page, "//*[@data-whose]") == ["เสนอโดยจังหวัดลำปาง", "เสนอโดยจังหวัดลำพูน"]
     assert [one for one in _brief(cluster.content()) if "เสนอโดย" in one or "ได้รับประโยชน์" in one] == [
         "จังหวัดที่ได้รับประโยชน์: จ.เชียงใหม่ จ.ลำพูน จ.ลำปาง",
         "เสนอโดย: จ.ลำปาง",
@@ -160,8 +157,10 @@ def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_eac
     assert cluster.reads("//*[@data-outdated] | //form[.//*[@name='outcome']]", first) == ["โครงการนี้มีข้อเสนออื่นที่ใช้พิจารณา"]
     task = cluster.product.task(LAMPANG, "cluster_input").id
     lampang.browser.post(f"/tasks/{task}/claim")
-    assert at(lampang.browser, f"/tasks/{task}", "//textarea[contains(@name, 'projects')]") == [f"{FIRE} {ROAD}"]
-    assert at(lampang.browser, f"/tasks/{task}", "//a[@data-offer]/@href") == [lampang.offers]
+    assert fetch_texts(lampang.browser, f"/tasks/{task}", "//textarea[contains(@name, 'projects')]") == [
+        f"{FIRE} {ROAD}"
+    ]
+    assert fetch_texts(lampang.browser, f"/tasks/{task}", "//a[@data-offer]/@href") == [lampang.offers]
     _late(cluster, lampang, lamphun, road)
 
 
@@ -214,7 +213,7 @@ def _merged_and_declined(cluster: PlanDrafters, lamphun: PlanDrafters, offer: in
         cluster.product.clock.advance(seconds=5)
         unticked = form_in(cluster.browser.get(address), address) | {"outcome": outcome}
         unticked.pop("with_parts", None)
-        left = at(
+        left = fetch_texts(
             cluster.browser, cluster.browser.post(address, unticked).location, "//*[@data-left]//*[self::a or self::li]"
         )
         assert left == [FIRE, "งานที่แก้ (2,000,000 บาท)"]
@@ -231,14 +230,21 @@ def _late(cluster: PlanDrafters, lampang: PlanDrafters, lamphun: PlanDrafters, r
     product.act(CLUSTER, "close_gathering")
     assert len(lampang.reads("//*[@data-late]")) == 1
     assert cluster.inputs() == [("ลำพูน", "ได้รับแล้ว", [f"{FIRE} บ้านก้อ"]), ("ลำปาง", "ได้รับแล้ว", [FIRE])]
-    assert "ได้รับครบทุกจังหวัด" in at(cluster.browser, f"/tasks/{product.task(CLUSTER, 'consolidate').id}", "//main")[0]
+    assert (
+        "ได้รับครบทุกจังหวัด"
+        in fetch_texts(cluster.browser, f"/tasks/{product.task(CLUSTER, 'consolidate').id}", "//main")[0]
+    )
     assert ("ปิดรับข้อมูล" in lamphun.told(), cluster.reads("//*[@data-silent]")) == (False, [])
     consolidating = f"/tasks/{product.task(CLUSTER, 'consolidate').id}"
-    assert at(cluster.browser, consolidating, "//*[@data-inputs]//@data-offer-state") == ["merged", "taken"]
-    assert at(lampang.browser, f"/plans/{LAMPANG}/projects", "//tr//@data-offer-state") == ["taken"], "not the declined"
+    assert fetch_texts(cluster.browser, consolidating, "//*[@data-inputs]//@data-offer-state") == ["merged", "taken"]
+    assert fetch_texts(lampang.browser, f"/plans/{LAMPANG}/projects", "//tr//@data-offer-state") == ["taken"], (
+        "not the declined"
+    )
     assert len(lampang.reads("//*[@data-stays]")) == 1
     for side, form in ((cluster, "กจ"), (lampang, "จ")):
-        offered = at(side.browser, f"/plans/{side.key}?tab=documents", "//*[@id='upload-role']/*[@value='forms']")
+        offered = fetch_texts(
+            side.browser, f"/plans/{side.key}?tab=documents", "//*[@id='upload-role']/*[@value='forms']"
+        )
         assert offered == [f"แบบ {form}.1 และแบบ {form}.1-1"]
     late, later = lampang.offer(road), lampang.offer(lampang.write("โครงการตลาดร่วม", "5201", 3_000))
     assert product.open(CLUSTER) == ["consolidate", "settle_addendum"], "one task settles both"
@@ -247,14 +253,14 @@ def _late(cluster: PlanDrafters, lampang: PlanDrafters, lamphun: PlanDrafters, r
     assert [names for _name, _state, names in cluster.inputs()[2:]] == [[ROAD], []]
     task = f"/tasks/{product.task(CLUSTER, 'settle_addendum').id}"
     assert cluster.reads("//*[@data-late]//a/@href", late) == [task]
-    assert at(cluster.browser, task, "//*[@data-offers-waiting]//a") == ["ข้อเสนอที่รอพิจารณา 1 โครงการ"]
-    assert "2/2" in at(cluster.browser, f"/plans/{CLUSTER}", "//nav//a[contains(@href, 'tab=data')]")[0]
+    assert fetch_texts(cluster.browser, task, "//*[@data-offers-waiting]//a") == ["ข้อเสนอที่รอพิจารณา 1 โครงการ"]
+    assert "2/2" in fetch_texts(cluster.browser, f"/plans/{CLUSTER}", "//nav//a[contains(@href, 'tab=data')]")[0]
     assert refuses(cluster.answer(late, "taken"), 422, "มาหลังปิดรับข้อมูล")
     product.act(CLUSTER, "settle_addendum", outcome="accept")
     assert (len(lampang.reads("//*[@data-admitted]")), "แจ้งผลเป็นรายโครงการ" in lampang.told()) == (1, True)
     assert cluster.answer(late, "taken")[0] == 303
     made = cluster.content().every(Project)[1]
-    assert at(cluster.browser, f"/plans/{CLUSTER}/projects/{made.uid}/remove", "//*[@data-held]/a") == [
+    assert fetch_texts(cluster.browser, f"/plans/{CLUSTER}/projects/{made.uid}/remove", "//*[@data-held]/a") == [
         f"{ROAD} (ลำปาง)"
     ]
     cluster.browser.post(
@@ -267,7 +273,12 @@ def _late(cluster: PlanDrafters, lampang: PlanDrafters, lamphun: PlanDrafters, r
     assert (lampang.reads(STATES)[1], cluster.reads("//header//@data-offer-state", late)) == ("gone", ["gone"])
 
     kept = lamphun.offer(lamphun.write("โครงการขุดลอกลำน้ำ", "5101", 4_000))
-    assert len(at(lamphun.browser, f"/tasks/{product.task(LAMPHUN, 'cluster_input').id}", "//*[@data-has-offers]")) == 1
+    assert (
+        len(
+            fetch_texts(lamphun.browser, f"/tasks/{product.task(LAMPHUN, 'cluster_input').id}", "//*[@data-has-offers]")
+        )
+        == 1
+    )
     product.act(LAMPHUN, "cluster_input", {"projects": "โครงการขุดลอกลำน้ำ\nฝาย", "summary": "น้ำท่วม"})
     assert product.open(CLUSTER) == ["consolidate", "settle_addendum"], "the province's task joins its late offer"
     assert [names for name, _state, names in cluster.inputs() if name == "ลำพูน"][1:] == [["โครงการขุดลอกลำน้ำ"], ["ฝาย"]]
@@ -288,7 +299,7 @@ def _late(cluster: PlanDrafters, lampang: PlanDrafters, lamphun: PlanDrafters, r
         (False, False),
     ]
     lines = "//*[@class='data-rows']//ul/li[starts-with(., 'โครงการขุดลอก')]//@data-offer-state"
-    assert at(cluster.browser, f"/plans/{CLUSTER}?tab=data", lines) == ["replaced", "taken"]
+    assert fetch_texts(cluster.browser, f"/plans/{CLUSTER}?tab=data", lines) == ["replaced", "taken"]
     with product.engine.unit_of_work() as uow:
         uow.session.execute(update(Document).filter_by(plan_key=CLUSTER).values(state="submitted"))
     assert refuses(cluster.answer(late, "taken"), 422, "ลงนาม")
@@ -329,7 +340,7 @@ def test_a_cluster_pays_nothing_twice_unwarned_and_provinces_hear_what_leaves_it
     assert [(one.code, one.uid, one.other) for one in list_open_findings(cluster.content()) if one.other] == [
         ("alike", copy, kept)
     ]
-    assert fair in at(cluster.browser, f"/plans/{CLUSTER}/findings?about={copy}", "//main")[0]
+    assert fair in fetch_texts(cluster.browser, f"/plans/{CLUSTER}/findings?about={copy}", "//main")[0]
     assert "ออกจาก" not in lamphun.told()
 
     _remove(cluster, copy)
@@ -357,7 +368,7 @@ def test_a_cluster_pays_nothing_twice_unwarned_and_provinces_hear_what_leaves_it
         draft = get_edition(uow.session, get_document(uow.session, CLUSTER), 1)
         seal_edition(uow.session, draft, EditionState.SUBMITTED, now=uow.now - dt.timedelta(days=1))
     assert "ฉบับที่ 1 ส่งแล้ว" in cluster.reads("//*[@data-next-edition]", second)[0]
-    lines = at(cluster.browser, f"/plans/{CLUSTER}?tab=data", "//*[@data-after-seal]/..//@data-offer-state")
+    lines = fetch_texts(cluster.browser, f"/plans/{CLUSTER}?tab=data", "//*[@data-after-seal]/..//@data-offer-state")
     assert lines == ["declined", "taken"]
     cluster.answer(second, "merged", into=kept)
     assert CYCLE in Command(database_url, tmp_path)("content", "diff", f"{CLUSTER}@1", CLUSTER).output
@@ -384,7 +395,7 @@ def test_a_task_that_repeats_the_offers_after_the_closing_makes_no_addendum(
     assert cluster.inputs() == [("ลำพูน", "ยังไม่ส่ง", []), ("ลำปาง", "ได้รับแล้ว", [FIRE])]
     assert (cluster.product.open(CLUSTER), cluster.product.engine.incidents()) == (["consolidate"], [])
     lampang.offer(lampang.write(FIRE, "5206", 2_000))
-    states = at(cluster.browser, f"/plans/{CLUSTER}?tab=data", "//*[@class='data-rows']//@data-offer-state")
+    states = fetch_texts(cluster.browser, f"/plans/{CLUSTER}?tab=data", "//*[@class='data-rows']//@data-offer-state")
     assert states == ["open", "late"], "a namesake has its own"
     cluster.answer(first, "taken")
     cluster.ask_for(copy := cluster.content().every(Project)[0].uid, 800_000)
@@ -392,12 +403,14 @@ def test_a_task_that_repeats_the_offers_after_the_closing_makes_no_addendum(
     assert [cluster.reads(resized, one) for one in ("", first)] == [[both("ขณะนี้", "", 800)]] * 2
     assert lampang.reads(resized) == [], "it reads no edition yet"
     for element, before in cluster.to_the_meeting(lambda: cluster.ask_for(copy, 600_000), monkeypatch):
-        waiting = at(before, f"/tasks/{cluster.product.task(CLUSTER, element).id}", "//*[@data-offers-waiting]")
+        waiting = fetch_texts(
+            before, f"/tasks/{cluster.product.task(CLUSTER, element).id}", "//*[@data-offers-waiting]"
+        )
         assert waiting == ["ข้อเสนอที่รอพิจารณา 1 โครงการ"]
     cluster.ask_for(copy, 500_000)
     assert [lampang.reads(resized, one) for one in ("", first)] == [[both("", "ฉบับที่ 2 ", 600)]] * 2
     marks = (
-        at(cluster.browser, f"/plans/{CLUSTER}?tab=documents", f"//*[@id='edition-{n}']//@data-partners")
+        fetch_texts(cluster.browser, f"/plans/{CLUSTER}?tab=documents", f"//*[@id='edition-{n}']//@data-partners")
         for n in (1, 2)
     )
     assert list(map(set, marks)) == [{"submitted"}, {"now"}]

@@ -6,10 +6,10 @@ import datetime as dt
 
 from lxml import html
 
+from tests.support.deadlines.calendar_forms import new_cycle
 from tests.support.pages.form_users import FormUsers, Page, text_at_xpath
 from tests.support.product import NESDC, Product
 from tests.web.plans.cycles.board import CYCLE, desk, rows
-from tests.web.plans.cycles.test_opening import new_cycle
 from workflows.core.form_values import as_day
 
 ADDRESS = f"/cycles/{CYCLE}/units"

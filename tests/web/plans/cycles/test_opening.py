@@ -8,6 +8,7 @@ from html import unescape
 import pytest
 from sqlalchemy import select
 
+from tests.support.deadlines.calendar_forms import new_cycle
 from tests.support.product import NESDC, Product
 from tests.web.plans.cycles.board import UNITS, desk
 from workflows import install
@@ -18,19 +19,6 @@ from workflows.plans.commands import criteria_recorder_groups
 from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle, create_cycle
 from workflows.plans.states import CycleKind
-
-
-def new_cycle(**changes: str | list[str]) -> dict[str, str | list[str]]:
-    return {
-        "v:fiscal_year": "2572",
-        "v:kind": "revision",
-        "v:plan_from": "2571",
-        "v:plan_to": "2575",
-        "v:cabinet_verb": "approve_with_observations",
-        "v:notice_days": "3",
-        "unit": ["TH-52"],
-        **changes,
-    }
 
 
 def test_the_form_begins_with_the_last_cycle(product: Product) -> None:

@@ -9,30 +9,12 @@ import pytest
 from lxml import html
 
 from engine import SYSTEM
+from tests.support.deadlines.calendar_forms import REISSUE, shown_effects, wanted
 from tests.support.pages.form_users import text_at_xpath
 from tests.support.product import Product
 from tests.web.plans.cycles.board import CYCLE, cell, desk
 from workflows.plans.schedule.cycles import close as close_cycle
 from workflows.plans.schedule.cycles import get_cycle
-
-REISSUE = f"/cycles/{CYCLE}/calendar/reissue"
-
-
-def wanted(**changes: str) -> dict[str, str]:
-    return {
-        "v:step": "work_plan",
-        "v:unit": "*",
-        "v:due:day": "20",
-        "v:due:month": "3",
-        "v:due:year": "2569",
-        "v:reason": "อุทกภัยในพื้นที่",
-        "v:order_ref": "มติ ครม. 10 มีนาคม 2569",
-        **changes,
-    }
-
-
-def seen(page: str) -> str:
-    return unescape(page.split('name="effects" value="')[1].split('"', maxsplit=1)[0])
 
 
 def test_a_re_issue_is_looked_at_first_and_then_moves_the_open_tasks_even_after_expiry(product: Product) -> None:
@@ -48,7 +30,7 @@ def test_a_re_issue_is_looked_at_first_and_then_moves_the_open_tasks_even_after_
     assert "ขณะนี้เกินกำหนด 2 งาน เมื่อใช้กำหนดใหม่ จะเกินกำหนด 0 งาน" in preview
     assert product.task(f"{CYCLE}/TH-50", "work_plan").due_at == before
 
-    done = browser.post(REISSUE, wanted(act="confirm", effects=seen(preview)), follow_redirects=True).text
+    done = browser.post(REISSUE, wanted(act="confirm", effects=shown_effects(preview)), follow_redirects=True).text
 
     assert "เลื่อนกำหนดของงานที่เปิดอยู่ 2 งาน" in done
     assert product.task(f"{CYCLE}/TH-50", "work_plan").due_at != before
@@ -66,7 +48,9 @@ def test_one_unit_may_get_its_own_date(product: Product) -> None:
     typed = wanted(**{"v:unit": "TH-52"})
 
     preview = browser.post(REISSUE, typed).text
-    done = browser.post(REISSUE, typed | {"act": "confirm", "effects": seen(preview)}, follow_redirects=True).text
+    done = browser.post(
+        REISSUE, typed | {"act": "confirm", "effects": shown_effects(preview)}, follow_redirects=True
+    ).text
 
     assert "เฉพาะจังหวัดลำปาง" in done
     assert product.task(f"{CYCLE}/TH-50", "work_plan").due_at == before
@@ -104,16 +88,16 @@ def test_a_wrong_entry_is_told_beside_its_field_and_nothing_typed_is_lost(
 
 def test_what_is_confirmed_is_what_was_seen(product: Product) -> None:
     browser = desk(product)
-    stale = seen(browser.post(REISSUE, wanted()).text)
+    stale = shown_effects(browser.post(REISSUE, wanted()).text)
     other = wanted(**{"v:due:day": "25"})
-    browser.post(REISSUE, other | {"act": "confirm", "effects": seen(browser.post(REISSUE, other).text)})
+    browser.post(REISSUE, other | {"act": "confirm", "effects": shown_effects(browser.post(REISSUE, other).text)})
 
     answer = browser.post(REISSUE, wanted(act="confirm", effects=stale))
 
     assert answer.status_code == 409
     assert "ข้อมูลนี้เปลี่ยนไปขณะที่ท่านดูอยู่" in answer.text
     assert "อุทกภัยในพื้นที่" in answer.text
-    assert browser.post(REISSUE, wanted(act="confirm", effects=seen(answer.text))).status_code == 303
+    assert browser.post(REISSUE, wanted(act="confirm", effects=shown_effects(answer.text))).status_code == 303
 
 
 @pytest.mark.parametrize("person", ["demo-th52-planner", "demo-nu1-office", "demo-th-cabinet"])
@@ -148,7 +132,7 @@ def test_a_date_in_the_past_says_what_closes_at_once(product: Product) -> None:
     for province in ("จังหวัดลำปาง", "จังหวัดเชียงใหม่"):
         assert province in shown.split('class="preview"')[1]
     assert "consolidate" not in product.open(cluster)
-    assert browser.post(REISSUE, past | {"effects": seen(shown)}).status_code == 303
+    assert browser.post(REISSUE, past | {"effects": shown_effects(shown)}).status_code == 303
     assert "consolidate" in product.open(cluster)
     waits_for = product.task(cluster, "consolidate").name
     board, listed, plan = (
@@ -165,7 +149,7 @@ def test_a_re_issue_is_taken_back_until_something_has_come_of_it(product: Produc
 
     def re_issue(**changes: str) -> None:
         typed = wanted(**changes)
-        browser.post(REISSUE, typed | {"effects": seen(browser.post(REISSUE, typed).text)})
+        browser.post(REISSUE, typed | {"effects": shown_effects(browser.post(REISSUE, typed).text)})
 
     def take_back() -> tuple[int, str]:
         address = re.findall(r'href="([^"]+/calendar/withdraw[^"]+)"', browser.get(f"/cycles/{CYCLE}/calendar").text)[0]
@@ -174,7 +158,7 @@ def test_a_re_issue_is_taken_back_until_something_has_come_of_it(product: Produc
         shown = browser.post(address, typed)
         if shown.status_code != 200:
             return shown.status_code, shown.text
-        answer = browser.post(address, typed | {"effects": seen(shown.text)}, follow_redirects=True)
+        answer = browser.post(address, typed | {"effects": shown_effects(shown.text)}, follow_redirects=True)
         return answer.status_code, answer.text
 
     re_issue(**{"v:unit": "TH-52"})

@@ -7,10 +7,10 @@ import datetime as dt
 from sqlalchemy import select
 
 from tests.acceptance.story import LETTER
+from tests.support.pages.page_text import text_of
+from tests.support.plans.decisions import BY_19_MARCH, DOUBT, PLANNER, bodies, once_screened, region_says
 from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
 from tests.support.product import NESDC
-from tests.web.plans.decisions.test_postponed_and_returned import BY_19_MARCH, DOUBT, PLANNER, region_says
-from tests.web.plans.decisions.test_recording_decisions import bodies, once_screened, text_of
 from workflows.deadlines.overview.board_stages import column_of
 from workflows.organization.models import PositionAppointment
 from workflows.organization.positions.capacities import holders_of

@@ -2,35 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from pathlib import Path
-
-import pytest
 from lxml import html
 
 from engine import Task
 from tests.acceptance.story import LETTER
 from tests.support.pages.form_users import FormUsers, text_at_xpath
+from tests.support.pages.page_text import text_of
+from tests.support.plans.cluster_inputs import bodies
+from tests.support.plans.decisions import BOTH, about, agenda, screened
 from tests.support.plans.reviewing_bodies import MEETING, ReviewStory, fields_of
-from tests.support.product import NESDC, Product
-from tests.web.plans.decisions.test_recording_decisions import BOTH, agenda, screened, text_of
+from tests.support.product import NESDC
 from web.processes.tasks.page_sections.history_and_diagram import VISIBLE_LINES
 from workflows.plans.queries import observations, plan_summaries
 from workflows.plans.states import FileRole
 
+__all__ = ["bodies"]
+
+
 POLICY = "policy_committee@TH"
 DRAFTERS = "province_strategy@TH-52"
-
-
-@pytest.fixture
-def bodies(sqlite_url: str, tmp_path: Path) -> Iterator[ReviewStory]:
-    product = Product(sqlite_url, tmp_path)
-    yield ReviewStory(product, tmp_path / "files")
-    product.close()
-
-
-def about(bodies: ReviewStory, element: str, unit: str) -> Task:
-    return FormUsers(bodies.product).find(bodies.cycle, element, unit)
 
 
 def decide(bodies: ReviewStory, element: str, unit: str, outcome: str) -> None:

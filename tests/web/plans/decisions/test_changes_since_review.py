@@ -6,11 +6,12 @@ import io
 from pathlib import Path
 
 from tests.acceptance.story import MEETING
+from tests.support.pages.page_text import words_at
+from tests.support.plans.plan_pages import A_PDF
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.plans.signatures import LAMPANG, returned_twice
+from tests.support.plans.signing_files import PLANNER, SIGN, add, opened, story
 from tests.support.product import Product
-from tests.web.plans.decisions.test_files_for_signing import PLANNER, SIGN, add, opened, story, words
-from tests.web.plans.decisions.test_shown_editions import A_PDF
 
 __all__ = ["story"]
 
@@ -23,37 +24,37 @@ def test_the_signer_reads_of_other_minutes_and_every_answer_and_the_centre_keeps
     task, _sent = opened(story, "sign_submission")
     page = story.page(task)
 
-    assert words(page, "//*[@data-later-file]") == (
+    assert words_at(page, "//*[@data-later-file]") == (
         "รายงานการประชุม: ไฟล์ที่ ก.บ.จ., ผู้ว่าราชการจังหวัด เห็นเมื่อพิจารณาคือ “บันทึกเดิม.pdf” ซึ่งหน่วยงานเปลี่ยนเป็น “บันทึกใหม่.pdf” ในภายหลัง"
     )
-    assert words(page, "//*[@data-answered]/descendant-or-self::p") == (
+    assert words_at(page, "//*[@data-answered]/descendant-or-self::p") == (
         "“แก้คำผิดและตรวจยอด” คำชี้แจงของหน่วยงานพร้อมฉบับที่ 2: “แก้คำผิดแล้ว ยอดถูกต้อง” "
         "“มีเล่มเก่าค้าง” คำชี้แจงของหน่วยงานพร้อมฉบับที่ 3: “นำเล่มเก่าออกแล้ว”"
     )
-    assert "ลงนาม: ลงนามและส่งแผนให้ทีมบูรณาการกลางกลั่นกรอง" in words(page, "//ul[@class='outcome-note']")
-    assert "“แก้คำผิดและตรวจยอด”" in words(page, "//*[@data-facts]"), "the signer is reminded why the plan went back"
-    assert words(page, "//*[@data-seals]") == ""
+    assert "ลงนาม: ลงนามและส่งแผนให้ทีมบูรณาการกลางกลั่นกรอง" in words_at(page, "//ul[@class='outcome-note']")
+    assert "“แก้คำผิดและตรวจยอด”" in words_at(page, "//*[@data-facts]"), "the signer is reminded why the plan went back"
+    assert words_at(page, "//*[@data-seals]") == ""
 
     assert story.send(task, SIGN).status_code == 303
     screened = story.page(story.task("screen"))
-    assert "ไฟล์ที่ ก.บ.จ. เห็นเมื่อพิจารณาคือ “บันทึกเดิม.pdf”" in words(screened, "//*[@data-later-file]")
-    assert "ฉบับที่ 2" not in words(screened, "//p[@data-answered]")
+    assert "ไฟล์ที่ ก.บ.จ. เห็นเมื่อพิจารณาคือ “บันทึกเดิม.pdf”" in words_at(screened, "//*[@data-later-file]")
+    assert "ฉบับที่ 2" not in words_at(screened, "//p[@data-answered]")
 
     planner, address = story.browser(PLANNER), f"/plans/{story.key(LAMPANG)}"
     kept = "ฉบับที่ส่วนกลางมีอยู่ยังเป็นฉบับที่ 3 ตามเดิม ฉบับที่ 4 เป็นร่างที่ยังไม่ได้ส่ง"
     sent = {"role": "plan", "file": (io.BytesIO(A_PDF + b"%typo"), "แผน.pdf")}
     part = planner.post(f"{address}/files", sent, content_type="multipart/form-data", headers={"HX-Request": "true"})
-    assert words(part, "//*[@data-at-the-centre]").startswith(f"{kept} หากต้องการส่งฉบับที่ 4 แทน โปรดขอให้")
-    assert not words(part, "//*[contains(@class, 'notice-done')]")
-    assert words(part, "//section[starts-with(@id, 'edition-')]/h3").startswith("ฉบับที่ 4")
+    assert words_at(part, "//*[@data-at-the-centre]").startswith(f"{kept} หากต้องการส่งฉบับที่ 4 แทน โปรดขอให้")
+    assert not words_at(part, "//*[contains(@class, 'notice-done')]")
+    assert words_at(part, "//section[starts-with(@id, 'edition-')]/h3").startswith("ฉบับที่ 4")
     add(story, "แผน.pdf", text="อีกครั้ง")
-    assert f"{kept} เพิ่ม 1 ไฟล์ในฉบับที่ 4" in words(planner.get(address), "//*[@id='messages']")
+    assert f"{kept} เพิ่ม 1 ไฟล์ในฉบับที่ 4" in words_at(planner.get(address), "//*[@id='messages']")
 
 
 def test_writers_are_told_what_sending_seals_and_which_opinions_to_work_in(story: ReviewStory) -> None:
     sealed = "เมื่อส่งแล้ว ฉบับที่เลือกจะแก้ไขไฟล์ไม่ได้อีกและดึงกลับไม่ได้"
     add(story, "แผน.pdf")
-    assert words(story.page(opened(story, "draft")[0]), "//*[@data-seals]").startswith(sealed)
+    assert words_at(story.page(opened(story, "draft")[0]), "//*[@data-seals]").startswith(sealed)
     assert (
         story.send(story.task("draft", LAMPANG), {"v:edition": "1", "v:substance_changed": "true"}).status_code == 303
     )
@@ -69,8 +70,8 @@ def test_writers_are_told_what_sending_seals_and_which_opinions_to_work_in(story
 
     page = story.page(opened(story, "amend_draft")[0])
 
-    assert words(page, "//*[@data-accepted]//li") == "เครือข่ายขอฝาย รับ เพิ่มให้ เครือข่ายขอตลาด รับบางส่วน เฉพาะปีแรก"
-    assert words(page, "//*[@data-seals]").startswith(sealed)
+    assert words_at(page, "//*[@data-accepted]//li") == "เครือข่ายขอฝาย รับ เพิ่มให้ เครือข่ายขอตลาด รับบางส่วน เฉพาะปีแรก"
+    assert words_at(page, "//*[@data-seals]").startswith(sealed)
 
 
 def test_an_agency_that_sends_after_the_closing_is_told_just_that(sqlite_url: str, tmp_path: Path) -> None:
@@ -85,5 +86,5 @@ def test_an_agency_that_sends_after_the_closing_is_told_just_that(sqlite_url: st
     late = story.post(task, "/complete", {**sent, "v:summary": "ข้าวนาปี"})
     product.close()
 
-    assert words(late, "//*[@data-error-summary]//strong") == "งานนี้ปิดไปก่อนที่ท่านจะส่ง"
-    assert "ดึงกลับ" not in words(late, "//main")
+    assert words_at(late, "//*[@data-error-summary]//strong") == "งานนี้ปิดไปก่อนที่ท่านจะส่ง"
+    assert "ดึงกลับ" not in words_at(late, "//main")

@@ -5,13 +5,12 @@ from __future__ import annotations
 import pytest
 from lxml import html
 
+from tests.acceptance.story import LETTER
+from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.drafting import CYCLE, LAMPANG
-from tests.support.plans.offers import PlanDrafters
+from tests.support.plans.offers import CLUSTER, PlanDrafters
+from tests.support.plans.plan_pages import send, taken
 from tests.support.product import Product
-from tests.web.administration.test_audit_report import LETTER
-from tests.web.plans.checks.test_findings import at, taken
-from tests.web.plans.clusters.test_offers import CLUSTER
-from tests.web.plans.test_plan_files import send
 from workflows.plans.documents import forms
 
 MILLIONS = {1: 1, 2: 2, 3: 4, 4: 8}
@@ -52,7 +51,7 @@ def beside(product: Product, key: str, element: str) -> list[str]:
     links = set(
         page.xpath("//a[contains(@href, '/compare')][not(@data-since-seen or ancestor::*[@data-substance])]/@href")
     )
-    led_to = {one for link in links for one in at(browser, link, first)}
+    led_to = {one for link in links for one in fetch_texts(browser, link, first)}
     return [*(one.text_content() for part in parts for one in part.xpath(first)), *sorted(led_to)]
 
 

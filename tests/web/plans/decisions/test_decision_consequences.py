@@ -6,18 +6,21 @@ import datetime as dt
 import re
 
 from tests.acceptance.story import LETTER
-from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
-from tests.support.product import NESDC
-from tests.web.plans.decisions.test_postponed_and_returned import BY_19_MARCH, DOUBT, PLANNER, region_says
-from tests.web.plans.decisions.test_recording_decisions import (
+from tests.support.pages.page_text import text_of
+from tests.support.plans.decisions import (
+    BY_19_MARCH,
+    DOUBT,
+    PLANNER,
     WHY,
     bodies,
     correct,
     corrections,
     once_screened,
     recall,
-    text_of,
+    region_says,
 )
+from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
+from tests.support.product import NESDC
 from workflows.core.calendar import day_of
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, mark_all_read, mark_new_tasks_superseded, notify

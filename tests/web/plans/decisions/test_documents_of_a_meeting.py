@@ -5,10 +5,11 @@ from __future__ import annotations
 from pathlib import Path
 
 from tests.acceptance.story import LETTER, MEETING
+from tests.support.pages.page_text import words_at
 from tests.support.plans import reviewing_bodies
 from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
+from tests.support.plans.signing_files import LAMPANG, add, refusal
 from tests.support.product import Product
-from tests.web.plans.decisions.test_files_for_signing import LAMPANG, add, refusal, words
 
 SAME_SUBSTANCE = "ไม่ได้จัดการรับฟังความคิดเห็น เนื่องจากหน่วยงานแจ้งว่าการทบทวนครั้งนี้ไม่มีการแก้ไขสาระสำคัญ"
 
@@ -39,8 +40,8 @@ def test_each_body_is_shown_two_plan_books_and_is_refused_when_papers_have_come(
         task = story.task(element)
         story.post(task, "/claim", {})
         page = story.page(task)
-        assert words(page, "//*[@data-list-row]").count(SAME_SUBSTANCE) == 2
-        warned = words(page, "//*[@data-rival-books][not(ancestor::details[not(@open)])]")
+        assert words_at(page, "//*[@data-list-row]").count(SAME_SUBSTANCE) == 2
+        warned = words_at(page, "//*[@data-rival-books][not(ancestor::details[not(@open)])]")
         assert (warned.count("เล่มแผนมากกว่าหนึ่งไฟล์"), "แผน.pdf, แผนใหม่.pdf โปรดตรวจสอบ" in warned) == (1, True)
         typed = reviewing_bodies.MEETING | {f"v:outcomes:s{row}:decision": outcome for row in (0, 1)}
         typed |= {f"v:outcomes:s{row}:comment": f"ความเห็นที่ {row}" for row in (0, 1)}

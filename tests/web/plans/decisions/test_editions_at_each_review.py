@@ -13,12 +13,13 @@ from sqlalchemy import select
 
 from engine import DecidedByOthers, ObstacleCode, RepairAct, RepairPlan, RepairStep, Task
 from tests.acceptance.story import MEETING
+from tests.support.pages.page_text import words_at
 from tests.support.plans import reviewing_bodies
+from tests.support.plans.plan_pages import A_PDF
 from tests.support.plans.reviewing_bodies import SAME_MEETING, ReviewStory, fields_of
+from tests.support.plans.signing_files import SIGN, before_the_button, decided, refusal
 from tests.support.product import Product
 from tests.support.speedups.sampling import sample_cases
-from tests.web.plans.decisions.test_files_for_signing import SIGN, before_the_button, decided, refusal, words
-from tests.web.plans.decisions.test_shown_editions import A_PDF
 from workflows.plans import commands
 from workflows.plans.editions.lifecycle import files_of, get_document, get_edition, planner_group_of
 from workflows.plans.errors import EditionFrozen
@@ -154,7 +155,7 @@ def test_nothing_is_exchanged_at_any_station_and_each_decision_names_what_was_se
         taken = read.session.execute(select(Decision.edition_number, Decision.edition_hash).order_by(Decision.id))
         named = [tuple(row) for row in taken if row.edition_number]
     assert named == [(number, way.stands(number)[0]) for number in (2, 2, 3, 3, 3, 4)]
-    history = words(way.writer.get(f"/plans/{way.key}?tab=history"), '//code[@class="hash"]').split()
+    history = words_at(way.writer.get(f"/plans/{way.key}?tab=history"), '//code[@class="hash"]').split()
     assert {way.stands(number)[0] for number in (1, 2, 3, 4)} <= set(history)
 
 
@@ -164,12 +165,12 @@ def _goes_again(way: Way, element: str, returned: int, why: str) -> None:
     story.post(task, "/claim", {})
     page = story.page(task)
     sent = fields_of(page)
-    assert why in words(page, above)
+    assert why in words_at(page, above)
     assert sent["v:edition"] == str(returned + 1)
     refused = story.post(task, "/complete", sent | {"v:edition": str(returned)})
     assert f"ฉบับที่ {returned} ถูกส่งกลับแก้ไข" in refusal(refused)
     story.do(element, {"edition": returned + 1, "substance_changed": False}, unit=way.unit)
-    assert why not in words(way.writer.get(f"/plans/{way.key}"), "//*[@data-concerns]")
+    assert why not in words_at(way.writer.get(f"/plans/{way.key}"), "//*[@data-concerns]")
 
 
 @pytest.mark.parametrize("unit", UNITS)

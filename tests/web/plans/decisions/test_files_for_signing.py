@@ -2,76 +2,36 @@
 
 from __future__ import annotations
 
-import io
 import re
-from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 from lxml import html
 from sqlalchemy import select
 from werkzeug.test import TestResponse
 
-from engine import Task, downgrade, open_database, upgrade
+from engine import downgrade, open_database, upgrade
 from tests.acceptance.story import LETTER, MEETING
-from tests.support.plans.reviewing_bodies import ReviewStory, fields_of, story_after
-from tests.web.plans.decisions.test_shown_editions import A_PDF
+from tests.support.pages.page_text import words_at
+from tests.support.plans.reviewing_bodies import ReviewStory, fields_of
+from tests.support.plans.signing_files import (
+    AFTER,
+    LAMPANG,
+    PLANNER,
+    SIGN,
+    add,
+    before_the_button,
+    decided,
+    opened,
+    refusal,
+    story,
+    take_out,
+)
 from workflows.participation.opinions.answers.lost_effects import explain_losses, list_lost_effects, rounds_with_effects
 from workflows.plans.models import Consultation, PlanFile, Sending
 from workflows.plans.states import uninvited
 from workflows.processes import definitions
 
-LAMPANG = "TH-52"
-PLANNER = f"province_strategy@{LAMPANG}"
-SIGN = {"v:outcome": "sign", "v:document_number": "ลป 0017.2/77", "v:comment": "รายงานจะส่งตามไป"}
-AFTER = "เพิ่มหลังลงนาม"
-
-
-@pytest.fixture
-def story(sqlite_url: str, tmp_path: Path) -> Iterator[ReviewStory]:
-    """A plan whose draft is to be sent."""
-    with story_after(sqlite_url, tmp_path, _to_the_draft) as story:
-        yield story
-
-
-def _to_the_draft(story: ReviewStory) -> None:
-    story.open_cycle(LAMPANG)
-    story.to_draft(LAMPANG)
-
-
-def add(story: ReviewStory, name: str, role: str = "plan", *, text: str = "", **more: str) -> None:
-    story.clock.advance(minutes=1)
-    sent = {"role": role, "file": (io.BytesIO(A_PDF + f"%{name}{text}\n".encode()), name), **more}
-    answer = story.browser(PLANNER).post(f"/plans/{story.key(LAMPANG)}/files", sent, content_type="multipart/form-data")
-    assert answer.status_code == 303
-    story.clock.advance(minutes=1)
-
-
-def take_out(story: ReviewStory, name: str) -> None:
-    with story.engine.reading() as read:
-        file = read.session.scalars(
-            select(PlanFile.id).where(PlanFile.name == name).order_by(PlanFile.id.desc())
-        ).first()
-    story.browser(PLANNER).post(f"/plans/{story.key(LAMPANG)}/files/{file}/remove")
-
-
-def opened(story: ReviewStory, element: str) -> tuple[Task, dict[str, str]]:
-    """Take a task and open its page; returns what its form sends untouched."""
-    task = story.task(element, LAMPANG)
-    story.post(task, "/claim", {})
-    return task, fields_of(story.page(task))
-
-
-def words(page: TestResponse, path: str) -> str:
-    return " ".join(" ".join(part.text_content() for part in html.fromstring(page.text).xpath(path)).split())
-
-
-def decided(page: TestResponse) -> str:
-    return words(page, "//*[@data-concerns or @data-decided or @data-hashes]")
-
-
-def refusal(page: TestResponse) -> str:
-    return words(page, '//*[@class="error-summary"]')
+__all__ = ["story"]
 
 
 def files(page: TestResponse) -> dict[str, str]:
@@ -114,17 +74,17 @@ def test_an_older_edition_needs_a_reason_and_its_signer_sees_it_and_is_told(stor
     assert "ไม่ใช่ฉบับที่ ก.บ.จ. มีมติครั้งล่าสุด มติดังกล่าวเป็นมติต่อฉบับที่ 2" in decided(page)
     assert "ฉบับแรกถูกต้องกว่า" in decided(page)
     finished = story.page(first)
-    assert words(finished, "//*[@data-decided]").startswith("ฉบับที่พิจารณาในงานนี้: ฉบับที่ 2")
+    assert words_at(finished, "//*[@data-decided]").startswith("ฉบับที่พิจารณาในงานนี้: ฉบับที่ 2")
     assert set(files(finished)) == {"หนึ่ง.pdf", "แผน.pdf"}
     assert "สำเนาจากฉบับก่อน" in files(finished)["หนึ่ง.pdf"]
 
     story.do("sign_submission", {}, "return", unit=LAMPANG, comment="ส่งผิดฉบับ")
     plan = story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=all")
-    assert words(plan, '//*[@id="edition-1"]/h3') == "ฉบับที่ 1 ถูกส่งกลับแก้ไข"
-    assert "มีมติแล้ว" not in words(plan, '//*[@id="edition-1"]')
-    assert "ส่งกลับแก้ไข" in words(plan, '//*[@id="edition-1"]/p[contains(@class, "is-against")]')
+    assert words_at(plan, '//*[@id="edition-1"]/h3') == "ฉบับที่ 1 ถูกส่งกลับแก้ไข"
+    assert "มีมติแล้ว" not in words_at(plan, '//*[@id="edition-1"]')
+    assert "ส่งกลับแก้ไข" in words_at(plan, '//*[@id="edition-1"]/p[contains(@class, "is-against")]')
     assert "ฉบับที่ 1 · ถูกส่งกลับแก้ไข" in story.page(story.task("amend", LAMPANG)).text
-    facts = words(plan, '//section[starts-with(@aria-labelledby, "round-")]/dl/*[position() <= 4]')
+    facts = words_at(plan, '//section[starts-with(@aria-labelledby, "round-")]/dl/*[position() <= 4]')
     assert facts == "ร่างแผนฉบับที่ 1 ส่งขั้นตอนต่อไปเป็นฉบับที่ 2"
 
 
@@ -153,7 +113,7 @@ def test_no_file_of_the_plan_as_a_whole_goes_out_unseen_under_a_signature(story:
         late = {name: AFTER in beside for name, beside in files(one).items()}
         assert late == {"หนึ่ง.pdf": False, "สำรวจ.pdf": False, "ประชุม.pdf": True}
     agenda = story.page(story.task("regional_review"))
-    assert words(agenda, '//li[*[contains(@class, "file-late")]]/a') == "ประชุม.pdf"
+    assert words_at(agenda, '//li[*[contains(@class, "file-late")]]/a') == "ประชุม.pdf"
 
 
 def test_nobody_seals_files_that_her_page_did_not_show(story: ReviewStory) -> None:
@@ -224,7 +184,7 @@ def test_a_returned_invitation_says_why_and_takes_another_edition(story: ReviewS
     again = story.task("plan_meeting", LAMPANG)
 
     page = story.page(again)
-    assert "ให้ใช้ฉบับที่ 2" in words(page, '//*[@data-returned][following::select[@name="v:edition"]]')
+    assert "ให้ใช้ฉบับที่ 2" in words_at(page, '//*[@data-returned][following::select[@name="v:edition"]]')
     story.post(again, "/claim", {})
     (form,) = (one for one in html.fromstring(story.page(again).text).forms if one.action.endswith("/complete"))
     typed: dict[str, list[str]] = {}
@@ -235,7 +195,7 @@ def test_a_returned_invitation_says_why_and_takes_another_edition(story: ReviewS
         name: ["local"] if name.endswith(":sector") and said == ["civil"] else said for name, said in typed.items()
     }
     answer = story.browser(PLANNER).post(f"/tasks/{again.id}/complete", fewer)
-    asked = words(answer, "//*[contains(@class, 'field-question')]")
+    asked = words_at(answer, "//*[contains(@class, 'field-question')]")
     assert "ยังไม่มีผู้รับเชิญจาก ราชการส่วนกลาง, หน่วยงานอื่นของรัฐ, ภาคประชาสังคม รายชื่อนี้" in asked
     typed |= {name: [value] for name, value in fields_of(answer).items() if name.startswith("draft_")}
     answer = story.browser(PLANNER).post(f"/tasks/{again.id}/complete", typed)  # these gaps were put forward before
@@ -243,25 +203,25 @@ def test_a_returned_invitation_says_why_and_takes_another_edition(story: ReviewS
 
     signing, _sent = opened(story, "sign_invitation")
     assert "สอง.pdf" in decided(story.page(signing))
-    told = words(story.page(signing), "//*[@data-left-out]")
+    told = words_at(story.page(signing), "//*[@data-left-out]")
     asked = re.search(r"some one in (\[.*?\])", str(definitions.form("consultation-meeting")))
     assert re.findall(r"\w+", asked[1]) == uninvited(()), "the organiser is asked about the same sectors"
     assert told.count("ยังไม่มีผู้รับเชิญจาก ราชการส่วนกลาง, หน่วยงานอื่นของรัฐ") == 1
     story.do("sign_invitation", LETTER, "sign", unit=LAMPANG)
     opinion = story.page(story.task("give_opinion", LAMPANG))
     assert "สอง.pdf" in decided(opinion)
-    assert "ณ หอประชุมเขลางค์" in words(opinion, '//form[contains(@action, "/complete")]')
+    assert "ณ หอประชุมเขลางค์" in words_at(opinion, '//form[contains(@action, "/complete")]')
     story.do("hold_meeting", {"held_on": story.product.day(), "attendance": [], "opinions": []}, unit=LAMPANG)
     assert story.task("committee_resolution", LAMPANG).variables["edition"] == 2
     rounds = story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=consultations")
-    assert "ร่างแผนฉบับที่ 2 การประชุม" in words(rounds, "//dl/*")
+    assert "ร่างแผนฉบับที่ 2 การประชุม" in words_at(rounds, "//dl/*")
     with story.engine.reading() as read:
         sendings = read.session.execute(select(Sending.element_id, Sending.edition_number).order_by(Sending.id))
         assert sendings.all() == [("draft", 1), ("plan_meeting", 2)]
     story.do(
         "committee_resolution", {"meeting_no": "2/2569", "meeting_date": story.product.day()}, "approve", unit=LAMPANG
     )
-    told = words(story.page(story.task("sign_submission", LAMPANG)), "//*[@data-unheard]")
+    told = words_at(story.page(story.task("sign_submission", LAMPANG)), "//*[@data-unheard]")
     assert told.endswith("รอบที่ 1 ไม่มีผู้รับเชิญจาก ราชการส่วนกลาง, หน่วยงานอื่นของรัฐ")
 
 
@@ -292,11 +252,7 @@ def test_an_upgrade_gives_a_closed_round_the_edition_back_that_it_was_on(story: 
 
 def reason_label(page: TestResponse) -> str:
     (field,) = html.fromstring(page.text).xpath('//textarea[@name="v:comment"]/@id')
-    return words(page, f'//label[@for="{field}"]')
-
-
-def before_the_button(page: TestResponse) -> str:
-    return words(page, "//*[@data-concerns]//*[@data-missing or @data-edition-choice or @data-doubles]")
+    return words_at(page, f'//label[@for="{field}"]')
 
 
 @pytest.mark.parametrize("opinions", [1, 0])
@@ -337,9 +293,9 @@ def test_a_late_signature_of_the_invitation_is_told_to_signer_screener_and_audit
     meeting = {"meeting_date": story.product.day(4), "place": "หอประชุม", "channel": "onsite"}
     story.do("plan_meeting", meeting | {"invitations": [{"sector": "civil", "name": "เครือข่าย"}]}, unit=LAMPANG)
     signing = story.task("sign_invitation", LAMPANG)
-    assert words(story.page(signing), "//*[@data-notice]").endswith("ล่วงหน้า 4 วัน รอบนี้กำหนดไว้อย่างน้อย 3 วัน")
+    assert words_at(story.page(signing), "//*[@data-notice]").endswith("ล่วงหน้า 4 วัน รอบนี้กำหนดไว้อย่างน้อย 3 วัน")
     story.pass_days(2)
-    late = words(story.page(signing), "//*[@data-notice]")
+    late = words_at(story.page(signing), "//*[@data-notice]")
     assert "6 มีนาคม 2569" in late
     assert "ล่วงหน้า 2 วัน รอบนี้กำหนดไว้อย่างน้อย 3 วัน โปรดส่งกลับ" in late
     story.do("sign_invitation", LETTER, "sign", unit=LAMPANG)
@@ -355,12 +311,12 @@ def test_a_late_signature_of_the_invitation_is_told_to_signer_screener_and_audit
     auditor = story.browser("auditor@TH").get(f"/plans/{story.key(LAMPANG)}?tab=consultations")
 
     own = story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=consultations")
-    assert "โปรดแทนที่ไฟล์รายงานการประชุม" in words(own, "//*[@data-record-stays]")
+    assert "โปรดแทนที่ไฟล์รายงานการประชุม" in words_at(own, "//*[@data-record-stays]")
     assert "data-record-stays" not in auditor.text
     assert "ไม่บังคับ" not in reason_label(signer), "forms and minutes are missing"
     report = story.browser("auditor@TH").get(f"/audit/plans/{story.key(LAMPANG)}")
     for page in (signer, screener, auditor, report):
-        told = words(page, "//main")
+        told = words_at(page, "//main")
         assert "แจ้งเชิญในระบบเมื่อ 4 มีนาคม 2569 ให้ประชุมวันที่ 6 มีนาคม 2569" in told
         assert "แจ้งล่วงหน้าเพียง 1 วัน จากที่กำหนด 3 วัน" in told
 
@@ -368,7 +324,7 @@ def test_a_late_signature_of_the_invitation_is_told_to_signer_screener_and_audit
 def test_after_a_return_the_next_stage_is_told_and_the_same_bytes_are_no_correction(story: ReviewStory) -> None:
     def following() -> str:
         page = story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}")
-        return words(page, "//*[@data-next-stage]")
+        return words_at(page, "//*[@data-next-stage]")
 
     to_the_signature(story)
     story.do("sign_submission", LETTER, "sign", unit=LAMPANG, comment="ครบ")

@@ -10,9 +10,20 @@ from sqlalchemy import select, update
 
 from engine import SYSTEM
 from tests.acceptance.story import LETTER
+from tests.support.pages.page_text import text_of
+from tests.support.plans.decisions import (
+    BY_19_MARCH,
+    DOUBT,
+    PLANNER,
+    ROW,
+    bodies,
+    correct,
+    corrections,
+    once_screened,
+    region_says,
+)
 from tests.support.plans.reviewing_bodies import MEETING, ReviewStory, fields_of
 from tests.support.product import NESDC
-from tests.web.plans.decisions.test_recording_decisions import bodies, correct, corrections, once_screened, text_of
 from workflows.core.calendar import day_of
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import list_notifications
@@ -23,20 +34,6 @@ from workflows.plans.queries.remarks import observations
 from workflows.plans.schedule import due_dates
 
 __all__ = ["bodies"]
-
-PLANNER = "province_strategy@TH-52"
-ROW = "v:outcomes:s1"  # Lampang
-BY_19_MARCH = {"v:fix_by:day": "19", "v:fix_by:month": "3", "v:fix_by:year": "2569"}
-DOUBT = "ชี้แจงที่มาของงบประมาณ"
-
-
-def region_says(bodies: ReviewStory, outcome: str, more: dict[str, str]) -> str:
-    """Let the region pass Chiang Mai and decide so on Lampang; returns the page that follows."""
-    task = bodies.task("regional_review")
-    said = {"v:outcomes:s0:decision": "agree", f"{ROW}:decision": outcome, f"{ROW}:comment": "รอข้อมูล"}
-    answer = bodies.send(task, MEETING | said | {f"{ROW}:observations": DOUBT} | more)
-    assert answer.status_code == 303, text_of(answer.text, "//*[@data-error-summary]")
-    return bodies.browser(task.candidate_groups[0]).get(answer.location, follow_redirects=True).text
 
 
 def told(bodies: ReviewStory, office: str) -> list[tuple[object, ...]]:

@@ -3,68 +3,21 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
-from pathlib import Path
 
-import pytest
 from lxml import html
 from sqlalchemy import event
 
 from engine import Task
 from tests.acceptance.story import LETTER
 from tests.acceptance.story import MEETING as HELD
-from tests.support.plans.reviewing_bodies import MEETING, ReviewStory, fields_of, story_after
+from tests.support.pages.page_text import text_of
+from tests.support.plans.decisions import WHY, agenda, bodies, correct, corrections, once_screened, recall
+from tests.support.plans.reviewing_bodies import MEETING, ReviewStory, fields_of
 from tests.support.product import NESDC
-from tests.support.speedups.scenario_cache import cached_scenario_step
 from workflows.plans.queries import observations
 from workflows.plans.states import FileRole
 
-BOTH = ("TH-50", "TH-52")
-WHY = {"v:reason": "พิมพ์ผิดจากรายงานการประชุม"}
-
-
-@pytest.fixture
-def bodies(request: pytest.FixtureRequest, sqlite_url: str, tmp_path: Path) -> Iterator[ReviewStory]:
-    with story_after(sqlite_url, tmp_path, _opened, *getattr(request, "param", ())) as story:
-        yield story
-
-
-def _opened(bodies: ReviewStory) -> None:
-    bodies.open_cycle(*BOTH)
-
-
-@cached_scenario_step
-def screened(bodies: ReviewStory) -> None:
-    for unit in BOTH:
-        bodies.to_review(unit)
-        bodies.do("screen", {}, "approve", plan=unit)
-
-
-once_screened = pytest.mark.parametrize("bodies", [[screened]], indirect=True, ids=["screened"])
-
-
-def corrections(bodies: ReviewStory, task: Task) -> list[str]:
-    """Return the addresses, below the task, at which its page offers to correct something."""
-    return re.findall(r"/correction\?decision=\d+", bodies.page(task).text)
-
-
-def correct(bodies: ReviewStory, task: Task, address: str, typed: dict[str, str]) -> int:
-    standing = fields_of(bodies.page(task, address), r"decision=\d+")
-    return bodies.post(task, address, standing | WHY | typed).status_code
-
-
-def recall(bodies: ReviewStory, task: Task, place: int = -1) -> None:
-    answer = bodies.post(task, corrections(bodies, task)[place], WHY | {"recall": "1"})
-    assert answer.status_code == 303
-
-
-def agenda(bodies: ReviewStory, element: str) -> list[list[str]]:
-    tasks = (bodies.engine.task(one.id) for one in bodies.engine.tasks(element_id=element))
-    return sorted([row["unit"] for row in task.variables["plans"]] for task in tasks)
-
-
-def text_of(page: str, path: str) -> str:
-    return " ".join(" ".join(part.text_content() for part in html.fromstring(page).xpath(path)).split())
+__all__ = ["bodies"]
 
 
 @once_screened

@@ -8,11 +8,12 @@ import pytest
 from lxml import html
 
 from tests.acceptance.story import A_PDF, LETTER
+from tests.support.pages.page_text import text_of
+from tests.support.plans.cluster_inputs import bodies
+from tests.support.plans.decisions import BOTH, about
 from tests.support.plans.reviewing_bodies import MEETING, ReviewStory, fields_of
 from tests.support.product import NESDC
 from tests.support.speedups.scenario_cache import cached_scenario_step
-from tests.web.plans.decisions.test_agendas import about, bodies
-from tests.web.plans.decisions.test_recording_decisions import BOTH, text_of
 from workflows.plans.rules.meeting_numbers import meeting_number
 
 __all__ = ["bodies"]

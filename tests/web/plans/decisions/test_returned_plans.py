@@ -5,8 +5,9 @@ from __future__ import annotations
 from lxml import html
 
 from tests.support.pages.form_users import FormUsers, Page, text_at_xpath
+from tests.support.plans.plan_pages import A_PDF
+from tests.support.plans.task_steps import PLANNER, mark_of, to_the_draft, upload
 from tests.support.product import Product
-from tests.web.plans.decisions.test_shown_editions import A_PDF, PLANNER, mark_of, to_the_draft, upload
 from workflows.plans import commands
 
 REASON, REMARK = "ตัวชี้วัดไม่มีข้อมูลฐาน", "ระบุพื้นที่เป้าหมายของโครงการแหล่งน้ำ"

@@ -3,21 +3,18 @@
 from __future__ import annotations
 
 import io
-import re
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
 
+from tests.support.plans.plan_pages import A_PDF
+from tests.support.plans.task_steps import GOVERNOR, PLANNER, mark_of, to_the_draft, upload
 from tests.support.product import Product
-from tests.support.speedups.scenario_cache import cached_scenario_step
 from tests.support.web import Browser
 from workflows.plans.editions.lifecycle import get_document, get_edition, seal_edition
 from workflows.plans.states import EditionState
 
-LAMPHUN = "TH-51"
-GOVERNOR, PLANNER = f"governor@{LAMPHUN}", f"province_strategy@{LAMPHUN}"
-A_PDF = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
 LETTER = {"v:document_number": "ลพ 0017.2/ว 812", "v:outcome": "sign"}
 
 
@@ -26,31 +23,6 @@ def product(database_url: str, tmp_path: Path) -> Iterator[Product]:
     product = Product(database_url, tmp_path / "files")
     yield product
     product.close()
-
-
-def mark_of(page: str) -> str:
-    found = re.search(r'name="shown" value="([^"]+)"', page)
-    assert found is not None
-    return found[1]
-
-
-def upload(product: Product, key: str, name: str) -> None:
-    planner = product.browser(product.holder(PLANNER).actor.id, PLANNER)
-    sent = {"role": "plan", "file": (io.BytesIO(A_PDF), name)}
-    answer = planner.post(f"/plans/{key}/files", sent, content_type="multipart/form-data")
-    assert answer.status_code == 303
-
-
-@cached_scenario_step
-def to_the_draft(product: Product) -> str:
-    """Bring a revised plan to where its first edition can be sent on; returns its key."""
-    key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
-    product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
-    product.act(key, "close_collection", {"comment": "ปิดรับ"})
-    product.act(key, "analysis", {"summary": "วิเคราะห์"})
-    product.act(key, "survey", {"respondents": 10, "summary": "สำรวจ"})
-    upload(product, key, "ร่างแรก.pdf")
-    return key
 
 
 @pytest.fixture

@@ -3,12 +3,12 @@
 import pytest
 from lxml import html
 
+from tests.support.organization.demo_people import PLANNER
+from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.drafting import LAMPANG as PLAN
-from tests.web.plans.checks.test_findings import at, taken
-from tests.web.plans.test_effect_confirmation import filled
-from tests.web.plans.test_plan_files import send
-from tests.web.plans.test_plan_pages import PLANNER
-from tests.web.plans.writing.test_comparison import consulted_and_returned
+from tests.support.plans.plan_pages import send, taken
+from tests.support.plans.task_steps import filled
+from tests.support.plans.working_copy import consulted_and_returned
 
 NAME = "v:substance_changed"
 CHOICES = f"//input[@type='radio'][@name='{NAME}']"
@@ -30,8 +30,8 @@ def test_an_earlier_answer_is_not_preselected_and_no_answer_is_refused(returned)
     planner, task = taken(returned, PLAN, "amend")
     url = f"/tasks/{task}"
 
-    assert "ไม่ใช่" in at(planner, f"/tasks/{first}", "//dd")
-    assert at(planner, url, f"{CHOICES}[not(@checked)]/@value") == ["true", "false"]
+    assert "ไม่ใช่" in fetch_texts(planner, f"/tasks/{first}", "//dd")
+    assert fetch_texts(planner, url, f"{CHOICES}[not(@checked)]/@value") == ["true", "false"]
     refused = planner.post(f"{url}/complete", filled(planner.get(url).text) | ANSWERS)
 
     (error,) = html.fromstring(refused.text).xpath("//*[@data-error-summary]//li")

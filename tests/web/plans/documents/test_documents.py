@@ -12,14 +12,14 @@ from lxml import html
 from sqlalchemy import select
 
 from tests.support.command import Command
+from tests.support.organization.approvals import approve
+from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.plans.drafting import LAMPANG as PLAN
+from tests.support.plans.plan_pages import LAMPANG, files_of, send
+from tests.support.plans.printing import FONT
 from tests.support.product import Product
-from tests.unit.plans.documents.test_forms import FONT
 from tests.web.organization.approvals.conftest import SECOND
-from tests.web.organization.approvals.test_approval_bypass import approve
-from tests.web.plans.test_plan_files import files_of, send
-from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from web.core.composition import EXTENSION
 from workflows.plans.content import commands
 from workflows.plans.content.objects.kinds import Project

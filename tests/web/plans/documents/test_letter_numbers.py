@@ -6,7 +6,7 @@ import pytest
 from lxml import html
 
 from tests.support.files.letters import docx_text
-from tests.web.plans.decisions.test_signing import product, to_the_signature
+from tests.support.plans.task_steps import product, to_the_signature
 from workflows.install import search_indexer
 from workflows.plans.documents import forms
 

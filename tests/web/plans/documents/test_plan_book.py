@@ -15,14 +15,14 @@ from sqlalchemy import delete, select
 
 from tests.support.command import Command
 from tests.support.files.letters import docx_text
+from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.plans.drafting import LAMPANG as PLAN
+from tests.support.plans.plan_pages import LAMPANG, files_of, send
+from tests.support.plans.printing import NEXT_YEAR
 from tests.support.plans.rich_chapter import paragraph, rich_blocks
 from tests.support.plans.word_chapter import map_png
 from tests.support.product import Product
-from tests.unit.plans.documents.test_layout import NEXT_YEAR
-from tests.web.plans.test_plan_files import files_of, send
-from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from web.administration.privacy.retention import rules
 from web.core.composition import EXTENSION
 from workflows.core.files.reencoding import reencode

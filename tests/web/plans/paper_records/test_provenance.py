@@ -12,10 +12,10 @@ from openpyxl import load_workbook
 from sqlalchemy import select
 
 from engine import RepairAct, RepairPlan, RepairStep
+from tests.support.administration.audit import behind_the_back
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.plans.paper_records import ADOPTED, AGENCY, NAMES, LoneOffice, ago, decided
 from tests.support.web import new_browser
-from tests.web.administration.test_audit_report import behind_the_back
 from workflows.core.calendar import read_calendar
 from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.deadlines.overview.forecasts import _durations_of, _latest_plans

@@ -7,10 +7,11 @@ import datetime as dt
 import pytest
 
 from tests.support.imports.list_files import workbook
-from tests.web.plans.checks.test_bulk_fixes import do, fill
-from tests.web.plans.checks.test_findings import FINDINGS, WRITER, at
-from tests.web.plans.projects.test_project_lists import answer_questions, take, upload
-from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
+from tests.support.imports.project_lists import answer_questions, take, upload
+from tests.support.organization.demo_people import PLANNER
+from tests.support.pages.page_text import fetch_texts
+from tests.support.plans.plan_pages import LAMPANG
+from tests.support.plans.working_copy import FINDINGS, WRITER, do, fill
 from workflows.plans.content import queries
 from workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Project, ProjectSet
 from workflows.plans.content.objects.tree import Content, Item, PlanFrame
@@ -40,15 +41,18 @@ def test_adding_every_name_keeps_totals_by_issue_and_the_wording_of_indicators(d
     )
     take(planner, upload(planner, file).location)
     for _round in ("issues", "items under issues"):
-        planner.post(names, {"add_rest": at(planner, names, "//*[@name='add_rest']/@value")})
+        planner.post(names, {"add_rest": fetch_texts(planner, names, "//*[@name='add_rest']/@value")})
 
     summary, content = summary_url(drafting), do(drafting, queries.working_copy)
-    assert at(planner, summary, "//*[@id='by_issue']//tbody/tr") == ["1. เกษตร 300,000", "2. ท่องเที่ยว 1,200,000"]
-    assert at(planner, f"{FINDINGS}/above", "//main")[0].count("โครงการ 2") == 2
+    assert fetch_texts(planner, summary, "//*[@id='by_issue']//tbody/tr") == [
+        "1. เกษตร 300,000",
+        "2. ท่องเที่ยว 1,200,000",
+    ]
+    assert fetch_texts(planner, f"{FINDINGS}/above", "//main")[0].count("โครงการ 2") == 2
     assert [one.body.name for one in content.every(Indicator)] == [INCOME.format(4), VISITORS.format(2570)]
     own = [link.typed for one in content.every(Project) for link in one.body.links if link.uid is None]
     assert own == [INCOME.format(5)]
-    assert at(planner, summary, "//*[@id='changes'] | //*[@id='indicators']/*[not(self::h2)]") == [
+    assert fetch_texts(planner, summary, "//*[@id='changes'] | //*[@id='indicators']/*[not(self::h2)]") == [
         "ตัวชี้วัดที่ยังไม่ระบุค่าเป้าหมายรายปี 2 ตัว"
     ]
 
@@ -87,10 +91,10 @@ def test_dismissed_findings_are_grouped_by_cause_and_reason(drafting) -> None:
         fill(drafting, [Item(uid=f"p{n}", body=Project(name=f"งาน {n}", answers=(answer,)))])
     planner, summary = drafting.browser(PLANNER), summary_url(drafting)
 
-    assert sorted(at(planner, summary, "//*[@data-set-aside]//summary/strong")) == ["(2)", "(8)"]
+    assert sorted(fetch_texts(planner, summary, "//*[@data-set-aside]//summary/strong")) == ["(2)", "(8)"]
     paths = ("//*[@data-set-aside]/li", "//*[@id='aside']/ul/li", "//*[@data-set-aside]//details//li")
-    assert [len(at(planner, summary, path)) for path in paths] == [8, 6, 10]
-    assert at(planner, summary, "//*[@data-answer]")[0].endswith("1 มีนาคม 2569, 2 มีนาคม 2569")
+    assert [len(fetch_texts(planner, summary, path)) for path in paths] == [8, 6, 10]
+    assert fetch_texts(planner, summary, "//*[@data-answer]")[0].endswith("1 มีนาคม 2569, 2 มีนาคม 2569")
 
 
 def test_the_preview_states_the_sum_of_rows_with_a_total_but_no_year(drafting) -> None:
@@ -102,5 +106,5 @@ def test_the_preview_states_the_sum_of_rows_with_a_total_but_no_year(drafting) -
         url = upload(planner, workbook(("ที่", "ชื่อโครงการ", "ปี 2571", "รวม"), *numbered)).location
         if rows is undated:
             answer_questions(planner, url, "none")
-        (sentence,) = at(planner, url, "//*[@data-read]")
+        (sentence,) = fetch_texts(planner, url, "//*[@data-read]")
         assert ["100,000 บาท" in sentence, "ยังไม่นับรวม 600,000 บาท จาก 2 แถว" in sentence] == expected

@@ -3,9 +3,9 @@
 import pytest
 
 from tests.support.imports.list_files import workbook
-from tests.web.imports.test_sheet_preview import QUESTION, UNITLESS, answer, find, sentence
-from tests.web.plans.projects.test_project_lists import said, take, upload
-from tests.web.plans.test_plan_pages import PLANNER
+from tests.support.imports.project_lists import QUESTION, UNITLESS, answer_sheet_question, sentence, take, upload
+from tests.support.organization.demo_people import PLANNER
+from tests.support.pages.page_text import find_elements, texts_at
 
 HEADS = ("ชื่อโครงการ", "ปี 2571 (บาท)")
 ROWS = [(f"ฝายที่ {number}", 50_000 + number) for number in range(14)]
@@ -26,28 +26,30 @@ def preview(browser, *rows):
 def test_the_sheet_comes_before_the_button_and_many_rows_are_folded(planner):
     page = preview(planner, HEADS, *ROWS)
 
-    assert find(page, "//@id[.='sheet' or .='take' or .='lines']") == ["sheet", "take", "lines"]
-    assert not find(page, "//*[@id='lines'][@open]")
-    for link in find(page, "//*[@id='lines']/nav/a/@href"):
-        assert find(planner.get(link), "//*[@id='lines'][@open]")
+    assert find_elements(page, "//@id[.='sheet' or .='take' or .='lines']") == ["sheet", "take", "lines"]
+    assert not find_elements(page, "//*[@id='lines'][@open]")
+    for link in find_elements(page, "//*[@id='lines']/nav/a/@href"):
+        assert find_elements(planner.get(link), "//*[@id='lines'][@open]")
 
 
 def test_only_a_new_version_of_the_whole_list_lacks_projects(planner):
     take(planner, preview(planner, HEADS, *ROWS).request.path)
-    assert not find(preview(planner, HEADS, ROWS[0], ("ถนน", 70_000)), "//*[@data-lacking or @data-may-double]")
+    assert not find_elements(
+        preview(planner, HEADS, ROWS[0], ("ถนน", 70_000)), "//*[@data-lacking or @data-may-double]"
+    )
 
     shown = preview(planner, HEADS, *ROWS[:7], ("ถนน", 70_000))
-    assert said(shown, "//*[@data-may-double]/a") == ["Projects missing from this list (7)"]
+    assert texts_at(shown, "//*[@data-may-double]/a") == ["Projects missing from this list (7)"]
     for page in (shown, take(planner, shown.request.path)):
-        assert "7 projects of 350,070 baht" in said(page, "//*[@data-lacking]/p")[0]
-        assert said(page, "//*[@data-lacking]//details//a") == ["ฝายที่ 12", "ฝายที่ 13"]
-        assert planner.get(find(page, "//*[@data-lacking]//@href")[0]).status_code == 200
+        assert "7 projects of 350,070 baht" in texts_at(page, "//*[@data-lacking]/p")[0]
+        assert texts_at(page, "//*[@data-lacking]//details//a") == ["ฝายที่ 12", "ฝายที่ 13"]
+        assert planner.get(find_elements(page, "//*[@data-lacking]//@href")[0]).status_code == 200
 
 
 def test_one_unmatched_name_is_reported_in_the_singular(planner):
     page = preview(planner, (*HEADS, "แผนงาน"), (*ROWS[0], "แผนงานที่ไม่มีในแผน"))
 
-    (notice,) = said(take(planner, page.request.path), "//*[@data-unmatched]")
+    (notice,) = texts_at(take(planner, page.request.path), "//*[@data-unmatched]")
 
     assert notice.startswith("1 name has not been matched yet.")
 
@@ -56,8 +58,8 @@ def test_undated_money_links_to_the_period(planner):
     rows = [(name, f"ปี 2571: {baht:,} บาท") for name, baht in ROWS]
     page = preview(planner, ("ชื่อโครงการ", "งบประมาณ"), *rows, ("ถนน", "70,000 บาท"))
 
-    url, field = find(page, "//a[.='Choose their fiscal year']/@href")[0].split("#")
-    assert find(planner.get(url), f"//*[@id='{field}']/@name") == ["choice:period@รายชื่อ"]
+    url, field = find_elements(page, "//a[.='Choose their fiscal year']/@href")[0].split("#")
+    assert find_elements(planner.get(url), f"//*[@id='{field}']/@name") == ["choice:period@รายชื่อ"]
 
 
 def test_statistics_open_on_the_imported_rows_or_say_why_there_are_none(planner):
@@ -65,15 +67,17 @@ def test_statistics_open_on_the_imported_rows_or_say_why_there_are_none(planner)
     assert sentence(preview(planner, STATISTICS, *national)).startswith("Nothing goes into the plan: this table")
 
     page = preview(planner, STATISTICS, *national, ("รายได้", "ลำปาง", 5, 6))
-    assert find(page, "//tr/@data-role") == ["heading", "data"]
-    assert "rejected" in find(planner.get(find(page, "//nav[@class='sheet-tabs']/a/@href")[0]), "//tr/@data-role")
+    assert find_elements(page, "//tr/@data-role") == ["heading", "data"]
+    assert "rejected" in find_elements(
+        planner.get(find_elements(page, "//nav[@class='sheet-tabs']/a/@href")[0]), "//tr/@data-role"
+    )
 
 
 def test_no_total_is_claimed_while_the_unit_is_open(planner):
     page = planner.get(upload(planner, UNITLESS).location)
 
     assert sentence(page) == "We read 2 projects. The total depends on the unit of the amounts."
-    assert said(page, QUESTION)[0].startswith("If the amounts are in “Baht”")
+    assert texts_at(page, QUESTION)[0].startswith("If the amounts are in “Baht”")
 
 
 def test_projects_without_money_are_not_said_to_match(planner):
@@ -83,4 +87,4 @@ def test_projects_without_money_are_not_said_to_match(planner):
 def test_a_year_that_is_left_out_is_named_above_the_sheet(planner):
     page = preview(planner, ("ตัวชี้วัด", "จังหวัด", "ม.ค. 2566", "ก.พ. 2566"), ("ผู้เยี่ยมเยือน", "ลำปาง", 500, 600))
 
-    assert "2566" in said(answer(planner, page, "sum"), "//*[@data-read]/p/strong")[0]
+    assert "2566" in texts_at(answer_sheet_question(planner, page, "sum"), "//*[@data-read]/p/strong")[0]

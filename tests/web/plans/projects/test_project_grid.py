@@ -8,12 +8,13 @@ import pytest
 from lxml import html
 from openpyxl import load_workbook
 
+from tests.support.imports.project_lists import agency, take, upload
+from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.page_text import texts_at
+from tests.support.plans.plan_pages import LAMPANG
 from tests.support.plans.writing import form_in
-from tests.web.plans.projects.test_project_lists import agency, said, take, upload
-from tests.web.plans.projects.test_project_page import Window, plan
-from tests.web.plans.projects.test_projects_of_offices import AGRI, DUE, PROJECTS
-from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
+from tests.support.plans.writing_pages import AGRI, DUE, PROJECTS, Window, plan
 from workflows.plans.content.editing.name_resolution import CREATE_PREFIX, resolve_names
 from workflows.plans.content.objects.kinds import Activity, Issue, Project, ProjectSet
 from workflows.plans.content.objects.tree import Item
@@ -71,8 +72,8 @@ def test_filters_order_and_totals(planner):
         "office=ชมรมลับ": "ถนน",
         "issue=none&office=none&sort=²": "เขื่อน",
     }.items():
-        assert said(planner.get(f"{PROJECTS}?{query}"), "//*[@data-row-link]") == names.split()
-    totals = said(planner.get(PROJECTS), "//tfoot//*[@data-sum]")
+        assert texts_at(planner.get(f"{PROJECTS}?{query}"), "//*[@data-row-link]") == names.split()
+    totals = texts_at(planner.get(PROJECTS), "//tfoot//*[@data-sum]")
     assert totals == ["800,000.10", "500,000", "0", "0", "500,000", "1,800,000.10"]
 
 
@@ -87,7 +88,7 @@ def test_errors_keep_all_edits_until_they_are_corrected(drafting, planner, offic
         "cell:r:2028": "1.2 ล้าน",
     }
     refused = planner.post(CELLS, cells(planner.get(PROJECTS)) | typed)
-    assert (refused.status_code, state(drafting), len(said(refused, "//td/*[@aria-invalid]"))) == (422, before, 3)
+    assert (refused.status_code, state(drafting), len(texts_at(refused, "//td/*[@aria-invalid]"))) == (422, before, 3)
     assert typed.items() <= cells(refused).items()
     corrected = cells(refused) | {"cell:q:2030": "5,000", "cell:q:office": office_name}
     assert planner.post(CELLS, corrected | {"cell:b:2029": "4000"}).status_code == 422
@@ -113,7 +114,7 @@ def test_simultaneous_edits_are_merged_by_cell(drafting, planner):
     planner.post(f"{PROJECTS}/r/remove", form_in(planner.get(f"{PROJECTS}/r/remove"), "/remove"))
     conflict = planner.post(CELLS, opened | {"cell:q:2028": "4,000", "cell:r:2028": "7,777"})
     assert (conflict.status_code, "7,777" in conflict.text) == (409, True)
-    assert "1,000" in said(conflict, "//td/*[@class='field-error']")[0]
+    assert "1,000" in texts_at(conflict, "//td/*[@class='field-error']")[0]
     planner.post(CELLS, cells(conflict))
     assert plan(drafting).money("q") == {2028: 400_000, 2029: 200_000, 2032: 300_000}
 
@@ -145,16 +146,16 @@ def test_each_bulk_change_has_one_undo(drafting, planner):
 
 def test_money_shifted_out_of_the_plan_stays_visible(planner):
     preview = planner.post(CHANGES, {"change": "later"})
-    assert "500,000" in said(preview, "//*[@data-outside]")[0]
+    assert "500,000" in texts_at(preview, "//*[@data-outside]")[0]
     page = planner.get(planner.post(CHANGES, form_in(preview, "project-changes")).location)
-    assert "2576" in said(page, "//th[@class='is-outside']")[0]
-    assert said(page, "//tfoot//*[@data-sum]")[-2:] == ["500,000", "1,800,000.10"]
+    assert "2576" in texts_at(page, "//th[@class='is-outside']")[0]
+    assert texts_at(page, "//tfoot//*[@data-sum]")[-2:] == ["500,000", "1,800,000.10"]
 
 
 def test_a_wrong_percentage_keeps_the_selection(planner):
     for percent in ("", "0", "101", "-10", "NaN", "1e9"):
         page = planner.post(CHANGES, CUT | {"percent": percent, "uid": "q"})
-        assert (page.status_code, said(page, "//th[input/@checked]//a")) == (422, ["ถนน"])
+        assert (page.status_code, texts_at(page, "//th[input/@checked]//a")) == (422, ["ถนน"])
 
 
 def test_an_office_changes_only_its_own_projects(drafting, planner):
@@ -192,13 +193,13 @@ def bulk(product, browser, change):
 
 def test_undo_keeps_or_restores_a_moved_budget_as_a_whole(drafting, planner):
     before, address = state(drafting), f"{LAMPANG}/content/changes"
-    assert said(planner.post(CHANGES, CUT), "//*[@data-unfunded]")[0].endswith(": 1")
+    assert texts_at(planner.post(CHANGES, CUT), "//*[@data-unfunded]")[0].endswith(": 1")
     cut = bulk(drafting, planner, CUT)
     bulk(drafting, planner, {"change": "later", "uid": "q"})
-    assert said(planner.get(address), "//*[@data-step]//summary")[1].endswith("10% · 2 โครงการ")
+    assert texts_at(planner.get(address), "//*[@data-step]//summary")[1].endswith("10% · 2 โครงการ")
     for way, money in (("sparing", {2029: 45, 2030: 45, 2033: 45}), ("over", {2028: 50, 2029: 50, 2032: 50})):
         asked = planner.post(address, cut)
-        saved, undone = said(asked, "//*[@class='writing-version']")
+        saved, undone = texts_at(asked, "//*[@class='writing-version']")
         assert ("2576" in saved, saved.split()[-1], undone.split()[-1]) == (True, "1,350,000", "1,500,000")
         (answer,) = html.fromstring(asked.text).xpath(f"//button[starts-with(@value, '{way}.')]/@value")
         planner.post(address, cut | {"answer": answer})
@@ -238,7 +239,7 @@ def test_issues_named_by_projects_are_added_in_the_order_of_their_numbers(drafti
     names = ["ประเด็นที่ ๑ สุขภาพ", "ประเด็นที่ 2 เกษตร", "10. ป่าไม้", "อุตสาหกรรม 4.0"]
     bodies = [Project(name="ฝาย", links=(Link(kind=Kind.ISSUE, typed=name),)) for name in reversed(names)]
     content = plan(drafting, *(Item(uid=f"p{at}", body=body) for at, body in enumerate(bodies)))
-    assert said(drafting.browser(PLANNER).get(PROJECTS), "//*[@data-no-issues]/a")
+    assert texts_at(drafting.browser(PLANNER).get(PROJECTS), "//*[@data-no-issues]/a")
     with drafting.engine.unit_of_work() as uow:
         resolve_names(uow, content.frame.plan, {one.key: CREATE_PREFIX for one in typed_names_in_plan_order(content)})
     assert [one.body.name for one in plan(drafting).every(Issue)] == ["สุขภาพ", "เกษตร", "ป่าไม้", "อุตสาหกรรม 4.0"]
@@ -248,7 +249,7 @@ def test_an_implausible_amount_is_saved_once_it_is_confirmed(drafting, planner):
     asked = planner.post(CELLS, cells(planner.get(PROJECTS)) | {"cell:q:2028": "5,000,000"})
 
     assert (asked.status_code, plan(drafting).money("q")[2028]) == (422, 50_000_000)
-    assert "(พ.ศ. 2571): จำนวน 5,000,000" in said(asked, "//*[@data-questions]")[0]
+    assert "(พ.ศ. 2571): จำนวน 5,000,000" in texts_at(asked, "//*[@data-questions]")[0]
     confirmation = OpenForm(planner, asked, "sure")
     assert cells(confirmation.send({"effects_leave": "1"}))["cell:q:2028"] == "5,000,000"
     assert plan(drafting).money("q")[2028] == 50_000_000

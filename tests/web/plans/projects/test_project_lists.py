@@ -12,13 +12,15 @@ from sqlalchemy import delete, event
 
 from tests.support.command import Command
 from tests.support.imports.list_files import workbook
+from tests.support.imports.project_lists import HEADS, agency, answer_questions, take, upload
+from tests.support.organization.demo_people import PLANNER
+from tests.support.pages.page_text import texts_at
 from tests.support.plans.drafting import LAMPANG as PLAN
+from tests.support.plans.plan_pages import LAMPANG, send
 from tests.support.product import Product
-from tests.web.plans.test_plan_files import send
-from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from web.core.composition import EXTENSION
 from web.core.text.typed_text import with_whole_places
-from workflows.organization.models import Person, Unit
+from workflows.organization.models import Person
 from workflows.plans.content import commands
 from workflows.plans.content.models import SealedProject
 from workflows.plans.content.objects.kinds import Activity, Guideline, Indicator, Issue, Programme, Project
@@ -29,34 +31,6 @@ from workflows.plans.content.storage.working_copy import edit_working_copy
 from workflows.plans.editions.lifecycle import get_document, last_edition, seal_edition
 from workflows.plans.states import EditionState
 
-HEADS = ("ชื่อโครงการ", "หน่วยงาน", "พื้นที่ดำเนินการ", "ปี 2571 (บาท)", "ปี 2572 (บาท)", "รวม (บาท)")
-
-
-def said(answer, path: str) -> list[str]:
-    return [" ".join(" ".join(one.itertext()).split()) for one in html.fromstring(answer.text).xpath(path)]
-
-
-def upload(browser, file: bytes):
-    data = {"file": (io.BytesIO(file), "บัญชี.xlsx")}
-    return browser.post(f"{LAMPANG}/import", data, content_type="multipart/form-data")
-
-
-def take(browser, address: str, act: str = "all", shown=None, **ticks):
-    (seen,) = html.fromstring((shown or browser.get(address)).text).xpath("//input[@name='seen']/@value")
-    return browser.get(browser.post(address, {"seen": seen, "act": act, **ticks}).location)
-
-
-def answer_questions(browser, address: str, *answers: str):
-    for answer in answers:
-        (form,) = html.fromstring(browser.get(address).text).xpath("//form[.//input[@name='question']]")
-        browser.post(form.action, dict(form.form_values()) | {f"choice:{form.fields['question']}": answer})
-    return browser.get(address)
-
-
-def agency(product: Product) -> str:
-    with product.engine.reading() as read:
-        return read.session.get_one(Unit, "TH-52-AGRI").name_th
-
 
 def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_again(drafting: Product) -> None:
     planner, office = drafting.browser(PLANNER), agency(drafting)
@@ -65,18 +39,18 @@ def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_ag
     address = upload(planner, workbook(HEADS, weir, road)).location
     shown = planner.get(address)
 
-    assert said(shown, "//*[@data-line]/h2") == ["สร้างฝาย <b>", "ถนนลาดยาง"]
-    assert said(shown, "//*[contains(@class, 'has-doubts')]/dt")[:2] == ["หน่วยงาน", "พ.ศ. 2571"]
-    assert said(planner.get(f"{address}?show=odd"), "//*[@data-line]/h2") == ["ถนนลาดยาง"]
-    assert "4,300,000" in said(shown, "//*[@data-read]")[0]
-    assert said(planner.get(f"{LAMPANG}/projects"), "//*[@data-holds]") == ["0 โครงการ รวม 0 บาท"]
+    assert texts_at(shown, "//*[@data-line]/h2") == ["สร้างฝาย <b>", "ถนนลาดยาง"]
+    assert texts_at(shown, "//*[contains(@class, 'has-doubts')]/dt")[:2] == ["หน่วยงาน", "พ.ศ. 2571"]
+    assert texts_at(planner.get(f"{address}?show=odd"), "//*[@data-line]/h2") == ["ถนนลาดยาง"]
+    assert "4,300,000" in texts_at(shown, "//*[@data-read]")[0]
+    assert texts_at(planner.get(f"{LAMPANG}/projects"), "//*[@data-holds]") == ["0 โครงการ รวม 0 บาท"]
     with drafting.engine.unit_of_work(drafting.holder("province_strategy@TH-52").actor) as uow:
         commands.add(uow, PLAN, Project(name=weir[0]))
     assert "มีผู้แก้ไขแผนในระหว่างนี้" in take(planner, address, shown=shown).text
     shown = planner.get(address)
     for _twice in range(2):
-        assert not said(take(planner, address, "sure", shown), "//*[@data-lacking]")
-    assert said(planner.get(f"{LAMPANG}/projects"), "//*[@data-holds]") == ["1 โครงการ รวม 4,000,000 บาท"]
+        assert not texts_at(take(planner, address, "sure", shown), "//*[@data-lacking]")
+    assert texts_at(planner.get(f"{LAMPANG}/projects"), "//*[@data-holds]") == ["1 โครงการ รวม 4,000,000 บาท"]
     assert with_whole_places("ฝาย<b>ห้วยปูลิง", "ต.ห้วยปูลิง") == "ฝาย&lt;b&gt;<whole-word>ห้วยปูลิง</whole-word>"
 
     book = load_workbook(io.BytesIO(planner.get(f"{address}/returned").data))
@@ -87,47 +61,50 @@ def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_ag
     address = upload(planner, mended.getvalue()).location
     shown, taken = planner.get(address), take(planner, address)
     for page in (shown, taken):
-        assert not said(page, "//*[@data-lacking]"), "the corrected rows are only a part of the list"
-    assert said(shown, "//*[@data-total]") == ["เมื่อนำเข้าตามที่แสดงนี้ แผนจะมี 2 โครงการ รวม 4,400,000 บาท"]
-    assert said(taken, "//*[@data-total]") == ["ขณะนี้แผนมี 2 โครงการ รวม 4,400,000 บาท"]
+        assert not texts_at(page, "//*[@data-lacking]"), "the corrected rows are only a part of the list"
+    assert texts_at(shown, "//*[@data-total]") == ["เมื่อนำเข้าตามที่แสดงนี้ แผนจะมี 2 โครงการ รวม 4,400,000 บาท"]
+    assert texts_at(taken, "//*[@data-total]") == ["ขณะนี้แผนมี 2 โครงการ รวม 4,400,000 บาท"]
     listed = planner.get(f"{LAMPANG}/projects")
-    assert said(listed, "//*[@id='by_year']//td") == ["2,600,000", "1,800,000", "0", "0", "0", "4,400,000"]
+    assert texts_at(listed, "//*[@id='by_year']//td") == ["2,600,000", "1,800,000", "0", "0", "0", "4,400,000"]
 
     figures = workbook(("ตัวชี้วัด", "หน่วย", "2568", "2569"), ("พื้นที่ป่า", "ไร่", 12.5, 13))
     address = upload(planner, figures).location
-    assert "จ.ลำปาง" in said(planner.get(address), "//*[@data-line]//dd")
-    assert not said(take(planner, address), "//*[@data-lacking]"), "it is no list of projects"
+    assert "จ.ลำปาง" in texts_at(planner.get(address), "//*[@data-line]//dd")
+    assert not texts_at(take(planner, address), "//*[@data-lacking]"), "it is no list of projects"
     again = planner.get(upload(planner, planner.get(f"{LAMPANG}/export").data).location)
     assert html.fromstring(again.text).xpath("//@data-line") == ["unchanged"] * 3
-    assert not said(again, "//*[@data-lacking]")
-    assert ("12.5" in again.text, said(again, "//button[@value='all']")) == (True, [])
+    assert not texts_at(again, "//*[@data-lacking]")
+    assert ("12.5" in again.text, texts_at(again, "//button[@value='all']")) == (True, [])
 
     address = upload(planner, workbook(HEADS[:4], (weir[0], office, "อ.เถิน", 3_000_000))).location
     asked = take(planner, address)
     same, _another = html.fromstring(asked.text).xpath("//*[@data-namesake]//input/@value")
-    assert ("อ.งาว" in said(asked, "//*[@data-namesake]")[0], said(asked, "//button[@value='all']")) == (True, [])
-    assert weir[0] not in said(asked, "//*[@data-lacking]//li"), "it may be in the list"
+    assert ("อ.งาว" in texts_at(asked, "//*[@data-namesake]")[0], texts_at(asked, "//button[@value='all']")) == (
+        True,
+        [],
+    )
+    assert weir[0] not in texts_at(asked, "//*[@data-lacking]//li"), "it may be in the list"
     (seen,) = html.fromstring(asked.text).xpath("//input[@name='seen']/@value")
     shown = planner.get(planner.post(address, {"seen": seen, "act": "answer", "same-0": same}).location)
-    assert said(shown, "//*[@class='is-changed']/dd")[-1] == "4,000,000 → 4,500,000"
+    assert texts_at(shown, "//*[@class='is-changed']/dd")[-1] == "4,000,000 → 4,500,000"
     take(planner, address)
-    assert said(planner.get(f"{LAMPANG}/projects"), "//*[@data-holds]") == ["2 โครงการ รวม 4,900,000 บาท"]
+    assert texts_at(planner.get(f"{LAMPANG}/projects"), "//*[@data-holds]") == ["2 โครงการ รวม 4,900,000 บาท"]
     phased = (f"{weir[0]} (ระยะที่ 1)", office, "อ.เถิน", 3_000_000, 1_500_000)
     asked = planner.get(upload(planner, workbook(HEADS[:5], phased)).location)
-    assert said(asked, "//*[@data-namesake]//label")[0] == f"โครงการเดียวกัน: เปลี่ยนชื่อโครงการเดิม “{weir[0]}”"
-    assert not said(asked, "//*[@data-namesake]//*[@checked] | //button[@value='all']")
-    assert "แผนจะมี 3 โครงการ" in said(take(planner, asked.request.path, "others"), "//*[@data-total]")[0], (
+    assert texts_at(asked, "//*[@data-namesake]//label")[0] == f"โครงการเดียวกัน: เปลี่ยนชื่อโครงการเดิม “{weir[0]}”"
+    assert not texts_at(asked, "//*[@data-namesake]//*[@checked] | //button[@value='all']")
+    assert "แผนจะมี 3 โครงการ" in texts_at(take(planner, asked.request.path, "others"), "//*[@data-total]")[0], (
         "it is another"
     )
     rows = (("ขุดสระ", "อ.ห้างฉัตต"), ("ขุดบ่อ", "อ.ห้างฉัตต"), ("ปลูกป่า", "อ.แจ้หม"))
     misspelt = workbook(HEADS[:4], *((name, office, place, 5_000) for name, place in rows))
     address = upload(planner, misspelt).location
     shown = planner.get(address)
-    assert said(shown, "//*[@data-guesses]//label")[0].replace(" ", "") == "“อ.ห้างฉัตต”→อ.ห้างฉัตรพื้นที่ดำเนินการ·2รายการ"
+    assert texts_at(shown, "//*[@data-guesses]//label")[0].replace(" ", "") == "“อ.ห้างฉัตต”→อ.ห้างฉัตรพื้นที่ดำเนินการ·2รายการ"
     first, _second, every = html.fromstring(shown.text).xpath("//input[@name='confirm'][not(@checked)]/@value")
     for ticks, areas in (([], [None] * 3), ([first], ["5212", "5212", None]), ([every], ["5212", "5212", "5206"])):
         address = upload(planner, misspelt).location
-        assert bool(said(take(planner, address, confirm=ticks), "//*[@data-as-typed]")) == (None in areas)
+        assert bool(texts_at(take(planner, address, confirm=ticks), "//*[@data-as-typed]")) == (None in areas)
         with drafting.engine.reading() as read:
             assert [one.body.places[0].area for one in working_copy(read, PLAN).every(Project)[2:]] == areas
     assert drafting.browser(drafting.holder("governor@TH-52").actor.id).get(address).status_code == 403
@@ -152,7 +129,10 @@ def test_a_long_list_is_paged_summed_whole_and_not_read_again_while_it_stays(dra
         )
 
     last = planner.get(f"{LAMPANG}/projects?page=99")
-    assert (said(last, "//*[@data-holds]"), len(said(last, "//*[@data-row-link]"))) == (["120 โครงการ รวม 120 บาท"], 20)
+    assert (texts_at(last, "//*[@data-holds]"), len(texts_at(last, "//*[@data-row-link]"))) == (
+        ["120 โครงการ รวม 120 บาท"],
+        20,
+    )
     assert ("plan_document" in str(statements), "content_object.body" in str(statements)) == (True, False)
     assert sum("FROM content_finding_rule" in one for one in statements) == 1
     statements.clear()
@@ -160,20 +140,23 @@ def test_a_long_list_is_paged_summed_whole_and_not_read_again_while_it_stays(dra
     with drafting.engine.unit_of_work() as uow, edit_working_copy(uow, PLAN) as copy:
         copy.change("p7", Project(name="ขุดลอกลำห้วย"))
     statements.clear()
-    assert said(planner.get(f"{LAMPANG}/similar-projects?name=ขุดลอกลำห้วย"), "//a") == ["ขุดลอกลำห้วย"]
+    assert texts_at(planner.get(f"{LAMPANG}/similar-projects?name=ขุดลอกลำห้วย"), "//a") == ["ขุดลอกลำห้วย"]
     assert (len(statements) <= 12, sum("plan_document.plan_key IN" in one for one in statements)) == (True, 1)
-    assert said(planner.get(f"{LAMPANG}/projects?q=ฝาย ๑๑๙"), "//*[@data-row-link]") == ["ฝายที่ 119"]
+    assert texts_at(planner.get(f"{LAMPANG}/projects?q=ฝาย ๑๑๙"), "//*[@data-row-link]") == ["ฝายที่ 119"]
     shown = planner.get(
         upload(planner, workbook(HEADS[:4], *((f"ฝายที่ {n}", None, None, 50_000) for n in range(60, 120)))).location
     )
-    more, *rest = said(shown, "//*[@data-lacking]//summary | //*[@data-lacking]//details//a")
+    more, *rest = texts_at(shown, "//*[@data-lacking]//summary | //*[@data-lacking]//details//a")
     assert (more, len(rest), rest[0]) == ("และอีก 55 รายการ", 55, "ฝายที่ 5")
     own = planner.post(f"{LAMPANG}/projects", {"name": "น้ำ", "kind": "project_set"}).location
     uid = own.rpartition("=")[2]
     planner.post(f"{LAMPANG}/projects", {"name": "อ่าง", "kind": "project", "set": uid})
     planner.post(f"{LAMPANG}/project-sets", {"uid": uid, "revision": "1", "name": "น้ำเพื่อเกษตร"})
     page = planner.get(own)
-    assert (said(page, "//*[@data-row-link]"), said(page, "//*[@id='set']/*[@selected]")) == (["อ่าง"], ["น้ำเพื่อเกษตร"])
+    assert (texts_at(page, "//*[@data-row-link]"), texts_at(page, "//*[@id='set']/*[@selected]")) == (
+        ["อ่าง"],
+        ["น้ำเพื่อเกษตร"],
+    )
 
 
 def test_projects_are_found_and_mapped_in_the_sealed_editions_that_one_reads(drafting: Product, tmp_path: Path) -> None:
@@ -190,7 +173,7 @@ def test_projects_are_found_and_mapped_in_the_sealed_editions_that_one_reads(dra
     take(planner, upload(planner, workbook(HEADS, *rows)).location)
 
     def found(browser, query: str = "") -> list[str]:
-        return said(browser.get(f"/projects?{query}"), "//*[@data-row-link]")
+        return texts_at(browser.get(f"/projects?{query}"), "//*[@data-row-link]")
 
     assert found(planner) == [], "a working copy is not searched"
     send(planner)
@@ -198,7 +181,7 @@ def test_projects_are_found_and_mapped_in_the_sealed_editions_that_one_reads(dra
     meeting = {"meeting_date": drafting.day(10), "place": "ศาลากลาง", "channel": "onsite", "invitations": []}
     drafting.act(PLAN, "plan_meeting", meeting)
     later = planner.post(f"{LAMPANG}/projects", {"name": "ยังไม่เสนอ", "kind": "project"}).location
-    assert "ฉบับที่ 2" in said(planner.get(later), "//*[@data-next-edition]")[0]
+    assert "ฉบับที่ 2" in texts_at(planner.get(later), "//*[@data-next-edition]")[0]
 
     assert found(planner) == ["ถนน 100%", "สร้างฝาย", "อบรม"]
     for query, names in (
@@ -214,18 +197,18 @@ def test_projects_are_found_and_mapped_in_the_sealed_editions_that_one_reads(dra
         assert found(planner, query) == names, query
     assert (found(guest), len(found(guest, "whose=all")), found(neighbour), found(nation)) == (["สร้างฝาย"], 3, [], [])
     address, anchor = html.fromstring(guest.get("/projects").text).xpath("//*[@data-row-link]/@href")[0].split("#")
-    assert "สร้างฝาย" in said(guest.get(address), f"//*[@id='{anchor}']")[0]
+    assert "สร้างฝาย" in texts_at(guest.get(address), f"//*[@id='{anchor}']")[0]
     mapped = planner.get("/projects/map")
-    assert sorted(said(mapped, "//*[@data-areas]/tbody/tr")) == [
+    assert sorted(texts_at(mapped, "//*[@data-areas]/tbody/tr")) == [
         "อ.งาว 1 9,000,000",
         "อ.เมืองลำปาง 1 2,500,000",
         "ไม่ได้ระบุพื้นที่ในระดับนี้ 1 50,000",
     ]
-    assert (len(said(mapped, "//figure//circle")), "CC BY 4.0" in mapped.text) == (2, True)
+    assert (len(texts_at(mapped, "//figure//circle")), "CC BY 4.0" in mapped.text) == (2, True)
 
     with drafting.engine.unit_of_work() as uow:
         uow.session.execute(delete(SealedProject))
-    assert "content reindex" in said(planner.get("/projects"), "//*[@data-missing]")[0]
+    assert "content reindex" in texts_at(planner.get("/projects"), "//*[@data-missing]")[0]
     Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path)("content", "reindex")
     assert len(found(planner)) == 3
 
@@ -237,7 +220,7 @@ def test_projects_are_found_and_mapped_in_the_sealed_editions_that_one_reads(dra
     mapped = drafting.browser(drafting.holder("cluster_office@NU1").actor.id).get("/projects/map")
     shades = sorted(html.fromstring(mapped.text).xpath("//figure//path/@class"))
     assert shades == ["shade-0", "shade-0", "shade-1", "shade-4"]
-    assert said(mapped, "//*[@data-areas]/tbody/tr") == ["ลำปาง 4 11,550,000", "เชียงใหม่ 1 0"]
+    assert texts_at(mapped, "//*[@data-areas]/tbody/tr") == ["ลำปาง 4 11,550,000", "เชียงใหม่ 1 0"]
 
 
 def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people_did(drafting: Product) -> None:
@@ -282,31 +265,31 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
 
     issue = do(commands.add, Issue(name="จัดการน้ำและป่าไม้อย่างยั่งยืน")).item.uid
     address = upload(planner, file).location
-    assert "แผนงาน และแนวทางการพัฒนา" in said(planner.get(address), "//*[@data-not-in-plan]")[0]
-    assert "ไฟล์ล่าสุด" in said(planner.get(f"{LAMPANG}/import"), "//h2")
-    assert "มี 3 รายการที่หน่วยงานไม่อยู่ในทะเบียนหน่วยงาน" in said(planner.get(address), "//*[@data-causes]//strong")
+    assert "แผนงาน และแนวทางการพัฒนา" in texts_at(planner.get(address), "//*[@data-not-in-plan]")[0]
+    assert "ไฟล์ล่าสุด" in texts_at(planner.get(f"{LAMPANG}/import"), "//h2")
+    assert "มี 3 รายการที่หน่วยงานไม่อยู่ในทะเบียนหน่วยงาน" in texts_at(planner.get(address), "//*[@data-causes]//strong")
     taken = take(planner, address)
-    assert "5 ชื่อ มี 3 โครงการอยู่ในประเด็นการพัฒนาที่แผนนี้ไม่มี" in said(taken, "//*[@data-unmatched]")[0]
-    findings = said(planner.get(f"{LAMPANG}/findings?kind=unmatched"), "//*[@data-finding]/p[1]")
+    assert "5 ชื่อ มี 3 โครงการอยู่ในประเด็นการพัฒนาที่แผนนี้ไม่มี" in texts_at(taken, "//*[@data-unmatched]")[0]
+    findings = texts_at(planner.get(f"{LAMPANG}/findings?kind=unmatched"), "//*[@data-finding]/p[1]")
     assert (len(findings), "แผนนี้ไม่มีประเด็นการพัฒนาชื่อนี้" in findings[0], "ไร่" in str(findings)) == (15, True, False)
     causes = planner.get(f"{LAMPANG}/findings")
     assert (
-        said(causes, "//*[starts-with(@data-cause, 'unmatched.')]//*[@data-count or @data-fix]")
+        texts_at(causes, "//*[starts-with(@data-cause, 'unmatched.')]//*[@data-count or @data-fix]")
         == ["(3)", "จับคู่ 1 ชื่อ"] * 5
     )
-    assert f" {len(said(causes, '//*[@data-cause]'))} เรื่อง" in said(taken, "//*[@data-to-fix]")[0]
+    assert f" {len(texts_at(causes, '//*[@data-cause]'))} เรื่อง" in texts_at(taken, "//*[@data-to-fix]")[0]
     found = html.fromstring(planner.get(f"{LAMPANG}/findings?about={issue}").text).xpath
     (to_targets,) = found("//*[@data-finding='plan_without_target']/p/a")
-    assert (to_targets.text, said(planner.get(to_targets.get("href")), "//h1")) == (
+    assert (to_targets.text, texts_at(planner.get(to_targets.get("href")), "//h1")) == (
         "เป้าหมายการพัฒนา",
         ["เป้าหมายการพัฒนา"],
     )
     for kind in ("guideline", "indicator"):
         address, anchor = found(f"//*[@data-finding='issue_without_{kind}']/p/a/@href")[0].split("#")
-        assert said(planner.get(address), f"//*[@id='{anchor}']/..//*[@id='add-{kind}']")
+        assert texts_at(planner.get(address), f"//*[@id='{anchor}']/..//*[@id='add-{kind}']")
     guideline = do(commands.add, Guideline(name="เพิ่มแหล่งน้ำ"), parent=issue).item.uid
     page = planner.get(f"{LAMPANG}/names")
-    assert said(page, "//*[@data-names]//label") == [
+    assert texts_at(page, "//*[@data-names]//label") == [
         "จัดการน้ำอย่างยั่งยืน",
         "แผนงานน้ำ",
         "ชมรมชาวนา",
@@ -318,7 +301,7 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
     keys = html.fromstring(page.text).xpath("//*[@data-names]//select/@name")
     for choices in (["none"] * 5, *[(issue, "new:", "TH-52-AGRI", "5205", f"new:{issue}")] * 2):
         planner.post(f"{LAMPANG}/names", dict(zip(keys, choices, strict=True)))
-    assert said(planner.get(f"{LAMPANG}/names"), "//*[@data-names]") == []
+    assert texts_at(planner.get(f"{LAMPANG}/names"), "//*[@data-names]") == []
     plan = do(working_copy)
     (programme,), (indicator,), (weir, pond, well) = (plan.every(one) for one in (Programme, Indicator, Project))
     body = weir.body
@@ -349,12 +332,12 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
         shown = planner.get(address)
         take(planner, address)
         assert do(working_copy).items == edited
-        assert not said(planner.get(address), "//*[@id='back']"), "there is nothing to mend"
-    assert "7,000" in said(shown, "//dd")
-    assert not said(shown, "//a[contains(@href, 'show=left')]")
+        assert not texts_at(planner.get(address), "//*[@id='back']"), "there is nothing to mend"
+    assert "7,000" in texts_at(shown, "//dd")
+    assert not texts_at(shown, "//a[contains(@href, 'show=left')]")
     with drafting.engine.reading() as read:
         name = read.session.get_one(Person, colleague.id).name
-    doubts = " ".join(said(shown, "//*[@class='doubt']"))
+    doubts = " ".join(texts_at(shown, "//*[@class='doubt']"))
     assert all(f"{name} {words}" in doubts for words in ("แก้ไขในแผนเป็น “7,000”", "แก้ไขในแผนเป็น “สระใหญ่”", "ลบ “บ่อ”"))
     for ticks, satang in (({"override": "0", "skip": "0"}, 700_000), ({"override": "0"}, 500_000)):
         address = upload(planner, file).location
@@ -374,28 +357,28 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
     mended = do(working_copy).items
     shown = planner.get(address := upload(planner, slip).location)
     take(planner, address)
-    assert (said(shown, "//*[@data-line='changed']"), do(working_copy).items) == ([], mended)
+    assert (texts_at(shown, "//*[@data-line='changed']"), do(working_copy).items) == ([], mended)
     assert mended[canal.uid].body.stated_total == 408_120_000
     more = workbook(HEADS[:1] + HEADS[3:], ("ฝาย", 5_000, 2_000, 7_000))
     (activity,) = do(working_copy).parts(weir.uid, Activity)
     do(commands.change, activity.uid, replace(activity.body, money=money), revision=activity.revision)
     pointless = workbook((HEADS[0], "พิกัด", HEADS[3]), ("ประปา", "ริมน้ำ", 5_000))
-    assert "1 รายการ" in said(take(planner, upload(planner, pointless).location), "//*[@data-in-part]")[0]
-    assert "8,000 → 9,000" in said(planner.get(upload(planner, more).location), "//dd"), "her 7,000 and its 2,000"
+    assert "1 รายการ" in texts_at(take(planner, upload(planner, pointless).location), "//*[@data-in-part]")[0]
+    assert "8,000 → 9,000" in texts_at(planner.get(upload(planner, more).location), "//dd"), "her 7,000 and its 2,000"
 
     old = workbook(HEADS[:1] + HEADS[3:], ("ทาง", 3_000, 2_000, 5_500), ("อบรม", 0.8, None, 0.8))
     address = upload(planner, old).location
     answer_questions(planner, address, "0.8", "0.8")
-    assert "“0.80” ต่ำกว่า 1,000 บาท" in said(planner.get(f"{address}?show=odd"), "//*[@class='doubt']")[-1]
-    small, wrong = said(planner.get(address), "//*[@data-on-total]//li[not(@data-may-double)]")
+    assert "“0.80” ต่ำกว่า 1,000 บาท" in texts_at(planner.get(f"{address}?show=odd"), "//*[@class='doubt']")[-1]
+    small, wrong = texts_at(planner.get(address), "//*[@data-on-total]//li[not(@data-may-double)]")
     assert ("ล้านบาท (1)" in small, small[-1], "ผลรวมรายปี (1)" in wrong, wrong[-1]) == (True, "3", True, "2")
     unitless = upload(planner, workbook(HEADS[:1] + HEADS[3:], ("อ่าง", 4.528, None, 4.528))).location
     millions = answer_questions(planner, unitless, "baht")
-    assert "4.528" in " ".join(said(millions, "//*[@class='doubt']"))
-    assert said(millions, "//*[@data-read]//*[@data-amounts-left-out]")
+    assert "4.528" in " ".join(texts_at(millions, "//*[@class='doubt']"))
+    assert texts_at(millions, "//*[@data-read]//*[@data-amounts-left-out]")
     assert "อ่านเป็นตัวเลขไม่ได้" not in millions.text
     strange = planner.get(upload(planner, workbook(HEADS, ("ฝายใหม่", None, "อ.เสลภูมิ", 5_000, None, 6_000))).location)
-    assert "อยู่ใน จ.ร้อยเอ็ด" in said(strange, "//*[@id='take']//*[@role='note']")[0]
+    assert "อยู่ใน จ.ร้อยเอ็ด" in texts_at(strange, "//*[@id='take']//*[@role='note']")[0]
     take(planner, address)
     book = load_workbook(io.BytesIO(planner.get(f"{LAMPANG}/export").data))
     plan = do(working_copy)
@@ -404,14 +387,14 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
     money = (activity.body.money[0], replace(activity.body.money[1], satang=250_000))
     do(commands.change, activity.uid, replace(activity.body, money=money), revision=activity.revision)
     do(commands.change, road.uid, replace(road.body, stated_total=None), revision=road.revision)
-    year, total = said(planner.get(upload(planner, old).location), "//*[@class='doubt']")
+    year, total = texts_at(planner.get(upload(planner, old).location), "//*[@class='doubt']")
     assert ("“2,500”" in year, total.startswith("ตามตัวเลขในบัญชี")) == (True, True)
 
     next(cell for row in book.worksheets[0] for cell in row if cell.value == 2_000).value = 2_200
     book.save(changed := io.BytesIO())
     shown = planner.get(upload(planner, changed.getvalue()).location)
-    assert said(shown, "//*[@data-line='conflict']//*[contains(@class, 'has-doubts')]/dd")[0].startswith("2,500")
-    assert len(said(shown, "//*[@data-waits]")) == 1
+    assert texts_at(shown, "//*[@data-line='conflict']//*[contains(@class, 'has-doubts')]/dd")[0].startswith("2,500")
+    assert len(texts_at(shown, "//*[@data-waits]")) == 1
 
 
 def test_a_preview_that_adds_projects_is_shown_again_once_the_plan_has_others(drafting: Product) -> None:
@@ -422,5 +405,8 @@ def test_a_preview_that_adds_projects_is_shown_again_once_the_plan_has_others(dr
 
     again = take(planner, old, shown=shown)
 
-    assert (said(again, "//*[@data-done]"), "2 โครงการ รวม 10,000" in said(again, "//*[@data-total]")[0]) == ([], True)
-    assert said(take(planner, old), "//*[@data-done]") == ["เพิ่มใหม่ 1"]
+    assert (texts_at(again, "//*[@data-done]"), "2 โครงการ รวม 10,000" in texts_at(again, "//*[@data-total]")[0]) == (
+        [],
+        True,
+    )
+    assert texts_at(take(planner, old), "//*[@data-done]") == ["เพิ่มใหม่ 1"]

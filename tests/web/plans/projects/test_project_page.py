@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import datetime as dt
-import json
 import math
 from decimal import Decimal
 from itertools import combinations
@@ -11,47 +10,16 @@ from itertools import combinations
 import pytest
 from lxml import html
 
-from tests.support.plans.drafting import LAMPANG as PLAN
+from tests.support.imports.project_lists import agency
+from tests.support.organization.demo_people import PLANNER
+from tests.support.pages.page_text import texts_at
 from tests.support.plans.writing import form_in
+from tests.support.plans.writing_pages import PAGE, Window, plan
 from tests.support.product import Product
-from tests.web.plans.projects.test_project_lists import agency, said
-from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from web.plans.projects.maps import MapMarker, district_seat_position, draw_provinces, is_within_provinces
-from workflows.plans.content import queries
 from workflows.plans.content.objects.kinds import Activity, Guideline, Issue, Project, ProjectSet
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Code, Kind, Link, Money, Party, Place, Stage, Typed
-from workflows.plans.content.storage.working_copy import edit_working_copy
-
-PAGE = f"{LAMPANG}/projects/p"
-
-
-class Window:
-    """The form as its script keeps it."""
-
-    def __init__(self, browser) -> None:
-        self.browser, page = browser, html.fromstring(browser.get(PAGE).text)
-        self.base = json.loads(page.xpath("//input[@name='base']/@value")[0])
-        self.values = dict(self.base)
-        assert sorted(self.base) == sorted(page.xpath("//form[@data-part]/fieldset//@name"))
-        self.activities = [name.partition(":")[0] for name in self.base if name.endswith(":name")]
-
-    def send(self, typed: dict[str, str], accept: str = "application/json", **more: str):
-        form = {**self.values, **typed, "base": json.dumps(self.base), **more}
-        return self.browser.post(PAGE, form, headers={"Accept": accept})
-
-    def save(self, typed: dict[str, str], **more: str) -> str:
-        answer = self.send(typed, **more).json
-        self.values, self.base = answer["values"], answer["base"]
-        return answer["clashes"]
-
-
-def plan(product: Product, *items: Item):
-    with product.engine.unit_of_work() as uow:
-        with edit_working_copy(uow, PLAN) as copy:
-            for item in items:
-                copy.add(item)
-        return queries.working_copy(uow, PLAN)
 
 
 def test_what_is_typed_goes_into_its_object_once(drafting: Product) -> None:
@@ -131,9 +99,9 @@ def test_what_is_typed_goes_into_its_object_once(drafting: Product) -> None:
     own, elsewhere = html.fromstring(planner.get(PAGE).text).xpath("//*[@hx-include='#name']/@hx-get")
     plan(drafting, Item(uid="q", body=Project(name="ฝายน้ำล้นบ้านป่าตาล")))
     window.save({"name": "โครงการฝายน้ำล้นบ้านป่าตาน"})
-    alike = said(planner.get(f"{own}&name=ฝายน้ำล้นบ้านป่าตาน"), "//li/a")
+    alike = texts_at(planner.get(f"{own}&name=ฝายน้ำล้นบ้านป่าตาน"), "//li/a")
     assert (alike, planner.get(f"{elsewhere}&name=ฝายน้ำล้น").text.strip()) == (["ฝายน้ำล้นบ้านป่าตาล"], "")
-    assert said(drafting.browser(drafting.holder("governor@TH-52").actor.id).get(PAGE), "//*[@data-part]") == []
+    assert texts_at(drafting.browser(drafting.holder("governor@TH-52").actor.id).get(PAGE), "//*[@data-part]") == []
     assert drafting.browser(drafting.holder("nesdc@TH").actor.id).get(PAGE).status_code == 403
 
 
@@ -152,8 +120,8 @@ def test_two_who_write_at_once_lose_nothing(drafting: Product) -> None:
     one.save({"reason": "ของคนแรก", "a:money.2028/1": "5"})
     typed = {"reason": "ของคนที่สอง", "outcome": "น้ำพอใช้"}
     plain = other.send(typed, "text/html")
-    assert (plain.status_code, said(plain, "//*[@id='reason']")) == (409, ["ของคนที่สอง"])
-    assert len(said(plain, "//*[@data-clashes]//*[@data-side='theirs']")) == 1
+    assert (plain.status_code, texts_at(plain, "//*[@id='reason']")) == (409, ["ของคนที่สอง"])
+    assert len(texts_at(plain, "//*[@data-clashes]//*[@data-side='theirs']")) == 1
     both = html.fromstring(other.save(typed))
     assert [side.text_content() for side in both.find_class("writing-version")] == ["ของคนที่สอง", "ของคนแรก"]
     assert (plan(drafting).items["p"].body.outcome, other.values["a:money.2028/1"]) == ("น้ำพอใช้", "5")
@@ -165,7 +133,7 @@ def test_two_who_write_at_once_lose_nothing(drafting: Product) -> None:
     for base in ('{"q:name": ""}', '{"kind": ""}', '{"a:money.0001": ""}', "[]", '{"set": ""}'):
         answer = planner.post(PAGE, {"base": base, "q:name": "x", "set": "q"}, headers={"Accept": "application/json"})
         assert (400 <= answer.status_code < 500, plan(drafting).items) == (True, content.items), base
-    assert "6 บาท" in said(planner.get(f"{PAGE}/remove"), "//*[@class='lead-sentence']")[0]
+    assert "6 บาท" in texts_at(planner.get(f"{PAGE}/remove"), "//*[@class='lead-sentence']")[0]
     asked = form_in(planner.get(f"{PAGE}/remove"), "/remove")
     other.save({"a:money.2028/1": "7"})
     assert "ระบบยังไม่ได้ลบ" in planner.get(planner.post(f"{PAGE}/remove", asked).location).text
@@ -206,7 +174,7 @@ def test_an_implausible_amount_waits_for_its_confirmation_while_the_rest_is_save
         return html.fromstring(window.save(typed)).xpath("//button/@value")
 
     without_script = window.send({field: "2000000000", "reason": "น้ำแล้ง"}, "text/html")
-    assert "2,000,000,000" in said(without_script, "//*[@data-amount-question]")[0]
+    assert "2,000,000,000" in texts_at(without_script, "//*[@data-amount-question]")[0]
     assert (baht(), plan(drafting).items["p"].body.reason) == ([], "น้ำแล้ง")
     assert [window.save({field: text}) for text in ("2", "2 ล้าน")] == ["", ""]
 

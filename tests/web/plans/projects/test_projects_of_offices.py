@@ -12,21 +12,20 @@ from openpyxl import load_workbook
 
 from engine import TaskFilter
 from tests.support.imports.list_files import workbook
+from tests.support.imports.project_lists import HEADS, agency, take, upload
+from tests.support.organization.demo_people import PLANNER
 from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.page_text import texts_at
 from tests.support.plans.drafting import LAMPANG as PLAN
+from tests.support.plans.plan_pages import LAMPANG
 from tests.support.plans.writing import form_in
+from tests.support.plans.writing_pages import AGRI, DUE, PROJECTS, Window, plan
 from tests.support.product import Product
-from tests.web.plans.projects.test_project_lists import HEADS, agency, said, take, upload
-from tests.web.plans.projects.test_project_page import Window, plan
-from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from workflows.imports.models import StoredImport
 from workflows.plans.content.assignments.assign_parts import assignable_offices
 from workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Project, ProjectSet
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind, Link, Party, YearValue
-
-AGRI, PROJECTS = "agency@TH-52-AGRI", f"{LAMPANG}/projects"
-DUE = {"v:position": AGRI, "v:due:day": "20", "v:due:month": "3", "v:due:year": "2569"}
 
 
 def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: Product) -> None:
@@ -49,7 +48,7 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     assert office.get(PROJECTS).status_code == 403
     given = [planner.post(f"{LAMPANG}/project-sets/assign?set=s", DUE | more) for more in ({"v:due:day": "0"}, {})]
     assert [one.status_code for one in given] == [422, 303]
-    assert name in said(planner.get(given[1].location), "//*[@data-given]")[0]
+    assert name in texts_at(planner.get(given[1].location), "//*[@data-given]")[0]
     planner.post(f"{LAMPANG}/content/assign", DUE | {"uid": "i"})
     with drafting.engine.reading() as read:
         tasks = read.tasks.find(TaskFilter(process_id="plan-part"))
@@ -63,9 +62,9 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
         set(html.fromstring(one.get(f"{LAMPANG}/content/i").text).xpath("//@data-finding")) for one in (office, planner)
     )
     assert all_told - told == {"plan_without_target", "issue_without_need", "issue_not_aligned"}
-    assert sorted(said(office.get(PROJECTS), "//*[@data-row-link]")) == ["ฝาย", "ลำไย", "อ่าง"]
-    assert ["ลับ" in said(office.get(one), "//main")[0] for one in (PROJECTS, f"{PROJECTS}/p")] == [False, False]
-    assert said(office.get(f"{PROJECTS}/p"), "//select[@name='indicator/0']/option")[1:] == [
+    assert sorted(texts_at(office.get(PROJECTS), "//*[@data-row-link]")) == ["ฝาย", "ลำไย", "อ่าง"]
+    assert ["ลับ" in texts_at(office.get(one), "//main")[0] for one in (PROJECTS, f"{PROJECTS}/p")] == [False, False]
+    assert texts_at(office.get(f"{PROJECTS}/p"), "//select[@name='indicator/0']/option")[1:] == [
         "รายได้: → 5,600 บาท",
         "แหล่งน้ำ (1. น้ำ)",
     ]
@@ -92,20 +91,20 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     asked = form_in(office.get(f"{PROJECTS}/{new}/remove"), "/remove")
     assert office.post(f"{PROJECTS}/{new}/remove", asked).location == PROJECTS
 
-    assert said(office.get(f"{PROJECTS}/p"), "//label[@for='name']") == ["ชื่อโครงการ"]
+    assert texts_at(office.get(f"{PROJECTS}/p"), "//label[@for='name']") == ["ชื่อโครงการ"]
     own = office.get(f"{LAMPANG}/export").data
     assert [sheet.max_row - 1 for sheet in load_workbook(io.BytesIO(own))][:2] == [3, 1]
     assert html.fromstring(office.get(upload(office, own).location).text).xpath("//@data-line") == ["unchanged"] * 4
     page = office.get(upload(office, workbook(HEADS[::3], ("ฝาย", 50_000), ("ลำไย", 50_000))).location)
-    assert said(page, "//*[@data-lacking]//li") == ["อ่าง"]
-    assert "และส่วนที่ได้รับมอบหมายมี 1 โครงการ" in said(page, "//*[@data-lacking]/p")[0]
+    assert texts_at(page, "//*[@data-lacking]//li") == ["อ่าง"]
+    assert "และส่วนที่ได้รับมอบหมายมี 1 โครงการ" in texts_at(page, "//*[@data-lacking]/p")[0]
     rows = (("ชุดเกษตร", "ข้าว", None, None, 500_000), ("ชุดลับ", "ถนนลับ", None, None, 700_000, "แหล่งน้ำ"))
     address = upload(office, workbook(("ชุดโครงการ", *HEADS[:4], "ตัวชี้วัด"), *rows)).location
     for page in (office.get(address), take(office, address)):
-        assert not said(page, "//*[@data-lacking]")
-        assert ("1 โครงการ" in said(page, "//*[@data-without-set]")[0], "ไม่นำเข้า" in page.text) == (True, False)
-    assert (said(page, "//*[@data-done]/*"), said(page, "//*[@id='back']")) == (["เพิ่มใหม่ 2"], [])
-    assert said(page, "//*[@data-total]") == ["ขณะนี้หน่วยงานของท่านและส่วนที่ได้รับมอบหมายมี 5 โครงการ รวม 2,200,000 บาท"]
+        assert not texts_at(page, "//*[@data-lacking]")
+        assert ("1 โครงการ" in texts_at(page, "//*[@data-without-set]")[0], "ไม่นำเข้า" in page.text) == (True, False)
+    assert (texts_at(page, "//*[@data-done]/*"), texts_at(page, "//*[@id='back']")) == (["เพิ่มใหม่ 2"], [])
+    assert texts_at(page, "//*[@data-total]") == ["ขณะนี้หน่วยงานของท่านและส่วนที่ได้รับมอบหมายมี 5 โครงการ รวม 2,200,000 บาท"]
     figures = workbook(("ตัวชี้วัด", "2568", "2569"), ("แหล่งน้ำ", 3, 4), ("รายได้", 5, 6), ("ใหม่", 7, 8))
     address = upload(office, figures).location
     assert html.fromstring(office.get(address).text).xpath("//@data-line") == ["changed", "left", "new"]
@@ -120,48 +119,50 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     assert [one.uid for one in road.body.links] == ["k", "i"]
 
     plan(drafting, Item(uid="y", body=Project(name="ฝาย", parties=(Party(name="อบจ.", unit="TH-52-PAO"),))))
-    assert said(office.get(f"{PROJECTS}/p"), "//*[@data-alike]") == ["ในแผนมีโครงการที่คล้ายกัน: “ฝาย” (อบจ.)"]
+    assert texts_at(office.get(f"{PROJECTS}/p"), "//*[@data-alike]") == ["ในแผนมีโครงการที่คล้ายกัน: “ฝาย” (อบจ.)"]
     window.save({f"{activity}:money.2029/0": "2.5"})
-    assert "“2.50”" in said(office.get(f"{PROJECTS}/p"), "//*[@id='wrong-money']")[0]
-    assert said(office.get(PROJECTS), "//tr[.//*[@data-blocks]]//*[@data-row-link]") == ["ฝาย"]
+    assert "“2.50”" in texts_at(office.get(f"{PROJECTS}/p"), "//*[@id='wrong-money']")[0]
+    assert texts_at(office.get(PROJECTS), "//tr[.//*[@data-blocks]]//*[@data-row-link]") == ["ฝาย"]
     office.post(f"/tasks/{tasks[1].id}/claim")
-    assert "“2.50”" in said(office.get(f"/tasks/{tasks[1].id}"), "//*[@data-blocking]")[0]
-    assert said(office.post(f"/tasks/{tasks[1].id}/complete", {}), "//*[@data-blocking]")
+    assert "“2.50”" in texts_at(office.get(f"/tasks/{tasks[1].id}"), "//*[@data-blocking]")[0]
+    assert texts_at(office.post(f"/tasks/{tasks[1].id}/complete", {}), "//*[@data-blocking]")
     links = html.fromstring(office.get(f"/tasks/{tasks[1].id}").text).xpath("//*[@data-other-findings]//a/@href")
     assert {office.get(one).status_code for one in {link.partition("#")[0] for link in links}} == {200}
     draft = drafting.task(PLAN, "draft").id
     planner.post(f"/tasks/{draft}/claim")
-    assert "ในส่วนที่ได้รับมอบหมาย: " in said(office.get(f"/tasks/{tasks[1].id}"), "//*[@data-part-holds]")[0].replace(
+    assert "ในส่วนที่ได้รับมอบหมาย: " in texts_at(office.get(f"/tasks/{tasks[1].id}"), "//*[@data-part-holds]")[0].replace(
         " :", ":"
     )
-    assert name in said(planner.get(f"/tasks/{draft}"), "//*[@data-concerns]//*[@data-open-parts]")[0]
+    assert name in texts_at(planner.get(f"/tasks/{draft}"), "//*[@data-concerns]//*[@data-open-parts]")[0]
     window.save({f"{activity}:money.2029/0": "2.5 ล้าน"})
     first, third = (f"{activity}:money.{year}/0" for year in (2028, 2030))
     Window(planner).save({first: "5 แสน", third: "2 แสน", "outcome": "มีน้ำ"})
     Window(office).save({first: "1 ล้าน", "outcome": ""})
-    assert said(office.get(PROJECTS), "//*[@data-done]//strong") == [
+    assert texts_at(office.get(PROJECTS), "//*[@data-done]//strong") == [
         "ปรับเพิ่มงบประมาณ 200,000 บาท · พ.ศ. 2573: 0 → 200,000"
     ]
     Window(office).save({third: ""})
-    assert not said(office.get(PROJECTS), "//*[@data-done]"), "the office has written over all of it"
+    assert not texts_at(office.get(PROJECTS), "//*[@data-done]"), "the office has written over all of it"
     with drafting.engine.unit_of_work(drafting.holder(AGRI).actor) as uow:
         for task in tasks:
             uow.tasks.complete(task.id, {"comment": "ครบแล้ว"})
     assert [window.send({"name": "สาย"}).status_code, upload(office, figures).status_code] == [403, 403]
     assert html.fromstring(office.get(f"{PROJECTS}/p").text).xpath("//form/fieldset[@disabled]")
-    assert not said(office.get(f"{PROJECTS}/p"), "//*[@data-blank] | //*[@class='hint']")
-    assert said(office.get(f"{PROJECTS}/p"), "//*[@id='brief-standing']") == ["ยังไม่กรอก 4 ข้อ"]
-    assert "มอบหมายอีกครั้ง" in said(office.get(f"{LAMPANG}/import"), "//dd")[1]
-    assert "ข้อความจากหน่วยงาน: ครบแล้ว" in said(planner.get("/notifications"), "//main")[0]
-    assert "มอบหมายอีกครั้ง" in said(office.get(f"{PROJECTS}/p"), "//*[@data-given]")[0]
-    assert f"{name} ส่ง “ชุดเกษตร” แล้ว" in said(planner.get("/notifications"), "//main")[0]
+    assert not texts_at(office.get(f"{PROJECTS}/p"), "//*[@data-blank] | //*[@class='hint']")
+    assert texts_at(office.get(f"{PROJECTS}/p"), "//*[@id='brief-standing']") == ["ยังไม่กรอก 4 ข้อ"]
+    assert "มอบหมายอีกครั้ง" in texts_at(office.get(f"{LAMPANG}/import"), "//dd")[1]
+    assert "ข้อความจากหน่วยงาน: ครบแล้ว" in texts_at(planner.get("/notifications"), "//main")[0]
+    assert "มอบหมายอีกครั้ง" in texts_at(office.get(f"{PROJECTS}/p"), "//*[@data-given]")[0]
+    assert f"{name} ส่ง “ชุดเกษตร” แล้ว" in texts_at(planner.get("/notifications"), "//main")[0]
 
     Window(planner).save({f"{activity}:money.2029/0": "2 ล้าน", "output": "ฝาย 1 แห่ง"})
     for uid in (road.uid, "x"):
         planner.post(f"{PROJECTS}/{uid}/remove", form_in(planner.get(f"{PROJECTS}/{uid}/remove"), "/remove"))
-    gone, cut = said(office.get(f"{PROJECTS}/{road.uid}", follow_redirects=True), "//*[@data-done]//strong")
+    gone, cut = texts_at(office.get(f"{PROJECTS}/{road.uid}", follow_redirects=True), "//*[@data-done]//strong")
     assert (gone.endswith("700,000 บาท"), cut.startswith("ปรับลดงบประมาณ 500,000 บาท · พ.ศ. 2572")) == (True, True)
-    whose = [one.partition(" · ")[0] for one in said(office.get(PROJECTS), "//*[@data-done]//*[@class='small muted']")]
+    whose = [
+        one.partition(" · ")[0] for one in texts_at(office.get(PROJECTS), "//*[@data-done]//*[@class='small muted']")
+    ]
     assert whose == [drafting.holder("province_strategy@TH-52").name] * 2
     cuts = html.fromstring(office.get("/notifications").text).xpath("//a[contains(., 'ปรับลดงบประมาณของ')]")
     assert [one.text_content().split("“")[1].split("”")[0] for one in cuts] == ["ถนนลับ", "ฝาย"], (
@@ -170,7 +171,7 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     assert office.get(cuts[0].get("href")).location == PROJECTS
     Window(planner).save({f"{activity}:money.2028/0": "1.5 ล้าน", "name": "ฝายใหญ่"})
     take(planner, upload(planner, workbook(("ตัวชี้วัด", "2568", "2569"), ("ใหม่", 7, 6))).location)
-    figure, moved, _gone = said(office.get(PROJECTS), "//*[@data-done]//strong")
+    figure, moved, _gone = texts_at(office.get(PROJECTS), "//*[@data-done]//strong")
     assert figure == "พ.ศ. 2569: 8 → 6 · แก้ไข: รายละเอียดตัวชี้วัด", "its baseline has followed"
     assert moved.startswith("พ.ศ. 2571: 1,000,000 → 1,500,000 · พ.ศ. 2572: 2,500,000 → 2,000,000 · ชื่อเดิม “ฝาย” · แก้ไข")
     book = load_workbook(io.BytesIO(planner.get(f"{LAMPANG}/export").data))
@@ -178,23 +179,25 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     rice[-3].value = "ลบ"
     book.save(removing := io.BytesIO())
     shown = planner.get(address := upload(planner, removing.getvalue()).location)
-    for words in said(shown, "//*[@data-read] | //*[@data-total]") + said(take(planner, address), "//*[@data-total]"):
+    for words in texts_at(shown, "//*[@data-read] | //*[@data-total]") + texts_at(
+        take(planner, address), "//*[@data-total]"
+    ):
         assert "รวม 3,500,000 บาท" in words
     again = planner.get(upload(planner, removing.getvalue()).location)
     assert (
         set(html.fromstring(again.text).xpath("//@data-line")),
-        "3,500,000" in said(again, "//*[@data-read]")[0],
+        "3,500,000" in texts_at(again, "//*[@data-read]")[0],
     ) == ({"unchanged"}, True)
-    removed = [one for one in said(office.get(PROJECTS), "//*[@data-done]//li") if "ข้าว" in one]
+    removed = [one for one in texts_at(office.get(PROJECTS), "//*[@data-done]//li") if "ข้าว" in one]
     assert [gone.replace("700,000", "500,000") in one for one in removed] == [True], "a workbook has removed it"
 
     with drafting.engine.reading() as read:
         other = next(one for one in assignable_offices(read.session, "TH-52", read.now) if one != AGRI)
     passed = DUE | {"uid": "i", "v:position": other}
     asked = planner.post(f"{LAMPANG}/content/assign", passed)
-    assert (asked.status_code, name in said(asked, "//*[@for='instead-of']")[0]) == (422, True)
+    assert (asked.status_code, name in texts_at(asked, "//*[@for='instead-of']")[0]) == (422, True)
     assert planner.post(f"{LAMPANG}/content/assign", passed | {"instead_of": AGRI}).status_code == 303
-    assert "ไม่ต้องเขียน “น้ำ” แล้ว" in said(office.get("/notifications"), "//main")[0]
+    assert "ไม่ต้องเขียน “น้ำ” แล้ว" in texts_at(office.get("/notifications"), "//main")[0]
 
 
 def test_columns_are_said_once_and_remembered_for_the_office(drafting: Product) -> None:
@@ -203,38 +206,41 @@ def test_columns_are_said_once_and_remembered_for_the_office(drafting: Product) 
     file = workbook(("บัญชีของเรา",), heads, ("สร้างฝาย", "ชมรม", 2.5, "300,000 บาท", "081-234-5678", "แดง"))
     address = upload(planner, file).location
     asked = planner.get(address, follow_redirects=True)
-    assert said(asked, "//*[@data-unrecognised]")
-    assert len(said(asked, "//select[starts-with(@name, 'choice:column:')]")) == len(heads)
+    assert texts_at(asked, "//*[@data-unrecognised]")
+    assert len(texts_at(asked, "//select[starts-with(@name, 'choice:column:')]")) == len(heads)
     with drafting.engine.reading() as read:
         assert "5678" not in read.session.get_one(StoredImport, int(address.rpartition("/")[2])).source
     refused = planner.post(f"{address}/columns", {"column-1": "unit", "column-2": "year:x"})
-    assert (refused.status_code, len(said(refused, "//*[@data-error-summary]"))) == (422, 1)
+    assert (refused.status_code, len(texts_at(refused, "//*[@data-error-summary]"))) == (422, 1)
 
     staff = workbook(("ชื่อ - สกุล", "ตำแหน่ง", "หน่วยงาน"), ("นายก้อง สมมติ", "นักวิชาการเกษตร", "สำนักงานเกษตรจังหวัด"))
     other = planner.get(upload(planner, staff).location, follow_redirects=True)
-    assert "ไม่น่าจะเป็นบัญชีโครงการ แต่น่าจะเป็นบัญชีรายชื่อบุคลากร" in said(other, "//*[@data-other-kind]")[0]
-    assert not said(other, "//*[@id='take']")
+    assert "ไม่น่าจะเป็นบัญชีโครงการ แต่น่าจะเป็นบัญชีรายชื่อบุคลากร" in texts_at(other, "//*[@data-other-kind]")[0]
+    assert not texts_at(other, "//*[@id='take']")
 
     chosen = {"column-0": "name", "column-1": "unit", "column-2": "year:2028", "column-3": "year:2029"}
     shown = planner.get(planner.post(f"{address}/columns", chosen).location)
-    assert (said(shown, "//*[@data-line]/h2"), "2,800,000" in said(shown, "//*[@data-read]")[0]) == (["สร้างฝาย"], True)
-    assert "(สี)" in said(shown, "//*[@data-notices]")[0]
+    assert (texts_at(shown, "//*[@data-line]/h2"), "2,800,000" in texts_at(shown, "//*[@data-read]")[0]) == (
+        ["สร้างฝาย"],
+        True,
+    )
+    assert "(สี)" in texts_at(shown, "//*[@data-notices]")[0]
     variant = upload(planner, workbook(heads[3::-1], (100_000, 1, "แขวง", "ถนน"))).location
     again = planner.get(planner.post(f"/imports/{variant.rpartition('/')[2]}/choices", {"act": "reuse"}).location)
-    assert (said(again, "//*[@data-line]/h2"), bool(said(again, "//*[@data-remembered]"))) == (["ถนน"], True)
+    assert (texts_at(again, "//*[@data-line]/h2"), bool(texts_at(again, "//*[@data-remembered]"))) == (["ถนน"], True)
     other = drafting.browser(drafting.holder("province_strategy@TH-51").actor.id)
     sent = other.post(
         f"{LAMPANG.replace('52', '51')}/import",
         {"file": (io.BytesIO(file), "a.xlsx")},
         content_type="multipart/form-data",
     )
-    assert said(other.get(sent.location), "//*[@data-unrecognised]")
+    assert texts_at(other.get(sent.location), "//*[@data-unrecognised]")
 
     nameless = workbook(("ชุดโครงการ", "เรื่อง", "ตัวชี้วัด", "ปี 2571", "ปี 2572"), ("น้ำ", "ฝาย", "พื้นที่รับน้ำ", 9000, 9000))
     assert "data-unrecognised" in planner.get(upload(planner, nameless).location).text, "its money is no indicator"
     misread = upload(planner, workbook(("โครงการ", "ชื่อเต็ม", "ปี 2571"), ("ก.1", "ขุดสระ", 90_000))).location
     planner.post(f"{misread}/columns", {"column-1": "name"})
-    assert said(planner.get(misread), "//*[@data-line]/h2") == ["ขุดสระ"]
+    assert texts_at(planner.get(misread), "//*[@data-line]/h2") == ["ขุดสระ"]
     figures = upload(planner, workbook(("สิ่งที่วัด", "ก่อน", "หลัง"), ("พื้นที่ป่า", 12.5, 13))).location
     planner.post(
         f"{figures}/columns?kind=indicators", {"column-0": "measure", "column-1": "year:2024", "column-2": "year:2025"}

@@ -4,16 +4,32 @@ from __future__ import annotations
 
 import json
 from contextlib import closing
-from io import BytesIO
 
 import pytest
 from lxml import html
-from sqlalchemy import select, update
+from sqlalchemy import update
 
 from engine import SYSTEM, NotAuthorized
 from tests.support.command import Command
 from tests.support.files import word_files
 from tests.support.imports.list_files import csv_text, workbook
+from tests.support.organization.demo_people import browser_of
+from tests.support.plans.registration import (
+    BOOK,
+    FORM,
+    HEAD,
+    INDICATORS,
+    LETTER,
+    PLANNER,
+    PROJECTS,
+    by_command,
+    fields_in_error,
+    filled,
+    plan_keys,
+    send,
+    upload,
+    values_of,
+)
 from tests.support.product import NESDC, Product
 from web.organization.accounts.account_log import operator_name
 from workflows import install
@@ -23,19 +39,13 @@ from workflows.plans.content.new_plan.copying import can_carry_over, carry_over
 from workflows.plans.content.queries import edition_content
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.errors import PlanClosed
-from workflows.plans.models import Cycle, Document
+from workflows.plans.models import Cycle
 from workflows.plans.registration.period import FiscalYearRange
 from workflows.plans.registration.queries import check_unit
 from workflows.plans.schedule import cycles
 from workflows.plans.states import CycleKind
-from workflows.simulation.replay.player import sample_pdf
 
-KEY, LETTER, PLANNER = "FY2566-REG1/TH-52", "นร 1112/ว 2244", "province_strategy@TH-52"
-HEAD = ("ชื่อโครงการ", "หน่วยงานรับผิดชอบ", "งบประมาณ 2566", "งบประมาณ 2567")
-PROJECTS = csv_text(HEAD, ("ฝายห้วยหลวง", "ชลประทาน", 1_500_000, 250_000.5), ("ถนนสายใหม่", "ทางหลวง", 3_000_000, None))
-INDICATORS = (("ตัวชี้วัด", "หน่วย", 2564, 2565, 2566), ("พื้นที่ป่า", "ไร่", 100, 110, 120))
-FORM = {"unit": "TH-52", "period": "2566-2570", "approved_on": "5/4/2565", "letter": LETTER}
-BOOK = sample_pdf("book")
+KEY = "FY2566-REG1/TH-52"
 
 
 @pytest.fixture
@@ -49,58 +59,12 @@ def cli(product, sqlite_url):
     return Command(sqlite_url, product.files.parent)
 
 
-def browser_of(product, position):
-    actor = product.holder(position).actor
-    return product.browser(actor.id, actor.capacity)
-
-
-def upload(data, name):
-    return BytesIO(data.encode() if isinstance(data, str) else data), name
-
-
-def filled(**changes):
-    return FORM | {
-        "scan": upload(sample_pdf("letter"), "letter.pdf"),
-        "book": upload(BOOK, "book.pdf"),
-        "projects": upload(PROJECTS, "projects.csv"),
-        "indicators": upload(workbook(*INDICATORS), "indicators.xlsx"),
-        **changes,
-    }
-
-
-def send(browser, data):
-    named = {f"v:{key}" if key in FORM else key: value for key, value in data.items()}
-    for part, value in zip(("day", "month", "year"), named.pop("v:approved_on", "").split("/"), strict=False):
-        if value:
-            named[f"v:approved_on:{part}"] = value
-    return browser.post("/plans/register", named)
-
-
 def on_page(product, data):
     sent = send(browser_of(product, PLANNER), data)
     assert sent.status_code == 303, fields_in_error(sent)
     confirmed = browser_of(product, "province_office_head@TH-52").post(f"{sent.location}/confirm")
     assert confirmed.status_code == 303
     return confirmed.location
-
-
-def by_command(cli, **changes):
-    options = FORM | {"approved_on": "2022-04-05"} | changes
-    return cli("plans", "register", "--json", *(f"--{key.replace('_', '-')}={value}" for key, value in options.items()))
-
-
-def values_of(page):
-    return dict(html.fromstring(page.text).get_element_by_id("command-form").form_values())
-
-
-def fields_in_error(page):
-    names = html.fromstring(page.text).xpath("//*[contains(@class, 'has-error')]//@name")
-    return sorted({name.removeprefix("v:").partition(":")[0] for name in names})
-
-
-def plan_keys(product):
-    with product.engine.reading() as read:
-        return read.session.scalars(select(Document.plan_key)).all()
 
 
 def next_plan(product, kind, year, first):

@@ -4,9 +4,9 @@ from lxml import html
 
 from tests.support.command import Command
 from tests.support.imports.list_files import csv_text
-from tests.web.plans.registration.test_plan_registration import (
+from tests.support.organization.demo_people import browser_of
+from tests.support.plans.registration import (
     PLANNER,
-    browser_of,
     by_command,
     fields_in_error,
     filled,

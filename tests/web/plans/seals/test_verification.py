@@ -10,21 +10,19 @@ import pytest
 from asn1crypto import x509
 from cryptography.hazmat.primitives.serialization import Encoding
 from lxml import html
-from pyhanko.pdf_utils.incremental_writer import IncrementalPdfFileWriter
 from pyhanko.pdf_utils.reader import PdfFileReader
-from pyhanko.sign import PdfSignatureMetadata, sign_pdf
-from pyhanko.sign.fields import SigFieldSpec
 from pyhanko.sign.validation import validate_pdf_signature
 from pyhanko_certvalidator import ValidationContext
 from pypdf import PdfReader, PdfWriter
 from pypdf.generic import NameObject, RectangleObject
 
 from tests.support.environment.programs import program
+from tests.support.plans.seal_checks import countersigned
 from tests.support.plans.seals import swap_attachment, trust, withdraw
 from tests.support.web import new_browser
 from tests.web.plans.seals.conftest import DATA, NOW, STATEMENT
 from workflows.participation.documents.meetings import pack
-from workflows.plans.seals import embedding, pades
+from workflows.plans.seals import embedding
 from workflows.plans.seals.errors import SealRefused
 from workflows.plans.seals.office_key import OfficeKey
 from workflows.plans.seals.sealing import Sealer
@@ -63,14 +61,6 @@ def edited(pdf, edit, *, incremental=True):
     output = io.BytesIO()
     writer.write(output)
     return output.getvalue()
-
-
-def countersigned(pdf, box=None):
-    signer = pades._signer_of(OfficeKey.generate("Governor", NOW))
-    writer = IncrementalPdfFileWriter(io.BytesIO(pdf), strict=False)
-    return sign_pdf(
-        writer, PdfSignatureMetadata(field_name="Governor"), signer, new_field_spec=SigFieldSpec("Governor", box=box)
-    ).getvalue()
 
 
 def with_other_page(pdf):

@@ -10,9 +10,16 @@ import pytest
 from lxml import html
 from sqlalchemy import select, text
 
-from tests.support.imports.list_files import delimited_text, workbook
+from tests.acceptance.story import LETTER
+from tests.support.imports.list_files import OLE, delimited_text, workbook
+from tests.support.imports.project_lists import agency, take, upload
+from tests.support.organization.demo_people import PLANNER
+from tests.support.pages.page_text import fetch_texts, texts_at, words
 from tests.support.plans.drafting import CYCLE
 from tests.support.plans.drafting import LAMPANG as PLAN
+from tests.support.plans.plan_pages import send, taken
+from tests.support.plans.seal_checks import alarmed
+from tests.support.plans.working_copy import sign, to_signature, write
 from tests.support.plans.writing import (
     DESK,
     add_content_object,
@@ -22,16 +29,9 @@ from tests.support.plans.writing import (
     save_object_form,
     texts_of,
 )
+from tests.support.plans.writing_pages import PAGE, Window, plan
 from tests.support.product import Product
-from tests.unit.imports.test_list_files import OLE
-from tests.web.administration.test_audit_report import LETTER
-from tests.web.plans.checks.test_findings import at, sign, taken, to_signature, write
-from tests.web.plans.projects.test_project_lists import agency, said, take, upload
-from tests.web.plans.projects.test_project_page import PAGE, Window, plan
-from tests.web.plans.test_plan_files import send
-from tests.web.plans.test_plan_pages import PLANNER, words
 from workflows.imports.readers.sheets import MAX_COLUMNS
-from workflows.notifications.models import Notification
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.kinds import Indicator, Issue, Project
 from workflows.plans.content.objects.tree import Item
@@ -55,7 +55,7 @@ def money(window: Window, *amounts: str) -> dict[str, str]:
 
 
 def found(window: Window, code: str) -> list[str]:
-    return at(window.browser, PAGE, f"{FINDINGS}[@data-finding='{code}']//a[1]")
+    return fetch_texts(window.browser, PAGE, f"{FINDINGS}[@data-finding='{code}']//a[1]")
 
 
 def test_typed_text_is_saved_with_its_finding_and_only_the_hand_over_is_refused(drafting: Product, window) -> None:
@@ -69,13 +69,13 @@ def test_typed_text_is_saved_with_its_finding_and_only_the_hand_over_is_refused(
     assert save_object_form(planner, uid, {"targets.2030": "ราวแปดพัน"}).status_code == 303
 
     assert "ราวล้านหนึ่ง" in found(window, "unreadable")[0]
-    assert "ราวแปดพัน" in at(planner, f"{DESK}/{uid}", "//*[@id='targets-found']")[0]
-    assert at(planner, DESK, "//*[@id='writing-next']") == ["แก้ปัญหา 1 ประเภทก่อนส่ง"]
-    (mark,) = at(planner, f"/tasks/{task}", "//input[@name='shown']/@value")
+    assert "ราวแปดพัน" in fetch_texts(planner, f"{DESK}/{uid}", "//*[@id='targets-found']")[0]
+    assert fetch_texts(planner, DESK, "//*[@id='writing-next']") == ["แก้ปัญหา 1 ประเภทก่อนส่ง"]
+    (mark,) = fetch_texts(planner, f"/tasks/{task}", "//input[@name='shown']/@value")
     refused = planner.confirm(f"/tasks/{task}/complete", {"v:edition": "1", "shown": mark})
     assert (refused.status_code, "draft" in drafting.open(PLAN)) == (422, True)
     ways = [one.partition("#") for one in html.fromstring(refused.text).xpath("//*[@data-blocking]//li/a[1]/@href")]
-    assert [at(planner, page, f"//*[@id='{field}']/@value") for page, _sign, field in ways] == [
+    assert [fetch_texts(planner, page, f"//*[@id='{field}']/@value") for page, _sign, field in ways] == [
         ["ราวแปดพัน"],
         ["ราวล้านหนึ่ง"],
     ]
@@ -98,7 +98,9 @@ def test_money_is_read_as_people_write_it_and_a_dash_is_empty_not_nought(draftin
 def test_years_that_do_not_add_up_to_the_total_name_the_difference(window) -> None:
     window.save(money(window, "5 ล้าน", "2,500,000") | {"total": "8 ล้าน"})
 
-    assert "ต่างกัน 500,000 บาท" in at(window.browser, PAGE, f"{FINDINGS}[.//*[contains(@class, 'chip-late')]]")[0]
+    assert (
+        "ต่างกัน 500,000 บาท" in fetch_texts(window.browser, PAGE, f"{FINDINGS}[.//*[contains(@class, 'chip-late')]]")[0]
+    )
 
 
 def test_years_are_buddhist_also_in_date_cells_and_one_outside_the_plan_is_a_finding(drafting: Product, window) -> None:
@@ -120,9 +122,9 @@ def test_an_unknown_agency_or_place_is_kept_as_typed_until_it_is_matched(draftin
 
     assert [Window(window.browser).values[key] for key in ("unit/0", "place/0")] == ["ชมรมชาวนา", "บ้านลับแล"]
     assert [one.partition("“")[2] for one in found(window, "unmatched")] == ["ชมรมชาวนา”", "บ้านลับแล”"]
-    for address in at(window.browser, PAGE, f"{FINDINGS}[@data-finding='unmatched']//a/@href"):
+    for address in fetch_texts(window.browser, PAGE, f"{FINDINGS}[@data-finding='unmatched']//a/@href"):
         path, _sign, field = address.partition("#")
-        assert len(at(window.browser, path, f"//*[@id='{field}']")) == 1, address
+        assert len(fetch_texts(window.browser, path, f"//*[@id='{field}']")) == 1, address
     window.save({"unit/0": agency(drafting), "place/0": "อ.งาว"})
     assert found(window, "unmatched") == []
 
@@ -133,8 +135,8 @@ def test_coordinates_that_are_swapped_or_outside_are_shown_on_the_map_and_asked_
     )
 
     page = window.browser.get(PAGE)
-    swapped, outside = said(page, "//*[@id='where']/p")
-    assert ("สลับกัน" in swapped, "นอกพื้นที่" in outside, len(said(page, "//*[@class='mark-doubt']"))) == (True, True, 2)
+    swapped, outside = texts_at(page, "//*[@id='where']/p")
+    assert ("สลับกัน" in swapped, "นอกพื้นที่" in outside, len(texts_at(page, "//*[@class='mark-doubt']"))) == (True, True, 2)
 
 
 def test_a_stale_revision_shows_both_versions(drafting: Product) -> None:
@@ -167,12 +169,12 @@ def test_a_file_that_is_none_is_locked_or_too_large_is_refused_with_its_reason(d
 
     answers = [upload(planner, one) for one in files]
 
-    reasons = [said(one, "//*[@data-error-summary]")[0] for one in answers]
+    reasons = [texts_at(one, "//*[@data-error-summary]")[0] for one in answers]
     assert ({one.status_code for one in answers}, len(set(reasons)), content_of(drafting).items) == ({422}, 5, {})
     assert ("รหัสผ่าน" in reasons[3], str(MAX_COLUMNS) in reasons[4]) == (True, True)
     good = workbook(("ชื่อโครงการ", "ปี 2571"), ("ฝาย", 5_000))
     monkeypatch.setattr("workflows.imports.readers.formats.format_detection.MAX_FILE_BYTES", len(good) - 1)
-    assert str(MAX_COLUMNS) in said(upload(planner, good), "//*[@data-error-summary]")[0], "a byte too many"
+    assert str(MAX_COLUMNS) in texts_at(upload(planner, good), "//*[@data-error-summary]")[0], "a byte too many"
 
 
 def test_a_template_that_fails_names_its_line_and_the_last_good_one_stays(drafting: Product) -> None:
@@ -200,11 +202,6 @@ def altered(product: Product) -> Iterator[None]:
         uow.session.execute(change, {"old": ":950000000", "new": ":250000000"})
 
 
-def alarmed(product: Product) -> list[str]:
-    with product.engine.reading() as read:
-        return list(read.session.scalars(select(Notification.person_id).where(Notification.key.like("seal:%"))))
-
-
 def test_a_broken_seal_stops_every_consent_and_alarms_the_administrator(drafting: Product) -> None:
     admin, watch = drafting.holder("system_admin@TH").actor.id, SealWatch(drafting.engine)
     send(drafting.browser(PLANNER))
@@ -222,14 +219,14 @@ def test_a_broken_seal_stops_every_consent_and_alarms_the_administrator(drafting
             sign(drafting)
         governor, task = taken(drafting, PLAN, "sign_submission")
         assert (
-            len(at(governor, f"/tasks/{task}", "//*[@data-severity='blocking']/*[@data-seal-broken]")),
+            len(fetch_texts(governor, f"/tasks/{task}", "//*[@data-severity='blocking']/*[@data-seal-broken]")),
             alarmed(drafting),
         ) == (1, told)
     sign(drafting)
 
     screener, task = taken(drafting, CYCLE, "screen")
     with altered(drafting):
-        (mark,) = at(screener, f"/tasks/{task}", "//input[@name='shown']/@value")
+        (mark,) = fetch_texts(screener, f"/tasks/{task}", "//input[@name='shown']/@value")
         refused = screener.confirm(f"/tasks/{task}/complete", {"v:outcome": "approve", "shown": mark})
         assert (refused.status_code, "screen" in drafting.open(CYCLE)) == (422, True)
         drafting.act(CYCLE, "screen", {}, "approve")

@@ -6,28 +6,18 @@ from decimal import Decimal
 
 import pytest
 
-from tests.support.data.catalogue import NAME, SOURCE, UNIT, record_values
+from tests.support.data.catalogue import NAME, SOURCE, UNIT
+from tests.support.data.statistics import imported
+from tests.support.organization.demo_people import browser_of
 from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.plan_pages import files_of, send
+from tests.support.plans.working_copy import FINDINGS, sign, to_signature
 from tests.support.plans.writing import DESK, WRITERS, add_content_object, content_of, form_in, save_object_form
-from tests.web.data.test_data_import import imported
-from tests.web.plans.checks.test_findings import FINDINGS, at, sign, to_signature
-from tests.web.plans.test_plan_files import files_of, send
+from tests.support.plans.writing_pages import LINK, OFFERED, PICK, TARGETS, record
 from workflows.plans.content.objects.kinds import Indicator, Issue
-from workflows.plans.content.objects.values import Baseline, YearValue
-
-PICK, LINK, OFFERED = f"{DESK}/baseline", "//a[@data-baseline]/@href", "//button[@name='value']/@value"
-TARGETS = (YearValue(year=2028, target=Decimal(9876)),)
-
-
-def record(product, values, **fields):
-    with product.engine.unit_of_work() as uow:
-        return record_values(uow.session, values, now=uow.now, **fields)
-
-
-def browser_of(product, position):
-    actor = product.holder(position).actor
-    return product.browser(actor.id, actor.capacity)
+from workflows.plans.content.objects.values import Baseline
 
 
 @pytest.fixture
@@ -41,14 +31,14 @@ def uid(drafting, planner):
     uid = add_content_object(
         drafting, Indicator(name=f"{NAME}ต่อปี", values=TARGETS), add_content_object(drafting, Issue(name="ท่องเที่ยว"))
     )
-    (value,) = at(planner, f"{DESK}/{uid}", OFFERED)
+    (value,) = fetch_texts(planner, f"{DESK}/{uid}", OFFERED)
     assert planner.post(PICK, {"uid": uid, "value": value}).status_code == 303
     return uid
 
 
 def test_staff_follow_a_sealed_number_and_reviewers_read_its_source_as_text(drafting, planner, uid):
-    (source,) = at(planner, f"{DESK}/{uid}", LINK)
-    assert at(planner, f"{DESK}/{content_of(drafting).items[uid].parent}", LINK) == [source]
+    (source,) = fetch_texts(planner, f"{DESK}/{uid}", LINK)
+    assert fetch_texts(planner, f"{DESK}/{content_of(drafting).items[uid].parent}", LINK) == [source]
     agency = browser_of(drafting, "agency@TH-52-AGRI")
     assert ["9,876" in one.get(source).text for one in (planner, agency)] == [True, False]
     send(planner)
@@ -56,20 +46,20 @@ def test_staff_follow_a_sealed_number_and_reviewers_read_its_source_as_text(draf
     sign(drafting)
     edition = next(f"/plans/{LAMPANG}/files/{one.id}/content" for one in files_of(drafting) if one.role == "content")
     record(drafting, {"2025": 4567})
-    (value,) = at(planner, f"{FINDINGS}?kind=baseline_revised", OFFERED)
+    (value,) = fetch_texts(planner, f"{FINDINGS}?kind=baseline_revised", OFFERED)
     planner.post(PICK, {"uid": uid, "value": value})
     assert content_of(drafting).items[uid].body.baseline.value == 4567
 
     reviewer = browser_of(drafting, "nesdc@TH")
     for page in (edition, f"{edition}/summary"):
-        assert at(planner, page, LINK) == [source]
+        assert fetch_texts(planner, page, LINK) == [source]
         text = reviewer.get(page).text
         assert [one in text for one in ("4,321", SOURCE, "4,567", "/data/measures")] == [True, True, False, False]
     assert "4,321" in planner.get(source).text
-    (use,) = set(at(agency, source, "//a[contains(@href, 'to=')]/@href"))
+    (use,) = set(fetch_texts(agency, source, "//a[contains(@href, 'to=')]/@href"))
     assert agency.get(use).location == f"{edition}#object-{uid}"
     newest = [one for one in files_of(drafting) if one.role == "content"][-1]
-    (changes,) = at(planner, f"/plans/{LAMPANG}/files/{newest.id}/content/compare?about={uid}", "//main")
+    (changes,) = fetch_texts(planner, f"/plans/{LAMPANG}/files/{newest.id}/content/compare?about={uid}", "//main")
     assert ("4,321" in changes, "4,567" in changes) == (True, True)
 
 
@@ -79,13 +69,13 @@ def test_typing_over_a_baseline_removes_its_source_from_the_plan_and_the_open_fo
     answer = planner.post(f"{DESK}/{uid}", form, headers={"Accept": "application/json"}).json
     body = content_of(drafting).items[uid].body
     assert (answer["values"]["source"], body.source, body.citation) == ("", "", None)
-    assert at(planner, f"{DESK}/{uid}", LINK) == []
+    assert fetch_texts(planner, f"{DESK}/{uid}", LINK) == []
 
 
 def test_a_form_opened_before_an_update_keeps_the_new_link(drafting, planner, uid):
     form = form_in(planner.get(f"{DESK}/{uid}"), uid)
     record(drafting, {"2026": 5000})
-    planner.post(PICK, {"uid": uid, "value": at(planner, f"{DESK}/{uid}", OFFERED)[0]})
+    planner.post(PICK, {"uid": uid, "value": fetch_texts(planner, f"{DESK}/{uid}", OFFERED)[0]})
     planner.post(f"{DESK}/{uid}", form | {"formula": "นับ"})
     body = content_of(drafting).items[uid].body
     assert (body.formula, body.citation.period) == ("นับ", "2026")
@@ -101,11 +91,11 @@ def test_a_new_indicator_starts_from_an_earlier_period_of_a_district(drafting, p
     record(drafting, {"2023": None, "2024": 7, "2025": 8}, area="5205")
     foreign = record(drafting, {"2025": 9}, catalogue="TH-50", name="ของเชียงใหม่")
     assert "ของเชียงใหม่" not in planner.get(f"{PICK}?measure={foreign.measure_id}&series={foreign.id}").text
-    assert at(planner, f"{PICK}?q=ข้าว", OFFERED) == []
+    assert fetch_texts(planner, f"{PICK}?q=ข้าว", OFFERED) == []
     page = f"{PICK}?q=ท่องเที่ยว"
     for _level in ("series", "periods"):
-        page = at(planner, page, "//*[@data-choice]//a[@class='small']/@href")[-1]
-    form = form_in(planner.get(page), "/baseline") | {"value": at(planner, page, OFFERED)[-1]}
+        page = fetch_texts(planner, page, "//*[@data-choice]//a[@class='small']/@href")[-1]
+    form = form_in(planner.get(page), "/baseline") | {"value": fetch_texts(planner, page, OFFERED)[-1]}
     assert planner.post(PICK, form).location == planner.post(PICK, form).location
     (item,) = content_of(drafting).every(Indicator)
     assert (item.body.area, item.body.baseline.value, item.body.baseline.year) == ("5205", 7, 2024)
@@ -124,7 +114,7 @@ def test_a_baseline_sealed_before_the_import_is_a_link_only_where_the_catalogue_
     record(drafting, {"2025": 4321})
     record(drafting, {"2025": 2000}, dimensions={"เพศ": "หญิง"}, label=f"{NAME} หญิง")
     file = next(one for one in files_of(drafting) if one.role == "content")
-    assert at(planner, f"/plans/{LAMPANG}/files/{file.id}/content", "//a[@data-baseline]") == [
+    assert fetch_texts(planner, f"/plans/{LAMPANG}/files/{file.id}/content", "//a[@data-baseline]") == [
         "4,321 (พ.ศ. 2568)",
         "2,000 (พ.ศ. 2568)",
     ]
@@ -134,18 +124,18 @@ def test_the_grand_total_is_offered_listed_and_named_by_an_undo(drafting, planne
     rows = (f"รวม,2567,จำนวนประชากร,{part},คน" for part in ("ชาย,190", "หญิง,220", "รวม,410"))
     url = imported(planner, "\n".join(["อำเภอ,ปี,รายการ,เพศ,จำนวน,หน่วย", "เถิน,2567,จำนวนประชากร,ชาย,9,คน", *rows]))
     uid = add_content_object(drafting, Indicator(name="จำนวนประชากร", unit="คน"))
-    (value,) = at(planner, f"{DESK}/{uid}", OFFERED)
-    assert at(planner, f"{PICK}?uid={uid}", OFFERED) == [value]
+    (value,) = fetch_texts(planner, f"{DESK}/{uid}", OFFERED)
+    assert fetch_texts(planner, f"{PICK}?uid={uid}", OFFERED) == [value]
     planner.post(PICK, {"uid": uid, "value": value})
 
-    assert at(planner, f"{DESK}?list=indicator", "//a[@data-baseline]") == ["410"]
-    assert at(planner, f"{url}/undo", "//*[@data-warning]/a/@href") == [f"{DESK}/{uid}"]
+    assert fetch_texts(planner, f"{DESK}?list=indicator", "//a[@data-baseline]") == ["410"]
+    assert fetch_texts(planner, f"{url}/undo", "//*[@data-warning]/a/@href") == [f"{DESK}/{uid}"]
 
 
 def test_an_older_page_does_not_replace_a_baseline_that_a_colleague_has_typed(drafting, planner, uid):
     page = f"{PICK}?uid={uid}&q=ท่องเที่ยว"
     older = OpenForm(planner, page, "value")
-    chosen = {"value": at(planner, page, OFFERED)[0]}
+    chosen = {"value": fetch_texts(planner, page, OFFERED)[0]}
     save_object_form(planner, uid, {"baseline": "77"})
 
     assert older.send(chosen).status_code == 409

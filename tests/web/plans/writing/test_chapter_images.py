@@ -9,16 +9,15 @@ import zipfile
 from contextlib import closing
 
 import pytest
-from sqlalchemy import select, update
+from sqlalchemy import update
 
 from tests.support.files.images import illustrated, picture, store_of, stored
 from tests.support.participation.opinions import open_hearing, publish_draft
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.rich_chapter import rich_blocks
-from tests.support.plans.writing import DESK, WRITERS
-from tests.web.plans.projects.test_projects_of_offices import AGRI
-from tests.web.plans.writing.test_bad_content import alarmed
-from tests.web.plans.writing.test_writing_together import two
+from tests.support.plans.seal_checks import alarmed
+from tests.support.plans.writing import DESK
+from tests.support.plans.writing_pages import AGRI, PUBLIC, newest_file, two, writer_browser
 from web.administration.backups.stores import referenced_upload_hashes
 from web.administration.privacy.retention import purge_expired
 from web.cli.doctor.database import chapter_images
@@ -31,13 +30,7 @@ from workflows.plans.content.objects.kinds import Section
 from workflows.plans.content.storage.seal_monitor import SealWatch
 from workflows.plans.editions.integrity import ensure_intact
 from workflows.plans.editions.lifecycle import get_document
-from workflows.plans.models import Edition, PlanFile
-
-PUBLIC = "/p/TH-52/FY2571-NEW/1"
-
-
-def browser_of(product, position=WRITERS):
-    return product.browser(product.holder(position).actor.id)
+from workflows.plans.models import Edition
 
 
 def upload(browser, data):
@@ -46,11 +39,6 @@ def upload(browser, data):
 
 def statuses(browser, *images, base=DESK):
     return [browser.get(f"{base}/images/{one.sha256}").status_code for one in images]
-
-
-def newest_file(product):
-    with product.engine.reading() as read:
-        return f"/plans/{LAMPANG}/files/{max(read.session.scalars(select(PlanFile.id).filter_by(role='content')))}"
 
 
 def test_an_office_sees_and_cites_only_its_own_images(drafting):
@@ -75,7 +63,7 @@ def test_an_office_sees_and_cites_only_its_own_images(drafting):
 
 def test_others_see_only_images_of_editions_that_they_read(drafting):
     (_uid, image), unused = illustrated(drafting), stored(drafting, "green")
-    citizen, auditor = drafting.app.test_client(), browser_of(drafting, "auditor@TH")
+    citizen, auditor = drafting.app.test_client(), writer_browser(drafting, "auditor@TH")
     assert statuses(citizen, image, base=PUBLIC) == statuses(auditor, image) == [404]
 
     publish_draft(drafting)
@@ -83,7 +71,7 @@ def test_others_see_only_images_of_editions_that_they_read(drafting):
 
     assert statuses(citizen, image, unused, later, base=PUBLIC) == [200, 404, 404]
     assert statuses(auditor, image, unused, later) == [200, 404, 404]
-    assert statuses(browser_of(drafting, "province_strategy@TH-51"), unused, later) == [404, 404]
+    assert statuses(writer_browser(drafting, "province_strategy@TH-51"), unused, later) == [404, 404]
 
 
 def test_another_plan_gets_an_image_only_by_carrying_it_over(drafting):
@@ -92,7 +80,7 @@ def test_another_plan_gets_an_image_only_by_carrying_it_over(drafting):
     with drafting.engine.unit_of_work() as uow:
         uow.session.execute(update(Edition).values(state="decided"))
         get_document(uow.session, LAMPANG).state = "announced"
-    key, planner = f"{drafting.open_cycle(['TH-52'], fiscal_year=2576)}/TH-52", browser_of(drafting)
+    key, planner = f"{drafting.open_cycle(['TH-52'], fiscal_year=2576)}/TH-52", writer_browser(drafting)
 
     with pytest.raises(ImageUnavailable), drafting.engine.unit_of_work() as uow:
         commands.add(uow, key, Section(blocks=rich_blocks(image)))
@@ -104,7 +92,7 @@ def test_another_plan_gets_an_image_only_by_carrying_it_over(drafting):
 
 def test_an_altered_image_breaks_the_seal(drafting):
     _uid, image = illustrated(drafting)
-    path, planner = store_of(drafting).path_of(image.sha256), browser_of(drafting)
+    path, planner = store_of(drafting).path_of(image.sha256), writer_browser(drafting)
     path.write_bytes(picture()[::-1])
     with drafting.app.test_request_context(), pytest.raises(ImageUnavailable):
         publish_draft(drafting)
@@ -150,4 +138,4 @@ def test_clean_up_and_backups_keep_the_images_that_an_undo_needs(database_url, t
 def test_an_image_can_be_an_attachment_but_not_the_plan_book(drafting, role, status):
     form = {"role": role, "file": (io.BytesIO(picture()), "แผนที่.png")}
 
-    assert browser_of(drafting).post(f"/plans/{LAMPANG}/files", form).status_code == status
+    assert writer_browser(drafting).post(f"/plans/{LAMPANG}/files", form).status_code == status

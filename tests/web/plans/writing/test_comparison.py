@@ -3,19 +3,19 @@
 from __future__ import annotations
 
 import json
-from dataclasses import replace
 from pathlib import Path
 
 import pytest
 from sqlalchemy import select, update
 
 from tests.support.command import Command
+from tests.support.organization.demo_people import PLANNER
+from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.drafting import LAMPANG as PLAN
+from tests.support.plans.plan_pages import LAMPANG, send, taken
+from tests.support.plans.working_copy import TEXT, alter, consulted_and_returned, invite, page_of, write
 from tests.support.plans.writing import DESK, add_content_object, chapter, content_of
 from tests.support.product import Product
-from tests.web.plans.checks.test_findings import at, taken, write
-from tests.web.plans.test_plan_files import send
-from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from web.core.composition import EXTENSION
 from web.plans.checks.comparison import money_differences
 from workflows.organization.bodies import DecisionBody
@@ -24,41 +24,12 @@ from workflows.plans.content.history.point_in_time import content_file_at
 from workflows.plans.content.new_plan import copying
 from workflows.plans.content.objects.kinds import Activity, Issue, ProjectSet, Target
 from workflows.plans.content.objects.values import Money
-from workflows.plans.content.storage.sealing import editions_with_content
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Cycle, Edition, FileRead
 from workflows.plans.review.decisions import DecisionTarget, add_observation
 
 SENTENCES = "//*[@data-sentences]/li"
 EDITS = "//del | //ins"
-TEXT = "ตั้งจุดรับซื้อเศษข้าวโพด {} จุด เพื่อให้เกษตรกรมีรายได้"
-
-
-def alter(product: Product, uid: str, **fields: object) -> None:
-    item = content_of(product).items[uid]
-    with product.engine.unit_of_work() as uow:
-        commands.change(uow, PLAN, uid, replace(item.body, **fields), revision=item.revision)
-
-
-def page_of(product: Product, number: int) -> str:
-    with product.engine.reading() as read:
-        file = editions_with_content(read.session, get_document(read.session, PLAN))[number - 1][1]
-        return f"{LAMPANG}/files/{file.id}/content/compare"
-
-
-def invite(product: Product, key: str) -> None:
-    product.act(key, "draft", {"edition": 1})
-    invited = [{"sector": "local", "name": "เทศบาล"}]
-    meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": invited}
-    product.act(key, "plan_meeting", meeting)
-
-
-def consulted_and_returned(product: Product) -> None:
-    invite(product, PLAN)
-    product.act(PLAN, "sign_invitation", {}, "sign")
-    product.act(PLAN, "hold_meeting", {"held_on": product.day(), "opinions": [], "summary": "สรุป"})
-    said = {"meeting_no": "2/2569", "meeting_date": product.day(), "comment": "ปรับงบ"}
-    product.act(PLAN, "committee_resolution", said, "return")
 
 
 def test_what_has_changed_is_told_to_writers_deciders_and_programs(drafting: Product, tmp_path: Path) -> None:
@@ -80,13 +51,13 @@ def test_what_has_changed_is_told_to_writers_deciders_and_programs(drafting: Pro
     alter(drafting, dust, blocks=chapter("", "คงเดิม", TEXT.format("<b>12")).blocks)
     planner, task = taken(drafting, PLAN, "amend")
     below = f"//*[.//@name='v:substance_changed']/following-sibling::*[1][@id='substance-{task}']"
-    assert at(planner, f"/tasks/{task}", f"{below}/*/@data-substance | {below}//li")[:2] == [
+    assert fetch_texts(planner, f"/tasks/{task}", f"{below}/*/@data-substance | {below}//li")[:2] == [
         "same",
         "เป้าหมายการพัฒนา, ประเด็นการพัฒนา และชุดโครงการไม่เปลี่ยนในสาระ",
     ]
-    (newest,) = at(planner, DESK, "//a[contains(@href, '/compare')]/@href")
+    (newest,) = fetch_texts(planner, DESK, "//a[contains(@href, '/compare')]/@href")
     page = planner.get(newest).location
-    assert (page, at(planner, page, "//*[@data-since-seen]")) == (page_of(drafting, 2), [])
+    assert (page, fetch_texts(planner, page, "//*[@data-since-seen]")) == (page_of(drafting, 2), [])
     assert "ยังไม่เคยเปิดดู" in planner.get(f"{page}?since=seen").text
 
     with drafting.engine.reading() as read:
@@ -109,13 +80,22 @@ def test_what_has_changed_is_told_to_writers_deciders_and_programs(drafting: Pro
         "ปรับงบประมาณ “สร้างฝาย” จาก 2.5 ล้านบาท เป็น 6 ล้านบาท",
         "เป้าหมายการพัฒนาไม่เปลี่ยน",
     ]
-    (seen,) = at(planner, page, "//*[@data-since-seen]/@href")
+    (seen,) = fetch_texts(planner, page, "//*[@data-since-seen]/@href")
     for _again in range(2):
-        assert at(planner, seen, SENTENCES) == [*told[:3], "เพิ่มบท “ป่า”", *told[4:]], "a draft that was never sealed"
-    assert at(planner, page, SENTENCES) == told
-    assert at(planner, page, "//@data-change") == ["added", "removed", "moved", "changed", "changed", "changed"]
-    assert "ย้ายจาก “ระดับบนสุดของแผน” ไป “ชุดน้ำ”" in at(planner, page, "//*[@id='moved']//li")[0]
-    assert at(planner, page, "//*[@id='by_project']//tr[td[2]] | //*[@id='by_year']//tbody/tr") == [
+        assert fetch_texts(planner, seen, SENTENCES) == [*told[:3], "เพิ่มบท “ป่า”", *told[4:]], (
+            "a draft that was never sealed"
+        )
+    assert fetch_texts(planner, page, SENTENCES) == told
+    assert fetch_texts(planner, page, "//@data-change") == [
+        "added",
+        "removed",
+        "moved",
+        "changed",
+        "changed",
+        "changed",
+    ]
+    assert "ย้ายจาก “ระดับบนสุดของแผน” ไป “ชุดน้ำ”" in fetch_texts(planner, page, "//*[@id='moved']//li")[0]
+    assert fetch_texts(planner, page, "//*[@id='by_project']//tr[td[2]] | //*[@id='by_year']//tbody/tr") == [
         "สร้างฝาย 2,500,000 6,000,000 +3,500,000",
         "ขุดสระ 2,500,000 – -2,500,000",
         "อีก 1 โครงการ 2,500,000 2,500,000 0",
@@ -123,15 +103,17 @@ def test_what_has_changed_is_told_to_writers_deciders_and_programs(drafting: Pro
         "พ.ศ. 2571 7,500,000 3,500,000 -4,000,000",
         "พ.ศ. 2572 – 5,000,000 +5,000,000",
     ]
-    (text,) = at(planner, page, f"//a[contains(@href, 'about={dust}')]/@href")
-    assert at(planner, text, EDITS) == ["8", "<b>12"]
+    (text,) = fetch_texts(planner, page, f"//a[contains(@href, 'about={dust}')]/@href")
+    assert fetch_texts(planner, text, EDITS) == ["8", "<b>12"]
     assert "<html" not in planner.get(text, headers={"HX-Request": "true"}).text
-    assert {"<b>12", "สะอาด", "ขุดสระ", "ใหม่"} <= set(at(planner, f"{page}?whole=1", EDITS))
+    assert {"<b>12", "สะอาด", "ขุดสระ", "ใหม่"} <= set(fetch_texts(planner, f"{page}?whole=1", EDITS))
     assert planner.get(f"{page}?edition=1&since=2").location == f"{page}?since=1", "the earlier is on the left"
     for asked in ("since=7", "since=file-1", "since=file-999", "since=seen-999", "since=-1", "since=๑", "about=%00"):
-        assert "ไม่พบ" in at(planner, f"{page}?{asked}", "//main")[0], asked
+        assert "ไม่พบ" in fetch_texts(planner, f"{page}?{asked}", "//main")[0], asked
 
-    reasons = at(planner, f"/tasks/{task}/enclosures?v:edition=2", "//*[@hx-swap-oob]/*[@data-substance='changed']//li")
+    reasons = fetch_texts(
+        planner, f"/tasks/{task}/enclosures?v:edition=2", "//*[@hx-swap-oob]/*[@data-substance='changed']//li"
+    )
     assert reasons == [
         told[1],
         (
@@ -146,19 +128,19 @@ def test_what_has_changed_is_told_to_writers_deciders_and_programs(drafting: Pro
     first = page_of(drafting, 1)
     assert [auditor.get(one).status_code for one in (page, newest)] == [404, 403]
     for asked in ("since=2", "edition=2", f"since=file-{page.split('/')[-3]}", f"since=seen-{look}"):
-        assert at(auditor, f"{first}?{asked}", SENTENCES) == [], "a working copy is its unit's own"
+        assert fetch_texts(auditor, f"{first}?{asked}", SENTENCES) == [], "a working copy is its unit's own"
     assert "อ่านในการเปรียบเทียบ" in auditor.get(f"{LAMPANG}/files/readers").text
 
     drafting.act(PLAN, "amend", {"edition": 2, "substance_changed": False})
     secretary, task = taken(drafting, PLAN, "committee_resolution")
-    assert at(secretary, f"/tasks/{task}", f"{SENTENCES} | //*[@data-substance]//li") in (
+    assert fetch_texts(secretary, f"/tasks/{task}", f"{SENTENCES} | //*[@data-substance]//li") in (
         told + reasons,
         reasons + told,
     )
-    assert at(secretary, f"/tasks/{task}", "//*[@data-compare]/@href") == [f"{page}?since=1"]
-    assert at(auditor, f"{page}?since=seen", SENTENCES) == told, "they have read the first"
+    assert fetch_texts(secretary, f"/tasks/{task}", "//*[@data-compare]/@href") == [f"{page}?since=1"]
+    assert fetch_texts(auditor, f"{page}?since=seen", SENTENCES) == told, "they have read the first"
     drafting.clock.advance(minutes=61)
-    assert at(auditor, f"{page}?since=seen", "//*[@data-sentences]") == ["เนื้อหาไม่เปลี่ยนแปลง"]
+    assert fetch_texts(auditor, f"{page}?since=seen", "//*[@data-sentences]") == ["เนื้อหาไม่เปลี่ยนแปลง"]
 
     command = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path)
     said = json.loads(command("content", "diff", f"{PLAN}@1", PLAN, "--json", "--language", "th").stdout)
@@ -192,18 +174,18 @@ def test_a_committee_that_has_seen_no_edition_compares_with_that_of_the_consulta
 
     secretary, task = taken(drafting, PLAN, "committee_resolution")
 
-    *told, line = at(secretary, f"/tasks/{task}", f"{SENTENCES} | //*[@data-change]")
+    *told, line = fetch_texts(secretary, f"/tasks/{task}", f"{SENTENCES} | //*[@data-change]")
     assert "แก้ไขโครงการ “สร้างฝาย”" in told
     assert "ย้ายงบประมาณระหว่างปี ยอดรวมคงเดิม 2,500,000 บาท" in line
-    assert at(secretary, f"/tasks/{task}", "//@data-substance") == []
+    assert fetch_texts(secretary, f"/tasks/{task}", "//@data-substance") == []
     page, pair = page_of(drafting, 2), "เทียบกับฉบับที่ 1 (ฉบับที่ใช้รับฟังความคิดเห็น)"
     assert pair in secretary.get(f"/tasks/{task}").text
-    assert at(secretary, f"{page}?whole=1", "//*[@data-pair]") == [f"ฉบับที่ 2 {pair}"]
+    assert fetch_texts(secretary, f"{page}?whole=1", "//*[@data-pair]") == [f"ฉบับที่ 2 {pair}"]
     rows = "//*[@id='by_project']//tbody/tr"
-    assert at(secretary, page, rows) == ["สร้างฝาย ย้ายงบประมาณระหว่างปี 2,500,000 2,500,000 0"]
+    assert fetch_texts(secretary, page, rows) == ["สร้างฝาย ย้ายงบประมาณระหว่างปี 2,500,000 2,500,000 0"]
     monkeypatch.setattr(money_differences, "_MAX_PROJECTS", 1)
     write(drafting, "ขุดสระ")
-    others = at(planner, f"{page_of(drafting, 3)}?since=1", rows)[-1]
+    others = fetch_texts(planner, f"{page_of(drafting, 3)}?since=1", rows)[-1]
     assert others == "อีก 1 โครงการ ในจำนวนนี้งบประมาณเปลี่ยน 1 โครงการ 2,500,000 2,500,000 0"
 
 
@@ -219,7 +201,7 @@ def test_substance_that_is_amended_after_the_meeting_is_told_to_all_who_pass_it_
     summary = page.replace("compare", "summary")
 
     planner, task = taken(drafting, PLAN, "amend_draft")
-    (told,) = at(planner, f"/tasks/{task}/enclosures?v:edition=2", changed)
+    (told,) = fetch_texts(planner, f"/tasks/{task}/enclosures?v:edition=2", changed)
     assert "ร้อยละ 38 เกินเกณฑ์" in told
     assert "ขั้นตอนนี้ส่งแผนต่อโดยไม่รับฟังความคิดเห็นซ้ำ" in told
     drafting.act(PLAN, "amend_draft", {"edition": 2, "note": "ปรับเล็กน้อย"})
@@ -231,16 +213,16 @@ def test_substance_that_is_amended_after_the_meeting_is_told_to_all_who_pass_it_
     ):
         decider, task = taken(drafting, PLAN, step)
         for address in (f"/tasks/{task}", summary):
-            (told,) = at(decider, address, changed)
+            (told,) = fetch_texts(decider, address, changed)
             assert "ร้อยละ 38 เกินเกณฑ์" in told, address
             assert "โปรดส่งกลับแก้ไข" in told, address
-        (concern,) = at(decider, f"/tasks/{task}", "//*[@data-concerns]//*[@data-substance-note]")
+        (concern,) = fetch_texts(decider, f"/tasks/{task}", "//*[@data-concerns]//*[@data-substance-note]")
         assert concern.startswith("ระบบเสนอว่า สาระสำคัญเปลี่ยน")
         drafting.act(PLAN, step, said, outcome)
     assert "ร้อยละ 38 เกินเกณฑ์" in planner.get(page, headers={"HX-Request": "true"}).text, "as an agenda unfolds it"
 
     planner, task = taken(drafting, PLAN, "amend")
-    (told,) = at(planner, f"/tasks/{task}/enclosures?v:edition=2", changed)
+    (told,) = fetch_texts(planner, f"/tasks/{task}/enclosures?v:edition=2", changed)
     assert "ท่านเป็นผู้ตัดสินใจ" in told
 
 
@@ -266,9 +248,9 @@ def _a_year_later(product: Product, remarked: str, dropped: str) -> None:
     invite(product, key)
     governor, task = taken(product, key, "sign_invitation")
 
-    whole, *told = at(governor, f"/tasks/{task}", "//*[@data-last-year]/a/@href | //*[@data-last-year]//li")
+    whole, *told = fetch_texts(governor, f"/tasks/{task}", "//*[@data-last-year]/a/@href | //*[@data-last-year]//li")
 
     assert told[:2] == ["งบประมาณรวมลดลง 6 ล้านบาท เหลือ 2.5 ล้านบาท", "ตัดโครงการ “สร้างฝาย” ออก"]
     assert told[1] in governor.get(whole, headers={"HX-Request": "true"}).text, "as an agenda unfolds it"
-    (proof,) = at(governor, f"/plans/{key}?tab=observations", "//*[@data-on-demand]/@href")
-    assert at(governor, proof, EDITS) == ["8", "<b>12"]
+    (proof,) = fetch_texts(governor, f"/plans/{key}?tab=observations", "//*[@data-on-demand]/@href")
+    assert fetch_texts(governor, proof, EDITS) == ["8", "<b>12"]

@@ -5,11 +5,13 @@ from __future__ import annotations
 import pytest
 from lxml import html
 
+from tests.support.organization.demo_people import PLANNER
+from tests.support.pages.page_text import fetch_texts
+from tests.support.plans.plan_pages import LAMPANG
+from tests.support.plans.printing import SEALED, as_file
+from tests.support.plans.working_copy import FINDINGS
 from tests.support.plans.writing import DESK, add_content_object, content_of, form_in, save_object_form
 from tests.unit.plans.content.plans import FRAME
-from tests.unit.plans.documents.test_forms import SEALED, as_file
-from tests.web.plans.checks.test_findings import FINDINGS, at
-from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from workflows.plans.content.linking.issues import find_issue, with_derived_issues
 from workflows.plans.content.objects.issue_numbers import item_label, numbered_issues
 from workflows.plans.content.objects.kinds import Issue, Project
@@ -33,7 +35,7 @@ def test_names_with_the_same_number_are_added_only_after_a_question(drafting, op
     planner = drafting.browser(PLANNER)
     url = f"{LAMPANG}/names"
 
-    question = planner.post(url, {"add_rest": at(planner, url, "//*[@name='add_rest']/@value")})
+    question = planner.post(url, {"add_rest": fetch_texts(planner, url, "//*[@name='add_rest']/@value")})
     radio = html.fromstring(question.text).xpath("//main//input[@type='radio']")[option]
     refused = planner.post(url, form_in(question, url) | {radio.name: "unknown"})
     assert "โปรดเลือกคำตอบ" in refused.text
@@ -50,7 +52,7 @@ def test_a_number_in_a_stored_name_gives_way_to_the_position(drafting) -> None:
     planner = drafting.browser(PLANNER)
     content = content_of(drafting)
 
-    assert at(planner, f"{DESK}/{forest}", "//h1 | //*[@id='name']") == ["4. ป่า", "ป่า"]
+    assert fetch_texts(planner, f"{DESK}/{forest}", "//h1 | //*[@id='name']") == ["4. ป่า", "ป่า"]
     assert "4. ป่า" in planner.get(f"{LAMPANG}/projects").text
     assert find_issue(content, "ประเด็นที่ 4").uid == forest
     book = lay_out_book(as_file(content), SEALED, DocumentStyle())
@@ -71,7 +73,9 @@ def test_the_editor_counts_the_findings_as_their_page_does(drafting) -> None:
     add_content_object(drafting, PROJECTS[0])
     planner = drafting.browser(PLANNER)
 
-    assert at(planner, DESK, "//*[@data-findings-count]") == [str(len(at(planner, FINDINGS, "//*[@data-cause]")))]
+    assert fetch_texts(planner, DESK, "//*[@data-findings-count]") == [
+        str(len(fetch_texts(planner, FINDINGS, "//*[@data-cause]")))
+    ]
 
 
 def test_merged_names_lose_the_suffixes_in_which_they_differ(drafting) -> None:
@@ -82,7 +86,7 @@ def test_merged_names_lose_the_suffixes_in_which_they_differ(drafting) -> None:
     planner = drafting.browser(PLANNER)
     url = f"{LAMPANG}/names"
 
-    question = planner.post(url, {"add_rest": at(planner, url, "//*[@name='add_rest']/@value")})
+    question = planner.post(url, {"add_rest": fetch_texts(planner, url, "//*[@name='add_rest']/@value")})
     radios = html.fromstring(question.text).xpath("//main//input[@type='radio']")
     planner.post(url, form_in(question, url) | {radio.name: radio.get("value") for radio in radios})
 

@@ -5,11 +5,12 @@ from __future__ import annotations
 import datetime as dt
 
 from tests.support.data.catalogue import NAME
+from tests.support.organization.demo_people import browser_of
+from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.live_blocks import live, recorded
+from tests.support.plans.working_copy import FINDINGS
 from tests.support.plans.writing import DESK, WRITERS, add_content_object
-from tests.web.plans.checks.test_findings import FINDINGS, at
-from tests.web.plans.writing.test_baselines import browser_of
 from workflows.plans.content.assignments.assign_parts import assign
 from workflows.plans.content.objects.kinds import Project, Section
 
@@ -23,19 +24,19 @@ def test_a_drafted_chapter_shows_unreleased_data_and_leads_to_its_release(drafti
     )
     planner.post(f"{DESK}/begin", {})
     offers = "//*[@id='writing-live']//input[@name='from']/@value"
-    assert at(planner, DESK, offers) == ["data", "tasks"]
+    assert fetch_texts(planner, DESK, offers) == ["data", "tasks"]
     chapter = planner.post(f"{DESK}/draft", {"from": "data"}).location
     planner.post(f"{DESK}/draft", {"from": "tasks"})
-    assert at(planner, DESK, offers) == []
-    release, together = at(planner, chapter, "//*[@id='writing-live']//a/@href")
+    assert fetch_texts(planner, DESK, offers) == []
+    release, together = fetch_texts(planner, chapter, "//*[@id='writing-live']//a/@href")
     assert together == f"/data/releases?measures={measure}"
-    assert together in at(planner, f"{FINDINGS}?kind=live_unreleased", "//a/@href")
-    assert together in at(planner, FINDINGS, "//a[@data-fix]/@href")
+    assert together in fetch_texts(planner, f"{FINDINGS}?kind=live_unreleased", "//a/@href")
+    assert together in fetch_texts(planner, FINDINGS, "//a[@data-fix]/@href")
     assert release == f"/data/measures/{measure}/release"
     html = planner.get(f"{LIVE}?query=trend&view=table&measure={measure}").json["html"]
     assert ("4,321" in html, release in html) == (True, False)
     assert release in planner.get(f"{LIVE}?pick=1&measure={measure}").json["html"]
-    assert "4,321" in at(planner, chapter, "//template/@data-preview")[0]
+    assert "4,321" in fetch_texts(planner, chapter, "//template/@data-preview")[0]
 
 
 def test_the_picker_corrects_choices_and_shows_no_other_province(drafting):

@@ -10,13 +10,14 @@ from lxml import html
 from sqlalchemy import select, text, update
 
 from engine import Actor, NotAuthorized
+from tests.support.administration.audit import SAME, report
 from tests.support.command import Command
 from tests.support.imports.list_files import workbook
+from tests.support.organization.demo_people import PLANNER
+from tests.support.pages.page_text import words
 from tests.support.plans.drafting import LAMPANG as PLAN
+from tests.support.plans.plan_pages import LAMPANG, fetch, files_of, send
 from tests.support.product import Product
-from tests.web.administration.test_audit_report import SAME, report
-from tests.web.plans.test_plan_files import fetch, files_of, send
-from tests.web.plans.test_plan_pages import LAMPANG, PLANNER, words
 from web.administration.backups.stores import referenced_upload_hashes
 from web.core.composition import EXTENSION
 from workflows.organization.models import PositionAppointment

@@ -7,18 +7,17 @@ from dataclasses import replace
 from flask import get_template_attribute
 from lxml import html
 
-from tests.support.files.images import illustrated, stored
+from tests.support.files.images import illustrated
+from tests.support.pages.page_text import texts_at
 from tests.support.participation.opinions import publish_draft
 from tests.support.participation.public_client import rows, send_public_opinion
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.rich_chapter import MAP, frozen_blocks, numbered, rich_blocks
-from tests.support.plans.writing import DESK, WRITERS, content_of, form_in
-from tests.web.plans.projects.test_project_lists import said
-from tests.web.plans.writing.test_chapter_images import PUBLIC, browser_of, newest_file
+from tests.support.plans.working_copy import revise, rewrite
+from tests.support.plans.writing import DESK, form_in
+from tests.support.plans.writing_pages import PUBLIC, newest_file, writer_browser
 from workflows.core.richtext.blocks import Block, BlockKind, Run
 from workflows.core.richtext.grid import build_cell, build_table
-from workflows.core.richtext.walk import map_blocks, run_text
-from workflows.plans.content import commands
 from workflows.plans.models import Opinion
 
 CELL = "ตาราง “งบประมาณรายปี” · แถวที่ 3 (พัฒนาแหล่งน้ำ) · คอลัมน์ที่ 4 (งบประมาณ (บาท) 2571)"
@@ -28,30 +27,15 @@ def values(page, path):
     return html.fromstring(page.text).xpath(path)
 
 
-def rewrite(product, uid, blocks):
-    item = content_of(product).items[uid]
-    with product.engine.unit_of_work(product.holder(WRITERS).actor) as uow:
-        commands.change(uow, LAMPANG, uid, replace(item.body, blocks=tuple(blocks)), revision=item.revision)
-
-
-def revise(product, uid):
-    """Replace the image and cut the merged amount."""
-
-    def cut(block):
-        return replace(block, runs=(Run(text="4,500,000"),)) if run_text(block) == "5,000,000" else block
-
-    rewrite(product, uid, (map_blocks(one, cut) for one in rich_blocks(stored(product, "blue"))))
-
-
 def test_numbers_run_through_the_book_and_every_link_has_its_target(drafting):
     illustrated(drafting)
     illustrated(drafting)
 
-    page = browser_of(drafting).get(f"{newest_file(drafting)}/content?part=chapters")
+    page = writer_browser(drafting).get(f"{newest_file(drafting)}/content?part=chapters")
 
-    assert said(page, "//figure[.//table]/figcaption") == ["ตารางที่ 1 งบประมาณรายปี", "ตารางที่ 2 งบประมาณรายปี"]
-    assert said(page, "//*[@role='doc-noteref']") == ["[1]", "[2]", "[3]", "[4]"]
-    assert said(page, "(//*[@class='rich'])[1]/ul/li/span") == ["๑.", "๑.๑", "(ก)", "–", "๒."]
+    assert texts_at(page, "//figure[.//table]/figcaption") == ["ตารางที่ 1 งบประมาณรายปี", "ตารางที่ 2 งบประมาณรายปี"]
+    assert texts_at(page, "//*[@role='doc-noteref']") == ["[1]", "[2]", "[3]", "[4]"]
+    assert texts_at(page, "(//*[@class='rich'])[1]/ul/li/span") == ["๑.", "๑.๑", "(ก)", "–", "๒."]
     assert values(page, "//td[.='5,000,000']/@colspan") == ["2", "2"]
     ids, links = values(page, "//@id"), values(page, "//main//a/@href[starts-with(., '#')]")
     assert [ids.count(link[1:]) for link in links] == [1] * 12
@@ -93,18 +77,18 @@ def test_comparison_and_history_name_the_changed_cell(drafting):
     uid, _image = illustrated(drafting)
     publish_draft(drafting)
     revise(drafting, uid)
-    planner = browser_of(drafting)
+    planner = writer_browser(drafting)
 
     page = planner.get(*values(planner.get(f"{newest_file(drafting)}/content/compare"), "//a[@data-on-demand]/@href"))
 
-    assert said(page, "//*[@class='redline']/p/span[1]") == [CELL]
-    assert said(page, "//*[@class='redline']//*[self::del or self::ins]") == ["5,000,000", "4,500,000"]
+    assert texts_at(page, "//*[@class='redline']/p/span[1]") == [CELL]
+    assert texts_at(page, "//*[@class='redline']//*[self::del or self::ins]") == ["5,000,000", "4,500,000"]
     assert [planner.get(url).status_code for url in set(values(page, "//figure//img/@src"))] == [200, 200]
-    assert f"{CELL}: 4,500,000" in said(planner.get(f"{DESK}/changes"), "//*[@data-step]")[0]
+    assert f"{CELL}: 4,500,000" in texts_at(planner.get(f"{DESK}/changes"), "//*[@data-step]")[0]
 
 
 def test_a_comment_stays_with_its_cell_or_figure(drafting):
-    (uid, _image), planner = illustrated(drafting), browser_of(drafting)
+    (uid, _image), planner = illustrated(drafting), writer_browser(drafting)
     address = f"{DESK}/comments?about={uid}"
     page = planner.get(f"{address}&anchor=map")
     form = form_in(page, "/comments") | {"text": "โปรดตรวจสอบ", "owner": values(page, "//*[@id='owner']/*/@value")[-1]}
@@ -113,15 +97,15 @@ def test_a_comment_stays_with_its_cell_or_figure(drafting):
     planner.post(address, form | {"anchor": "budget", "row": "๓", "column": "5"})
     refused = planner.post(address, form | {"anchor": "budget", "row": "9", "column": "1", "proof_from": address})
 
-    assert ("ไม่พบตาราง" in refused.text, said(refused, "//*[@id='text']")) == (True, ["โปรดตรวจสอบ"])
-    assert said(planner.get(address), "//*[@data-anchor]") == [CELL, "ภาพประกอบ “แผนที่จังหวัด”"]
+    assert ("ไม่พบตาราง" in refused.text, texts_at(refused, "//*[@id='text']")) == (True, ["โปรดตรวจสอบ"])
+    assert texts_at(planner.get(address), "//*[@data-anchor]") == [CELL, "ภาพประกอบ “แผนที่จังหวัด”"]
     rewrite(drafting, uid, rich_blocks(None))
-    assert said(planner.get(address), "//*[@data-anchor]") == [CELL, "ตาราง ภาพ หรือช่องนี้ถูกลบแล้ว"]
+    assert texts_at(planner.get(address), "//*[@data-anchor]") == [CELL, "ตาราง ภาพ หรือช่องนี้ถูกลบแล้ว"]
 
 
 def test_lines_with_tabs_are_read_as_a_table(drafting):
     rewrite(drafting, illustrated(drafting)[0], [Block(id="p", runs=(Run(text="a\t<b>\n1\t2"),))])
 
-    page = browser_of(drafting).get(f"{newest_file(drafting)}/content?part=chapters")
+    page = writer_browser(drafting).get(f"{newest_file(drafting)}/content?part=chapters")
 
     assert values(page, "//*[@role='cell']/text()") == ["a ", "<b> ", "1 ", "2 "]

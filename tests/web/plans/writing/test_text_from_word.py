@@ -13,14 +13,16 @@ from engine import TaskFilter
 from tests.support.command import Command
 from tests.support.files.word_files import BOLD, PICTURE, document, p, r, table
 from tests.support.imports.list_files import rewritten, workbook
+from tests.support.imports.project_lists import HEADS
+from tests.support.imports.project_lists import upload as upload_list
+from tests.support.organization.demo_people import PLANNER
+from tests.support.pages.page_text import texts_at
 from tests.support.plans.drafting import LAMPANG as PLAN
+from tests.support.plans.plan_pages import LAMPANG
 from tests.support.plans.word_chapter import map_png, thai_chapter
 from tests.support.plans.writing import DESK, add_content_object, chapter, content_of, form_in, save_object_form
+from tests.support.plans.writing_pages import AGRI, DUE
 from tests.support.product import Product
-from tests.web.plans.projects.test_project_lists import HEADS, said
-from tests.web.plans.projects.test_project_lists import upload as upload_list
-from tests.web.plans.projects.test_projects_of_offices import AGRI, DUE
-from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from web.core.composition import EXTENSION
 from workflows.plans.content.imports.paragraphs import text_of
 from workflows.plans.content.new_plan.default_chapters import numbered_chapters
@@ -73,23 +75,23 @@ def test_a_document_is_previewed_taken_and_taken_anew_around_what_was_typed(draf
     general = began["1.1 สภาพทั่วไปของจังหวัด"]
     assert f'"{FORM}"' in planner.get(DESK).text
     refused = upload(planner, file=b"%PDF-1.7")
-    assert (refused.status_code, "PDF" in said(refused, "//*[@data-error-summary]")[0]) == (422, True)
+    assert (refused.status_code, "PDF" in texts_at(refused, "//*[@data-error-summary]")[0]) == (422, True)
 
     address = upload(planner, *plan_text()).location
     shown = planner.get(address)
-    assert [one.rpartition(": ")[2] for one in said(shown, "//*[@data-chapter]/p[1]")] == [
+    assert [one.rpartition(": ")[2] for one in texts_at(shown, "//*[@data-chapter]/p[1]")] == [
         "1 ข้อมูลเพื่อการพัฒนา",
         "1.1 ประวัติ",
         "1.2 สภาพทั่วไปของจังหวัด",
         "3 ภาคผนวก",
     ]
-    assert [("หน้าปก" in one, "รูปภาพ" in one) for one in said(shown, "//*[@data-notices]//li")] == [(1, 0), (0, 1)]
-    assert (outline(drafting), said(shown, "//*[@data-added]//p")[0]) == (began, "เมืองเก่า <b>")
+    assert [("หน้าปก" in one, "รูปภาพ" in one) for one in texts_at(shown, "//*[@data-notices]//li")] == [(1, 0), (0, 1)]
+    assert (outline(drafting), texts_at(shown, "//*[@data-added]//p")[0]) == (began, "เมืองเก่า <b>")
 
     save_object_form(planner, general, {"lines": "พิมพ์เอง"})
     stale = take(planner, address, shown, skip="11")
     assert "มีผู้แก้ไขแผน" in stale.text
-    assert said(stale, "//*[@checked]/../label/span") == [": ภาคผนวก"]
+    assert texts_at(stale, "//*[@checked]/../label/span") == [": ภาคผนวก"]
     take(planner, address, skip="11")
     lines = ["พิมพ์เอง", "๑.๒.๑ ที่ตั้ง", "ภาคเหนือ", "ตอนบน", "ฝนตก ๑,๖๓๑ มม.", "อำเภอ | ปี\nงาว | 1"]
     assert texts_of(drafting, general) == lines
@@ -99,18 +101,18 @@ def test_a_document_is_previewed_taken_and_taken_anew_around_what_was_typed(draf
     save_object_form(planner, general, {"lines": own.replace("ตอนบน", "ตอนบนสุด")})
     address = upload(planner, *plan_text("ฝนน้อย")).location
     shown = planner.get(address)
-    assert said(shown, "//*[@data-replaced]/p") == ["ฝนตก ๑,๖๓๑ มม."]
-    assert said(shown, "//*[@data-spared]/p") == ["พิมพ์เอง", "ตอนบนสุด"]
+    assert texts_at(shown, "//*[@data-replaced]/p") == ["ฝนตก ๑,๖๓๑ มม."]
+    assert texts_at(shown, "//*[@data-spared]/p") == ["พิมพ์เอง", "ตอนบนสุด"]
     take(planner, address)
     assert texts_of(drafting, general) == [*lines[:3], "ตอนบนสุด", "ฝนน้อย", *lines[5:]]
 
     before, again = content_of(drafting).items, upload(planner, *plan_text("ฝนน้อย")).location
-    assert said(planner.get(again), "//*[@data-nothing]")
+    assert texts_at(planner.get(again), "//*[@data-nothing]")
     take(planner, again)
     assert content_of(drafting).items == before
     taken = take(planner, upload(planner, *plan_text("ฝนน้อย")).location, override="5")
     assert texts_of(drafting, general) == [*lines[1:4], "ฝนน้อย", *lines[5:]]
-    assert said(taken, "//*[@data-replaced]/p") == ["พิมพ์เอง", "ตอนบนสุด"]
+    assert texts_at(taken, "//*[@data-replaced]/p") == ["พิมพ์เอง", "ตอนบนสุด"]
 
     titles = ("บทที่หนึ่ง ข้อมูลเพื่อการพัฒนา", "(๒) ข้อมูลเชิงเปรียบเทียบ", "ก. บทวิเคราะห์", "2) ประเด็นการพัฒนา")
     before = outline(drafting)
@@ -123,7 +125,7 @@ def test_a_document_is_previewed_taken_and_taken_anew_around_what_was_typed(draf
     listed = upload_list(planner, workbook(HEADS, ("ฝาย", "", "", 5000))).location
     crossed = (listed.replace("/import/", "/import/text/"), again.replace("/text", ""))
     assert [planner.get(one).status_code for one in crossed] == [404, 404]
-    assert said(planner.get(f"{LAMPANG}/import"), "//*[@aria-labelledby='lists']//a") == ["บัญชี.xlsx"]
+    assert texts_at(planner.get(f"{LAMPANG}/import"), "//*[@aria-labelledby='lists']//a") == ["บัญชี.xlsx"]
 
 
 def test_an_office_brings_text_only_into_its_chapters(drafting: Product) -> None:
@@ -134,8 +136,8 @@ def test_an_office_brings_text_only_into_its_chapters(drafting: Product) -> None
     planner.post(f"{DESK}/assign", DUE | {"uid": own})
 
     address = upload(office, *body).location
-    assert "ลับ" not in said(office.get(address), "//main")[0]
-    assert len(said(take(office, address), "//*[@data-chapter='left']")) == 2
+    assert "ลับ" not in texts_at(office.get(address), "//main")[0]
+    assert len(texts_at(take(office, address), "//*[@data-chapter='left']")) == 2
 
     chapters = outline(drafting)
     assert list(chapters) == ["1 ข้อมูล", "2 เกษตร", "2.1 ข้าว"]
@@ -143,15 +145,15 @@ def test_an_office_brings_text_only_into_its_chapters(drafting: Product) -> None
     assert office.get(upload(planner, *body).location).status_code == 404
 
     for stray in ((p("ท่องเที่ยว", style=1), p("ก")), (p("ก"),)):
-        assert "ทั้งหมดเข้าบท" in said(office.get(upload(office, *stray).location), "//*[@data-nothing]")[0]
-    assert "“นำเข้าข้อความจาก Word”" in said(upload_list(office, document(p("ก"))), "//main")[0]
+        assert "ทั้งหมดเข้าบท" in texts_at(office.get(upload(office, *stray).location), "//*[@data-nothing]")[0]
+    assert "“นำเข้าข้อความจาก Word”" in texts_at(upload_list(office, document(p("ก"))), "//main")[0]
 
     assert f'"{FORM}?into={own}"' in office.get(f"{DESK}/{own}").text
     body = (p("ไม่มีหัวข้อ"), p("เกษตร", style=1), p("ง"), p("ประมง", style=1), p("จ"))
     shown = office.get(upload(office, *body, into=other).location)
-    assert [one.partition(" ")[2] for one in said(shown, "//*[@id='into']/*")[1:]] == ["2 เกษตร", "2.1 ข้าว"]
-    assert "ไม่มีหัวข้อ" in said(shown, "//*[@data-notices]")[0]
-    assert said(take(office, upload(office, *body).location, into=own), "//*[@id='take']"), "it is shown first"
+    assert [one.partition(" ")[2] for one in texts_at(shown, "//*[@id='into']/*")[1:]] == ["2 เกษตร", "2.1 ข้าว"]
+    assert "ไม่มีหัวข้อ" in texts_at(shown, "//*[@data-notices]")[0]
+    assert texts_at(take(office, upload(office, *body).location, into=own), "//*[@id='take']"), "it is shown first"
     take(office, upload(office, *body, into=own).location)
     assert [texts_of(drafting, uid) for uid in (own, outline(drafting)["2.2 ประมง"])] == [["ไม่มีหัวข้อ", "ง"], ["จ"]]
 
@@ -164,7 +166,7 @@ def test_an_office_brings_text_only_into_its_chapters(drafting: Product) -> None
     late = [office.post(f"{DESK}/{uid}", tab, headers={"Accept": "application/json"}) for uid in (own, other)]
     assert [(one.status_code, "ส่งส่วนนี้แล้ว" in str(one.json)) for one in late] == [(403, True), (403, False)]
     planner.post(f"{DESK}/present", {"uid": own})
-    assert "แก้ย่อหน้า" not in said(office.get(f"{DESK}/{own}"), "//*[@data-writers]")[0]
+    assert "แก้ย่อหน้า" not in texts_at(office.get(f"{DESK}/{own}"), "//*[@data-writers]")[0]
 
 
 def test_the_command_takes_a_document_once(drafting: Product, tmp_path: Path) -> None:
@@ -200,7 +202,7 @@ def test_the_book_comes_back_edited_after_the_plan_has_gone_on(
 
     address = upload(planner, file=rewritten(file.read_bytes(), *((a.encode(), b.encode()) for a, b in edits))).location
 
-    assert "“ข้อมูล”" in said(take(planner, address), "//*[@data-chapter='changed']")[0]
+    assert "“ข้อมูล”" in texts_at(take(planner, address), "//*[@data-chapter='changed']")[0]
     assert outline(drafting) == {"1 สภาพ": uid}
     assert texts_of(drafting, uid) == ["ฝนแล้ง", "ดินทราย", "อำเภอ | ไร่", "งาว | 12"]
 
@@ -216,11 +218,11 @@ def test_a_chapter_with_a_map_and_a_table_is_previewed_imported_once_and_undone(
     shown = planner.get(address)
     with planner.get(html.fromstring(shown.text).xpath("//*[@data-added]//img/@src")[0]) as image:
         assert image.data == map_png()
-    assert said(shown, "//*[@data-added]//td[@colspan=2]") == ["5,000,000"]
+    assert texts_at(shown, "//*[@data-added]//td[@colspan=2]") == ["5,000,000"]
     take(planner, address)
     imported = content_of(drafting).items[uid].body
     assert {"image", "table", "section_break"} < {one.kind for one in imported.blocks}
-    assert said(planner.get(upload(planner, file=thai_chapter()).location), "//*[@data-nothing]")
+    assert texts_at(planner.get(upload(planner, file=thai_chapter()).location), "//*[@data-nothing]")
 
     run("imports", "undo", address.rpartition("/")[2])
     assert texts_of(drafting, uid) == ["พิมพ์เอง"]
@@ -248,12 +250,12 @@ def test_near_headings_go_into_standard_chapters_unless_the_user_chooses_others(
     address = upload(planner, *(part for text in headings for part in (p(text, style=1), p(f"เรื่อง{text}")))).location
 
     def numbers(page) -> list[str]:
-        return [line.rpartition(": ")[2].split()[0] for line in said(page, "//*[@data-chapter]/p[1]")]
+        return [line.rpartition(": ")[2].split()[0] for line in texts_at(page, "//*[@data-chapter]/p[1]")]
 
     assert numbers(planner.get(address)) == ["3", "1.1", "1.4", "2.1"]
     targets = [f"1:{comparison}", f"5:{comparison}", "7:new", "x:y"]
     shown = take(planner, address, target=targets)
     assert (numbers(shown), texts_of(drafting, comparison)) == (["1.2", "1.1", "1.4", "3"], [])
-    assert len(said(shown, "//*[@id='refused-5']")) == 1
+    assert len(texts_at(shown, "//*[@id='refused-5']")) == 1
     take(planner, address, shown, target=targets, seen_target=targets)
     assert texts_of(drafting, comparison) == ["เรื่องข้อมูลพื้นฐานด้านเกษตร"]

@@ -9,7 +9,10 @@ from lxml import html
 from sqlalchemy import select, update
 
 from engine import TaskFilter
+from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.drafting import LAMPANG, open_drafting
+from tests.support.plans.plan_pages import files_of, send
+from tests.support.plans.working_copy import write
 from tests.support.plans.writing import (
     DESK,
     WRITERS,
@@ -21,8 +24,6 @@ from tests.support.plans.writing import (
     texts_of,
 )
 from tests.support.product import Product
-from tests.web.plans.checks.test_findings import at, write
-from tests.web.plans.test_plan_files import files_of, send
 from workflows.organization.bodies import DecisionBody
 from workflows.plans.content.assignments.assign_parts import assignable_offices
 from workflows.plans.content.objects.kinds import Activity, Indicator, Issue, Need, Project, Section
@@ -161,7 +162,9 @@ def test_last_years_plan_comes_with_its_results_and_open_remarks(drafting: Produ
         drafting, Activity(name="งาน", money=money), add_content_object(drafting, Project(name="แนวกันไฟ"))
     )
     send(planner)
-    assert at(planner, DESK, "//*[@id='writing-next']/a/@href") == [f"/tasks/{drafting.task(LAMPANG, 'draft').id}"]
+    assert fetch_texts(planner, DESK, "//*[@id='writing-next']/a/@href") == [
+        f"/tasks/{drafting.task(LAMPANG, 'draft').id}"
+    ]
     drafting.act(LAMPANG, "draft", {"edition": 1})
 
     with drafting.engine.unit_of_work() as uow:
@@ -186,11 +189,11 @@ def test_last_years_plan_comes_with_its_results_and_open_remarks(drafting: Produ
         "- ไม่มีโครงการ",
         "- รวม 1 โครงการ (ยังไม่ถึงปีดำเนินการ 1) วงเงินตามแผน 5,000 บาท",
     ]
-    assert len(at(planner, f"{later}/{results}", "//*[@id='writing-unseen']/form")) == 1
-    assert at(planner, later, "//*[@data-pinned]/a/@href") == [f"{later}/{days}"]
-    assert at(planner, f"{later}/{issue}", "//*[@data-pinned]/span[1]") == ["ทบทวนค่าฐาน"]
+    assert len(fetch_texts(planner, f"{later}/{results}", "//*[@id='writing-unseen']/form")) == 1
+    assert fetch_texts(planner, later, "//*[@data-pinned]/a/@href") == [f"{later}/{days}"]
+    assert fetch_texts(planner, f"{later}/{issue}", "//*[@data-pinned]/span[1]") == ["ทบทวนค่าฐาน"]
     compared = planner.get(later.replace("/content", "/compare")).location
-    assert at(planner, compared, "//*[@data-sentences]/li | //*[@id='since']/*[@selected]")[1:] == [
+    assert fetch_texts(planner, compared, "//*[@data-sentences]/li | //*[@id='since']/*[@selected]")[1:] == [
         "แก้ไขตัวชี้วัด “จุดความร้อน”",  # Its baseline has moved to the latest value.
         "แก้ไขบท “1.4 ผลการพัฒนาในช่วงที่ผ่านมา”",
         "ประเด็นการพัฒนาไม่เปลี่ยน",
@@ -205,19 +208,19 @@ def test_last_years_plan_comes_with_its_results_and_open_remarks(drafting: Produ
     planner.post(f"{later}/{days}", form | {"values.2033": "๑,๑๐๐"})
     saved = planner.get(f"{later}/{days}")
     assert [form_in(saved, days)[key] for key in ("values.2033", "targets.2033")] == ["1,100", "1,200"]
-    assert at(planner, f"{later}/{days}", "//*[@id='values-found']/p") == []
+    assert fetch_texts(planner, f"{later}/{days}", "//*[@id='values-found']/p") == []
 
     register = f"{later.removesuffix('/content')}?tab=observations"
     (closing,) = (one for one in html.fromstring(planner.get(register).text).forms if "/close" in (one.action or ""))
     assert planner.post(closing.action, {**closing.fields, "answer": "เพิ่มค่าฐานแล้ว"}).status_code == 303
     assert "เพิ่มค่าฐานแล้ว" in planner.get(register).text
-    assert at(planner, f"{later}/{issue}", "//*[@data-pinned]") == []
+    assert fetch_texts(planner, f"{later}/{issue}", "//*[@data-pinned]") == []
 
 
 def test_a_cluster_copies_a_sealed_project_of_its_province_once_and_names_its_origin(drafting: Product) -> None:
     uid, cluster = write(drafting), drafting.browser(drafting.holder("cluster_office@NU1").actor.id)
     members, named = f"{DESK.replace('TH-52', 'NU1')}/members", {"plan": LAMPANG, "edition": "1", "uid": uid}
-    assert (at(cluster, members, "//main//li"), cluster.post(members, named).status_code) == ([], 404)
+    assert (fetch_texts(cluster, members, "//main//li"), cluster.post(members, named).status_code) == ([], 404)
     send(writer(drafting))
     drafting.act(LAMPANG, "draft", {"edition": 1})
     meeting = {"meeting_date": drafting.day(10), "place": "ศาลากลาง", "channel": "onsite", "invitations": []}
@@ -227,12 +230,12 @@ def test_a_cluster_copies_a_sealed_project_of_its_province_once_and_names_its_or
     assert form_in(cluster.get(members), "/members").items() >= named.items()
     (address,) = {cluster.post(members, named).location for _twice in "12"}
 
-    assert (uid in address, at(cluster, members, "//*[@data-copy]/@href")) == (False, [address])
-    assert at(cluster, address, "//*[@data-origin] | //*[@id='sum-all']") == [
+    assert (uid in address, fetch_texts(cluster, members, "//*[@data-copy]/@href")) == (False, [address])
+    assert fetch_texts(cluster, address, "//*[@data-origin] | //*[@id='sum-all']") == [
         "คัดลอกจาก: ลำปาง · แผนพัฒนา พ.ศ. 2571–2575 · ฉบับที่ 1",
         "2,500,000",
     ]
-    assert at(writer(drafting), f"/plans/{LAMPANG}/offers", "//@data-offer-state") == ["taken"]
+    assert fetch_texts(writer(drafting), f"/plans/{LAMPANG}/offers", "//@data-offer-state") == ["taken"]
     assert "กลุ่มจังหวัดรับ “สร้างฝาย” ไว้ในแผนแล้ว" in writer(drafting).get("/notifications").text
     for wrong in ({"uid": "none"}, {"edition": "9" * 30}, {"plan": "\x00"}):
         assert cluster.post(members, named | wrong).status_code == 404

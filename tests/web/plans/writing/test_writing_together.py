@@ -11,7 +11,10 @@ from openpyxl import load_workbook
 from sqlalchemy import event
 
 from engine import TaskFilter
+from tests.support.imports.project_lists import upload
+from tests.support.pages.page_text import texts_at
 from tests.support.plans.drafting import LAMPANG as PLAN
+from tests.support.plans.plan_pages import send
 from tests.support.plans.writing import (
     DESK,
     WRITERS,
@@ -22,12 +25,9 @@ from tests.support.plans.writing import (
     save_object_form,
     texts_of,
 )
+from tests.support.plans.writing_pages import AGRI, PROJECTS, plan, two
 from tests.support.product import Product
 from tests.support.web import Browser
-from tests.web.plans.projects.test_project_lists import said, upload
-from tests.web.plans.projects.test_project_page import plan
-from tests.web.plans.projects.test_projects_of_offices import AGRI, DUE, PROJECTS
-from tests.web.plans.test_plan_files import send
 from web.administration.privacy.anonymisation import anonymise, preview
 from web.administration.privacy.person import named_subject
 from workflows.plans.content.editing.comments import CommentsOpen
@@ -38,13 +38,6 @@ from workflows.plans.content.objects.values import Money, Party
 from workflows.plans.editions.lifecycle import get_document
 
 COMMENTS, CHANGES, PRESENT = (f"{DESK}/{page}" for page in ("comments", "changes", "present"))
-
-
-def two(product: Product, part: str) -> tuple[Browser, Browser]:
-    """Return a writer of the plan, and somebody of an office to which a part is given."""
-    planner, office = (product.browser(product.holder(one).actor.id) for one in (WRITERS, AGRI))
-    assert planner.post(f"{DESK}/assign", DUE | {"uid": part}).status_code == 303
-    return planner, office
 
 
 def undo(browser: Browser, step: int = 0):
@@ -68,15 +61,15 @@ def test_writers_see_each_other_and_comments_are_settled_before_the_hand_over(dr
     for browser, uid in ((planner, secret), (office, own), (office, secret), (governor, own)):
         marks = browser.post(PRESENT, {"uid": uid, "spot": "blocks:p0"}).json["marks"]
     assert sorted(one["uid"] for one in marks) == sorted([own, secret])
-    assert (office.post(PRESENT, {}).json["marks"], said(office.get(DESK), "//*[@data-who-writes]")) == ([], [])
-    (name,) = said(planner.get(DESK), "//*[@data-who-writes]/li/span")
-    assert name in said(planner.get(f"{DESK}/{own}"), "//*[@data-writers]")[0]
-    assert "แก้ย่อหน้า" in said(planner.get(f"{DESK}/{own}"), "//*[@data-writers]")[0]
+    assert (office.post(PRESENT, {}).json["marks"], texts_at(office.get(DESK), "//*[@data-who-writes]")) == ([], [])
+    (name,) = texts_at(planner.get(DESK), "//*[@data-who-writes]/li/span")
+    assert name in texts_at(planner.get(f"{DESK}/{own}"), "//*[@data-writers]")[0]
+    assert "แก้ย่อหน้า" in texts_at(planner.get(f"{DESK}/{own}"), "//*[@data-writers]")[0]
     office.post(PRESENT, {"uid": own, "left": "1"})
-    assert not said(planner.get(f"{DESK}/{own}"), "//*[@data-writers]")
+    assert not texts_at(planner.get(f"{DESK}/{own}"), "//*[@data-writers]")
     drafting.clock.advance(minutes=6)
     save_object_form(office, own, {"lines": "ข้าว 14 จุด"})
-    assert said(governor.get(DESK), "//*[@data-who-writes]/li") == [f"{name} เกษตร"], "a save tells it, too"
+    assert texts_at(governor.get(DESK), "//*[@data-who-writes]/li") == [f"{name} เกษตร"], "a save tells it, too"
 
     def owners(browser: Browser, uid: str) -> list[str]:
         return html.fromstring(browser.get(f"{COMMENTS}?about={uid}").text).xpath("//*[@id='owner']/*/@value[. != '']")
@@ -93,7 +86,7 @@ def test_writers_see_each_other_and_comments_are_settled_before_the_hand_over(dr
     governor.post(COMMENTS, {"uid": own, "text": "เรื่องภายใน", "owner": for_planner})
     (told,) = html.fromstring(office.get("/notifications").text).xpath("//a[contains(., 'ตรงกับโครงการ')]/@href")
     page = office.get(told, follow_redirects=True)
-    assert said(page, "//blockquote") == ["14 จุด"]
+    assert texts_at(page, "//blockquote") == ["14 จุด"]
     assert ["ภายใน" in one.text for one in (page, office.get(f"{DESK}/{own}"), planner.get(DESK))] == [
         False,
         False,
@@ -106,7 +99,7 @@ def test_writers_see_each_other_and_comments_are_settled_before_the_hand_over(dr
     draft = drafting.task(PLAN, "draft").id
     for browser, its, count in ((office, task.id, 1), (planner, draft, 2)):
         browser.post(f"/tasks/{its}/claim")
-        assert said(browser.get(f"/tasks/{its}"), "//*[@data-open-comments]") == [f"มีข้อคิดเห็น {count} ข้อที่ต้องปิดก่อนส่ง"]
+        assert texts_at(browser.get(f"/tasks/{its}"), "//*[@data-open-comments]") == [f"มีข้อคิดเห็น {count} ข้อที่ต้องปิดก่อนส่ง"]
     assert office.post(f"/tasks/{task.id}/complete", {}).status_code == 422
     settling, inner = form_in(page, "/settle") | {"answer": "ตรงแล้ว"}, form_in(planner.get(COMMENTS), "/settle")
     assert office.post(f"{COMMENTS}/settle", inner).status_code == 404
@@ -115,7 +108,7 @@ def test_writers_see_each_other_and_comments_are_settled_before_the_hand_over(dr
         303,
         409,
     ]
-    assert "พร้อมคำตอบ: ตรงแล้ว" in said(governor.get("/notifications"), "//main")[0]
+    assert "พร้อมคำตอบ: ตรงแล้ว" in texts_at(governor.get("/notifications"), "//main")[0]
     assert office.post(f"/tasks/{task.id}/complete", {}).status_code == 303
     with pytest.raises(CommentsOpen):
         drafting.act(PLAN, "draft", {"edition": 1})
@@ -143,7 +136,7 @@ def test_own_changes_are_undone_and_never_silently_over_a_later_one(drafting: Pr
     write(planner, "หนึ่ง 12", "สอง", "สาม")
     write(planner, "หนึ่ง 12", "สาม")
     write(office, "หนึ่ง 12", "สาม 3")
-    assert said(planner.get(CHANGES), "//*[@class='writing-version']") == ["สอง", "–", "หนึ่ง", "หนึ่ง 12"]
+    assert texts_at(planner.get(CHANGES), "//*[@class='writing-version']") == ["สอง", "–", "หนึ่ง", "หนึ่ง 12"]
     shown = form_in(planner.get(CHANGES), "/changes")
     office.post(CHANGES, shown)
     assert texts_of(drafting, uid) == ["หนึ่ง 12", "สาม 3"], "it is not the office's own"
@@ -153,10 +146,10 @@ def test_own_changes_are_undone_and_never_silently_over_a_later_one(drafting: Pr
     write(planner, "หนึ่ง 20", "สอง 2", "สาม 3")
     write(office, "หนึ่ง 25", "สอง 2", "สาม 3")
     asked = undo(planner)
-    assert (asked.status_code, said(asked, "//mark"), texts_of(drafting, uid)[1]) == (409, ["25", "12"], "สอง 2")
+    assert (asked.status_code, texts_at(asked, "//mark"), texts_of(drafting, uid)[1]) == (409, ["25", "12"], "สอง 2")
     write(office, "หนึ่ง 26", "สอง 2", "สาม 3")
     asked = answer(planner, asked, "over")
-    assert said(asked, "//mark") == ["26", "12"], "the answer was to another version"
+    assert texts_at(asked, "//mark") == ["26", "12"], "the answer was to another version"
     tick(lambda: answer(planner, asked, "sparing"))
     assert texts_of(drafting, uid) == ["หนึ่ง 26", "สอง", "สาม 3"]
     tick(lambda: answer(planner, asked, "over"))
@@ -176,7 +169,10 @@ def test_own_changes_are_undone_and_never_silently_over_a_later_one(drafting: Pr
     cluster, theirs = drafting.browser(drafting.holder("cluster_office@NU1").actor.id), PROJECTS.replace("TH-52", "NU1")
     project = cluster.post(theirs, {"name": "ถนน"}).location
     tick(lambda: cluster.post(project, form_in(cluster.get(project), project) | {"output": "5 กม."}))
-    assert said(cluster.get(CHANGES.replace("TH-52", "NU1")), "//*[@class='writing-version']") == ["–", "ผลผลิต: 5 กม."]
+    assert texts_at(cluster.get(CHANGES.replace("TH-52", "NU1")), "//*[@class='writing-version']") == [
+        "–",
+        "ผลผลิต: 5 กม.",
+    ]
     assert planner.post(CHANGES, {"first": "x", "last": "9" * 30, "answer": "over"}).status_code in (303, 409)
 
 
@@ -242,8 +238,8 @@ def test_an_offices_workbook_comes_back_as_new_changed_unchanged_and_in_conflict
     address = returned(office, book, I2=200_000, I3=300_000, U4="ลบ", B6="สระ", I6=50_000)
     shown = office.get(address)
     assert html.fromstring(shown.text).xpath("//@data-line") == ["changed", "conflict", "removed", "unchanged", "new"]
-    assert "“300,000” แต่หลังส่งออกไฟล์ มีผู้แก้ไขในแผนเป็น “150,000”" in said(shown, "//*[@class='doubt']")[0]
-    assert not said(shown, "//*[@data-notices]")
+    assert "“300,000” แต่หลังส่งออกไฟล์ มีผู้แก้ไขในแผนเป็น “150,000”" in texts_at(shown, "//*[@class='doubt']")[0]
+    assert not texts_at(shown, "//*[@data-notices]")
     take(office, address)
     assert standing() == {"ฝายใหญ่": 200_000, "อ่าง": 150_000, "ลำไย": 100_000, "ถนนลับ": 0, "สระ": 50_000}
     assert content_of(drafting).items["p0"].body.stated_total is None
@@ -271,8 +267,8 @@ def test_both_databases_answer_the_pages_and_a_save_asks_them_nothing_of_this(
 
     assert sum("content_comment" in one or "content_presence" in one for one in asked) == 1, "that of the page"
     assert [one["spot"] for one in governor.post(PRESENT, {}).json["marks"]] == ["blocks:p0"]
-    assert said(planner.get(DESK), "//*[@data-comments]//a") == ["“ขอที่มา”"]
+    assert texts_at(planner.get(DESK), "//*[@data-comments]//a") == ["“ขอที่มา”"]
     planner.post(f"{COMMENTS}/settle", form_in(planner.get(COMMENTS), "/settle"))
     planner.post(CHANGES, form_in(planner.get(f"{CHANGES}?about={uid}"), "/changes"))
-    assert (said(planner.get(DESK), "//*[@data-comments]//a"), texts_of(product, uid)) == ([], ["หนึ่ง"])
+    assert (texts_at(planner.get(DESK), "//*[@data-comments]//a"), texts_of(product, uid)) == ([], ["หนึ่ง"])
     product.close()

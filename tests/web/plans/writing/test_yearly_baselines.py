@@ -5,12 +5,14 @@ from decimal import Decimal
 import pytest
 
 from tests.support.data.catalogue import months
+from tests.support.organization.demo_people import browser_of
 from tests.support.pages.edit_forms import OpenForm
+from tests.support.pages.page_text import fetch_texts
 from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.plan_pages import send, taken
+from tests.support.plans.working_copy import FINDINGS
 from tests.support.plans.writing import DESK, WRITERS, add_content_object, content_of
-from tests.web.plans.checks.test_findings import FINDINGS, at, taken
-from tests.web.plans.test_plan_files import send
-from tests.web.plans.writing.test_baselines import LINK, OFFERED, PICK, TARGETS, browser_of, record
+from tests.support.plans.writing_pages import LINK, OFFERED, PICK, TARGETS, record
 from workflows.plans.content.checks import finding_responses
 from workflows.plans.content.checks.cited_baselines import baseline_findings
 from workflows.plans.content.objects.kinds import Indicator, Issue
@@ -38,7 +40,7 @@ def indicator(product, name):
 
 def accept(product, planner, uid, page=""):
     page = page or f"{DESK}/{uid}"
-    (value,) = at(planner, page, OFFERED)
+    (value,) = fetch_texts(planner, page, OFFERED)
     form = OpenForm(planner, page, "value")
     assert [form.send({"value": value}).status_code for _click in range(2)] == [303, 303]
     return content_of(product).items[uid].body
@@ -48,15 +50,15 @@ def accept(product, planner, uid, page=""):
 def test_the_last_complete_fiscal_year_is_offered_listed_and_revised(drafting, planner):
     uid = indicator(drafting, "รายได้จากการท่องเที่ยว")
     assert accept(drafting, planner, uid).baseline.value == 3300
-    cells = at(planner, f"{DESK}?list=indicator", "//*[@data-indicators]//td[@data-head]")
+    cells = fetch_texts(planner, f"{DESK}?list=indicator", "//*[@data-indicators]//td[@data-head]")
     assert cells[:3] == ["3,300 ปีงบประมาณ พ.ศ. 2568", "9,876", "–"]
-    (source,) = at(planner, f"{DESK}/{uid}", LINK)
-    assert at(planner, source, "//*[@data-year='2025']//strong | //*[@data-recalculated]") == ["3,300 ล้านบาท"]
-    assert at(planner, source, "//*[@data-incomplete]/../@data-year") == ["2026", "2023"]
+    (source,) = fetch_texts(planner, f"{DESK}/{uid}", LINK)
+    assert fetch_texts(planner, source, "//*[@data-year='2025']//strong | //*[@data-recalculated]") == ["3,300 ล้านบาท"]
+    assert fetch_texts(planner, source, "//*[@data-incomplete]/../@data-year") == ["2026", "2023"]
 
     record(drafting, {"2024-10": 250}, **REVENUE)
 
-    assert at(planner, source, "//*[@data-recalculated]")
+    assert fetch_texts(planner, source, "//*[@data-recalculated]")
     assert accept(drafting, planner, uid, f"{FINDINGS}?kind=baseline_revised").baseline.value == 3350
 
 
@@ -69,8 +71,8 @@ def test_growth_of_tourism_revenue_finds_visitor_revenue(drafting, planner):
 def test_a_month_raises_a_finding_that_the_yearly_sum_fixes(drafting, planner, series):
     uid = indicator(drafting, "รายได้")
     page = f"{PICK}?uid={uid}&measure={series.measure_id}&calculation=published"
-    assert at(planner, page, "//*[@data-part-year]")
-    planner.post(PICK, {"uid": uid, "value": at(planner, page, OFFERED)[0]})
+    assert fetch_texts(planner, page, "//*[@data-part-year]")
+    planner.post(PICK, {"uid": uid, "value": fetch_texts(planner, page, OFFERED)[0]})
 
     assert accept(drafting, planner, uid, f"{FINDINGS}?kind=baseline_part_year").baseline.value == 3300
 
@@ -97,12 +99,14 @@ def test_the_governor_is_told_of_a_month_that_the_planner_kept(drafting, planner
 
     governor = taken(drafting, LAMPANG, "sign_invitation")[0]
 
-    (concern,) = at(governor, f"/tasks/{drafting.task(LAMPANG, 'sign_invitation').id}", "//*[@data-part-year]")
+    (concern,) = fetch_texts(governor, f"/tasks/{drafting.task(LAMPANG, 'sign_invitation').id}", "//*[@data-part-year]")
     assert "“รายได้” (มกราคม 2569)" in concern
 
 
 def test_a_yearly_sum_keeps_the_name_of_its_measure(drafting, planner, series):
     uid = indicator(drafting, "")
-    planner.post(PICK, {"uid": uid, "value": at(planner, f"{PICK}?uid={uid}&measure={series.measure_id}", OFFERED)[0]})
+    planner.post(
+        PICK, {"uid": uid, "value": fetch_texts(planner, f"{PICK}?uid={uid}&measure={series.measure_id}", OFFERED)[0]}
+    )
     body = content_of(drafting).items[uid].body
     assert (body.name, body.baseline.value) == (REVENUE["name"], 3300)

@@ -14,9 +14,10 @@ from sqlalchemy import select
 
 from engine import DiagramSteps
 from tests.support.plans.reviewing_bodies import ReviewStory
+from tests.support.plans.signing_files import LAMPANG, PLANNER, add, decided, opened, refusal, take_out
+from tests.support.processes.drafts import ADMIN, FILE
 from tests.support.product import Product
 from tests.support.web import Browser
-from tests.web.plans.decisions.test_files_for_signing import LAMPANG, PLANNER, add, decided, opened, refusal, take_out
 from workflows.notifications.models import Notification
 from workflows.organization.people_search import SHOWN
 from workflows.organization.roles import UnitKind
@@ -27,7 +28,6 @@ from workflows.plans.queries.board import board
 from workflows.processes.definitions import bundle
 from workflows.simulation.replay.people import district_office_position
 
-ADMIN, FILE = "system_admin@TH", "provincial-plan.bpmn"
 GOVERNOR = f"governor@{LAMPANG}"
 _PAPERS = re.compile(r"(?:attendance|opinions)[-\d]*\.pdf")
 CHECK = (

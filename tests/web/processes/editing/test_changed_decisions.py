@@ -5,13 +5,11 @@ from sqlalchemy import select
 
 from engine import DeploymentRejected, DiagramSteps
 from tests.acceptance.story import MEETING
+from tests.support.pages.page_text import fetch_page
 from tests.support.plans.reviewing_bodies import ReviewStory
+from tests.support.plans.signing_files import LAMPANG, add
+from tests.support.processes.drafts import ADMIN, FILE, PLAN, UNLAWFUL, approved_by_committee, refused, with_outcome
 from tests.support.processes.statutory_step import FIRST
-from tests.unit.processes.test_default_outcomes import UNLAWFUL, refused, with_outcome
-from tests.web.deadlines.test_deadline_impact import page_of
-from tests.web.plans.decisions.test_files_for_signing import LAMPANG, add
-from tests.web.processes.editing.test_legal_review import ADMIN, FILE, PLAN
-from tests.web.processes.versions.test_removed_review import approved_by_committee
 from workflows.deadlines.due_dates.models import TaskDeadline
 from workflows.notifications.models import Notification
 from workflows.processes.definitions import bundle
@@ -53,7 +51,7 @@ def test_the_draft_page_says_what_to_do_instead(product):
     with pytest.raises(DeploymentRejected), product.engine.unit_of_work(admin) as uow:
         uow.proposals.propose(draft.id, revision=draft.revision, note="เพิ่มมติ")
 
-    page = page_of(product.browser(FIRST, ADMIN), f"/processes/drafts/{draft.id}").text_content()
+    page = fetch_page(product.browser(FIRST, ADMIN), f"/processes/drafts/{draft.id}").text_content()
 
     assert f"ระบบบันทึก “{UNLAWFUL}” เป็นมติไม่ได้" in page
     assert "โปรดลบตัวเลือกนี้ออกจากแบบฟอร์ม" in page

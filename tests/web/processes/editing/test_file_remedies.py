@@ -10,12 +10,12 @@ import pytest
 
 from engine import DeploymentRejected, with_layout
 from tests.support.engine.bpmn import Builder, process
+from tests.support.processes.drafts import revision
 from tests.support.processes.invalid_diagrams import CASES
 from tests.support.processes.quick_fix_cases import DECISION
 from tests.support.processes.statutory_step import FIRST, SECOND, files_of
 from tests.support.product import Product
 from tests.support.web import GOVERNOR, Browser
-from tests.web.processes.versions.test_two_person_deployment import revision
 from web.processes.drafts.archives import pack_archive
 from web.processes.editor.quick_fixes import REMEDIES, FixAction
 from workflows.processes.deploy_rules.table_contracts import TABLE_RULES

@@ -11,10 +11,11 @@ from engine import SYSTEM, NotAuthorized, downgrade
 from tests.acceptance.story import MEETING
 from tests.support.organization.staff_lists import proposed, staff_line
 from tests.support.plans.reviewing_bodies import ReviewStory
+from tests.support.plans.signing_files import LAMPANG, add, decided
 from tests.support.processes.changed_plans import ProductStory
 from tests.support.processes.customising import approve
+from tests.support.processes.drafts import ADMIN, FILE, PLAN, REVIEW
 from tests.support.processes.statutory_step import FIRST, SECOND
-from tests.web.plans.decisions.test_files_for_signing import LAMPANG, add, decided
 from workflows.organization.positions.appointments import appoint
 from workflows.organization.positions.substitute_rules import Substitutes, change_substitute_rule
 from workflows.organization.staff_import.applying import load_register_snapshot
@@ -23,8 +24,7 @@ from workflows.organization.structure.installation_scope import set_served_unit
 from workflows.processes.definitions import bundle
 from workflows.processes.step_edits import NewStep, insert_step
 
-ADMIN, FILE, PLAN = "system_admin@TH", "provincial-plan.bpmn", bundle("provincial-plan")
-REVIEW, VACANT = "ตรวจสอบทางกฎหมาย", "ยังไม่มีผู้ทำหน้าที่ “นิติกร”"
+VACANT = "ยังไม่มีผู้ทำหน้าที่ “นิติกร”"
 
 
 def new_role(admin, name="นิติกร", level="province"):

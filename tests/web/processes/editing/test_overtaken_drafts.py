@@ -10,10 +10,10 @@ from lxml import html
 
 from engine import Actor, DiagramSteps, DraftState
 from tests.support.engine.bpmn import process
+from tests.support.processes.drafts import send
 from tests.support.processes.statutory_step import FIRST, SECOND, files_of
 from tests.support.product import Product
 from tests.support.web import GOVERNOR, Browser
-from tests.web.processes.versions.test_two_person_deployment import revision
 
 SHE, HE = Actor(FIRST), Actor(SECOND)
 NOBODY = "ยังไม่มีผู้ใดอนุมัติเรื่องนี้ได้"
@@ -49,13 +49,6 @@ def his_proposal(product: Product, key: str, day: dt.datetime | None = None) -> 
         draft = uow.drafts.begin_from(version.id, title="ร่าง")
         draft = uow.drafts.save(draft.id, plan(key, 10), revision=draft.revision)
         return uow.proposals.propose(draft.id, revision=draft.revision, note="๑๐ วัน", effective_at=day).id
-
-
-def send(browser: Browser, draft: int, act: str, **said: str) -> int:
-    address = f"/processes/drafts/{draft}"
-    page = browser.get(address).text
-    newer = {one.name: one.value for one in html.fromstring(page).xpath("//input[@name='newer']")}
-    return browser.post(f"{address}/{act}", {**revision(page), **newer, **said}).status_code
 
 
 def in_force(product: Product, key: str) -> tuple[str, bool]:

@@ -7,22 +7,14 @@ import io
 from lxml import html
 
 from tests.acceptance.story import LETTER
+from tests.support.administration.audit import behind_the_back, search
+from tests.support.organization.demo_people import AUDITOR
+from tests.support.pages.page_text import words
 from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.plan_pages import A_PDF
 from tests.support.processes.repairs import WHY, hidden_preview_fields
+from tests.support.processes.skipped_steps import BASIS, BOTH, FIRST, SECOND, skip_step, to_invitation, token_at
 from tests.support.product import Product
-from tests.web.administration.test_audit_page import search
-from tests.web.administration.test_audit_report import behind_the_back
-from tests.web.organization.approvals.test_account_change_approval import AUDITOR
-from tests.web.plans.test_plan_pages import A_PDF, words
-from tests.web.processes.repairs.test_skipped_signature_pages import (
-    BASIS,
-    BOTH,
-    FIRST,
-    SECOND,
-    _skip,
-    _to_invitation,
-    _token,
-)
 
 RETURNED = "“ส่งกลับแก้ไข” ต่อฉบับที่ 1"
 
@@ -32,8 +24,8 @@ def said(page: str, path: str) -> list[str]:
 
 
 def test_administrators_secretary_governor_and_auditor_read_of_the_return_and_the_skip(drafting: Product) -> None:
-    run, planner = _to_invitation(drafting), drafting.browser("demo-th52-planner")
-    _skip(drafting, run, "consult", basis=BASIS)
+    run, planner = to_invitation(drafting), drafting.browser("demo-th52-planner")
+    skip_step(drafting, run, "consult", basis=BASIS)
     meeting = {"meeting_no": "1/2569", "meeting_date": drafting.day(), "comment": "งบไม่ตรง"}
     drafting.act(LAMPANG, "committee_resolution", meeting, "return")
     book = {"file": (io.BytesIO(A_PDF + b"\n"), "ใหม่.pdf"), "role": "plan"}
@@ -46,7 +38,7 @@ def test_administrators_secretary_governor_and_auditor_read_of_the_return_and_th
     admin, second, address = drafting.browser(FIRST), drafting.browser(SECOND), f"/processes/runs/{run}/repair"
     assert [address in one.get(f"/plans/{LAMPANG}").text for one in (admin, planner)] == [True, False]
 
-    form = {"act": "skip", "token": _token(drafting, run, "committee_resolution"), "basis": BASIS}
+    form = {"act": "skip", "token": token_at(drafting, run, "committee_resolution"), "basis": BASIS}
     seen = admin.post(address, {**form, "do": "preview"}).text
     request = admin.post(address, {**form, **hidden_preview_fields(seen), "reason": WHY, "do": "repair"}).location
     asked = second.get(request).text
@@ -60,7 +52,7 @@ def test_administrators_secretary_governor_and_auditor_read_of_the_return_and_th
     way_back, next_one = said(late.text, "//*[@data-recourse]")
     assert (BOTH.removeprefix("ข้ามโดย ") in way_back, "“ทำขั้นตอนเดิมใหม่”" in way_back) == (True, True)
     assert "ผู้ว่าราชการจังหวัดลำปาง" in next_one
-    back = {"act": "repeat", "token": _token(drafting, run, "sign_submission"), "to": "committee_resolution"}
+    back = {"act": "repeat", "token": token_at(drafting, run, "sign_submission"), "to": "committee_resolution"}
     assert 'value="repair"' in admin.post(address, {**back, "times": "restart", "do": "preview"}).text
     governor = drafting.browser("demo-th52-governor")
     assert f"บันทึกมติ ก.บ.จ.: {BOTH} · เหตุผล: {WHY}" in words(governor.get("/notifications").text)

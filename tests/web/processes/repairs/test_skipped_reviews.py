@@ -5,11 +5,10 @@ from __future__ import annotations
 import pytest
 from lxml import html
 
+from tests.support.organization.demo_people import AUDITOR
+from tests.support.pages.page_text import words
 from tests.support.plans.drafting import CYCLE, LAMPANG
-from tests.web.organization.approvals.test_account_change_approval import AUDITOR
-from tests.web.plans.test_plan_pages import words
-from tests.web.processes.repairs.test_skipped_signature_pages import _to_invitation
-from tests.web.processes.repairs.test_skips_in_messages import skip
+from tests.support.processes.skipped_steps import skip, to_invitation
 from workflows.participation.documents.opinion_answers import EFFECT_STATUS_LABELS, adapt_edition_label
 from workflows.participation.opinions.answers.report import AnswerRow
 from workflows.plans.review.national_review import list_intake_statuses
@@ -28,7 +27,7 @@ def to_circular(product, skipped):
             product.act(key, element, values, outcome)
 
     product.act(LAMPANG, "cluster_input", {"projects": "ถนน", "summary": "ประโยชน์ร่วม"})
-    _to_invitation(product)
+    to_invitation(product)
     product.act(LAMPANG, "sign_invitation", {"document_number": "ว 5", "document_date": product.day()}, "sign")
     product.clock.advance(days=11)
     meeting = {"meeting_no": "2/2569", "meeting_date": product.day()}

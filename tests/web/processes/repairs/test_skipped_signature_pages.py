@@ -6,17 +6,23 @@ import pytest
 from lxml import html
 
 from engine import ObstacleCode, RepairAct, RepairPlan, RepairStep
+from tests.support.organization.demo_people import AUDITOR
+from tests.support.pages.page_text import words
 from tests.support.participation.comment_period import assume_meeting_day_over
 from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.plan_pages import upload
 from tests.support.processes.repairs import WHY, hidden_preview_fields
+from tests.support.processes.skipped_steps import (
+    BASIS,
+    BOTH,
+    FIRST,
+    SECOND,
+    skip_step,
+    stage_text,
+    to_invitation,
+    token_at,
+)
 from tests.support.product import Product
-from tests.support.speedups.scenario_cache import cached_scenario_step
-from tests.web.organization.approvals.test_account_change_approval import AUDITOR
-from tests.web.plans.test_plan_pages import upload, words
-
-BASIS = "พ.ร.ฎ. ว่าด้วยการบริหารงานเชิงพื้นที่แบบบูรณาการ พ.ศ. 2565"
-FIRST, SECOND = "demo-th-system-admin", "demo-th-second-admin"
-BOTH = "ข้ามโดย นายก้องภพ ระบบดี (สมมติ), นางสาวณิชาภัทร รอบคอบ (สมมติ)"
 
 
 def test_where_a_signature_would_stand_one_reads_who_has_skipped_it(drafting: Product) -> None:
@@ -54,50 +60,17 @@ def test_where_a_signature_would_stand_one_reads_who_has_skipped_it(drafting: Pr
     assert f"เรื่องดำเนินการต่อโดยข้ามขั้นตอน “ลงนามหนังสือเชิญประชุม” ของท่าน: {WHY} ({BASIS})" in told
 
 
-def _skip(product: Product, run: str, element: str, **more: str) -> str:
-    """Skip a step by two administrators; return the preview."""
-    admin, second = product.browser(FIRST), product.browser(SECOND)
-    address = f"/processes/runs/{run}/repair"
-    form = {"act": "skip", "token": _token(product, run, element), "do": "preview", **more}
-    seen = admin.post(address, form)
-    assert seen.status_code == 200, words(seen.text)
-    request = admin.post(address, {**form, **hidden_preview_fields(seen.text), "reason": WHY, "do": "repair"}).location
-    assert second.post(f"{request}/approved", hidden_preview_fields(second.get(request).text)).status_code == 303
-    product.engine.work()
-    return words(seen.text)
-
-
-def _token(product: Product, run: str, element: str) -> str:
-    return next(one.id for one in product.engine.tokens(run) if one.element_id == element)
-
-
-@cached_scenario_step
-def _to_invitation(product: Product) -> str:
-    """Bring the plan to the signature of its invitation; return the run of the plan."""
-    run = product.task(LAMPANG, "draft").instance_id
-    upload(product.browser("demo-th52-planner"))
-    product.act(LAMPANG, "draft", {"edition": 1})
-    meeting = {"meeting_date": product.day(10), "place": "ศาลากลาง", "channel": "onsite", "invitations": []}
-    product.act(LAMPANG, "plan_meeting", meeting)
-    return run
-
-
-def _stage(product: Product, code: str) -> str:
-    page = html.fromstring(product.browser("demo-th52-planner").get(f"/plans/{LAMPANG}").text)
-    return " ".join(page.get_element_by_id(f"stage-{code}").text_content().split())
-
-
 def test_a_whole_consultation_is_skipped_only_by_a_rule_and_never_reads_as_done(drafting: Product) -> None:
-    run = _to_invitation(drafting)
+    run = to_invitation(drafting)
     admin, planner = drafting.browser(FIRST), drafting.browser("demo-th52-planner")
-    form = {"token": _token(drafting, run, "consult"), "do": "preview"}
+    form = {"token": token_at(drafting, run, "consult"), "do": "preview"}
     for way in ({"act": "skip"}, {"act": "move", "to": "committee_resolution", "times": "restart"}):
         assert admin.post(f"/processes/runs/{run}/repair", form | way).status_code == 422, way
 
-    preview = _skip(drafting, run, "consult", basis=BASIS)
+    preview = skip_step(drafting, run, "consult", basis=BASIS)
 
     assert "ยกเลิกงาน “ลงนามหนังสือเชิญประชุม” · ผู้ว่าราชการจังหวัดลำปาง" in preview
-    assert BOTH in _stage(drafting, "consultation")
+    assert BOTH in stage_text(drafting, "consultation")
     for tab in ("dates", "consultations", "history", "all"):
         part = html.fromstring(planner.get(f"/plans/{LAMPANG}?tab={tab}").text).get_element_by_id("parts")
         assert BOTH in part.text_content(), tab
@@ -116,37 +89,37 @@ def test_a_whole_consultation_is_skipped_only_by_a_rule_and_never_reads_as_done(
 
 
 def test_the_meeting_is_neither_dropped_nor_skipped_unseen(drafting: Product) -> None:
-    _to_invitation(drafting)
+    to_invitation(drafting)
     run = drafting.task(LAMPANG, "sign_invitation").instance_id
-    _skip(drafting, run, "sign_invitation", basis=BASIS)
+    skip_step(drafting, run, "sign_invitation", basis=BASIS)
     for act, element in (("drop", "hold_meeting"), ("skip", "hold_meeting"), ("skip", "hearing")):
-        plan = RepairPlan(run, (RepairStep(RepairAct(act), (_token(drafting, run, element),)),))
+        plan = RepairPlan(run, (RepairStep(RepairAct(act), (token_at(drafting, run, element),)),))
         assert {one.code for one in drafting.engine.preview_repair(plan).obstacles} == {ObstacleCode.DECIDED_THERE}
 
     assume_meeting_day_over(drafting.engine, LAMPANG)
-    _skip(drafting, run, "hold_meeting", basis=BASIS)
+    skip_step(drafting, run, "hold_meeting", basis=BASIS)
 
     assert "committee_resolution" in drafting.open(LAMPANG)
-    assert BOTH in _stage(drafting, "consultation")
+    assert BOTH in stage_text(drafting, "consultation")
 
 
 def test_a_step_that_needs_no_rule_reads_as_skipped_too_and_leads_past_no_consultation(drafting: Product) -> None:
     upload(drafting.browser("demo-th52-planner"))
     run = drafting.task(LAMPANG, "draft").instance_id
-    jump = RepairStep(RepairAct.MOVE, (_token(drafting, run, "draft"),), "committee_resolution")
+    jump = RepairStep(RepairAct.MOVE, (token_at(drafting, run, "draft"),), "committee_resolution")
     (obstacle,) = drafting.engine.preview_repair(RepairPlan(run, (jump,))).obstacles
     assert (obstacle.code, obstacle.element_id) == (ObstacleCode.DECIDED_THERE, "consult")
 
     drafting.for_two()
-    _skip(drafting, run, "draft")
+    skip_step(drafting, run, "draft")
 
-    assert BOTH in _stage(drafting, "draft")
+    assert BOTH in stage_text(drafting, "draft")
 
 
 def test_the_decisions_of_a_cycle_name_who_has_skipped_one(drafting: Product) -> None:
-    run = _to_invitation(drafting)
-    _skip(drafting, run, "consult", basis=BASIS)
-    _skip(drafting, run, "committee_resolution", basis=BASIS)
+    run = to_invitation(drafting)
+    skip_step(drafting, run, "consult", basis=BASIS)
+    skip_step(drafting, run, "committee_resolution", basis=BASIS)
     planner = drafting.browser("demo-th52-planner")
 
     assert BOTH in words(planner.get(f"/cycles/{LAMPANG.partition('/')[0]}/decisions").text)
@@ -157,7 +130,7 @@ def test_the_decisions_of_a_cycle_name_who_has_skipped_one(drafting: Product) ->
 def test_an_administrator_reads_why_no_repair_changes_the_edition_or_records_a_signature(
     drafting: Product, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    _to_invitation(drafting)
+    to_invitation(drafting)
     run, admin = drafting.task(LAMPANG, "sign_invitation").instance_id, drafting.browser(FIRST)
     address, edition = f"/processes/runs/{run}/repair", {"name": "edition", "kind": "number", "value": "99"}
 
@@ -178,5 +151,5 @@ def test_an_administrator_reads_why_no_repair_changes_the_edition_or_records_a_s
 
     admin.post(f"/operations/{case.id}/retry")
     assert "hold_meeting" in drafting.open(LAMPANG)
-    move = {"act": "move", "token": _token(drafting, run, "hearing"), "to": "invite", "do": "preview"}
+    move = {"act": "move", "token": token_at(drafting, run, "hearing"), "to": "invite", "do": "preview"}
     assert "โปรดย้ายเรื่องไปที่ “ลงนามหนังสือเชิญประชุม”" in words(admin.post(address, move).text)

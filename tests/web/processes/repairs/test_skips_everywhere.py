@@ -11,21 +11,22 @@ from sqlalchemy import select
 
 from engine import Actor, ObstacleCode, RepairAct, RepairPlan, RepairStep
 from tests.support.engine.bpmn import process
+from tests.support.organization.demo_people import AUDITOR
+from tests.support.pages.page_text import words
 from tests.support.plans.drafting import CYCLE, LAMPANG
+from tests.support.plans.plan_pages import upload
 from tests.support.processes.repairs import WHY
-from tests.support.product import Product
-from tests.web.organization.approvals.test_account_change_approval import AUDITOR
-from tests.web.plans.test_plan_pages import upload, words
-from tests.web.processes.repairs.test_skipped_signature_pages import (
+from tests.support.processes.skipped_steps import (
     BASIS,
     BOTH,
     FIRST,
-    _skip,
-    _stage,
-    _to_invitation,
-    _token,
+    skip,
+    skip_step,
+    stage_text,
+    to_invitation,
+    token_at,
 )
-from tests.web.processes.repairs.test_skips_in_messages import skip
+from tests.support.product import Product
 from web.core import composition
 from web.core.task_forms.process_variables import ValueKind
 from workflows.organization.models import ActingOrder
@@ -45,9 +46,9 @@ def signature(product: Product, task: str, reader: str) -> str:
 def test_a_task_that_ends_with_its_consultation_is_called_skipped_on_every_page(
     drafting: Product, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    run = _to_invitation(drafting)
+    run = to_invitation(drafting)
     task = drafting.task(LAMPANG, "sign_invitation")
-    _skip(drafting, run, "consult", basis=BASIS)
+    skip_step(drafting, run, "consult", basis=BASIS)
 
     for reader, address in (
         (FIRST, f"/processes/runs/{task.instance_id}"),
@@ -74,14 +75,14 @@ def test_a_task_that_ends_with_its_consultation_is_called_skipped_on_every_page(
 def test_a_consultation_that_is_skipped_between_two_tasks_does_not_read_as_done(
     drafting: Product, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    run = _to_invitation(drafting)
+    run = to_invitation(drafting)
     monkeypatch.setattr(consultations, "invite", lambda *_all, **_named: 1 / 0)
     drafting.act(LAMPANG, "sign_invitation", {}, "sign")
     assert drafting.open(LAMPANG) == ["cluster_input"]
 
-    _skip(drafting, run, "consult", basis=BASIS)
+    skip_step(drafting, run, "consult", basis=BASIS)
 
-    assert BOTH in _stage(drafting, "consultation")
+    assert BOTH in stage_text(drafting, "consultation")
     with drafting.engine.reading() as read:
         rows = board(read.session, LAMPANG.partition("/")[0], now=read.now, working_days=lambda *_all: 0).rows
     assert [cell.stage for row in rows for cell in row.cells if cell.state is CellState.LEFT_OUT] == ["consultation"]
@@ -96,9 +97,9 @@ def test_a_consultation_that_is_skipped_before_it_began_stands_before_the_commit
     monkeypatch.setattr(consultations, "open_consultation", lambda *_all, **_named: 1 / 0)
     drafting.act(LAMPANG, "draft", {"edition": 1})
 
-    _skip(drafting, run, "consult", basis=BASIS)
+    skip_step(drafting, run, "consult", basis=BASIS)
 
-    assert BOTH in _stage(drafting, "consultation")
+    assert BOTH in stage_text(drafting, "consultation")
     page = html.fromstring(planner.get(f"/tasks/{drafting.task(LAMPANG, 'committee_resolution').id}").text)
     assert f"รับฟังความคิดเห็น: {BOTH}" in page.xpath('normalize-space(//dd[contains(., "ข้ามโดย")])')
     tab = words(planner.get(f"/plans/{LAMPANG}?tab=consultations").text)
@@ -107,7 +108,7 @@ def test_a_consultation_that_is_skipped_before_it_began_stands_before_the_commit
 
 
 def test_the_letter_says_that_a_deputy_has_signed(drafting: Product) -> None:
-    _to_invitation(drafting)
+    to_invitation(drafting)
     task = drafting.task(LAMPANG, "sign_invitation").id
     with drafting.engine.unit_of_work() as uow:
         order = uow.session.scalars(select(ActingOrder).where(ActingOrder.position == "governor@TH-52")).first()
@@ -129,12 +130,12 @@ def test_a_call_is_guarded_like_the_decision_to_which_it_leads(drafting: Product
     outer = process("outer").start().call("ask", called).receive("after", message="on", key_='="k"').end()
     engine.deploy({"outer.bpmn": outer.xml()})
     run = engine.start("outer").id
-    token = _token(drafting, run, "ask")
+    token = token_at(drafting, run, "ask")
 
     for act, to in ((RepairAct.SKIP, ""), (RepairAct.DROP, ""), (RepairAct.MOVE, "after")):
         verdict = engine.preview_repair(RepairPlan(run, (RepairStep(act, (token,), to),)))
         assert [(one.code, one.element_id) for one in verdict.obstacles] == [(ObstacleCode.DECIDED_THERE, "ask")], act
-    _skip(drafting, run, "ask", basis=BASIS)
+    skip_step(drafting, run, "ask", basis=BASIS)
     assert f"{WHY} ({BASIS})" in words(drafting.browser("demo-th52-governor").get("/notifications").text)
 
 
@@ -154,16 +155,16 @@ def test_the_preview_says_when_a_corrected_value_changes_nothing(drafting: Produ
 
 
 def test_a_skipped_signature_is_warned_of_and_never_reads_as_a_look_at_the_plan(drafting: Product) -> None:
-    run, admin = _to_invitation(drafting), drafting.browser(FIRST)
+    run, admin = to_invitation(drafting), drafting.browser(FIRST)
     skip(drafting, LAMPANG, "sign_invitation", "hold_meeting", "committee_resolution")
     address = f"/processes/runs/{run}/repair"
-    move = {"act": "move", "token": _token(drafting, run, "sign_submission"), "to": "await_outcome", "do": "preview"}
+    move = {"act": "move", "token": token_at(drafting, run, "sign_submission"), "to": "await_outcome", "do": "preview"}
     for answer in (admin.get(address), admin.post(address, move | {"times": "restart"})):
         (order,) = html.fromstring(answer.text).xpath("//*[@data-lawful-way]//a/@href")
     assert "ข้ามขั้นตอนนั้นได้เฉพาะเมื่อกฎหมายหรือระเบียบให้ทำได้" in words(answer.text)
     assert html.fromstring(admin.get(order.partition("#")[0]).text).xpath('//details[@id="order"]/@open')
 
-    preview = _skip(drafting, run, "sign_submission", basis=BASIS)
+    preview = skip_step(drafting, run, "sign_submission", basis=BASIS)
 
     assert "แผนฉบับที่ 1 จะส่งถึงส่วนกลางทันที โดยไม่มีการลงนาม" in preview
     assert re.search(r"เอกสารที่ยังขาด[^:]*: [^:]*รายงานผลการสำรวจ", preview)

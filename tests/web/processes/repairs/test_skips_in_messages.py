@@ -9,15 +9,13 @@ from io import BytesIO
 from lxml import html
 from openpyxl import load_workbook
 
-from engine import Actor, RepairAct, RepairPlan, RepairStep
-from tests.support.participation.comment_period import assume_meeting_day_over
+from tests.support.administration.audit import report
+from tests.support.organization.demo_people import AUDITOR
+from tests.support.pages.page_text import words
 from tests.support.plans.drafting import CYCLE, LAMPANG
 from tests.support.processes.repairs import WHY
+from tests.support.processes.skipped_steps import BASIS, BOTH, FIRST, skip, to_invitation
 from tests.support.product import Product
-from tests.web.administration.test_audit_report import report
-from tests.web.organization.approvals.test_account_change_approval import AUDITOR
-from tests.web.plans.test_plan_pages import words
-from tests.web.processes.repairs.test_skipped_signature_pages import BASIS, BOTH, FIRST, SECOND, _to_invitation, _token
 from web.notifications.messages.email_rendering import render_parcel
 from workflows.notifications.channels import Channel
 from workflows.notifications.delivery.dispatch import Parcel
@@ -30,19 +28,9 @@ LACKS = "แบบ จ.1 และแบบ จ.1-1, รายงานการ
 NATIONAL = ("ทีมบูรณาการกลาง", "อ.ก.น.บ. ภาค", "ก.น.บ.", "คณะรัฐมนตรี")
 
 
-def skip(product: Product, key: str, *steps: str) -> None:
-    for step in steps:
-        if step == "hold_meeting":
-            assume_meeting_day_over(product.engine, key)
-        run = product.task(key, step).instance_id
-        plan = RepairPlan(run, (RepairStep(RepairAct.LEAVE_OUT, (_token(product, run, step),), basis=BASIS),))
-        with product.engine.unit_of_work(Actor(SECOND, "system_admin@TH")) as uow:
-            uow.repairs.approve(plan, reason=WHY, asked_by=FIRST)
-
-
 def test_messages_histories_and_the_head_of_a_plan_name_who_has_skipped(drafting: Product) -> None:
     drafting.act(LAMPANG, "cluster_input", {"projects": "ถนน", "summary": "ประโยชน์ร่วม"})
-    _to_invitation(drafting)
+    to_invitation(drafting)
     skip(drafting, LAMPANG, "sign_invitation", "hold_meeting", "committee_resolution", "sign_submission")
     skip(drafting, CYCLE, "screen")
     drafting.act(CYCLE, "close_intake", {"comment": "ปิดรับ"})

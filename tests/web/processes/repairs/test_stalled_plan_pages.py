@@ -11,9 +11,9 @@ from lxml import html
 from sqlalchemy import delete, select, update
 
 from engine import SYSTEM
-from tests.acceptance.plans.test_no_stalled_plans import OVER_AT_ONCE
 from tests.support.engine.bpmn import process
 from tests.support.pages.form_users import FormUsers, text_at_xpath
+from tests.support.plans.approval_steps import OVER_AT_ONCE
 from tests.support.plans.reviewing_bodies import ReviewStory
 from tests.support.product import NESDC, Product
 from web.cli.doctor.database import _check_stuck_work

@@ -5,10 +5,11 @@ from __future__ import annotations
 import pytest
 from sqlalchemy import select
 
+from tests.support.deadlines.calendar_forms import a_day
+from tests.support.organization.demo_people import ADMIN, switched_browser
 from tests.support.plans.reviewing_bodies import fields_of
 from tests.support.plans.signatures import LAMPANG, returned_twice
-from tests.web.deadlines.test_holiday_pages import ADMIN, a_day, as_
-from tests.web.plans.decisions.test_files_for_signing import story
+from tests.support.plans.signing_files import story
 from web.core.http.models import StoredPage
 
 __all__ = ["story"]
@@ -51,7 +52,7 @@ def test_a_reversible_step_asks_nothing_and_opens_the_next_unclaimed_task(produc
 
 
 def test_other_forms_ask_on_the_same_page_and_going_back_accepts_nothing(drafting):
-    admin, url = as_(drafting, ADMIN), "/holidays/new"
+    admin, url = switched_browser(drafting, ADMIN), "/holidays/new"
 
     asked = admin.post(url, a_day(drafting, after=6 * 365))
     back = admin.post(url, fields_of(asked, url) | {"effects_leave": "1"})

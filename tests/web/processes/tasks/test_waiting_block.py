@@ -12,9 +12,8 @@ from tests.support.budget.ledger import funded_year
 from tests.support.budget.progress import ReportOffice
 from tests.support.budget.project_changes import ChangeOffice, change_at_committee
 from tests.support.participation.committees import SIX_SEATS, TODAY, MeetingInSession
-from tests.support.participation.partnerships import offered, proposed, terms
+from tests.support.participation.partnerships import dated, fields, offered, proposed, terms
 from tests.support.processes.diagram_edits import APPROVAL, DiagramEdit, propose
-from tests.web.participation.test_partnerships import dated, fields
 from workflows.budget.project_changes.models import ProjectChange
 from workflows.participation.committees import agenda, meetings
 from workflows.participation.committees.quorum_and_votes import Rules

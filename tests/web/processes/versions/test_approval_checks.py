@@ -10,10 +10,10 @@ from sqlalchemy import select
 
 from engine import SYSTEM, Actor, DeploymentRejected, DraftState, NotAuthorized, Severity
 from tests.support.engine.bpmn import process
+from tests.support.processes.drafts import revision
 from tests.support.processes.statutory_step import FIRST, SECOND, files_of, statutory_process_files
 from tests.support.product import Product
 from tests.support.web import DECIDE_FILE, GOVERNOR
-from tests.web.processes.versions.test_two_person_deployment import revision
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import list_notifications
 from workflows.organization.models import PositionAppointment

@@ -14,6 +14,7 @@ from flask_babel import gettext as _
 
 from engine import InstanceState
 from tests.support.engine.bpmn import process
+from tests.support.processes.drafts import RISKS
 from tests.support.web import DECIDE_FILE, DECIDE_FORM, GOVERNOR, Browser, Office, plan_diagram
 from web.processes.text.findings import rules
 
@@ -144,18 +145,6 @@ def test_files_come_back_as_they_were_deployed(office: Office, admin: Browser) -
 
 
 # -- deploying ------------------------------------------------------------------------------------------------------
-
-
-RISKS = """<definitions xmlns="https://www.omg.org/spec/DMN/20230324/MODEL/" id="d" name="d" namespace="urn:d">
-  <decision id="risk" name="ระดับความเสี่ยง"><variable name="risk"/><decisionTable hitPolicy="COLLECT" aggregation="MAX">
-    <input label="งบประมาณ"><inputExpression typeRef="number"><text>budget</text></inputExpression></input>
-    <input><inputExpression typeRef="boolean"><text>is late</text></inputExpression></input><output name="คะแนน"/><annotation name="n"/>
-    <rule><inputEntry><text>&gt; 1000</text></inputEntry><inputEntry><text>-</text></inputEntry>
-      <outputEntry><text>3</text></outputEntry><annotationEntry><text>มติ ก.บ.ภ.</text></annotationEntry></rule>
-    <rule><inputEntry><text/></inputEntry><inputEntry><text>true</text></inputEntry>
-      <outputEntry><text>2</text></outputEntry><annotationEntry><text/></annotationEntry></rule>
-  </decisionTable></decision>
-  <decision id="sum" name="ผลรวม"><literalExpression><text>risk + 1</text></literalExpression></decision></definitions>"""
 
 
 def test_a_version_shows_its_decision_tables_with_their_hit_policy_in_words(office: Office, admin: Browser) -> None:

@@ -10,26 +10,11 @@ import pytest
 from engine import NotAuthorized
 from tests.acceptance.story import MEETING
 from tests.support.command import Command
-from tests.support.plans.reviewing_bodies import ReviewStory
+from tests.support.pages.page_text import element_texts, fetch_page
+from tests.support.plans.signing_files import LAMPANG
+from tests.support.processes.drafts import ADMIN, FILE, approved_by_committee
 from tests.support.processes.statutory_step import FIRST
-from tests.web.deadlines.test_deadline_impact import page_of, texts
-from tests.web.plans.decisions.test_files_for_signing import LAMPANG, add
-from tests.web.processes.editing.test_legal_review import ADMIN, FILE, PLAN, REVIEW
-from workflows.processes.step_edits import NewStep, insert_step, remove_step
-
-
-def approved_by_committee(product, tmp_path, **where):
-    engine = product.engine
-    step = NewStep(REVIEW, "province_office_head", due="working-days:5", approval=True)
-    edit = insert_step(PLAN, FILE, step, **where)
-    address = f"/processes/{engine.deploy(edit.files).definitions[0].id}/migrate"
-    story = ReviewStory(product, tmp_path / "files")
-    story.open_cycle(LAMPANG)
-    story.to_draft(LAMPANG)
-    add(story, "แผน.pdf")
-    story.do("draft", {"edition": 1, "substance_changed": False}, unit=LAMPANG)
-    story.do("committee_resolution", MEETING, "approve", unit=LAMPANG)
-    return story, edit, address
+from workflows.processes.step_edits import remove_step
 
 
 def test_a_signed_plan_is_submitted_when_the_review_after_the_signature_is_removed(product, tmp_path):
@@ -50,10 +35,10 @@ def test_both_previews_use_the_destination_that_the_migration_page_suggests(prod
     with product.engine.unit_of_work() as uow:
         draft = uow.drafts.create(files := remove_step(edit.files, FILE, edit.step).files)
 
-    page = page_of(product.browser(FIRST, ADMIN), f"/processes/drafts/{draft.id}/held-back")
+    page = fetch_page(product.browser(FIRST, ADMIN), f"/processes/drafts/{draft.id}/held-back")
 
-    assert "ลงนามส่งแผน" in texts(page, "//*[@data-outlook='starts']")[0]
-    assert texts(page, "//*[@id='held-back']") == ["ย้ายได้ทุกเรื่อง"]
+    assert "ลงนามส่งแผน" in element_texts(page, "//*[@data-outlook='starts']")[0]
+    assert element_texts(page, "//*[@id='held-back']") == ["ย้ายได้ทุกเรื่อง"]
 
     product.engine.deploy(files)
     preview = partial(Command(sqlite_url, tmp_path / "files"), "migration", "preview", "provincial-plan", "2", "3")
@@ -76,7 +61,7 @@ def test_the_governor_sees_the_objection_of_a_removed_review_beside_the_answer(p
 
     page = lxml.html.fromstring(story.page(story.task("sign_submission", LAMPANG)).text)
 
-    (note,) = texts(page, "//*[@data-unit-note]")
+    (note,) = element_texts(page, "//*[@data-unit-note]")
     assert re.search("ส่งกลับ.*“อ้างผิดมาตรา”.*“มาตราถูกต้อง”", note)
 
 
@@ -108,12 +93,12 @@ def test_a_plan_leaves_a_removed_review(product, tmp_path):
     assert story.task(edit.step, LAMPANG) == review
 
     migrate()
-    history = page_of(admin, f"/plans/{story.key(LAMPANG)}?tab=history")
-    latest, undone, _first = texts(history, "//ol[contains(@class, 'plan-history')]/li[contains(., 'จากรุ่น')]")
+    history = fetch_page(admin, f"/plans/{story.key(LAMPANG)}?tab=history")
+    latest, undone, _first = element_texts(history, "//ol[contains(@class, 'plan-history')]/li[contains(., 'จากรุ่น')]")
     assert "“ยกเลิกการตรวจ”" in latest
     assert "งานที่ยกเลิก: ตรวจ" in latest
     assert "งานที่ยกเลิก: แก้ไขร่างแผน" in undone
-    partner = page_of(product.browser("demo-th52-agency"), f"/plans/{story.key(LAMPANG)}?tab=history")
+    partner = fetch_page(product.browser("demo-th52-agency"), f"/plans/{story.key(LAMPANG)}?tab=history")
     assert "ยกเลิกการตรวจ" not in partner.text_content()
     task = story.task("sign_submission", LAMPANG)
     assert (task.assignee, task.candidate_groups, task.form_id) == (None, (f"governor@{LAMPANG}",), "plan-sign")

@@ -8,9 +8,9 @@ from pathlib import Path
 from lxml import html
 
 from engine import Deployment
+from tests.support.administration.installation import Machine
 from tests.support.engine.bpmn import process
 from tests.support.processes.customising import drafts_of, in_force, with_renamed_task, without_contracts
-from tests.web.cli.administration.test_init import Machine
 from web.processes.text.choices import load_picker_choices
 from web.processes.versions import views
 from workflows import install

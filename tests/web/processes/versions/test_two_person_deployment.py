@@ -10,6 +10,7 @@ import pytest
 
 from engine import ProcessDefinition
 from tests.support.engine.bpmn import process
+from tests.support.processes.drafts import revision
 from tests.support.web import DECIDE_FORM, GOVERNOR, Browser, Office
 
 pytestmark = pytest.mark.usefixtures("second")  # every office here has two administrators
@@ -26,13 +27,6 @@ def versions(office: Office) -> list[ProcessDefinition]:
     """The versions of the plan, newest first."""
     with office.engine.reading() as read:
         return read.deployments.find(process_id="plan")
-
-
-def revision(page: str) -> dict[str, str]:
-    """What a form of the page of a draft says of the draft."""
-    found = re.search(r'name="revision" value="(\d+)"', page)
-    assert found is not None
-    return {"revision": found[1]}
 
 
 def approve(browser: Browser, draft: str) -> int:

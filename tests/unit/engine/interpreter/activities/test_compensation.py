@@ -6,23 +6,8 @@ import pytest
 
 from engine.interpreter.contract import EndKind
 from tests.support.engine.bpmn import Builder, process
-from tests.unit.engine.interpreter.driver import Driver
-
-
-def undoable(to: Builder, *names: str) -> Builder:
-    """Tasks one after another, each with a task `un_NAME` that undoes it."""
-    for name in names:
-        to.user_task(name)
-    last = names[-1]
-    for name in names:
-        to.apart().user_task(f"un_{name}").undo(name, f"un_{name}")
-    return to.at(last)
-
-
-def do(run: Driver, *names: str) -> Driver:
-    for name in names:
-        run.complete(name)
-    return run
+from tests.support.engine.builder_edits import undoable
+from tests.unit.engine.interpreter.driver import Driver, complete_all
 
 
 @pytest.mark.parametrize("end", [False, True])
@@ -32,7 +17,7 @@ def test_all_that_is_completed_is_undone_in_reverse_order_and_once(end: bool) ->
         builder.end("undo", compensate="")
     else:
         builder.throw("undo", compensate="").throw("again", compensate="").user_task("after").end()
-    run = do(Driver(builder), "a", "b", "c")
+    run = complete_all(Driver(builder), "a", "b", "c")
     for name in ("un_c", "un_b", "un_a"):
         assert run.waits == [name]
         run.complete(name)
@@ -47,7 +32,7 @@ def test_what_was_never_done_is_not_undone() -> None:
     for name in "ab":
         builder.apart().user_task(f"un_{name}").undo(name, f"un_{name}")
 
-    assert do(Driver(builder), "a").waits == ["un_a"]
+    assert complete_all(Driver(builder), "a").waits == ["un_a"]
 
 
 def test_what_was_done_in_a_loop_is_undone_as_often() -> None:
@@ -57,25 +42,25 @@ def test_what_was_done_in_a_loop_is_undone_as_often() -> None:
     run = Driver(builder)
     run.complete("a", {"more": True}).complete("a", {"more": True}).complete("a", {"more": False})
 
-    assert do(run, "un_a", "un_a", "un_a").waits == ["after"]
+    assert complete_all(run, "un_a", "un_a", "un_a").waits == ["after"]
 
 
 def test_one_activity_alone() -> None:
     builder = undoable(process("p").start(), "a", "b").throw("undo", compensate="a").throw("rest", compensate="")
-    run = do(Driver(builder.user_task("after").end()), "a", "b")
+    run = complete_all(Driver(builder.user_task("after").end()), "a", "b")
     assert run.waits == ["un_a"]
 
-    assert do(run, "un_a").waits == ["un_b"]
+    assert complete_all(run, "un_a").waits == ["un_b"]
 
 
 def test_a_throw_that_does_not_wait_goes_on_and_the_scope_waits() -> None:
     builder = undoable(process("p").start(), "a", "b").throw("undo", compensate="", waits="no").user_task("after").end()
-    run = do(Driver(builder), "a", "b")
+    run = complete_all(Driver(builder), "a", "b")
     assert sorted(run.waits) == ["after", "un_b"]
     run.complete("after")
     assert run.ended is None
 
-    assert do(run, "un_b", "un_a").ended
+    assert complete_all(run, "un_b", "un_a").ended
 
 
 def test_work_that_undoes_itself_runs_through() -> None:
@@ -107,22 +92,22 @@ def with_sub(*, own: bool = False, inputs: dict[str, str] | None = None) -> Buil
 
 
 def test_a_sub_process_is_undone_by_what_undoes_its_parts() -> None:
-    run = do(Driver(with_sub()), "a", "b", "between")
+    run = complete_all(Driver(with_sub()), "a", "b", "between")
     assert run.waits == ["un_b"]
 
-    assert do(run, "un_b", "un_a").waits == ["after"]
+    assert complete_all(run, "un_b", "un_a").waits == ["after"]
     assert run.visited.count("sub") == 1, "it is opened again, not entered"
 
 
 def test_its_own_event_sub_process_undoes_it_and_may_undo_the_parts() -> None:
-    run = do(Driver(with_sub(own=True)), "a", "b", "between")
+    run = complete_all(Driver(with_sub(own=True)), "a", "b", "between")
     assert run.waits == ["mine"]
 
-    assert do(run, "mine", "un_b", "un_a").waits == ["after"]
+    assert complete_all(run, "mine", "un_b", "un_a").waits == ["after"]
 
 
 def test_it_is_opened_again_with_the_variables_it_had() -> None:
-    run = do(Driver(with_sub(inputs={"x": "= 1"}), {"x": 0}), "a")
+    run = complete_all(Driver(with_sub(inputs={"x": "= 1"}), {"x": 0}), "a")
     run.complete("b", {"x": 2})
     run.complete("between", {"x": 9})
     assert run.look(lambda p: p.variables(run.wait("un_b").id, ""))["x"] == 2
@@ -137,7 +122,7 @@ def test_a_sub_process_that_did_not_end_by_itself_is_not_undone() -> None:
     inside = undoable(builder.inner().start("is"), "a", "b").end("ie")
     builder.sub("sub", inside).exclusive("m").throw("undo", compensate="").user_task("after").end()
     builder.boundary("sub", "late", timer="PT1H").to("m")
-    run = do(Driver(builder), "a").fire("late")
+    run = complete_all(Driver(builder), "a").fire("late")
 
     assert run.waits == ["after"]
 
@@ -145,10 +130,10 @@ def test_a_sub_process_that_did_not_end_by_itself_is_not_undone() -> None:
 def test_a_boundary_event_on_the_sub_process_undoes_it_as_a_whole() -> None:
     builder = with_sub(own=True)
     builder.apart().user_task("whole").undo("sub", "whole")
-    run = do(Driver(builder), "a", "b", "between")
+    run = complete_all(Driver(builder), "a", "b", "between")
     assert run.waits == ["whole"]
 
-    assert do(run, "whole").waits == ["after"]
+    assert complete_all(run, "whole").waits == ["after"]
 
 
 def test_nested_sub_processes_are_undone_from_the_last_to_the_first_part() -> None:
@@ -157,8 +142,8 @@ def test_nested_sub_processes_are_undone_from_the_last_to_the_first_part() -> No
     inside = undoable(builder.inner().start("is"), "a").sub("deep", deep)
     undoable(inside, "d").end("ie")
     run = Driver(undoable(undoable(builder, "z").sub("sub", inside), "e").end("undo", compensate=""))
-    do(run, "z", "a", "b", "c", "d", "e")
-    do(run, "un_e", "un_d", "un_c", "un_b", "un_a", "un_z")
+    complete_all(run, "z", "a", "b", "c", "d", "e")
+    complete_all(run, "un_e", "un_d", "un_c", "un_b", "un_a", "un_z")
 
     assert run.ended is not None
     assert run.ended.kind is EndKind.COMPLETED
@@ -168,10 +153,10 @@ def test_nested_sub_processes_are_undone_from_the_last_to_the_first_part() -> No
 def test_what_undoes_a_task_that_ran_several_times_undoes_all_at_once(many: dict[str, str]) -> None:
     builder = process("p").start().user_task("a", **many).throw("undo", compensate="").user_task("after").end()
     builder.apart().user_task("un_a").undo("a", "un_a")
-    run = do(Driver(builder), "a", "a")
+    run = complete_all(Driver(builder), "a", "a")
     assert run.waits == ["un_a"]
 
-    assert do(run, "un_a").waits == ["after"]
+    assert complete_all(run, "un_a").waits == ["after"]
 
 
 def test_a_long_run_does_not_carry_all_that_can_be_undone_through_every_step() -> None:
@@ -196,7 +181,7 @@ def test_what_undoes_a_sub_process_undoes_each_of_its_bodies_with_its_item() -> 
     inside = builder.inner().start("is").user_task("a").end("ie")
     builder.sub("sub", inside, each="= [1, 2]", item="n").throw("undo", compensate="").user_task("after").end()
     builder.apart().user_task("un_sub", inputs={"seen": "= n"}).undo("sub", "un_sub")
-    run = do(Driver(builder), "a", "a")
+    run = complete_all(Driver(builder), "a", "a")
     seen = []
     for _ in range(2):
         seen.append(run.wait("un_sub").variables["seen"])
@@ -209,7 +194,7 @@ def test_bodies_that_are_sub_processes_are_opened_again() -> None:
     builder = process("p").start()
     inside = undoable(builder.inner().start("is"), "a").end("ie")
     builder.sub("sub", inside, each="= [1, 2]", item="n").throw("undo", compensate="sub").user_task("after").end()
-    run = do(Driver(builder), "a", "a")
+    run = complete_all(Driver(builder), "a", "a")
     seen = []
     for _ in range(2):
         seen.append(run.look(lambda p: p.variables(run.wait("un_a").id, ""))["n"])
@@ -222,9 +207,9 @@ def test_the_handler_of_an_error_undoes_what_was_done_in_its_scope() -> None:
     builder = process("p").start()
     inside = undoable(builder.inner().start("is"), "a", "b").end("bad", error="E1")
     inside.sub("E", builder.inner().start("on", error="E1").throw("undo", compensate="").end("ee"), event=True)
-    run = do(Driver(builder.sub("sub", inside).user_task("after").end()), "a", "b")
+    run = complete_all(Driver(builder.sub("sub", inside).user_task("after").end()), "a", "b")
 
-    assert do(run, "un_b", "un_a").waits == ["after"]
+    assert complete_all(run, "un_b", "un_a").waits == ["after"]
 
 
 def test_an_error_while_undoing_is_caught_around_the_throw() -> None:
@@ -232,7 +217,7 @@ def test_an_error_while_undoing_is_caught_around_the_throw() -> None:
     inside = builder.inner().start("is").user_task("a").user_task("b").throw("undo", compensate="").end("ie")
     inside.apart().user_task("un_a").undo("a", "un_a").apart().service_task("un_b", "work").undo("b", "un_b")
     builder.sub("sub", inside).end().boundary("sub", "on", error="E1").user_task("h").end("e2")
-    run = do(Driver(builder), "a", "b").error("un_b", "E1")
+    run = complete_all(Driver(builder), "a", "b").error("un_b", "E1")
 
     assert run.waits == ["h"]
     assert "un_a" not in run.visited
@@ -242,10 +227,10 @@ def test_a_handler_may_be_left_by_its_own_boundary_event() -> None:
     builder = process("p").start().user_task("a").user_task("b").throw("undo", compensate="").user_task("after").end()
     builder.apart().user_task("un_a").undo("a", "un_a").apart().user_task("un_b").undo("b", "un_b")
     builder.boundary("un_b", "late", timer="PT1H").user_task("other").end("e2")
-    run = do(Driver(builder), "a", "b").fire("late")
+    run = complete_all(Driver(builder), "a", "b").fire("late")
     assert sorted(run.waits) == ["other", "un_a"]
 
-    assert sorted(do(run, "un_a").waits) == ["after", "other"]
+    assert sorted(complete_all(run, "un_a").waits) == ["after", "other"]
 
 
 def test_a_handler_may_be_a_sub_process_or_a_multi_instance() -> None:
@@ -253,10 +238,10 @@ def test_a_handler_may_be_a_sub_process_or_a_multi_instance() -> None:
     inside = builder.inner().start("is").user_task("x").end("ie")
     builder.apart().sub("un_a", inside).undo("a", "un_a")
     builder.apart().user_task("un_b", each="= [1, 2]").undo("b", "un_b")
-    run = do(Driver(builder), "a", "b", "un_b", "un_b")
+    run = complete_all(Driver(builder), "a", "b", "un_b", "un_b")
     assert run.waits == ["x"]
 
-    assert do(run, "x").waits == ["after"]
+    assert complete_all(run, "x").waits == ["after"]
 
 
 def test_an_inclusive_join_waits_for_the_throw_and_not_for_one_that_has_gone_on() -> None:
@@ -266,7 +251,7 @@ def test_an_inclusive_join_waits_for_the_throw_and_not_for_one_that_has_gone_on(
     builder.inclusive("join").user_task("after").end().at("or").flow_if("= true").to("join")
     builder.apart().user_task("un_a").undo("a", "un_a")
 
-    assert sorted(do(Driver(builder), "a").waits) == ["after", "un_a"]
+    assert sorted(complete_all(Driver(builder), "a").waits) == ["after", "un_a"]
 
 
 @pytest.mark.parametrize("first", ["host", "beside"])
@@ -277,8 +262,8 @@ def test_what_a_boundary_event_began_is_undone_before_the_activity_it_belongs_to
     builder.boundary("sub", "told", interrupting=False, message="told", key_="k").user_task("beside").end("e2")
     builder.apart().user_task("un_before").undo("before", "un_before").apart().user_task("un_sub").undo("sub", "un_sub")
     builder.apart().user_task("un_beside").undo("beside", "un_beside")
-    run = do(Driver(builder), "before").fire("told")
-    do(run, first, "beside" if first == "host" else "host", "after", "un_beside", "un_sub", "un_before")
+    run = complete_all(Driver(builder), "before").fire("told")
+    complete_all(run, first, "beside" if first == "host" else "host", "after", "un_beside", "un_sub", "un_before")
 
     assert run.ended is not None
 
@@ -287,7 +272,7 @@ def test_a_place_that_is_kept_for_what_never_completes_holds_up_nothing() -> Non
     builder = undoable(process("p").start(), "a", "b").end()
     builder.boundary("b", "told", interrupting=False, message="told", key_="k").user_task("x").end("e2")
     builder.boundary("b", "late", timer="PT1H").throw("undo", compensate="").user_task("after").end("e3")
-    run = do(do(Driver(builder), "a").fire("told").fire("told").fire("late"), "un_a")
+    run = complete_all(complete_all(Driver(builder), "a").fire("told").fire("told").fire("late"), "un_a")
 
     assert sorted(run.waits) == ["after", "x", "x"]
 
@@ -300,7 +285,7 @@ def test_undoing_one_activity_keeps_the_places_of_others() -> None:
     beside.throw("one", compensate="before").end("e2")
     builder.apart().user_task("un_before").undo("before", "un_before").apart().user_task("un_sub").undo("sub", "un_sub")
     builder.apart().user_task("un_beside").undo("beside", "un_beside")
-    run = do(Driver(builder), "before").fire("told")
-    do(run, "beside", "un_before", "host", "after", "un_beside", "un_sub")
+    run = complete_all(Driver(builder), "before").fire("told")
+    complete_all(run, "beside", "un_before", "host", "after", "un_beside", "un_sub")
 
     assert run.ended is not None

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from tests.support.engine.bpmn import Builder, process
-from tests.unit.engine.interpreter.activities.test_compensation import do, undoable
-from tests.unit.engine.interpreter.driver import Driver
+from tests.support.engine.builder_edits import undoable
+from tests.unit.engine.interpreter.driver import Driver, complete_all
 
 
 def transaction(**end: str) -> Builder:
@@ -21,9 +21,9 @@ def transaction(**end: str) -> Builder:
 
 
 def test_a_transaction_that_is_cancelled_is_undone_and_then_left() -> None:
-    run = do(Driver(transaction(cancel="yes")), "a", "b")
+    run = complete_all(Driver(transaction(cancel="yes")), "a", "b")
     assert (run.waits, run.cancelled) == (["un_b"], ["c"])
-    do(run, "un_b", "un_a")
+    complete_all(run, "un_b", "un_a")
 
     assert run.waits == ["gone"]
     assert run.visited[-2:] == ["cancelled", "gone"]
@@ -38,7 +38,7 @@ def test_a_transaction_with_nothing_to_undo_is_left_at_once() -> None:
 
 
 def test_an_error_leaves_a_transaction_without_undoing() -> None:
-    run = do(Driver(transaction(error="E1")), "a", "b")
+    run = complete_all(Driver(transaction(error="E1")), "a", "b")
 
     assert run.waits == ["broken"]
     assert not any(element.startswith("un_") for element in run.visited)
@@ -50,7 +50,7 @@ def test_a_transaction_that_succeeds_can_be_undone_later() -> None:
     builder.sub("tx", inside, transaction=True).throw("undo", compensate="tx").user_task("after").end()
     builder.boundary("tx", "cancelled", cancel="yes").end("e2")
 
-    assert do(Driver(builder), "a", "un_a").waits == ["after"]
+    assert complete_all(Driver(builder), "a", "un_a").waits == ["after"]
 
 
 @pytest.mark.parametrize("sequential", [False, True])
@@ -62,9 +62,9 @@ def test_a_transaction_that_one_of_its_instances_cancels_is_undone_in_all_of_the
     builder.sub("tx", inner, transaction=True, each="= [1, 2, 3]", item="n", **many).end()
     run = Driver(builder.boundary("tx", "cancelled", cancel="yes").user_task("gone").end("e2"), {"bad": False})
     if sequential:
-        do(run, "a", "w", "a").complete("w", {"bad": True})
+        complete_all(run, "a", "w", "a").complete("w", {"bad": True})
     else:
-        do(run, "a", "a", "a").complete("w", nth=2).complete("w", {"bad": True})
+        complete_all(run, "a", "a", "a").complete("w", nth=2).complete("w", {"bad": True})
 
     undone = []
     while run.waits == ["un_a"]:
@@ -87,24 +87,24 @@ def with_handler(*, interrupting: bool, many: str | None = None) -> Builder:
 
 @pytest.mark.parametrize("interrupting", [False, True])
 def test_an_event_sub_process_may_cancel_its_transaction(interrupting: bool) -> None:
-    run = do(Driver(with_handler(interrupting=interrupting)), "a").fire("on")
-    do(run, "h", "un_h", "un_a")
+    run = complete_all(Driver(with_handler(interrupting=interrupting)), "a").fire("on")
+    complete_all(run, "h", "un_h", "un_a")
 
     assert run.waits == ["gone"]
     assert "after" not in run.visited
 
 
 def test_an_event_sub_process_that_runs_twice_cancels_its_transaction_once() -> None:
-    run = do(Driver(with_handler(interrupting=False)), "a").fire("on").fire("on")
+    run = complete_all(Driver(with_handler(interrupting=False)), "a").fire("on").fire("on")
     run.complete("h", nth=1)
     assert run.waits == ["un_h"]
 
-    assert do(run, "un_h", "un_a").waits == ["gone"]
+    assert complete_all(run, "un_h", "un_a").waits == ["gone"]
 
 
 def test_an_event_sub_process_cancels_all_instances_of_its_transaction() -> None:
-    run = do(Driver(with_handler(interrupting=True, many="= [1, 2]")), "a", "a").fire("on", nth=1)
-    do(run, "h", "un_h", "un_a", "un_a")
+    run = complete_all(Driver(with_handler(interrupting=True, many="= [1, 2]")), "a", "a").fire("on", nth=1)
+    complete_all(run, "h", "un_h", "un_a", "un_a")
 
     assert run.waits == ["gone"]
 
@@ -121,9 +121,9 @@ def test_a_transaction_inside_another_is_cancelled_alone_and_undone_with_the_oth
     builder.sub("outer", outer, transaction=True).end()
     builder.boundary("outer", "outer_off", cancel="yes").user_task("gone").end("e2")
 
-    good = do(Driver(builder, {"bad": False}), "a", "b", "c", "un_c", "un_b", "un_a")
+    good = complete_all(Driver(builder, {"bad": False}), "a", "b", "c", "un_c", "un_b", "un_a")
     assert good.waits == ["gone"]
-    bad = do(Driver(builder, {"bad": True}), "a", "b", "un_b", "c", "un_c", "un_a")
+    bad = complete_all(Driver(builder, {"bad": True}), "a", "b", "un_b", "c", "un_c", "un_a")
     assert bad.waits == ["gone"]
 
 
@@ -145,10 +145,10 @@ def test_what_was_completed_in_a_sub_process_that_still_runs_is_undone_with_the_
     running = undoable(undoable(builder.inner().start("ss"), "a"), "b").end("se")
     running.sub("U", builder.inner().start("on", compensate="").user_task("whole").end("undone"), event=True)
     inside = called_off(builder.inner(), running)
-    run = do(Driver(in_process(inside, builder)), "a", "w")
+    run = complete_all(Driver(in_process(inside, builder)), "a", "w")
     assert (run.waits, "b" in run.cancelled) == (["un_a"], True)
 
-    assert do(run, "un_a").waits == ["gone"]
+    assert complete_all(run, "un_a").waits == ["gone"]
     assert "whole" not in run.visited
 
 
@@ -156,7 +156,7 @@ def test_each_body_that_is_called_off_is_undone_with_its_item() -> None:
     builder = process("p")
     running = undoable(builder.inner().start("ss"), "a").user_task("b").end("se")
     inside = called_off(builder.inner(), running, each="= [1, 2, 3]", item="n")
-    run = do(Driver(in_process(inside, builder)), "a", "a", "b", "w")
+    run = complete_all(Driver(in_process(inside, builder)), "a", "a", "b", "w")
 
     undone = []
     while run.waits == ["un_a"]:
@@ -169,11 +169,11 @@ def test_each_body_that_is_called_off_is_undone_with_its_item() -> None:
 def test_an_undoing_that_is_called_off_leaves_nothing_that_it_had_not_begun() -> None:
     builder = process("p")
     running = undoable(undoable(builder.inner().start("ss"), "a"), "b").throw("back", compensate="").end("se")
-    run = do(Driver(in_process(called_off(builder.inner(), running), builder)), "a", "b")
+    run = complete_all(Driver(in_process(called_off(builder.inner(), running), builder)), "a", "b")
     assert run.waits == ["w", "un_b"]
 
-    assert do(run, "w").waits == ["un_a"]
-    assert do(run, "un_a").waits == ["gone"]
+    assert complete_all(run, "w").waits == ["un_a"]
+    assert complete_all(run, "un_a").waits == ["gone"]
 
 
 @pytest.mark.parametrize(("how", "waits"), [("cancel", ["un_a"]), ("compensate", ["after"])])
@@ -185,6 +185,8 @@ def test_an_interrupting_event_undoes_what_it_called_off_only_if_it_cancels_the_
     inside = builder.inner().start("is").sub("s", running).end("ie")
     inside.sub("E", builder.inner().start("on", signal="stop").end("no", **{how: ""}), event=True)
     builder.sub("tx", inside, transaction=True).user_task("after").end()
-    run = do(Driver(builder.boundary("tx", "cancelled", cancel="yes").user_task("gone").end("e2")), "a").fire("on")
+    run = complete_all(Driver(builder.boundary("tx", "cancelled", cancel="yes").user_task("gone").end("e2")), "a").fire(
+        "on"
+    )
 
     assert run.waits == waits

@@ -7,8 +7,8 @@ import datetime as dt
 import pytest
 
 from tests.support.engine.bpmn import Builder, process
-from tests.unit.engine.interpreter.activities.test_compensation import do, undoable
-from tests.unit.engine.interpreter.driver import NOW, Driver
+from tests.support.engine.builder_edits import undoable
+from tests.unit.engine.interpreter.driver import NOW, Driver, complete_all
 
 
 def test_an_event_gateway_in_a_loop_sets_its_timers_anew_each_time() -> None:
@@ -27,7 +27,7 @@ def test_an_inclusive_join_waits_for_a_race_that_may_lead_to_it_and_for_no_other
     builder = process("p").start().inclusive("s").flow_if("= true").event_gateway("g").catch("t", timer="PT1H")
     builder.inclusive("j").user_task("after").end().at("g").catch("m", message="off", key_="k").user_task("x").end("e2")
     builder.at("s").flow_if("= true").user_task("a").to("j")
-    run = do(Driver(builder), "a")
+    run = complete_all(Driver(builder), "a")
     assert run.waits == ["t", "m"]
 
     assert sorted(run.fire("m").waits) == ["after", "x"]
@@ -50,7 +50,7 @@ def test_an_inclusive_join_in_a_loop_waits_for_a_loop_in_one_of_its_branches(fir
     builder.at("out").otherwise().end().at("s").flow_if("= true").user_task("b").to("j")
     run = Driver(builder, {"more": True, "again": True})
     for again in (True, False):
-        do(run, first, "a" if first == "b" else "b")
+        complete_all(run, first, "a" if first == "b" else "b")
         assert run.waits == ["a"]
         run.complete("a").complete("a", {"more": False, "again": again})
         assert (sorted(run.waits), run.visited.count("j")) == (["a", "b"] if again else [], 1 if again else 2)
@@ -66,11 +66,11 @@ def test_a_join_in_a_scope_that_was_interrupted_forgets_who_had_come() -> None:
     inside.at("f").user_task("b").to("j")
     inside.sub("E", builder.inner().start("on", signal="stop").end("ee"), event=True)
     builder.sub("sub", inside).exclusive("out").flow_if("= true").to("in").at("out").otherwise().end()
-    run = do(Driver(builder), "a").fire("on")
+    run = complete_all(Driver(builder), "a").fire("on")
     assert sorted(run.waits) == ["a", "b", "on"]
 
-    assert sorted(do(run, "b").waits) == ["a", "on"]
-    assert sorted(do(run, "a").waits) == ["c", "on"]
+    assert sorted(complete_all(run, "b").waits) == ["a", "on"]
+    assert sorted(complete_all(run, "a").waits) == ["c", "on"]
 
 
 def test_a_rhythm_begins_a_handler_each_time_beside_those_that_run() -> None:
@@ -78,9 +78,9 @@ def test_a_rhythm_begins_a_handler_each_time_beside_those_that_run() -> None:
     handler = builder.inner().start("on", interrupting=False, cycle="R3/PT1H").user_task("h").end("ee")
     run = Driver(builder.sub("E", handler, event=True)).fire("on").fire("on")
     assert sorted(run.waits) == ["a", "h", "h", "on"]
-    assert do(run, "a").waits == ["h", "h"], "none begins when the scope's own flow has ended"
+    assert complete_all(run, "a").waits == ["h", "h"], "none begins when the scope's own flow has ended"
 
-    assert do(run, "h", "h").ended
+    assert complete_all(run, "h", "h").ended
 
 
 def test_what_interrupts_a_multi_instance_takes_its_bodies_with_their_handlers_and_leaves_what_ran_beside() -> None:
@@ -90,10 +90,14 @@ def test_what_interrupts_a_multi_instance_takes_its_bodies_with_their_handlers_a
     builder.sub("sub", inside.sub("E", handler, event=True), each="= [1, 2, 3]", item="n").end()
     builder.boundary("sub", "told", interrupting=False, message="told", key_="k").user_task("beside").end("e3")
     builder.boundary("sub", "late", timer="PT1H").user_task("missed").end("e2")
-    run = do(Driver(builder).fire("on", nth=1).fire("on", nth=1).fire("told"), "a", "h").fire("told").fire("late")
+    run = (
+        complete_all(Driver(builder).fire("on", nth=1).fire("on", nth=1).fire("told"), "a", "h")
+        .fire("told")
+        .fire("late")
+    )
 
     assert sorted(run.waits) == ["beside", "beside", "missed"]
-    assert do(run, "beside", "missed", "beside").ended
+    assert complete_all(run, "beside", "missed", "beside").ended
 
 
 def _undoing(host: str = "sub") -> Builder:
@@ -112,7 +116,7 @@ def _undoing(host: str = "sub") -> Builder:
 
 @pytest.mark.parametrize("host", ["sub", "tx"])
 def test_undoing_is_interrupted_as_anything_else(host: str) -> None:
-    run = do(Driver(_undoing(host)), "a", "b")
+    run = complete_all(Driver(_undoing(host)), "a", "b")
     assert "un_b" in run.waits
 
     assert run.fire("late").waits == ["missed"]
@@ -123,10 +127,10 @@ def test_of_two_who_undo_at_once_each_thing_is_undone_once() -> None:
         undoable(process("p").start(), "a", "b").parallel("f").throw("one", compensate="").user_task("x").end("e1")
     )
     builder.at("f").throw("two", compensate="").user_task("y").end("e2")
-    run = do(Driver(builder), "a", "b")
+    run = complete_all(Driver(builder), "a", "b")
     assert sorted(run.waits) == ["un_b", "y"]
 
-    assert sorted(do(run, "un_b", "un_a").waits) == ["x", "y"]
+    assert sorted(complete_all(run, "un_b", "un_a").waits) == ["x", "y"]
 
 
 def test_a_body_of_a_multi_instance_undoes_what_it_did_itself() -> None:
@@ -134,10 +138,10 @@ def test_a_body_of_a_multi_instance_undoes_what_it_did_itself() -> None:
     inside = undoable(builder.inner().start("is"), "a").exclusive("x").flow_if("= n = 2").throw("undo", compensate="")
     inside.end("ie").at("x").otherwise().user_task("w").end("we")
     builder.sub("sub", inside, each="= [1, 2, 3]", item="n").user_task("after").end()
-    run = do(Driver(builder), "a", "a", "a")
+    run = complete_all(Driver(builder), "a", "a", "a")
     assert sorted(run.waits) == ["un_a", "w", "w"]
 
-    assert do(run, "un_a", "w", "w").waits == ["after"]
+    assert complete_all(run, "un_a", "w", "w").waits == ["after"]
 
 
 def test_an_error_after_several_escalations_finds_the_scope_as_it_stands() -> None:
@@ -149,7 +153,7 @@ def test_an_error_after_several_escalations_finds_the_scope_as_it_stands() -> No
         "e2"
     )
     builder.boundary("sub", "broken", error="E1").user_task("r").end("e3")
-    run = do(Driver(builder), "a", "b")
+    run = complete_all(Driver(builder), "a", "b")
 
     assert sorted(run.waits) == ["r", "t", "t"]
-    assert do(run, "t", "r", "t").ended
+    assert complete_all(run, "t", "r", "t").ended

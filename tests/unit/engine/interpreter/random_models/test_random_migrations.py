@@ -16,7 +16,7 @@ from engine.migration.mapping import check, propose
 from engine.migration.plan import TimeChoice
 from engine.migration.state import Route, migrate
 from tests.support.engine.bpmn import Builder
-from tests.support.engine.bpmn_outline import Node
+from tests.support.engine.builder_edits import with_a_branch_more, with_a_step_less, with_a_step_more
 from tests.support.speedups.sampling import rounds
 from tests.unit.engine.interpreter.driver import NOW
 from tests.unit.engine.interpreter.random_models.drawing import draw
@@ -74,47 +74,11 @@ def test_a_run_under_other_names_is_stored_as_if_it_had_always_had_them(random: 
         twin.happen(wait, values)
 
 
-def _with_a_step_more(random: Random, built: Builder) -> None:
-    free = [
-        n for n, (_key, source, _to, _if) in enumerate(built._flows) if built._nodes[source].tag != "eventBasedGateway"
-    ]
-    if not free:
-        return
-    at = random.choice(free)
-    key, source, target, condition = built._flows[at]
-    built._nodes["added"] = Node("added", "userTask")
-    built._flows[at] = (key, source, "added", condition)
-    built._flows.append(("from_added", "added", target, None))
-
-
-def _with_a_branch_more(random: Random, built: Builder) -> None:
-    splits = [
-        node.id for node in built._nodes.values() if node.tag == "parallelGateway" and f"{node.id}_join" in built._nodes
-    ]
-    if splits:
-        split = random.choice(splits)
-        built._nodes["added"] = Node("added", "userTask")
-        built._flows += [("to_added", split, "added", None), ("from_added", "added", f"{split}_join", None)]
-
-
-def _with_a_step_less(random: Random, built: Builder) -> None:
-    hosts = {node.attributes.get("attachedToRef") for node in built._nodes.values()}
-    for node in random.sample(sorted(built._nodes), len(built._nodes)):
-        into = [flow for flow in built._flows if flow[2] == node]
-        out = [flow for flow in built._flows if flow[1] == node]
-        if built._nodes[node].tag == "userTask" and node not in hosts and len(into) == len(out) == 1:
-            built._flows.remove(out[0])
-            at = built._flows.index(into[0])
-            built._flows[at] = (into[0][0], into[0][1], out[0][2], into[0][3])
-            del built._nodes[node]
-            return
-
-
 @BOUNDED
 @given(
     st.randoms(use_true_random=True),
     st.integers(1, 30),
-    st.sampled_from([_with_a_step_more, _with_a_branch_more, _with_a_step_less]),
+    st.sampled_from([with_a_step_more, with_a_branch_more, with_a_step_less]),
 )
 def test_who_may_go_over_comes_to_the_end_there(
     random: Random, size: int, edit: Callable[[Random, Builder], None]

@@ -8,24 +8,8 @@ from engine.bpmn.reader import read
 from engine.interpreter.contract import Wait
 from engine.validation import validate
 from tests.support.engine.bpmn import Builder, process
+from tests.support.engine.element_samples import OBJECTS, SPECIFICATION, moves
 from tests.unit.engine.interpreter.driver import Driver
-
-OBJECTS = (
-    '<bpmn:dataObject id="DO_1" name="order"/><bpmn:dataObject id="DO_2" isCollection="true"/>'
-    '<bpmn:dataObjectReference id="DR_1" dataObjectRef="DO_1" name="Order"><bpmn:dataState name="new"/></bpmn:dataObjectReference>'
-    '<bpmn:dataObjectReference id="DR_2" dataObjectRef="DO_2" name="ผลลัพธ์"/>'
-)
-SPECIFICATION = (
-    '<bpmn:ioSpecification id="IO"><bpmn:dataInput id="in" name="given"/><bpmn:dataOutput id="out" name="made"/>'
-    "<bpmn:inputSet><bpmn:dataInputRefs>in</bpmn:dataInputRefs></bpmn:inputSet>"
-    "<bpmn:outputSet><bpmn:dataOutputRefs>out</bpmn:dataOutputRefs></bpmn:outputSet></bpmn:ioSpecification>"
-)
-
-
-def moves(direction: str, source: str, target: str, more: str = "") -> str:
-    sources = "".join(f"<bpmn:sourceRef>{one}</bpmn:sourceRef>" for one in source.split())
-    end = f"<bpmn:targetRef>{target}</bpmn:targetRef>" if target else ""
-    return f"<bpmn:data{direction}Association>{sources}{end}{more}</bpmn:data{direction}Association>"
 
 
 def _task(*associations: str, specification: str = SPECIFICATION) -> Builder:

@@ -1,0 +1,1 @@
+"""These helpers install the product and read its audit trail."""

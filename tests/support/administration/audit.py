@@ -1,0 +1,59 @@
+"""Reads the audit pages and the exported audit trail, and alters records for them to detect."""
+
+from __future__ import annotations
+
+import io
+import json
+from typing import Any
+
+from lxml import html
+from sqlalchemy import text
+from werkzeug.test import TestResponse
+
+from tests.acceptance.story import Story
+from tests.support.organization.demo_people import AUDITOR
+from tests.support.pages.page_text import words_at
+from tests.support.plans.drafting import LAMPANG
+from tests.support.product import Product
+from tests.support.web import Browser
+
+SAME = "ไม่พบข้อแตกต่าง"
+
+
+def exported(story: Story, kind: str) -> list[dict[str, Any]]:
+    """Read lines as an outsider does."""
+    assert not story.engine.verify_audit().findings
+    file = io.BytesIO()
+    story.engine.export_history(file)
+    lines = [json.loads(line.partition(b" ")[2]) for line in file.getvalue().splitlines()]
+    found = [json.loads(one[7]) | {"by": one[4], "at": one[6]} for one in lines if one[5] == kind]
+    return sorted(found, key=lambda one: one.get("decision", 0))
+
+
+def found(page: TestResponse) -> list[str]:
+    return [" ".join(row.text_content().split()) for row in html.fromstring(page.text).xpath("//*[@data-found]/li")]
+
+
+def search(auditor: Browser, below: str = "", **typed: str) -> list[str]:
+    query = "&".join(f"v:{key.replace('_', ':')}={value}" for key, value in typed.items())
+    page = auditor.get(f"/audit{below}?{query}")
+    assert page.status_code == 200, words_at(page, '//*[@class="error-summary"]')
+    return found(page)
+
+
+def report(product: Product) -> dict[str, str]:
+    page = html.fromstring(product.browser(AUDITOR).get(f"/audit/plans/{LAMPANG}").text)
+    parts = page.xpath('//main//section | //*[@id="differences" or @id="unfounded"]')
+    return {
+        (one.get("id") or one.get("aria-labelledby")).removesuffix("-title"): " ".join(one.text_content().split())
+        for one in parts
+    }
+
+
+def behind_the_back(product: Product, *statements: str) -> None:
+    with product.engine.unit_of_work() as uow:
+        guards = "SELECT name FROM sqlite_master WHERE type = 'trigger' AND tbl_name LIKE 'plan_%'"
+        for name in uow.session.scalars(text(guards)).all():
+            uow.session.execute(text(f"DROP TRIGGER {name}"))
+        for statement in statements:
+            uow.session.execute(text(statement))

@@ -1,0 +1,32 @@
+"""Records the values of a measure and releases them as open data."""
+
+from dataclasses import replace
+
+from lxml import html
+
+from tests.support.data.catalogue import record_values
+from workflows.data.models import Measure
+from workflows.data.releases import commands, preview
+
+EMAIL = "data@example.org"
+
+
+def record(product, values, **fields):
+    product.clock.advance(seconds=1)
+    with product.engine.unit_of_work() as uow:
+        return record_values(uow.session, values, now=uow.now, **fields).measure_id
+
+
+def release(product, measure_id=1, office=None, **terms):
+    with product.engine.unit_of_work(*([product.holder(office).actor] if office else [])) as uow:
+        defaults = preview.default_terms(uow.session, uow.session.get(Measure, measure_id))
+        return commands.release(uow, measure_id, replace(defaults, contact_email=EMAIL, **terms)).id
+
+
+def fields_of(answer):
+    form = next(one for one in html.fromstring(answer.text).forms if "/release" in one.action)
+    return dict(form.form_values()) | {"seen": form.xpath("string(.//button[@name='seen']/@value)")}
+
+
+def fetch(product, url, **headers):
+    return product.app.test_client().get(url, headers=headers, buffered=True)

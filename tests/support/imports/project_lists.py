@@ -1,0 +1,88 @@
+"""Imports project lists into a plan, through its pages or directly."""
+
+from __future__ import annotations
+
+import io
+from dataclasses import replace
+
+from lxml import html
+
+from tests.support.imports.list_files import workbook
+from tests.support.pages.page_text import find_elements, texts_at
+from tests.support.participation.opinions import round_transaction
+from tests.support.plans.drafting import LAMPANG as PLAN
+from tests.support.plans.plan_pages import LAMPANG
+from tests.support.plans.writing import content_of
+from tests.support.product import Product
+from web.plans.projects.importing.store import ListReader, apply_list, load_list
+from workflows.imports.models import ImportKind
+from workflows.imports.readers.formats.format_detection import open_file
+from workflows.imports.reading import read_table
+from workflows.imports.store import add_import
+from workflows.organization.models import Unit
+from workflows.plans.content import commands
+from workflows.plans.content.imports.applying import frame_for_list
+
+POND = "ขุดสระเก็บน้ำ"
+HEADINGS = ("ชื่อโครงการ", "ปี 2571 (บาท)")
+UNITLESS_HEADS = ("ที่", "ชื่อโครงการ", "เจ้าเรื่อง", "ปี 2571")
+UNITLESS_ROWS = ((1, "สร้างฝาย <b>", "ชลประทาน", 2.5), (2, "ขุดสระ", "เกษตร", 4))
+UNITLESS = workbook(UNITLESS_HEADS, *UNITLESS_ROWS, sheet="S")
+QUESTION = "//form[@data-sheet-question]"
+HEADS = ("ชื่อโครงการ", "หน่วยงาน", "พื้นที่ดำเนินการ", "ปี 2571 (บาท)", "ปี 2572 (บาท)", "รวม (บาท)")
+
+
+def import_list(product, *rows, headings=HEADINGS, overrides=False):
+    with round_transaction(product) as (uow, round_):
+        reader = ListReader(frame_for_list(uow, PLAN), None)
+        parsed = read_table(uow.session, reader, open_file(workbook(headings, *rows)), {})
+        stored, listed = (
+            add_import(uow, ImportKind.CONTENT, str(round_.document.id), "a.xlsx", parsed),
+            load_list(parsed.content),
+        )
+        apply_list(uow, stored, PLAN, listed, overriding=[one.at for one in listed.lines if overrides])
+        return stored.id
+
+
+def edit(product, uid, **values):
+    item = content_of(product).items[uid]
+    with round_transaction(product) as (uow, _):
+        commands.change(uow, PLAN, uid, replace(item.body, **values), revision=item.revision)
+
+
+def send_sheet_form(browser, page, form, entries):
+    (form,) = find_elements(page, form)
+    answer = browser.post(form.action, dict(form.form_values()) | entries)
+    return browser.get(answer.location) if answer.status_code == 303 else answer
+
+
+def answer_sheet_question(browser, page, value):
+    return send_sheet_form(
+        browser, page, QUESTION, {find_elements(page, f"{QUESTION}//input[@type='radio']/@name")[0]: value}
+    )
+
+
+def sentence(page):
+    return texts_at(page, "//*[@data-sheet-summary]/p")[0]
+
+
+def upload(browser, file: bytes):
+    data = {"file": (io.BytesIO(file), "บัญชี.xlsx")}
+    return browser.post(f"{LAMPANG}/import", data, content_type="multipart/form-data")
+
+
+def take(browser, address: str, act: str = "all", shown=None, **ticks):
+    (seen,) = html.fromstring((shown or browser.get(address)).text).xpath("//input[@name='seen']/@value")
+    return browser.get(browser.post(address, {"seen": seen, "act": act, **ticks}).location)
+
+
+def answer_questions(browser, address: str, *answers: str):
+    for answer in answers:
+        (form,) = html.fromstring(browser.get(address).text).xpath("//form[.//input[@name='question']]")
+        browser.post(form.action, dict(form.form_values()) | {f"choice:{form.fields['question']}": answer})
+    return browser.get(address)
+
+
+def agency(product: Product) -> str:
+    with product.engine.reading() as read:
+        return read.session.get_one(Unit, "TH-52-AGRI").name_th

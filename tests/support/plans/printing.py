@@ -1,0 +1,82 @@
+"""Sample content, imprints and layouts for the tests of printed plan documents."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import replace
+from pathlib import Path
+
+from tests.unit.plans.content.plans import plan
+from workflows.core.richtext.blocks import Block, BlockKind, Run
+from workflows.core.richtext.grid import build_table
+from workflows.plans.content.checks.findings import list_open_findings
+from workflows.plans.content.objects import kinds
+from workflows.plans.content.objects.codec import dumps, to_plain
+from workflows.plans.content.objects.rows import file_of_items
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.objects.values import Money
+from workflows.plans.documents.rendering import pdf
+from workflows.plans.documents.rendering.filled_forms import Imprint
+from workflows.plans.documents.rendering.pdf import qr_code
+
+DRAFT = Imprint(title="แผนพัฒนาจังหวัดลำปาง", unit="จังหวัดลำปาง", edition=2, day=dt.date(2026, 12, 26))
+SEALED = replace(DRAFT, code="ab12", address="https://plans.example/check/ab12")
+ODD = '=1+1 #panic("x") <w:p> & $ 15'
+FONT = Path(pdf.__file__).with_name("fonts") / "Sarabun-Bold.ttf"
+LOOSE = (
+    Item(uid="loose", body=kinds.Project(name=ODD)),
+    Item(uid="late", parent="loose", body=kinds.Activity(money=(Money(year=2035, satang=250_000_000),))),
+)
+NEXT_YEAR = """[หน้าประเด็น]
+แบบ = แบบ {จ}.2
+กระดาษ = แนวตั้ง
+ตาราง = โครงการ
+ท้าย = ลงชื่อ <ผู้ว่า> & #x
+[โครงการ]
+คอลัมน์ = โครงการ | 3 | {ชื่อ}
+คอลัมน์ = เงิน > ปี {ปี} | 1 | {งบรายปี}
+คอลัมน์ = ที่ตั้ง | 2 | {พื้นที่}
+รวม = รวม
+[หน้าโครงการ]
+แบบ = แบบ {จ}.2-1
+กระดาษ = แนวนอน
+หัวตาราง = ข้อ | ความ
+แถว = 1. รหัส | {รหัส}
+"""
+PICTURE = qr_code("an emblem")
+
+
+def blocks(*lines: str) -> tuple[Block, ...]:
+    signs = {"#": BlockKind.HEADING, "-": BlockKind.BULLET, "+": BlockKind.NUMBERED}
+    return tuple(
+        Block(id=str(at), kind=signs.get(line[0], BlockKind.PARAGRAPH), runs=(Run(text=line.lstrip("#+-")),))
+        for at, line in enumerate(lines)
+    )
+
+
+def findings(*blocks: Block) -> list[tuple[str, str]]:
+    return [(one.code, one.text) for one in list_open_findings(plan(chapter={"blocks": blocks}))]
+
+
+def as_file(content: Content) -> bytes:
+    objects = [
+        {"uid": one.uid, "kind": one.body.kind, "parent": one.parent, "derived_from": None, "body": to_plain(one.body)}
+        for one in content.items.values()
+    ]
+    return dumps({"schema": 1, "frame": to_plain(content.frame), "objects": objects}).encode()
+
+
+FILE = as_file(plan(*LOOSE, set={"name": ODD}))
+
+
+def texts(rows) -> list[list[str]]:
+    return [[cell.text for cell in row] for row in rows]
+
+
+def file_with(*blocks: Block, **changes) -> bytes:
+    content = plan(chapter={"name": "บทที่ 7 ข้อมูล", "blocks": blocks}, **changes)
+    return file_of_items(content.frame, content.items.values())
+
+
+def table(rows, block_id="t", **more) -> Block:
+    return Block(id=block_id, kind=BlockKind.TABLE, table=build_table(rows, header_rows=1), **more)
