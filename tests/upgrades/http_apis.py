@@ -106,16 +106,17 @@ def _schema_fields(description, node, root):
         yield from (f"{name} = {value}" for value in schema.get("enum", ()) if value is not None)
 
 
-def _value_fields(value, name):
+def value_fields(value, name):
+    """Yield the path and the type of every field in a JSON value."""
     yield name
     if value is not None:
         yield f"{name}: {_JSON_TYPES[type(value)]}"
     if isinstance(value, list):
         for item in value:
-            yield from _value_fields(item, f"{name}[]")
+            yield from value_fields(item, f"{name}[]")
     elif isinstance(value, dict) and not name.endswith(".variables"):
         for field, item in value.items():
-            yield from _value_fields(item, f"{name}.{field}")
+            yield from value_fields(item, f"{name}.{field}")
 
 
 class _Client:
@@ -131,6 +132,12 @@ class _Client:
         accepted = set() if method == "GET" else self._accepted(method, url, body)
         return self.note(self.http.open(url, method=method, json=body), body, accepted)
 
+    def note_refusal(self):
+        """Note the fields of an error, which are the same for all operations."""
+        response = self.http.post("/v2/process-instances", json={"?": 1})
+        fields = value_fields(response.json, str(response.status_code))
+        self.operations["POST /v2/process-instances"]["returns"].update(fields)
+
     def note(self, response, sent, accepted=()):
         assert response.status_code < 300, response.text
         request = response.request
@@ -138,7 +145,7 @@ class _Client:
         operation = self.operations.setdefault(_operation_name(request.method, rule.rule), _operation())
         operation["accepts"].update(sent, accepted)
         operation["requires"].update(sent)
-        operation["returns"].update(_value_fields(response.json, str(response.status_code)))
+        operation["returns"].update(value_fields(response.json, str(response.status_code)))
         return response.json
 
     def _accepted(self, method, url, body):
@@ -147,7 +154,12 @@ class _Client:
             return set(detail.split("Supported: ")[1].rstrip(".").split(", ")) - {"no fields"}
 
         fields = supported({"?": 1})
-        return fields | {f"{part}.{name}" for part in _NESTED if part in fields for name in supported({part: {"?": 1}})}
+        nested = {f"{part}.{name}" for part in _NESTED if part in fields for name in supported({part: {"?": 1}})}
+        return fields | nested | (self._sort_fields(url, body) if "sort" in fields else set())
+
+    def _sort_fields(self, url, body):
+        detail = self.http.post(url, json=body | {"sort": [{"field": "?"}]}).json["detail"]
+        return {f"sort[].field = {name}" for name in detail.split("the fields ")[1].rstrip(".").split(", ")}
 
 
 def _call_v2(client, product):
@@ -167,6 +179,7 @@ def _call_v2(client, product):
     client.note(upload(client.http, files()), ["resources"])
     client.call("POST", "decision-definitions/evaluation", decisionDefinitionId="size", variables={"amount": 1})
     start(THAI_ID, awaitCompletion=True)
+    client.note_refusal()
 
     review = start("review", tenantId=OWN)
     client.call("POST", "process-instances/search")
