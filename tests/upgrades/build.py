@@ -1,8 +1,9 @@
 """`make fixture VERSION=1.2.3`: builds a release's fixture databases, once, with that release's code.
 
 For SQLite and for PostgreSQL: instances at every kind of wait, a planning year at half-time, a plan with its documents,
-and running cases on shipped and on edited diagrams. The fixture also holds the deployed files, a manifest with the
-expected outcomes, and the interface that the version offers to programs.
+running cases on shipped and on edited diagrams, and a province and its cluster with their records. The fixture also
+holds the deployed files, sealed letters and exchange files, a manifest with the expected outcomes, and the interface
+that the version offers to programs.
 """
 
 from __future__ import annotations
@@ -10,6 +11,7 @@ from __future__ import annotations
 import gzip
 import json
 import logging
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -20,8 +22,9 @@ from typing import Any, Final
 from sqlalchemy import make_url, text
 
 from engine import head_revision, open_database, sqlite3
-from tests.upgrades import cases, documents, planning, story
+from tests.upgrades import cases, documents, installations, planning, story
 from tests.upgrades.promises import offered
+from tests.upgrades.records import UNITS
 from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 
 _DEPLOYED: Final = (
@@ -47,33 +50,43 @@ def build(version: str) -> Path:
         raise SystemExit(
             f"Expected a version that left nothing behind yet, but there is {folder}; it is never made anew."
         )
-    folder.mkdir(parents=True)
-    with throw_away_server(binaries) as admin, tempfile.TemporaryDirectory(prefix="saanphaen-fixture-") as place:
+    with tempfile.TemporaryDirectory(prefix="saanphaen-fixture-") as place:
+        unfinished = Path(place, version)  # A build that fails leaves nothing among the releases.
+        unfinished.mkdir()
+        _fill(unfinished, binaries, Path(place))
+        shutil.copytree(unfinished, folder)
+    return folder
+
+
+def _fill(folder: Path, binaries: Path, place: Path) -> None:
+    with throw_away_server(binaries) as admin:
         server = Postgres(admin)
         manifests = {
             "sqlite": _write(
                 lambda name: f"sqlite:///{place}/{name}.db",
                 lambda name, url: _keep_sqlite(url, folder / f"{name}.db.gz"),
+                folder / "sealed" / "sqlite",
             ),
             "postgresql": _write(
                 lambda _name: server.create_empty(),
                 lambda name, url: _keep_postgresql(binaries, url, folder / f"{name}.sql.gz"),
+                folder / "sealed" / "postgresql",
             ),
         }
-        _keep_files(f"sqlite:///{place}/waits.db", folder / "files")
-        _keep_files(f"sqlite:///{place}/planning.db", folder / "files")
+    _keep_files(f"sqlite:///{place}/waits.db", folder / "files")
+    _keep_files(f"sqlite:///{place}/planning.db", folder / "files")
     stored = {kind: one.pop("documents") for kind, one in manifests.items()}  # random ids make their hashes differ
     (folder / documents.EXPECTED).write_text(json.dumps(stored, ensure_ascii=False, indent=1) + "\n", "utf-8")
-    told = manifests["sqlite"]
-    if manifests["postgresql"] != told:
+    if manifests["postgresql"] != manifests["sqlite"]:
         raise SystemExit("Expected the same story on both databases, but they differ.")
-    manifest = {"version": version, "revision": head_revision(), **told}
+    manifest = {"version": folder.name, "revision": head_revision(), **manifests["sqlite"]}
+    if missing := cases.processes_without_case(manifest):
+        raise SystemExit(f"Expected a running case of every shipped process, but found none of {sorted(missing)}.")
     (folder / "manifest.json").write_text(json.dumps(manifest, ensure_ascii=False, indent=1) + "\n", "utf-8")
     (folder / PROMISES).write_text(json.dumps(offered(), ensure_ascii=False, indent=1, sort_keys=True) + "\n", "utf-8")
-    return folder
 
 
-def _write(url_of: Callable[[str], str], keep: Callable[[str, str], None]) -> dict[str, Any]:
+def _write(url_of: Callable[[str], str], keep: Callable[[str, str], None], sealed: Path) -> dict[str, Any]:
     url = url_of("waits")
     stage = story.Stage(url)
     runs, job = story.begin(stage)
@@ -103,6 +116,13 @@ def _write(url_of: Callable[[str], str], keep: Callable[[str, str], None]) -> di
         url = url_of(name)
         manifest[name] = write(url)
         keep(name, url)
+
+    urls = {name: url_of(name) for name in UNITS}
+    with tempfile.TemporaryDirectory(prefix="saanphaen-fixture-") as data_dir:
+        manifest["records"] = installations.write(urls, Path(data_dir), sealed)
+        for name, url in urls.items():
+            keep(name, url)
+        manifest["records"]["results"] = installations.continue_work(urls, Path(data_dir), sealed, manifest["records"])
     return manifest
 
 

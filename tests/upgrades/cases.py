@@ -46,10 +46,12 @@ from workflows.plans.content.objects.kinds import Activity, Issue, Project
 from workflows.plans.content.objects.values import Money
 from workflows.plans.models import Opinion
 from workflows.plans.states import OpinionChannel
+from workflows.processes import definitions
 from workflows.processes.step_edits import NewStep, insert_step, remove_step
 from workflows.simulation.replay.participation.committees import plan_today
 
 _CHANGE_STEPS = ("bureau_opinion", "committee_decision", "regional_decision", "national_decision", "record_transfer")
+_STATES = {"plan-registration": "completed"}  # This process has no wait state, so it ends as soon as it starts.
 _APPROVAL = NewStep("ผู้ว่าราชการจังหวัดเห็นชอบ", "governor", approval=True)
 
 
@@ -102,6 +104,18 @@ class _Cases:
 def waits_at(engine, instance_id):
     """Return the elements at which an instance has tokens."""
     return sorted({token.element_id for token in engine.tokens(instance_id)})
+
+
+def processes_without_case(manifest):
+    """Return the shipped processes of which a fixture has no running case.
+
+    The files in `pieces` are building blocks that an office inserts into a diagram, so they have no cases.
+    """
+    files = Path(definitions.__file__).parent.rglob("*.bpmn")
+    shipped = {file.stem for file in files if file.parent.name != "pieces"}
+    states = {(case["process"], case["state"]) for case in manifest["cases"]["cases"]}
+    states |= {(process, state) for _key, process, state in manifest["planning"]["stands"]["runs"]}
+    return {process for process in shipped if (process, _STATES.get(process, "active")) not in states}
 
 
 @contextmanager
