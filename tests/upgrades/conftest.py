@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gzip
 import json
+from collections.abc import Callable
 from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from pathlib import Path
@@ -20,15 +21,26 @@ from tests.upgrades.office import Office
 
 VERSIONS = sorted(folder.name for folder in RELEASES.iterdir())
 MANIFESTS = {version: json.loads((RELEASES / version / "manifest.json").read_text("utf-8")) for version in VERSIONS}
-WITH_CASES = [version for version in VERSIONS if "cases" in MANIFESTS[version]]
-ON_SQLITE = [("sqlite", one) for one in VERSIONS]
-ON_POSTGRESQL = [("postgresql", one) for one in (VERSIONS if IN_FULL else ["0.1.0"])]
+BRIEF = ["c1dc1fab1"]
+"""The releases that run only the tests that name them, because the other tests would repeat an earlier release's."""
+IN_DEPTH = [version for version in VERSIONS if version not in BRIEF]
+WITH_CASES = [version for version in IN_DEPTH if "cases" in MANIFESTS[version]]
+ON_SQLITE = [("sqlite", version) for version in IN_DEPTH]
+ON_POSTGRESQL = [("postgresql", version) for version in (IN_DEPTH if IN_FULL else ["0.1.0"])]
+BRIEF_ON_SQLITE = [("sqlite", version) for version in BRIEF]
 LONG_STORIES = [case for case in ON_SQLITE if IN_FULL or case[1] != "0.1.0"] + ON_POSTGRESQL
 EARLY = ("0.1.0", "1a77777")
 """The releases without sealing on submission and without the register of opinions: an upgrade converts their data."""
 early_releases = pytest.mark.parametrize(
     "long_released", [case for case in LONG_STORIES if case[1] in EARLY], indirect=True, ids="-".join
 )
+
+
+def on_both_databases(versions: list[str]) -> Callable[[Any], Any]:
+    """Run a test that takes `released` for these versions, on SQLite and on PostgreSQL in every run."""
+    databases = pytest.mark.parametrize("released", ["sqlite", "postgresql"], indirect=True, ids=["sqlite", "postgres"])
+    releases = pytest.mark.parametrize("release", versions, indirect=True)
+    return lambda test: releases(databases(test))
 
 
 @dataclass(frozen=True)
@@ -46,7 +58,7 @@ class Released:
         return told
 
     def load(self, name: str) -> str:
-        """Load `waits`, `planning`, `documents`, `cases` or `edited`; returns the url."""
+        """Load `waits`, `planning`, `documents`, `cases`, `edited`, `province` or `cluster`, and return its URL."""
         if self.kind == "sqlite":
             place: Path = self.request.getfixturevalue("tmp_path") / f"{name}.db"
             place.write_bytes(gzip.decompress((self.folder / f"{name}.db.gz").read_bytes()))
@@ -57,6 +69,10 @@ class Released:
             connection.execute(gzip.decompress((self.folder / f"{name}.sql.gz").read_bytes()))
         return url
 
+    def sealed_file(self, name: str) -> bytes:
+        """Return a sealed letter or an exchange file that this database's installations issued."""
+        return (self.folder / "sealed" / self.kind / name).read_bytes()
+
     def cases(self, name: str, **wanted: object) -> list[Case]:
         """Return the cases in `cases` or `edited` whose fields have these values, such as `edit="without-committee"`."""
         return [Case(**case) for case in self.manifest[name]["cases"] if wanted.items() <= case.items()]
@@ -66,7 +82,7 @@ class Released:
         return Office.opened(self.load(name), self.request.getfixturevalue("tmp_path"), self.manifest[name]["moment"])
 
 
-@pytest.fixture(params=VERSIONS)
+@pytest.fixture(params=IN_DEPTH)
 def release(request: pytest.FixtureRequest) -> Path:
     """The folder of a released version."""
     return RELEASES / str(request.param)

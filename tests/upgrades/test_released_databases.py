@@ -11,7 +11,17 @@ import pytest
 from engine import DatabaseUnavailable, ProcessEngine, current_revision, head_revision, open_database
 from tests.support.files.letters import letters_of_all
 from tests.upgrades import filling, planning
-from tests.upgrades.conftest import EARLY, ON_POSTGRESQL, ON_SQLITE, Released
+from tests.upgrades.conftest import (
+    BRIEF,
+    BRIEF_ON_SQLITE,
+    EARLY,
+    LONG_STORIES,
+    ON_POSTGRESQL,
+    ON_SQLITE,
+    VERSIONS,
+    Released,
+    on_both_databases,
+)
 from tests.upgrades.schema import downgrade_schema, upgrade_schema
 from tests.upgrades.story import Stage
 from workflows.core.process_ids import PLANNING_CYCLE_PROCESSES
@@ -51,6 +61,15 @@ def _is_refused_until_it_is_upgraded(released: Released, url: str) -> None:
 
 
 def test_once_upgraded_every_wait_stands_where_it_stood_and_everything_runs_to_its_end(released: Released) -> None:
+    _finish_waits(released)
+
+
+@on_both_databases(BRIEF)
+def test_the_waits_of_a_recent_release_run_to_their_end(released: Released) -> None:
+    _finish_waits(released)
+
+
+def _finish_waits(released: Released) -> None:
     told = released.manifest["waits"]
     url = released.load("waits")
     _is_refused_until_it_is_upgraded(released, url)
@@ -72,6 +91,7 @@ def test_once_upgraded_every_wait_stands_where_it_stood_and_everything_runs_to_i
         stage.close()
 
 
+@pytest.mark.parametrize("long_released", LONG_STORIES + BRIEF_ON_SQLITE, indirect=True, ids="-".join)
 def test_a_planning_year_goes_on_from_its_middle_to_its_end(long_released: Released) -> None:
     told = long_released.manifest["planning"]
     url = long_released.load("planning")
@@ -108,7 +128,7 @@ def test_a_database_goes_down_to_its_release_and_up_again(long_released: Release
         stage.close()
 
 
-@pytest.mark.parametrize("long_released", ON_SQLITE + ON_POSTGRESQL, indirect=True, ids="-".join)
+@pytest.mark.parametrize("long_released", ON_SQLITE + BRIEF_ON_SQLITE + ON_POSTGRESQL, indirect=True, ids="-".join)
 def test_whatever_people_have_written_survives_the_way_up_and_down(long_released: Released) -> None:
     url = long_released.load("planning")
     tables = filling.fill(url, "old")
@@ -130,6 +150,7 @@ def test_whatever_people_have_written_survives_the_way_up_and_down(long_released
     upgrade_schema(url)
 
 
+@pytest.mark.parametrize("release", VERSIONS, indirect=True)
 def test_what_was_deployed_once_can_be_deployed_again(release: Path) -> None:
     engine = ProcessEngine.open("sqlite://")
     folders = sorted((release / "files").iterdir(), key=lambda place: place.name != "called-1")  # whom others call
@@ -140,6 +161,7 @@ def test_what_was_deployed_once_can_be_deployed_again(release: Path) -> None:
     engine.close()
 
 
+@pytest.mark.parametrize("release", VERSIONS, indirect=True)
 def test_the_product_takes_the_files_of_its_earlier_releases(release: Path) -> None:
     from engine import Ports
 

@@ -16,15 +16,25 @@ from tests.support.plans.writing import texts_of
 from tests.support.product import Product
 from tests.upgrades import documents, planning
 from tests.upgrades.build import RELEASES
+from tests.upgrades.conftest import BRIEF, IN_DEPTH, on_both_databases
 from tests.upgrades.schema import downgrade_schema, upgrade_schema
 from workflows.install import open_engine
 from workflows.participation.opinions.errors import EffectsLost
 
-WITH_DOCUMENTS = sorted(file.parent.name for file in RELEASES.glob(f"*/{documents.EXPECTED}"))
+WITH_DOCUMENTS = [version for version in IN_DEPTH if (RELEASES / version / documents.EXPECTED).exists()]
 
 
 @pytest.mark.parametrize("release", WITH_DOCUMENTS, indirect=True)
 def test_documents_open_whole_after_an_upgrade_and_the_plan_goes_on(released, tmp_path):
+    _open_documents_and_sign(released, tmp_path)
+
+
+@on_both_databases(BRIEF)
+def test_the_documents_of_a_recent_release_open_whole(released, tmp_path):
+    _open_documents_and_sign(released, tmp_path)
+
+
+def _open_documents_and_sign(released, tmp_path):
     expected = json.loads((released.folder / documents.EXPECTED).read_text("utf-8"))[released.kind]
     url = released.load("documents")
     upgrade_schema(url)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from contextlib import closing
-from pathlib import Path
 
 import pytest
 
@@ -15,8 +14,8 @@ from tests.support.participation import partnerships
 from tests.support.processes.customising import in_force
 from tests.upgrades import office as work
 from tests.upgrades import planning
-from tests.upgrades.cases import EDITS, waits_at
-from tests.upgrades.conftest import MANIFESTS, WITH_CASES
+from tests.upgrades.cases import EDITS, processes_without_case, waits_at
+from tests.upgrades.conftest import BRIEF, BRIEF_ON_SQLITE, MANIFESTS, WITH_CASES, on_both_databases
 from tests.upgrades.office import ACTION_PLAN, COMMENT, MEETING_STEPS, PARTNERSHIP_STEPS, PLAN, UNIT, play
 from workflows.budget.action_plans.ministries.models import Objection
 from workflows.budget.evaluation.models import Evaluation
@@ -40,11 +39,10 @@ from workflows.plans.data_requests.grid import load_grid
 from workflows.plans.data_requests.queries import request_of_task
 from workflows.plans.models import Consultation, Cycle, Document
 from workflows.plans.states import Disposition
-from workflows.processes import definitions
 from workflows.simulation.replay import fy2570
 
 with_cases = pytest.mark.parametrize("release", WITH_CASES, indirect=True)
-NEWEST = max(WITH_CASES, key=lambda version: MANIFESTS[version]["revision"])
+NEWEST = max(WITH_CASES + BRIEF, key=lambda version: MANIFESTS[version]["revision"])
 
 
 def finish_meeting(office, case):
@@ -165,14 +163,19 @@ def finish_objection(office, case):
     assert (objection.outcome, objection.reply, objection.replied_on) == ("adjusted", COMMENT, office.today)
 
 
+def part_notice_recipients(office):
+    return [notice.person_id for notice in office.rows(Notification, Notification.kind == "plan_part")]
+
+
 def finish_plan_part(office, case):
+    before = part_notice_recipients(office)
     office.complete_task(case.instance_id, comment=COMMENT)
 
-    (notice,) = office.rows(Notification, Notification.kind == "plan_part")
-    assert notice.person_id == "planner"
+    assert part_notice_recipients(office) == [*before, "planner"]
 
 
 def finish_answers(office, case):
+    before = part_notice_recipients(office)
     with office.work("agency") as uow:
         answer = groups.GroupAnswer(Disposition("declined"), COMMENT, "สำนักงานเกษตร")
         groups.answer_group(uow, get_round(uow.session, f"{PLAN}/1"), case.ids["group"], answer)
@@ -181,8 +184,7 @@ def finish_answers(office, case):
     with office.engine.reading() as read:
         (owner,) = assigned_offices(read, get_round(read.session, f"{PLAN}/1")).values()
     assert (owner.task, owner.groups, owner.unanswered) == (None, 1, 0)
-    (notice,) = office.rows(Notification, Notification.kind == "plan_part")
-    assert notice.person_id == "planner"
+    assert part_notice_recipients(office) == [*before, "planner"]
 
 
 def finish_year(office, case):
@@ -294,6 +296,38 @@ def test_every_case_ends_with_the_right_record(released, processes, migrated):
         assert engine.verify_audit().verified
 
 
+def finish_all_cases(released, prepare):
+    """Finish the budget years in a second copy of the database, because `finish_year` pays for unchanged projects."""
+    cases = released.cases("cases")
+    years = [case for case in cases if case.process == "follow-up-year"]
+    # A partnership ends its own commitments. The plans come last, because finishing them moves the clock.
+    groups = [group for group in FINISHERS if group not in (PLANS, ("partner-commitment",))] + [PLANS]
+    for batch in ([case for case in cases if case not in years], years):
+        with released.office("cases") as office:
+            engine = office.engine
+            assert [waits_at(engine, case.instance_id) for case in batch] == [case.waits_at for case in batch]
+            prepare(engine, [case.instance_id for case in batch if case.state == "active"])
+
+            for group in groups:
+                for case in batch:
+                    if case.process in group:
+                        FINISHERS[group](office, case)
+
+            assert [case for case in batch if engine.instance(case.instance_id).state != "completed"] == []
+            assert engine.incidents() == []
+            assert engine.verify_audit().verified
+
+
+@on_both_databases(BRIEF)
+def test_all_cases_end_on_their_released_diagrams(released):
+    finish_all_cases(released, lambda engine, _instance_ids: deploy_definitions(engine))
+
+
+@pytest.mark.parametrize("long_released", BRIEF_ON_SQLITE, indirect=True, ids="-".join)
+def test_all_cases_end_after_a_migration_to_the_newest_diagrams(long_released):
+    finish_all_cases(long_released, migrate_to_newest)
+
+
 @with_cases
 def test_a_migrated_planning_year_ends_as_the_release_expected(released):
     expected, url = released.manifest["planning"], released.load("planning")
@@ -306,6 +340,15 @@ def test_a_migrated_planning_year_ends_as_the_release_expected(released):
 
 @with_cases
 def test_cases_on_edited_diagrams_wait_where_they_waited_after_an_upgrade(released):
+    check_edited_cases(released)
+
+
+@on_both_databases(BRIEF)
+def test_the_edited_diagrams_of_a_recent_release_keep_their_cases(released):
+    check_edited_cases(released)
+
+
+def check_edited_cases(released):
     with released.office("edited") as office:
         deploy_definitions(office.engine)
 
@@ -318,7 +361,7 @@ def test_cases_on_edited_diagrams_wait_where_they_waited_after_an_upgrade(releas
         assert office.engine.verify_audit().verified
 
 
-@with_cases
+@pytest.mark.parametrize("release", WITH_CASES + BRIEF, indirect=True)
 def test_every_case_in_the_fixture_has_a_test(release):
     processes = {case["process"] for case in MANIFESTS[release.name]["cases"]["cases"]}
 
@@ -326,10 +369,4 @@ def test_every_case_in_the_fixture_has_a_test(release):
 
 
 def test_the_newest_release_has_a_case_of_every_shipped_process():
-    folder, manifest = Path(definitions.__file__).parent, MANIFESTS[NEWEST]
-    shipped = {file.stem for pattern in ("*.bpmn", "parts/*.bpmn") for file in folder.glob(pattern)}
-    cases = [(case["process"], case["state"]) for case in manifest["cases"]["cases"]]
-    cases += [(process, state) for _key, process, state in manifest["planning"]["stands"]["runs"]]
-
-    assert shipped - {process for process, state in cases if state == "active"} == {"plan-registration"}
-    assert ("plan-registration", "completed") in cases  # it ends as soon as it starts
+    assert processes_without_case(MANIFESTS[NEWEST]) == set()

@@ -1,0 +1,119 @@
+"""A release's year end, offers, comments, sealed letters and exchange files are whole after an upgrade."""
+
+from contextlib import ExitStack, closing
+
+import pytest
+
+from tests.support.plans.paper_records import LoneOffice
+from tests.upgrades import records
+from tests.upgrades.build import RELEASES
+from tests.upgrades.conftest import MANIFESTS, VERSIONS, Released, on_both_databases
+from tests.upgrades.json_output import json_fields
+from tests.upgrades.schema import upgrade_schema
+from workflows.install import deploy_definitions
+from workflows.plans.seals.certificates import read_certificate
+from workflows.plans.seals.errors import DocumentAltered
+from workflows.plans.seals.register import add_certificate
+from workflows.plans.seals.verification import check_file
+
+WITH_RECORDS = [version for version in VERSIONS if "records" in MANIFESTS[version]]
+
+
+@pytest.fixture
+def open_office(released, tmp_path):
+    """Return a function that upgrades `province` or `cluster`, and opens it at the moment of the release."""
+    with ExitStack() as stack:
+
+        def open_upgraded(name):
+            moment = released.manifest["records"]["moment"]
+            office = stack.enter_context(records.open_installation(name, released.load(name), tmp_path / name, moment))
+            deploy_definitions(office.engine)
+            return office
+
+        yield open_upgraded
+
+
+def assert_sound(office):
+    assert office.engine.incidents() == []
+    assert office.engine.verify_audit().verified
+
+
+@on_both_databases(WITH_RECORDS)
+def test_a_year_end_keeps_its_amounts_and_its_carry_over_expires(released, open_office):
+    expected = released.manifest["records"]
+    province = open_office("province")
+    assert records.year_end(province) == expected["year_end"]
+
+    records.record_year_end(province)
+    assert records.year_end(province) == expected["year_end"], "Recording the same list again moves no money."
+
+    records.expire_carry_over(province)
+    assert records.year_end(province) == expected["results"]["expired"]
+    assert_sound(province)
+
+
+@on_both_databases(WITH_RECORDS)
+@pytest.mark.parametrize("name", records.UNITS)
+def test_offers_keep_their_answers_and_exchange_files_import(released, open_office, name):
+    expected = released.manifest["records"]
+    office = open_office(name)
+    assert records.project_offers(office) == expected[name]["offers"]
+    assert records.projects(office) == expected[name]["projects"]
+    assert records.support_offers(office) == (expected["support_offers"] if name == "province" else [])
+
+    planner = office.browser("planner")
+    for file, path in expected[name]["downloads"].items():
+        pdf = records.download(planner, path)
+        assert pdf == released.sealed_file(file), file
+        assert records.seal(office, pdf) == expected["seals"][file]
+
+    files = [released.sealed_file(file) for file in expected[name]["to_import"]]
+    assert records.import_files(office, files) == expected["results"]["imported"][name]
+    if name == "cluster":
+        assert records.continue_cluster_plan(office) == expected["results"]["cluster_plan"]
+    assert_sound(office)
+
+
+@on_both_databases(WITH_RECORDS)
+def test_comments_are_kept_and_an_earlier_edit_can_be_undone(released, open_office):
+    expected = released.manifest["records"]
+    cluster = open_office("cluster")
+    assert records.comments(open_office("province")) == expected["province"]["comments"]
+    assert records.comments(cluster) == expected["cluster"]["comments"]
+
+    records.undo_edit(cluster, expected["edit"])
+
+    assert records.projects(cluster) == expected["results"]["undone"] != expected["cluster"]["projects"]
+
+
+@pytest.mark.parametrize("version", WITH_RECORDS)
+def test_another_office_verifies_the_sealed_files_even_after_the_certificates_expire(version, sqlite_url, tmp_path):
+    sealed = RELEASES / version / "sealed" / "sqlite"
+    expected = MANIFESTS[version]["records"]
+    files = {name: (sealed / name).read_bytes() for name in expected["seals"]}
+    with closing(LoneOffice(sqlite_url, tmp_path, "TH-54", kind=None)) as office:
+        office.clock.set(expected["moment"])
+        with office.engine.unit_of_work() as uow:
+            for unit in records.UNITS.values():
+                add_certificate(uow, unit, read_certificate((sealed / f"{unit}.crt").read_bytes(), uow.now))
+        assert {name: records.seal(office, pdf) for name, pdf in files.items()} == expected["seals"]
+
+        office.clock.advance(days=20 * 365)
+        assert {name: records.seal(office, pdf) for name, pdf in files.items()} == expected["seals"]
+
+        altered = files["submission.pdf"].replace(b"%PDF-1.", b"%PDF-2.", 1)
+        with office.engine.reading() as read:
+            _document, refusal = check_file(read.session, altered, read.now)
+        assert isinstance(refusal, DocumentAltered)
+
+
+@pytest.mark.parametrize("version", WITH_RECORDS)
+def test_commands_still_print_their_json_fields(version, request, tmp_path):
+    released = Released(RELEASES / version, "sqlite", request)
+    url = released.load("province")
+    upgrade_schema(url)
+
+    present = json_fields(url, tmp_path, released.folder / "sealed" / "sqlite")
+
+    for command, fields in released.manifest["records"]["results"]["json_fields"].items():
+        assert set(fields) <= set(present[command]), command
