@@ -38,7 +38,7 @@ early_releases = pytest.mark.parametrize(
 
 def on_both_databases(versions: list[str]) -> Callable[[Any], Any]:
     """Run a test that takes `released` for these versions, on SQLite and on PostgreSQL in every run."""
-    databases = pytest.mark.parametrize("released", ["sqlite", "postgresql"], indirect=True, ids=["sqlite", "postgres"])
+    databases = pytest.mark.parametrize("released", ["sqlite", "postgresql"], indirect=True)
     releases = pytest.mark.parametrize("release", versions, indirect=True)
     return lambda test: releases(databases(test))
 

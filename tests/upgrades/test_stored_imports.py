@@ -14,7 +14,7 @@ from tests.support.imports.list_files import workbook
 from tests.support.imports.old_imports import migrate_in
 from tests.support.imports.project_lists import upload
 from tests.support.organization.demo_people import PLANNER
-from tests.support.pages.page_text import texts_at as said
+from tests.support.pages.page_text import texts_at
 from tests.support.participation.opinion_pages import DESK
 from tests.support.participation.opinions import open_hearing
 from tests.support.plans.plan_pages import LAMPANG
@@ -32,7 +32,7 @@ def test_stored_previews_of_every_kind_survive_the_upgrade(database_url, tmp_pat
         migrate_in(product.engine, **rows)
         migrate_in(product.engine, web_content_list=[unrecognised])  # The others also pass through a downgrade.
         planner, admin = product.browser(PLANNER), product.browser("demo-th-system-admin")
-        assert said(planner.get(f"{LAMPANG}/import/3"), "//*[@data-unrecognised]")
+        assert texts_at(planner.get(f"{LAMPANG}/import/3"), "//*[@data-unrecognised]")
         planner.post(f"{LAMPANG}/import/3/columns", {"column-0": "name", "column-1": "year:2028"})
 
         for browser, url, action, shown in (
