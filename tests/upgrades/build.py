@@ -1,9 +1,9 @@
 """`make fixture VERSION=1.2.3`: builds a release's fixture databases, once, with that release's code.
 
 For SQLite and for PostgreSQL: instances at every kind of wait, a planning year at half-time, a plan with its documents,
-running cases on shipped and on edited diagrams, and a province and its cluster with their records. The fixture also
-holds the deployed files, sealed letters and exchange files, a manifest with the expected outcomes, and the interface
-that the version offers to programs.
+running cases on shipped and on edited diagrams, a province and its cluster with their records, and an office with its
+own templates. The fixture also holds the deployed files, an uploaded file, sealed letters and exchange files, a
+manifest with the expected outcomes, and the interface that the version offers to programs.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from typing import Any, Final
 from sqlalchemy import make_url, text
 
 from engine import head_revision, open_database, sqlite3
-from tests.upgrades import cases, documents, installations, planning, story
+from tests.upgrades import cases, customisations, documents, installations, json_output, planning, story
 from tests.upgrades.promises import offered
 from tests.upgrades.records import UNITS
 from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
@@ -65,12 +65,14 @@ def _fill(folder: Path, binaries: Path, place: Path) -> None:
             "sqlite": _write(
                 lambda name: f"sqlite:///{place}/{name}.db",
                 lambda name, url: _keep_sqlite(url, folder / f"{name}.db.gz"),
-                folder / "sealed" / "sqlite",
+                folder,
+                "sqlite",
             ),
             "postgresql": _write(
                 lambda _name: server.create_empty(),
                 lambda name, url: _keep_postgresql(binaries, url, folder / f"{name}.sql.gz"),
-                folder / "sealed" / "postgresql",
+                folder,
+                "postgresql",
             ),
         }
     _keep_files(f"sqlite:///{place}/waits.db", folder / "files")
@@ -84,9 +86,10 @@ def _fill(folder: Path, binaries: Path, place: Path) -> None:
         raise SystemExit(f"Expected a running case of every shipped process, but found none of {sorted(missing)}.")
     (folder / "manifest.json").write_text(json.dumps(manifest, ensure_ascii=False, indent=1) + "\n", "utf-8")
     (folder / PROMISES).write_text(json.dumps(offered(), ensure_ascii=False, indent=1, sort_keys=True) + "\n", "utf-8")
+    json_output.record(folder, place / "commands")
 
 
-def _write(url_of: Callable[[str], str], keep: Callable[[str, str], None], sealed: Path) -> dict[str, Any]:
+def _write(url_of: Callable[[str], str], keep: Callable[[str, str], None], folder: Path, kind: str) -> dict[str, Any]:
     url = url_of("waits")
     stage = story.Stage(url)
     runs, job = story.begin(stage)
@@ -117,6 +120,9 @@ def _write(url_of: Callable[[str], str], keep: Callable[[str, str], None], seale
         manifest[name] = write(url)
         keep(name, url)
 
+    _write_customised(url_of("customised"), keep, folder)
+
+    sealed = folder / "sealed" / kind
     urls = {name: url_of(name) for name in UNITS}
     with tempfile.TemporaryDirectory(prefix="saanphaen-fixture-") as data_dir:
         manifest["records"] = installations.write(urls, Path(data_dir), sealed)
@@ -124,6 +130,13 @@ def _write(url_of: Callable[[str], str], keep: Callable[[str, str], None], seale
             keep(name, url)
         manifest["records"]["results"] = installations.continue_work(urls, Path(data_dir), sealed, manifest["records"])
     return manifest
+
+
+def _write_customised(url: str, keep: Callable[[str, str], None], folder: Path) -> None:
+    with tempfile.TemporaryDirectory(prefix="saanphaen-fixture-") as data_dir:
+        moment = customisations.write(url, Path(data_dir), folder)
+        keep("customised", url)
+        customisations.record(url, Path(data_dir), folder, moment)
 
 
 def _keep_sqlite(url: str, target: Path) -> None:

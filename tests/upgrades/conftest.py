@@ -58,7 +58,7 @@ class Released:
         return told
 
     def load(self, name: str) -> str:
-        """Load `waits`, `planning`, `documents`, `cases`, `edited`, `province` or `cluster`, and return its URL."""
+        """Load one of the release's databases, such as `waits` or `province`, and return its URL."""
         if self.kind == "sqlite":
             place: Path = self.request.getfixturevalue("tmp_path") / f"{name}.db"
             place.write_bytes(gzip.decompress((self.folder / f"{name}.db.gz").read_bytes()))

@@ -16,7 +16,6 @@ from tests.support.plans.exchange import Installation, connect
 from tests.support.plans.paper_records import AGENCY, LoneOffice
 from tests.support.plans.writing import chapter
 from tests.upgrades import records
-from tests.upgrades.json_output import json_fields
 from tests.upgrades.office import ACTION_PLAN, AGENCY_UNIT, PLAN, UNIT
 from tests.upgrades.records import CLUSTER, ENDED_YEAR, UNITS, open_installation
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
@@ -108,7 +107,7 @@ def write(urls, data_dir, sealed):
 
 def continue_work(urls, data_dir, sealed, stored):
     """Do the work that the tests will do after an upgrade, and describe its results in this release."""
-    results = {"json_fields": json_fields(urls["province"], data_dir / "province", sealed), "imported": {}}
+    results = {"imported": {}}
     for name in UNITS:
         with open_installation(name, urls[name], data_dir / name, stored["moment"]) as office:
             files = [(sealed / file).read_bytes() for file in stored[name]["to_import"]]
@@ -280,8 +279,8 @@ def _complete_with_comment(office, element, comment, **answers):
     office.engine.complete(office.task(element).id, answers, office.actor("planner"), comment=comment)
 
 
-def _sign_letters(office):
-    """Let the governor sign the invitation to the plan's public meeting, and the submission of the action plan."""
+def draft_invitation(office):
+    """Take the plan from its first task until the invitation to its public meeting waits for the governor."""
     office.do("planner", "work_plan", note="แผนงาน", questions="ข้อมูล")
     office.do("planner", "close_collection", comment="ปิดรับตามกำหนด")
     _complete_with_comment(office, "analysis", "ใช้ข้อมูลปี 2568", summary="วิเคราะห์")
@@ -292,6 +291,11 @@ def _sign_letters(office):
     meeting = {"meeting_date": office.today + dt.timedelta(days=7), "place": "หอประชุม", "channel": "onsite"}
     office.do("planner", "plan_meeting", **meeting, invitations=office.task("plan_meeting").variables["suggested"])
     office.skip_printing()
+
+
+def _sign_letters(office):
+    """Let the governor sign the invitation to the plan's public meeting, and the submission of the action plan."""
+    draft_invitation(office)
     office.do("governor", "sign_invitation", "sign")
     office.open_action_plan()
     office.play_to("record_letter")

@@ -7,9 +7,7 @@ import pytest
 from tests.support.plans.paper_records import LoneOffice
 from tests.upgrades import records
 from tests.upgrades.build import RELEASES
-from tests.upgrades.conftest import MANIFESTS, VERSIONS, Released, on_both_databases
-from tests.upgrades.json_output import json_fields
-from tests.upgrades.schema import upgrade_schema
+from tests.upgrades.conftest import MANIFESTS, VERSIONS, on_both_databases
 from workflows.install import deploy_definitions
 from workflows.plans.seals.certificates import read_certificate
 from workflows.plans.seals.errors import DocumentAltered
@@ -105,15 +103,3 @@ def test_another_office_verifies_the_sealed_files_even_after_the_certificates_ex
         with office.engine.reading() as read:
             _document, refusal = check_file(read.session, altered, read.now)
         assert isinstance(refusal, DocumentAltered)
-
-
-@pytest.mark.parametrize("version", WITH_RECORDS)
-def test_commands_still_print_their_json_fields(version, request, tmp_path):
-    released = Released(RELEASES / version, "sqlite", request)
-    url = released.load("province")
-    upgrade_schema(url)
-
-    present = json_fields(url, tmp_path, released.folder / "sealed" / "sqlite")
-
-    for command, fields in released.manifest["records"]["results"]["json_fields"].items():
-        assert set(fields) <= set(present[command]), command
