@@ -46,6 +46,7 @@ def planned_projects(bill):
     ]
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("bill", files_or_skip("real/budget/bill-2569-uttaradit.csv"), ids=lambda path: path.stem)
 @pytest.mark.parametrize("act", files_or_skip("real/budget/act-2569-uttaradit.csv"), ids=lambda path: path.stem)
 def test_all_lines_pair_although_the_act_has_damaged_text(bill, act, database_url, tmp_path):

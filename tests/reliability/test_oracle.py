@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import datetime as dt
 
+import pytest
+
 from tests.soak.harness.oracle import jobs_left
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 
 
+@pytest.mark.both_databases
 def test_only_what_was_due_when_the_engine_came_to_rest_is_left_over(driver: Driver) -> None:
     driver.deploy(process("p").start().catch("pause", timer="PT1H").end())
     driver.start("p")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any, Final
 
@@ -12,14 +12,46 @@ import pytest
 from tests.support.speedups import sampling
 from tests.support.speedups.longest_first import scheduling_rank
 
-_LINES: Final = (Path(__file__).parents[1] / "extended.txt").read_text("utf-8").splitlines()
-RULES: Final = tuple(line for line in _LINES if line and not line.startswith("#"))
-_EXTENDED: Final = tuple(rule for rule in RULES if not rule.startswith("!"))
-_CORE: Final = tuple(rule[1:] for rule in RULES if rule.startswith("!"))
-_SCENARIOS: Final = ("tests/acceptance/", "tests/integration/", "tests/upgrades/", "tests/web/")
-_STORAGE: Final = ("tests/integration/core/", "tests/integration/engine/")
+_ROOT: Final = Path(__file__).resolve().parents[2]
+_LINES: Final = (_ROOT / "tests" / "core.txt").read_text("utf-8").splitlines()
+CORE_RULES: Final = tuple(line for line in _LINES if line and not line.startswith("#"))
+_INCLUDED: Final = frozenset(rule for rule in CORE_RULES if not rule.startswith("!"))
+_EXCLUDED: Final = frozenset(rule[1:] for rule in CORE_RULES if rule.startswith("!"))
+_PARTLY_INCLUDED: Final = frozenset(rule.partition("::")[0] for rule in _INCLUDED)
 _OTHER_COMMAND: Final = {"core": "make test-extended", "extended": "make test"}
-_collected: Final[Counter[str]] = Counter()  # the same in every worker, so it is not added up
+_left_out: Final[Counter[str]] = Counter()  # Every worker collects the same tests, so these are not added up.
+
+
+def is_core(test_id: str, *, on_postgresql: bool = False) -> bool:
+    """Return whether `tests/core.txt` selects a test or a module. The most specific rule decides.
+
+    A run on PostgreSQL needs a rule with its whole ID, so that listing a module adds only its SQLite runs.
+    """
+    if on_postgresql:
+        return test_id in _INCLUDED
+    module = test_id.partition("::")[0]
+    folders = (f"{folder.as_posix()}/" for folder in Path(module).parents)
+    for name in (test_id, test_id.partition("[")[0], module, *folders):
+        if name in _INCLUDED or name in _EXCLUDED:
+            return name in _INCLUDED
+    return False
+
+
+def has_core_tests(module: str) -> bool:
+    """Return whether the core suite takes any test from a module."""
+    return module in _PARTLY_INCLUDED or is_core(module)
+
+
+def unchosen_repeats(items: Sequence[pytest.Item]) -> set[pytest.Item]:
+    """Return the PostgreSQL runs that repeat a SQLite run of a test without the `both_databases` marker."""
+    test_ids = {item.nodeid for item in items}
+    repeats = set()
+    for item in items:
+        name, _, case = item.nodeid.partition("[")
+        is_repeat = "postgresql" in case and f"{name}[{case.replace('postgresql', 'sqlite')}" in test_ids
+        if is_repeat and _uses_postgresql(item) and not item.get_closest_marker("both_databases"):
+            repeats.add(item)
+    return repeats
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -27,85 +59,54 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    config.addinivalue_line("markers", "repeats_sql: other tests cover its SQL; PostgreSQL runs it only in full")
-    config.addinivalue_line("markers", "cases_repeat_sql: SQLite runs all its cases, and PostgreSQL a sample")
+    config.addinivalue_line("markers", "both_databases: PostgreSQL repeats the test in every run")
 
 
 def pytest_report_header() -> str:
     return "Sampling: off (TESTS_IN_FULL=1)" if sampling.IN_FULL else f"Sampling: TEST_SEED={sampling.SEED}"
 
 
-def is_listed(test: str) -> bool:
-    """Return whether `tests/extended.txt` moves a test to the extended suite."""
-    return test.startswith(_EXTENDED) and not test.startswith(_CORE)
-
-
-def unsampled_scenarios(tests: set[str]) -> set[str]:
-    """Return the PostgreSQL runs of scenarios that this run leaves out. Each also runs on SQLite.
-
-    Every module keeps a quarter of them, and at least one. Both suites then fit into the time limit of CI.
-    """
-    modules: dict[str, list[str]] = {}
-    for test in sorted(tests):
-        name, _, case = test.partition("[")
-        on_sqlite = f"{name}[{case.replace('postgresql', 'sqlite')}"
-        if (
-            test.startswith(_SCENARIOS)
-            and not test.startswith(_STORAGE)
-            and "postgresql" in case
-            and on_sqlite in tests
-        ):
-            modules.setdefault(name.partition("::")[0], []).append(test)
-    return _unsampled(modules)
-
-
-def _unsampled(groups: dict[str, list[str]]) -> set[str]:
-    """Return the tests that are left out when each group keeps a quarter of its tests, and at least one."""
-    left_out: set[str] = set()
-    for name, tests in groups.items():
-        left_out |= set(tests) - set(sampling.sample_cases(sorted(tests), name, every=4))
-    return left_out
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    """Spare the core suite the import of modules from which it runs nothing."""
+    if config.getoption("suite") != "core" or not collection_path.match("test_*.py"):
+        return None
+    return None if has_core_tests(collection_path.relative_to(_ROOT).as_posix()) else True
 
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Keep the chosen suite. Long modules come first, so that no worker is left alone with one at the end."""
-    _collected["sampled"] = sampling.counts["cases"]
-    repeats = set() if sampling.IN_FULL else set(_repeating_sql(items))
-    scenarios = unsampled_scenarios({item.nodeid for item in items if item not in repeats})
-    repeats |= {item for item in items if item.nodeid in scenarios}
-    sampling.counts.clear()
     suite = config.getoption("suite")
-    other = {item for item in items if suite not in {None, _suite_of(item)}} - repeats
-    _collected.update(repeats=len(repeats), other=len(other))
-    dropped = repeats | other
+    other_suite = {item for item in items if suite not in {None, _suite_of(item)}}
+    repeats = set() if sampling.IN_FULL else unchosen_repeats(items) - other_suite
+    _left_out.update(repeats=len(repeats), cases=sampling.counts.pop("cases", 0))
+    dropped = repeats | other_suite
     config.hook.pytest_deselected(items=list(dropped))
     items[:] = sorted((item for item in items if item not in dropped), key=lambda item: scheduling_rank(item.nodeid))
 
 
 def pytest_sessionfinish(session: pytest.Session) -> None:
     if hasattr(session.config, "workeroutput"):
-        session.config.workeroutput["left_out"] = dict(_collected), dict(sampling.counts)
+        session.config.workeroutput["left_out"] = dict(_left_out), dict(sampling.counts)
 
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_testnodedown(node: Any) -> None:
-    collected, counts = getattr(node, "workeroutput", {}).get("left_out", ({}, {}))
-    for name, number in collected.items():
-        _collected[name] = number
-    sampling.counts.update(counts)
+    at_collection, while_running = getattr(node, "workeroutput", {}).get("left_out", ({}, {}))
+    for name, number in at_collection.items():
+        _left_out[name] = number
+    sampling.counts.update(while_running)
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: pytest.Config) -> None:
     counts = sampling.counts
     lines = []
     if suite := config.getoption("suite"):
-        lines.append(f"{_collected['other']:,} tests belong to `{_OTHER_COMMAND[suite]}`.")
-    if _collected["sampled"] or _collected["repeats"] or counts["cases"]:
-        lines.append(
-            f"TEST_SEED={sampling.SEED} left out {_collected['sampled'] + counts['cases']:,} similar cases "
-            f"and {_collected['repeats']:,} PostgreSQL repeats. TESTS_IN_FULL=1 runs them, and more random rounds."
-        )
+        lines.append(f"This was the {suite} suite. `{_OTHER_COMMAND[suite]}` runs the other tests.")
+    if repeats := _left_out["repeats"]:
+        lines.append(f"{repeats:,} tests ran only on SQLite. TESTS_IN_FULL=1 repeats them on PostgreSQL.")
+    if cases := _left_out["cases"] + counts["cases"]:
+        lines.append(f"TEST_SEED={sampling.SEED} left out {cases:,} cases of large sweeps. TESTS_IN_FULL=1 runs them.")
     if counts["matrix"] > counts["matrix_checked"]:
         lines.append(
             f"The permission matrix has {counts['matrix']:,} cells; {counts['matrix_checked']:,} were checked."
@@ -118,28 +119,13 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter, config: p
 
 
 def _suite_of(item: pytest.Item) -> str:
-    on_postgresql = "postgres" in item.fixturenames or any(
+    return "core" if is_core(item.nodeid, on_postgresql=_uses_postgresql(item)) else "extended"
+
+
+def _uses_postgresql(item: pytest.Item) -> bool:
+    parameters = item.callspec.params.values() if hasattr(item, "callspec") else ()
+    return "postgres" in item.fixturenames or any(
         isinstance(part, str) and part in {"postgresql", "postgres_url"}
-        for value in _parameters(item).values()
+        for value in parameters
         for part in (value if isinstance(value, tuple) else (value,))
     )
-    return "extended" if on_postgresql or is_listed(item.nodeid) else "core"
-
-
-def _parameters(item: pytest.Item) -> dict[str, object]:
-    return item.callspec.params if hasattr(item, "callspec") else {}
-
-
-def _repeating_sql(items: list[pytest.Item]) -> Iterator[pytest.Item]:
-    """Yield the PostgreSQL tests that this run leaves out."""
-    cases: dict[str, list[str]] = {}
-    for item in items:
-        parameters = _parameters(item)
-        if parameters.get("database_url", parameters.get("opened")) != "postgresql":
-            continue
-        if item.get_closest_marker("repeats_sql"):
-            yield item
-        elif item.get_closest_marker("cases_repeat_sql"):
-            cases.setdefault(item.nodeid.partition("[")[0], []).append(item.nodeid)
-    left_out = _unsampled(cases)
-    yield from (item for item in items if item.nodeid in left_out)

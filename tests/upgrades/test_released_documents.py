@@ -57,7 +57,6 @@ def _open_documents_and_sign(released, tmp_path):
     assert planning.unfounded(url) == []
 
 
-@pytest.mark.repeats_sql
 @pytest.mark.parametrize("release", WITH_DOCUMENTS, indirect=True)
 def test_a_plan_on_the_released_diagram_needs_a_reason_for_a_lost_effect(released, tmp_path):
     moment = json.loads((released.folder / documents.EXPECTED).read_text("utf-8"))[released.kind]["moment"]

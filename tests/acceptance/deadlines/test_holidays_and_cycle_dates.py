@@ -101,7 +101,7 @@ def office(database_url: str, tmp_path: Path) -> Iterator[Office]:
         yield Office(story)
 
 
-@pytest.mark.repeats_sql
+@pytest.mark.both_databases
 def test_a_task_that_opens_while_offices_are_to_be_closed_on_its_date_comes_back_when_they_are_not(
     office: Office,
 ) -> None:
@@ -115,7 +115,6 @@ def test_a_task_that_opens_while_offices_are_to_be_closed_on_its_date_comes_back
     assert (closed, office.due(task)) == (office.shift(day, 1), day)
 
 
-@pytest.mark.repeats_sql
 def test_what_is_due_some_days_before_a_date_moves_when_a_day_between_becomes_a_day_off(office: Office) -> None:
     day, task = office.day(), office.open("ahead")
     before = office.due(task)

@@ -69,7 +69,6 @@ def test_early_minutes_close_nothing_and_later_opinions_need_an_answer(story):
         story.do("answer", unit=UNIT)
 
 
-@pytest.mark.repeats_sql
 @pytest.mark.parametrize("way", ["skipped", "another round", "another diagram"])
 def test_the_committee_waits_for_the_date_however_the_plan_reached_it(story, way):
     if way == "another diagram":
@@ -98,7 +97,6 @@ def test_the_committee_waits_for_the_date_however_the_plan_reached_it(story, way
     assert (story.open(UNIT), story.engine.incidents()) == (["sign_submission"], [])
 
 
-@pytest.mark.repeats_sql
 def test_neither_an_earlier_meeting_nor_dropping_the_revision_ends_the_period(story):
     invite(story, last_day=day_ahead(story, 20))
     repair(story, "hearing", "move", "plan_meeting")
@@ -223,6 +221,7 @@ def test_the_form_keeps_its_input_and_sends_the_order(office, person):
     assert browser.get(f"/plans/{office.key}").status_code == 200
 
 
+@pytest.mark.both_databases
 def test_a_round_that_an_earlier_release_closed_early_says_so_until_it_is_reopened(office, database_url):
     with office.engine.unit_of_work() as uow:
         get_round(uow.session, office.key).consultation.window_closes_at = uow.now

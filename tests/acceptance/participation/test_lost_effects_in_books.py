@@ -47,7 +47,7 @@ def forget_reasons(story):
         uow.session.execute(delete(LossReason))
 
 
-@pytest.mark.repeats_sql
+@pytest.mark.both_databases
 def test_neither_a_repair_nor_the_announcement_passes_a_loss_without_a_reason(story):
     invite(story)
     meet(story, "ขอฝาย")
@@ -75,7 +75,6 @@ def test_neither_a_repair_nor_the_announcement_passes_a_loss_without_a_reason(st
     assert (found.state, found.edition, found.is_approved, story.engine.incidents()) == ("reverted", 1, True, [])
 
 
-@pytest.mark.repeats_sql
 def test_a_project_entered_after_a_consultation_on_a_book_is_not_confirmed_as_a_change(story):
     invite(story)
     meet(story, "ขอฝาย")

@@ -84,7 +84,6 @@ def test_a_round_ends_only_with_every_answer_and_effect_and_what_is_late_enters_
     assert (story.task("answer", UNIT).variables["unanswered"], story.engine.incidents()) == (1, [])
 
 
-@pytest.mark.repeats_sql
 def test_a_day_that_the_public_was_promised_is_kept(story: Story) -> None:
     invite(story, last_day=day_ahead(story, 10))
     meet(story, early=True)
@@ -132,7 +131,6 @@ def test_minutes_are_taken_back_with_the_report_and_answers_stay(story: Story) -
     assert register(story) == [("ขอฝาย", "declined"), ("จากเว็บ", "declined"), ("ขอตลาด", None)]
 
 
-@pytest.mark.repeats_sql
 def test_no_repair_and_no_migration_leads_past_it(story: Story) -> None:
     def stays_at(here: str, *ahead: str) -> None:
         for act, to in (("skip", ""), ("drop", ""), *(("move", one) for one in ahead)):
@@ -166,7 +164,6 @@ def test_no_repair_and_no_migration_leads_past_it(story: Story) -> None:
     stays_at("publish_answers", "publish_now", "publish", "close", "done")
 
 
-@pytest.mark.repeats_sql
 @pytest.mark.parametrize("way", ["broken off", "drawn without the steps"])
 def test_the_plan_asks_for_what_its_round_has_not(story: Story, way: str) -> None:
     if way != "broken off":
@@ -194,7 +191,6 @@ def test_the_plan_asks_for_what_its_round_has_not(story: Story, way: str) -> Non
     assert of_round(story, "published_at", f"{PLAN}/1") == story.clock.now()
 
 
-@pytest.mark.repeats_sql
 @pytest.mark.parametrize("steps", [["answer"], ["answer", "publish_answers"], ["consult"]], ids=" and ".join)
 def test_an_emergency_passes_it_and_stands_on_record(story: Story, steps: list[str]) -> None:
     invite(story)

@@ -25,7 +25,6 @@ def states(story: Story) -> dict[str, str]:
         return {row.province: row.state for row in inputs_to(read.session, story.document("NU1"))}
 
 
-@pytest.mark.repeats_sql
 def test_the_cluster_goes_on_as_soon_as_all_members_have_sent_their_input(story: Story) -> None:
     story.open_cycle("NU1", "TH-50", "TH-52")
     story.do("decide_review", MEETING, "revise", unit="NU1")
@@ -38,7 +37,6 @@ def test_the_cluster_goes_on_as_soon_as_all_members_have_sent_their_input(story:
     assert missing(story) == []
 
 
-@pytest.mark.repeats_sql
 def test_inputs_that_come_before_the_cluster_listens_are_not_lost(story: Story) -> None:
     story.open_cycle("NU1", "TH-50", "TH-52")
     story.do("cluster_input", INPUT, unit="TH-52")
@@ -49,7 +47,6 @@ def test_inputs_that_come_before_the_cluster_listens_are_not_lost(story: Story) 
     assert story.open("NU1") == ["consolidate"]
 
 
-@pytest.mark.repeats_sql
 def test_at_the_cut_off_the_cluster_goes_on_and_names_who_is_missing(story: Story) -> None:
     story.open_cycle("NU1", "TH-50", "TH-52")
     story.do("decide_review", MEETING, "revise", unit="NU1")
@@ -61,7 +58,6 @@ def test_at_the_cut_off_the_cluster_goes_on_and_names_who_is_missing(story: Stor
     assert missing(story) == ["ลำปาง"]
 
 
-@pytest.mark.repeats_sql
 def test_the_cluster_closes_its_intake_early_and_what_comes_then_is_an_addendum(story: Story) -> None:
     story.open_cycle("NU1", "TH-50", "TH-52")
     story.do("decide_review", MEETING, "revise", unit="NU1")
@@ -108,7 +104,6 @@ def with_a_late_input(story: Story, *, sealed_before: bool) -> None:
 
 
 @pytest.mark.parametrize(("sealed_before", "state"), [(False, "accepted"), (True, "carried_over")])
-@pytest.mark.repeats_sql
 def test_an_input_stays_taken_in_only_if_the_signed_files_can_hold_it(
     story: Story, *, sealed_before: bool, state: str
 ) -> None:
@@ -120,7 +115,6 @@ def test_an_input_stays_taken_in_only_if_the_signed_files_can_hold_it(
     assert states(story) == {"TH-52": state}
 
 
-@pytest.mark.repeats_sql
 def test_a_signed_plan_takes_no_input_in_until_it_is_sent_back(story: Story) -> None:
     with_a_late_input(story, sealed_before=True)
     story.do("sign_submission", LETTER, "sign", unit="NU1")
@@ -133,7 +127,6 @@ def test_a_signed_plan_takes_no_input_in_until_it_is_sent_back(story: Story) -> 
     assert states(story) == {"TH-52": "accepted"}
 
 
-@pytest.mark.repeats_sql
 def test_a_re_issued_cut_off_moves_the_cluster_that_waits_for_it(story: Story) -> None:
     story.open_cycle("NU1", "TH-50", "TH-52")
     story.do("decide_review", MEETING, "revise", unit="NU1")
@@ -150,7 +143,6 @@ def test_a_re_issued_cut_off_moves_the_cluster_that_waits_for_it(story: Story) -
     assert missing(story) == ["เชียงใหม่", "ลำปาง"]
 
 
-@pytest.mark.repeats_sql
 def test_a_cluster_that_changes_nothing_ends_though_inputs_may_still_come(story: Story) -> None:
     story.open_cycle("NU1", "TH-50")
     story.do("decide_review", MEETING, "no_change", unit="NU1", comment="ไม่มีเหตุกระทบเป้าหมาย")

@@ -48,6 +48,7 @@ def lacks_forms(story: Story) -> set[bool]:
         }
 
 
+@pytest.mark.both_databases
 def test_a_decision_waits_for_the_papers_and_names_their_hashes(story: Story) -> None:
     sent_on(story)
     sealed = edition(story, 1).hash
@@ -121,6 +122,7 @@ def test_an_edition_is_returned_without_waiting(story: Story) -> None:
     assert "committee_resolution" not in story.open(LAMPANG)
 
 
+@pytest.mark.both_databases
 def test_two_who_ask_get_one_book_which_goes_with_the_content_of_its_draft(
     story: Story, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -29,7 +29,6 @@ def keep(story: Story, name: str) -> int:
         return plan_level_files(uow.session, document(story, uow.session))[-1].id
 
 
-@pytest.mark.repeats_sql
 def test_the_export_proves_which_book_was_signed(story: Story) -> None:
     story.open_cycle(LAMPANG)
     story.to_review(LAMPANG)
@@ -51,7 +50,6 @@ def test_the_export_proves_which_book_was_signed(story: Story) -> None:
         assert line["hash"] == hashlib.sha256(listed.encode()).hexdigest() == edition(story, line["edition"]).hash
 
 
-@pytest.mark.repeats_sql
 def test_the_signature_of_an_invitation_names_its_edition(story: Story) -> None:
     story.open_cycle(LAMPANG)
     story.to_draft(LAMPANG)
@@ -89,7 +87,6 @@ def test_a_signature_that_is_undone_leaves_no_line(story: Story, monkeypatch: py
     assert [one["body"] for one in exported(story, "edition_decided")] == ["province_committee"]
 
 
-@pytest.mark.repeats_sql
 def test_what_lay_before_the_screener_stays(story: Story) -> None:
     story.open_cycle(LAMPANG)
     story.to_review(LAMPANG)
@@ -107,7 +104,6 @@ def test_what_lay_before_the_screener_stays(story: Story) -> None:
     ]
 
 
-@pytest.mark.repeats_sql
 def test_each_submission_keeps_its_own_letter(story: Story) -> None:
     story.open_cycle(LAMPANG)
     story.to_review(LAMPANG)

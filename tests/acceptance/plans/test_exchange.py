@@ -168,6 +168,7 @@ def test_two_provinces_and_their_cluster_consolidate_projects_by_exchanging_pdf_
     assert f"{lampang.url}/exchange" in texts(lampang.page("?tab=documents"), "//a/@href")
 
 
+@pytest.mark.both_databases
 def test_later_files_update_and_withdraw_offers_and_late_ones_are_an_addendum(install, database_url):
     cluster, lampang = install("NU1", url=database_url), install("TH-52")
     connect(cluster, lampang)

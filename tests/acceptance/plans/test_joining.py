@@ -52,7 +52,6 @@ def test_who_joins_after_all_were_sent_on_is_reviewed_and_the_cycle_waits(story:
         join(story, "TH-50")
 
 
-@pytest.mark.repeats_sql
 def test_who_joins_after_the_review_has_ended_gets_another(story: Story) -> None:
     story.open_cycle("TH-50")
     screen(story, "TH-50")
@@ -68,7 +67,6 @@ def test_who_joins_after_the_review_has_ended_gets_another(story: Story) -> None
     assert state(story) == "closed"
 
 
-@pytest.mark.repeats_sql
 def test_who_joins_while_plans_are_taken_in_is_in_the_same_bundle(story: Story) -> None:
     story.open_cycle("TH-50")
     with pytest.raises(CalendarRefused):
@@ -83,7 +81,6 @@ def test_who_joins_while_plans_are_taken_in_is_in_the_same_bundle(story: Story) 
     assert [plan["unit"] for plan in story.task("regional_review").variables["plans"]] == ["TH-50", "TH-52"]
 
 
-@pytest.mark.repeats_sql
 def test_who_joins_before_the_circular_begins_with_all(story: Story) -> None:
     story.cycle = story.begin_cycle(2570, "TH-50")
     join(story, "NU1")

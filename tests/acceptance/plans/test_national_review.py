@@ -44,7 +44,6 @@ def test_each_plan_is_told_its_own_outcome(story: Story) -> None:
     assert decisions(story, "TH-50")[-1] == ("cabinet", "approve_with_observations", 1)
 
 
-@pytest.mark.repeats_sql
 def test_a_returned_plan_comes_again_in_a_further_bundle(story: Story) -> None:
     story.open_cycle("TH-50", "TH-52")
     for unit in ("TH-50", "TH-52"):
@@ -67,7 +66,6 @@ def test_a_returned_plan_comes_again_in_a_further_bundle(story: Story) -> None:
     assert decisions(story, "TH-52")[-1] == ("cabinet", "note", 2)
 
 
-@pytest.mark.repeats_sql
 def test_a_plan_that_is_late_does_not_hold_up_the_bundle_and_is_named(story: Story) -> None:
     story.open_cycle("TH-50", "TH-52")
     story.to_review("TH-50")
@@ -81,7 +79,6 @@ def test_a_plan_that_is_late_does_not_hold_up_the_bundle_and_is_named(story: Sto
     assert [row["unit"] for row in region["plans"]] == ["TH-50"]
 
 
-@pytest.mark.repeats_sql
 def test_what_a_body_postpones_or_sends_back_does_not_wait_for_the_others(story: Story) -> None:
     story.open_cycle("TH-50", "TH-52", "NU1")
     for unit in ("TH-50", "TH-52"):
@@ -102,7 +99,6 @@ def test_what_a_body_postpones_or_sends_back_does_not_wait_for_the_others(story:
     assert story.open() == ["policy_resolution", "policy_resolution"]  # the body that sent it back has it again
 
 
-@pytest.mark.repeats_sql
 def test_a_plan_that_comes_after_the_intake_was_closed_opens_the_next_bundle(story: Story) -> None:
     story.open_cycle("TH-50", "TH-52", "NU1")
     story.to_review("TH-50")
@@ -119,7 +115,6 @@ def test_a_plan_that_comes_after_the_intake_was_closed_opens_the_next_bundle(sto
     assert story.open() == ["regional_review", "regional_review"]
 
 
-@pytest.mark.repeats_sql
 def test_the_date_that_a_screener_sets_is_that_of_the_province(story: Story) -> None:
     story.open_cycle("TH-52")
     story.to_review("TH-52")
@@ -150,7 +145,6 @@ def test_a_unit_answers_a_rejection(story: Story, answer: str, opens: list[str])
         assert (read.session.scalars(select(Cycle.state)).one() == CycleState.CLOSED) is ended
 
 
-@pytest.mark.repeats_sql
 def test_a_date_re_issued_after_it_has_passed_moves_open_tasks_and_keeps_the_original(story: Story) -> None:
     story.open_cycle("TH-52")
     story.to_committee("TH-52")

@@ -20,7 +20,6 @@ from workflows.plans.queries.board import CellState
 from workflows.plans.queries.path import StageState
 
 
-@pytest.mark.repeats_sql
 def test_a_plan_page_says_where_it_stands_with_whom_and_what_comes_next(story: Story) -> None:
     story.open_cycle("TH-52")
     story.to_committee("TH-52")
@@ -41,7 +40,6 @@ def test_a_plan_page_says_where_it_stands_with_whom_and_what_comes_next(story: S
     assert [(edition.number, edition.state) for edition in page.editions] == [(1, "submitted")]
 
 
-@pytest.mark.repeats_sql
 def test_the_board_tells_late_from_on_time_by_working_days(story: Story) -> None:
     story.open_cycle("TH-50", "TH-52")
     story.to_draft("TH-50")
@@ -69,6 +67,7 @@ def test_the_board_can_be_cut_to_a_cluster(story: Story) -> None:
     assert elsewhere.rows == ()
 
 
+@pytest.mark.both_databases
 def test_lists_and_names_lead_to_the_plan(story: Story) -> None:
     story.open_cycle("TH-52")
     story.upload("TH-52")
@@ -85,7 +84,6 @@ def test_lists_and_names_lead_to_the_plan(story: Story) -> None:
     assert page.circular_number == "ว 1"
 
 
-@pytest.mark.repeats_sql
 def test_a_review_that_changes_nothing_leaves_no_stage_half_done(story: Story) -> None:
     story.open_cycle("TH-52")
     story.do("decide_review", MEETING, "no_change", unit="TH-52", comment="ไม่มีเหตุ")

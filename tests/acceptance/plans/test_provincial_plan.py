@@ -10,7 +10,6 @@ from workflows.plans.states import DocumentState, FileRole
 from workflows.processes.definitions import bundle
 
 
-@pytest.mark.repeats_sql
 def test_a_revised_edition_goes_from_the_circular_to_its_announcement(story: Story) -> None:
     story.open_cycle("TH-52")
     story.to_draft("TH-52")
@@ -32,7 +31,6 @@ def test_a_revised_edition_goes_from_the_circular_to_its_announcement(story: Sto
     assert story.engine.verify_audit().verified
 
 
-@pytest.mark.repeats_sql
 def test_no_change_is_a_valid_decision_that_ends_at_the_national_office(story: Story) -> None:
     story.open_cycle("TH-52")
 
@@ -44,7 +42,6 @@ def test_no_change_is_a_valid_decision_that_ends_at_the_national_office(story: S
     assert {str(instance.state) for instance in story.engine.instances(limit=100)} == {"completed"}
 
 
-@pytest.mark.repeats_sql
 def test_the_committee_sends_a_draft_back_and_defers_before_it_approves(story: Story) -> None:
     story.open_cycle("TH-52")
     story.to_committee("TH-52")
@@ -57,7 +54,6 @@ def test_the_committee_sends_a_draft_back_and_defers_before_it_approves(story: S
     assert story.open("TH-52") == ["sign_submission"]
 
 
-@pytest.mark.repeats_sql
 def test_an_amendment_that_changes_the_substance_is_consulted_again(story: Story) -> None:
     story.open_cycle("TH-52")
     story.to_committee("TH-52")
@@ -70,7 +66,6 @@ def test_an_amendment_that_changes_the_substance_is_consulted_again(story: Story
     assert story.open("TH-52") == ["committee_resolution"]
 
 
-@pytest.mark.repeats_sql
 def test_no_correction_frees_a_plan_of_a_consultation_that_it_still_owes(story: Story) -> None:
     files = bundle("provincial-plan")  # as after a change that was confirmed: every draft is amended at once
     steps = files["provincial-plan.bpmn"].decode().replace("<bpmn:incoming>draft_to_must_consult</bpmn:incoming>", "")
@@ -89,7 +84,6 @@ def test_no_correction_frees_a_plan_of_a_consultation_that_it_still_owes(story: 
     assert story.open("TH-52") == ["committee_resolution"]
 
 
-@pytest.mark.repeats_sql
 def test_the_governor_may_return_what_the_committee_approved(story: Story) -> None:
     story.open_cycle("TH-52")
     story.to_committee("TH-52")
@@ -100,7 +94,7 @@ def test_the_governor_may_return_what_the_committee_approved(story: Story) -> No
     assert story.open("TH-52") == ["amend"]
 
 
-@pytest.mark.repeats_sql
+@pytest.mark.both_databases
 def test_a_package_without_the_plan_itself_goes_back_to_the_drafters(story: Story) -> None:
     story.open_cycle("TH-52")
     story.to_draft("TH-52")
@@ -116,7 +110,6 @@ def test_a_package_without_the_plan_itself_goes_back_to_the_drafters(story: Stor
     assert story.document("TH-52").submitted_at is None
 
 
-@pytest.mark.repeats_sql
 def test_what_the_central_team_sends_back_is_corrected_signed_and_screened_again(story: Story) -> None:
     story.open_cycle("TH-52")
     story.to_review("TH-52")

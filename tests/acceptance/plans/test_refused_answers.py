@@ -19,14 +19,12 @@ def refused(story: Story, error: type[DomainError], element: str, variables: dic
     assert story.engine.incidents() == []
 
 
-@pytest.mark.repeats_sql
 def test_an_outcome_without_its_reason_is_refused(story: Story) -> None:
     story.open_cycle("TH-52")
 
     refused(story, ReasonRequired, "decide_review", MEETING, outcome="no_change", unit="TH-52")
 
 
-@pytest.mark.repeats_sql
 def test_a_draft_must_name_an_edition_of_this_plan(story: Story) -> None:
     story.open_cycle("TH-52")
     story.to_draft("TH-52")
@@ -34,7 +32,6 @@ def test_a_draft_must_name_an_edition_of_this_plan(story: Story) -> None:
     refused(story, PlanNotFound, "draft", {"edition": 7, "substance_changed": False}, unit="TH-52")
 
 
-@pytest.mark.repeats_sql
 def test_a_meeting_is_announced_in_time(story: Story) -> None:
     story.open_cycle("TH-52")
     story.to_draft("TH-52")
@@ -45,7 +42,6 @@ def test_a_meeting_is_announced_in_time(story: Story) -> None:
     refused(story, NoticeTooShort, "plan_meeting", meeting, unit="TH-52")
 
 
-@pytest.mark.repeats_sql
 def test_each_plan_that_is_held_up_gets_its_reason(story: Story) -> None:
     story.open_cycle("TH-52")
     story.to_review("TH-52")
@@ -56,7 +52,6 @@ def test_each_plan_that_is_held_up_gets_its_reason(story: Story) -> None:
         refused(story, error, "regional_review", MEETING | {"outcomes": outcomes})
 
 
-@pytest.mark.repeats_sql
 def test_a_calendar_needs_every_date(story: Story) -> None:
     story.cycle = story.begin_cycle(2570, "TH-52")
     first = usual_calendar(story.clock.now().date())[:-1]
@@ -64,7 +59,6 @@ def test_a_calendar_needs_every_date(story: Story) -> None:
     refused(story, CalendarRefused, "draft_criteria", {"basis": "มติ", "calendar": first})
 
 
-@pytest.mark.repeats_sql
 def test_the_criteria_go_back_to_the_desk_that_drafted_them(story: Story) -> None:
     story.cycle = story.begin_cycle(2570, "TH-52")
     calendar = usual_calendar(story.clock.now().date())

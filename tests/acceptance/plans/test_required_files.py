@@ -34,7 +34,6 @@ def to_the_signature(story: Story, *roles: FileRole) -> None:
     story.do("committee_resolution", MEETING, "approve", unit=LAMPANG)
 
 
-@pytest.mark.repeats_sql
 def test_a_draft_without_the_plan_book_does_not_go_on(story: Story) -> None:
     story.open_cycle(LAMPANG)
     story.to_draft(LAMPANG)
@@ -64,7 +63,6 @@ def test_a_plan_is_handed_in_without_its_minutes_only_with_a_reason(story: Story
         assert (last.missing, last.reason) == ("minutes", "รอบนี้ไม่มีการรับฟังความคิดเห็น")
 
 
-@pytest.mark.repeats_sql
 def test_whoever_signs_may_always_return_an_incomplete_plan(story: Story) -> None:
     to_the_signature(story, FileRole.PLAN)
 

@@ -32,7 +32,6 @@ def take_out(story: Story, number: int) -> None:
             commands.detach_file(uow, file.id)
 
 
-@pytest.mark.repeats_sql
 def test_an_edition_is_sealed_by_the_step_that_sends_it_to_a_body(story: Story) -> None:
     story.open_cycle(LAMPANG)
     story.to_draft(LAMPANG)
@@ -53,7 +52,6 @@ def test_an_edition_is_sealed_by_the_step_that_sends_it_to_a_body(story: Story) 
 
 
 @pytest.mark.parametrize("corrected", [False, True])
-@pytest.mark.repeats_sql
 def test_what_waits_for_the_signature_is_sealed(story: Story, *, corrected: bool) -> None:
     """After the consultation's amendment, and after a national return: the two ways on which nothing was frozen."""
     story.open_cycle(LAMPANG)
@@ -73,6 +71,7 @@ def test_what_waits_for_the_signature_is_sealed(story: Story, *, corrected: bool
         take_out(story, 2)
 
 
+@pytest.mark.both_databases
 def test_the_database_itself_keeps_what_was_sent(story: Story) -> None:
     story.open_cycle(LAMPANG)
     stored = story.store.put(io.BytesIO(A_PDF))
@@ -122,7 +121,7 @@ def test_the_database_itself_keeps_a_late_file_once_a_body_has_decided_with_it(s
             uow.session.execute(text(f"{statement} WHERE id = {before}"))
 
 
-@pytest.mark.repeats_sql
+@pytest.mark.both_databases
 def test_files_of_the_plan_as_a_whole_wait_for_a_signature_that_has_looked_at_them(story: Story) -> None:
     """Between the governor's comparison and his commit, one file is to be taken out and another added."""
     story.open_cycle(LAMPANG)
@@ -151,7 +150,7 @@ def test_files_of_the_plan_as_a_whole_wait_for_a_signature_that_has_looked_at_th
         assert [file.uploaded_at > signed for file in files] == [False, True]
 
 
-@pytest.mark.repeats_sql
+@pytest.mark.both_databases
 def test_files_come_before_the_seal_or_go_to_the_next_edition(story: Story) -> None:
     """The planner sends the draft from one window while files are added and taken out in others."""
     story.open_cycle(LAMPANG)
@@ -193,7 +192,6 @@ def _before_the_governor(story: Story):
     return task, seen, second
 
 
-@pytest.mark.repeats_sql
 def test_a_decision_on_what_was_not_shown_is_refused(story: Story) -> None:
     """The page that the governor sends names another edition than the one that lies before him."""
     task, stands, second = _before_the_governor(story)

@@ -32,6 +32,7 @@ def capacity_of(product: Product, person: str) -> str:
         return next(one.capacity for one in capacities_of(read.session, person, read.now) if one.order is not None)
 
 
+@pytest.mark.both_databases
 def test_who_has_written_something_does_not_sign_it_in_another_position(database_url: str, tmp_path: Path) -> None:
     product = Product(database_url, tmp_path)
     product.open_cycle(["TH-52"])
@@ -96,7 +97,6 @@ def test_who_has_written_something_does_not_sign_it_in_another_position(database
     product.close()
 
 
-@pytest.mark.repeats_sql
 def test_a_newer_draft_of_a_colleague_does_not_hide_who_wrote_what_is_signed(story: Story) -> None:
     def write(person: str) -> None:
         stored = story.store.put(io.BytesIO(A_PDF + f"%{person}\n".encode()))

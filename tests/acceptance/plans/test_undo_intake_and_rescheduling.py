@@ -58,6 +58,7 @@ def test_an_intake_stays_closed_once_a_region_has_decided(story: Story) -> None:
     assert refused.value.facts["element_id"] == "regional_review"
 
 
+@pytest.mark.both_databases
 def test_of_two_who_take_a_date_back_and_give_it_anew_at_the_same_moment_one_is_told(story: Story) -> None:
     story.open_cycle("TH-50", "TH-52")
     day = story.clock.now().date() + dt.timedelta(days=50)
@@ -91,6 +92,7 @@ def test_of_two_who_take_a_date_back_and_give_it_anew_at_the_same_moment_one_is_
     assert all(later.old_due == earlier.new_due for earlier, later in itertools.pairwise(rows))
 
 
+@pytest.mark.both_databases
 def test_a_closed_intake_blocks_the_undo_only_for_its_cluster_and_members(story: Story) -> None:
     story.open_cycle("NU1", "TH-50", "TH-40")
     day = story.clock.now().date() + dt.timedelta(days=50)

@@ -28,7 +28,6 @@ def at_committee(story, *edits):
     story.to_committee(UNIT)
 
 
-@pytest.mark.repeats_sql
 def test_the_default_actor_is_refused_at_decisions_only(story):
     refused = []
 

@@ -20,6 +20,7 @@ def _preview(story, target=2):
     return change.outlook
 
 
+@pytest.mark.both_databases
 def test_the_preview_follows_a_plan_through_its_loops(story):
     story.open_cycle(UNIT, "NU1")
     engine = story.engine
@@ -55,7 +56,6 @@ def test_a_submitted_plan_has_the_review_only_if_it_is_returned(story):
     assert _preview(story) == "if_returned"
 
 
-@pytest.mark.repeats_sql
 @pytest.mark.parametrize(("fix", "resumes"), [(MERGE, "new"), (REVIEW, "new"), ("", "sign_submission")], ids=range(3))
 def test_a_plan_that_is_deadlocked_before_the_signature_is_rescued(story, fix, resumes):
     engine = story.engine

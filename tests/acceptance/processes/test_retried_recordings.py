@@ -55,7 +55,6 @@ def tried_again(story: Story, monkeypatch: pytest.MonkeyPatch, body: str, variab
     assert engine.incidents() == []
 
 
-@pytest.mark.repeats_sql
 def test_each_body_has_said_what_is_recorded_at_the_second_try(story: Story, monkeypatch: pytest.MonkeyPatch) -> None:
     units = (LAMPANG, KHON_KAEN)
     story.open_cycle(*units)

@@ -39,7 +39,6 @@ def story(database_url: str, tmp_path: Path) -> Iterator[Story]:
         yield story
 
 
-@pytest.mark.repeats_sql
 def test_no_repair_and_no_command_says_what_a_body_says(story: Story) -> None:
     story.to_committee("TH-52")
     engine, run = story.engine, story.task("committee_resolution", "TH-52").instance_id
@@ -106,7 +105,6 @@ def test_a_plan_goes_on_without_decisions_and_each_stands_as_left_out_where_it_w
         assert (stages[stage], cells[stage]) == (StageState.LEFT_OUT, CellState.LEFT_OUT), stage
 
 
-@pytest.mark.repeats_sql
 def test_only_a_decision_is_left_out_and_only_by_a_rule(story: Story) -> None:
     engine = story.engine
     without = engine.preview_repair(repair_at(story, "leave_out", "decide_review"))
@@ -117,7 +115,7 @@ def test_only_a_decision_is_left_out_and_only_by_a_rule(story: Story) -> None:
     assert [one.code for one in other.obstacles] == [ObstacleCode.CANNOT_SKIP]
 
 
-@pytest.mark.repeats_sql
+@pytest.mark.both_databases
 @pytest.mark.parametrize("rival", ["signs", "skips too"])
 def test_who_signs_while_the_signature_is_left_out_is_either_first_or_told_so(story: Story, rival: str) -> None:
     story.to_committee("TH-52")
@@ -162,7 +160,6 @@ def moved(story: Story, run: str, here: str, to: str) -> RepairPlan:
     return RepairPlan(run, (RepairStep(RepairAct.MOVE, tokens, to),))
 
 
-@pytest.mark.repeats_sql
 def test_no_repair_exchanges_the_edition_or_has_a_decision_recorded_anew(
     story: Story, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -191,7 +188,6 @@ def test_no_repair_exchanges_the_edition_or_has_a_decision_recorded_anew(
     assert signatures(story) == signed
 
 
-@pytest.mark.repeats_sql
 def test_a_recording_that_failed_is_tried_again_in_the_name_of_who_decided_and_only_on_their_edition(
     story: Story, monkeypatch: pytest.MonkeyPatch
 ) -> None:

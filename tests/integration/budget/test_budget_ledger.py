@@ -61,6 +61,7 @@ def ledger(database_url, tmp_path):
         yield office
 
 
+@pytest.mark.both_databases
 def test_only_the_latest_valid_statement_counts(ledger):
     assert ledger.record("bill", NewLine("a", 90), NewLine("b", 10)).created
     assert not ledger.record("bill", NewLine("b", 10), NewLine("a", 90), days=3).created
@@ -152,6 +153,7 @@ def test_random_commands_neither_create_nor_lose_money(ledger):
     assert 30 < accepted < 80
 
 
+@pytest.mark.both_databases
 def test_two_changes_cannot_hold_the_same_money(ledger):
     ledger.record("act", NewLine("a", 100, shares={1: 100}))
     barrier = Barrier(2)

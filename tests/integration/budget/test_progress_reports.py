@@ -65,6 +65,7 @@ def test_each_quarter_has_one_task_per_office_until_all_is_finished(office):
     assert office.engine.instance(str(office.rows(BudgetYear)[0].process_instance_id)).variables["next_check"] is None
 
 
+@pytest.mark.both_databases
 def test_monthly_tasks_follow_owners_and_cancellations(office):
     office.browser("planner").post("/budget/1/progress/frequency", {"every": "month"})
     assert office.asked("2027-03-01").keys() == {"agency", PLANNERS}

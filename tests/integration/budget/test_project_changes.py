@@ -80,6 +80,7 @@ def test_an_approved_change_updates_the_plan_in_force(sqlite_url, tmp_path, unit
         assert (entry.change.state, list(entry.decisions)) == ("applied", list(ProjectChangeStep))
 
 
+@pytest.mark.both_databases
 def test_every_ending_frees_the_reservation(office):
     for state, end in {
         "returned": lambda change: office.decide(change, "return"),
@@ -93,6 +94,7 @@ def test_every_ending_frees_the_reservation(office):
         assert (office.state(change), office.money("reserved"), office.money()) == (state, {}, FUNDED)
 
 
+@pytest.mark.both_databases
 def test_undoing_a_return_reserves_the_funds_again(office):
     change = office.send(CUT)
     task = office.task_of(change)

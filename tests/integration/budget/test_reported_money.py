@@ -221,6 +221,7 @@ def test_a_late_report_reopens_a_lapsed_project(office):
     assert "เป้าหมาย" not in text
 
 
+@pytest.mark.both_databases
 def test_a_withdrawal_takes_back_amounts_that_a_later_report_only_repeated(office):
     report_paving(office, 5, 1)
     (wrong,) = report_paving(office, 5, 4)

@@ -53,6 +53,7 @@ def evidence(office, rule):
     return " ".join(one.text_content() for one in items)
 
 
+@pytest.mark.both_databases
 def test_one_warning_follows_imports_and_their_undo(office):
     assert office.signal() is None
     first = office.spend()
@@ -94,6 +95,7 @@ def test_old_data_keeps_a_warning_and_the_year_end_scores_it(office):
     assert page.xpath("//*[@data-score='carry_over']/td/text()") == ["2", "1", "1", "0"]
 
 
+@pytest.mark.both_databases
 def test_a_double_click_gives_each_owner_one_task(office):
     office.spend()
     signal = office.signal()
@@ -198,6 +200,7 @@ def test_only_released_money_is_offered_to_a_standby_project(office):
     assert score(office, "leftover") == (1, 0, 0)
 
 
+@pytest.mark.both_databases
 def test_a_large_topic_without_a_project_is_an_opportunity(office):
     register_indicators(office)
     with office.work() as uow:

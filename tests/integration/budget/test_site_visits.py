@@ -102,6 +102,7 @@ def test_a_photograph_is_compared_with_the_projects_coordinates(office):
     assert locations(office) == ["at_site", "away"]
 
 
+@pytest.mark.both_databases
 def test_a_photograph_is_public_only_while_a_planner_approves_it(office):
     with office.engine.unit_of_work(office.actor("agency")) as uow:
         ids = visit(uow, store_of(office), 1, 1)
@@ -186,6 +187,7 @@ def test_old_projects_share_one_task_and_long_missed_checks_are_only_gaps(office
     assert evaluated(office) == [(1, "")] * 3
 
 
+@pytest.mark.both_databases
 def test_a_visit_answers_the_check_and_can_end_all_checks(office):
     office.finish("road", "2027-01-20")
     assert office.check_tasks("2028-04-03")

@@ -120,6 +120,7 @@ def test_the_heartbeat_stores_progress_and_keeps_the_lease(engine, monkeypatch):
     assert (runner.run_due(), runner.saved, other.started) == (1, [Order("a")], [])
 
 
+@pytest.mark.both_databases
 def test_two_workers_run_each_job_once(engine):
     enqueue(engine, *map(Order, "bcdefghij"))
     together = threading.Barrier(2, timeout=60)
@@ -165,6 +166,7 @@ def test_a_temporary_error_is_retried_after_a_growing_delay(engine):
     assert DEFAULT_BACKOFF.after(1_000) == dt.timedelta(hours=4)
 
 
+@pytest.mark.both_databases
 def test_a_stopped_worker_releases_its_job_without_using_an_attempt(engine):
     step = threading.Barrier(2, timeout=60)
     runner = Example(engine, lambda: (step.wait(), step.wait()))

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import threading
 
+import pytest
+
 from engine import ProcessEngine
 from tests.support.engine.driver import Driver
 from web.processes.tasks.form_drafts import store
@@ -16,6 +18,7 @@ def keep(engine: ProcessEngine, typed: str) -> store.Draft:
         )
 
 
+@pytest.mark.both_databases
 def test_the_first_draft_of_two_windows_at_once_is_kept_by_both(driver: Driver) -> None:
     driver.engine.tasks()
     found: list[object] = []

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from alembic.autogenerate import compare_metadata
 from alembic.migration import MigrationContext
 
@@ -9,6 +10,7 @@ from engine import current_revision, head_revision, open_database
 from migrations.models import is_modelled, metadata_of_all_rooms
 
 
+@pytest.mark.both_databases
 def test_an_upgraded_database_is_what_the_models_say(database_url: str) -> None:
     engine = open_database(database_url)  # a copy of an empty one that was upgraded
 

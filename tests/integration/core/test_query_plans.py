@@ -56,6 +56,7 @@ FILTERS = (
 )
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("position", [PLANNER, MINISTRY])
 @pytest.mark.parametrize("tab", list(TaskList))
 def test_no_page_of_the_inbox_reads_a_whole_table(country: QueryPlanInspector, tab: TaskList, position: str) -> None:
@@ -68,6 +69,7 @@ def test_no_page_of_the_inbox_reads_a_whole_table(country: QueryPlanInspector, t
         assert len(plans) < 36, f"{address}: something is asked for each of its rows"
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("address", ["/plans", "/plans?state=late", "/cycles", "/cycles/FY2571-NEW", "/notifications"])
 @pytest.mark.parametrize("position", [PLANNER, MINISTRY])
 def test_no_other_list_reads_a_whole_table(country: QueryPlanInspector, address: str, position: str) -> None:
@@ -81,6 +83,7 @@ def test_no_other_list_reads_a_whole_table(country: QueryPlanInspector, address:
     assert [plan for plan in read if not ("on bpm_process_instance" in plan and "Filter: (id = ANY" in plan)] == []
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("part", ["", "?step=draft&show=all", "/calendar", "/map", "/rates", "/causes", "/late.csv"])
 @pytest.mark.parametrize("position", [PLANNER, MINISTRY])
 def test_no_page_of_deadlines_reads_a_whole_table(country: QueryPlanInspector, part: str, position: str) -> None:
@@ -91,6 +94,7 @@ def test_no_page_of_deadlines_reads_a_whole_table(country: QueryPlanInspector, p
     assert country.whole_tables(plans) == []
 
 
+@pytest.mark.both_databases
 def test_the_forecast_of_a_plan_looks_at_the_latest_ones_only(country: QueryPlanInspector) -> None:
     browser = country.browser(MINISTRY)
 
@@ -99,6 +103,7 @@ def test_the_forecast_of_a_plan_looks_at_the_latest_ones_only(country: QueryPlan
     assert country.whole_tables(plans) == []
 
 
+@pytest.mark.both_databases
 def test_the_list_of_what_is_stuck_reads_no_whole_table(country: QueryPlanInspector) -> None:
     browser = country.browser(ADMIN)
 
@@ -107,6 +112,7 @@ def test_the_list_of_what_is_stuck_reads_no_whole_table(country: QueryPlanInspec
     assert country.whole_tables(plans) == []
 
 
+@pytest.mark.both_databases
 def test_the_runs_of_each_version_are_counted_and_nothing_else_of_them_is_read(country: QueryPlanInspector) -> None:
     browser = country.browser(ADMIN)
 
@@ -118,6 +124,7 @@ def test_the_runs_of_each_version_are_counted_and_nothing_else_of_them_is_read(c
     assert all(country.is_postgresql or "USING COVERING INDEX" in plan for plan in plans)
 
 
+@pytest.mark.both_databases
 def test_where_the_plans_of_a_version_stand_is_one_question_along_indexes(country: QueryPlanInspector) -> None:
     with country.engine.reading() as read:
         version = read.deployments.latest("cluster-plan").id  # few of the runs are its: else a table is read
@@ -134,6 +141,7 @@ def test_where_the_plans_of_a_version_stand_is_one_question_along_indexes(countr
     assert country.whole_tables(plans) == []
 
 
+@pytest.mark.both_databases
 def test_the_log_of_a_day_is_found_by_its_day(country: QueryPlanInspector) -> None:
     browser = country.browser(ADMIN)
 
@@ -143,6 +151,7 @@ def test_the_log_of_a_day_is_found_by_its_day(country: QueryPlanInspector) -> No
     assert country.is_postgresql or any("ix_note_delivery_created_at" in plan for plan in plans)
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(
     ("which", "index"),
     [
@@ -170,6 +179,7 @@ def test_each_list_walks_its_own_index(country: QueryPlanInspector, which: TaskL
         assert all(plan.count(sorts) <= 1 for plan in plans)  # the few rows of a page, where candidates meet
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("more", [{"text": "ลงนาม"}, {"process_id": "provincial-plan"}])
 def test_a_search_among_what_one_can_take_looks_at_no_task(country: QueryPlanInspector, more: dict[str, str]) -> None:
     wanted = InboxFilter(person=country.person(MINISTRY), groups=frozenset({MINISTRY}), **more)
@@ -183,6 +193,7 @@ def test_a_search_among_what_one_can_take_looks_at_no_task(country: QueryPlanIns
     assert not re.search(r"(?:SEARCH|SCAN|on) bpm_task\b", plan), plan
 
 
+@pytest.mark.both_databases
 def test_what_waits_for_who_has_done_much_is_walked_along_the_due_moments(
     country: QueryPlanInspector, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -203,6 +214,7 @@ def test_what_waits_for_who_has_done_much_is_walked_along_the_due_moments(
     assert country.is_postgresql or found  # SQLite sorts the few that were found once more
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("position", [PLANNER, MINISTRY])
 def test_what_waits_for_who_has_done_little_is_found_through_the_subjects(
     country: QueryPlanInspector, position: str
@@ -220,6 +232,7 @@ def test_what_waits_for_who_has_done_little_is_found_through_the_subjects(
     assert "SCAN bpm_task" not in plan
 
 
+@pytest.mark.both_databases
 def test_lists_are_not_planned_anew_for_each_question(country: QueryPlanInspector) -> None:
     wanted = InboxFilter(person=country.person(PLANNER), groups=frozenset({PLANNER}))
     if not country.is_postgresql:
@@ -239,6 +252,7 @@ def test_lists_are_not_planned_anew_for_each_question(country: QueryPlanInspecto
     assert planned == (0, True)
 
 
+@pytest.mark.both_databases
 def test_words_of_few_subjects_are_looked_for_once(country: QueryPlanInspector) -> None:
     wanted = InboxFilter(person=country.person(MINISTRY), groups=frozenset({MINISTRY}), text="พ.ศ.")
 
@@ -249,11 +263,13 @@ def test_words_of_few_subjects_are_looked_for_once(country: QueryPlanInspector) 
     assert len([sql for sql, _values in statements if "bpm_subject" in sql]) == 1
 
 
+@pytest.mark.both_databases
 def test_postgresql_compiles_no_question(country: QueryPlanInspector) -> None:
     with country.database.connect() as connection:
         assert not country.is_postgresql or connection.scalar(text("SHOW jit")) == "off"
 
 
+@pytest.mark.both_databases
 def test_subjects_are_found_by_their_words_without_reading_all(country: QueryPlanInspector) -> None:
     def read() -> None:
         with country.engine.reading() as reading:
@@ -272,6 +288,7 @@ def test_subjects_are_found_by_their_words_without_reading_all(country: QueryPla
     assert words in plans[0]
 
 
+@pytest.mark.both_databases
 def test_taking_and_finishing_a_task_touch_rows_by_their_keys(country: QueryPlanInspector) -> None:
     engine, actor = country.engine, Actor(country.person(MINISTRY), MINISTRY, frozenset({MINISTRY}))
     today = country.clock.now().date()
@@ -291,6 +308,7 @@ def test_taking_and_finishing_a_task_touch_rows_by_their_keys(country: QueryPlan
     assert any("UPDATE bpm_task " in plan for plan in plans)
 
 
+@pytest.mark.both_databases
 def test_a_worker_with_nothing_to_do_looks_at_the_first_due_jobs_only(country: QueryPlanInspector) -> None:
     country.engine.run_due()
 
@@ -300,6 +318,7 @@ def test_a_worker_with_nothing_to_do_looks_at_the_first_due_jobs_only(country: Q
     assert any("ix_bpm_job_due" in plan for plan in plans)
 
 
+@pytest.mark.both_databases
 def test_the_rungs_that_are_due_are_found_by_their_moment_however_many_wait(country: QueryPlanInspector) -> None:
     some = (
         select(TaskDeadline.id)
@@ -326,6 +345,7 @@ def test_the_rungs_that_are_due_are_found_by_their_moment_however_many_wait(coun
     assert all("ix_clock_clock_next" in plan and sorts not in plan for plan in finding)
 
 
+@pytest.mark.both_databases
 def test_the_outbox_is_taken_in_the_order_of_its_key(country: QueryPlanInspector) -> None:
     def take() -> None:
         with country.engine.unit_of_work() as uow:
@@ -337,6 +357,7 @@ def test_the_outbox_is_taken_in_the_order_of_its_key(country: QueryPlanInspector
     assert country.is_postgresql or "SCAN bpm_outbox" in plan  # along its key, up to the limit
 
 
+@pytest.mark.both_databases
 def test_the_history_of_a_run_is_one_stretch_of_its_table(country: QueryPlanInspector) -> None:
     def read() -> None:
         with country.engine.reading() as reading:
@@ -348,6 +369,7 @@ def test_the_history_of_a_run_is_one_stretch_of_its_table(country: QueryPlanInsp
     assert country.whole_tables(plans) == []
 
 
+@pytest.mark.both_databases
 def test_messages_and_their_number_are_found_by_person(country: QueryPlanInspector) -> None:
     person = country.person(PLANNER)
 
@@ -363,6 +385,7 @@ def test_messages_and_their_number_are_found_by_person(country: QueryPlanInspect
     assert all("note_notification" in plan for plan in plans)
 
 
+@pytest.mark.both_databases
 def test_a_session_is_found_by_its_token(country: QueryPlanInspector) -> None:
     browser = country.browser(PLANNER)
 
@@ -374,6 +397,7 @@ def test_a_session_is_found_by_its_token(country: QueryPlanInspector) -> None:
     assert country.clock.now() == dt.datetime.fromisoformat(NOW)
 
 
+@pytest.mark.both_databases
 def test_a_code_on_paper_is_looked_up_by_indexes(country: QueryPlanInspector) -> None:
     with country.recorded() as statements:
         assert country.app.test_client().get(f"/check/{'5e' * 16}").status_code == 404
@@ -385,6 +409,7 @@ def test_a_code_on_paper_is_looked_up_by_indexes(country: QueryPlanInspector) ->
     assert not re.search(r"\b(Seq Scan on|SCAN) (plan|paper)_", of_content + of_edition)
 
 
+@pytest.mark.both_databases
 def test_people_are_found_through_the_index_of_their_words(country: QueryPlanInspector) -> None:
     among = Among(units=("TH-52",), others=Others.EVERYBODY)
 
@@ -405,6 +430,7 @@ def test_people_are_found_through_the_index_of_their_words(country: QueryPlanIns
 MOMENT = dt.datetime.fromisoformat(NOW)
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(
     "asked",
     [
@@ -425,6 +451,7 @@ def test_no_search_in_all_histories_reads_them_whole(country: QueryPlanInspector
     assert country.whole_tables(plans) == []
 
 
+@pytest.mark.both_databases
 def test_the_open_tasks_of_a_plan_are_found_without_reading_its_completed_tasks(country: QueryPlanInspector) -> None:
     key = next(task.business_key for task in country.engine.tasks() if task.business_key)
 

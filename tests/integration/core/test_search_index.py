@@ -44,6 +44,7 @@ def execute(engine, statement):
         uow.session.execute(statement)
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(("has_index", "max_rare"), [(True, 500), (True, -1), (False, 500)])
 def test_the_scan_and_the_index_find_the_same(engine, database_url, has_index, max_rare, monkeypatch):
     monkeypatch.setattr("workflows.core.search.queries._MAX_RARE", max_rare)
@@ -72,6 +73,7 @@ def test_the_scan_and_the_index_find_the_same(engine, database_url, has_index, m
         assert counts == dict.fromkeys(found, 1) | dict.fromkeys(missing, 0)
 
 
+@pytest.mark.both_databases
 def test_old_text_leaves_in_the_transaction_that_changes_or_deletes_it(engine):
     indexer = install.search_indexer(engine)
     indexer.run_due()

@@ -96,6 +96,7 @@ def test_every_kind_has_one_command():
     assert sorted(kind for one in UNDO_COMMANDS for kind in one.imports) == sorted(ImportKind)
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("run", [import_projects, import_indicators, import_text, import_opinions])
 def test_an_import_is_undone_once_and_can_be_repeated(product, run):
     before, number, after = state(product), run(product), state(product)
@@ -175,6 +176,7 @@ def test_a_cited_item_and_a_removed_one_are_named(product):
     assert dependencies(product.engine, number) == [("removed", "ก่อสร้าง"), ("cited", POND)]
 
 
+@pytest.mark.both_databases
 def test_grouped_answered_and_published_opinions_are_named(product):
     number = import_opinions(product)
     group_opinions(product, "น้ำ", [1])

@@ -69,7 +69,6 @@ def states(session: Session) -> list[str]:
     return [row.state for row in reversed(find_deliveries(session, LogFilter()))]
 
 
-@pytest.mark.repeats_sql
 def test_what_is_urgent_leaves_alone_and_is_lent_to_one(session: Session) -> None:
     tell(session, "ann", "a", "b", now=january_at("10:00"))
 
@@ -80,7 +79,6 @@ def test_what_is_urgent_leaves_alone_and_is_lent_to_one(session: Session) -> Non
     assert second == []
 
 
-@pytest.mark.repeats_sql
 def test_what_a_dead_sender_had_goes_to_the_next_under_the_same_key(session: Session) -> None:
     tell(session, "ann", "a", now=january_at("10:00"))
     (lost,) = lease_parcels(session, january_at("10:00"))
@@ -90,7 +88,6 @@ def test_what_a_dead_sender_had_goes_to_the_next_under_the_same_key(session: Ses
     assert (found.key, found.attempts, lost.attempts) == (lost.key, 2, 1)
 
 
-@pytest.mark.repeats_sql
 def test_what_has_left_is_never_lent_again(session: Session) -> None:
     tell(session, "ann", "a", now=january_at("10:00"))
     (parcel,) = lease_parcels(session, january_at("10:00"))
@@ -103,7 +100,6 @@ def test_what_has_left_is_never_lent_again(session: Session) -> None:
     assert (row.state, row.sent_at, row.texts, row.due_at) == (DeliveryState.SENT, january_at("10:01"), "shipped", None)
 
 
-@pytest.mark.repeats_sql
 def test_a_slow_sender_that_got_through_is_believed_after_its_time_is_over(session: Session) -> None:
     tell(session, "ann", "a", now=january_at("10:00"))
     (slow,) = lease_parcels(session, january_at("10:00"))
@@ -116,7 +112,7 @@ def test_a_slow_sender_that_got_through_is_believed_after_its_time_is_over(sessi
     assert states(session) == ["sent"]
 
 
-@pytest.mark.repeats_sql
+@pytest.mark.both_databases
 def test_a_late_failure_does_not_disturb_who_has_the_parcel_now(session: Session) -> None:
     tell(session, "ann", "a", now=january_at("10:00"))
     (slow,) = lease_parcels(session, january_at("10:00"))
@@ -131,7 +127,6 @@ def test_a_late_failure_does_not_disturb_who_has_the_parcel_now(session: Session
 @pytest.mark.parametrize(
     "told", [january_at("21:00", 8), january_at("00:05", 9), january_at("11:00", 10), january_at("07:30", 11)]
 )
-@pytest.mark.repeats_sql
 def test_reminders_of_a_night_or_a_day_off_wait_for_the_next_working_morning(
     session: Session, told: dt.datetime
 ) -> None:
@@ -147,7 +142,6 @@ def test_reminders_of_a_night_or_a_day_off_wait_for_the_next_working_morning(
     ]
 
 
-@pytest.mark.repeats_sql
 def test_the_digest_of_a_morning_is_one_parcel_for_each_person(session: Session) -> None:
     tell(session, "ann", "a", now=january_at("15:00", 6), urgent=False)
     tell(session, "ann", "b", "c", now=january_at("08:30"), urgent=False)
@@ -173,7 +167,6 @@ def test_there_is_one_digest_a_day_and_what_comes_later_waits_for_the_next(sessi
     assert parcel_contents(next_day) == [("ann", ["b"])]
 
 
-@pytest.mark.repeats_sql
 def test_no_digest_leaves_on_a_day_off(session: Session) -> None:
     tell(session, "ann", "a", now=january_at("15:00", 8), urgent=False)  # Friday
 
@@ -184,7 +177,6 @@ def test_no_digest_leaves_on_a_day_off(session: Session) -> None:
     assert parcel_contents(monday) == [("ann", ["a"])]
 
 
-@pytest.mark.repeats_sql
 def test_what_an_outage_left_behind_does_not_leave_at_night(session: Session) -> None:
     tell(session, "ann", "late", now=january_at("18:00", 6))
     tell(session, "bob", "soon", now=january_at("08:30", 6), urgent=False)
@@ -241,7 +233,6 @@ def test_a_digest_that_failed_is_tried_again_as_it_was(session: Session) -> None
     assert again.key == parcel.key
 
 
-@pytest.mark.repeats_sql
 def test_what_did_not_arrive_for_five_days_is_a_dead_letter(session: Session) -> None:
     save_preferences(session, "ann", NotificationPreferences(quiet=None), now=january_at("09:00"))
     tell(session, "ann", "a", now=january_at("10:00"))
@@ -259,7 +250,6 @@ def test_what_did_not_arrive_for_five_days_is_a_dead_letter(session: Session) ->
     assert count_abandoned_deliveries(session) == 1
 
 
-@pytest.mark.repeats_sql
 def test_what_nobody_could_take_counts_as_no_attempt(session: Session) -> None:
     tell(session, "ann", "a", now=january_at("10:00"))
 
@@ -270,7 +260,6 @@ def test_what_nobody_could_take_counts_as_no_attempt(session: Session) -> None:
     assert [parcel.attempts for parcel in lease_parcels(session, january_at("10:05"))] == [1]
 
 
-@pytest.mark.repeats_sql
 def test_what_nobody_wants_any_more_is_dropped(session: Session) -> None:
     tell(session, "ann", "a", now=january_at("10:00"))
     (parcel,) = lease_parcels(session, january_at("10:00"))
@@ -298,7 +287,6 @@ def test_a_dead_letter_is_sent_once_more_under_another_key(session: Session) -> 
     assert count_abandoned_deliveries(session) == 0
 
 
-@pytest.mark.repeats_sql
 def test_what_is_on_its_way_or_unknown_is_not_sent_once_more(session: Session) -> None:
     tell(session, "ann", "a", now=january_at("10:00"))
     (row,) = find_deliveries(session, LogFilter())
@@ -325,6 +313,7 @@ def test_the_log_is_searched_page_by_page(session: Session) -> None:
     assert waiting_since(session, january_at("09:00")) is None
 
 
+@pytest.mark.both_databases
 def test_what_leaves_next_is_found_without_reading_what_has_left(session: Session) -> None:
     tell(session, "ann", *(str(number) for number in range(50)), now=january_at("10:00"))
     if session.connection().dialect.name == "postgresql":

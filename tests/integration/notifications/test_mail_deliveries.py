@@ -40,7 +40,6 @@ def sending(database_url: str, mail: SmtpProcess) -> Iterator[NotificationOffice
     opened.office.close()
 
 
-@pytest.mark.repeats_sql
 def test_a_letter_reads_back_as_it_was_written(sending: NotificationOffice, mail: SmtpProcess) -> None:
     sending.employ("somchai")
     sending.tell("somchai", "ยกร่างแผนพัฒนาจังหวัดลำปางให้ครบทุกหมวดตามหลักเกณฑ์ที่ ก.น.บ. กำหนด <b>&amp;")
@@ -69,7 +68,6 @@ def test_a_letter_reads_back_as_it_was_written(sending: NotificationOffice, mail
     assert max(map(len, raw.splitlines())) <= 78  # RFC 5322, 2.1.1
 
 
-@pytest.mark.repeats_sql
 def test_a_morning_is_one_letter(sending: NotificationOffice, mail: SmtpProcess) -> None:
     sending.employ("somchai", language="en")
     sending.tell("somchai", "One", "Two", urgent=False)
@@ -85,7 +83,6 @@ def test_a_morning_is_one_letter(sending: NotificationOffice, mail: SmtpProcess)
     assert plain.get_content().count("•") == 3
 
 
-@pytest.mark.repeats_sql
 def test_a_morning_says_nothing_twice(sending: NotificationOffice, mail: SmtpProcess) -> None:
     sending.employ("somchai", language="en")
     sending.tell("somchai", "One", "Two", urgent=False)
@@ -102,7 +99,6 @@ def test_a_morning_says_nothing_twice(sending: NotificationOffice, mail: SmtpPro
     assert [state for state, _trouble, _attempts in sending.log()] == ["sent"] * 3
 
 
-@pytest.mark.repeats_sql
 def test_a_summary_of_the_next_day_counts_no_days_of_yesterday(sending: NotificationOffice, mail: SmtpProcess) -> None:
     sending.clock.advance(hours=6)  # Tuesday 15:00
     sending.employ("somchai", language="en")
@@ -116,7 +112,6 @@ def test_a_summary_of_the_next_day_counts_no_days_of_yesterday(sending: Notifica
     assert "“One” is due on Thursday 26 November 2026." in plain.get_content()
 
 
-@pytest.mark.repeats_sql
 def test_each_answer_of_the_server_is_understood(sending: NotificationOffice, mail: SmtpProcess) -> None:
     for name in ("unknown", "full", "huge", "fine"):
         sending.employ(name)
@@ -136,7 +131,6 @@ def test_each_answer_of_the_server_is_understood(sending: NotificationOffice, ma
     assert [message["To"] for message in mail.messages()] == ["fine@example.go.th"]
 
 
-@pytest.mark.repeats_sql
 def test_a_server_that_closes_keeps_the_others_waiting_only(sending: NotificationOffice, mail: SmtpProcess) -> None:
     for name in ("busy", "fine"):
         sending.employ(name)
@@ -151,7 +145,6 @@ def test_a_server_that_closes_keeps_the_others_waiting_only(sending: Notificatio
     assert [message["To"] for message in mail.messages()] == ["fine@example.go.th"]
 
 
-@pytest.mark.repeats_sql
 def test_an_answer_that_was_lost_is_asked_for_again_under_the_same_id(
     sending: NotificationOffice, mail: SmtpProcess
 ) -> None:
@@ -184,7 +177,6 @@ def test_a_server_that_is_away_costs_no_attempt_until_the_news_is_old(database_u
     assert old == [("dead", "no_server", 1)]
 
 
-@pytest.mark.repeats_sql
 def test_who_left_meanwhile_is_sent_nothing(sending: NotificationOffice, mail: SmtpProcess) -> None:
     sending.employ("somchai")
     sending.tell("somchai", "a")
@@ -199,7 +191,6 @@ def test_who_left_meanwhile_is_sent_nothing(sending: NotificationOffice, mail: S
     assert mail.raw() == []
 
 
-@pytest.mark.repeats_sql
 def test_a_letter_that_cannot_be_written_keeps_no_other_waiting(
     sending: NotificationOffice, mail: SmtpProcess, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -220,6 +211,7 @@ def test_a_letter_that_cannot_be_written_keeps_no_other_waiting(
     assert "letter_not_written" in caplog.text
 
 
+@pytest.mark.both_databases
 def test_two_workers_share_without_doubles(sending: NotificationOffice, mail: SmtpProcess) -> None:
     for number in range(30):
         sending.employ(f"p{number}")

@@ -49,7 +49,6 @@ def remind(session: Session, now: dt.datetime) -> None:
     session.commit()
 
 
-@pytest.mark.repeats_sql
 def test_a_cycle_that_opens_is_one_letter(session: Session) -> None:
     come(session, *range(90), now=january_at("10:00"))
     come(session, *range(90, 94), now=january_at("10:04"))
@@ -73,7 +72,6 @@ def test_no_more_than_two_letters_of_new_tasks_leave_in_an_hour(session: Session
     assert left == ["10:06", "10:36", "11:06", "11:36"]
 
 
-@pytest.mark.repeats_sql
 @pytest.mark.parametrize(
     "told",
     [
@@ -101,7 +99,6 @@ def test_what_comes_on_a_saturday_waits_for_monday(session: Session) -> None:
     assert parcel_contents(lease_parcels(session, january_at("08:32", 11))) == [("ann", ["1"])]
 
 
-@pytest.mark.repeats_sql
 def test_what_the_person_has_seen_needs_no_letter(session: Session) -> None:
     come(session, 1, now=january_at("10:00"))
     mark_all_read(session, "ann", now=january_at("10:02"))
@@ -111,6 +108,7 @@ def test_what_the_person_has_seen_needs_no_letter(session: Session) -> None:
     assert [(row.state, row.trouble) for row in find_deliveries(session, LogFilter())][-1] == ("dropped", "read")
 
 
+@pytest.mark.both_databases
 def test_a_muted_plan_stays_quiet(session: Session) -> None:
     mute(session, "ann", "plan:1", reason="รอมติ", until=dt.date(2027, 1, 20), now=january_at("09:00"))
 

@@ -35,7 +35,6 @@ def tell(session: Session, person: str, *keys: str) -> list[str]:
     return notify(session, notices, now=NOW)
 
 
-@pytest.mark.repeats_sql
 def test_nobody_is_told_the_same_thing_twice(session: Session) -> None:
     first = tell(session, "ann", "a")
     again = tell(session, "ann", "a", "b")
@@ -45,11 +44,11 @@ def test_nobody_is_told_the_same_thing_twice(session: Session) -> None:
     assert (unread_count(session, "ann"), unread_count(session, "bob")) == (2, 1)
 
 
-@pytest.mark.repeats_sql
 def test_telling_nobody_anything_is_nothing(session: Session) -> None:
     assert notify(session, [], now=NOW) == []
 
 
+@pytest.mark.both_databases
 def test_a_whole_country_is_told_at_once(session: Session) -> None:
     people = [f"p{number}" for number in range(6_000)]
     notices = [Notice(person_id=person, kind=MessageKind.DUE_SOON, key="a", facts={}) for person in people]
@@ -57,7 +56,6 @@ def test_a_whole_country_is_told_at_once(session: Session) -> None:
     assert notify(session, notices, now=NOW) == people
 
 
-@pytest.mark.repeats_sql
 def test_a_message_keeps_its_facts(session: Session) -> None:
     tell(session, "ann", "a")
 
@@ -95,6 +93,7 @@ def test_a_message_is_read_by_its_owner_once(session: Session) -> None:
     assert list_notifications(session, "ann")[-1].read_at == NOW
 
 
+@pytest.mark.both_databases
 def test_all_that_was_seen_is_marked_and_what_came_since_is_not(session: Session) -> None:
     tell(session, "ann", "a", "b")
     tell(session, "bob", "a")
@@ -108,6 +107,7 @@ def test_all_that_was_seen_is_marked_and_what_came_since_is_not(session: Session
     assert mark_all_read(session, "ann", now=NOW) == 1
 
 
+@pytest.mark.both_databases
 def test_counting_the_unread_does_not_read_the_read(session: Session) -> None:
     tell(session, "ann", *(str(number) for number in range(50)))
     plan = "EXPLAIN QUERY PLAN " if session.connection().dialect.name == "sqlite" else "EXPLAIN "
@@ -132,7 +132,6 @@ def deliveries(session: Session) -> list[tuple[str, str, bool]]:
     return [(row.person_id, row.channel, row.digest) for row in rows]
 
 
-@pytest.mark.repeats_sql
 def test_a_delivery_is_written_with_its_message_and_once(session: Session) -> None:
     employ(session, "ann")
     employ(session, "bob", None)
@@ -147,7 +146,6 @@ def test_a_delivery_is_written_with_its_message_and_once(session: Session) -> No
     assert deliveries(session) == [("ann", "email", True), ("ann", "email", False)]
 
 
-@pytest.mark.repeats_sql
 def test_who_has_left_is_sent_nothing(session: Session) -> None:
     employ(session, "ann", left_at=NOW)
 

@@ -79,6 +79,7 @@ def test_work_goes_to_the_substitute_and_what_is_left_comes_back(
         assert [found.position for found in capacities_of(read.session, planner, read.now)] == [STRATEGY]
 
 
+@pytest.mark.both_databases
 def test_who_comes_back_early_has_everything_again_at_once(staffed_engine: ProcessEngine, clock: ManualClock) -> None:
     head, planner = holder(staffed_engine, HEAD), holder(staffed_engine, STRATEGY)
     absence = leave(staffed_engine, head, planner, days=30)
@@ -92,7 +93,6 @@ def test_who_comes_back_early_has_everything_again_at_once(staffed_engine: Proce
         assert [found.valid_to for found in absences_of(read.session, head)] == [NOW + DAY * 2]
 
 
-@pytest.mark.repeats_sql
 def test_an_absence_needs_a_colleague_who_is_there_and_an_order_for_the_head_of_an_office(
     staffed_engine: ProcessEngine,
 ) -> None:
@@ -117,7 +117,6 @@ def test_an_absence_needs_a_colleague_who_is_there_and_an_order_for_the_head_of_
     assert all(why == said for why, said in refused.items()), refused
 
 
-@pytest.mark.repeats_sql
 def test_who_fell_ill_some_days_ago_says_so_and_the_colleague_acts_from_now_on(staffed_engine: ProcessEngine) -> None:
     head, planner = holder(staffed_engine, HEAD), holder(staffed_engine, STRATEGY)
 
@@ -167,7 +166,6 @@ def test_who_may_act_for_whom_follows_from_their_offices(staffed_engine: Process
         }
 
 
-@pytest.mark.repeats_sql
 def test_rights_of_another_office_stay_when_a_colleague_does_the_rest(staffed_engine: ProcessEngine) -> None:
     head, planner = holder(staffed_engine, HEAD), holder(staffed_engine, STRATEGY)
     with staffed_engine.unit_of_work() as uow:
@@ -182,6 +180,7 @@ def test_rights_of_another_office_stay_when_a_colleague_does_the_rest(staffed_en
     assert acted == {HEAD, "province_committee@TH-52"}
 
 
+@pytest.mark.both_databases
 def test_two_who_name_each_other_at_the_same_moment_are_not_both_away(
     staffed_engine: ProcessEngine,
 ) -> None:
@@ -202,6 +201,7 @@ def test_two_who_name_each_other_at_the_same_moment_are_not_both_away(
     assert found == ["away", "both_away"]
 
 
+@pytest.mark.both_databases
 def test_a_term_that_is_shortened_at_the_same_moment_cuts_the_absence_that_is_being_entered(
     staffed_engine: ProcessEngine,
 ) -> None:

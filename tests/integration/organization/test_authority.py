@@ -222,7 +222,6 @@ def test_a_person_named_by_the_diagram_may_do_it_until_they_leave(staffed: Sessi
     assert not may(staffed, "complete", alone, planner, at=NOW + DAY)
 
 
-@pytest.mark.repeats_sql
 def test_a_list_shows_exactly_what_the_policy_lets_one_claim(staffed_engine: ProcessEngine) -> None:
     shared = f"{LAMPANG},governor@TH-52"
     for key, groups in (("a", LAMPANG), ("b", LAMPHUN), ("c", shared), ("d", "cluster_head@NU1"), ("e", "cabinet@TH")):
@@ -244,7 +243,6 @@ def staffed_engine_tasks(read, actor: Actor) -> list[Task]:
     return read.tasks.find(TaskFilter(actor=actor), limit=100)
 
 
-@pytest.mark.repeats_sql
 def test_a_task_returns_to_the_group_at_the_moment_an_order_expires(
     staffed_engine: ProcessEngine, clock: ManualClock
 ) -> None:
@@ -304,7 +302,6 @@ def test_a_task_stays_with_somebody_who_may_do_it_in_another_position(
     assert staffed_engine.task(task.id).assignee == DEPUTY
 
 
-@pytest.mark.repeats_sql
 def test_a_suspended_run_stands_in_the_way_of_no_other(staffed_engine: ProcessEngine, clock: ManualClock) -> None:
     draft = process("p").start().user_task("draft", groups="governor@TH-52", form="f").end()
     staffed_engine.deploy({"p.bpmn": draft.xml(), "f.form": b'{"id": "f", "components": []}'})

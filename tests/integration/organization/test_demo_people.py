@@ -68,7 +68,6 @@ def test_the_cast_is_there_on_a_clock_that_stands_before_it(session: Session) ->
     ]
 
 
-@pytest.mark.repeats_sql
 def test_a_deputy_acts_in_the_place_of_a_governor_who_has_retired(staffed_engine: ProcessEngine) -> None:
     before, between, after = (
         cast.office_holder(staffed_engine, "governor@TH-58", moment)
@@ -94,7 +93,6 @@ def test_somebody_of_the_demo_holds_a_position_and_acts_in_another_by_order(staf
     assert acting.dated
 
 
-@pytest.mark.repeats_sql
 def test_an_office_without_anybody_says_so(staffed_engine: ProcessEngine) -> None:
     with pytest.raises(UnknownPerson):
         cast.office_holder(staffed_engine, "governor@TH-57", NOW)

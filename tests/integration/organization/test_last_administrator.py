@@ -95,7 +95,6 @@ def test_the_last_one_stays_and_another_one_may_go(engine: ProcessEngine, clock:
         WAYS[way](uow)
 
 
-@pytest.mark.repeats_sql
 def test_nobody_is_left_alone_until_the_next_one_begins(engine: ProcessEngine, clock: ManualClock) -> None:
     with engine.unit_of_work() as uow:
         hire(uow, "later", start=uow.now + 10 * DAY)
@@ -106,6 +105,7 @@ def test_nobody_is_left_alone_until_the_next_one_begins(engine: ProcessEngine, c
         end_appointment(uow.session, held(uow), end=uow.now + 10 * DAY, **SAID)
 
 
+@pytest.mark.both_databases
 def test_of_two_who_end_each_other_at_the_same_moment_one_stays(engine: ProcessEngine) -> None:
     with engine.unit_of_work() as uow:
         hire(uow, "second")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from sqlalchemy import select
 
 from engine import SYSTEM, ProcessEngine, UnitOfWork, downgrade, open_database, upgrade
@@ -42,6 +43,7 @@ TYPED = (
 )
 
 
+@pytest.mark.both_databases
 def test_whatever_part_is_typed_finds_the_person(staffed_engine: ProcessEngine) -> None:
     with staffed_engine.unit_of_work() as uow:
         found = enter(uow, "นางสาวสมหญิง ทดสอบ ทำงานแก้วทอง", "governor@TH-81", "Somying@example.go.th", "นักปกครองระดับสูง")
@@ -75,6 +77,7 @@ def test_the_likely_ones_come_first_and_a_former_position_finds_nobody(staffed_e
     assert names(staffed_engine, "ทดสอบ ยุทธศาสตร์ ภูเก็ต") == ["นายทดสอบ ย้ายแล้ว"]
 
 
+@pytest.mark.both_databases
 def test_people_elsewhere_are_found_by_those_who_know_them_and_who_has_left_by_nobody(
     staffed_engine: ProcessEngine,
 ) -> None:
@@ -98,6 +101,7 @@ def test_people_elsewhere_are_found_by_those_who_know_them_and_who_has_left_by_n
     assert chosen == {near: True, far: False, gone: False, "x": False}
 
 
+@pytest.mark.both_databases
 def test_another_name_of_a_person_or_an_office_finds_at_once(staffed_engine: ProcessEngine) -> None:
     with staffed_engine.unit_of_work() as uow:
         person = register_person(uow.session, "นางสาวทดสอบ เดิม")
@@ -111,6 +115,7 @@ def test_another_name_of_a_person_or_an_office_finds_at_once(staffed_engine: Pro
     assert names(staffed_engine, "สมรส ทดลองชื่อ") == ["นางทดสอบ สมรสแล้ว"]
 
 
+@pytest.mark.both_databases
 def test_the_migration_writes_what_is_kept_from_then_on(staffed_engine: ProcessEngine, database_url: str) -> None:
     def written() -> dict[str | None, str]:
         with staffed_engine.reading() as read:

@@ -83,7 +83,7 @@ def test_one_asks_the_other_is_told_and_approves_and_the_first_hears_of_it(
     assert (kept.state, kept.answered_by, kept.plan, kept.reason) == ("approved", second.id, plan, "x")
 
 
-@pytest.mark.repeats_sql
+@pytest.mark.both_databases
 def test_what_cannot_be_done_any_more_leaves_the_request_waiting(
     staffed_engine: ProcessEngine, run: Instance, admins: tuple[Actor, Actor]
 ) -> None:
@@ -102,7 +102,6 @@ def test_what_cannot_be_done_any_more_leaves_the_request_waiting(
             get_repair_request(read.session, asked.id + 1)
 
 
-@pytest.mark.repeats_sql
 def test_only_administrators_ask_and_answer(
     staffed_engine: ProcessEngine, run: Instance, admins: tuple[Actor, Actor]
 ) -> None:
@@ -119,7 +118,6 @@ def test_only_administrators_ask_and_answer(
         approve_request(uow, asked.id, revision=None)
 
 
-@pytest.mark.repeats_sql
 def test_nobody_frees_themselves_of_the_second_person(
     staffed_engine: ProcessEngine, run: Instance, admins: tuple[Actor, Actor]
 ) -> None:

@@ -71,7 +71,6 @@ def test_what_was_done_by_order_stays_covered_when_the_new_holder_came_earlier(s
     assert names(session, GOVERNOR) == {governor}
 
 
-@pytest.mark.repeats_sql
 def test_who_left_some_days_ago_may_do_nothing_from_now_on_and_has_done_what_was_done(
     staffed_engine: ProcessEngine, clock: ManualClock
 ) -> None:
@@ -94,6 +93,7 @@ def test_who_left_some_days_ago_may_do_nothing_from_now_on_and_has_done_what_was
     assert done == ["task_claimed"]
 
 
+@pytest.mark.both_databases
 def test_a_session_takes_no_rights_from_a_position_that_was_written_later(session: Session) -> None:
     who, opened = somebody(session), NOW - DAY
     held = appoint(session, who, PLANNERS, start=NOW - 90 * DAY, actor=CLERK, now=NOW - 90 * DAY)

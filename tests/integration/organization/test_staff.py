@@ -24,6 +24,7 @@ def somebody(session, name, *positions, start=NOW - dt.timedelta(days=9)):
     return [appoint(session, person, one, start=start, actor=CLERK, now=NOW).id for one in positions]
 
 
+@pytest.mark.both_databases
 def test_people_are_counted_once_with_all_offices_below(session):
     office = add_office(session, "TH-52", kind=UnitKind.AGENCY, name_th="สำนักงานเกษตรจังหวัดลำปาง").code
     somebody(session, "นายก้อง สมมติ", GOVERNOR, "province_committee@TH-52", "cluster_head@NU1")

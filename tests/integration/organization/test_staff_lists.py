@@ -324,6 +324,7 @@ def test_many_people_take_as_many_questions_as_few(session):
     assert questions(10, 1_010) <= few + 15  # what is asked in portions has a few more of them
 
 
+@pytest.mark.both_databases
 def test_two_who_bring_the_same_list_at_once_bring_it_once(database_url):
     engine = install.open_engine(database_url)
     barrier = threading.Barrier(2)

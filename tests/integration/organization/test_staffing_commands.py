@@ -327,6 +327,7 @@ def test_the_approver_sees_whose_work_a_successor_takes_over(engine):
     assert CodedValue("succeeds", str(IDS["follow"])) in read_differences(request.differences)[-1].after
 
 
+@pytest.mark.both_databases
 def test_anonymisation_removes_names_and_addresses_from_requests_and_closes_them(engine):
     approve(
         engine, submit(engine, CorrectPerson("return", "นายอื่น สมมติ", "Second@example.go.th", "x\nthird@example.go.th"))

@@ -21,6 +21,7 @@ from workflows.organization.positions.substitute_rules import (
 DAY = dt.timedelta(days=1)
 
 
+@pytest.mark.both_databases
 def test_of_two_who_change_a_rule_at_the_same_moment_the_second_is_told(staffed_engine: ProcessEngine) -> None:
     start = threading.Barrier(2)
 
@@ -44,7 +45,6 @@ def test_of_two_who_change_a_rule_at_the_same_moment_the_second_is_told(staffed_
         assert substitutes_at(read.session, ["governor"], NOW) == {"governor": Substitutes((found[0],))}
 
 
-@pytest.mark.repeats_sql
 def test_the_rule_of_the_day_counts_whenever_it_was_written(staffed_engine: ProcessEngine) -> None:
     seen = 0
     for days, other in ((9, "province_strategy"), (3, "province_committee")):

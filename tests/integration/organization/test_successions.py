@@ -5,8 +5,6 @@ from __future__ import annotations
 import datetime as dt
 from functools import partial
 
-import pytest
-
 from engine import SYSTEM, ProcessEngine
 from tests.integration.organization.conftest import CLERK, NOW
 from tests.support.clock import ManualClock
@@ -32,7 +30,6 @@ def in_office(engine: ProcessEngine, position: str) -> str:
         return holders_of(read.session, position, read.now)[0].person
 
 
-@pytest.mark.repeats_sql
 def test_a_governor_who_moves_finds_the_work_there_and_leaves_the_own(
     staffed_engine: ProcessEngine, clock: ManualClock
 ) -> None:
@@ -57,7 +54,6 @@ def test_a_governor_who_moves_finds_the_work_there_and_leaves_the_own(
     assert (told.kind, told.actor, told.details["reason"]) == ("task_assigned", SYSTEM.id, "โยกย้ายประจำปี")
 
 
-@pytest.mark.repeats_sql
 def test_without_a_successor_the_group_has_it_again(staffed_engine: ProcessEngine, clock: ManualClock) -> None:
     person, held = a_planner(staffed_engine, "นางสาวลา ไปก่อน")
     task = a_task_of(staffed_engine, STRATEGY, person)
@@ -70,7 +66,6 @@ def test_without_a_successor_the_group_has_it_again(staffed_engine: ProcessEngin
     assert staffed_engine.task(task).assignee is None
 
 
-@pytest.mark.repeats_sql
 def test_one_of_several_is_followed_by_who_comes_for_them(staffed_engine: ProcessEngine, clock: ManualClock) -> None:
     person, held = a_planner(staffed_engine, "นางสาวลา ไปก่อน")
     task = a_task_of(staffed_engine, STRATEGY, person)
@@ -124,7 +119,6 @@ def test_a_successor_stands_in_where_the_leaver_did(staffed_engine: ProcessEngin
     assert told[0] == heir, "who is away hears who acts for them now"
 
 
-@pytest.mark.repeats_sql
 def test_a_new_holder_hears_of_the_orders_that_go_on(staffed_engine: ProcessEngine, clock: ManualClock) -> None:
     """The deputy of Lampang signs on behalf of the governor, also when another governor has come."""
     staffed_engine.run_due()
@@ -146,7 +140,6 @@ def test_a_new_holder_hears_of_the_orders_that_go_on(staffed_engine: ProcessEngi
     assert (before, told()) == ([], ["2145/2567"])
 
 
-@pytest.mark.repeats_sql
 def test_who_is_away_hears_of_the_work_when_nobody_stands_in_any_more(
     staffed_engine: ProcessEngine, clock: ManualClock
 ) -> None:
@@ -226,7 +219,6 @@ def test_an_order_ends_with_the_last_position_that_allows_it(staffed) -> None:
     assert orders_ending_with(staffed, secretary, OCTOBER + DAY * 20) == [as_planner, older]
 
 
-@pytest.mark.repeats_sql
 def test_who_acted_in_the_place_leaves_the_work_to_the_new_governor(
     staffed_engine: ProcessEngine, clock: ManualClock
 ) -> None:

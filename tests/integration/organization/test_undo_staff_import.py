@@ -215,6 +215,7 @@ def test_a_later_appointment_prevents_the_undo_and_nothing_changes(engine):
     assert state(engine) == before
 
 
+@pytest.mark.both_databases
 def test_anonymisation_deletes_the_earlier_address(engine):
     import_staff(engine)
     number = import_staff(engine, "new@example.go.th", end="10 มิ.ย. 2568")
@@ -225,6 +226,7 @@ def test_anonymisation_deletes_the_earlier_address(engine):
         undo(engine, number)
 
 
+@pytest.mark.both_databases
 def test_a_term_does_not_resume_after_a_departure_or_in_a_closed_office(engine, clock):
     import_staff(engine)
     number = import_staff(engine, end="10 มิ.ย. 2568")

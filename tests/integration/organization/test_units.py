@@ -66,6 +66,7 @@ def test_seeding_leaves_what_was_corrected(session: Session) -> None:
     assert cluster_at(session, "TH-52", LATER) == "NU2"
 
 
+@pytest.mark.both_databases
 def test_a_province_belongs_to_its_cluster_of_the_moment(session: Session) -> None:
     move_province(session, "TH-52", "NU2", at=LATER, source="ประกาศ ก.น.บ. (สมมติ)")
 
@@ -87,6 +88,7 @@ def test_a_move_needs_a_source_and_comes_after_the_last_one(session: Session) ->
         move_province(session, "TH-52", "NU99", at=LATER + dt.timedelta(days=1), source="ประกาศ")
 
 
+@pytest.mark.both_databases
 def test_memberships_are_never_deleted(session: Session) -> None:
     with pytest.raises(DBAPIError, match="are kept"):
         session.execute(delete(ClusterMembership))

@@ -112,6 +112,7 @@ def test_recusals_and_attendance_count_for_each_item(office):
         ]
 
 
+@pytest.mark.both_databases
 def test_postponing_and_cancelling(office):
     sitting, later = MeetingInSession(office), replace(TODAY, day=ADOPTED + dt.timedelta(days=7))
     with pytest.raises(errors.ShortNotice):

@@ -87,6 +87,7 @@ def test_totals_keep_projects_and_kinds_apart_and_leave_the_ledger_alone(office)
     assert (office.money(), len(office.rows(YearEvent))) == before
 
 
+@pytest.mark.both_databases
 def test_the_owner_is_reminded_and_a_withdrawn_delivery_reopens_its_task(office):
     with acting(office) as uow:
         made = recorded(uow, UNIT, pledge(uow, days=14, owner="TH-55-A1"))
@@ -161,6 +162,7 @@ def test_a_withdrawn_agreement_has_no_tasks_and_no_totals(office):
     assert (totals(office), steps(office)) == ([], [])
 
 
+@pytest.mark.both_databases
 def test_offers_are_limited_and_only_waiting_ones_outlast_retention(office, monkeypatch):
     monkeypatch.setattr(offers, "MAX_TASKS", 2)
     monkeypatch.setattr(offers, "MAX_HELD", 1)

@@ -120,6 +120,7 @@ def test_a_planner_who_also_holds_the_deciding_position_cannot_decide(office, st
         office.engine.complete(office.task(step).id, {"outcome": outcome}, "planner", outcome=outcome)
 
 
+@pytest.mark.both_databases
 def test_a_sealed_edition_keeps_its_envelope(office):
     office.play_to("sign_submission")
     with office.engine.unit_of_work(office.actor("planner")) as uow:
@@ -132,6 +133,7 @@ def test_a_sealed_edition_keeps_its_envelope(office):
         ]
 
 
+@pytest.mark.both_databases
 def test_national_bodies_review_online_with_customised_diagrams_and_a_late_unit(database_url, tmp_path):
     with closing(ActionOffice(database_url, tmp_path, opened=False, serves="TH")) as office:
         for process in ("planning-cycle", "national-review"):

@@ -59,7 +59,6 @@ def cell_of(session: Session, cycle: Cycle, unit: str, stage: str, *, after: int
         (-7, (CellState.LATE, 7, UnitBoardStatus.LATE)),
     ],
 )
-@pytest.mark.repeats_sql
 def test_an_open_step_is_on_time_due_soon_or_late(
     session: Session, cycle: Cycle, lampang: Document, days: int, expected: tuple[CellState, int, UnitBoardStatus]
 ) -> None:
@@ -71,7 +70,6 @@ def test_an_open_step_is_on_time_due_soon_or_late(
     assert (cell.state, cell.working_days, row_of(session, cycle, "TH-52").overall_status) == expected
 
 
-@pytest.mark.repeats_sql
 def test_what_was_due_before_the_weekend_is_late_on_it(session: Session, cycle: Cycle, lampang: Document) -> None:
     add_step(session, lampang, "draft", due=as_day(NOW))
     saturday = NOW + dt.timedelta(days=1)
@@ -82,7 +80,6 @@ def test_what_was_due_before_the_weekend_is_late_on_it(session: Session, cycle: 
     assert (cell.state, cell.working_days) == (CellState.LATE, 0)
 
 
-@pytest.mark.repeats_sql
 def test_what_is_done_keeps_how_late_it_was(session: Session, cycle: Cycle, lampang: Document) -> None:
     add_step(session, lampang, "analysis", due=as_day(NOW), state=StepState.DONE, late=4)
     add_step(session, lampang, "survey", due=as_day(NOW), state=StepState.DONE)
@@ -92,7 +89,6 @@ def test_what_is_done_keeps_how_late_it_was(session: Session, cycle: Cycle, lamp
     assert cell_of(session, cycle, "TH-52", "survey").state is CellState.DONE
 
 
-@pytest.mark.repeats_sql
 def test_a_stage_that_was_passed_by_is_not_needed_any_more(session: Session, cycle: Cycle, lampang: Document) -> None:
     add_step(session, lampang, "draft", due=as_day(NOW), state=StepState.DONE)
     add_step(session, lampang, "committee", due=as_day(NOW) + dt.timedelta(days=9))
@@ -146,7 +142,6 @@ def test_a_clusters_intake_runs_until_it_is_closed(session: Session, cycle: Cycl
     assert (cell.state, cell.working_days) == (CellState.DONE_LATE, 1)
 
 
-@pytest.mark.repeats_sql
 def test_a_unit_with_a_date_of_its_own_is_measured_by_it(
     session: Session, cycle: Cycle, plans: dict[str, Document]
 ) -> None:
@@ -167,6 +162,7 @@ def test_a_unit_with_a_date_of_its_own_is_measured_by_it(
     assert plans["TH-50"].unit == "TH-50"
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(
     ("sight", "units"),
     [

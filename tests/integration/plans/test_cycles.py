@@ -32,7 +32,6 @@ def no_days(_session: Session, _start: dt.datetime, _end: dt.datetime, _unit: st
     return 0
 
 
-@pytest.mark.repeats_sql
 def test_a_date_re_issued_after_it_has_passed_keeps_the_original_and_the_reason(session: Session, cycle: Cycle) -> None:
     before = find_cycle_due(session, cycle, "submission", "TH-52")
     assert before is not None
@@ -59,6 +58,7 @@ def test_a_date_re_issued_after_it_has_passed_keeps_the_original_and_the_reason(
     assert [(row.old_due, row.reason, row.after_expiry) for row in due.reissues] == [(first, "อุทกภัย", True)]
 
 
+@pytest.mark.both_databases
 def test_every_re_issue_is_kept_and_none_can_be_changed(session: Session, cycle: Cycle) -> None:
     for day in (1, 2):
         reschedule_step(
@@ -79,7 +79,6 @@ def test_every_re_issue_is_kept_and_none_can_be_changed(session: Session, cycle:
         session.execute(text("UPDATE plan_cycle_reissue SET reason = 'x'"))
 
 
-@pytest.mark.repeats_sql
 def test_one_unit_may_get_its_own_date(session: Session, cycle: Cycle) -> None:
     reschedule_step(
         session,
@@ -100,7 +99,6 @@ def test_one_unit_may_get_its_own_date(session: Session, cycle: Cycle) -> None:
     assert others.due == others.original_due == own.original_due
 
 
-@pytest.mark.repeats_sql
 def test_a_re_issue_without_reason_or_order_is_refused(session: Session, cycle: Cycle) -> None:
     with pytest.raises(ReasonRequired):
         reschedule_step(
@@ -133,7 +131,6 @@ def test_no_date_of_a_calendar_is_a_day_off_in_any_unit_but_an_order_may_set_one
     assert kept.new_due == end_of(day)
 
 
-@pytest.mark.repeats_sql
 def test_the_usual_calendar_proposes_working_days_only(session: Session, cycle: Cycle) -> None:
     off = cycle_non_working_days(session, cycle)
     starts = (dt.date(2025, 6, 13) + dt.timedelta(days=days) for days in range(365))
@@ -143,7 +140,6 @@ def test_the_usual_calendar_proposes_working_days_only(session: Session, cycle: 
     assert [day for day in proposed if not isinstance(day, dt.date) or off.find(day)] == []
 
 
-@pytest.mark.repeats_sql
 def test_a_calendar_that_forgets_a_step_is_refused_by_name(session: Session, cycle: Cycle) -> None:
     rows = [row for row in usual_calendar(dt.date(2025, 6, 13)) if row["step"] != "submission"]
 
@@ -151,7 +147,6 @@ def test_a_calendar_that_forgets_a_step_is_refused_by_name(session: Session, cyc
         set_calendar(session, cycle, rows)
 
 
-@pytest.mark.repeats_sql
 def test_a_cycle_is_opened_once(session: Session, cycle: Cycle) -> None:
     again = NewCycle(fiscal_year=2570, kind=CycleKind.REVISION, plan_from=2566, plan_to=2570, units=UNITS)
 
@@ -159,7 +154,6 @@ def test_a_cycle_is_opened_once(session: Session, cycle: Cycle) -> None:
         create_cycle(session, again, actor=PLANNER, now=NOW)
 
 
-@pytest.mark.repeats_sql
 def test_plans_are_started_with_their_cluster_only_when_it_is_in_the_cycle(
     session: Session, cycle: Cycle, plans: dict[str, Document]
 ) -> None:

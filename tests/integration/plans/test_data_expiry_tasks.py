@@ -129,6 +129,7 @@ def test_a_province_is_never_asked_for_national_figures(province):
         assert default_choice(read.session, UNIT, read.now) == {}
 
 
+@pytest.mark.both_databases
 def test_imported_history_has_a_task_only_while_it_is_maintained(province):
     with province.engine.unit_of_work() as uow:
         measure_id = record_values(uow.session, {"2020": 5}, catalogue=UNIT, now=uow.now).measure_id

@@ -58,7 +58,6 @@ def decide(session: Session, cycle: Cycle, document: Document, edition: Edition,
     record_decision(session, about, {"outcome": DecisionOutcome.APPROVE} | decision, actor=PLANNER, now=NOW)
 
 
-@pytest.mark.repeats_sql
 def test_a_decision_names_the_edition_and_the_hash_of_its_files(
     session: Session, cycle: Cycle, lampang: Document, store: DirectoryStore
 ) -> None:
@@ -73,7 +72,6 @@ def test_a_decision_names_the_edition_and_the_hash_of_its_files(
     assert edition.state == EditionState.DECIDED
 
 
-@pytest.mark.repeats_sql
 def test_a_decided_edition_takes_no_file_and_loses_none(
     session: Session, cycle: Cycle, lampang: Document, store: DirectoryStore
 ) -> None:
@@ -89,6 +87,7 @@ def test_a_decided_edition_takes_no_file_and_loses_none(
     assert files_of(session, edition) == [file]
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(
     "statement",
     [
@@ -162,7 +161,6 @@ def test_observations_stay_open_for_the_drafter_of_the_next_edition(
 
 
 @pytest.mark.parametrize("outcome", ["return", "reject", "defer"])
-@pytest.mark.repeats_sql
 def test_an_outcome_that_holds_a_plan_up_needs_a_reason(
     session: Session, cycle: Cycle, lampang: Document, outcome: str
 ) -> None:
@@ -184,7 +182,6 @@ def test_a_package_names_the_members_that_are_missing(
     assert package.missing == ("แบบ จ.1 และแบบ จ.1-1", "รายงานการประชุม", "รายงานผลการสำรวจ")
 
 
-@pytest.mark.repeats_sql
 def test_the_package_of_a_cluster_lacks_no_survey(session: Session, plans: dict[str, Document]) -> None:
     edition = add_edition(session, plans["NU1"], actor=PLANNER, now=NOW)
 

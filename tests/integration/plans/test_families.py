@@ -84,6 +84,7 @@ def test_lookups_stay_within_a_family(office):
         assert plan_in_force(read.session, get_document(read.session, office.key)).is_registered
 
 
+@pytest.mark.both_databases
 def test_a_remark_is_due_only_in_the_next_plan_of_its_family(office):
     (remark,) = office.rows(Observation)
     with office.engine.unit_of_work(office.actor("planner")) as uow:

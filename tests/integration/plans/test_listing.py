@@ -40,6 +40,7 @@ def wait_for(session: Session, document: Document, name: str, *, due_in: int | N
     session.flush()
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(
     ("sight", "seen"),
     [
@@ -64,6 +65,7 @@ def test_each_sees_their_own_and_in_their_order(
     assert seen_plans(session, sight, keys) == {plans[unit].plan_key for unit in seen}
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(
     ("wish", "seen"),
     [
@@ -122,6 +124,7 @@ def test_pages_hold_every_plan_once_and_end(session: Session, monkeypatch: pytes
     assert {page.pages for page in pages} == {2}
 
 
+@pytest.mark.both_databases
 @pytest.mark.usefixtures("plans")
 def test_choices_are_those_of_what_is_seen(session: Session) -> None:
     assert choices(session, NATION).clusters == ("NU1",)

@@ -59,7 +59,6 @@ def test_attendance_is_counted_by_sector(session: Session, lampang: Document, co
     assert [(row.sector, row.invited, row.came) for row in view.sectors] == [("regional", 1, 1), ("business", 1, 0)]
 
 
-@pytest.mark.repeats_sql
 def test_everybody_who_was_invited_or_came_is_named(
     session: Session, lampang: Document, consultation: Consultation
 ) -> None:

@@ -34,7 +34,6 @@ DRAFT_DUE = TODAY + dt.timedelta(days=40)
 LATER = TODAY + dt.timedelta(days=60)
 
 
-@pytest.mark.repeats_sql
 def test_the_open_tasks_of_the_step_move_and_no_others(
     session: Session, cycle: Cycle, plans: dict[str, Document]
 ) -> None:
@@ -76,7 +75,6 @@ def test_a_unit_with_a_date_of_its_own_stays_and_is_named(
     assert of_one.units_with_own_date == ()
 
 
-@pytest.mark.repeats_sql
 def test_how_many_are_late_before_and_after_is_told(session: Session, cycle: Cycle, plans: dict[str, Document]) -> None:
     for unit in ("TH-50", "TH-52"):
         add_step(session, plans[unit], "draft", due=DRAFT_DUE)
@@ -89,7 +87,6 @@ def test_how_many_are_late_before_and_after_is_told(session: Session, cycle: Cyc
     assert (hopeless.in_the_past, hopeless.late_before, hopeless.late_after) == (True, 2, 2)
 
 
-@pytest.mark.repeats_sql
 def test_tasks_of_the_nation_follow_the_date_of_all(session: Session, cycle: Cycle, lampang: Document) -> None:
     add_step(session, lampang, "draft", due=DRAFT_DUE)
 
@@ -114,7 +111,6 @@ def test_a_date_before_that_of_a_step_is_counted_from_it_and_goes_with_it(
     assert (task.unit, as_day(moved_to)) == ("TH-52", days_off.shift(LATER, -5))
 
 
-@pytest.mark.repeats_sql
 def test_a_date_on_which_offices_close_meanwhile_runs_on_for_tasks_that_open_later(
     session: Session, cycle: Cycle
 ) -> None:
@@ -135,6 +131,7 @@ def test_a_date_on_which_offices_close_meanwhile_runs_on_for_tasks_that_open_lat
     assert calendar.resolve(session, told, now=NOW, variables=known) == by_calendar, "what was read is not read again"
 
 
+@pytest.mark.both_databases
 def test_before_the_calendar_is_there_ten_working_days_are_counted_and_told(session: Session, cycle: Cycle) -> None:
     session.execute(delete(CycleDue))
     known = {"cycle": cycle.code, "unit": "TH-52"}
@@ -148,7 +145,6 @@ def test_before_the_calendar_is_there_ten_working_days_are_counted_and_told(sess
     assert as_day(due) == read_calendar(session, areas_of(session, "TH-52")).non_working_days.shift(TODAY, 10)
 
 
-@pytest.mark.repeats_sql
 def test_a_step_that_the_calendar_does_not_have_is_refused(session: Session, cycle: Cycle) -> None:
     with pytest.raises(CalendarRefused):
         preview(session, cycle, step="party", due=LATER, now=NOW)

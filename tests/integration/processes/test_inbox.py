@@ -138,6 +138,7 @@ def test_the_most_pressing_comes_first_and_those_without_a_date_last(rows: Rows)
     assert names(rows, TaskList.MINE) == ["late", "soon", "later", "never"]
 
 
+@pytest.mark.both_databases
 def test_pages_follow_each_other_without_gap_or_overlap(rows: Rows) -> None:
     wanted = [rows.task(f"dated {n}", assignee="me", due=NOW + n // 3 * HOUR) for n in range(7)]
     wanted += [rows.task(f"undated {n}", assignee="me") for n in range(5)]
@@ -165,6 +166,7 @@ def test_the_archive_is_newest_first_and_pages_too(rows: Rows) -> None:
     assert second.next is None
 
 
+@pytest.mark.both_databases
 def test_who_still_does_such_work_finds_what_they_have_finished_of_a_subject_that_is_withheld(rows: Rows) -> None:
     done = {"state": "completed", "completed_by": "me", "ended_at": NOW, "business_key": "cycle"}
     rows.task("in this office", candidate_groups=f'["desk@TH","{LAMPANG}"]', **done)
@@ -175,6 +177,7 @@ def test_who_still_does_such_work_finds_what_they_have_finished_of_a_subject_tha
     assert inbox(rows).count(TaskList.DONE, me(withheld=withheld)) == 1
 
 
+@pytest.mark.both_databases
 def test_counts_fall_between_the_bounds(rows: Rows) -> None:
     for hours in (-1, 1, 2, 30, 200):
         rows.task("dated", assignee="me", due=NOW + hours * HOUR)
@@ -186,6 +189,7 @@ def test_counts_fall_between_the_bounds(rows: Rows) -> None:
     assert inbox(rows).count(TaskList.MINE, me()) == 6
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("through", ["subjects", "steps"])
 def test_numbers_that_come_with_a_page_are_those_of_the_whole_list(
     rows: Rows, monkeypatch: pytest.MonkeyPatch, through: str
@@ -207,6 +211,7 @@ def test_numbers_that_come_with_a_page_are_those_of_the_whole_list(
     assert inbox(rows).count_by_due(TaskList.WAITING, wanted, bounds) == (2, 1, 1, 2)
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(("few", "some"), [(3_000, 5_000), (0, 5_000), (0, 0)])
 def test_what_waits_is_the_same_in_every_way_to_find_it(
     rows: Rows, monkeypatch: pytest.MonkeyPatch, few: int, some: int
@@ -231,6 +236,7 @@ def test_what_waits_is_the_same_in_every_way_to_find_it(
     assert inbox(rows).count(TaskList.WAITING, me(process_id="plan")) == 3
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("few", [3_000, 0])
 @pytest.mark.parametrize("bounds", [(), (NOW,)])
 def test_pages_of_what_waits_go_on_from_what_is_due_to_what_is_not(
@@ -272,6 +278,7 @@ def test_numbers_are_those_of_the_whole_list_on_every_page(
     assert read.count_by_due(TaskList.WAITING, me(), (NOW,), parts=[1]) == (5,)
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(("limit", "handed", "numbers"), [(99, False, [2, 4]), (2, False, [2, 3]), (99, True, [2, 5])])
 def test_what_came_late_is_counted_apart_whether_a_page_was_read_or_not(
     rows: Rows, monkeypatch: pytest.MonkeyPatch, limit: int, handed: bool, numbers: list[int]
@@ -323,6 +330,7 @@ def test_text_is_found_in_names_keys_and_what_the_host_says_of_them(rows: Rows, 
     assert names(rows, TaskList.MINE, me(text=text)) == found
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(("few_tasks", "few", "many"), [(3_000, 6_000, 3_000), (0, 6_000, 0), (0, 0, 3_000)])
 def test_each_word_is_found_on_its_own_in_every_way_to_walk(
     rows: Rows, monkeypatch: pytest.MonkeyPatch, few_tasks: int, few: int, many: int
@@ -361,6 +369,7 @@ def test_each_word_is_found_on_its_own_in_every_way_to_walk(
     assert found("สมชาย", TaskList.MINE) == found("เกษตร", TaskList.DONE) == []
 
 
+@pytest.mark.both_databases
 def test_a_due_window_and_a_process_narrow_the_list(rows: Rows) -> None:
     rows.task("late", assignee="me", due=NOW - HOUR)
     rows.task("later", assignee="me", due=NOW + 50 * HOUR)

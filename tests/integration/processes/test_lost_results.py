@@ -10,6 +10,7 @@ from workflows.processes.definitions import bundle
 from workflows.processes.deploy_rules.lost_results import lost_results
 
 
+@pytest.mark.both_databases
 def test_the_gate_compares_a_version_with_the_one_in_force(database_url: str) -> None:
     before = process("p").start().script("sum", "=1", "total").script("twice", "=total * 2", "more").end()
     after = process("p").start().script("twice", "=total * 2", "more").end()

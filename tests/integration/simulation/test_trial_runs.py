@@ -232,6 +232,7 @@ def test_every_work_of_the_product_has_an_answer_in_a_trial() -> None:
     assert set(StubHandlers().table()) == set(known_work())
 
 
+@pytest.mark.both_databases
 def test_nothing_in_the_calendar_of_a_trial_is_due_on_a_day_off(driver: Driver) -> None:
     with driver.engine.reading() as read:
         days_off = read_calendar(read.session, areas_of(read.session, "TH-52")).non_working_days

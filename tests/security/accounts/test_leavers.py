@@ -67,6 +67,7 @@ def give_factor(staffed: StaffedInstallation, account: Account) -> str:
     return shown[0]
 
 
+@pytest.mark.both_databases
 def test_nothing_lets_somebody_in_who_has_left(staffed: StaffedInstallation) -> None:
     (_status, present), account = sign_in(staffed, NUMBER), staffed.account("kanda")
     assert account is not None

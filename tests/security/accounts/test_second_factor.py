@@ -77,6 +77,7 @@ def test_a_code_counts_once_and_so_do_all_before_it(office: Accounts, steps: int
     assert submit_two_factor_code(submit_password(office), office.code(authenticator)) == 303
 
 
+@pytest.mark.both_databases
 def test_of_two_who_send_the_same_code_at_once_one_gets_in(office: Accounts, monkeypatch: pytest.MonkeyPatch) -> None:
     authenticator, answers = office.give_factor(), []
     browsers = [submit_password(office), submit_password(office, address=ELSEWHERE)]
@@ -194,6 +195,7 @@ def test_set_up_shows_a_picture_and_a_key_and_is_on_after_the_first_code(office:
     assert submit_two_factor_code(submit_password(office), office.code(authenticator)) == 303
 
 
+@pytest.mark.both_databases
 def test_the_secret_is_stored_sealed_and_opens_for_its_own_account_only(office: Accounts) -> None:
     authenticator, _codes = enrol(office, office.sign_in())
     office.give_factor("pim")
@@ -294,7 +296,6 @@ def test_a_role_may_ask_for_the_second_step(office: Accounts, roles: set[str], p
     assert is_open(browser) is not needed
 
 
-@pytest.mark.repeats_sql
 def test_until_it_is_set_up_nothing_else_is_answered(office: Accounts) -> None:
     office.configure(second_factor_roles=frozenset({"system_admin"}))
     browser = office.sign_in("admin")

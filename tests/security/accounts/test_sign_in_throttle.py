@@ -188,6 +188,7 @@ def test_what_a_visitor_writes_into_headers_is_believed_of_trusted_proxies_only(
 # -- every process counts alike ---------------------------------------------------------------------------------------
 
 
+@pytest.mark.both_databases
 def test_two_processes_count_together(office: Accounts) -> None:
     first, second = office.another_process(), office.another_process()
     answers = [
@@ -199,6 +200,7 @@ def test_two_processes_count_together(office: Accounts) -> None:
     assert answers == [422] * 8 + [429] * 2
 
 
+@pytest.mark.both_databases
 def test_of_many_guesses_at_once_no_more_are_compared_than_may_be(office: Accounts) -> None:
     processes, answers = [office.another_process(), office.another_process()], []
     gate = threading.Barrier(16)

@@ -2,6 +2,8 @@
 
 import re
 
+import pytest
+
 from tests.support.api.api_models import DESK, OTHER, OWN, files, post, search, start, upload
 from tests.support.api.client import ALL, api
 from tests.support.imports.import_cases import ADMIN
@@ -48,6 +50,7 @@ def test_every_route_needs_a_token_and_its_scope(api):
     assert "/sign-in" in api.client().get("/tasks").location
 
 
+@pytest.mark.both_databases
 def test_another_province_reaches_nothing_through_v2(api):
     api.engine.deploy(files())
     owner, stranger = api.client(OWN), api.client(OTHER)

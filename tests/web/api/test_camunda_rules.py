@@ -24,6 +24,7 @@ def test_an_input_mapping_adds_a_variable_and_hides_none(api):
         assert job["variables"] == expected
 
 
+@pytest.mark.both_databases
 def test_the_id_of_a_discarded_message_is_free_again(api):
     """Concepts, "Messages", "Message uniqueness": an ID can be published again once its message is discarded."""
     api.engine.deploy(files())
@@ -66,6 +67,7 @@ def test_a_new_handler_cannot_take_a_name_that_offices_may_use(monkeypatch):
         install.known_work()
 
 
+@pytest.mark.both_databases
 def test_definitions_are_found_by_version_and_within_the_accounts_list(api):
     """`ProcessDefinitionFilter`: `isLatestVersion` says whether to return only the latest version of each process."""
     for end in ("first", "second"):
@@ -82,6 +84,7 @@ def test_definitions_are_found_by_version_and_within_the_accounts_list(api):
     assert client.get(f"/v2/process-definitions/{other['processDefinitionKey']}/xml").status_code == 404
 
 
+@pytest.mark.both_databases
 def test_element_instances_have_the_keys_of_their_jobs_and_incidents(api):
     """`ElementInstanceResult`: an element instance with an incident also has the `incidentKey`."""
     client = api.client()
@@ -102,6 +105,7 @@ def test_element_instances_have_the_keys_of_their_jobs_and_incidents(api):
     ]
 
 
+@pytest.mark.both_databases
 def test_a_page_can_have_more_than_a_thousand_items(api):
     """search-models.yaml: the maximum of `limit` is 10,000."""
     client = api.client()

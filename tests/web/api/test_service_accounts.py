@@ -41,6 +41,7 @@ def exchange(api, token, grant="client_credentials"):
     return api.product.app.test_client().post("/oauth/token", data=form)
 
 
+@pytest.mark.both_databases
 def test_the_operators_account_is_audited_and_revoked(api, database_url, tmp_path):
     command = Command(database_url, tmp_path)
     # A separate process has not imported the pages, so it shows whether the command depends on them.

@@ -71,6 +71,7 @@ def bodies(send, valid, variables):
             yield from (valid | {name: [term]} for term in ({"field": HOLE}, {"field": "state", "order": HOLE}))
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("route", ROUTES)
 def test_no_value_causes_a_server_error(api, route):
     api.engine.deploy(files())

@@ -63,6 +63,7 @@ def routes(api: Api, own: FlaskClient) -> list[Route]:
     ]
 
 
+@pytest.mark.both_databases
 def test_each_route_needs_a_token_its_scope_and_its_province(api: Api, routes: list[Route]) -> None:
     anonymous, other = api.product.app.test_client(), api.client(OTHER)
     for method, path, scopes, body in routes:
@@ -137,6 +138,7 @@ def _pages(client: FlaskClient, records: str, field: str, **body: Any) -> list[s
     return found
 
 
+@pytest.mark.both_databases
 def test_sorts_pages_and_counts(own: FlaskClient, monkeypatch: pytest.MonkeyPatch) -> None:
     keys = [start(own, "review", businessId=name) for name in ("b", "", "a", "b", "")]
     post(own, f"process-instances/{keys[3]}/cancellation", 204)

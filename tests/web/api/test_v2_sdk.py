@@ -86,6 +86,7 @@ def test_works_on_tasks_variables_and_messages(api: Api, sdk: Any, client: Any) 
     assert client.get_process_instance(new).process_definition_id == "intake"
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("strategy", ["BASIC", "OAUTH"])
 def test_resolves_an_incident_and_runs_a_worker(api: Api, sdk: Any, client: Any, configuration: dict[str, str]) -> None:
     api.engine.deploy(files())
@@ -124,6 +125,7 @@ def test_the_example_in_the_manual_runs(
     assert "Stored as A1.pdf" in capsys.readouterr().out
 
 
+@pytest.mark.both_databases
 def test_a_camunda_8_diagram_runs_with_twenty_workers(sdk: Any, configuration: dict[str, str], tmp_path: Path) -> None:
     job_types = [f"check-{number}" for number in range(20)]
     diagram = process("order").start().parallel("split")
@@ -164,6 +166,7 @@ def test_a_camunda_8_diagram_runs_with_twenty_workers(sdk: Any, configuration: d
         assert client.get_element_instance(elements[0].element_instance_key).type_ == "START_EVENT"
 
 
+@pytest.mark.both_databases
 def test_every_sort_field_of_the_sdk_is_accepted(api: Api, sdk: Any) -> None:
     api.engine.deploy(files())
     client = api.client()

@@ -75,6 +75,7 @@ def test_a_transaction_of_the_floor_that_fails_leaves_nothing(floor: ApprovalBas
     assert count(floor.connection, "floor_instance") == 0
 
 
+@pytest.mark.both_databases
 def test_the_floor_fires_each_due_timer_once(database_url: str) -> None:
     moments = [NOW + dt.timedelta(hours=number) for number in range(4)]
     with closing(TimerBaseline(database_url)) as timers:
@@ -90,6 +91,7 @@ def test_the_floor_fires_each_due_timer_once(database_url: str) -> None:
         assert count(timers._connection, "floor_audit") == 18
 
 
+@pytest.mark.both_databases
 def test_the_naive_peer_really_runs_the_process(database_url: str) -> None:
     with closing(PersistentSpiffWorkflow(database_url)) as peer:
         approved, refused = peer.start({"unit": "TH-52"}), peer.start({"unit": "TH-51"})

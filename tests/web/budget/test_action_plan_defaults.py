@@ -73,6 +73,7 @@ def test_proposing_begins_with_picking_and_a_name_answers_no_question(office):
     assert len(ranking.administration) == 1
 
 
+@pytest.mark.both_databases
 def test_a_submitted_plan_links_to_the_ledger_and_offers_the_screening_letter(office):
     planner = office.browser("planner")
     planner.post(f"{office.url}/pick", {"uid": "weir"})

@@ -188,6 +188,7 @@ def test_a_table_edited_in_the_grid_applies_once_it_is_adopted(office):
     assert recorded(office)[0] != before[0]
 
 
+@pytest.mark.both_databases
 def test_an_upgrade_keeps_a_customised_table(office):
     wider = ("saanphaen-envelope.dmn", b">200<", b">300<")
     with office.engine.unit_of_work() as uow:

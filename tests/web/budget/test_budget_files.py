@@ -137,6 +137,7 @@ def test_a_reversal_can_be_matched(office):
     assert position(office).activities[1].paid == -500_00
 
 
+@pytest.mark.both_databases
 def test_saving_shares_keeps_the_spending_of_each_activity(office):
     shares = {1: Portion(600_00, 10_00, 100_00), 2: Portion(400_00, 0, 50_00), 3: Portion(0, 0, 5_00)}
     url = spending_line(office, NewLine("ฝาย", 1000_00, committed=10_00, paid=155_00, shares=shares))

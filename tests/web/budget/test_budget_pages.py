@@ -48,6 +48,7 @@ def test_letters_add_up_and_can_be_corrected_or_withdrawn(office):
     assert "data-excess" in planner.get("/budget/1").text
 
 
+@pytest.mark.both_databases
 def test_bad_amounts_are_marked_and_kept(office):
     planner = planner_with_year(office, act=False)
     answer = send(planner, "12x", "-5", "1.234", "7", reference="1", stated_total="มาก")

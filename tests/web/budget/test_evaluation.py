@@ -128,6 +128,7 @@ def test_the_task_is_due_30_days_after_the_year_and_replaces_interim_figures(off
     assert figures(office, scope, dt.date(2028, 1, 1)).as_of == dt.date(2027, 10, 1)
 
 
+@pytest.mark.both_databases
 def test_no_text_is_lost_in_a_conflict(office):
     planner = office.browser("planner")
     send = form_at(planner, f"{URL}?judge=overall", URL)
@@ -223,6 +224,7 @@ def test_the_chapter_has_ledger_totals_only_while_they_are_released(office):
     assert shown() == ["ล่าสุดของปี พ.ศ. 2569"]
 
 
+@pytest.mark.both_databases
 def test_budget_years_alone_give_judgements_lessons_and_gaps(office):
     run(office, publish_year_progress, office.year.id)
     run(office, save_judgement, YEAR, "overall", "ช้ากว่าที่คาด")

@@ -97,6 +97,7 @@ def propose(office):
         propose_from_plan(uow, office.key, [project.uid for project in source.every(Project)])
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(
     ("steps", "seals_issues"),
     [
@@ -209,6 +210,7 @@ def test_spellings_of_an_issue_are_one_issue_and_unclear_cells_are_reported(offi
     assert [finding.text for finding in lists.reports[0].findings if finding.field == "issue"] == unclear
 
 
+@pytest.mark.both_databases
 def test_the_office_filter_reads_names_only_in_the_plans_of_its_province_and_cluster(office):
     register_plan(office)
     add_highways(office)
@@ -221,6 +223,7 @@ def test_the_office_filter_reads_names_only_in_the_plans_of_its_province_and_clu
             assert search.total().projects == count
 
 
+@pytest.mark.both_databases
 def test_linking_locks_no_unchanged_plan_and_takes_years_in_the_order_of_their_ids(office):
     office.open_action_plan(2570)
     statements = []

@@ -60,6 +60,7 @@ def test_each_gap_names_a_step_that_only_planners_can_open(office):
     assert amounts(governor) == broken_links(planner) == broken_links(governor) == []
 
 
+@pytest.mark.both_databases
 def test_the_national_workbook_alone_gives_money_target_and_rank(office):
     with office.engine.unit_of_work() as uow:
         record_control(uow)
@@ -125,6 +126,7 @@ def test_a_task_of_another_year_names_it_and_the_sheet_is_an_image(office):
         assert planner.get(f"/monitoring/TH-55/2570/sheet?format={suffix}").data.startswith(signature)
 
 
+@pytest.mark.both_databases
 def test_an_agency_and_another_province_see_no_summary(office):
     agency = office.browser("agency")
     assert "ยังไม่มีโครงการให้ติดตาม" in agency.get("/monitoring").text

@@ -142,6 +142,7 @@ def test_an_office_changes_only_its_own_proposals_and_only_while_asked(office):
     assert agency.post(page, form | {"part": "1"}).status_code == 403
 
 
+@pytest.mark.both_databases
 def test_other_editors_stale_forms_and_undo_keep_the_rest_of_a_request(office):
     do(office, propose_from_plan, ["weir", "road"])
     agency, page = office.browser("agency"), url(office, "proposals/weir")
@@ -165,6 +166,7 @@ def test_other_editors_stale_forms_and_undo_keep_the_rest_of_a_request(office):
     assert office.browser("planner").get(f"/plans/{office.key}/content/changes").status_code == 200
 
 
+@pytest.mark.both_databases
 def test_evidence_is_validated_kept_from_other_offices_and_sealed(office):
     do(office, propose_from_plan, ["road"])
     planner, page = office.browser("planner"), url(office, "proposals/road")

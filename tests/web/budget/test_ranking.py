@@ -90,6 +90,7 @@ def test_any_moves_give_the_expected_order_even_when_the_keys_run_out(office, mo
         assert moved.ranking.version == ranked_list(content(office)).version
 
 
+@pytest.mark.both_databases
 def test_of_two_simultaneous_moves_one_is_saved_and_the_other_is_refused(office):
     browsers = {uid: office.browser("planner") for uid in "cd"}
     pages = {uid: page_of(browser, office.url) for uid, browser in browsers.items()}
@@ -175,6 +176,7 @@ def test_the_resolution_seals_the_order_of_the_meeting_with_its_overrides(office
     assert page_of(agency, office.url).xpath("//tbody/@data-ranked") == list("dabce")
 
 
+@pytest.mark.both_databases
 def test_the_list_of_a_cycle_pages_filters_exports_and_hides_other_units(database_url, tmp_path):
     with closing(ActionOffice(database_url, tmp_path, opened=False, serves="TH")) as office:
         url = submit_cycle(office, {"TH-55": 4, "TH-54": 8, "TH-90": 48})

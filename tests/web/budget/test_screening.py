@@ -52,6 +52,7 @@ def letter(number="คค 0601/55"):
     }
 
 
+@pytest.mark.both_databases
 def test_the_grid_takes_a_range_with_exceptions_and_keeps_corrections(office):
     submit_projects(office)
     planner, url = office.browser("planner"), f"{office.url}/screening"
@@ -79,6 +80,7 @@ def test_the_grid_takes_a_range_with_exceptions_and_keeps_corrections(office):
         uow.session.execute(delete(ScreeningEntry))
 
 
+@pytest.mark.both_databases
 def test_only_screeners_enter_results_where_they_work_online(database_url, tmp_path):
     with closing(ActionOffice(database_url, tmp_path)) as office:
         office.serve("TH")
@@ -130,6 +132,7 @@ def test_the_downloaded_sheet_is_imported_and_undone(office):
     assert screened(office) == {"weir": ("Y1", 4 * MILLION)}
 
 
+@pytest.mark.both_databases
 def test_a_ministrys_later_answer_counts_even_after_the_announcement(office):
     submit_projects(office, until="end")
     planner, url = office.browser("planner"), f"{office.url}/answers/bridge"
@@ -159,6 +162,7 @@ def test_an_answer_does_not_replace_a_colleagues_unseen(office):
     assert [row.answer for row in office.rows(MinistryAnswer)] == ["accepted", "considering"]
 
 
+@pytest.mark.both_databases
 def test_the_governors_objection_gives_the_agency_a_task(office):
     agency, governor, url = office.browser("agency"), office.browser("governor"), f"{office.url}/agency-plans"
     assert invalid(send(agency, agency.get(f"{url}/new"))) == ["v:reference"]

@@ -71,6 +71,7 @@ def test_a_report_imported_before_the_year_is_its_control_total(office):
     assert "data-dates" in page.text
 
 
+@pytest.mark.both_databases
 def test_repeated_older_corrected_and_undone_imports(office):
     planner = office.browser("planner")
     first = import_report(planner)

@@ -125,6 +125,7 @@ def test_the_sign_of_nothing_in_an_address_says_nothing(database_url: str) -> No
     office.close()
 
 
+@pytest.mark.both_databases
 def test_what_is_pasted_with_the_sign_of_nothing_is_kept_without_it(database_url: str) -> None:
     office = Office(database_url)
     task = office.taken()
@@ -137,6 +138,7 @@ def test_what_is_pasted_with_the_sign_of_nothing_is_kept_without_it(database_url
     assert variables["title"] == "แผน"
 
 
+@pytest.mark.both_databases
 def test_a_number_larger_than_any_is_answered_as_one_that_nobody_has(database_url: str) -> None:
     office = Office(database_url)
 

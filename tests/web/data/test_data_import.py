@@ -66,6 +66,7 @@ def test_files_are_imported_together_unless_they_change_a_value_or_have_a_questi
     assert values(product) == [120, 130, 120, 130]
 
 
+@pytest.mark.both_databases
 def test_a_large_import_is_a_job_that_changes_only_what_was_shown(product, monkeypatch):
     monkeypatch.setattr(jobs, "MAX_VALUES_IN_REQUEST", 1)
     planner = product.browser(PLANNER)
@@ -84,6 +85,7 @@ def test_a_large_import_is_a_job_that_changes_only_what_was_shown(product, monke
     assert values(product) == [120, 131]
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("database_url", ["sqlite"], indirect=True)
 def test_progress_is_visible_while_the_job_holds_the_sqlite_write_lock(product, monkeypatch):
     monkeypatch.setattr(jobs, "MAX_VALUES_IN_REQUEST", 1)
@@ -100,6 +102,7 @@ def test_progress_is_visible_while_the_job_holds_the_sqlite_write_lock(product, 
     assert 'value="2" max="2"' in pages[0]
 
 
+@pytest.mark.both_databases
 def test_an_office_imports_only_its_own_measures(product):
     planner, agency = product.browser(PLANNER), product.browser("demo-th52-agency")
     assert agency.get(imported(planner, HOTELS)).status_code == 404

@@ -72,6 +72,7 @@ def on_both(database_url, tmp_path):
         yield Site(product)
 
 
+@pytest.mark.both_databases
 def test_a_value_is_compared_only_with_the_same_period_and_dimensions(on_both):
     site = on_both
     site.record({"2021": 90, "2022": 100})
@@ -119,6 +120,7 @@ def test_the_page_leads_with_the_last_number_of_the_grand_total(site):
     assert len(site.bars("breakdown")) == 3
 
 
+@pytest.mark.both_databases
 def test_without_a_provincial_total_the_pages_name_the_area_and_add_nothing_up(on_both):
     site = on_both
     site.record({"2022": 900}, area="TH")

@@ -95,6 +95,7 @@ def s(database_url, tmp_path):
     product.close()
 
 
+@pytest.mark.both_databases
 def test_values_wait_for_the_owner_and_keep_their_source(s):
     s.subscribe(FIRST)
     assert (s.all(SeriesValue.number), len(s.notices(person_id=s.actor.id))) == ([], 1)
@@ -143,6 +144,7 @@ def test_an_unreadable_new_figure_is_shown(s):
     assert len(s.previews()) == 1
 
 
+@pytest.mark.both_databases
 def test_answers_outlive_the_import_but_not_for_a_period_or_other_columns(s):
     s.subscribe("รายการ,จำนวน,หน่วย\nโรงแรม,120,แห่ง\nรีสอร์ต,30,แห่ง\n")
     s.accept({"area": "TH-52", "period": "2022"})
@@ -198,6 +200,7 @@ def test_a_crash_is_reported_and_keeps_the_schedule(s, monkeypatch):
     assert (s.all(Subscription.failure), len(s.notices()), s.wait(days=7)) == (["internal"], 1, 1)
 
 
+@pytest.mark.both_databases
 def test_no_transaction_is_open_during_a_request(s, monkeypatch):
     monkeypatch.setattr("workflows.core.jobs.queue.HEARTBEAT_SECONDS", 3600)
     browser, steps, open_counts = s.product.browser(s.actor.id), [], []
@@ -246,6 +249,7 @@ def test_an_older_schedule_form_keeps_a_colleagues_schedule(s):
     assert_keeps_a_colleagues_value(browser, url, "interval_days", theirs, mine)
 
 
+@pytest.mark.both_databases
 def test_the_pages_keep_input_and_show_causes(s):
     browser, address = s.product.browser(s.actor.id), s.publish(FIRST, title="<i>โรงแรม")
     missing = browser.post(PAGE, {"address": f"{address}-old"})

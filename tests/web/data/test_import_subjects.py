@@ -84,6 +84,7 @@ def test_a_correction_is_remembered_for_the_same_title_only(product):
     }
 
 
+@pytest.mark.both_databases
 def test_the_subject_of_an_untitled_table_is_asked_again(product):
     planner = product.browser(PLANNER)
     planner.post(*form_of(correct(planner, upload(planner, crop("")).location, subject="ข้าว")))

@@ -47,6 +47,7 @@ def rows(product, *columns):
     return [tuple(row[name] for name in columns) for row in table]
 
 
+@pytest.mark.both_databases
 def test_only_what_the_owner_previewed_is_public_until_it_is_withdrawn(product):
     record(product, {"2020": 0, "2021": None, "2022": 1200})
     record(product, {"2023": 1300}, status="provisional")
@@ -204,6 +205,7 @@ def test_the_form_asks_for_a_missing_source_and_remembers_the_contact(product):
     assert rows(product, "source") == [("กรมป่าไม้",)]
 
 
+@pytest.mark.both_databases
 def test_the_breakdown_is_sorted_by_size_and_the_legend_names_hidden_values(product):
     for group, number in {"ก": 90, "ข": 1000, "ค": 200}.items():
         record(product, {"2021": 2, "2022": number}, dimensions={"กลุ่ม": group})

@@ -72,6 +72,7 @@ def test_people_are_told_from_groups_and_places(heading, labels, expected):
     assert are_individuals(heading, labels) is expected
 
 
+@pytest.mark.both_databases
 def test_a_table_of_named_people_is_refused(product):
     planner = product.browser(PLANNER)
     imported(planner, "ปี,ผู้รับ,เงินช่วยเหลือ (บาท)\n2567,นายสมมติ ทดลองดี,12000\n2567,นางสาวทดสอบ นามแฝง,9000\n")
@@ -81,6 +82,7 @@ def test_a_table_of_named_people_is_refused(product):
         release(product)
 
 
+@pytest.mark.both_databases
 def test_labels_and_descriptions_that_resemble_names_are_released_unchanged(product):
     labels = ("นางแล", "นางลือ", "นางบวช", "นางตะเคียน")
     name = "เด็กชายแรกเกิด น้ำหนักน้อย"

@@ -94,6 +94,7 @@ def test_an_import_of_an_earlier_release_says_that_it_cannot_be_undone(product):
         assert "ระบบรุ่นก่อน" in page.text
 
 
+@pytest.mark.both_databases
 @every_kind
 def test_simultaneous_requests_apply_and_undo_once(product, case):
     tabs = [product.browser(case.person) for _tab in range(3)]

@@ -75,6 +75,7 @@ def kinds(page: str) -> list[str]:
     return html.fromstring(page).xpath("//@data-letter-kind")
 
 
+@pytest.mark.both_databases
 def test_each_task_that_ends_in_a_letter_makes_it(story: ReviewStory) -> None:
     story.open_cycle("TH-50", UNIT)
     planner, letters = story.browser(PLANNER), f"/plans/{story.key(UNIT)}/letters"

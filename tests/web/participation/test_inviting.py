@@ -56,6 +56,7 @@ def everything(staffed: StaffedInstallation) -> str:
         return "\n".join(map(str, rows))
 
 
+@pytest.mark.both_databases
 def test_a_province_is_invited_by_mail_and_the_rest_on_paper(staffed: StaffedInstallation) -> None:
     admin = staffed.admin()
     page = admin.get(LAMPANG).text
@@ -105,7 +106,6 @@ def test_a_province_is_invited_by_mail_and_the_rest_on_paper(staffed: StaffedIns
         ("admin", "เข้าสู่ระบบด้วย บัญชีจังหวัดลำปาง แล้วเริ่มใช้งาน", 0),
     ],
 )
-@pytest.mark.repeats_sql
 def test_with_office_accounts_letter_slip_and_page_say_how_one_comes_in(
     staffed: StaffedInstallation, emergency: str, asked: str, names: int
 ) -> None:
@@ -154,7 +154,6 @@ def test_shared_addresses_get_a_letter_for_each_reader_when_asked(staffed: Staff
     assert "นางวิภา คำปัน" in browser.post("/begin", {"code": code}).text
 
 
-@pytest.mark.repeats_sql
 def test_letters_leave_at_night_and_a_new_one_takes_the_place_of_the_one_before(staffed: StaffedInstallation) -> None:
     staffed.clock.set("2026-11-27T22:30:00+07:00")  # Friday
     admin = staffed.admin()
@@ -236,6 +235,7 @@ def test_without_a_mail_server_there_is_paper(sqlite_url: str, tmp_path: Path) -
     staffed.engine.close()
 
 
+@pytest.mark.both_databases
 def test_somebody_is_found_by_name_and_invited_alone(staffed: StaffedInstallation) -> None:
     admin = staffed.admin()
 
@@ -275,7 +275,6 @@ def correct(staffed: StaffedInstallation, person: str, name: str, email: str) ->
     return staffed.admin().post(f"/people/{person}", form, follow_redirects=True).text
 
 
-@pytest.mark.repeats_sql
 def test_a_corrected_address_moves_the_letter_and_leaves_paper_alone(staffed: StaffedInstallation) -> None:
     admin = staffed.admin()
     admin.post(LAMPANG, {"who": "ticked", "way": "mail", "person": "kanda"})
@@ -335,6 +334,7 @@ def test_an_address_of_somebody_else_is_asked_about_and_locks_nobody_out(staffed
     assert "กานดา" in str(letter["subject"])
 
 
+@pytest.mark.both_databases
 def test_people_are_listed_by_name_as_in_a_dictionary_not_by_title_or_number(staffed: StaffedInstallation) -> None:
     admin, names = staffed.admin(), ["นางสาวกานดา ใจดี", "นายประเสริฐ บุญมา", "นางวิภา คำปัน", "นายสมชาย แสงทอง"]
 
@@ -362,6 +362,7 @@ def test_a_lost_invitation_is_taken_care_of_by_the_next_one(staffed: StaffedInst
     assert [state for state, *_ in deliveries(staffed)] == ["repeated", "waiting"]
 
 
+@pytest.mark.both_databases
 def test_an_account_is_found_by_its_number_as_it_is_printed(staffed: StaffedInstallation) -> None:
     admin = staffed.admin()
     slip = admin.post("/users/invite", {"person": "prasert", "who": "ticked", "way": "paper"}).text

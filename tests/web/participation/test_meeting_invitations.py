@@ -105,6 +105,7 @@ def test_a_link_opens_one_invitation_and_stays_out_of_logs_caches_and_the_databa
         assert link[-24:] not in f"{logged}{list(database.iterdump())}"
 
 
+@pytest.mark.both_databases
 def test_an_invitee_replies_and_comments_but_cannot_check_in(product, monkeypatch):
     link, sent = links_of(product)[1], {"reply": "represented", "representative": "นางสมมติ", "text": WISH}
     replied = html.fromstring(post(product, link, sent).text)
@@ -141,6 +142,7 @@ def test_links_are_revoked_replaced_and_expire(product):
     assert (visit(product, new).status_code, scan(planner(product), new)) == (404, "arrived")
 
 
+@pytest.mark.both_databases
 def test_four_desks_scanning_at_once_count_one_arrival(product):
     desks, typed = [planner(product) for _ in range(4)], links_of(product)[0].translate(THAI_KEYS)
     desks[0].post(f"{MEETING}/1/reply", {"reply": "represented"})
@@ -240,6 +242,7 @@ def test_the_minutes_count_web_opinions_without_quoting_them(product):
     assert bare("รถโดยสาร") not in minutes
 
 
+@pytest.mark.both_databases
 def test_the_minutes_close_the_meeting_and_personal_data_is_deleted_later(product):
     link, parts = links_of(product)[0], product.app.extensions[EXTENSION]
     planner(product).post(f"{MEETING}/walk-ins", {"name": "นายสมมติ"})
@@ -379,6 +382,7 @@ def test_the_minutes_take_their_date_from_the_desk_and_offer_chairs_from_the_reg
     assert chairs[0] == f"{product.holder('governor@TH-52').name} ผู้ว่าราชการจังหวัดลำปาง"
 
 
+@pytest.mark.both_databases
 def test_one_list_and_one_page_lead_to_everything_about_a_consultation(product):
     record_minutes(product)
     browser = planner(product)

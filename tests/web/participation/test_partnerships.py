@@ -146,6 +146,7 @@ def test_a_year_shows_later_support_for_its_projects_unless_they_continue_then(o
     assert PARTNER not in governor.get(f"{LIST}/commitments?year=2570").text
 
 
+@pytest.mark.both_databases
 def test_an_implausible_commitment_is_confirmed_and_keeps_its_file(office):
     planner = office.browser("planner")
     typed = {"title": "ข้อตกลง", "kind": "mou", "partner": PARTNER, "description": "ค่าท่อ", "gives": "cash"}

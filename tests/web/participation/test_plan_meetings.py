@@ -41,6 +41,7 @@ def found(browser, url, path):
     return html.fromstring(browser.get(url).text).xpath(path)
 
 
+@pytest.mark.both_databases
 def test_a_resolution_task_leads_to_an_agenda_and_then_to_its_item(office):
     browser = office.browser("secretary")
     task, action = f"/tasks/{office.task('committee_resolution').id}", "string(//*[@data-main-action]/@href)"
@@ -65,6 +66,7 @@ def test_a_resolution_task_leads_to_an_agenda_and_then_to_its_item(office):
     assert found(browser, "/participation/TH-55/meetings", "//*[@data-meetings]//@href") == [f"/meetings/{meeting_id}"]
 
 
+@pytest.mark.both_databases
 def test_the_single_form_serves_only_a_meeting_held_elsewhere(office):
     def record(number):
         office.do("secretary", "committee_resolution", "approve", meeting_no=number, meeting_date=ADOPTED)

@@ -186,6 +186,7 @@ def test_an_agencys_need_is_adopted_once_with_its_source(office, planner):
     assert found(planner, url, "//button[@name='need']/@value") == [second]
 
 
+@pytest.mark.both_databases
 def test_a_written_answer_is_adopted_once_with_its_source(office, planner):
     url = f"/surveys/{add_survey(office.engine, office.unit, 80)}/results/6"
     uid = found(planner, url, "//button[@name='answer']/@value")[0]
@@ -210,6 +211,7 @@ def test_survey_options_and_issues_are_the_first_topics(sqlite_url, tmp_path):
         assert topic == "น้ำท่วม ภัยแล้ง และภัยพิบัติ"
 
 
+@pytest.mark.both_databases
 def test_a_confirmed_name_is_remembered_until_its_import_is_undone(office, planner):
     def preview(email):
         file = workbook(["หน่วยงาน", "อีเมล"], [HEAD, email])
@@ -225,6 +227,7 @@ def test_a_confirmed_name_is_remembered_until_its_import_is_undone(office, plann
     assert found(planner, preview("third@example.org"), "//*[@data-near-match]")
 
 
+@pytest.mark.both_databases
 def test_seats_commitments_and_survey_links_follow_a_merge(office):
     duplicate = register(office, HEAD)
     earlier = add_survey(office.engine, office.unit, 1)

@@ -137,6 +137,7 @@ def test_a_missing_row_is_a_question():
     assert read_stakeholders(workbook(*NAN_LIST[:4], *NAN_LIST[5:])).interpretation.questions
 
 
+@pytest.mark.both_databases
 def test_a_list_extends_the_offices_once_and_can_be_undone(office):
     before, file = entries(office), workbook(*NAN_LIST)
     first = imported(office, file)
@@ -207,6 +208,7 @@ def test_add_edit_remove_and_list_again(office):
     assert entries(office)[YOUTH].phone == ""
 
 
+@pytest.mark.both_databases
 def test_commands_protect_offices(office):
     with office.engine.unit_of_work(office.actor("governor")) as uow, pytest.raises(NotAuthorized):
         commands.find_or_add(uow, NAN, YOUTH)
@@ -311,6 +313,7 @@ def test_a_general_name_heading_counts_unless_another_column_names_the_organisat
     assert ([one.name for one in found.lines], list(found.interpretation.questions)) == ([AGRICULTURE], [])
 
 
+@pytest.mark.both_databases
 def test_older_forms_of_the_register_keep_a_colleagues_values(office):
     office.client.post(f"{URL}/new", {"name": YOUTH, "sector": "civil"})
     entry = f"{URL}/entries/{entries(office)[YOUTH].code}"

@@ -19,7 +19,6 @@ from tests.support.product import NESDC, Product
 from workflows.plans import commands
 from workflows.plans.models import Opinion
 
-pytestmark = pytest.mark.repeats_sql
 LAMPANG = "TH-52"
 
 

@@ -55,6 +55,7 @@ def attach(browser: Browser, task: str, name: str, content: bytes = A_PDF) -> tu
     return answer.status_code, answer.text
 
 
+@pytest.mark.both_databases
 def test_an_agency_attaches_takes_out_and_sends_and_the_planner_opens(
     product: Product, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -115,7 +116,6 @@ def test_an_agency_attaches_takes_out_and_sends_and_the_planner_opens(
     assert texts_in(shown.text, "//*[@data-line]/h2") == ["ฝาย"]
 
 
-@pytest.mark.repeats_sql
 def test_the_signer_sees_letter_and_invited_and_minutes_without_opinions_leave_no_task(product: Product) -> None:
     key = to_the_draft(product)
     product.act(key, "draft", {"edition": 1})
@@ -175,7 +175,6 @@ def test_the_signer_sees_letter_and_invited_and_minutes_without_opinions_leave_n
         }
 
 
-@pytest.mark.repeats_sql
 def test_an_ended_task_opens_for_who_waited_and_answers_for_the_plans_unit(product: Product) -> None:
     key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
     product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
@@ -194,7 +193,6 @@ def test_an_ended_task_opens_for_who_waited_and_answers_for_the_plans_unit(produ
     assert all(said in told for said in ("2 มี", product.holder(PLANNER).name, "ปิดรับข้อมูล")), told
 
 
-@pytest.mark.repeats_sql
 def test_who_asks_for_data_after_its_date_is_told_who_gives_another(product: Product) -> None:
     cycle = product.open_cycle([LAMPHUN])
     key = f"{cycle}/{LAMPHUN}"
@@ -220,7 +218,6 @@ def test_who_asks_for_data_after_its_date_is_told_who_gives_another(product: Pro
     assert "data-passed-date" not in planner.get(closing).text
 
 
-@pytest.mark.repeats_sql
 def test_time_contact_and_date_of_the_letter_are_told_alike_and_minutes_show_what_was_sent(product: Product) -> None:
     key = to_the_draft(product)  # on 2 March
     product.act(key, "draft", {"edition": 1})
@@ -291,7 +288,6 @@ def proposed(page: str) -> str:
     return str(html.fromstring(page).xpath("string(//select[@id='upload-role']/option[@selected]/@value)"))
 
 
-@pytest.mark.repeats_sql
 def test_who_has_not_sent_is_named_and_an_upload_proposes_what_its_step_is_about(product: Product) -> None:
     key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
     product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
@@ -323,7 +319,7 @@ def test_who_has_not_sent_is_named_and_an_upload_proposes_what_its_step_is_about
     assert [proposed(added("draft", role)) for role in ("plan", "forms")] == ["forms", "plan"]
 
 
-@pytest.mark.repeats_sql
+@pytest.mark.both_databases
 def test_a_drafter_whose_old_tab_knows_no_newer_draft_is_told_one_thing(product: Product) -> None:
     key = to_the_minutes(product)
     product.clock.advance(days=10)

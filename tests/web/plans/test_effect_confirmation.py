@@ -36,7 +36,6 @@ def product(database_url: str, tmp_path: Path) -> Iterator[Product]:
     product.close()
 
 
-@pytest.mark.repeats_sql
 def test_closing_a_collection_names_who_has_not_answered_and_is_taken_back(product: Product) -> None:
     key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
     product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
@@ -66,7 +65,6 @@ def test_closing_a_collection_names_who_has_not_answered_and_is_taken_back(produ
     assert "ปิดก่อนกำหนด" in planner.get(f"/tasks/{task}").text, "what was typed is there again"
 
 
-@pytest.mark.repeats_sql
 def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(product: Product) -> None:
     product.engine.deploy(single_form_consultation())
     key = to_the_draft(product)
@@ -177,6 +175,7 @@ def test_closing_an_intake_names_the_plans_that_are_not_there(product: Product) 
     assert "เพราะยังไม่ส่งแผน หน่วยงานต้องส่งภายใน 11 พ.ค. 69" in told
 
 
+@pytest.mark.both_databases
 def test_closing_an_office_names_its_people_and_the_work_that_stays_without_them(product: Product) -> None:
     key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
     product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
@@ -194,6 +193,7 @@ def test_closing_an_office_names_its_people_and_the_work_that_stays_without_them
     assert browser.post(f"/offices/{unit}", {"act": "close", "v:reason": "เปิดอีกครั้ง"}).status_code == 303
 
 
+@pytest.mark.both_databases
 def test_the_day_of_a_meeting_has_come_and_another_than_the_invited_is_asked_about(product: Product) -> None:
     key = to_the_minutes(product)
     planner, task = begin(product, key, "hold_meeting", PLANNER)

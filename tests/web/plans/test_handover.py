@@ -151,6 +151,7 @@ def test_plans_to_send_are_listed_by_deadline(office, monkeypatch):
     assert sorted(deadlines, key=listing.index) == ["Sooner", "Later", "Undated"]
 
 
+@pytest.mark.both_databases
 def test_a_return_needs_no_reason_for_missing_files(office):
     to_committee(office)
     sitting = MeetingInSession(office)

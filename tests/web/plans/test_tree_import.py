@@ -125,6 +125,7 @@ def test_bad_fields_open_questions_outdated_previews_and_planners_import_nothing
     assert versions(drafting) == 1
 
 
+@pytest.mark.both_databases
 def test_unknown_headings_and_an_incomplete_row_are_corrected_on_the_page(drafting):
     admin = drafting.browser(ADMIN)
     url = upload(admin, (("กก", "ขข"), *TREE_ROWS[1:], (2, None)), tree="master").location

@@ -72,6 +72,7 @@ def book_text(citizen):
     return bare_text_of(citizen.get(f"{PLAN}/book.pdf").data).translate(str.maketrans("๐๑๒๓๔๕๖๗๘๙", "0123456789"))
 
 
+@pytest.mark.both_databases
 def test_the_plan_and_its_book_show_only_what_is_public(office):
     citizen = office.app.test_client()
     printer = PublicBookPrinter(office.engine, site="")
@@ -151,6 +152,7 @@ def test_the_announcement_offers_the_address_and_closes_the_survey(office):
     assert "https://www.nan.go.th/plan" in citizen.get(HOME).text
 
 
+@pytest.mark.both_databases
 def test_the_upgrade_closes_only_the_surveys_of_announced_plans(office):
     (path,) = Path(versions.__file__).parent.glob("*_old_surveys.py")
     office.upload("plan.pdf")

@@ -75,6 +75,7 @@ def read(product, address, path="//main"):
     return [one if isinstance(one, str) else " ".join(one.text_content().split()) for one in found]
 
 
+@pytest.mark.both_databases
 def test_the_first_page_says_whose_turn_it_is_and_until_when(database_url, tmp_path):
     with closing(open_hearing(database_url, tmp_path)) as product:
         assert read(product, "/p", "//ul[1]/li") == ["จังหวัดลำปาง ถึง 12 มีนาคม 2569"]

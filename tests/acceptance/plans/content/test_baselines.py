@@ -26,6 +26,7 @@ def plan(story):
     return Plan(story)
 
 
+@pytest.mark.both_databases
 def test_a_sealed_edition_keeps_its_value_while_the_working_copy_is_told_of_changes(plan):
     first = plan.record(100)
     plan.do(add_indicator, "k", first)
@@ -64,6 +65,7 @@ def test_an_expired_baseline_needs_a_reason_that_is_sealed_without_the_newer_num
     assert b"765" not in plan.do(queries.edition_content, 1).file
 
 
+@pytest.mark.both_databases
 def test_undo_restores_the_source_that_typing_removed(plan):
     plan.do(add_indicator, "k", plan.record(100))
     linked, before = plan.body, plan.last(ContentChange.id)
@@ -73,6 +75,7 @@ def test_undo_restores_the_source_that_typing_removed(plan):
     assert plan.body == linked
 
 
+@pytest.mark.both_databases
 def test_only_values_of_the_own_catalogues_are_suggested_and_accepted(plan):
     district, women = plan.record(5, area="5205"), plan.record(60, dimensions={"เพศ": "หญิง"})
     total, foreign = plan.record(100), plan.record(9, catalogue="TH-50")

@@ -17,6 +17,7 @@ from workflows.plans.references.importing import TreeHeading, import_tree, read_
 from workflows.plans.references.trees import all_versions, search_nodes
 
 
+@pytest.mark.both_databases
 def test_a_dropped_node_blocks_where_the_table_says_so_until_it_is_set_aside(story: Story) -> None:
     story.open_cycle(LAMPANG)
     story.to_draft(LAMPANG)

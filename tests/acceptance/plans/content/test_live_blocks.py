@@ -251,6 +251,7 @@ def test_every_view_accounts_for_money_without_a_year_or_outside_the_plan(plan):
             assert "ไม่รวม 2,000 บาท" in block.source
 
 
+@pytest.mark.both_databases
 def test_drafting_leaves_out_other_areas_and_single_numbers(plan):
     plan.data({"2022": 100, "2023": 110}, name="ทั้งประเทศ", area="TH")
     plan.data({"2023": 100}, name="ค่าเดียว")

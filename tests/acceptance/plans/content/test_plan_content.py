@@ -35,6 +35,7 @@ from workflows.plans.schedule.cycles import NewCycle
 from workflows.plans.states import CycleKind
 
 
+@pytest.mark.both_databases
 def test_the_working_copy_is_changed_by_revision_and_keeps_a_log(story: Story) -> None:
     story.open_cycle(LAMPANG)
     do = doing(story)
@@ -73,6 +74,7 @@ def test_the_working_copy_is_changed_by_revision_and_keeps_a_log(story: Story) -
         assert (log[1].field, log[1].old, log[1].new) == ("name", "สอง", saved.item.body.name)
 
 
+@pytest.mark.both_databases
 def test_content_is_sealed_with_its_edition_and_a_change_begins_the_next(story: Story) -> None:
     story.open_cycle(LAMPANG)
     story.to_draft(LAMPANG)
@@ -114,7 +116,7 @@ def test_content_is_sealed_with_its_edition_and_a_change_begins_the_next(story: 
         assert [queries.edition_content(read, key, n).sealed for n in (1, 2)] == [True, True]
 
 
-@pytest.mark.repeats_sql
+@pytest.mark.both_databases
 def test_last_years_plan_keeps_its_ids_and_a_clusters_copy_names_its_origin(story: Story) -> None:
     story.open_cycle(LAMPANG, "NU1")
     do, of_cluster = doing(story), doing(story, "NU1")

@@ -5,6 +5,8 @@ from __future__ import annotations
 import datetime as dt
 from decimal import Decimal
 
+import pytest
+
 from tests.acceptance.story import Story
 from workflows.plans.access.visibility import Sight
 from workflows.plans.content import queries
@@ -32,6 +34,7 @@ PLACES = {
 }
 
 
+@pytest.mark.both_databases
 def test_the_newest_readable_edition_of_each_plan_is_searched(story: Story) -> None:
     story.open_cycle(*PLACES)
     with story.engine.unit_of_work() as uow:

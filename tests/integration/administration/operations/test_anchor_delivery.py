@@ -67,6 +67,7 @@ def test_a_duty_makes_them_at_intervals_and_only_when_something_changed(
     assert len(list(engine.anchors())) == 2  # nothing has changed
 
 
+@pytest.mark.both_databases
 def test_two_workers_make_one(engine: ProcessEngine) -> None:
     for _ in range(20):
         engine.start("p")
@@ -139,6 +140,7 @@ def test_they_are_written_to_a_folder_and_sent_by_mail_once(
         assert signed.hash in body.get_content()
 
 
+@pytest.mark.both_databases
 def test_mail_that_cannot_leave_is_tried_again_later(
     engine: ProcessEngine, clock: ManualClock, clerk: ScriptedSmtp
 ) -> None:
@@ -252,6 +254,7 @@ def test_an_outsider_finds_a_changed_line_and_a_changed_anchor(exported: Path) -
     assert outsider(exported).returncode == 1
 
 
+@pytest.mark.both_databases
 def test_openssl_verifies_an_anchor_as_the_guide_says(exported: Path, tmp_path: Path) -> None:
     guide = (exported / "HOW-TO-VERIFY.txt").read_text("ascii")
     (public,) = exported.glob("*.pub")
@@ -265,7 +268,6 @@ def test_openssl_verifies_an_anchor_as_the_guide_says(exported: Path, tmp_path: 
     assert "Verified Successfully" in answer.stdout
 
 
-@pytest.mark.repeats_sql
 def test_a_change_of_keys_leaves_old_anchors_verifiable(
     installation: Installation, exported: Path, tmp_path: Path
 ) -> None:

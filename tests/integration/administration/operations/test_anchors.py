@@ -93,6 +93,7 @@ def test_many_chains_are_spread_over_several_anchors(engine: ProcessEngine, key:
     assert [signed.anchor.complete for signed in anchors] == [False, False, True]
 
 
+@pytest.mark.both_databases
 def test_every_one_of_many_random_forgeries_is_found(engine: ProcessEngine, key: SigningKey, database_url: str) -> None:
     seed = random.randrange(2**32)
     print("seed", seed)
@@ -221,6 +222,7 @@ def test_an_anchor_that_the_database_lost_is_found(installation: Installation, t
     assert [one["anchor"] for one in json.loads(answer.stdout)["anchor_findings"]] == [1]
 
 
+@pytest.mark.both_databases
 def test_the_database_refuses_to_change_anchors(engine: ProcessEngine, key: SigningKey, database_url: str) -> None:
     work(engine, 1)
     engine.take_anchors(key)
@@ -244,7 +246,6 @@ def test_an_anchor_reads_back_from_its_file(engine: ProcessEngine, key: SigningK
 
 
 @pytest.mark.parametrize("content", [b"", b"{}\nAAAA\n", b"x", b"[1]\n!!\n", b"a\nb\nc\n", b"\xff\xfe\n\n"])
-@pytest.mark.repeats_sql
 def test_what_is_no_anchor_is_refused_in_one_line(installation: Installation, tmp_path: Path, content: bytes) -> None:
     installation.work(1)
     (tmp_path / "anchor-1.txt").write_bytes(content)

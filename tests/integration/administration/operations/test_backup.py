@@ -69,7 +69,6 @@ def test_everything_comes_back_in_an_empty_place(installation: Installation, oth
     before.close()
 
 
-@pytest.mark.repeats_sql
 def test_the_manifest_tells_what_is_in_it(installation: Installation, backup: Path) -> None:
     told, rows = manifest(backup), installation.rows()
     audit = json.loads(installation("audit", "verify", "--json").stdout)
@@ -86,6 +85,7 @@ def test_the_manifest_tells_what_is_in_it(installation: Installation, backup: Pa
     assert stat.S_IMODE(backup.stat().st_mode) == 0o600
 
 
+@pytest.mark.both_databases
 def test_a_backup_made_while_people_work_is_of_one_moment(
     installation: Installation, other: Installation, tmp_path: Path
 ) -> None:
@@ -242,6 +242,7 @@ def test_a_database_of_somebody_else_is_never_replaced(
     assert other.rows() == {"payroll": 0}
 
 
+@pytest.mark.both_databases
 def test_a_backup_of_the_other_kind_of_database_is_refused(backup: Path, tmp_path: Path, database_url: str) -> None:
     wrong = "postgresql" if database_url.startswith("sqlite") else "sqlite"
     told = {**manifest(backup), "store": wrong}
@@ -261,7 +262,6 @@ def test_a_backup_of_the_other_kind_of_database_is_refused(backup: Path, tmp_pat
     assert (refused.exit_code, f"it is one of {wrong}" in refused.stderr) == (1, True)
 
 
-@pytest.mark.repeats_sql
 def test_an_altered_and_a_missing_upload_are_told(installation: Installation, tmp_path: Path) -> None:
     installation.work(1)
     path = installation.upload(b"%PDF-1.7 one")
@@ -274,7 +274,6 @@ def test_an_altered_and_a_missing_upload_are_told(installation: Installation, tm
     assert (tmp_path / "a.backup").exists()
 
 
-@pytest.mark.repeats_sql
 def test_a_backup_never_overwrites_and_leaves_nothing_when_it_fails(
     installation: Installation, backup: Path, tmp_path: Path
 ) -> None:
@@ -290,6 +289,7 @@ def test_a_backup_never_overwrites_and_leaves_nothing_when_it_fails(
     assert not (tmp_path / "none.db").exists()
 
 
+@pytest.mark.both_databases
 def test_a_database_that_nobody_ever_used_is_no_backup(installation: Installation, tmp_path: Path) -> None:
     open_engine(installation.url, deploy=True).close()
 

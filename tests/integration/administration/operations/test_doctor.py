@@ -52,7 +52,6 @@ def test_a_sound_installation_is_status_0(healthy: Installation, tmp_path: Path)
     assert json.loads(healthy("doctor", "--json").stdout)["status"] == "good"
 
 
-@pytest.mark.repeats_sql
 def test_pages_that_do_not_run_are_found(healthy: Installation) -> None:
     assert checks(healthy)["website"][0] == "good"
     with pages("<h1>It works!</h1>") as port:
@@ -66,7 +65,6 @@ def test_pages_that_do_not_run_are_found(healthy: Installation) -> None:
     assert f"http://127.0.0.1:{closed}. On the server, “systemctl start saanphaen-web” starts the web server" in told
 
 
-@pytest.mark.repeats_sql
 def test_a_machine_for_workers_alone_needs_neither_pages_nor_backups(
     healthy: Installation, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -98,7 +96,6 @@ def test_a_machine_for_workers_alone_needs_neither_pages_nor_backups(
         assert told() == {"failing"}
 
 
-@pytest.mark.repeats_sql
 def test_it_speaks_both_languages(healthy: Installation) -> None:
     assert "ฐานข้อมูลตอบสนองปกติ" in healthy("doctor", "--language", "th").stdout
     assert "The database is responding." in healthy("doctor", "--language", "en").stdout
@@ -174,6 +171,7 @@ def test_messages_that_did_not_arrive_are_found(healthy: Installation) -> None:
     assert "Undelivered messages: 1." in dead[1]
 
 
+@pytest.mark.both_databases
 def test_a_database_of_another_revision_or_none_is_found(healthy: Installation, tmp_path: Path) -> None:
     healthy.forge("UPDATE alembic_version SET version_num = '20261124_1200'")
     status, told = checks(healthy)["migrations"]
@@ -207,7 +205,6 @@ def test_a_clock_that_went_back_is_found(healthy: Installation) -> None:
     assert checks(healthy)["clock"][0] == "failing"
 
 
-@pytest.mark.repeats_sql
 def test_a_data_folder_that_takes_no_files_is_found(healthy: Installation, tmp_path: Path) -> None:
     (tmp_path / "blocked").write_text("a file, no folder")
     healthy.data_dir = tmp_path / "blocked"
@@ -240,6 +237,7 @@ def test_anchors_that_are_not_made_any_more_are_found(healthy: Installation) -> 
     assert (status, "300 minutes" in told) == ("failing", True)
 
 
+@pytest.mark.both_databases
 def test_a_worker_of_before_the_clock_was_set_back_proves_nothing(healthy: Installation) -> None:
     engine = healthy.open()
     with engine.unit_of_work() as uow:
@@ -251,7 +249,6 @@ def test_a_worker_of_before_the_clock_was_set_back_proves_nothing(healthy: Insta
     assert (found["clock"][0], found["worker"][0]) == ("failing", "failing")
 
 
-@pytest.mark.repeats_sql
 def test_only_what_is_wrong_is_said_and_sent_to_the_administrators(healthy: Installation, tmp_path: Path) -> None:
     healthy.complete(healthy.work(1)[0])  # left open, its task would reach nobody
     healthy.environment["SAANPHAEN_BACKUP_DIR"] = str(tmp_path)

@@ -41,6 +41,7 @@ def post_office() -> Iterator[int]:
         clerk.join(5)
 
 
+@pytest.mark.both_databases
 def test_a_mail_server_is_asked(healthy: Installation, post_office: int) -> None:
     healthy.environment |= {"SAANPHAEN_SMTP_URL": f"smtp://127.0.0.1:{post_office}", "SAANPHAEN_MAIL_FROM": "a@b.go.th"}
     assert checks(healthy)["mail"] == ("good", f"The mail server 127.0.0.1:{post_office} is responding.")
@@ -76,7 +77,6 @@ def test_a_mail_server_that_does_not_take_our_sender_is_found(healthy: Installat
     assert clerk.letters == []
 
 
-@pytest.mark.repeats_sql
 def test_a_virus_scanner_is_tried_just_below_and_above_its_limit(healthy: Installation, tmp_path: Path) -> None:
     """clamd.conf(5): files above MaxFileSize are not scanned, and answered like clean ones unless AlertExceedsMax is set."""
     limit = 300_000
@@ -123,7 +123,6 @@ def test_the_documented_limits_count_in_a_file_that_has_others(tmp_path: Path) -
     ]
 
 
-@pytest.mark.repeats_sql
 def test_a_key_of_web_push_that_cannot_be_used_is_found_and_none_is_made(
     healthy: Installation, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

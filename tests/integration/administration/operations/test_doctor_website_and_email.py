@@ -5,7 +5,6 @@ from __future__ import annotations
 import datetime as dt
 from pathlib import Path
 
-import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -17,7 +16,6 @@ from tests.support.servers.scripted_smtp import scripted_smtp_server
 from web.cli.init.administrator import FirstAdministrator, make_administrator
 
 
-@pytest.mark.repeats_sql
 def test_the_address_that_people_type_is_asked(
     healthy: Installation, known_hosts: dict[str, tuple[str, int]], running_pages: str
 ) -> None:

@@ -68,7 +68,6 @@ def test_the_last_good_ones_stay_whatever_their_age(tmp_path: Path) -> None:
         ([], "failing", "no good"),
     ],
 )
-@pytest.mark.repeats_sql
 def test_the_doctor_tells_when_the_last_good_one_is_too_old(
     installation: Installation, tmp_path: Path, days: list[int], status: str, words: str
 ) -> None:

@@ -182,6 +182,7 @@ def whole_database(product: Product) -> str:
     return "\n".join(said)
 
 
+@pytest.mark.both_databases
 def test_nothing_of_the_name_is_left_anywhere_and_the_audit_trail_holds(either: Product) -> None:
     product = either
     with product.engine.reading() as read:

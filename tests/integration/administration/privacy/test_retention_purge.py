@@ -96,6 +96,7 @@ def left(product: Product) -> dict[str, int]:
         return {kind.__tablename__: read.session.scalar(select(func.count()).select_from(kind)) or 0 for kind in kinds}
 
 
+@pytest.mark.both_databases
 def test_what_is_over_its_time_goes_and_the_rest_stays(product: Product, store: DirectoryStore) -> None:
     fill(product, LONG_AGO)
     fill(product, 30)
@@ -114,7 +115,6 @@ def test_what_is_over_its_time_goes_and_the_rest_stays(product: Product, store: 
     assert product.engine.verify_audit().verified
 
 
-@pytest.mark.repeats_sql
 def test_bytes_in_use_stay_and_lost_ones_go_after_a_day(product: Product, store: DirectoryStore) -> None:
     used, lost, fresh = (store.put(io.BytesIO(content)) for content in (PDF, office(), PDF + b"%%EOF"))
     with product.engine.unit_of_work(SYSTEM) as uow:
@@ -148,7 +148,6 @@ def test_bytes_that_are_sent_again_meanwhile_are_not_taken_for_lost(store: Direc
     assert path.is_file()
 
 
-@pytest.mark.repeats_sql
 def test_the_worker_sweeps_at_its_first_look_and_then_once_a_day(product: Product, store: DirectoryStore) -> None:
     daily = DailyPurge(product.engine, Settings(), store)
     now = product.clock.now()

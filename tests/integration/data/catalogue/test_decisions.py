@@ -62,6 +62,7 @@ def test_an_unnamed_source_is_never_a_second_source(data):
     ]
 
 
+@pytest.mark.both_databases
 def test_undo_restores_earlier_numbers_and_keeps_later_ones(data):
     data.record({"2020": 1, "2021": 1})
     second = data.record({"2020": 2, "2021": 2, "2022": 2})

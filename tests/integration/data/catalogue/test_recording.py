@@ -152,6 +152,7 @@ def test_an_import_finds_a_renamed_measure_and_the_renaming_is_logged(data):
         data.edit(name="โรงแรม", unit=UNIT)
 
 
+@pytest.mark.both_databases
 def test_the_database_refuses_to_rewrite_history(driver):
     with driver.engine.unit_of_work() as uow:
         record_values(uow.session, {"2022": 1})
@@ -169,6 +170,7 @@ def test_the_database_refuses_to_rewrite_history(driver):
             uow.session.execute(text(statement))
 
 
+@pytest.mark.both_databases
 def test_simultaneous_writers_share_one_series_and_lose_no_version(driver):
     engine, start = driver.engine, Barrier(4)
 

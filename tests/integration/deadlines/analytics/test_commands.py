@@ -21,6 +21,7 @@ def command(engine, database_url, tmp_path):
     return Command(database_url, tmp_path)
 
 
+@pytest.mark.both_databases
 def test_steps_are_printed_as_json_and_as_a_table(command):
     rows = json.loads(command("analytics", "steps", "p", "--json").stdout)
 

@@ -2,11 +2,14 @@
 
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+
 from tests.integration.deadlines.analytics.conftest import complete, review, steps
 from workflows.deadlines.analytics import refresh, refreshing
 from workflows.deadlines.analytics.facts import derive_facts
 
 
+@pytest.mark.both_databases
 def test_simultaneous_refreshes_share_a_backlog_and_miss_no_completion(engine, monkeypatch):
     def recorded(uow, ids, revision):
         derived.extend(ids)

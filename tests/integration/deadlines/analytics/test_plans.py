@@ -18,6 +18,7 @@ def office(database_url, tmp_path):
         yield opened
 
 
+@pytest.mark.both_databases
 def test_paper_steps_are_kept_apart_and_other_provinces_see_nothing(office):
     refresh(office.engine)
     office.start_after("submission")
@@ -39,6 +40,7 @@ def test_paper_steps_are_kept_apart_and_other_provinces_see_nothing(office):
     assert {step.process_id for step in seen.values()}.isdisjoint({"planning-cycle", "national-review"})
 
 
+@pytest.mark.both_databases
 def test_only_the_level_just_before_an_action_was_followed_by_it(office):
     def fired(level, *, acted=False):
         page = ask(engine, escalation_cases, level, process_id=PLAN, options={"acted": acted})

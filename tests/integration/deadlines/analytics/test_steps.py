@@ -19,6 +19,7 @@ from workflows.deadlines.analytics import Spread, Subset, common_paths, path_cas
 from workflows.plans.access.visibility import Sight
 
 
+@pytest.mark.both_databases
 def test_a_planted_bottleneck_is_found_with_the_planted_figures(engine):
     holidays = {one.date for one in shipped_holidays() if one.area == "TH"}
     chance, planted = random.Random(44), defaultdict(list)
@@ -104,6 +105,7 @@ def test_open_tasks_are_unfinished_and_cancelled_ones_are_not_completions(engine
     assert [row.total_days for row in ask(engine, step_cases, "p", "write").rows] == [10, 10, 10, 2, 1]
 
 
+@pytest.mark.both_databases
 def test_a_changed_local_holiday_changes_past_durations_there(engine):
     def medians():
         return [steps(engine, unit=unit)["write"].total.median for unit in ("TH-52", "TH-55")]
@@ -124,6 +126,7 @@ def test_a_changed_local_holiday_changes_past_durations_there(engine):
     assert medians() == [3, 3]
 
 
+@pytest.mark.both_databases
 def test_readers_see_only_work_in_their_own_area(engine):
     engine.deploy(review())
     for unit in ("TH-52", "TH-55", "TH-90", None):
@@ -143,6 +146,7 @@ def test_readers_see_only_work_in_their_own_area(engine):
     assert steps(engine, region="NORTH")["write"].open == 2
 
 
+@pytest.mark.both_databases
 def test_steps_and_calls_stay_with_the_version_in_which_they_ended(engine):
     def main(name):
         return process("p").start().call("first", "inner").user_task("sign", name=name).end().file()
@@ -228,6 +232,7 @@ def test_waits_are_measured_and_waiting_again_is_no_return(engine):
     assert not any(step.returns or step.rework for step in found.values())
 
 
+@pytest.mark.both_databases
 def test_the_worker_reads_a_backlog_in_batches_and_then_pauses(engine, monkeypatch):
     monkeypatch.setattr(refreshing, "_BATCH_INSTANCES", 1)
     monkeypatch.setattr(refreshing, "PAGE_BATCHES", 2)

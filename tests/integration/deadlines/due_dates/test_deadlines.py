@@ -27,7 +27,6 @@ def kinds(clockwork: Clockwork, task_id: str) -> list[DeadlineEventKind]:
     return [line.kind for line in found.history if line.kind is not DeadlineEventKind.RUNG]
 
 
-@pytest.mark.repeats_sql
 def test_a_task_with_a_due_date_starts_a_clock(clockwork: Clockwork) -> None:
     clockwork.begin()
 
@@ -41,7 +40,6 @@ def test_a_task_with_a_due_date_starts_a_clock(clockwork: Clockwork) -> None:
     assert (line.kind, line.due, line.actor) == (OPENED, end_of(DUE), "starter")
 
 
-@pytest.mark.repeats_sql
 def test_a_task_without_a_due_date_has_no_clock(clockwork: Clockwork) -> None:
     clockwork.begin(due=None)
 
@@ -50,7 +48,6 @@ def test_a_task_without_a_due_date_has_no_clock(clockwork: Clockwork) -> None:
     assert clockwork.driver.open() == ["next"]
 
 
-@pytest.mark.repeats_sql
 def test_the_sum_behind_a_due_date_can_be_told(clockwork: Clockwork) -> None:
     clockwork.begin()
 
@@ -61,7 +58,6 @@ def test_the_sum_behind_a_due_date_can_be_told(clockwork: Clockwork) -> None:
     assert (explanation.due, explanation.counted, len(explanation.skipped)) == (DUE, 10, 4)
 
 
-@pytest.mark.repeats_sql
 def test_a_task_done_by_its_due_date_has_met_it(clockwork: Clockwork) -> None:
     clockwork.begin()
     task = clockwork.driver.task("draft")
@@ -77,7 +73,6 @@ def test_a_task_done_by_its_due_date_has_met_it(clockwork: Clockwork) -> None:
     assert clock.history[-1].actor == "ann"
 
 
-@pytest.mark.repeats_sql
 def test_the_last_second_of_the_due_day_is_on_time_as_a_whole(clockwork: Clockwork) -> None:
     clockwork.begin()
     task = clockwork.driver.task("draft")
@@ -89,7 +84,6 @@ def test_the_last_second_of_the_due_day_is_on_time_as_a_whole(clockwork: Clockwo
 
 
 @pytest.mark.parametrize(("done", "late"), [("2026-01-20", 1), ("2026-01-24", 4), ("2026-01-26", 5)])
-@pytest.mark.repeats_sql
 def test_a_task_done_later_has_missed_it_by_working_days(clockwork: Clockwork, done: str, late: int) -> None:
     clockwork.begin()
     task = clockwork.driver.task("draft")
@@ -103,7 +97,6 @@ def test_a_task_done_later_has_missed_it_by_working_days(clockwork: Clockwork, d
     assert kinds(clockwork, task.id) == [OPENED, MISSED]
 
 
-@pytest.mark.repeats_sql
 def test_a_cancelled_run_ends_its_clocks_and_their_ladders(clockwork: Clockwork) -> None:
     run = clockwork.begin()
     task = clockwork.driver.task("draft")
@@ -116,7 +109,6 @@ def test_a_cancelled_run_ends_its_clocks_and_their_ladders(clockwork: Clockwork)
     assert clockwork.told("ann") == []
 
 
-@pytest.mark.repeats_sql
 def test_a_due_date_may_be_moved_after_it_has_passed_and_keeps_what_it_was(clockwork: Clockwork) -> None:
     clockwork.begin()
     clockwork.at(dt.date(2026, 1, 21))
@@ -132,7 +124,6 @@ def test_a_due_date_may_be_moved_after_it_has_passed_and_keeps_what_it_was(clock
     assert (clock.next_level, clock.next_at) == (-5, moment_of(dt.date(2026, 2, 20), dt.time(8, 30)))
 
 
-@pytest.mark.repeats_sql
 def test_a_due_date_that_is_set_to_what_it_was_moves_nothing(clockwork: Clockwork) -> None:
     clockwork.begin()
     before = clockwork.clock()
@@ -142,7 +133,6 @@ def test_a_due_date_that_is_set_to_what_it_was_moves_nothing(clockwork: Clockwor
     assert clockwork.clock() == before
 
 
-@pytest.mark.repeats_sql
 def test_a_due_date_taken_away_and_given_again_is_one_clock(clockwork: Clockwork) -> None:
     clockwork.begin()
     task = clockwork.driver.task("draft")
@@ -158,7 +148,6 @@ def test_a_due_date_taken_away_and_given_again_is_one_clock(clockwork: Clockwork
     assert kinds(clockwork, task.id) == [OPENED, CANCELLED, MOVED]
 
 
-@pytest.mark.repeats_sql
 def test_a_due_date_given_later_starts_a_clock(clockwork: Clockwork) -> None:
     clockwork.begin(due=None)
 
@@ -168,7 +157,6 @@ def test_a_due_date_given_later_starts_a_clock(clockwork: Clockwork) -> None:
     assert (clock.started_by, clock.due) == ("task_due_changed", end_of(DUE))
 
 
-@pytest.mark.repeats_sql
 def test_a_clock_is_the_same_after_suspension_and_restart(clockwork: Clockwork) -> None:
     run = clockwork.begin()
     before = clockwork.clock()
@@ -199,6 +187,7 @@ def test_a_rejected_command_leaves_the_clock_as_it_was(clockwork: Clockwork) -> 
     assert clockwork.clock() == before
 
 
+@pytest.mark.both_databases
 def test_the_history_of_clocks_is_append_only(clockwork: Clockwork) -> None:
     clockwork.begin()
 
@@ -227,7 +216,6 @@ def test_keeping_clocks_costs_two_statements_an_event(clockwork: Clockwork) -> N
     assert not [found for found in statements if "cal_" in found], "nothing is asked of the calendar in time"
 
 
-@pytest.mark.repeats_sql
 def test_a_clock_of_a_group_that_nobody_knows_counts_by_the_nation(clockwork: Clockwork) -> None:
     clockwork.office.above[GOVERNOR] = "nesdc@TH"
     clockwork.deploy("working-days:10")

@@ -24,6 +24,7 @@ def begin_again(clockwork: Clockwork, run: Instance, choice: str, to: str = "dra
     engine.repair(RepairPlan(run.id, (step,), {to: TimeChoice(choice)}), reason="wrong file", actor="admin")
 
 
+@pytest.mark.both_databases
 @pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("done", [False, True])
 def test_a_clock_goes_on_unchanged_with_the_task_that_begins_again(clockwork: Clockwork, done: bool) -> None:
@@ -52,7 +53,6 @@ def test_a_clock_goes_on_unchanged_with_the_task_that_begins_again(clockwork: Cl
     assert clockwork.told("ann")[len(said) :], "and the ladder goes on"
 
 
-@pytest.mark.repeats_sql
 @pytest.mark.parametrize(
     ("choice", "due", "since"),
     [("rebase", DUE, dt.date(2026, 1, 5)), ("restart", dt.date(2026, 1, 21), dt.date(2026, 1, 7))],
@@ -72,7 +72,6 @@ def test_a_clock_is_counted_again_from_when_it_began_or_from_now(
     assert left.state is DeadlineState.CANCELLED
 
 
-@pytest.mark.repeats_sql
 def test_a_clock_that_an_order_has_stopped_stands_still_after_a_repair(clockwork: Clockwork) -> None:
     run = clockwork.begin()
     with clockwork.driver.engine.unit_of_work("boss") as uow:
@@ -88,7 +87,6 @@ def test_a_clock_that_an_order_has_stopped_stands_still_after_a_repair(clockwork
     assert len(clockwork.clock().orders) == 2
 
 
-@pytest.mark.repeats_sql
 def test_a_clock_goes_along_to_the_step_to_which_its_token_is_moved(clockwork: Clockwork) -> None:
     clockwork.driver.deploy(
         process("p")

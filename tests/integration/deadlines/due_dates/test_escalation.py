@@ -23,7 +23,6 @@ SOON = [("due_soon", -5), ("due_soon", -1)]
 OPENS = dt.time(8, 30)
 
 
-@pytest.mark.repeats_sql
 def test_no_rung_is_climbed_a_second_early(clockwork: Clockwork) -> None:
     clockwork.begin()
 
@@ -36,7 +35,6 @@ def test_no_rung_is_climbed_a_second_early(clockwork: Clockwork) -> None:
     assert clockwork.told("ann") == [("due_soon", -5)]
 
 
-@pytest.mark.repeats_sql
 def test_each_rung_tells_those_whom_the_ladder_names(clockwork: Clockwork) -> None:
     clockwork.begin()
 
@@ -51,7 +49,6 @@ def test_each_rung_tells_those_whom_the_ladder_names(clockwork: Clockwork) -> No
     assert clockwork.clock().next_at is None
 
 
-@pytest.mark.repeats_sql
 def test_a_message_has_the_facts_of_its_task(clockwork: Clockwork) -> None:
     clockwork.begin()
     clockwork.driver.engine.claim(clockwork.driver.task("draft").id, "ann")
@@ -65,7 +62,6 @@ def test_a_message_has_the_facts_of_its_task(clockwork: Clockwork) -> None:
     assert (facts["as"], facts["group"], facts["assignee"]) == ("role:governor", GOVERNOR, "ann")
 
 
-@pytest.mark.repeats_sql
 def test_who_gets_a_task_late_is_told_the_days_that_are_left(clockwork: Clockwork) -> None:
     clockwork.begin("working-days:3")
 
@@ -75,7 +71,6 @@ def test_who_gets_a_task_late_is_told_the_days_that_are_left(clockwork: Clockwor
     assert (message.facts["rung"], message.facts["working_days_left"]) == (-5, 3)
 
 
-@pytest.mark.repeats_sql
 def test_who_has_the_task_is_told_instead_of_all_who_may_take_it(clockwork: Clockwork) -> None:
     clockwork.begin()
     task = clockwork.driver.task("draft").id
@@ -91,7 +86,6 @@ def test_who_has_the_task_is_told_instead_of_all_who_may_take_it(clockwork: Cloc
     assert clockwork.told("bob") == [("due_soon", -1), ("due_today", 0), ("overdue", 1)]
 
 
-@pytest.mark.repeats_sql
 def test_for_a_position_that_nobody_holds_the_one_above_is_told(clockwork: Clockwork) -> None:
     clockwork.office.holders[PLANNER] = []
     clockwork.office.holders[HEAD] = []
@@ -103,7 +97,6 @@ def test_for_a_position_that_nobody_holds_the_one_above_is_told(clockwork: Clock
     assert clockwork.told("governor") == [*SOON, ("due_today", 0), ("overdue_below", 1)]
 
 
-@pytest.mark.repeats_sql
 def test_a_person_in_two_parts_is_told_once(clockwork: Clockwork) -> None:
     clockwork.office.holders[HEAD] = ["ann"]
     clockwork.begin()
@@ -113,7 +106,6 @@ def test_a_person_in_two_parts_is_told_once(clockwork: Clockwork) -> None:
     assert clockwork.told("ann") == [*SOON, ("due_today", 0), ("overdue", 1)]
 
 
-@pytest.mark.repeats_sql
 def test_a_rung_for_which_there_is_nobody_is_kept_and_the_ladder_goes_on(
     clockwork: Clockwork, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -142,7 +134,6 @@ def test_an_outage_of_a_week_is_caught_up_once_in_order_and_says_how_late(clockw
     assert late == [back - moment_of(day, OPENS) for day in (MINUS_5, MINUS_1, DUE, PLUS_1)]
 
 
-@pytest.mark.repeats_sql
 def test_a_task_is_counted_once_at_the_bell_however_often_it_was_told(clockwork: Clockwork) -> None:
     clockwork.begin()
 
@@ -152,7 +143,6 @@ def test_a_task_is_counted_once_at_the_bell_however_often_it_was_told(clockwork:
     assert unread == [1], "the newest reminder stands for those before it"
 
 
-@pytest.mark.repeats_sql
 def test_a_host_clock_that_is_set_back_repeats_nothing_and_fires_nothing_early(clockwork: Clockwork) -> None:
     clockwork.begin()
     clockwork.at(DUE)
@@ -167,7 +157,6 @@ def test_a_host_clock_that_is_set_back_repeats_nothing_and_fires_nothing_early(c
     assert clockwork.told("ann") == [*before, ("overdue", 1)]
 
 
-@pytest.mark.repeats_sql
 def test_a_clock_that_begins_late_tells_only_the_newest_rung_of_those_passed(clockwork: Clockwork) -> None:
     clockwork.begin(due="2026-01-06")  # tomorrow
 
@@ -177,7 +166,6 @@ def test_a_clock_that_begins_late_tells_only_the_newest_rung_of_those_passed(clo
     assert clockwork.told("ann") == [("due_soon", -1), ("due_today", 0)]
 
 
-@pytest.mark.repeats_sql
 def test_what_an_outage_has_left_does_not_ring_on_a_saturday_night(clockwork: Clockwork) -> None:
     clockwork.begin(due="2026-01-16")  # a Friday
 
@@ -188,7 +176,6 @@ def test_what_an_outage_has_left_does_not_ring_on_a_saturday_night(clockwork: Cl
     assert clockwork.told("ann")[-1] == ("overdue", 1)
 
 
-@pytest.mark.repeats_sql
 def test_a_clock_that_begins_overdue_climbs_from_the_day_on_which_it_came(clockwork: Clockwork) -> None:
     clockwork.begin(due="2025-12-01")
 
@@ -200,7 +187,6 @@ def test_a_clock_that_begins_overdue_climbs_from_the_day_on_which_it_came(clockw
     assert (facts["came_late"], facts["working_days_late"]) == (True, 0)
 
 
-@pytest.mark.repeats_sql
 def test_a_moved_due_date_moves_the_ladder(clockwork: Clockwork) -> None:
     clockwork.begin()
     clockwork.at(DUE)
@@ -215,7 +201,6 @@ def test_a_moved_due_date_moves_the_ladder(clockwork: Clockwork) -> None:
     assert clockwork.told("head") == []
 
 
-@pytest.mark.repeats_sql
 def test_a_due_date_that_is_moved_and_moved_back_tells_no_rung_twice(clockwork: Clockwork) -> None:
     clockwork.begin()
     clockwork.at(DUE)
@@ -228,7 +213,6 @@ def test_a_due_date_that_is_moved_and_moved_back_tells_no_rung_twice(clockwork: 
     assert clockwork.told("ann") == [*SOON, ("due_today", 0), ("overdue", 1)]
 
 
-@pytest.mark.repeats_sql
 def test_a_task_done_in_time_is_told_nothing_more(clockwork: Clockwork) -> None:
     clockwork.begin()
     clockwork.at(MINUS_5)
@@ -239,7 +223,6 @@ def test_a_task_done_in_time_is_told_nothing_more(clockwork: Clockwork) -> None:
     assert [rung["rung"] for rung in clockwork.rungs()] == [-5]
 
 
-@pytest.mark.repeats_sql
 def test_what_was_told_of_a_task_that_is_done_needs_no_reading_and_does_not_leave(clockwork: Clockwork) -> None:
     engine = clockwork.driver.engine
     with engine.unit_of_work("boss") as uow:
@@ -260,7 +243,6 @@ def test_what_was_told_of_a_task_that_is_done_needs_no_reading_and_does_not_leav
     assert [left[message.id] for message in clockwork.messages("ann")] == ["over", ""]
 
 
-@pytest.mark.repeats_sql
 def test_a_suspended_run_is_still_due(clockwork: Clockwork) -> None:
     run = clockwork.begin()
     clockwork.driver.engine.suspend(run.id)
@@ -270,7 +252,6 @@ def test_a_suspended_run_is_still_due(clockwork: Clockwork) -> None:
     assert clockwork.told("ann") == [("due_soon", -5)]
 
 
-@pytest.mark.repeats_sql
 def test_days_off_before_the_due_day_move_its_reminder_forward(clockwork: Clockwork) -> None:
     clockwork.begin(due="2026-04-17")  # after Songkran, 13-15 April
 
@@ -282,7 +263,6 @@ def test_days_off_before_the_due_day_move_its_reminder_forward(clockwork: Clockw
     assert clockwork.told("ann") == [("due_soon", -5)]
 
 
-@pytest.mark.repeats_sql
 def test_a_due_day_on_which_offices_are_closed_is_told_on_the_working_day_before(clockwork: Clockwork) -> None:
     clockwork.begin(due="2026-01-18")  # a Sunday
 
@@ -291,7 +271,6 @@ def test_a_due_day_on_which_offices_are_closed_is_told_on_the_working_day_before
     assert clockwork.told("ann")[-1] == ("due_today", 0)
 
 
-@pytest.mark.repeats_sql
 def test_a_rung_is_not_told_early_when_days_off_were_announced_since(clockwork: Clockwork) -> None:
     clockwork.begin()
     clockwork.at(DUE)
@@ -320,13 +299,13 @@ def test_a_batch_that_fails_is_undone_and_told_once_when_it_can_be(clockwork: Cl
     assert clockwork.told("ann") == [("due_soon", -5)]
 
 
-@pytest.mark.repeats_sql
 def test_the_worker_is_told_when_the_next_rung_is_due(clockwork: Clockwork) -> None:
     clockwork.begin()
 
     assert clockwork.driver.engine.earliest_due() == moment_of(MINUS_5, OPENS)
 
 
+@pytest.mark.both_databases
 def test_the_sweep_costs_what_is_due_not_what_is_waiting(clockwork: Clockwork) -> None:
     clockwork.begin()
     seen: list[str] = []
@@ -347,6 +326,7 @@ def test_the_sweep_costs_what_is_due_not_what_is_waiting(clockwork: Clockwork) -
     assert not any("TEMP B-TREE" in plan or "Sort" in plan for plan in seen), seen
 
 
+@pytest.mark.both_databases
 def test_two_workers_tell_each_rung_to_each_person_exactly_once(clockwork: Clockwork) -> None:
     clocks = 150
     clockwork.deploy()
@@ -381,7 +361,6 @@ def test_two_workers_tell_each_rung_to_each_person_exactly_once(clockwork: Clock
         }
 
 
-@pytest.mark.repeats_sql
 def test_a_chain_of_positions_that_goes_in_a_circle_ends(clockwork: Clockwork) -> None:
     clockwork.office.holders.clear()
     clockwork.office.above[GOVERNOR] = PLANNER

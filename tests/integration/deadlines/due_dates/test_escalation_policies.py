@@ -36,7 +36,6 @@ def use(clockwork: Clockwork, ladder: str, **place: str) -> None:
         assign_escalation_policy(uow.session, PolicyTarget(**place), ladder, actor=ADMIN, reason="ทดลอง", now=uow.now)
 
 
-@pytest.mark.repeats_sql
 def test_open_clocks_follow_a_changed_ladder_and_nothing_is_told_twice(clockwork: Clockwork) -> None:
     clockwork.begin()
     clockwork.at(PLUS_1)
@@ -56,6 +55,7 @@ def test_open_clocks_follow_a_changed_ladder_and_nothing_is_told_twice(clockwork
     ]
 
 
+@pytest.mark.both_databases
 def test_what_a_new_ladder_would_have_told_long_ago_is_told_by_its_newest_rung_only(clockwork: Clockwork) -> None:
     change(clockwork, EscalationLevel(days=0, tells=("owner",)))
     clockwork.begin()
@@ -67,7 +67,6 @@ def test_what_a_new_ladder_would_have_told_long_ago_is_told_by_its_newest_rung_o
     assert clockwork.told("head") == [("overdue_below", 3)]
 
 
-@pytest.mark.repeats_sql
 def test_what_an_outage_left_is_still_told_after_the_ladder_changed(clockwork: Clockwork) -> None:
     clockwork.begin()
     clockwork.at(DUE)
@@ -79,7 +78,6 @@ def test_what_an_outage_left_is_still_told_after_the_ladder_changed(clockwork: C
     assert clockwork.told("head") == [("overdue_below", 1), ("overdue_below", 2), ("overdue_below", 3)]
 
 
-@pytest.mark.repeats_sql
 def test_a_rung_speaks_again_every_so_many_working_days_until_somebody_has_the_task(clockwork: Clockwork) -> None:
     change(clockwork, EscalationLevel(days=1, tells=("group",), every=2, times=4, until=Until.TAKEN))
     clockwork.begin()
@@ -92,6 +90,7 @@ def test_a_rung_speaks_again_every_so_many_working_days_until_somebody_has_the_t
     assert clockwork.told("bob") == [("overdue", 1), ("overdue", 3)]
 
 
+@pytest.mark.both_databases
 def test_the_most_particular_ladder_counts(clockwork: Clockwork) -> None:
     for name in ("step", "named", "ours", "roles"):
         change(clockwork, EscalationLevel(days=0, tells=("owner",)), name=name)
@@ -112,7 +111,6 @@ def test_the_most_particular_ladder_counts(clockwork: Clockwork) -> None:
     assert book.policy_for("p", "next", "governor").name == "roles"
 
 
-@pytest.mark.repeats_sql
 def test_a_diagram_names_the_ladder_of_a_task(clockwork: Clockwork) -> None:
     change(clockwork, EscalationLevel(days=2, tells=("owner",)), name="gentle")
     builder = process("p").start().user_task("draft", groups="planner@TH-52", due="working-days:10").end()
@@ -150,6 +148,7 @@ def test_a_rung_raises_the_priority_and_offers_the_task_further(clockwork: Clock
     ]
 
 
+@pytest.mark.both_databases
 def test_no_rung_lets_others_decide_for_a_body(clockwork: Clockwork) -> None:
     change(
         clockwork,
@@ -165,7 +164,6 @@ def test_no_rung_lets_others_decide_for_a_body(clockwork: Clockwork) -> None:
     assert set(DecisionBody) == DECIDING_ROLES
 
 
-@pytest.mark.repeats_sql
 def test_a_rung_escalates_into_the_run_and_the_diagram_catches_it(clockwork: Clockwork) -> None:
     change(clockwork, EscalationLevel(days=1, acts=(EscalationAction(EscalationActionKind.ESCALATION, "late"),)))
     flow = process("p").start().user_task("draft", groups="planner@TH-52", due="working-days:10").end()
@@ -179,7 +177,6 @@ def test_a_rung_escalates_into_the_run_and_the_diagram_catches_it(clockwork: Clo
     assert clockwork.driver.open() == ["draft", "help"]
 
 
-@pytest.mark.repeats_sql
 def test_a_deed_on_a_suspended_run_waits_until_it_goes_on(clockwork: Clockwork) -> None:
     change(clockwork, EscalationLevel(days=1, acts=(EscalationAction(EscalationActionKind.PRIORITY, "80"),)))
     run = clockwork.begin()
@@ -207,7 +204,6 @@ def test_a_deed_on_a_suspended_run_waits_until_it_goes_on(clockwork: Clockwork) 
         ("act", EscalationLevel(days=1, acts=(EscalationAction(EscalationActionKind.ESCALATION, ""),))),
     ],
 )
-@pytest.mark.repeats_sql
 def test_a_ladder_that_cannot_be_climbed_is_refused(clockwork: Clockwork, why: str, rung: EscalationLevel) -> None:
     with pytest.raises(LadderRefused) as refused:
         change(clockwork, rung)

@@ -22,7 +22,6 @@ def order(clockwork: Clockwork, act: str, *arguments: object, task: str | None =
         getattr(ORDERS, act)(uow, found, what, *arguments)
 
 
-@pytest.mark.repeats_sql
 def test_an_extension_may_come_after_the_due_date_and_is_kept_with_its_order(clockwork: Clockwork) -> None:
     clockwork.begin()
     clockwork.at(dt.date(2026, 1, 21))
@@ -59,7 +58,6 @@ def test_who_was_late_is_on_time_when_an_order_extends_the_date_afterwards(clock
     assert clockwork.told("desk") == []
 
 
-@pytest.mark.repeats_sql
 def test_a_paused_clock_is_silent_and_goes_on_with_the_working_days_that_were_left(clockwork: Clockwork) -> None:
     clockwork.begin()
     clockwork.driver.clock.set("2026-01-12T10:00:00+07:00")  # five working days are left
@@ -96,7 +94,6 @@ def test_what_is_done_while_its_clock_stands_still_is_on_time(clockwork: Clockwo
     assert (clock.state, clock.working_days_late) == (DeadlineState.MET, 0)
 
 
-@pytest.mark.repeats_sql
 def test_the_clock_of_a_suspended_run_can_be_extended(clockwork: Clockwork) -> None:
     run = clockwork.begin()
     clockwork.driver.engine.suspend(run.id)
@@ -131,7 +128,6 @@ def test_a_timer_that_stands_for_the_due_date_follows_the_clock(clockwork: Clock
         ("running", "resume", (), {}),
     ],
 )
-@pytest.mark.repeats_sql
 def test_an_order_that_lacks_something_changes_nothing(
     clockwork: Clockwork, why: str, act: str, arguments: tuple[object, ...], what: dict[str, object]
 ) -> None:

@@ -158,6 +158,7 @@ def test_counting_asks_the_database_once_a_transaction(database: Engine, stateme
         assert len(statements.asked) == 1
 
 
+@pytest.mark.both_databases
 def test_a_change_is_seen_in_its_own_transaction_at_once_and_by_others_after_it(database: Engine) -> None:
     with Session(database) as session:
         seed_holidays(session, NOW)

@@ -7,6 +7,7 @@ from contextlib import closing
 from types import SimpleNamespace
 from unittest.mock import patch
 
+import pytest
 from sqlalchemy import select
 
 from tests.integration.deadlines.impact.support import impact_of, milestones, noon, play, with_review
@@ -129,6 +130,7 @@ def test_a_list_agrees_with_the_plan_pages_and_respects_a_units_own_date(product
     assert "settle_addendum" not in safe(product, f"{cycle}/NU1")
 
 
+@pytest.mark.both_databases
 def test_a_returned_plan_aims_at_the_date_for_its_resubmission(database_url, tmp_path):
     with closing(Product(database_url, tmp_path)) as product:
         key, back = to_the_signature(product), product.day(10)

@@ -22,7 +22,6 @@ from workflows.plans.schedule.due_dates import CycleDueDates
 DAY_LATER = DUE + dt.timedelta(days=1)
 
 
-@pytest.mark.repeats_sql
 def test_an_open_due_date_moves_with_its_task_and_says_why(office: Announcements) -> None:
     run = office.begin()
 
@@ -37,7 +36,6 @@ def test_an_open_due_date_moves_with_its_task_and_says_why(office: Announcements
     assert office.driver.kinds(run)[-1] == "task_due_changed"
 
 
-@pytest.mark.repeats_sql
 def test_a_step_of_a_cycle_without_a_calendar_is_counted_and_follows_too(office: Announcements) -> None:
     office.driver.plug(calendar=CycleDueDates(DueDates(areas_of)))
     office.begin("cycle:draft", cycle="FY2570-REV")
@@ -53,6 +51,7 @@ def test_a_step_of_a_cycle_without_a_calendar_is_counted_and_follows_too(office:
     assert office.clock().due == office.driver.task("draft").due_at == end_of(DAY_LATER)
 
 
+@pytest.mark.both_databases
 def test_withdrawing_the_day_brings_the_due_date_back(office: Announcements) -> None:
     office.begin()
     office.announce()
@@ -64,7 +63,6 @@ def test_withdrawing_the_day_brings_the_due_date_back(office: Announcements) -> 
     assert [line.kind for line in office.clock().history] == ["opened", "moved", "moved"]
 
 
-@pytest.mark.repeats_sql
 def test_a_due_date_that_an_order_has_set_stays(office: Announcements) -> None:
     office.begin()
     office.set_due(end_of(DAY_LATER), reason="อุทกภัย", order_ref="ว 9")
@@ -75,7 +73,6 @@ def test_a_due_date_that_an_order_has_set_stays(office: Announcements) -> None:
     assert len(office.clock().history) == 2
 
 
-@pytest.mark.repeats_sql
 def test_what_is_set_for_the_day_itself_runs_to_the_next_working_day_and_back(office: Announcements) -> None:
     office.begin()
     office.set_due(end_of(SPECIAL), reason="ตามปฏิทิน", order_ref="ว 9")
@@ -95,7 +92,6 @@ def test_what_is_set_for_the_day_itself_runs_to_the_next_working_day_and_back(of
     assert office.clock().due == end_of(SPECIAL)
 
 
-@pytest.mark.repeats_sql
 def test_what_an_order_has_set_for_a_day_off_stays_when_that_gets_another_name(office: Announcements) -> None:
     office.begin()
     office.announce()
@@ -110,7 +106,6 @@ def test_what_an_order_has_set_for_a_day_off_stays_when_that_gets_another_name(o
     assert office.clock().due == end_of(SPECIAL)
 
 
-@pytest.mark.repeats_sql
 def test_what_an_order_has_set_for_a_day_off_stays_when_that_becomes_one_of_a_province_too(
     office: Announcements,
 ) -> None:
@@ -124,7 +119,6 @@ def test_what_an_order_has_set_for_a_day_off_stays_when_that_becomes_one_of_a_pr
     assert office.clock().due == end_of(SPECIAL)
 
 
-@pytest.mark.repeats_sql
 def test_a_day_off_that_is_announced_in_a_pause_takes_nothing_of_what_was_left(office: Announcements) -> None:
     office.begin()
     task, orders = office.driver.task("draft").id, Orders(areas_of)
@@ -141,7 +135,6 @@ def test_a_day_off_that_is_announced_in_a_pause_takes_nothing_of_what_was_left(o
     assert due == end_of(dt.date(2026, 2, 9)), "five working days"
 
 
-@pytest.mark.repeats_sql
 def test_a_day_off_of_another_province_moves_nothing(office: Announcements) -> None:
     office.begin()
 
@@ -151,7 +144,6 @@ def test_a_day_off_of_another_province_moves_nothing(office: Announcements) -> N
     assert office.rows("SELECT seen, moved FROM recount_run") == [(1, 0)]
 
 
-@pytest.mark.repeats_sql
 def test_the_due_date_of_a_suspended_run_moves_too(office: Announcements) -> None:
     run = office.begin()
     office.driver.engine.suspend(run.id)
@@ -161,6 +153,7 @@ def test_the_due_date_of_a_suspended_run_moves_too(office: Announcements) -> Non
     assert office.clock().due == end_of(DAY_LATER)
 
 
+@pytest.mark.both_databases
 def test_many_due_dates_move_at_once_with_their_trail_and_what_is_over_stays(office: Announcements) -> None:
     office.deploy()
     tasks = [office.driver.task("draft", office.driver.start("p", {"unit": "TH-52"})).id for _ in range(20)]
@@ -178,6 +171,7 @@ def test_many_due_dates_move_at_once_with_their_trail_and_what_is_over_stays(off
     assert office.driver.engine.verify_audit().verified
 
 
+@pytest.mark.both_databases
 def test_a_timer_that_stands_at_the_due_moment_moves_with_it(office: Announcements) -> None:
     asked = process("p").start().user_task("draft", groups=PLANNER, due="working-days:10").end()
     asked.boundary("draft", "over", date="=limit").user_task("remind").end("late")
@@ -192,7 +186,7 @@ def test_a_timer_that_stands_at_the_due_moment_moves_with_it(office: Announcemen
     assert (before, office.driver.open()) == (["draft"], ["remind"])
 
 
-@pytest.mark.repeats_sql
+@pytest.mark.both_databases
 def test_working_hours_move_the_hour(office: Announcements) -> None:
     office.begin()
     hours = Hours(
@@ -301,7 +295,6 @@ def test_the_preview_tells_what_will_happen_and_changes_nothing(office: Announce
         (CalendarChange(withdraw=[10**9]), "n", HolidayNotFound),
     ],
 )
-@pytest.mark.repeats_sql
 def test_what_does_not_fit_is_refused_and_nothing_is_changed(
     office: Announcements, change: CalendarChange, note: str, refused: type[Exception]
 ) -> None:

@@ -8,7 +8,6 @@ from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 
 
-@pytest.mark.repeats_sql
 def test_a_child_gets_its_inputs_and_gives_its_outputs_back(driver: Driver) -> None:
     driver.deploy(
         process("child").start().user_task("work").end(),
@@ -47,7 +46,6 @@ def test_cancelling_a_run_cancels_the_tree_below_it(driver: Driver) -> None:
     assert driver.engine.verify_audit().verified
 
 
-@pytest.mark.repeats_sql
 def test_a_boundary_event_that_interrupts_a_call_cancels_its_child(driver: Driver) -> None:
     driver.deploy(
         process("child").start().user_task("work").end(),
@@ -114,7 +112,6 @@ def test_many_children_run_at_once_and_their_results_keep_the_order_of_the_items
     assert driver.variables(parent)["answers"] == ["th-50", "th-52", "th-51"]
 
 
-@pytest.mark.repeats_sql
 def test_a_call_of_a_process_that_is_gone_or_endless_is_an_incident(
     driver: Driver, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -131,7 +128,6 @@ def test_a_call_of_a_process_that_is_gone_or_endless_is_an_incident(
     assert driver.state(run) == "active"
 
 
-@pytest.mark.repeats_sql
 def test_a_process_that_calls_itself_stops_at_the_limit(driver: Driver) -> None:
     driver.configure(max_call_depth=5)
     driver.deploy(process("again").start().call("self", "= target", inputs={"target": "= target"}).end())
@@ -144,7 +140,6 @@ def test_a_process_that_calls_itself_stops_at_the_limit(driver: Driver) -> None:
     assert len(driver.engine.instances(process_id="again")) == 5
 
 
-@pytest.mark.repeats_sql
 def test_suspending_a_run_suspends_what_it_called(driver: Driver) -> None:
     driver.deploy(
         process("child").start().user_task("work").end(), process("parent").start().call("ask", "child").end()

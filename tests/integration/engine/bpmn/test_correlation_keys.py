@@ -28,7 +28,6 @@ def test_what_the_first_message_says_holds_for_those_that_follow():
     assert [play.engine.instance(run.id).state for run in (first, second)] == ["active", "completed"]
 
 
-@pytest.mark.repeats_sql
 def test_a_message_that_carries_nothing_belongs_to_the_conversation_that_its_run_is_in(driver: Driver):
     silent = ANSWERING.replace(carrying("about"), "")
     driver.engine.deploy({"a.bpmn": correlated(ASKING.replace(carrying("number"), ""), silent)})
@@ -72,7 +71,6 @@ LISTENING = f"""<process id="listening" isExecutable="true"><startEvent id="s3"/
   <receiveTask id="second" messageRef="ask"/><endEvent id="e3"/>{chain("s3", "first", "second", "e3")}</process>"""
 
 
-@pytest.mark.repeats_sql
 def test_a_run_that_knows_no_key_yet_takes_any_message_which_tells_its_key(driver: Driver):
     driver.engine.deploy({"a.bpmn": correlated(LISTENING)})
     first, second = driver.start("listening"), driver.start("listening")
@@ -85,7 +83,6 @@ def test_a_run_that_knows_no_key_yet_takes_any_message_which_tells_its_key(drive
     assert [driver.state(run) for run in (first, second)] == ["active", "completed"]
 
 
-@pytest.mark.repeats_sql
 def test_a_message_that_came_before_somebody_waits_is_taken_whatever_its_key(driver: Driver):
     driver.engine.deploy({"a.bpmn": correlated(LISTENING)})
     driver.engine.correlate("answer", "7")
@@ -93,7 +90,6 @@ def test_a_message_that_came_before_somebody_waits_is_taken_whatever_its_key(dri
     assert driver.variables(driver.start("listening"))["correlation_orders"] == "7"
 
 
-@pytest.mark.repeats_sql
 def test_what_waits_beside_the_first_message_learns_its_key(driver: Driver):
     """Both tasks take any message; the first that comes says for which the other has to wait."""
     both = f"""<process id="listening" isExecutable="true"><startEvent id="s3"/><parallelGateway id="fork"/>
@@ -109,6 +105,7 @@ def test_what_waits_beside_the_first_message_learns_its_key(driver: Driver):
     assert driver.state(run) == "completed"
 
 
+@pytest.mark.both_databases
 def test_waiting_for_any_and_publishing_at_the_same_moment_never_miss_each_other(driver: Driver):
     driver.engine.deploy({"a.bpmn": correlated(LISTENING)})
     for number in range(12):
@@ -190,7 +187,6 @@ def test_a_key_that_cannot_be_read_stops_only_those_who_wait_for_it(driver: Driv
         assert driver.path(run).count("e3") == (2 if key == "7" else 0)
 
 
-@pytest.mark.repeats_sql
 def test_a_message_mends_a_key_that_could_not_be_read(driver: Driver):
     run = _stuck(driver)
     driver.engine.correlate("answer", "7")

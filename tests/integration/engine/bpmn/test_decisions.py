@@ -30,7 +30,6 @@ def deploy(driver: Driver, *builders: Builder, decisions: dict[str, bytes] | Non
     return driver.engine.deploy(files, **options)
 
 
-@pytest.mark.repeats_sql
 def test_a_decision_is_made_in_the_step_and_told_in_the_history(driver: Driver) -> None:
     deployment = deploy(driver, asking(), decisions=speed())
     run = driver.start("p", {"points": 12})
@@ -57,7 +56,6 @@ def test_a_decision_is_made_in_the_step_and_told_in_the_history(driver: Driver) 
     assert driver.engine.verify_audit().verified
 
 
-@pytest.mark.repeats_sql
 def test_inputs_and_outputs_are_mapped_and_each_item_decides(driver: Driver) -> None:
     mapped = process("m").start()
     mapped.decide("ask", "_speed", "answer", inputs={"points": "= score + 1"}, outputs={"found": '= answer + "!"'})
@@ -91,6 +89,7 @@ def test_the_binding_says_which_version_is_made(
     assert (third.created, again.created) == (True, False)
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(
     ("variables", "words"),
     [
@@ -115,7 +114,6 @@ def test_a_decision_that_cannot_be_made_is_an_incident_at_once(
     assert driver.state(run) == "completed"
 
 
-@pytest.mark.repeats_sql
 def test_a_decision_named_by_an_expression_may_be_missing(driver: Driver) -> None:
     deploy(driver, process("p").start().user_task("before").decide("ask", "= which", "answer").end(), decisions=speed())
     driver.start("p", {"which": "_gone", "points": 12})

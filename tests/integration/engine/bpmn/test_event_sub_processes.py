@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
 
@@ -22,7 +20,6 @@ def office(*, interrupting: bool) -> Builder:
     return builder
 
 
-@pytest.mark.repeats_sql
 def test_handlers_beside_the_process_run_as_often_as_their_events_come(driver: Driver) -> None:
     driver.deploy(office(interrupting=False))
     run = driver.start("p", {"order": "1"})
@@ -44,7 +41,6 @@ def test_handlers_beside_the_process_run_as_often_as_their_events_come(driver: D
     assert driver.engine.verify_audit().verified
 
 
-@pytest.mark.repeats_sql
 def test_an_interrupting_one_takes_tasks_timers_and_subscriptions_away(driver: Driver) -> None:
     driver.deploy(office(interrupting=True))
     run = driver.start("p", {"order": "1"})

@@ -16,7 +16,6 @@ def waiting(key: str = "p") -> Builder:
     return process(key).start().catch("wait", message="paid", key_="= order").user_task("after").end()
 
 
-@pytest.mark.repeats_sql
 def test_a_message_goes_to_the_run_that_waits_with_its_key(driver: Driver) -> None:
     driver.deploy(waiting())
     first = driver.start("p", {"order": "1"})
@@ -37,6 +36,7 @@ BARE = (
 )
 
 
+@pytest.mark.both_databases
 def test_without_keys_in_the_file_a_message_goes_to_the_run_that_has_waited_longest(driver: Driver) -> None:
     deployed = driver.engine.deploy({"p.bpmn": BARE})
     first = driver.start("p")
@@ -49,7 +49,6 @@ def test_without_keys_in_the_file_a_message_goes_to_the_run_that_has_waited_long
     assert driver.open(second) == []
 
 
-@pytest.mark.repeats_sql
 def test_without_keys_in_the_file_the_key_of_a_message_is_the_business_key_of_a_run(driver: Driver) -> None:
     driver.engine.deploy({"p.bpmn": BARE})
     plain = driver.start("p")
@@ -67,7 +66,6 @@ def test_without_keys_in_the_file_the_key_of_a_message_is_the_business_key_of_a_
     assert [driver.open(run) for run in (late, fitting)] == [[], ["after"]]
 
 
-@pytest.mark.repeats_sql
 def test_a_message_that_comes_too_early_waits_for_its_receiver(driver: Driver) -> None:
     driver.deploy(waiting())
 
@@ -79,7 +77,6 @@ def test_a_message_that_comes_too_early_waits_for_its_receiver(driver: Driver) -
     assert driver.open(run) == ["after"]
 
 
-@pytest.mark.repeats_sql
 def test_a_message_whose_time_is_over_is_not_delivered(driver: Driver) -> None:
     driver.deploy(waiting())
     driver.engine.correlate("paid", "7", time_to_live=dt.timedelta(hours=1))
@@ -93,7 +90,6 @@ def test_a_message_whose_time_is_over_is_not_delivered(driver: Driver) -> None:
     assert driver.open(late) == driver.open(never) == []
 
 
-@pytest.mark.repeats_sql
 def test_one_message_has_one_receiver_the_next_goes_to_the_next(driver: Driver) -> None:
     driver.deploy(waiting())
     runs = [driver.start("p", {"order": "1"}) for _ in range(3)]
@@ -115,6 +111,7 @@ def test_the_same_message_id_is_the_same_message(driver: Driver) -> None:
     assert [driver.open(run) for run in runs] == [["after"], []]
 
 
+@pytest.mark.both_databases
 def test_messages_sent_at_once_reach_as_many_receivers_once_each(driver: Driver) -> None:
     driver.deploy(waiting())
     runs = [driver.start("p", {"order": "1"}) for _ in range(4)]
@@ -133,6 +130,7 @@ def test_messages_sent_at_once_reach_as_many_receivers_once_each(driver: Driver)
     assert [driver.open(run) for run in later] == [["after"], ["after"], []]
 
 
+@pytest.mark.both_databases
 def test_waiting_and_publishing_at_the_same_moment_never_miss_each_other(driver: Driver) -> None:
     driver.deploy(waiting())
     engine = driver.engine
@@ -153,7 +151,6 @@ def test_waiting_and_publishing_at_the_same_moment_never_miss_each_other(driver:
     assert driver.open() == ["after"] * 15
 
 
-@pytest.mark.repeats_sql
 def test_a_message_starts_a_run_and_its_key_only_one_at_a_time(driver: Driver) -> None:
     driver.deploy(process("p").start(message="ordered").user_task("work").end())
 
@@ -168,7 +165,6 @@ def test_a_message_starts_a_run_and_its_key_only_one_at_a_time(driver: Driver) -
     assert sorted(driver.variables(task.instance_id)["n"] for task in driver.engine.tasks()) == [2, 3]
 
 
-@pytest.mark.repeats_sql
 def test_a_message_without_key_starts_a_run_each_time(driver: Driver) -> None:
     driver.deploy(process("p").start(message="ordered").user_task("work").end())
 
@@ -178,7 +174,6 @@ def test_a_message_without_key_starts_a_run_each_time(driver: Driver) -> None:
     assert driver.open() == ["work", "work"]
 
 
-@pytest.mark.repeats_sql
 def test_only_the_newest_version_is_started_by_its_message(driver: Driver) -> None:
     driver.deploy(process("p").start(message="ordered").user_task("old").end())
     driver.deploy(process("p").start(message="ordered").user_task("new").end())
@@ -188,7 +183,6 @@ def test_only_the_newest_version_is_started_by_its_message(driver: Driver) -> No
     assert driver.open() == ["new"]
 
 
-@pytest.mark.repeats_sql
 def test_a_message_between_runs(driver: Driver) -> None:
     driver.deploy(
         waiting("receiver"),
@@ -203,7 +197,6 @@ def test_a_message_between_runs(driver: Driver) -> None:
     assert driver.open(receiver) == ["after"]
 
 
-@pytest.mark.repeats_sql
 def test_a_signal_reaches_every_run_that_listens(driver: Driver) -> None:
     driver.deploy(process("p").start().catch("wait", signal="cutoff").user_task("after").end())
     runs = [driver.start("p") for _ in range(3)]
@@ -216,7 +209,6 @@ def test_a_signal_reaches_every_run_that_listens(driver: Driver) -> None:
     assert driver.engine.broadcast("cutoff") == 0
 
 
-@pytest.mark.repeats_sql
 def test_a_signal_starts_runs_and_crosses_from_run_to_run(driver: Driver) -> None:
     driver.deploy(
         process("started").start(signal="go").user_task("work").end(),
@@ -232,7 +224,6 @@ def test_a_signal_starts_runs_and_crosses_from_run_to_run(driver: Driver) -> Non
     assert sorted(driver.open()) == ["after", "work"]
 
 
-@pytest.mark.repeats_sql
 def test_a_message_on_its_way_to_a_run_that_leaves_finds_another_receiver(driver: Driver) -> None:
     driver.configure(inline_jobs=1)
     driver.deploy(waiting())
@@ -247,7 +238,6 @@ def test_a_message_on_its_way_to_a_run_that_leaves_finds_another_receiver(driver
     assert driver.open(second) == ["after"]
 
 
-@pytest.mark.repeats_sql
 @pytest.mark.parametrize(("key", "taken"), [("1", "first"), ("2", "second")])
 def test_two_events_at_a_task_wait_for_one_message_with_a_key_each(driver: Driver, key: str, taken: str) -> None:
     builder = process("p").start().user_task("pay").end()
@@ -282,7 +272,6 @@ def test_a_key_that_not_each_database_holds_is_an_incident(driver: Driver) -> No
     assert [each.element_id for each in driver.engine.incidents(instance_id=run.id)] == ["wait"]
 
 
-@pytest.mark.repeats_sql
 def test_a_signal_reaches_every_start_and_every_handler_of_its_name(driver: Driver) -> None:
     builder = process("p").start().user_task("wait").end()
     for name, interrupting in (("ends", True), ("stays", False), ("too", False)):

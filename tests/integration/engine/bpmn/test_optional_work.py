@@ -102,7 +102,6 @@ def test_a_choice_that_is_sent_twice_counts_once(memory_driver: Driver) -> None:
     assert driver.open(run) == ["ask"]
 
 
-@pytest.mark.repeats_sql
 def test_results_of_what_is_chosen_are_collected_over_restarts(driver: Driver) -> None:
     builder = process("p").start()
     inside = builder.inner().user_task("ask").user_task("sum_up").apart().service_task("look", "look")

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
 
@@ -17,7 +15,6 @@ def runs(driver: Driver) -> list[str]:
     return [run.id for run in driver.engine.instances(process_id="p")]
 
 
-@pytest.mark.repeats_sql
 def test_a_run_begins_when_all_have_come(driver: Driver) -> None:
     driver.deploy(needing_all())
     driver.engine.correlate("paid", "1", {"amount": 5})

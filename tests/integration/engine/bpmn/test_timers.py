@@ -14,7 +14,6 @@ from tests.support.engine.driver import Driver
 HOUR = dt.timedelta(hours=1)
 
 
-@pytest.mark.repeats_sql
 def test_a_timer_fires_when_it_is_due_and_not_before(driver: Driver) -> None:
     driver.deploy(process("p").start().catch("wait", timer="PT1H").user_task("after").end())
     run = driver.start("p")
@@ -26,7 +25,6 @@ def test_a_timer_fires_when_it_is_due_and_not_before(driver: Driver) -> None:
     assert driver.pass_time(days=3) == 0
 
 
-@pytest.mark.repeats_sql
 def test_an_overdue_timer_fires_once_and_history_says_how_late(driver: Driver) -> None:
     driver.deploy(process("p").start().catch("wait", timer="PT1H").user_task("after").end())
     run = driver.start("p")
@@ -37,6 +35,7 @@ def test_an_overdue_timer_fires_once_and_history_says_how_late(driver: Driver) -
     assert line.details["late"] == dt.timedelta(days=3) - HOUR
 
 
+@pytest.mark.both_databases
 def test_timers_fire_exactly_once_with_several_workers(driver: Driver) -> None:
     driver.deploy(process("p").start().catch("wait", timer="PT1H").user_task("after").end())
     runs = [driver.start("p") for _ in range(30)]
@@ -57,7 +56,6 @@ def test_timers_fire_exactly_once_with_several_workers(driver: Driver) -> None:
     assert driver.engine.verify_audit().verified
 
 
-@pytest.mark.repeats_sql
 def test_an_interrupting_boundary_timer_takes_the_task_away(driver: Driver) -> None:
     driver.deploy(
         process("p").start().user_task("work").end().boundary("work", "late", timer="P3D").user_task("remind").end("e2")
@@ -71,7 +69,6 @@ def test_an_interrupting_boundary_timer_takes_the_task_away(driver: Driver) -> N
     assert driver.engine.task(task.id).state == "cancelled"
 
 
-@pytest.mark.repeats_sql
 def test_a_completed_task_takes_its_boundary_timer_with_it(driver: Driver) -> None:
     driver.deploy(
         process("p").start().user_task("work").end().boundary("work", "late", timer="P3D").user_task("remind").end("e2")
@@ -83,7 +80,6 @@ def test_a_completed_task_takes_its_boundary_timer_with_it(driver: Driver) -> No
     assert driver.state(run) == "completed"
 
 
-@pytest.mark.repeats_sql
 def test_a_start_timer_starts_runs_in_its_rhythm_and_a_newer_version_takes_over(driver: Driver) -> None:
     driver.deploy(process("p").start(cycle="R3/P1D").user_task("work").end())
 
@@ -99,7 +95,6 @@ def test_a_start_timer_starts_runs_in_its_rhythm_and_a_newer_version_takes_over(
     assert (newest.version, len(driver.engine.instances(process_id="p"))) == (2, 3)
 
 
-@pytest.mark.repeats_sql
 @pytest.mark.parametrize(("repeats", "fires"), [("R3", 3), ("R", 1)])
 def test_after_an_outage_a_counted_rhythm_is_caught_up_and_an_endless_one_fires_once(
     driver: Driver, repeats: str, fires: int
@@ -134,7 +129,6 @@ def test_a_rhythm_of_seconds_is_taken_up_at_once_after_years(memory_driver: Driv
     assert driver.clock.now() < due <= driver.clock.now() + dt.timedelta(days=31)
 
 
-@pytest.mark.repeats_sql
 def test_a_rhythm_that_says_its_end_stops_there(driver: Driver) -> None:
     driver.clock.set("2026-01-05T03:00:00+00:00")
     cycle = '= cycle(duration("P1D")) + "/2026-01-08T02:00:00Z"'

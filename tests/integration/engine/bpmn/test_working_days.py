@@ -26,7 +26,6 @@ class Weekdays:
         return (end - start).days // 2
 
 
-@pytest.mark.repeats_sql
 def test_scripts_decisions_and_forms_count_working_days(driver: Driver) -> None:
     driver.plug(working_days=Weekdays())
     late = decision("late", literal('working days between(@"2026-10-01", due, "TH-52")'))

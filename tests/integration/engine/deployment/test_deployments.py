@@ -22,7 +22,6 @@ def files(task: str = "work", form: bytes = FORM) -> dict[str, bytes]:
     return {"p.bpmn": simple(task).xml(), "ask.form": form}
 
 
-@pytest.mark.repeats_sql
 def test_the_same_bytes_make_no_new_version(driver: Driver) -> None:
     first = driver.engine.deploy(files(), actor="ann", note="ครั้งแรก")
     again = driver.engine.deploy(files(), actor="bob")
@@ -35,7 +34,6 @@ def test_the_same_bytes_make_no_new_version(driver: Driver) -> None:
     assert again.definitions == first.definitions
 
 
-@pytest.mark.repeats_sql
 def test_a_changed_form_is_a_new_version(driver: Driver) -> None:
     driver.engine.deploy(files())
     changed = json.dumps({"id": "ask-form", "type": "default", "components": [{"type": "text", "text": "x"}]}).encode()
@@ -45,7 +43,6 @@ def test_a_changed_form_is_a_new_version(driver: Driver) -> None:
     assert second.definitions[0].version == 2
 
 
-@pytest.mark.repeats_sql
 def test_going_back_to_old_bytes_is_a_new_version(driver: Driver) -> None:
     for task in ("a", "b", "a"):
         driver.engine.deploy(files(task))
@@ -85,7 +82,6 @@ def test_the_files_of_a_version_can_be_read(driver: Driver) -> None:
             deployments.form(definition.id, "other")
 
 
-@pytest.mark.repeats_sql
 def test_a_form_that_was_taken_back_is_not_shown_for_the_version_that_gets_its_number(driver: Driver) -> None:
     changed = FORM.replace(b"default", b"changed")
     with driver.engine.trying() as attempt:
@@ -109,6 +105,7 @@ def test_what_the_gate_refuses_is_refused_whole_with_every_problem(driver: Drive
         driver.start("p")
 
 
+@pytest.mark.both_databases
 def test_administrators_who_deploy_at_once_all_succeed_with_versions_of_their_own(driver: Driver) -> None:
     driver.engine.deploy(files("first"))
     engines = [ProcessEngine.open(driver.url, clock=driver.clock) for _ in range(4)]

@@ -50,7 +50,6 @@ def _propose(driver: Driver, draft: Draft, effective_at: dt.datetime | None = No
         return uow.proposals.propose(draft.id, revision=draft.revision, note="เพิ่มขั้นตอน", effective_at=effective_at)
 
 
-@pytest.mark.repeats_sql
 def test_a_draft_of_a_version_holds_its_files_and_a_layout(driver: Driver) -> None:
     deployed = driver.deploy(_approval()).definitions[0]
 
@@ -110,7 +109,6 @@ def test_a_file_that_somebody_took_out_is_not_brought_back_by_a_stale_save(drive
         assert uow.drafts.files(draft.id)["ask.form"] == b"[]"
 
 
-@pytest.mark.repeats_sql
 def test_files_are_added_and_taken_out(driver: Driver) -> None:
     draft = _begin(driver)
 
@@ -123,7 +121,6 @@ def test_files_are_added_and_taken_out(driver: Driver) -> None:
     assert list(left) == list(_approval().file())
 
 
-@pytest.mark.repeats_sql
 def test_what_is_no_draft_is_refused(driver: Driver) -> None:
     draft = _begin(driver)
     name = next(iter(_approval().file()))
@@ -140,7 +137,6 @@ def test_what_is_no_draft_is_refused(driver: Driver) -> None:
             uow.drafts.files(99)
 
 
-@pytest.mark.repeats_sql
 def test_a_second_person_deploys_what_the_first_proposed(driver: Driver) -> None:
     proposed = _propose(driver, _begin(driver))
 
@@ -212,7 +208,6 @@ def test_of_two_approvals_at_one_instant_the_second_is_overtaken(postgres_url: s
     assert in_force == (2, DraftState.PROPOSED)
 
 
-@pytest.mark.repeats_sql
 def test_one_administrator_may_approve_alone_where_the_installation_says_so_and_it_is_told(driver: Driver) -> None:
     proposed = _propose(driver, _begin(driver))
 
@@ -224,7 +219,6 @@ def test_one_administrator_may_approve_alone_where_the_installation_says_so_and_
     assert "approved_alone" in kinds
 
 
-@pytest.mark.repeats_sql
 def test_nobody_edits_what_another_looks_at_and_it_comes_back_with_a_reason(driver: Driver) -> None:
     proposed = _propose(driver, _begin(driver))
 
@@ -299,7 +293,6 @@ def test_files_from_elsewhere_are_proposed_under_the_name_of_their_process(drive
     assert (approval.draft_id, approval.approved_by, approval.alone) == (done.id, "boon", False)
 
 
-@pytest.mark.repeats_sql
 def test_the_same_files_under_one_key_are_one_proposal(driver: Driver) -> None:
     drafts = []
     for _ in range(2):
@@ -319,7 +312,6 @@ def test_what_the_gate_refuses_leaves_no_draft(driver: Driver) -> None:
         assert read.drafts.find() == []
 
 
-@pytest.mark.repeats_sql
 def test_an_earlier_version_comes_back_as_it_was_when_a_second_person_approves(driver: Driver) -> None:
     first = driver.deploy(_approval()).definitions[0]
     _put_in_force(driver, _approval(steps=2))
@@ -363,6 +355,7 @@ def test_a_version_comes_back_with_the_forms_of_the_other_processes_in_its_diagr
     assert [driver.open(driver.start(key)) for key in ("one", "two")] == [["old_one"], ["old_two"]]
 
 
+@pytest.mark.both_databases
 def test_changes_are_undone_one_after_another_until_somebody_draws(driver: Driver) -> None:
     draft = _begin(driver)
     name = next(iter(_approval().file()))

@@ -28,6 +28,7 @@ def obstacles_of(engine, begin):
         return batch.id, [one.code for item in uow.migration_batches.items(batch.id) for one in item.obstacles]
 
 
+@pytest.mark.both_databases
 def test_it_is_deployed_with_a_warning_but_neither_proposed_nor_restored(engine):
     deployed = engine.deploy(STUCK)
     engine.deploy(SOUND)
@@ -51,6 +52,7 @@ def test_a_pending_proposal_is_approved_only_by_an_engine_without_the_rule(engin
             assert uow.proposals.approve(draft.id, revision=draft.revision).state == "deployed"
 
 
+@pytest.mark.both_databases
 def test_an_instance_can_leave_a_stuck_version_but_not_enter_it(engine):
     engine.deploy(STUCK)
     run = engine.start("p")

@@ -96,6 +96,7 @@ def test_a_child_that_was_forked_inside_a_transaction_of_sqlite_is_refused_and_h
     driver.close()
 
 
+@pytest.mark.both_databases
 def test_what_is_wrong_with_a_statement_of_the_host_is_told_by_the_database_itself(driver: Driver) -> None:
     for statement in ("SELECT * FROM blocked_orders", "SELECT nothing_such FROM bpm_task", "SELEC 1"):
         with pytest.raises(DBAPIError), driver.engine.unit_of_work() as uow:
@@ -112,6 +113,7 @@ def test_what_is_wrong_with_a_statement_of_the_host_is_told_by_the_database_itse
         driver.engine.incidents()
 
 
+@pytest.mark.both_databases
 def test_the_incident_of_a_handler_names_the_table_that_is_missing(driver: Driver) -> None:
     driver.plug(handlers={"book": lambda work: work.session.execute(text("INSERT INTO ledger VALUES ('secret')"))})
     driver.deploy(process("p").start().service_task("book", "book", retries="1").end())
@@ -123,6 +125,7 @@ def test_the_incident_of_a_handler_names_the_table_that_is_missing(driver: Drive
     assert "secret" not in incident.message
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("kind", ["sqlite", "postgresql"])
 def test_a_host_keeps_its_tables_its_revision_and_its_package_of_migrations(
     kind: str, request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch

@@ -27,6 +27,7 @@ def test_work_is_offered_again_as_often_as_its_diagram_says(driver: Driver, writ
     assert [one.retries for one in engine.fetch_jobs("book")] == [attempts]
 
 
+@pytest.mark.both_databases
 def test_a_handler_with_one_attempt_is_an_incident_again_at_once(driver: Driver) -> None:
     def broken(_context: HandlerContext) -> None:
         raise RuntimeError

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import datetime as dt
 
+import pytest
+
 from engine import StepCount
 from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
@@ -51,6 +53,7 @@ def test_whatever_a_run_waits_for_is_counted_at_its_step_and_what_only_listens_i
     assert counts(driver, "inner") == {"inside": (2, 0, 0)}
 
 
+@pytest.mark.both_databases
 def test_a_run_counts_once_at_a_step_and_behind_each_number_stand_those_runs(driver: Driver) -> None:
     each = process("p").start().user_task("work", due="= due", each="= [1, 2]").catch("sum", timer="= never").end()
     driver.deploy(each)
@@ -73,6 +76,7 @@ def test_a_run_counts_once_at_a_step_and_behind_each_number_stand_those_runs(dri
         assert standings.runs(version, "work", stuck=True) == []
 
 
+@pytest.mark.both_databases
 def test_an_overview_counts_the_trouble_of_called_processes_and_lists_it_first(driver: Driver) -> None:
     driver.deploy(process("inner").start().user_task("work", due="= due").catch("sum", timer="= never").end())
     driver.deploy(process("middle").start().call("deeper", "inner").end())

@@ -60,6 +60,7 @@ def test_a_listener_that_refuses_undoes_the_whole_command(driver: Driver) -> Non
     assert "task_completed" not in driver.kinds(run)
 
 
+@pytest.mark.both_databases
 def test_facts_the_host_asks_for_are_kept_until_they_are_sent(driver: Driver) -> None:
     driver.configure(outbox=frozenset({"TaskCreated"}))
     driver.deploy(process("p").start().user_task("work").end())

@@ -64,6 +64,7 @@ def test_the_most_urgent_come_first_and_those_without_due_date_last(board: Drive
     assert due == known + [None] * (len(due) - len(known))
 
 
+@pytest.mark.both_databases
 def test_tasks_are_counted_as_they_are_listed(board: Driver) -> None:
     with board.engine.reading() as reading:
         tasks = reading.tasks
@@ -96,6 +97,7 @@ def test_an_archive_lists_what_a_person_finished_newest_first(board: Driver) -> 
     assert [task.id for task in archive] == finished
 
 
+@pytest.mark.both_databases
 def test_what_somebody_has_handed_on_waits_among_what_others_have_until_it_is_done(board: Driver) -> None:
     ann, bounds = (
         InboxFilter(person="ann", groups=frozenset({"planner@TH-50"})),

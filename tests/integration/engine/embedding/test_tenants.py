@@ -94,6 +94,7 @@ def test_variables_cannot_move_a_child_out_of_an_isolated_tenant(driver):
         start(driver, "own", "")
 
 
+@pytest.mark.both_databases
 def test_the_migration_assigns_the_same_units_as_a_new_start(driver):
     driver.plug(tenancy=TENANCY).deploy(waiting("p"), process("own").start().call("call", "p").end())
     start(driver, "own", None, unit="TH-52")

@@ -28,7 +28,6 @@ def failed_for_good(driver: Driver, **options: object) -> str:
     return run.id
 
 
-@pytest.mark.repeats_sql
 def test_a_worker_gets_the_corrected_value_after_a_retry(driver: Driver) -> None:
     run = failed_for_good(driver)
 
@@ -49,6 +48,7 @@ def test_a_worker_gets_what_another_branch_has_written_meanwhile(memory_driver: 
     assert driver.engine.fetch_jobs("pay")[0].variables == {"amount": 2, "note": "ก" * 2_000}
 
 
+@pytest.mark.both_databases
 def test_a_repair_that_sets_a_value_reaches_the_inputs_that_read_it_and_offers_the_work_again(driver: Driver) -> None:
     run = failed_for_good(driver, inputs=INPUTS, each="= parts", item="part")
     asked = driver.clock.now()

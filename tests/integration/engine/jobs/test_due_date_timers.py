@@ -12,6 +12,7 @@ from tests.support.engine.bpmn import process
 from tests.support.engine.driver import Driver
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("migrates", [False, True])
 @pytest.mark.parametrize("each", [None, "= [1]"])
 @pytest.mark.parametrize("items", [None, '= ["P2D", "P4D"]'])

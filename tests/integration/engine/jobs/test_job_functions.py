@@ -32,6 +32,7 @@ def eventually(condition):
         time.sleep(0.01)
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(
     ("outcome", "tasks", "retries"),
     [
@@ -62,6 +63,7 @@ def test_each_outcome_is_reported(engine, outcome, tasks, retries):
         assert [job.retries for job in read.jobs.find()] == retries
 
 
+@pytest.mark.both_databases
 def test_a_slow_function_keeps_its_lease(engine):
     worker = Worker(engine)
 
@@ -81,6 +83,7 @@ def test_a_slow_function_keeps_its_lease(engine):
     assert engine.variables(run.id) == {"taken": 0}
 
 
+@pytest.mark.both_databases
 def test_threads_outlive_an_exit_and_a_cancelled_instance(engine):
     worker, together = Worker(engine), threading.Barrier(2, timeout=60)
 
@@ -102,6 +105,7 @@ def test_threads_outlive_an_exit_and_a_cancelled_instance(engine):
     assert "job-pay" not in {thread.name for thread in threading.enumerate()}
 
 
+@pytest.mark.both_databases
 def test_a_stopped_worker_can_be_started_again(engine):
     polled = threading.Event()
     worker = Worker(engine, after_beat=lambda _now: polled.set())
@@ -111,6 +115,7 @@ def test_a_stopped_worker_can_be_started_again(engine):
             assert polled.wait(60)
 
 
+@pytest.mark.both_databases
 def test_mistakes_are_rejected(engine):
     async def later(job): ...
 

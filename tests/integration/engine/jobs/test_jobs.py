@@ -56,6 +56,7 @@ def open_jobs(driver: Driver) -> list[Job]:
         return read.jobs.find()
 
 
+@pytest.mark.both_databases
 def test_external_work_is_leased_finished_and_hands_its_variables_on(driver: Driver) -> None:
     driver.deploy(process("p").start().service_task("mail", "send", headers={"to": "x"}).user_task("after").end())
     run = driver.start("p", {"n": 1})
@@ -69,6 +70,7 @@ def test_external_work_is_leased_finished_and_hands_its_variables_on(driver: Dri
     assert driver.open(run) == ["after"]
 
 
+@pytest.mark.both_databases
 def test_a_lease_that_runs_out_is_taken_by_the_next_and_the_first_is_fenced_off(driver: Driver) -> None:
     driver.deploy(process("p").start().service_task("mail", "send").user_task("after").end())
     driver.start("p")
@@ -86,6 +88,7 @@ def test_a_lease_that_runs_out_is_taken_by_the_next_and_the_first_is_fenced_off(
         driver.engine.finish_job(4711, worker="w2")
 
 
+@pytest.mark.both_databases
 def test_failed_work_backs_off_then_becomes_an_incident_that_can_be_retried(driver: Driver) -> None:
     driver.deploy(process("p").start().service_task("mail", "send", retries="2").user_task("after").end())
     run = driver.start("p")
@@ -109,6 +112,7 @@ def test_failed_work_backs_off_then_becomes_an_incident_that_can_be_retried(driv
     assert driver.open(run) == ["after"]
 
 
+@pytest.mark.both_databases
 def test_a_business_error_of_a_worker_reaches_its_boundary_event(driver: Driver) -> None:
     driver.deploy(
         process("p")
@@ -127,6 +131,7 @@ def test_a_business_error_of_a_worker_reaches_its_boundary_event(driver: Driver)
     assert driver.open(run) == ["repair"]
 
 
+@pytest.mark.both_databases
 def test_a_business_error_that_nobody_catches_is_an_incident(driver: Driver) -> None:
     driver.deploy(process("p").start().service_task("check", "check").end())
     run = driver.start("p")
@@ -139,6 +144,7 @@ def test_a_business_error_that_nobody_catches_is_an_incident(driver: Driver) -> 
     assert driver.state(run) == "active"
 
 
+@pytest.mark.both_databases
 def test_a_handler_works_in_the_engines_transaction(driver: Driver) -> None:
     seen = []
 
@@ -155,6 +161,7 @@ def test_a_handler_works_in_the_engines_transaction(driver: Driver) -> None:
     assert driver.variables(run) == {"n": 1, "greeting": "สวัสดี"}
 
 
+@pytest.mark.both_databases
 def test_a_failing_handler_does_not_lose_what_the_person_did(driver: Driver) -> None:
     broken = [True]
 
@@ -185,6 +192,7 @@ def test_a_failing_handler_does_not_lose_what_the_person_did(driver: Driver) -> 
     assert driver.engine.verify_audit().verified
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("straight", [False, True])
 def test_what_a_failing_handler_wrote_is_undone(driver: Driver, straight: bool) -> None:
     from sqlalchemy import text
@@ -207,6 +215,7 @@ def test_what_a_failing_handler_wrote_is_undone(driver: Driver, straight: bool) 
         assert reading.session.execute(text("SELECT count(*) FROM host_note")).scalar() == 0
 
 
+@pytest.mark.both_databases
 def test_a_handler_may_throw_a_business_error(driver: Driver) -> None:
     def act(_context):
         raise BpmnError("REFUSED", "no", {"why": "late"})
@@ -227,6 +236,7 @@ def test_a_handler_may_throw_a_business_error(driver: Driver) -> None:
     assert driver.open(run) == ["fix"]
 
 
+@pytest.mark.both_databases
 def test_an_expression_that_fails_is_an_incident_at_once_and_goes_on_after_repair(driver: Driver) -> None:
     driver.deploy(
         process("p")
@@ -254,6 +264,7 @@ def test_an_expression_that_fails_is_an_incident_at_once_and_goes_on_after_repai
     assert driver.engine.incidents() == []
 
 
+@pytest.mark.both_databases
 def test_a_suspended_run_does_nothing_until_it_is_resumed(driver: Driver) -> None:
     from engine import InstanceNotActive
 
@@ -300,6 +311,7 @@ def test_what_goes_wrong_after_a_command_is_not_told_as_its_failure(
     assert driver.open(run) == ["after"]
 
 
+@pytest.mark.both_databases
 def test_a_handler_is_tried_as_often_as_its_element_says(driver: Driver) -> None:
     tried: list[str] = []
 

@@ -34,7 +34,6 @@ class Reminders:
         return len(due)
 
 
-@pytest.mark.repeats_sql
 def test_what_is_due_of_a_duty_runs_in_batches_and_not_before(driver: Driver) -> None:
     start = driver.clock.now()
     hours = [start + dt.timedelta(hours=number) for number in (1, 2, 3)]
@@ -48,7 +47,6 @@ def test_what_is_due_of_a_duty_runs_in_batches_and_not_before(driver: Driver) ->
     assert duty.done == [(hours[0], hours[1]), (hours[1], hours[1])]
 
 
-@pytest.mark.repeats_sql
 def test_the_next_due_moment_is_that_of_jobs_and_duties(driver: Driver) -> None:
     start = driver.clock.now()
     duty = Reminders(start + dt.timedelta(hours=5))
@@ -64,7 +62,6 @@ def test_the_next_due_moment_is_that_of_jobs_and_duties(driver: Driver) -> None:
     assert driver.engine.earliest_due() == start + dt.timedelta(hours=8)
 
 
-@pytest.mark.repeats_sql
 def test_a_duty_acts_on_processes_and_what_it_causes_runs_after_it(driver: Driver) -> None:
     class Starter(Reminders):
         def run(self, uow: UnitOfWork) -> int:
@@ -84,6 +81,7 @@ def test_a_duty_acts_on_processes_and_what_it_causes_runs_after_it(driver: Drive
     assert driver.open() == ["inner"]
 
 
+@pytest.mark.both_databases
 def test_what_a_duty_makes_due_at_once_is_done_in_the_same_run(driver: Driver) -> None:
     class Starter(Reminders):
         def run(self, uow: UnitOfWork) -> int:
@@ -100,7 +98,6 @@ def test_what_a_duty_makes_due_at_once_is_done_in_the_same_run(driver: Driver) -
     assert driver.open() == ["after"]
 
 
-@pytest.mark.repeats_sql
 def test_a_duty_that_fails_stops_neither_jobs_nor_other_duties(
     driver: Driver, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -142,7 +139,6 @@ def test_a_duty_that_loses_the_database_waits_without_a_traceback(
     assert memory_driver.engine.run_due() == 1
 
 
-@pytest.mark.repeats_sql
 def test_a_duty_that_cannot_say_when_is_asked_again(driver: Driver, caplog: pytest.LogCaptureFixture) -> None:
     class Silent(Reminders):
         def earliest(self, session: Session) -> dt.datetime | None:
@@ -162,6 +158,7 @@ def test_a_duty_that_cannot_say_when_is_asked_again(driver: Driver, caplog: pyte
     assert driver.engine.run_due() == 1
 
 
+@pytest.mark.both_databases
 def test_what_a_failed_batch_wrote_is_undone(driver: Driver) -> None:
     class Half(Reminders):
         def run(self, uow: UnitOfWork) -> int:

@@ -23,6 +23,7 @@ def told(driver: Driver) -> list[tuple[str | None, str]]:
     return [(incident.element_id, incident.code) for incident in driver.engine.incidents()]
 
 
+@pytest.mark.both_databases
 def test_work_that_nobody_takes_is_one_incident_after_a_minute_until_somebody_does(driver: Driver) -> None:
     driver.deploy(MAIL)
     run = driver.start("p")
@@ -42,7 +43,6 @@ def test_work_that_nobody_takes_is_one_incident_after_a_minute_until_somebody_do
     assert driver.engine.verify_audit().verified
 
 
-@pytest.mark.repeats_sql
 def test_a_retry_in_a_program_that_has_the_handler_does_the_step(driver: Driver) -> None:
     driver.deploy(MAIL)
     run = driver.start("p")
@@ -55,7 +55,6 @@ def test_a_retry_in_a_program_that_has_the_handler_does_the_step(driver: Driver)
     assert driver.engine.fetch_jobs("send-mail") == []
 
 
-@pytest.mark.repeats_sql
 def test_a_queue_that_moves_is_no_incident_and_other_types_do_not_hide_behind_it(driver: Driver) -> None:
     driver.deploy(MAIL, process("q").start().service_task("print", "x-print").end())
     for key in "ppppq":
@@ -70,7 +69,7 @@ def test_a_queue_that_moves_is_no_incident_and_other_types_do_not_hide_behind_it
     assert told(driver) == [("mail", "no_worker"), ("print", "no_worker")]
 
 
-@pytest.mark.repeats_sql
+@pytest.mark.both_databases
 def test_a_busy_worker_is_missed_only_a_minute_after_its_last_result(driver: Driver) -> None:
     """A worker of Camunda's SDK stops polling at `max_concurrent_jobs` (`runtime/job_worker.py`)."""
     driver.deploy(MAIL)
@@ -247,7 +246,6 @@ def test_a_signal_in_the_midst_of_a_handler_stops_the_program_and_blames_no_step
     assert (told(driver), driver.open()) == ([], ["sign"])
 
 
-@pytest.mark.repeats_sql
 def test_work_whose_worker_dies_each_time_is_an_incident_that_says_so(driver: Driver) -> None:
     driver.deploy(MAIL)
     run = driver.start("p")

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import pytest
-
 from engine import ObstacleCode
 from tests.support.engine.bpmn import Builder, process
 from tests.support.engine.driver import Driver
@@ -22,7 +20,6 @@ def reasons(driver: Driver, *drafted: Builder) -> dict[str, set[str]]:
         }
 
 
-@pytest.mark.repeats_sql
 def test_what_the_draft_leaves_out_holds_those_back_who_stand_there(driver: Driver) -> None:
     driver.deploy(process("p").start().user_task("write").user_task("sign").end())
     writes, signs = driver.start("p").id, driver.start("p").id
@@ -35,7 +32,6 @@ def test_what_the_draft_leaves_out_holds_those_back_who_stand_there(driver: Driv
         assert [version.version for version in read.deployments.find(process_id="p")] == [1]
 
 
-@pytest.mark.repeats_sql
 def test_times_that_are_still_to_be_chosen_hold_nobody_back(driver: Driver) -> None:
     driver.deploy(process("p").start().user_task("write", due="2026-03-01").end())
     run = driver.start("p").id

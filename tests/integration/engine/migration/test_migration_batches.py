@@ -55,7 +55,6 @@ def test_all_go_over_in_the_name_of_who_asked_and_what_cannot_stays_and_says_why
     assert driver.engine.earliest_due() is None
 
 
-@pytest.mark.repeats_sql
 def test_all_are_taken_back_except_what_has_moved_on(driver: Driver, plan: MigrationPlan) -> None:
     first, second = (driver.engine.start("p", version=1).id for _ in range(2))
     batch = begin(driver, plan, only=[first, second])
@@ -100,7 +99,6 @@ def test_the_same_act_sent_twice_counts_once_and_one_about_nothing_is_refused(
         begin(driver, plan)
 
 
-@pytest.mark.repeats_sql
 def test_who_may_not_move_instances_any_more_moves_none(driver: Driver, plan: MigrationPlan) -> None:
     run = driver.engine.start("p", version=1).id
     batch = begin(driver, plan)
@@ -123,7 +121,6 @@ def test_who_may_not_move_instances_any_more_moves_none(driver: Driver, plan: Mi
     assert driver.engine.instance(run).version == 1
 
 
-@pytest.mark.repeats_sql
 def test_a_listener_that_fails_at_one_run_keeps_no_other_from_going_over(driver: Driver, plan: MigrationPlan) -> None:
     first, second = (driver.engine.start("p", version=1).id for _ in range(2))
 

@@ -71,7 +71,6 @@ def test_an_event_that_has_happened_does_not_happen_again(memory_driver: Driver)
     assert sorted(driver.open(run)) == ["a", "n"]
 
 
-@pytest.mark.repeats_sql
 def test_a_message_of_another_name_is_waited_for_and_may_be_there_already(driver: Driver) -> None:
     old, new = (process("p").start().receive("r", message=name, key_="= 1").user_task("a").end() for name in "xy")
     moving = plan(driver, old, new)
@@ -260,7 +259,6 @@ def test_a_join_is_found_again_behind_a_new_step(memory_driver: Driver) -> None:
     assert driver.state(run) == "completed"
 
 
-@pytest.mark.repeats_sql
 def test_a_run_that_has_moved_on_cannot_be_brought_back(driver: Driver) -> None:
     moving = plan(driver, _row("a", "b"), _row("a", "b", "c"))
     run, stranger = driver.start("p", version=1), driver.start("p", version=2)
@@ -296,7 +294,6 @@ def test_a_call_bound_to_its_deployment_waits_for_the_version_that_the_caller_wo
     assert driver.engine.instance(run.id).state is InstanceState.COMPLETED
 
 
-@pytest.mark.repeats_sql
 def test_the_policy_is_asked(driver: Driver) -> None:
     class Policy:
         def check_task(self, *_arguments: object, **_more: object) -> None: ...

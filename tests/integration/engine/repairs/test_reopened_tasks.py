@@ -36,7 +36,6 @@ def finish(driver: Driver, element: str, actor: Actor = DESK) -> str:
     return task
 
 
-@pytest.mark.repeats_sql
 def test_all_that_a_task_has_ended_is_there_again(driver: Driver) -> None:
     driver.deploy(collecting())
     run = driver.start("collecting", {"key": "k"})
@@ -70,7 +69,6 @@ def test_all_that_a_task_has_ended_is_there_again(driver: Driver) -> None:
     check_invariants(driver.engine)
 
 
-@pytest.mark.repeats_sql
 def test_the_same_state_comes_back_each_time(driver: Driver) -> None:
     driver.deploy(collecting())
     run = driver.start("collecting", {"key": "k"})
@@ -82,7 +80,6 @@ def test_the_same_state_comes_back_each_time(driver: Driver) -> None:
         assert (seen(driver, run), state_of(driver, run)) == (before, stood)
 
 
-@pytest.mark.repeats_sql
 def test_what_has_followed_is_in_the_way_and_is_named(driver: Driver) -> None:
     driver.deploy(collecting())
     driver.start("collecting", {"key": "k"})
@@ -99,7 +96,6 @@ def test_what_has_followed_is_in_the_way_and_is_named(driver: Driver) -> None:
         uow.reopenings.reopen(closed)
 
 
-@pytest.mark.repeats_sql
 def test_only_who_has_finished_it_takes_it_back(driver: Driver) -> None:
     driver.deploy(collecting())
     driver.start("collecting", {"key": "k"})
@@ -135,6 +131,7 @@ def test_work_is_taken_back_by_the_host_or_stands_in_the_way(driver: Driver) -> 
             driver.engine.cancel(run.id, reason="seen")
 
 
+@pytest.mark.both_databases
 def test_who_goes_on_and_who_takes_back_at_the_same_moment_exclude_each_other(driver: Driver) -> None:
     driver.deploy(collecting())
     for number in range(4):

@@ -41,7 +41,6 @@ def test_a_due_date_that_begins_again_is_kept_counted_or_new_and_never_silent(
     assert driver.open(run) == ["rescue"]
 
 
-@pytest.mark.repeats_sql
 def test_a_due_date_goes_along_when_its_token_is_moved(driver: Driver) -> None:
     driver.deploy(process("p").start().user_task("a", due="P5D").user_task("b", due="P9D").end())
     run, begun = driver.start("p"), driver.clock.now()
@@ -53,7 +52,6 @@ def test_a_due_date_goes_along_when_its_token_is_moved(driver: Driver) -> None:
     assert driver.task("b").due_at == begun + dt.timedelta(days=5)
 
 
-@pytest.mark.repeats_sql
 def test_an_event_that_has_come_beside_a_step_does_not_come_again_while_its_time_is_kept(driver: Driver) -> None:
     built = process("p").start().user_task("a").end()
     driver.deploy(built.boundary("a", "nag", interrupting=False, timer="P1D").user_task("n").end("e2"))

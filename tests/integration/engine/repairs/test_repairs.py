@@ -87,7 +87,6 @@ def test_a_step_with_all_that_is_in_it_can_count_as_done(driver: Driver, name: s
     check_invariants(driver.engine)
 
 
-@pytest.mark.repeats_sql
 def test_a_repair_is_one_entry_that_tells_who_why_before_and_after(driver: Driver) -> None:
     driver.deploy(process("p").start().user_task("a", groups="x").user_task("b", groups="y", due="P3D").end())
     run = driver.start("p")
@@ -106,6 +105,7 @@ def test_a_repair_is_one_entry_that_tells_who_why_before_and_after(driver: Drive
     assert driver.engine.verify_audit().verified
 
 
+@pytest.mark.both_databases
 def test_a_second_person_carries_out_what_one_has_asked_for_and_the_history_names_both(driver: Driver) -> None:
     driver.deploy(process("p").start().user_task("a").user_task("b").end())
     run = driver.start("p")
@@ -142,7 +142,6 @@ def test_what_waits_for_a_second_person_is_stored_exactly() -> None:
     assert RepairPlan.read(whole.written()) == whole
 
 
-@pytest.mark.repeats_sql
 def test_a_repair_is_refused_when_the_run_has_moved_on_since_it_was_seen(driver: Driver) -> None:
     driver.deploy(process("p").start().user_task("a").user_task("b").end())
     run = driver.start("p")
@@ -160,7 +159,6 @@ def test_a_repair_is_refused_when_the_run_has_moved_on_since_it_was_seen(driver:
     assert driver.open(run) == ["b"]
 
 
-@pytest.mark.repeats_sql
 def test_a_run_that_is_paused_or_has_ended_is_not_repaired(driver: Driver) -> None:
     driver.deploy(process("p").start().user_task("a").end())
     run = driver.start("p")
@@ -262,7 +260,6 @@ def test_one_of_several_runs_of_a_step_is_not_moved_alone(memory_driver: Driver)
 # -- further ---------------------------------------------------------------------------------------------------------
 
 
-@pytest.mark.repeats_sql
 def test_a_token_can_be_put_into_a_sub_process_and_this_taken_out_as_a_whole(driver: Driver) -> None:
     whole = _inside()
     whole.boundary("part", "late", timer="P9D").user_task("rescue").end("rescued")
@@ -280,7 +277,6 @@ def test_a_token_can_be_put_into_a_sub_process_and_this_taken_out_as_a_whole(dri
     assert driver.open(run) == ["first"]
 
 
-@pytest.mark.repeats_sql
 def test_a_token_that_waits_at_a_join_for_ever_is_moved_on(driver: Driver) -> None:
     built = process("p").start().parallel("split").user_task("a").exclusive("ok").flow_if("= yes").parallel("join")
     built.at("ok").otherwise().end("refused")
@@ -297,7 +293,6 @@ def test_a_token_that_waits_at_a_join_for_ever_is_moved_on(driver: Driver) -> No
     check_invariants(driver.engine)
 
 
-@pytest.mark.repeats_sql
 def test_data_are_repaired_with_the_step_that_needs_them(driver: Driver) -> None:
     built = process("p").start().user_task("a").exclusive("x").flow_if("= amount > 5").user_task("b").end()
     driver.deploy(built.at("x").otherwise().user_task("c").end("e2"))
@@ -314,7 +309,6 @@ def test_data_are_repaired_with_the_step_that_needs_them(driver: Driver) -> None
     assert codes(driver.engine.preview_repair(RepairPlan(run.id, (strange,)))) == ["no_scope"]
 
 
-@pytest.mark.repeats_sql
 def test_variables_are_set_in_the_scope_that_is_named(driver: Driver) -> None:
     driver.deploy(_inside(inputs={"own": "= 1"}))
     run = driver.start("p")
@@ -327,7 +321,6 @@ def test_variables_are_set_in_the_scope_that_is_named(driver: Driver) -> None:
     assert driver.engine.task(driver.task("a").id).variables["own"] == 2
 
 
-@pytest.mark.repeats_sql
 def test_failed_work_is_tried_again_and_a_run_is_ended_by_the_same_way(driver: Driver) -> None:
     driver.deploy(process("p").start().service_task("mail", "mail", retries="1").user_task("a").end())
     run = driver.start("p")
@@ -350,7 +343,6 @@ def test_failed_work_is_tried_again_and_a_run_is_ended_by_the_same_way(driver: D
     check_invariants(driver.engine)
 
 
-@pytest.mark.repeats_sql
 def test_what_was_stuck_before_may_stay_so_after_a_repair(driver: Driver) -> None:
     """Two branches are stuck for want of data; one of them is brought."""
     built = process("p").start().parallel("split").catch("x", timer="= one").user_task("a").end()
@@ -367,7 +359,6 @@ def test_what_was_stuck_before_may_stay_so_after_a_repair(driver: Driver) -> Non
     check_invariants(driver.engine)
 
 
-@pytest.mark.repeats_sql
 def test_of_a_step_that_is_done_for_each_of_several_every_token_says_for_which(driver: Driver) -> None:
     asked = '= [{name: "เกษตรจังหวัด", unit: "TH-52"}, "TH-51", {other: 1}]'
     each = process("p").start().user_task("each", each=asked, item="office", groups="g").user_task("next").end()

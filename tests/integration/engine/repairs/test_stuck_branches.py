@@ -29,7 +29,6 @@ def _only(driver: Driver) -> Incident:
     return incident
 
 
-@pytest.mark.repeats_sql
 def test_the_other_branch_goes_on_while_one_waits_for_repair(driver: Driver) -> None:
     driver.deploy(_decides())
     run = driver.start("p")
@@ -46,7 +45,6 @@ def test_the_other_branch_goes_on_while_one_waits_for_repair(driver: Driver) -> 
     check_invariants(driver.engine)
 
 
-@pytest.mark.repeats_sql
 def test_a_retry_goes_on_where_the_branch_stood(driver: Driver) -> None:
     driver.deploy(_decides())
     run = driver.start("p")
@@ -63,7 +61,6 @@ def test_a_retry_goes_on_where_the_branch_stood(driver: Driver) -> None:
     check_invariants(driver.engine)
 
 
-@pytest.mark.repeats_sql
 def test_a_handler_that_fails_for_a_while_stops_only_its_own_branch(driver: Driver) -> None:
     broken = [True]
 
@@ -87,7 +84,6 @@ def test_a_handler_that_fails_for_a_while_stops_only_its_own_branch(driver: Driv
     check_invariants(driver.engine)
 
 
-@pytest.mark.repeats_sql
 def test_what_interrupts_a_stuck_branch_takes_its_incident_away(driver: Driver) -> None:
     outer = process("p").start()
     inner = outer.inner().start("is").user_task("a").exclusive("x").flow_if("= ok").end("e1").at("x").otherwise()
@@ -104,7 +100,6 @@ def test_what_interrupts_a_stuck_branch_takes_its_incident_away(driver: Driver) 
     check_invariants(driver.engine)
 
 
-@pytest.mark.repeats_sql
 def test_a_join_waits_for_a_branch_that_is_to_be_repaired(driver: Driver) -> None:
     builder = process("p").start().inclusive("split").flow_if("= true").user_task("a").exclusive("x").flow_if("= ok")
     builder.inclusive("join").user_task("z").end().at("x").otherwise().end("away")
@@ -121,7 +116,6 @@ def test_a_join_waits_for_a_branch_that_is_to_be_repaired(driver: Driver) -> Non
     check_invariants(driver.engine)
 
 
-@pytest.mark.repeats_sql
 @pytest.mark.parametrize("kind", ["inclusive", "parallel"])
 def test_a_join_that_cannot_decide_stops_only_its_own_scope(driver: Driver, kind: str) -> None:
     outer = process("p").start().parallel("split")
@@ -151,7 +145,7 @@ def test_a_join_that_cannot_decide_stops_only_its_own_scope(driver: Driver, kind
     check_invariants(driver.engine)
 
 
-@pytest.mark.repeats_sql
+@pytest.mark.both_databases
 @pytest.mark.parametrize("count", [3, 40])
 def test_bodies_that_fail_wait_and_the_others_go_on(driver: Driver, count: int) -> None:
     builder = process("p").start()
@@ -176,7 +170,6 @@ def test_bodies_that_fail_wait_and_the_others_go_on(driver: Driver, count: int) 
     check_invariants(driver.engine)
 
 
-@pytest.mark.repeats_sql
 def test_a_due_date_that_cannot_be_read_stops_only_its_own_task(driver: Driver) -> None:
     builder = process("p").start().user_task("ask").parallel("split").user_task("a", due="= when").end()
     driver.deploy(_beside(builder))
@@ -193,7 +186,6 @@ def test_a_due_date_that_cannot_be_read_stops_only_its_own_task(driver: Driver) 
     check_invariants(driver.engine)
 
 
-@pytest.mark.repeats_sql
 def test_a_start_that_fails_in_one_branch_starts_the_others(driver: Driver) -> None:
     builder = process("p").start().parallel("split").exclusive("x").flow_if("= ok").end("e1").at("x").otherwise()
     driver.deploy(_beside(builder.end("e2")))

@@ -37,6 +37,7 @@ def tamper(driver: Driver, act: Callable[[Connection], object]) -> None:
     engine.dispose()
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(
     ("statement", "seq"),
     [
@@ -63,6 +64,7 @@ def test_a_changed_line_is_named(driver: Driver, runs: list[str], statement: str
     assert report.erased == 0  # nothing attests it: it is no name that was taken out
 
 
+@pytest.mark.both_databases
 def test_lines_that_changed_places_are_named(driver: Driver, runs: list[str]) -> None:
     def swap(connection: Connection) -> None:
         for old, new in ((3, 99), (4, 3), (99, 4)):
@@ -77,6 +79,7 @@ def test_lines_that_changed_places_are_named(driver: Driver, runs: list[str]) ->
     assert (finding.instance_id, finding.seq) == (runs[0], 3)
 
 
+@pytest.mark.both_databases
 def test_the_database_refuses_to_change_history(driver: Driver, runs: list[str]) -> None:
     engine = open_database(driver.url)
     for statement in ("UPDATE bpm_history SET actor = 'eve'", "DELETE FROM bpm_history"):
@@ -87,6 +90,7 @@ def test_the_database_refuses_to_change_history(driver: Driver, runs: list[str])
     assert driver.engine.verify_audit().verified
 
 
+@pytest.mark.both_databases
 def test_progress_is_told_while_chains_are_verified(driver: Driver, runs: list[str]) -> None:
     told: list[tuple[int, int]] = []
 
@@ -97,6 +101,7 @@ def test_progress_is_told_while_chains_are_verified(driver: Driver, runs: list[s
     assert report.entries == sum(len(driver.engine.history(run)) for run in runs)
 
 
+@pytest.mark.both_databases
 def test_history_comes_in_pages_that_join(driver: Driver, runs: list[str]) -> None:
     whole = driver.engine.history(runs[0])
 
@@ -108,6 +113,7 @@ def test_history_comes_in_pages_that_join(driver: Driver, runs: list[str]) -> No
     assert all(line.previous_hash == before.hash for before, line in pairwise(whole))
 
 
+@pytest.mark.both_databases
 def test_the_latest_lines_of_a_long_history_are_the_last_ones(driver: Driver) -> None:
     driver.deploy(
         process("p").start().user_task("work").exclusive("g").flow_if("= done").end().at("g").otherwise().to("work")

@@ -80,7 +80,6 @@ def together(*acts: Callable[[], object]) -> list[object]:
     return results
 
 
-@pytest.mark.repeats_sql
 def test_a_process_runs_from_deployment_to_its_end(driver: Driver) -> None:
     driver.deploy(approval())
     run = driver.start("approval", {"title": "แผนพัฒนาจังหวัด"}, "TH-52/2570", actor="somchai")
@@ -104,7 +103,6 @@ def test_a_process_runs_from_deployment_to_its_end(driver: Driver) -> None:
     assert driver.engine.verify_audit().verified
 
 
-@pytest.mark.repeats_sql
 def test_history_says_who_did_what_with_which_words(driver: Driver) -> None:
     driver.deploy(approval())
     run = driver.start("approval", actor="somchai")
@@ -119,6 +117,7 @@ def test_history_says_who_did_what_with_which_words(driver: Driver) -> None:
     assert line.details["variables"] == {"approved": True}
 
 
+@pytest.mark.both_databases
 def test_of_two_people_who_complete_one_task_exactly_one_succeeds(driver: Driver) -> None:
     driver.deploy(approval())
     run = driver.start("approval")
@@ -137,6 +136,7 @@ def test_of_two_people_who_complete_one_task_exactly_one_succeeds(driver: Driver
     assert driver.open(run) == ["sign"]
 
 
+@pytest.mark.both_databases
 def test_of_many_who_claim_one_task_exactly_one_gets_it(driver: Driver) -> None:
     driver.deploy(approval())
     run = driver.start("approval")
@@ -149,7 +149,6 @@ def test_of_many_who_claim_one_task_exactly_one_gets_it(driver: Driver) -> None:
     assert all(isinstance(result, TaskAlreadyClaimed) for result in results if isinstance(result, EngineError))
 
 
-@pytest.mark.repeats_sql
 def test_a_repeated_command_is_done_once_and_answered_alike(driver: Driver) -> None:
     driver.deploy(approval())
     first = driver.start("approval", {"n": 1}, actor="ann", idempotency_key="s1")
@@ -165,7 +164,6 @@ def test_a_repeated_command_is_done_once_and_answered_alike(driver: Driver) -> N
     assert driver.open(first) == ["sign"]
 
 
-@pytest.mark.repeats_sql
 def test_a_key_used_for_something_else_is_refused(driver: Driver) -> None:
     driver.deploy(approval())
     run = driver.start("approval")
@@ -176,7 +174,6 @@ def test_a_key_used_for_something_else_is_refused(driver: Driver) -> None:
         driver.engine.complete(task.id, {"approved": False}, "ann", idempotency_key="c1")
 
 
-@pytest.mark.repeats_sql
 @pytest.mark.parametrize("key", ["", "a\0b"])
 def test_a_key_that_is_none_is_refused(driver: Driver, key: str) -> None:
     """Somebody forgot to fill it in: two people who start the same would get one run between them."""
@@ -190,6 +187,7 @@ def test_a_key_that_is_none_is_refused(driver: Driver, key: str) -> None:
     assert driver.engine.instances() == []
 
 
+@pytest.mark.both_databases
 def test_the_same_command_sent_twice_at_once_has_one_effect_and_one_answer(driver: Driver) -> None:
     driver.deploy(approval())
     run = driver.start("approval")
@@ -204,6 +202,7 @@ def test_the_same_command_sent_twice_at_once_has_one_effect_and_one_answer(drive
     assert driver.kinds(run).count("task_completed") == 1
 
 
+@pytest.mark.both_databases
 def test_a_rejected_command_changes_nothing(driver: Driver) -> None:
     driver.deploy(approval())
     run = driver.start("approval")
@@ -232,7 +231,6 @@ def test_a_rejected_command_changes_nothing(driver: Driver) -> None:
     assert contents(driver) == before
 
 
-@pytest.mark.repeats_sql
 def test_a_unit_of_work_is_all_or_nothing(driver: Driver) -> None:
     driver.deploy(approval())
     run = driver.start("approval")
@@ -251,7 +249,6 @@ def test_a_unit_of_work_is_all_or_nothing(driver: Driver) -> None:
     assert contents(driver) == before
 
 
-@pytest.mark.repeats_sql
 def test_verbs_in_one_unit_of_work_see_each_other(driver: Driver) -> None:
     driver.deploy(approval())
 
@@ -268,7 +265,6 @@ def driver_task(uow: UnitOfWork, instance_id: str) -> str:
     return uow.tasks.find(TaskFilter(instance_id=instance_id))[0].id
 
 
-@pytest.mark.repeats_sql
 def test_claim_release_assign(driver: Driver) -> None:
     driver.deploy(approval())
     run = driver.start("approval")
@@ -288,6 +284,7 @@ def test_claim_release_assign(driver: Driver) -> None:
     assert kinds == ["task_claimed", "task_released", "task_assigned", "task_completed"]
 
 
+@pytest.mark.both_databases
 def test_only_candidates_take_a_task_when_the_actor_brings_groups(driver: Driver) -> None:
     driver.deploy(approval())
     run = driver.start("approval")
@@ -302,7 +299,6 @@ def test_only_candidates_take_a_task_when_the_actor_brings_groups(driver: Driver
     assert [found.id for found in driver.engine.tasks(actor="ann")] == [task.id]
 
 
-@pytest.mark.repeats_sql
 def test_an_output_mapping_that_fails_keeps_what_the_person_did(driver: Driver) -> None:
     driver.deploy(
         process("p").start().user_task("ask", outputs={"share": "= assert(part, part > 0)"}).user_task("after").end()

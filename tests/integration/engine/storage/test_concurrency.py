@@ -8,6 +8,8 @@ import time
 from collections.abc import Callable
 from random import Random
 
+import pytest
+
 from engine import EngineError, NotAuthorized, NotFound, Ports, ProcessEngine, StateConflict
 from tests.integration.engine.office import processes
 from tests.support.engine.driver import Driver
@@ -102,6 +104,7 @@ class Hand:
                 self.engine.retry_incident(incident.id)
 
 
+@pytest.mark.both_databases
 def test_whoever_comes_first_everything_agrees_afterwards(driver: Driver) -> None:
     driver.deploy(*processes())
     hands = [Hand(driver, number) for number in range(4)]

@@ -48,6 +48,7 @@ def everything(driver: Driver) -> str:
     return "\n".join(said)
 
 
+@pytest.mark.both_databases
 def test_a_name_is_gone_and_the_chains_hold(driver: Driver) -> None:
     run = talk(driver)
     assert "สมชาย" in everything(driver)
@@ -63,6 +64,7 @@ def test_a_name_is_gone_and_the_chains_hold(driver: Driver) -> None:
     assert len(last.details["lines"]) == lines
 
 
+@pytest.mark.both_databases
 def test_what_was_said_beside_the_name_stays_and_the_run_goes_on(driver: Driver) -> None:
     run = talk(driver)
 
@@ -80,6 +82,7 @@ def test_what_was_said_beside_the_name_stays_and_the_run_goes_on(driver: Driver)
     assert driver.engine.verify_audit().verified
 
 
+@pytest.mark.both_databases
 def test_two_names_in_one_line_may_go_at_different_times(driver: Driver) -> None:
     talk(driver)
     erase(driver)
@@ -90,6 +93,7 @@ def test_two_names_in_one_line_may_go_at_different_times(driver: Driver) -> None
     assert driver.engine.verify_audit().verified
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("column", ["details", "actor", "capacity", "kind", "element_id"])
 def test_a_line_that_was_attested_may_not_change_once_more(driver: Driver, column: str) -> None:
     run = talk(driver)
@@ -111,6 +115,7 @@ def test_a_line_that_was_attested_may_not_change_once_more(driver: Driver, colum
     assert (finding.instance_id, finding.seq) == (run, seq)
 
 
+@pytest.mark.both_databases
 def test_the_database_lets_nothing_else_be_changed(driver: Driver) -> None:
     run = talk(driver)
     erase(driver)
@@ -134,6 +139,7 @@ def test_a_few_signs_are_too_few_to_take_out(memory_driver: Driver) -> None:
         uow.erasure.erase("นาย", INSTEAD, reason="")
 
 
+@pytest.mark.both_databases
 def test_where_a_name_stands_is_counted_before(driver: Driver) -> None:
     talk(driver)
 
@@ -144,6 +150,7 @@ def test_where_a_name_stands_is_counted_before(driver: Driver) -> None:
     assert found["bpm_state_part"] >= 1
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("word", ["null", "true", "state", "2570", "date", "user", "review"])
 def test_erasure_keeps_structure_and_typed_values(driver: Driver, word: str) -> None:
     driver.deploy(process("talk").start().user_task("review").end())
@@ -161,6 +168,7 @@ def test_erasure_keeps_structure_and_typed_values(driver: Driver, word: str) -> 
     assert driver.engine.verify_audit().verified
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("value", ["เห็นชอบ", "เห็นชอบ" * 1000], ids=["small", "large"])
 def test_a_full_name_is_erased_even_from_the_name_of_a_variable(driver: Driver, value: str) -> None:
     name = "สมศรี ใจงาม"

@@ -17,6 +17,7 @@ def with_notes(engine, count):
     return instance
 
 
+@pytest.mark.both_databases
 def test_a_filtered_page_has_the_hashes_of_the_whole_chain(database_url):
     with ProcessEngine.open(database_url) as engine:
         _other, instance = with_notes(engine, 8), with_notes(engine, 6)

@@ -6,6 +6,8 @@ import random
 from multiprocessing.connection import Connection
 from typing import Any
 
+import pytest
+
 from engine import EngineError, ProcessEngine, SystemClock
 from tests.soak.harness.oracle import examine
 from tests.support.engine.bpmn import process
@@ -31,6 +33,7 @@ def work(tell: Connection[Any, Any], url: str) -> None:
             tell.send(task.id)
 
 
+@pytest.mark.both_databases
 def test_killed_between_any_two_statements_nothing_is_lost_or_done_twice(driver: Driver) -> None:
     driver.clock.set(SystemClock().now())
     driver.deploy(

@@ -37,6 +37,7 @@ def _row(topic: str) -> dict[str, object]:
     return {"topic": topic, "payload": "{}", "at": _AT}
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("count", [1, 2, 15, 16, 17, 33, 50])
 def test_any_number_of_rows_is_written_in_order(connection: Connection, count: int) -> None:
     names = [f"t{number}" for number in range(count)]
@@ -47,6 +48,7 @@ def test_any_number_of_rows_is_written_in_order(connection: Connection, count: i
     assert _COUNT.scalar(connection, {}) == count
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("count", [0, 1, 4, 5, 50, 51, 230])
 def test_any_number_of_keys_is_asked_for_and_each_row_comes_once(connection: Connection, count: int) -> None:
     names = [f"t{number}" for number in range(count)]
@@ -58,6 +60,7 @@ def test_any_number_of_keys_is_asked_for_and_each_row_comes_once(connection: Con
     assert _SOME.rows(connection, []) == []
 
 
+@pytest.mark.both_databases
 def test_moments_come_back_as_they_were_in_every_row(connection: Connection) -> None:
     _ADD.put(connection, _row("a"), _row("b"), _row("c"))
 
@@ -68,6 +71,7 @@ def test_moments_come_back_as_they_were_in_every_row(connection: Connection) -> 
     assert _FIND.rows(connection, {"which": "d"}) == []
 
 
+@pytest.mark.both_databases
 def test_what_was_put_aside_is_seen_by_whatever_is_asked_next(connection: Connection) -> None:
     _ADD.put(connection, _row("a"))
     assert connection.execute(select(_O.topic)).scalars().all() == ["a"]
@@ -85,6 +89,7 @@ def test_what_was_put_aside_is_seen_by_whatever_is_asked_next(connection: Connec
     assert _TOPICS.column(connection, {}) == ["d"]
 
 
+@pytest.mark.both_databases
 def test_what_was_put_aside_is_committed(connection: Connection) -> None:
     _ADD.put(connection, _row("kept"))
     connection.commit()
@@ -93,6 +98,7 @@ def test_what_was_put_aside_is_committed(connection: Connection) -> None:
         assert _TOPICS.column(other, {}) == ["kept"]
 
 
+@pytest.mark.both_databases
 def test_what_was_put_aside_is_gone_with_its_transaction(connection: Connection) -> None:
     _ADD.put(connection, _row("lost"))
     connection.rollback()
@@ -100,6 +106,7 @@ def test_what_was_put_aside_is_gone_with_its_transaction(connection: Connection)
     assert _TOPICS.column(connection, {}) == []
 
 
+@pytest.mark.both_databases
 def test_a_row_that_is_not_as_it_was_seen_is_told(connection: Connection) -> None:
     def rename() -> None:
         _RENAME.put(connection, {"old": "nobody", "new": "x"}, otherwise=LookupError)
@@ -109,6 +116,7 @@ def test_a_row_that_is_not_as_it_was_seen_is_told(connection: Connection) -> Non
         rename()
 
 
+@pytest.mark.both_databases
 def test_a_lost_race_that_is_found_with_the_commit_commits_nothing(connection: Connection) -> None:
     def commit() -> None:
         _ADD.put(connection, _row("a"))
@@ -123,6 +131,7 @@ def test_a_lost_race_that_is_found_with_the_commit_commits_nothing(connection: C
     assert _TOPICS.column(connection, {}) == []
 
 
+@pytest.mark.both_databases
 def test_what_was_asked_ahead_is_told_as_it_is_when_it_is_wanted(connection: Connection) -> None:
     _ADD.put(connection, _row("a"))
     _TOPICS.ahead(connection, {})
@@ -138,6 +147,7 @@ def test_what_was_asked_ahead_is_told_as_it_is_when_it_is_wanted(connection: Con
     assert _TOPICS.column(connection, {}) == ["a", "b", "c"]
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("topic", ["", "%s $1 %(x)s", "ลำปาง ๒๕๗๐", "'; --", "\\x00", "a\nb"])
 def test_any_text_comes_back_as_it_was(connection: Connection, topic: str) -> None:
     _ADD.put(connection, _row(topic))
@@ -148,6 +158,7 @@ def test_any_text_comes_back_as_it_was(connection: Connection, topic: str) -> No
     assert found["topic"] == topic
 
 
+@pytest.mark.both_databases
 def test_after_a_refusal_the_connection_goes_on(connection: Connection) -> None:
     first = connection.execute(insert(OutboxRow).returning(_O.id), _row("a")).scalar_one()
     _ADD.put(connection, _row("b"))
@@ -162,6 +173,7 @@ def test_after_a_refusal_the_connection_goes_on(connection: Connection) -> None:
     assert _TOPICS.column(connection, {}) == ["a", "b"]
 
 
+@pytest.mark.both_databases
 def test_a_refused_row_is_an_error_of_the_usual_kind(connection: Connection) -> None:
     first = connection.execute(insert(OutboxRow).returning(_O.id), _row("a")).scalar_one()
 
@@ -173,6 +185,7 @@ def test_a_refused_row_is_an_error_of_the_usual_kind(connection: Connection) -> 
         add()
 
 
+@pytest.mark.both_databases
 def test_a_value_that_is_missing_is_an_error(connection: Connection) -> None:
     with pytest.raises((KeyError, Exception), match="which"):
         _FIND.row(connection, {"other": 1})

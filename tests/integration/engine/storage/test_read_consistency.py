@@ -23,6 +23,7 @@ def elsewhere(driver: Driver, task: Task) -> None:
     other.close()
 
 
+@pytest.mark.both_databases
 def test_a_reading_sees_the_moment_of_its_first_question(driver: Driver, work: Task) -> None:
     with driver.engine.reading() as read:
         (listed,) = read.tasks.find(TaskFilter())
@@ -35,7 +36,6 @@ def test_a_reading_sees_the_moment_of_its_first_question(driver: Driver, work: T
     assert driver.engine.task(work.id).state == "completed"
 
 
-@pytest.mark.repeats_sql
 def test_a_reading_leaves_the_next_transaction_of_its_connection_as_it_was(driver: Driver, work: Task) -> None:
     with driver.engine.reading() as read:
         read.tasks.find(TaskFilter())

@@ -25,6 +25,7 @@ EXACT: dict[str, object] = {
 }
 
 
+@pytest.mark.both_databases
 def test_variables_survive_storage_exactly(driver: Driver) -> None:
     driver.deploy(process("p").start().user_task("work").end())
     run = driver.start("p", EXACT)
@@ -185,6 +186,7 @@ def test_an_endless_loop_becomes_an_incident_and_keeps_what_the_person_did(memor
     assert driver.kinds(run).count("task_completed") == 1
 
 
+@pytest.mark.both_databases
 def test_a_loop_of_people_costs_the_same_at_every_turn(driver: Driver) -> None:
     driver.deploy(
         process("p").start().user_task("work").exclusive("g").flow_if("= done").end().at("g").otherwise().to("work")

@@ -43,21 +43,18 @@ def test_all_who_may_take_a_new_task_are_told_what_it_is(desk: Desk) -> None:
     assert desk.left_to_tell() == 0
 
 
-@pytest.mark.repeats_sql
 def test_a_task_that_has_somebody_concerns_nobody_else(desk: Desk) -> None:
     desk.begin(assignee="bob")
 
     assert (desk.heard("ann"), desk.heard("bob")) == ([], [OPENED])
 
 
-@pytest.mark.repeats_sql
 def test_a_task_without_a_due_date_is_told_too(desk: Desk) -> None:
     desk.begin(due=None)
 
     assert desk.heard("ann") == [OPENED]
 
 
-@pytest.mark.repeats_sql
 def test_what_one_has_taken_the_others_need_not_read(desk: Desk) -> None:
     desk.begin()
 
@@ -91,7 +88,6 @@ def test_the_log_says_why_what_was_told_of_a_task_has_not_left(desk: Desk) -> No
     assert (taken, why()) == ("elsewhere", "over")
 
 
-@pytest.mark.repeats_sql
 def test_what_is_over_before_anybody_looked_is_told_to_nobody(desk: Desk) -> None:
     desk.deploy()
     desk.start()
@@ -102,7 +98,6 @@ def test_what_is_over_before_anybody_looked_is_told_to_nobody(desk: Desk) -> Non
     assert desk.heard("governor") == [OPENED]
 
 
-@pytest.mark.repeats_sql
 def test_a_task_that_is_given_back_or_handed_over_is_told_to_whoever_has_it_now(desk: Desk) -> None:
     desk.begin()
     task = desk.driver.task("draft").id
@@ -147,7 +142,6 @@ def test_who_goes_on_with_the_next_task_at_once_hears_nothing_of_it(desk: Desk) 
     assert [message.facts["name"] for message in desk.messages("ann")] == ["ยกร่างแผน"]
 
 
-@pytest.mark.repeats_sql
 def test_a_task_that_is_due_soon_is_one_message_and_its_reminder_takes_the_place_of_it(desk: Desk) -> None:
     desk.begin(due="working-days:3")
     opened = desk.heard("ann"), desk.bell("ann")
@@ -158,7 +152,6 @@ def test_a_task_that_is_due_soon_is_one_message_and_its_reminder_takes_the_place
     assert desk.heard("ann") == [("due_soon", "")]
 
 
-@pytest.mark.repeats_sql
 def test_many_at_a_time_are_one_at_the_bell(desk: Desk) -> None:
     desk.deploy()
     for minutes in (0, 9, 20):
@@ -174,7 +167,6 @@ def test_many_at_a_time_are_one_at_the_bell(desk: Desk) -> None:
     assert desk.bell("ann") == 2, "what comes half an hour after the first stands for itself"
 
 
-@pytest.mark.repeats_sql
 def test_tasks_of_before_this_version_are_no_news(desk: Desk) -> None:
     """So it is after an upgrade: they are there, and nothing was noted of them."""
     desk.deploy()
@@ -189,7 +181,6 @@ def test_tasks_of_before_this_version_are_no_news(desk: Desk) -> None:
     assert desk.heard("governor") == [OPENED]
 
 
-@pytest.mark.repeats_sql
 def test_nothing_is_told_before_it_is_true(desk: Desk) -> None:
     """What a dead worker had in hand is told by the next one, once."""
     desk.deploy()
@@ -205,7 +196,6 @@ def test_nothing_is_told_before_it_is_true(desk: Desk) -> None:
     assert desk.heard("ann") == [OPENED]
 
 
-@pytest.mark.repeats_sql
 def test_what_is_returned_is_told_with_the_reason(desk: Desk) -> None:
     flow = process("p").start().user_task("draft", name="ยกร่างแผน", groups=PLANNER).user_task("sign", groups=GOVERNOR)
     desk.driver.deploy(flow.to("draft"))
@@ -244,6 +234,7 @@ def test_a_repair_tells_those_who_do_not_know(desk: Desk, done: bool) -> None:
         assert (desk.heard("ann"), len(desk.messages("ann"))) == ([OPENED], 1), "they know it"
 
 
+@pytest.mark.both_databases
 def test_a_new_version_tells_those_only_whose_task_it_becomes(desk: Desk) -> None:
     run = desk.begin()
     forget(desk)  # so it is with a task of before this version
@@ -257,7 +248,6 @@ def test_a_new_version_tells_those_only_whose_task_it_becomes(desk: Desk) -> Non
     assert (desk.heard("ann"), desk.heard("head")) == ([], [OPENED])
 
 
-@pytest.mark.repeats_sql
 def test_whoever_comes_into_a_position_is_told_what_waits_there(desk: Desk) -> None:
     desk.office.holders[PLANNER] = []
     desk.begin()

@@ -22,6 +22,7 @@ def standing(product):
         return [tuple(row) for row in uow.session.execute(wanted.order_by(Opinion.id))]
 
 
+@pytest.mark.both_databases
 def test_the_desk_leads_from_unsorted_opinions_to_the_task(hearing):
     me, weir = OpinionRegisterClient(hearing), {"about": uid_of(hearing, WEIR), "on_what": WEIR}
     enter_opinions(hearing, "ขอฝาย", "ขอ ฝาย!", "ฝายพัง", **weir)
@@ -52,6 +53,7 @@ def test_the_desk_leads_from_unsorted_opinions_to_the_task(hearing):
     assert text_at_xpath(me.open(), "//h1") == "1 held opinion to review"
 
 
+@pytest.mark.both_databases
 def test_filters_find_and_only_what_was_shown_is_moved(hearing):
     me = OpinionRegisterClient(hearing)
     (water,) = enter_opinions(hearing, "น\u0e4d\u0e49\u0e32ไม่ไหล หมู่ ๑๒", way="paper", sector="civil", on_what="ประปา")
@@ -82,7 +84,6 @@ def test_filters_find_and_only_what_was_shown_is_moved(hearing):
     assert standing(hearing) == [("ฝุ่น", "declined"), *[(None, None)] * 2, *[("ถนน", None)] * 52, (None, None)]
 
 
-@pytest.mark.repeats_sql
 def test_what_happened_meanwhile_is_shown_beside_what_was_typed(hearing):
     me, at = (
         OpinionRegisterClient(hearing),
@@ -103,6 +104,7 @@ def test_what_happened_meanwhile_is_shown_beside_what_was_typed(hearing):
     assert standing(hearing) == [("ฝาย", "declined"), (None, None)]
 
 
+@pytest.mark.both_databases
 def test_templates_begin_a_reason_and_are_none(hearing):
     me, at = (
         OpinionRegisterClient(hearing),
@@ -153,6 +155,7 @@ def test_topics_are_renamed_merged_and_removed_and_a_reply_comes_after_the_end(h
     me.send(page, "/reply", 409, reply="ยังไม่ซ่อม")
 
 
+@pytest.mark.both_databases
 def test_an_owner_reads_its_topics_veiled_and_reviewers_nothing_that_is_held(hearing):
     me, agency, day = OpinionRegisterClient(hearing), OpinionRegisterClient(hearing, AGENCY), hearing.day(3)
     spoken = enter_opinions(
@@ -180,7 +183,6 @@ def test_an_owner_reads_its_topics_veiled_and_reviewers_nothing_that_is_held(hea
     assert {one: OpinionRegisterClient(hearing, one).status("/register?state=withheld") for one in readers} == readers
 
 
-@pytest.mark.repeats_sql
 def test_ten_times_the_opinions_cost_no_more_statements_rows_or_bytes(hearing):
     me, costs = OpinionRegisterClient(hearing), []
 

@@ -1,5 +1,6 @@
 """The worker picks up opinion comparisons, and work that was left by a crash or an upgrade."""
 
+import pytest
 from sqlalchemy import select
 
 from engine import downgrade, open_database, upgrade
@@ -23,6 +24,7 @@ def poll(product, runner, **later):
     runner.wait(60)
 
 
+@pytest.mark.both_databases
 def test_new_opinions_are_compared_in_portions_and_again_after_a_failure(hearing, monkeypatch, caplog):
     def is_compared(ids, **later):
         poll(hearing, Comparer(hearing.engine), **later)
@@ -39,6 +41,7 @@ def test_new_opinions_are_compared_in_portions_and_again_after_a_failure(hearing
     assert is_compared(third, hours=1)
 
 
+@pytest.mark.both_databases
 def test_the_worker_runs_a_verification_that_the_web_server_left(hearing):
     with hearing.engine.unit_of_work() as uow:
         verification.request_check(uow)
@@ -50,6 +53,7 @@ def test_the_worker_runs_a_verification_that_the_web_server_left(hearing):
         assert (result.wrong, result.lines > 0, verification.running_check(read.session, read.now)) == (0, True, None)
 
 
+@pytest.mark.both_databases
 def test_a_search_that_was_queued_before_the_upgrade_runs(hearing, database_url):
     with hearing.engine.unit_of_work() as uow:
         question = DuplicateQuery.of(uow.session.scalar(select(Document.id)), [], [])

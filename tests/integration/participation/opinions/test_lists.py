@@ -56,6 +56,7 @@ def kept(product, *columns):
         return uow.session.execute(select(*columns).order_by(Opinion.id)).all()
 
 
+@pytest.mark.both_databases
 def test_a_list_enters_once_however_it_is_saved_mended_and_grown(hearing, bring):
     file = workbook(HEADS, *ROWS, AGREES[:5], (*AGREES[:5], "ก" * 5001))
     fates = [*["new"] * 4, "no_text", "too_long"]

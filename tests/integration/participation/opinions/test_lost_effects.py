@@ -58,7 +58,6 @@ from workflows.plans.paper_records import wet_signatures
 from workflows.plans.paper_records.recording import Letter
 from workflows.plans.states import FileRole
 
-pytestmark = pytest.mark.repeats_sql
 REPORT = f"/p/TH-52/{CYCLE}/1/report"
 
 
@@ -138,6 +137,7 @@ def test_a_removed_project_that_is_entered_again_is_a_lost_effect(hearing):
     assert [status(hearing, one).state for one in (1, 3)] == ["reinstated"] * 2
 
 
+@pytest.mark.both_databases
 def test_a_reason_is_checked_and_masked_and_a_redaction_loses_no_effect(hearing):
     group = promise(hearing)
     set_budget(hearing, 1, ROAD)
@@ -201,6 +201,7 @@ def test_a_signature_on_paper_needs_the_reason_too(hearing, tmp_path):
         requests.confirm(uow, asked)
 
 
+@pytest.mark.both_databases
 def test_a_revert_after_the_national_review_reaches_deciders_and_the_sender(hearing):
     receipt = send_public_opinion(hearing, "ขอเพิ่มงบฝายแม่วัง")
     group = promise(hearing, rows(hearing, Opinion.id)[0])

@@ -1,5 +1,7 @@
 """Only a unit's moderators read or find the personal numbers in its opinions."""
 
+import pytest
+
 from tests.support.participation.opinions import (
     enter_opinions,
     group_opinions,
@@ -18,6 +20,7 @@ TEXT, SUBJECT = "ขอฝาย 25 แห่ง บัตร 1-1017-00203-45-0"
 OTHERS = ("central_team@TH", "system_admin@TH", "auditor@TH", "governor@TH-52", "province_strategy@TH-50")
 
 
+@pytest.mark.both_databases
 def test_lists_are_masked_for_everyone_but_the_moderators(hearing):
     ids = enter_opinions(hearing, TEXT, on_what=SUBJECT)
     group = group_opinions(hearing, SUBJECT, ids)
@@ -38,6 +41,7 @@ def test_lists_are_masked_for_everyone_but_the_moderators(hearing):
     assert stored_opinion_values(hearing, "text", ids) == [TEXT]
 
 
+@pytest.mark.both_databases
 def test_search_matches_only_what_the_reader_can_see(hearing):
     enter_opinions(hearing, TEXT, on_what=SUBJECT)
 

@@ -31,6 +31,7 @@ def ticks(page, *ids):
     return [page.xpath(f"//*[@data-opinion={one}]/input/@value")[0] for one in ids]
 
 
+@pytest.mark.both_databases
 def test_a_flood_goes_in_one_act_without_real_senders_threats_or_latecomers(hearing):
     spam = enter_opinions(hearing, *(f"สมัครวันนี้รับโบนัส {n}" for n in range(200)), **FLOOD)
     (within,) = enter_opinions(hearing, "ขอไฟถนน", **FLOOD)
@@ -65,6 +66,7 @@ def test_a_flood_goes_in_one_act_without_real_senders_threats_or_latecomers(hear
     assert stored_opinion_values(hearing, "public_text", [spam[0], beside]) == [None, "ขอฝาย"]
 
 
+@pytest.mark.both_databases
 def test_only_what_was_read_is_released_and_it_can_be_withheld_after_publication(hearing):
     ids = enter_opinions(hearing, "ขอถนน", "ขอ ถนน", "ขอฝาย โทร ๐๘๐๐๐๐๐๐๐๑", "ขอไฟ", "ผมชื่อมานะ ขอน้ำ", "<b>ลับ")
     plain, _same, phone, changed, _named, hidden = ids
@@ -105,6 +107,7 @@ def test_only_what_was_read_is_released_and_it_can_be_withheld_after_publication
             act(uow, round_, [], *more)
 
 
+@pytest.mark.both_databases
 def test_drafters_are_told_once_a_working_day_and_of_a_threat_though_it_is_withdrawn(hearing):
     def at(day, hour):
         return moment_of(dt.date(2027, 3, day), dt.time(hour))

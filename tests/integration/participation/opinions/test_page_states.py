@@ -1,6 +1,5 @@
 """Public and staff pages agree about lost effects, totals and the work that is left."""
 
-import pytest
 from lxml import html
 
 from tests.support.budget.promises import (
@@ -21,8 +20,6 @@ from tests.support.plans.drafting import LAMPANG
 from workflows.core.personal_data.masking import NUMBER_PLACEHOLDER
 from workflows.participation.opinions.answers.report import answer_rows
 from workflows.plans.models import Opinion, PlanFile
-
-pytestmark = pytest.mark.repeats_sql
 
 
 def page_at(browser, url):

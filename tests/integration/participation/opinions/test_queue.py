@@ -1,5 +1,7 @@
 """The register is one queue: saving an item opens the next, without JavaScript."""
 
+import pytest
+
 from tests.support.pages.form_users import text_at_xpath
 from tests.support.participation.answers import to_amending, write_chapter
 from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
@@ -39,6 +41,7 @@ def test_each_save_opens_the_next_item_from_reading_to_publishing(hearing):
     assert page.xpath("//*[@data-next]/@href")[0].startswith("/tasks/")
 
 
+@pytest.mark.both_databases
 def test_the_last_sorting_can_be_undone_from_the_page_that_follows(hearing):
     me, ids = OpinionRegisterClient(hearing), enter_opinions(hearing, "ขอฝาย")
     page = me.send(me.open("/sort"), "/sort", **{f"topic-{digest_of('ขอฝาย')}": "ฝาย"})

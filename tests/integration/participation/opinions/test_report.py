@@ -99,7 +99,6 @@ def test_a_sender_follows_an_opinion_to_the_changed_line(hearing, monkeypatch):
     ]
 
 
-@pytest.mark.repeats_sql
 def test_the_report_says_what_the_approved_plan_has_kept(hearing):
     desk, text, road = OpinionRegisterClient(hearing), uid_of(hearing, CHAPTER), uid_of(hearing, ROAD)
     named = (
@@ -142,7 +141,7 @@ def test_the_report_says_what_the_approved_plan_has_kept(hearing):
     assert "ส่วนนี้ไม่อยู่ในแผนที่อนุมัติ" in visitor.get(f"{REPORT}.csv").text
 
 
-@pytest.mark.repeats_sql
+@pytest.mark.both_databases
 def test_a_round_that_ended_unpublished_is_published_through_the_same_gate(hearing):
     desk, group = (
         OpinionRegisterClient(hearing),

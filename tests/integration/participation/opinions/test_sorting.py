@@ -1,5 +1,7 @@
 """Duplicate opinions and topics are suggested automatically, but only a user can apply a suggestion."""
 
+import pytest
+
 from tests.support.participation.opinion_pages import DESK, OpinionRegisterClient
 from tests.support.participation.opinions import (
     correct_opinion_text,
@@ -15,6 +17,7 @@ from workflows.participation.opinions.classification.comparison_job import Compa
 ROOM = "ขอห้องปลอดฝุ่นให้ศูนย์เด็กเล็กตำบล{} หมู่ {} เด็กป่วยทุกปีนาน 3 เดือน"
 
 
+@pytest.mark.both_databases
 def test_near_copies_show_what_differs_and_are_joined_or_kept_apart(hearing):
     texts = [ROOM.format(*one) for one in (("พิชัย", 1), ("พิชัย", "๑"), ("ชมพู", 1), ("พิชัย", 12))]
     ids = enter_opinions(hearing, *texts, "ไฟถนนดับมาหลายเดือน")

@@ -102,7 +102,6 @@ def test_the_routes_pass_every_task_of_the_shipped_diagram(open_office, process_
     assert {step for case in cases for step in case.people} == tasks
 
 
-@pytest.mark.repeats_sql
 @pytest.mark.parametrize("edit", EDITS, ids=str)
 def test_an_edit_is_refused_or_obeyed(open_office, edit):
     with open_office(CASES[edit.process_id].office_kind) as office:
@@ -124,7 +123,7 @@ def test_an_edit_is_refused_or_obeyed(open_office, edit):
         assert people_at("approval") == {"governor"}
 
 
-@pytest.mark.repeats_sql
+@pytest.mark.both_databases
 def test_a_role_of_provinces_falls_to_the_planners_of_a_cluster(open_office):
     with open_office("cluster") as office:
         assert is_accepted(office.engine, DiagramEdit("committee-meeting", "approve_after", "call_meeting"))

@@ -69,6 +69,7 @@ def test_every_operation_needs_a_token_its_scope_and_the_right_unit(office, clie
         assert own.json.get("items") != [], path
 
 
+@pytest.mark.both_databases
 @pytest.mark.slow
 def test_generated_requests_get_the_documented_responses(office, client, examples, monkeypatch, tmp_path):
     monkeypatch.chdir(tmp_path)  # Schemathesis writes a cache.

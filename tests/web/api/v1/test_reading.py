@@ -4,6 +4,7 @@ import datetime as dt
 from contextlib import closing
 from decimal import Decimal
 
+import pytest
 from sqlalchemy import text, update
 
 from tests.support.api.client import Api
@@ -90,6 +91,7 @@ def test_a_partner_does_not_learn_which_offices_are_consulted(sqlite_url, tmp_pa
         assert Api(product).client("NU1").get(f"/api/v1/deadlines?unit={invited}").status_code == 400
 
 
+@pytest.mark.both_databases
 def test_a_damaged_edition_is_refused_and_reported(office):
     office.play_to("sign_submission")
     with office.engine.unit_of_work() as uow:

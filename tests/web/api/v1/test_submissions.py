@@ -23,6 +23,7 @@ def numbers(office):
     return [one["number"] for one in office.items(f"measures/{office.rice}/values")]
 
 
+@pytest.mark.both_databases
 def test_values_count_once_a_planner_confirms_them(office, agency):
     sent = send_submission(agency, office.values())
     assert (sent.status_code, sent.json["state"]) == (202, "waiting")

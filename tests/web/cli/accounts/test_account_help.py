@@ -146,6 +146,5 @@ def test_names_that_nobody_has_are_not_written_out(users: Users) -> None:
         (("clear-waiting", "somchai", "--address", "192.0.2.1"), 2),
     ],
 )
-@pytest.mark.repeats_sql
 def test_what_cannot_be_done_is_told_by_the_exit_status(users: Users, arguments: tuple[str, ...], status: int) -> None:
     assert users(*arguments).exit_code == status

@@ -75,6 +75,7 @@ def test_a_link_is_hashed_and_survives_a_rotation_without_a_sign_in(old):
     assert old.knows()
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("database_url", ["sqlite"], indirect=True)
 def test_a_backup_needs_its_key_and_a_wrong_key_destroys_nothing(old, tmp_path):
     old.run("db", "upgrade")
@@ -106,6 +107,7 @@ def test_without_a_key_the_link_waits_and_after_losing_the_key_it_is_made_again(
     assert (old.knows(), old.findings()) == (True, [])
 
 
+@pytest.mark.both_databases
 def test_only_providers_from_before_the_upgrade_start_with_the_exception(old, tmp_path):
     def table(key, issuer, more=""):
         return f'[{key}]\nname = "{key}"\nissuer = "{issuer}"\nclient_id = "{key}"\nclient_secret = "s"\n{more}\n'

@@ -36,6 +36,7 @@ def test_an_unaltered_history_is_verified(worked: Command) -> None:
     assert told["findings"] == []
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize(
     "statement",
     [

@@ -300,6 +300,7 @@ def test_an_installation_that_has_lost_its_administrator_gets_a_new_one(alone: M
     assert again.output.splitlines()[-1].startswith("http"), "the link for the password"
 
 
+@pytest.mark.both_databases
 def test_the_scope_changes_only_when_the_operator_names_one(machine: Machine) -> None:
     assert machine.begin("--serves", "NORTH").exit_code == 2
     assert not machine.settings.exists()

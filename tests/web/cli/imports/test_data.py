@@ -54,6 +54,7 @@ def test_a_renamed_table_changes_nothing_and_its_revision_can_be_undone(data):
     assert data.rows("value") == [(120,), (130,)]
 
 
+@pytest.mark.both_databases
 def test_only_a_jump_from_a_stored_number_needs_confirmation(data):
     data.load(HOTELS.replace("120", "2"))
     later = "รายการ,หน่วย,2567\nโรงแรม,แห่ง,14000\n"
@@ -61,6 +62,7 @@ def test_only_a_jump_from_a_stored_number_needs_confirmation(data):
     assert data.load(later, "--accept-jumps")["counts"]["new"] == 1
 
 
+@pytest.mark.both_databases
 def test_missing_names_and_years_are_asked_for_and_other_files_continue(data):
     table = "อำเภอ,ชาย,หญิง\nเกาะคา,100,110\nเถิน,200,210\n"
     reports = data.load(table, data.file(HOTELS, "b.csv"), status=1)

@@ -13,6 +13,7 @@ pytestmark = pytest.mark.usefixtures("warm_starts")
 GUESSES = 20
 
 
+@pytest.mark.both_databases
 def test_all_colleagues_are_let_in_at_once_and_of_many_guesses_no_more_than_may_be(database_url: str) -> None:
     with serve_office(database_url, 12) as there:
         assert len(sign_in_at_once(there)) == 12  # else somebody was refused

@@ -220,6 +220,7 @@ def test_a_damaged_version_of_rows_is_refused(planner, version):
     assert OpenForm(planner, AGREEMENT, "v:title").send({"version:commitments": version}).status_code == 400
 
 
+@pytest.mark.both_databases
 def test_an_amount_far_above_the_stored_one_is_queried(office, planner):
     asked = OpenForm(planner, AGREEMENT, "v:title").send({"v:commitments:s1:amount": "50,000,000"})
 

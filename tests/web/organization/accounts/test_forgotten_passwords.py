@@ -51,7 +51,6 @@ def plain(page: str) -> str:
 
 
 @pytest.mark.parametrize("typed", ["KANDA@lampang.go.th", "๔๘๒ ๗๑๐"])
-@pytest.mark.repeats_sql
 def test_a_letter_brings_a_new_password_and_the_old_one_stays_until_then(
     staffed: StaffedInstallation, typed: str
 ) -> None:
@@ -69,6 +68,7 @@ def test_a_letter_brings_a_new_password_and_the_old_one_stays_until_then(
         assert staffed.visitor().post("/sign-in", {"login": "482710", "password": password}).status_code == status
 
 
+@pytest.mark.both_databases
 def test_each_reader_of_a_shared_address_gets_a_letter(staffed: StaffedInstallation) -> None:
     staffed.visitor().post("/forgotten", {"login": "saraban@lampang.go.th"})
 
@@ -100,7 +100,6 @@ def test_the_answer_does_not_tell_who_has_an_account(staffed: StaffedInstallatio
     assert [letter["to"] for letter in answer(staffed)] == ["kanda@lampang.go.th"]
 
 
-@pytest.mark.repeats_sql
 def test_who_asks_again_and_again_must_wait_whether_there_is_an_account_or_not(staffed: StaffedInstallation) -> None:
     for typed in ("482710", "nobody"):
         browser = staffed.visitor()
@@ -110,7 +109,7 @@ def test_who_asks_again_and_again_must_wait_whether_there_is_an_account_or_not(s
     assert len(answer(staffed)) == 1  # three requests, one letter
 
 
-@pytest.mark.repeats_sql
+@pytest.mark.both_databases
 def test_an_administrator_gives_a_link_by_mail_or_on_paper(staffed: StaffedInstallation) -> None:
     admin, account = staffed.admin(), staffed.account("kanda")
     assert account is not None

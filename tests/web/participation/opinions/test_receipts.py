@@ -146,6 +146,7 @@ def test_the_answer_shows_once_published_and_the_words_can_still_be_withdrawn(he
     )
 
 
+@pytest.mark.both_databases
 def test_a_mailbox_is_told_once_without_a_word_of_the_sender_and_then_forgotten(mailing, office):
     first, second = (
         send_public_opinion(mailing, WISH, {"email": " Malee@Example.com"}),
@@ -174,7 +175,6 @@ def test_a_mailbox_is_told_once_without_a_word_of_the_sender_and_then_forgotten(
     assert (left_after(mailing, days=29), teller(mailing).send_due(), left_after(mailing, days=2)) == (4, 0, 0)
 
 
-@pytest.mark.repeats_sql
 def test_a_sender_is_emailed_once_when_an_effect_is_lost_and_once_when_it_is_restored(mailing, office):
     receipt, *_others = (
         send_public_opinion(mailing, WISH, {"email": f"{name}@example.com"}) for name in ("malee", "old", "other")

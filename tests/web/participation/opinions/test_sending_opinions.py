@@ -83,6 +83,7 @@ def test_the_plan_of_a_cluster_knows_the_tambons_of_all_its_provinces(hearing):
     assert rows(hearing, Opinion.area, Opinion.state) == [("500301", "in")]
 
 
+@pytest.mark.both_databases
 def test_one_form_sent_many_times_at_once_is_one_opinion_and_its_work_counts_once(strict):
     same, shared = ticket(strict), ticket(strict)
 
@@ -142,6 +143,7 @@ def test_what_is_doubtful_is_held_and_has_its_receipt(hearing):
     assert rows(hearing, Opinion.state, Opinion.held_for) == [("held", doubt) for doubt, *_sent in cases]
 
 
+@pytest.mark.both_databases
 def test_a_robot_that_does_the_work_is_held_from_its_beginning_and_its_neighbour_is_not(strict):
     send_public_opinion(strict, "มีคนจัดเข้าเรื่องแล้ว", browser="robot")
     group_opinions(strict, "น้ำ", rows(strict, Opinion.id)[0])

@@ -50,7 +50,7 @@ def test_a_list_that_came_twice_is_pointed_out_and_taken_back(hearing):
     desk.send(desk.open("/import"), "/import", 422, file=[(io.BytesIO(export), "register.json")])
 
 
-@pytest.mark.repeats_sql
+@pytest.mark.both_databases
 def test_people_are_veiled_in_topics_and_reasons_and_a_bare_name_is_struck_later(hearing):
     desk, ids = OpinionRegisterClient(hearing), enter_opinions(hearing, "บัวผันขอพักหนี้", "บัวผันป่วย")
     with pytest.raises(OnlyATemplate):
@@ -75,7 +75,6 @@ def test_people_are_veiled_in_topics_and_reasons_and_a_bare_name_is_struck_later
     assert "บัวผัน" not in public_page_text(hearing, f"{REPORT}/{group}")
 
 
-@pytest.mark.repeats_sql
 def test_a_villager_finds_a_project_in_her_own_words_and_is_told_of_her_number(hearing):
     for words, found in (("ตำบลแม่วัง", [WEIR]), ("แมวัง", [WEIR]), ("ถนนวัฒนธรรม", [ROAD]), ("สนามบิน", [])):
         page = public_page_text(hearing, f"/p/TH-52/{CYCLE}/1/draft?q={words}")

@@ -120,6 +120,7 @@ def test_typed_numbers_are_neither_masked_nor_read_as_decimals():
     assert [one.cells for one in read_replies(csv_file([["ถนน", "น้ำ"], [every, "4.0"]])).columns] == [[every], ["4"]]
 
 
+@pytest.mark.both_databases
 def test_a_file_creates_a_survey_and_a_longer_export_adds_only_new_rows(office, planner):
     rows = form_rows(60)
     first = upload(planner, csv_file(rows[:41])).location

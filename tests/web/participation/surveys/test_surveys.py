@@ -161,6 +161,7 @@ def test_the_survey_task_is_filled_in_without_adding_the_audiences(office, plann
     assert all(one in summary for one in ("ผู้ตอบทั่วไป 80 คน", "ผู้ได้รับเชิญ 10 คน", "คะแนนเฉลี่ย"))
 
 
+@pytest.mark.both_databases
 def test_the_survey_task_counts_every_survey_and_attaches_their_report(office, planner):
     office.start_after("analysis")
     for replies in (80, 16):
@@ -185,6 +186,7 @@ def test_an_average_is_rounded_half_up():
     assert str(Tally(rating, 40, {0: 0, 1: 0, 2: 0, 3: 39, 4: 1}).average) == "3.03"
 
 
+@pytest.mark.both_databases
 def test_an_answer_to_a_removed_question_does_not_count_for_its_successor(office, planner, citizen):
     form = filled_form(citizen) | {"q6-text": "สร้างสะพาน"}
     submit(planner, "/surveys/1/questions/6", remove="1")

@@ -324,7 +324,6 @@ def _remove(cluster: PlanDrafters, uid: str) -> None:
         commands.remove(uow, CLUSTER, uid, revision=revision, with_parts=True)
 
 
-@pytest.mark.repeats_sql
 def test_a_cluster_pays_nothing_twice_unwarned_and_provinces_hear_what_leaves_its_plan(
     sides: tuple[PlanDrafters, PlanDrafters, PlanDrafters], database_url: str, tmp_path: Path
 ) -> None:
@@ -377,6 +376,7 @@ def test_a_cluster_pays_nothing_twice_unwarned_and_provinces_hear_what_leaves_it
     assert "left_of_offer" in Command(database_url, tmp_path)("content", "show", CLUSTER, "--json").output
 
 
+@pytest.mark.both_databases
 def test_a_task_that_repeats_the_offers_after_the_closing_makes_no_addendum(
     sides: tuple[PlanDrafters, PlanDrafters, PlanDrafters], monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -38,7 +38,6 @@ def signing(product: Product) -> tuple[Browser, str, str]:
     return governor, key, task
 
 
-@pytest.mark.repeats_sql
 def test_another_edition_is_told_and_looked_at_before_it_is_signed(
     product: Product, signing: tuple[Browser, str, str]
 ) -> None:
@@ -55,7 +54,6 @@ def test_another_edition_is_told_and_looked_at_before_it_is_signed(
     assert governor.post(f"/tasks/{task}/complete", again).status_code == 303
 
 
-@pytest.mark.repeats_sql
 def test_a_slip_in_the_form_lets_no_change_pass_as_seen(product: Product, signing: tuple[Browser, str, str]) -> None:
     governor, key, task = signing
     seen = mark_of(governor.get(f"/tasks/{task}").text)
@@ -71,7 +69,6 @@ def test_a_slip_in_the_form_lets_no_change_pass_as_seen(product: Product, signin
     assert governor.post(f"/tasks/{task}/complete", {**LETTER, "shown": mark_of(slipped.text)}).status_code == 303
 
 
-@pytest.mark.repeats_sql
 def test_a_page_that_does_not_say_what_it_showed_decides_nothing(
     product: Product, signing: tuple[Browser, str, str]
 ) -> None:
@@ -96,7 +93,6 @@ def test_a_decision_that_is_sent_twice_is_answered_twice_and_taken_once(signing:
     assert "ผล “ลงนาม" in back.text  # as it was recorded the first time
 
 
-@pytest.mark.repeats_sql
 @pytest.mark.parametrize(("slips", "chosen", "answers"), [(0, "1", [409, 303]), (1, "1", [409, 303]), (1, "2", [303])])
 def test_a_draft_from_another_device_is_told_once_whatever_was_typed_and_can_be_chosen_after_a_slip(
     product: Product, slips: int, chosen: str, answers: list[int]

@@ -49,7 +49,6 @@ def due(product: Product, key: str, element: str) -> dt.date:
     return bangkok_date(moment)
 
 
-@pytest.mark.repeats_sql
 def test_an_invitation_is_due_in_time_for_its_notice_and_stays_on_its_task(product: Product) -> None:
     key = to_the_draft(product)
     product.act(key, "draft", {"edition": 1})
@@ -84,7 +83,6 @@ def test_an_invitation_is_due_in_time_for_its_notice_and_stays_on_its_task(produ
     assert "จัดแล้วเมื่อ 4 มีนาคม 2569" in governor.get(f"/plans/{key}?tab=consultations").text
 
 
-@pytest.mark.repeats_sql
 def test_the_date_of_the_screeners_holds_up_to_the_next_submission(product: Product) -> None:
     key = to_the_signature(product)
     back = dt.date(2026, 3, 10)
@@ -137,7 +135,6 @@ def test_the_date_of_the_screeners_holds_up_to_the_next_submission(product: Prod
     assert due(product, key, "plan_meeting") == dt.date(2026, 3, 4), "its three working days would end later"
 
 
-@pytest.mark.repeats_sql
 def test_what_prepares_the_meeting_is_not_due_after_its_date_in_the_calendar(product: Product) -> None:
     key = to_the_draft(product)
     with product.engine.unit_of_work(SYSTEM) as uow:
@@ -154,7 +151,6 @@ def test_what_prepares_the_meeting_is_not_due_after_its_date_in_the_calendar(pro
     assert shown.split() == ["ตามปฏิทิน", "4", "มี.ค.", "69"]
 
 
-@pytest.mark.repeats_sql
 def test_a_stage_that_came_after_its_date_is_not_called_in_time(product: Product) -> None:
     key = f"{product.open_cycle(['TH-51'])}/TH-51"
     product.clock.advance(days=30)
@@ -170,7 +166,6 @@ def on(field: str, day: int) -> dict[str, str]:
     return {f"v:{field}:day": str(day), f"v:{field}:month": "3", f"v:{field}:year": "2569"}
 
 
-@pytest.mark.repeats_sql
 def test_the_planner_prints_the_invitation_that_a_deputy_has_signed(product: Product) -> None:
     key = to_the_draft(product)
     product.act(key, "draft", {"edition": 1})
@@ -228,7 +223,6 @@ def test_the_planner_prints_the_invitation_that_a_deputy_has_signed(product: Pro
     assert (outsider.get(link).status_code, link in outsider.get(tab).text) == (200, True)
 
 
-@pytest.mark.repeats_sql
 def test_the_first_press_is_told_all_that_stands_before_a_signature(product: Product) -> None:
     key = to_the_signature(product)
     product.clock.advance(days=12)
@@ -259,6 +253,7 @@ def test_the_first_press_is_told_all_that_stands_before_a_signature(product: Pro
     assert enclosed in letters_of_all(product.engine)["submission"], "not what it went without"
 
 
+@pytest.mark.both_databases
 def test_a_deputy_is_told_signs_by_an_order_without_date_and_the_governor_reads_it(product: Product) -> None:
     key = to_the_signature(product)
     deputy, governor = product.holder("deputy_governor@TH-51"), browser_in_position(product, GOVERNOR)
@@ -347,7 +342,6 @@ def test_a_deputy_is_told_signs_by_an_order_without_date_and_the_governor_reads_
     assert deputy.name in done
 
 
-@pytest.mark.repeats_sql
 def test_the_planner_does_not_record_the_resolution_on_her_plan_while_the_secretary_is_away(product: Product) -> None:
     key = to_the_draft(product)
     product.act(key, "draft", {"edition": 1})

@@ -30,6 +30,7 @@ def number_form(browser, plan, kind):
     return lambda number: browser.post(form.action, {**form.fields, "number": number})
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("kind", ["invitation", "submission"])
 def test_the_number_reaches_the_letter_the_plan_and_the_audit_report(product, plan, kind):
     planner, auditor = product.browser(PLANNER), product.browser("demo-th-auditor")

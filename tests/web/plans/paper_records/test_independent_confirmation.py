@@ -104,6 +104,7 @@ def grants(office, *people):
         return account_access_grants_between(read.session, people)
 
 
+@pytest.mark.both_databases
 def test_a_further_position_or_an_acting_order_is_not_flagged(lone):
     with lone.engine.unit_of_work(SYSTEM) as uow:
         appoint(uow.session, "secretary", PLANNER, start=uow.now, actor=lone.actor("planner"), now=uow.now)

@@ -98,6 +98,7 @@ def test_the_second_person_sees_the_personal_data_in_the_book(product, monkeypat
     assert "080-000-0123" in page.xpath("string(//*[@data-book-findings])")
 
 
+@pytest.mark.both_databases
 def test_a_registered_plan_is_marked_searched_public_and_no_cycle(both):
     assert on_page(both, filled()) == f"/plans/{KEY}"
     planner, visitor = browser_of(both, PLANNER), both.app.test_client()
@@ -129,6 +130,7 @@ def test_any_cycle_opens_and_carries_it_over(product, kind, year, first):
     assert carried_money(product, key) == {first - 543: 450_000_000, first - 542: 25_000_050}
 
 
+@pytest.mark.both_databases
 def test_a_correction_supersedes_it_with_the_same_letter_and_another_period(both):
     wrong = on_page(both, filled(period="2567-2571", projects=upload(PROJECTS.replace("ฝาย", "สระ"), "a.csv")))
     planner = browser_of(both, PLANNER)

@@ -67,6 +67,7 @@ def verify(command, path):
     return report
 
 
+@pytest.mark.both_databases
 def test_a_key_is_created_rotated_and_withdrawn(database_url, tmp_path, plain_pdf):
     command = Command(database_url, tmp_path)
     path = tmp_path / "letter.pdf"

@@ -110,6 +110,7 @@ def test_an_altered_image_breaks_the_seal(drafting):
         ensure_intact(read.session, get_document(read.session, LAMPANG), 1)
 
 
+@pytest.mark.both_databases
 def test_clean_up_and_backups_keep_the_images_that_an_undo_needs(database_url, tmp_path):
     with closing(open_hearing(database_url, tmp_path)) as product:
         (uid, image), unused = illustrated(product), stored(product, "green")

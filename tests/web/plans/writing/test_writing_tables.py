@@ -84,6 +84,7 @@ def test_undo_restores_one_cell_and_asks_only_if_that_cell_changed_again(chapter
     assert chapter.stored == chapter.began
 
 
+@pytest.mark.both_databases
 def test_the_log_stores_changed_rows_and_still_restores_every_version(database_url, tmp_path, monkeypatch, request):
     drafting = Product(database_url, tmp_path / "data")
     request.addfinalizer(drafting.close)

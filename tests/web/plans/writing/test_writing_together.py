@@ -176,6 +176,7 @@ def test_own_changes_are_undone_and_never_silently_over_a_later_one(drafting: Pr
     assert planner.post(CHANGES, {"first": "x", "last": "9" * 30, "answer": "over"}).status_code in (303, 409)
 
 
+@pytest.mark.both_databases
 def test_undoing_brings_back_no_name_that_was_anonymised_since(database_url: str, tmp_path: Path) -> None:
     drafting = Product(database_url, tmp_path)
     drafting.open_cycle(["TH-52"])
@@ -249,6 +250,7 @@ def test_an_offices_workbook_comes_back_as_new_changed_unchanged_and_in_conflict
     assert (standing()["อ่าง"], "ข้อคิดเห็น" in office.get(PROJECTS).text) == (300_000, True)
 
 
+@pytest.mark.both_databases
 def test_both_databases_answer_the_pages_and_a_save_asks_them_nothing_of_this(
     database_url: str, tmp_path: Path
 ) -> None:

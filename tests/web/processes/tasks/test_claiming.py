@@ -53,6 +53,7 @@ def test_the_first_edit_claims_and_the_slower_colleague_keeps_their_text(office,
     assert holder_and_draft(office, task) == ("first", ["Text of first"])
 
 
+@pytest.mark.both_databases
 @pytest.mark.parametrize("way", WAYS)
 def test_of_two_simultaneous_edits_exactly_one_claims(office, way):
     start = threading.Barrier(2)

@@ -297,6 +297,7 @@ def at_once(office: Office, *, same: bool) -> list[str]:
     return [pages[0], pages[1]]
 
 
+@pytest.mark.both_databases
 def test_two_different_versions_at_once_are_both_deployed_and_the_later_hears_of_the_other(busy_office: Office) -> None:
     pages = at_once(busy_office, same=False)
 
@@ -310,6 +311,7 @@ def test_two_different_versions_at_once_are_both_deployed_and_the_later_hears_of
     assert re.search(r"(วนิดา พรหมมา|ผู้ดูแล ระบบ) ได้นำ .* รุ่นที่ 2 ขึ้นใช้", later)
 
 
+@pytest.mark.both_databases
 def test_the_same_bytes_at_once_make_one_version_and_both_are_told(busy_office: Office) -> None:
     pages = at_once(busy_office, same=True)
 
